@@ -184,3 +184,14 @@ const recordTypes: ReadonlyMap<number, RecordType<unknown>> = new Map<number, Re
   [OpCode.check, CheckVersionTxn],
   [OpCode.error, ErrorTxn],
 ]);
+
+/** The header starts with the session id, the cxid and the zxid. The time and the type follow. */
+const TIME_OFFSET = 20;
+const TYPE_OFFSET = 28;
+
+/** The wall-clock time of an encoded transaction, read without decoding the rest. */
+export const peekTxnTimeMs = (bytes: Buffer): number => Number(bytes.readBigInt64BE(TIME_OFFSET));
+
+/** Whether an encoded transaction is a reconfiguration, read without decoding the rest. */
+export const isReconfigTxn = (bytes: Buffer): boolean =>
+  bytes.length >= TYPE_OFFSET + 4 && bytes.readInt32BE(TYPE_OFFSET) === OpCode.reconfig;

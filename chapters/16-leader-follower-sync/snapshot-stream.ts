@@ -1,9 +1,9 @@
 /**
- * A whole tree on its way from a leader to a learner: sessions, lists of rights and nodes as in a snapshot, without its
- * header and seals, and a word at the end by which the learner knows that it has lost nothing.
+ * Streams a snapshot from a leader to a learner. The stream holds sessions, ACLs and znodes as a snapshot file does,
+ * without the header and checksums, and ends with a signature that tells the learner that it is complete.
  *
- * The leader goes on meanwhile. What the stream holds may be newer in parts than the transaction that it is named after;
- * the transactions that follow on it bring the rest up to date.
+ * The snapshot is fuzzy: the leader keeps committing while it sends. Parts of it may be newer than its zxid, and the
+ * transactions that follow bring the rest up to date.
  */
 import type { Buffer } from 'node:buffer';
 import { DataNode } from '#01-data-model/data-node.js';
@@ -19,7 +19,7 @@ import { ChannelError, type QuorumChannel } from '#29-zab/quorum-channel.js';
 import type { TreeAndSessions } from '#32-storage/database.js';
 import { type TreeWriter, writeTree } from '#32-storage/snapshot-task.js';
 
-/** At the end of each stream. */
+/** Marks the end of a stream. */
 export const SNAPSHOT_SIGNATURE = 'BenWasHere';
 
 /** @throws {ChannelError} (as a rejection) */
@@ -54,8 +54,8 @@ interface SnapshotSource {
 }
 
 /**
- * @param snapshotZxid the transaction that the stream is named after
- * @throws {ChannelError} (as a rejection) it broke off, or is no tree
+ * @param snapshotZxid the zxid of the SNAP packet
+ * @throws {ChannelError} (as a rejection) if the stream ends early or is not a valid tree
  */
 export async function receiveSnapshot(
   channel: QuorumChannel,
@@ -72,7 +72,7 @@ export async function receiveSnapshot(
   });
   const signature = await readOne(channel, (archive) => archive.readString());
   if (signature !== SNAPSHOT_SIGNATURE)
-    throw new ChannelError(`has sent a tree that ends with ${JSON.stringify(signature)}`);
+    throw new ChannelError(`sent a snapshot with the wrong signature: ${JSON.stringify(signature)}`);
   tree.createReservedNodes();
   tree.quotas.restore();
   tree.acls.purgeUnused();
@@ -86,7 +86,7 @@ async function readOne<T>(channel: QuorumChannel, read: (archive: BinaryInputArc
   return values[0] as T;
 }
 
-/** A number, and so many things. */
+/** Reads a count, and then that many values. */
 async function readVector<T>(
   channel: QuorumChannel,
   read: (archive: BinaryInputArchive) => T,
@@ -122,12 +122,12 @@ function restoreNode(tree: DataTree, { path, data, aclId, stat }: ReceivedNode):
     tree.restoreNode(path, new DataNode(data, aclId, stat));
   } catch (error) {
     if (!(error instanceof KeeperException)) throw error;
-    const problem = error.code === ErrorCode.NodeExists ? 'is there twice' : 'stands before its parent';
-    throw new ChannelError(`has sent what is no tree: the node ${JSON.stringify(path)} ${problem}`);
+    const problem = error.code === ErrorCode.NodeExists ? 'appears twice' : 'appears before its parent';
+    throw new ChannelError(`sent an invalid snapshot: the znode ${JSON.stringify(path)} ${problem}`);
   }
 }
 
-/** @returns null at the end of the nodes */
+/** @returns null after the last znode */
 function readNode(archive: BinaryInputArchive): ReceivedNode | null {
   const path = archive.readString() ?? '';
   if (path === TERMINATOR) return null;

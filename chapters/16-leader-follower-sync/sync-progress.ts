@@ -7,19 +7,31 @@
  * that Apache's learners ignore.
  */
 import type { Buffer } from 'node:buffer';
-import type { Id } from '#05-jute/records/data.js';
-import type { QuorumPacket } from '#05-jute/records/quorum.js';
-import { encodePacket, peekPacket } from '#29-zab/quorum-packets.js';
+import { decodePacket, encodePacket, peekRecord } from '#29-zab/packet-codec.js';
+import type { QuorumChannel } from '#29-zab/quorum-channel.js';
+import { NO_PACKET_ZXID, PacketType } from '#29-zab/quorum-packets.js';
 
 export const PROGRESS_INTERVAL_BYTES = 0x1_0000;
 
-const PROGRESS_REQUEST_ID: Id = { scheme: 'zoowalk', id: 'report-progress' };
-
-/** @returns the same LEADERINFO, with the request for progress reports */
-export function withProgressRequest(leaderInfo: Buffer): Buffer {
-  const { type, zxid, data } = peekPacket(leaderInfo);
-  return encodePacket(type, zxid, data, [PROGRESS_REQUEST_ID]);
+/** The leader's side. @returns the packet to send: if it is a LEADERINFO, one that asks for progress reports */
+export function withProgressRequest(encoded: Buffer): Buffer {
+  const packet = decodePacket(peekRecord(encoded), 'leader');
+  return packet.type === PacketType.leaderInfo ? encodePacket({ ...packet, wantsProgressReports: true }) : encoded;
 }
 
-export const hasProgressRequest = ({ authinfo }: QuorumPacket): boolean =>
-  authinfo?.some(({ scheme, id }) => scheme === PROGRESS_REQUEST_ID.scheme && id === PROGRESS_REQUEST_ID.id) ?? false;
+/** The learner's side. */
+export class ProgressReporter {
+  private readonly channel: Pick<QuorumChannel, 'send'>;
+  private unreportedBytes = 0;
+
+  constructor(channel: Pick<QuorumChannel, 'send'>) {
+    this.channel = channel;
+  }
+
+  onBytes(lengthBytes: number): void {
+    this.unreportedBytes += lengthBytes;
+    if (this.unreportedBytes < PROGRESS_INTERVAL_BYTES) return;
+    this.unreportedBytes = 0;
+    this.channel.send(encodePacket({ type: PacketType.ping, zxid: NO_PACKET_ZXID, sessions: null }));
+  }
+}

@@ -1,16 +1,24 @@
 /**
- * What a leader does once a quorum follows: it decides what every write does, whoever was asked for it, and commits what a
- * quorum has on disk.
+ * The leader's request processing in the broadcast phase. It turns every write into a transaction, whichever server
+ * received it, and commits the transaction once a quorum has logged it.
  *
- *     own clients, learners' clients → prep → PROPOSAL to the followers, own log
- *                                           → ACKs of a quorum → COMMIT, INFORM → final
+ *     write from a client or a REQUEST → PrepRequestProcessor → PROPOSAL to the followers, append to the local log
+ *     ACKs from a quorum               → COMMIT, INFORM       → FinalRequestProcessor
+ *
+ * It asserts the invariants that `proposals.ts` lists.
  *
  * @apache server.quorum.LeaderZooKeeperServer, server.quorum.ProposalRequestProcessor
  */
 import type { Buffer } from 'node:buffer';
-import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
+import { invariant } from '#00-introduction/invariant.js';
+import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
+import { NO_ZXID, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
+import { OpCode } from '#06-network-protocol/opcodes.js';
 import { encodeTransaction } from '#06-network-protocol/txn.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
+import { serverIdOf } from '#09-session-creation/session-handshake.js';
+import { decodeRequest, unimplementedWrite } from '#12-request-processors/operations/operation-table.js';
+import { closeSession, createSession } from '#12-request-processors/operations/session.js';
 import type { RequestProcessor } from '#12-request-processors/prep-request-processor.js';
 import { PrimaryChain, type PrimaryChainDependencies } from '#12-request-processors/primary-chain.js';
 import type { Request } from '#12-request-processors/request.js';
@@ -24,7 +32,8 @@ import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { MemberLog } from '#29-zab/member/member-log.js';
 import { createMemberReport } from '#29-zab/member/member-report.js';
 import { createQuorumZooKeeperServer } from '#29-zab/member/quorum-zookeeper-server.js';
-import { epochZxid } from '#29-zab/quorum-packets.js';
+import type { SessionTimeout } from '#29-zab/packet-codec.js';
+import { epochZxid, type RequestPacket, type RevalidatePacket } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import { Summary } from '#runtime/summary.js';
 
@@ -32,23 +41,21 @@ export interface Proposal extends LoggedTxn {
   readonly request: Request;
 }
 
-/** Those who are sent what happens. */
+/** The learners to which the leader broadcasts. */
 export interface LearnerSet {
-  /** Those who log what is proposed. */
   sendToFollowers(packet: Buffer): void;
-  /** Those who only hear what is committed. */
   sendToObservers(packet: Buffer): void;
   readonly counts: LearnerCounts;
-  /** Those who log what is proposed, and have made the leader's history their own. */
+  /** The followers that have acknowledged NEWLEADER. */
   readonly syncedFollowerIds: ReadonlySet<ServerId>;
   readonly syncedObservers: readonly LearnerStats[];
 }
 
-/** How many have made the leader's history their own. */
+/** How many learners have acknowledged NEWLEADER. */
 export interface LearnerCounts {
-  /** Those that vote … */
+  /** Followers with a vote. */
   readonly followers: number;
-  /** … and those that log what is proposed, though nobody counts on them. */
+  /** Followers that log proposals but do not count toward a quorum. */
   readonly nonVotingFollowers: number;
   readonly observers: number;
 }
@@ -59,22 +66,24 @@ export interface LeaderZooKeeperServerDependencies {
   readonly learners: LearnerSet;
   /** The time up to which the learners have reported the activity of their clients. */
   readonly expiryHorizonMs: (nowMs: number) => number;
-  /** Called when the epoch has no number left for another transaction: the next leader begins with new ones. */
+  /** Called when the epoch has run out of zxids. The next leader starts a new epoch. */
   readonly stepDown: (reason: string) => void;
-  /** Called when nothing can be acknowledged any more. */
+  /** Called when the server can no longer acknowledge writes. */
   readonly onFailure: (error: unknown) => void;
 }
 
 export class LeaderZooKeeperServer {
   readonly zkServer: ZooKeeperServer;
   readonly proposals: Proposals<Proposal>;
-  /** Set when the server is made. */
+  /** Set while `zkServer` is being constructed. */
   chain!: PrimaryChain;
   lastProposedZxid = NO_ZXID;
   /** The size of the proposals that are not committed yet. */
   outstandingBytes = 0;
   private readonly dependencies: LeaderZooKeeperServerDependencies;
-  private readonly reconfig: ReconfigCoordinator;
+  /** Null unless `reconfigEnabled` is set. */
+  private readonly reconfig: ReconfigCoordinator | null;
+  private lastCommittedZxid = NO_ZXID;
   private reconfigGate: ReconfigGate | null = null;
   private readonly log: MemberLog;
   private finalProcessor!: RequestProcessor;
@@ -89,10 +98,12 @@ export class LeaderZooKeeperServer {
     this.dependencies = dependencies;
     this.startedMs = member.world.clock.monotonicMs();
     this.ackLatencies = new AckLatencyTracker(member.world.clock);
-    this.reconfig = new ReconfigCoordinator(member, () => learners.syncedFollowerIds);
+    this.reconfig = member.quorumConfig.reconfigEnabled
+      ? new ReconfigCoordinator(member, () => learners.syncedFollowerIds)
+      : null;
     this.proposals = new Proposals(member, epoch, {
-      sendToFollowers: (packet) => learners.sendToFollowers(this.reconfig.withActivation(packet)),
-      sendToObservers: (packet) => learners.sendToObservers(this.reconfig.withActivation(packet)),
+      sendToFollowers: (packet) => learners.sendToFollowers(this.reconfig?.withActivation(packet) ?? packet),
+      sendToObservers: (packet) => learners.sendToObservers(this.reconfig?.withActivation(packet) ?? packet),
       // Without the request, which a slow disk would keep in memory long after its commit.
       log: ({ zxid, bytes }) => this.log.add({ zxid, bytes }),
       apply: (proposal) => this.apply(proposal),
@@ -100,31 +111,74 @@ export class LeaderZooKeeperServer {
     this.zkServer = createQuorumZooKeeperServer(member, (owner) => this.setupRequestProcessors(owner), onFailure);
     this.log = new MemberLog(member, member.serverConfig, {
       onLogged: ({ zxid }) => this.processAck(member.id, zxid),
-      batchDone: () => this.zkServer.onBatchDone(),
+      onBatchDone: () => this.zkServer.onBatchDone(),
       onFailure,
     });
   }
 
-  /** A server has a transaction on disk, and all before it. */
+  /** Passes a write that a learner has forwarded to the request processors. */
+  submitLearnerRequest(learnerId: ServerId, packet: RequestPacket): void {
+    this.chain.submit({
+      requester: null,
+      identities: packet.identities ?? [],
+      xid: packet.xid,
+      owner: learnerId,
+      raw: null,
+      receivedMs: this.dependencies.member.world.clock.monotonicMs(),
+      largeBytes: 0,
+      awaitsCommit: true,
+      txn: null,
+      ...this.decodeLearnerRequest(learnerId, packet),
+    });
+  }
+
+  /** A server has logged a transaction and all earlier ones. */
   processAck(id: ServerId, ackedZxid: Zxid): void {
     this.ackLatencies.onAck(id, ackedZxid);
-    this.reconfig.processAck(id, ackedZxid);
+    this.reconfig?.processAck(id, ackedZxid);
     this.proposals.processAck(id, ackedZxid);
   }
 
   /** Answers a `sync`: calls back when every write that came before it is committed. */
   readBarrier(callback: () => void): void {
-    if (this.reconfigGate) this.reconfigGate.runInOrder(() => this.proposals.readBarrier(callback));
-    else this.proposals.readBarrier(callback);
+    const startBarrier = (): void => {
+      const barrierZxid = this.lastProposedZxid;
+      this.proposals.readBarrier(() => {
+        invariant('sync-is-answered-between-earlier-and-later-commits', this.lastCommittedZxid === barrierZxid);
+        callback();
+      });
+    };
+    if (this.reconfigGate) this.reconfigGate.runInOrder(startBarrier);
+    else startBarrier();
   }
 
-  /** The connection to a server has ended. */
+  /** Extends the sessions that a learner reports as active. */
+  touchSessions(activeSessions: Iterable<SessionTimeout>): void {
+    const { sessions } = this.chain;
+    for (const { id, timeoutMs } of activeSessions) {
+      const session = sessions.get(id);
+      if (!session) continue;
+      session.timeoutMs = timeoutMs;
+      sessions.touch(session);
+    }
+  }
+
+  /** Moves a session to the learner to which its client has reconnected. @returns whether the session is still open */
+  revalidateSession(learnerId: ServerId, { sessionId, timeoutMs }: RevalidatePacket): boolean {
+    this.dependencies.member.metrics.sessionsRevalidated++;
+    const session = this.chain.findSession(sessionId);
+    if (session === undefined || session.isClosing) return false;
+    this.chain.onSessionMoved(session, timeoutMs, learnerId);
+    return true;
+  }
+
+  /** A learner has disconnected. */
   removeLearner(id: ServerId): void {
     this.ackLatencies.removeServer(id);
     this.proposals.removeLearner(id);
   }
 
-  /** Why this server's disk can't keep up with the ensemble; null while it does. */
+  /** Why this server's disk cannot keep up with the ensemble; null while it does. */
   get logStallReason(): string | null {
     return this.log.stallReason(this.outstandingBytes);
   }
@@ -138,14 +192,16 @@ export class LeaderZooKeeperServer {
 
   private setupRequestProcessors(owner: ChainOwner): PrimaryChain {
     const { member, epoch, expiryHorizonMs, onFailure } = this.dependencies;
-    const { world, serverConfig: settings, database, id: serverId, quorumConfig } = member;
-    // A snapshot that was restored has taken the first number.
+    const { world, serverConfig: settings, database, id: serverId } = member;
+    // A restored snapshot has taken the first zxid of the epoch.
     const lastZxid = member.restore ? database.lastLoggedZxid : epochZxid(epoch);
-    const reconfigure: PrimaryChainDependencies['reconfigure'] = (request, zxid) =>
-      this.reconfig.prepare(request, zxid, this.reconfigGate?.diskError);
-    const beforePrep = (prep: RequestProcessor): RequestProcessor => {
-      this.reconfigGate = new ReconfigGate(member, prep, onFailure);
-      return this.reconfigGate;
+    const { reconfig } = this;
+    const reconfigHooks: Partial<PrimaryChainDependencies> | null = reconfig && {
+      reconfigure: (request, zxid) => reconfig.prepare(request, zxid, this.reconfigGate?.diskError),
+      beforePrep: (prep) => {
+        this.reconfigGate = new ReconfigGate(member, prep, onFailure);
+        return this.reconfigGate;
+      },
     };
     const next = (finalProcessor: RequestProcessor): RequestProcessor => {
       this.finalProcessor = finalProcessor;
@@ -164,9 +220,34 @@ export class LeaderZooKeeperServer {
       report: () => this.report(),
       expiryHorizonMs,
       readBarrier: (callback) => this.readBarrier(callback),
-      ...(quorumConfig.reconfigEnabled && { reconfigure, beforePrep }),
+      ...reconfigHooks,
     });
     return this.chain;
+  }
+
+  private decodeLearnerRequest(
+    owner: ServerId,
+    { sessionId: id, opcode, body }: RequestPacket,
+  ): Pick<Request, 'session' | 'operation' | 'record'> {
+    const { sessions } = this.chain;
+    const archive = new BinaryInputArchive(body, 0, body.length, body.length);
+    if (opcode === OpCode.createSession) {
+      const session = sessions.track(id, archive.readInt());
+      session.owner = owner;
+      return { session, operation: createSession, record: null };
+    }
+    const session = sessions.get(id) ?? { id, timeoutMs: 0, isClosing: !this.isForeignLocalSession(id), owner };
+    if (opcode === OpCode.closeSession) return { session, operation: closeSession, record: null };
+    const decoded = decodeRequest(opcode, archive);
+    // An unknown operation still needs a transaction, because the learner waits for one before it continues.
+    if (decoded?.operation.kind !== 'write') return { session, operation: unimplementedWrite, record: null };
+    return { session, ...decoded };
+  }
+
+  /** A local session of another server is open although the leader does not track it. */
+  private isForeignLocalSession(id: SessionId): boolean {
+    const { id: leaderId, quorumConfig } = this.dependencies.member;
+    return quorumConfig.localSessionsEnabled && serverIdOf(id) !== Number(BigInt.asUintN(8, leaderId));
   }
 
   /** @apache server.quorum.LeaderZooKeeperServer#dumpMonitorValues */
@@ -207,12 +288,12 @@ export class LeaderZooKeeperServer {
 
   private propose(request: Request): void {
     const { txn } = request;
-    if (txn === null) throw new Error('a leader proposes transactions only');
+    invariant('only-transactions-are-proposed', txn !== null);
     const bytes = encodeTransaction(txn);
     this.ackLatencies.onProposal(txn.header.zxid);
     this.outstandingBytes += bytes.length;
     if (!this.proposals.propose({ zxid: txn.header.zxid, bytes, request })) {
-      this.dependencies.stepDown(`epoch ${this.dependencies.epoch} has no numbers left for transactions`);
+      this.dependencies.stepDown(`epoch ${this.dependencies.epoch} has run out of zxids`);
       return;
     }
     this.lastProposedZxid = txn.header.zxid;
@@ -221,11 +302,13 @@ export class LeaderZooKeeperServer {
   }
 
   private apply(proposal: Proposal): void {
+    invariant('commits-are-consecutive', this.commitCount === 0 || proposal.zxid === this.lastCommittedZxid + 1n);
+    this.lastCommittedZxid = proposal.zxid;
     this.commitCount++;
     this.outstandingBytes -= proposal.bytes.length;
     this.ackLatencies.onCommit(proposal.zxid);
     this.dependencies.member.database.committedLog.add(proposal);
-    this.reconfig.onCommit(proposal.zxid);
+    this.reconfig?.onCommit(proposal.zxid);
     this.finalProcessor.process(proposal.request);
   }
 }

@@ -1,22 +1,28 @@
 /**
- * To lead: waits for a quorum, begins an epoch with it, then serves as long as a quorum follows.
+ * The leader role. An elected server takes a quorum through Zab's three phases:
  *
- * A leader that loses its quorum steps down by itself, without being told: the others can't reach it, and may have another
- * one by now.
+ *     discovery         agree on a new epoch, and check that no member of the quorum has a more recent history
+ *     synchronization   wait until the quorum has persisted the leader's history
+ *     broadcast         serve clients, and replicate their writes for as long as a quorum follows
+ *
+ * This file is the leader's own part. One `LearnerHandler` per connection exchanges the packets of the first two phases,
+ * and `LeaderZooKeeperServer` processes the requests of the third.
+ *
+ * A leader that loses its quorum steps down on its own: the others cannot reach it, and may already have a new leader.
  *
  * @apache server.quorum.Leader
  */
+import { invariant } from '#00-introduction/invariant.js';
 import type { Listener, Timer } from '#00-introduction/world.js';
-import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import { NO_ZXID } from '#06-network-protocol/ids.js';
+import { OpCode } from '#06-network-protocol/opcodes.js';
 import { QuorumOracleMaj } from '#14-leader-election/quorum-oracle-maj.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { AckQuorumCheck } from '#17-leader/health/ack-quorum-check.js';
-import { LeaderZooKeeperServer, type Proposal } from '#17-leader/leader-zookeeper-server.js';
+import { LeaderZooKeeperServer } from '#17-leader/leader-zookeeper-server.js';
 import { listenForLearners } from '#17-leader/learner-cnx-acceptor.js';
-import type { LearnerHandler, LearnerMaster } from '#17-leader/learner-handler.js';
-import { type LearnerLink, LearnerPacketProcessor } from '#17-leader/learner-packet-processor.js';
+import type { LearnerHandler, LearnerLink, LearnerMaster } from '#17-leader/learner-handler.js';
 import { LearnerRegistry } from '#17-leader/learner-registry.js';
 import { PING_ROUNDS_PER_TICK, PingRounds } from '#17-leader/ping-rounds.js';
 import { lastUsedEpoch, versionInitialConfiguration } from '#17-leader/reconfig/reconfig-coordinator.js';
@@ -24,32 +30,42 @@ import { CONNECT_RETRY_WINDOW_MS } from '#18-follower/leader-connector.js';
 import { hasSameQuorumAddresses } from '#25-production-ensemble/membership.js';
 import type { EnsembleMember, Role } from '#29-zab/member/ensemble-member.js';
 import { NewEpoch } from '#29-zab/new-epoch.js';
-import { encodePacket, PacketType } from '#29-zab/quorum-packets.js';
+import { decodeSessions, encodePacket, encodeRevalidateResult, unexpectedPacket } from '#29-zab/packet-codec.js';
+import {
+  type AckEpochPacket,
+  type LearnerInfoPacket,
+  type LearnerPacket,
+  PacketType,
+  type ZabPhase,
+} from '#29-zab/quorum-packets.js';
 
-/** What exists only while the leader serves clients. */
+/** The state that is created for the broadcast phase. */
 interface BroadcastState {
   readonly server: LeaderZooKeeperServer;
-  readonly packetProcessor: LearnerPacketProcessor;
   readonly pingRounds: PingRounds;
 }
 
 export class Leader implements Role, LearnerMaster {
   readonly member: EnsembleMember;
   readonly newEpoch: NewEpoch;
-  /** Settles when the leader serves clients. */
+  /** Resolves when the broadcast phase starts. */
   readonly serving: Promise<void>;
   readonly restored: Promise<void> | null;
-  private readonly stopped: Promise<void>;
+  /** Only ever advances. The role can end in any phase. */
+  private phase: ZabPhase | 'ended' = 'discovery';
+  /** Null before the broadcast phase. */
+  private broadcast: BroadcastState | null = null;
+  /** Resolves when the leader stops or steps down, and rejects when it fails. */
+  private readonly ended: Promise<void>;
   private readonly learners: LearnerRegistry;
   private readonly ackQuorumCheck: AckQuorumCheck;
-  /** By which it listens for them. */
+  /** The configuration that determined the addresses on which this leader listens. */
   private readonly initialConfiguration: QuorumVerifier;
-  private broadcast: BroadcastState | null = null;
-  private isStopped = false;
+  /** The `initLimit` deadline before the broadcast phase, and the next quorum check during it. */
   private timer: Timer | null = null;
   private resolveRestored!: () => void;
   private resolveServing!: () => void;
-  private shutdown!: () => void;
+  private resolveEnded!: () => void;
   private fail!: (error: unknown) => void;
 
   constructor(member: EnsembleMember) {
@@ -72,42 +88,75 @@ export class Leader implements Role, LearnerMaster {
       new Promise((resolve) => {
         this.resolveRestored = resolve;
       });
-    this.stopped = new Promise((resolve, reject) => {
-      this.shutdown = resolve;
+    this.ended = new Promise((resolve, reject) => {
+      this.resolveEnded = resolve;
       this.fail = reject;
     });
-    // It may fail when nobody waits for it any more.
-    this.stopped.catch(() => {});
+    // A failure may be reported while `run` is not awaiting this promise.
+    this.ended.catch(() => {});
   }
 
-  // --------------------------------------------------------------------------------------- life cycle
+  // --------------------------------------------------------------------------------------------------- life cycle
 
   async run(): Promise<void> {
     const { member } = this;
     // A configuration that was learned during the election must be durable before this server begins an epoch under it.
     if (member.configurationStore.pending) await member.configurationStore.pending;
-    // Before others can come: they alone may be a quorum, and would decide on an epoch that is too early.
+    // The leader counts itself before it listens. Otherwise the learners alone could form a quorum and pick too low an epoch.
     const proposedEpoch = this.newEpoch.getEpochToPropose(member.id, lastUsedEpoch(member));
     proposedEpoch.catch(() => {});
     const listeners = await this.listen();
     try {
-      await Promise.race([this.stopped, this.lead(proposedEpoch)]);
-      await this.stopped;
+      await Promise.race([this.ended, this.lead(proposedEpoch)]);
+      await this.ended;
     } finally {
-      this.isStopped = true;
-      this.timer?.cancel();
-      this.broadcast?.server.stop();
-      this.learners.close('is not led from here any more');
-      await Promise.all(listeners.map((listener) => listener.close()));
-      if (member.restore) await member.restore.abort('This server has ceased to lead');
-      await member.database.applyUncommitted(this.outstandingProposals);
-      member.epochs.advanceToZxid(member.database.lastLoggedZxid);
+      await this.shutdown(listeners);
     }
   }
 
   stop(): void {
-    this.shutdown();
+    this.resolveEnded();
   }
+
+  /** Resolves when the broadcast phase has started, or the role has ended before it. @throws {DiskError} (as a rejection) */
+  private async lead(proposedEpoch: Promise<bigint>): Promise<void> {
+    this.enforceInitLimit(this.member.world.clock.monotonicMs());
+    const epoch = await this.discover(proposedEpoch);
+    if (!this.advance('discovery', 'synchronization')) return;
+    await this.synchronize(epoch);
+    if (!this.advance('synchronization', 'broadcast')) return;
+    this.startBroadcast(epoch);
+  }
+
+  /** @returns false if the role has ended in the meantime */
+  private advance(from: ZabPhase, to: ZabPhase): boolean {
+    if (this.phase === 'ended') return false;
+    invariant('leader-phases-advance-in-order', this.phase === from);
+    this.phase = to;
+    return true;
+  }
+
+  private stepDown(reason: string): void {
+    if (this.phase === 'ended') return;
+    this.phase = 'ended';
+    this.member.world.log.warn(`stepping down as leader: ${reason}`);
+    this.resolveEnded();
+  }
+
+  private async shutdown(listeners: readonly Listener[]): Promise<void> {
+    const { database, epochs, restore } = this.member;
+    this.phase = 'ended';
+    this.timer?.cancel();
+    this.broadcast?.server.stop();
+    this.learners.close('has lost its leader');
+    await Promise.all(listeners.map((listener) => listener.close()));
+    if (restore) await restore.abort('This server is no longer the leader');
+    // Logged proposals are part of this server's history, and the next leader decides whether they survive.
+    await database.applyUncommitted(this.broadcast?.server.proposals.outstandingProposals ?? []);
+    epochs.advanceToZxid(database.lastLoggedZxid);
+  }
+
+  // -------------------------------------------------------------------------------- discovery and synchronization
 
   /** @throws {NetworkError} (as a rejection) */
   private async listen(): Promise<Listener[]> {
@@ -115,45 +164,64 @@ export class Leader implements Role, LearnerMaster {
       return await listenForLearners(this.member, (connection) => this.learners.accept(connection));
     } catch (error) {
       // As a candidate, this server would win the next election too. It sits out until its followers have held one.
-      const timer = this.member.world.clock.schedule(2 * CONNECT_RETRY_WINDOW_MS, () => this.shutdown());
-      await this.stopped.finally(() => timer.cancel());
+      const timer = this.member.world.clock.schedule(2 * CONNECT_RETRY_WINDOW_MS, () => this.stop());
+      await this.ended.finally(() => timer.cancel());
       throw error;
     }
   }
 
-  private stepDown(reason: string): void {
-    if (this.isStopped) return;
-    this.isStopped = true;
-    this.member.world.log.warn(`no longer leading: ${reason}`);
-    this.shutdown();
-  }
-
-  /**
-   * @param proposedEpoch gives the new epoch
-   * @throws {DiskError} (as a rejection)
-   */
-  private async lead(proposedEpoch: Promise<bigint>): Promise<void> {
-    const { member, newEpoch } = this;
-    const { clock, log } = member.world;
-    this.enforceInitLimit(clock.monotonicMs());
+  /** @returns the new epoch, once a quorum has accepted it */
+  private async discover(proposedEpoch: Promise<bigint>): Promise<bigint> {
+    const { member } = this;
     const stateSummary = { epoch: member.epochs.current, zxid: member.database.lastLoggedZxid };
     const epoch = await proposedEpoch;
     versionInitialConfiguration(member, epoch);
-    if (member.configurationStore.pending) {
-      await member.configurationStore.pending;
-      if (this.isStopped) return;
-    }
-    await newEpoch.waitForEpochAck(member.id, stateSummary);
-    if (member.restore && !this.isStopped) {
-      await member.restore.install(member.database, epoch);
-      if (this.isStopped) return;
+    if (member.configurationStore.pending) await member.configurationStore.pending;
+    if (this.phase !== 'ended') await this.newEpoch.waitForEpochAck(member.id, stateSummary);
+    return epoch;
+  }
+
+  /** Resolves once a quorum has acknowledged NEWLEADER. */
+  private async synchronize(epoch: bigint): Promise<void> {
+    const { id, database, restore } = this.member;
+    if (restore) {
+      await restore.install(database, epoch);
+      if (this.phase === 'ended') return;
       this.resolveRestored();
     }
-    await newEpoch.waitForNewLeaderAck(member.id);
-    if (this.isStopped) return;
+    await this.newEpoch.waitForNewLeaderAck(id);
+  }
+
+  /** Steps down when no quorum has formed within `initLimit`. The time starts over while a follower is receiving data. */
+  private enforceInitLimit(sinceMs: number): void {
+    const { world, quorumConfig, serverConfig } = this.member;
+    const remainingMs = sinceMs + quorumConfig.initLimitTicks * serverConfig.tickTimeMs - world.clock.monotonicMs();
+    this.timer = world.clock.schedule(Math.max(0, remainingMs), () => {
+      const { lastFollowerTransferMs } = this.learners;
+      if (lastFollowerTransferMs > sinceMs) this.enforceInitLimit(lastFollowerTransferMs);
+      else this.stepDown(`no quorum has synchronized within initLimit (${quorumConfig.initLimitTicks} ticks)`);
+    });
+  }
+
+  registerLearner(learner: LearnerHandler, id: ServerId | null): ServerId {
+    return this.learners.register(learner, id);
+  }
+
+  startForwarding(learner: LearnerHandler): void {
+    this.learners.startForwarding(learner);
+    if (!learner.isFollower) return;
+    this.broadcast?.server.proposals.sendOutstandingProposals((packet) => learner.channel.send(packet));
+  }
+
+  // ---------------------------------------------------------------------------------------------------- broadcast
+
+  private startBroadcast(epoch: bigint): void {
+    const { member } = this;
+    const { clock, log } = member.world;
+    invariant('leader-broadcasts-in-its-current-epoch', member.epochs.current === epoch);
     member.restore?.commit();
     this.timer?.cancel();
-    // What an earlier leader had proposed: a quorum of it knows now, and one of the configuration before it.
+    // A joint quorum has acknowledged NEWLEADER, which commits any reconfiguration that an earlier leader left pending.
     const { proposed } = member.membership;
     if (member.quorumConfig.reconfigEnabled && proposed !== null) member.membership.activate(proposed);
     const pingRounds = new PingRounds(member.serverConfig.tickTimeMs, clock.monotonicMs());
@@ -165,76 +233,48 @@ export class Leader implements Role, LearnerMaster {
       stepDown: (reason) => this.stepDown(reason),
       onFailure: (error) => this.fail(error),
     });
-    this.broadcast = { server, packetProcessor: new LearnerPacketProcessor(server, member), pingRounds };
+    this.broadcast = { server, pingRounds };
     member.onEpochEstablished(epoch);
     server.zkServer.start();
     log.info(`serving clients as the leader, in epoch ${epoch}`);
     this.resolveServing();
-    this.checkQuorum();
+    this.checkQuorum(this.broadcast);
   }
 
-  /** Steps down when no quorum has formed within `initLimit`. The time starts over while a follower is receiving data. */
-  private enforceInitLimit(sinceMs: number): void {
-    const { world, quorumConfig, serverConfig } = this.member;
-    const remainingMs = sinceMs + quorumConfig.initLimitTicks * serverConfig.tickTimeMs - world.clock.monotonicMs();
-    this.timer = world.clock.schedule(Math.max(0, remainingMs), () => {
-      const { lastFollowerTransferMs } = this.learners;
-      if (lastFollowerTransferMs > sinceMs) this.enforceInitLimit(lastFollowerTransferMs);
-      else this.stepDown(`no quorum has followed within ${quorumConfig.initLimitTicks} ticks`);
-    });
-  }
-
-  private get outstandingProposals(): readonly Proposal[] {
-    return this.broadcast?.server.proposals.outstandingProposals ?? [];
-  }
-
-  /** Each half tick says that this server lives, and looks whether enough others do. */
-  private checkQuorum(): void {
-    const { id, world, serverConfig, verifier, membership } = this.member;
-    if (this.isStopped || this.broadcast === null) return;
-    this.learners.disconnectLaggingFollowers(this.broadcast.server.lastProposedZxid);
-    this.broadcast.pingRounds.startRound(world.clock.monotonicMs());
-    this.learners.ping(encodePacket(PacketType.ping, this.broadcast.server.proposals.pingZxid));
-    const syncedIds = new Set([id, ...this.learners.syncedIds]);
-    const { committed } = membership;
-    if (committed instanceof QuorumOracleMaj) {
-      committed.onFollowerCountChange(syncedIds.size - 1);
-      // What waits for a follower that is gone needs no word of it, if the oracle says so.
-      this.broadcast.server.proposals.processAck(id, NO_ZXID);
+  /**
+   * Handles a packet from a learner.
+   * @throws {ChannelError | ArchiveError} if the packet is malformed or belongs to an earlier phase
+   * @apache server.quorum.LearnerHandler#run
+   */
+  processPacket(learner: LearnerLink, packet: LearnerPacket): void {
+    invariant('leader-processes-packets-only-after-synchronization', this.broadcast !== null);
+    const { server, pingRounds } = this.broadcast;
+    switch (packet.type) {
+      case PacketType.request:
+        if (packet.opcode === OpCode.sync)
+          server.readBarrier(() => learner.send(encodePacket({ type: PacketType.sync })));
+        else server.submitLearnerRequest(learner.id, packet);
+        return;
+      case PacketType.ack:
+        server.processAck(learner.id, packet.zxid);
+        return;
+      case PacketType.ping:
+        server.touchSessions(decodeSessions(packet.sessions));
+        server.proposals.onPingReply(learner.id, packet.zxid);
+        pingRounds.onPingReply(learner.id);
+        return;
+      case PacketType.revalidate: {
+        const isOpen = server.revalidateSession(learner.id, packet);
+        const result = encodeRevalidateResult({ sessionId: packet.sessionId, isOpen });
+        learner.send(encodePacket({ type: PacketType.revalidate, result }));
+        return;
+      }
+      default:
+        throw unexpectedPacket(packet satisfies LearnerInfoPacket | AckEpochPacket);
     }
-    const blockedReason = this.ackQuorumCheck.check(syncedIds, this.learners.syncedFollowerIds);
-    // Nobody else can take over, and nobody's leaving would end its time.
-    if (
-      committed.votingMembers.size === 1 &&
-      committed.votingMembers.has(id) &&
-      !hasSameQuorumAddresses(id, this.initialConfiguration, committed)
-    ) {
-      this.stepDown('it has another address now');
-    } else if (blockedReason !== null) {
-      this.stepDown(blockedReason);
-    } else if (verifier.containsQuorum(syncedIds)) {
-      this.timer = world.clock.schedule(serverConfig.tickTimeMs / PING_ROUNDS_PER_TICK, () => this.checkQuorum());
-    } else this.stepDown(`only the servers ${[...syncedIds].join(', ')} are left, which are no quorum`);
   }
 
-  // ---------------------------------------------------------------------------------------- learners
-
-  registerLearner(learner: LearnerHandler, id: ServerId | null): ServerId {
-    return this.learners.register(learner, id);
-  }
-
-  startForwarding(learner: LearnerHandler): void {
-    this.learners.startForwarding(learner);
-    if (learner.isFollower)
-      this.broadcast?.server.proposals.sendOutstandingProposals((packet) => learner.channel.send(packet));
-  }
-
-  processPacket(learner: LearnerLink, packet: QuorumPacket): void {
-    this.broadcast?.packetProcessor.processPacket(learner, packet);
-    if (packet.type === PacketType.ping) this.broadcast?.pingRounds.onPingReply(learner.id);
-  }
-
-  batchDone(): void {
+  onBatchDone(): void {
     if (this.broadcast === null) return;
     this.broadcast.server.zkServer.onBatchDone();
     // Stepping down helps only if the followers can go on without this server's disk.
@@ -245,5 +285,38 @@ export class Leader implements Role, LearnerMaster {
 
   get outstandingBytes(): number {
     return this.broadcast?.server.outstandingBytes ?? 0;
+  }
+
+  /** Runs twice per tick: pings the learners, and steps down unless a quorum of them is still connected. */
+  private checkQuorum(broadcast: BroadcastState): void {
+    if (this.phase !== 'broadcast') return;
+    const { id, world, serverConfig, verifier, membership } = this.member;
+    const { server, pingRounds } = broadcast;
+    this.learners.disconnectLaggingFollowers(server.lastProposedZxid);
+    pingRounds.startRound(world.clock.monotonicMs());
+    this.learners.ping(server.proposals.pingZxid);
+    const syncedIds = new Set([id, ...this.learners.syncedIds]);
+    if (membership.committed instanceof QuorumOracleMaj) {
+      membership.committed.onFollowerCountChange(syncedIds.size - 1);
+      // If the oracle agrees, proposals that were waiting for a lost follower can commit without it.
+      server.proposals.processAck(id, NO_ZXID);
+    }
+    const blockedReason = this.ackQuorumCheck.check(syncedIds, this.learners.syncedFollowerIds);
+    if (this.isSoleVoterAtNewAddress()) this.stepDown('its quorum address has changed');
+    else if (blockedReason !== null) this.stepDown(blockedReason);
+    else if (!verifier.containsQuorum(syncedIds)) {
+      this.stepDown(`lost the quorum; the only synchronized servers are ${[...syncedIds].join(', ')}`);
+    } else {
+      const intervalMs = serverConfig.tickTimeMs / PING_ROUNDS_PER_TICK;
+      this.timer = world.clock.schedule(intervalMs, () => this.checkQuorum(broadcast));
+    }
+  }
+
+  /** The only voter never loses its quorum, so nothing else would make it listen on an address that a reconfig has given it. */
+  private isSoleVoterAtNewAddress(): boolean {
+    const { id, membership } = this.member;
+    const { committed } = membership;
+    const isSoleVoter = committed.votingMembers.size === 1 && committed.votingMembers.has(id);
+    return isSoleVoter && !hasSameQuorumAddresses(id, this.initialConfiguration, committed);
   }
 }

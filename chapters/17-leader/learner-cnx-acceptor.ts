@@ -1,11 +1,15 @@
-/** Where learners find a server that they can learn from. */
+/**
+ * Opens the ports on which a leader or an observer master accepts learners.
+ *
+ * @apache server.quorum.Leader.LearnerCnxAcceptor
+ */
 import type { Address, Connection, Listener } from '#00-introduction/world.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 
 /**
- * One of several addresses may belong to a network that is down; one that works is enough.
- * @param port default: that of the server line, where a leader is expected
- * @throws {NetworkError} (as a rejection) none works
+ * Listens on each of this server's quorum addresses. One is enough, since the others may be on a network that is down.
+ * @param port default: the quorum port in this server's line of the configuration
+ * @throws {NetworkError} (as a rejection) if it cannot listen on any address
  */
 export async function listenForLearners(
   member: EnsembleMember,

@@ -12,9 +12,10 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import { decodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
 import { receiveSnapshot } from '#16-leader-follower-sync/snapshot-stream.js';
 import { ChannelError, QuorumChannel } from '#29-zab/quorum-channel.js';
-import { encodeInt, encodeLearnerInfo, encodePacket, epochZxid, PacketType } from '#29-zab/quorum-packets.js';
+import { epochZxid, PacketType } from '#29-zab/quorum-packets.js';
 import { QUORUM_PORT, SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { createRequest } from '#testing/clients/requests.js';
+import { encodeInt, encodeLearnerInfo, encodeRawPacket } from '#testing/fixtures/raw-packets.js';
 import { proves } from '#testing/harness/proves.js';
 
 const EPOCH = 1n;
@@ -72,7 +73,7 @@ class ScriptedLearner {
   }
 
   say(type: number, number = NONE, data: Uint8Array | null = null, authinfo: Id[] | null = null): void {
-    this.channel.send(encodePacket(type, number, data, authinfo));
+    this.channel.send(encodeRawPacket(type, number, data, authinfo));
   }
 
   next(): Promise<QuorumPacket> {

@@ -1,78 +1,88 @@
 /**
- * The leader's side of the way that one learner goes: it comes, promises, catches up, and then takes part.
+ * The leader's connection to one learner, which it takes through Zab's three phases:
  *
- *     FOLLOWERINFO → LEADERINFO → ACKEPOCH → what it lacks, NEWLEADER → ACK → UPTODATE → PROPOSAL, COMMIT …
+ *     discovery         FOLLOWERINFO → LEADERINFO → ACKEPOCH
+ *     synchronization   DIFF, TRUNC or SNAP, the missing transactions, NEWLEADER → ACK
+ *     broadcast         UPTODATE, then every packet from the learner goes to `Leader.processPacket`
+ *
+ * Each learner has its own phase, because it may connect long after the leader has started to broadcast.
  *
  * @apache server.quorum.LearnerHandler
  */
 import { Buffer } from 'node:buffer';
+import { invariant } from '#00-introduction/invariant.js';
 import type { Connection } from '#00-introduction/world.js';
-import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
-import type { QuorumPacket } from '#05-jute/records/quorum.js';
-import { hex, type Zxid } from '#06-network-protocol/ids.js';
-import { type ServerId, serverId } from '#14-leader-election/server-id.js';
+import { hex, NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
+import type { ServerId } from '#14-leader-election/server-id.js';
 import { PROGRESS_INTERVAL_BYTES, withProgressRequest } from '#16-leader-follower-sync/sync-progress.js';
 import { syncFollower } from '#16-leader-follower-sync/synchronization.js';
 import { SyncLimitCheck } from '#17-leader/health/sync-limit-check.js';
-import type { LearnerLink } from '#17-leader/learner-packet-processor.js';
-import { epochOf } from '#29-zab/epochs.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { MAX_LAG_BYTES } from '#29-zab/member/member-log.js';
 import type { NewEpoch } from '#29-zab/new-epoch.js';
+import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/packet-codec.js';
 import { ChannelError, type QuorumChannel } from '#29-zab/quorum-channel.js';
-import { encodePacket, epochZxid, PacketType, PROTOCOL_VERSION } from '#29-zab/quorum-packets.js';
+import { epochZxid, type LearnerPacket, PacketType, PROTOCOL_VERSION, type ZabPhase } from '#29-zab/quorum-packets.js';
 import { approximateSnapshotBytes } from '#32-storage/snapshot-task.js';
 
 /**
- * Whom learners come to: the leader, or a follower that looks after observers.
+ * The server that learners connect to: the `Leader`, or an `ObserverMaster` on a follower.
  * @apache server.quorum.LearnerMaster
  */
 export interface LearnerMaster {
   readonly member: EnsembleMember;
   readonly newEpoch: Pick<NewEpoch, 'negotiateEpoch' | 'waitForNewLeaderAck'>;
-  /** Where the leader begins its epoch with a snapshot: settles when that is its history. */
+  /** If the leader starts its epoch by restoring a snapshot: resolves when that snapshot is its history. */
   readonly restored?: Promise<void> | null;
-  /** The learner has said who it is. @returns its number; one that has none is given one @throws {ChannelError} */
-  registerLearner(learner: LearnerHandler, id: ServerId | null): ServerId;
-  /**
-   * From now on it is sent all that happens; first what has been proposed already.
-   * @throws {ChannelError} too many are being brought up to date
-   */
-  startForwarding(learner: LearnerHandler): void;
-  /** Settles when clients are served here. */
+  /** Resolves when this server serves clients. */
   readonly serving: Promise<void>;
-  /** What a learner sends that takes part. */
-  processPacket(learner: LearnerLink, packet: QuorumPacket): void;
-  batchDone(): void;
   /** The size of the proposals that are not committed yet. A follower may be that far behind without lagging. */
   readonly outstandingBytes?: number;
+  /** Admits a learner that has identified itself. @returns its id, which is assigned if it has none @throws {ChannelError} */
+  registerLearner(learner: LearnerHandler, id: ServerId | null): ServerId;
+  /**
+   * Adds a learner to the broadcast, starting with the outstanding proposals.
+   * @throws {ChannelError} if too many learners are already synchronizing
+   */
+  startForwarding(learner: LearnerHandler): void;
+  /** Handles a packet in the broadcast phase. @throws {ChannelError} if it does not belong there */
+  processPacket(learner: LearnerLink, packet: LearnerPacket): void;
+  /** Called after the last packet that has arrived from a learner in this turn of the event loop. */
+  onBatchDone(): void;
 }
 
-/** What stands before a client's request when it is passed on. */
-const REQUEST_HEADER_BYTES = 64;
-/** Enough for a million sessions. */
+/** The sender of a packet, and the way to reply to it. */
+export interface LearnerLink {
+  readonly id: ServerId;
+  send(packet: Uint8Array): void;
+}
+
+/** An allowance for what a REQUEST adds to a client's request. */
+const REQUEST_OVERHEAD_BYTES = 64;
+/** Enough for a PING reply with a million sessions. */
 const MIN_PACKET_LIMIT_BYTES = 0x100_0000;
 
 export class LearnerHandler {
   readonly connection: Connection;
   readonly channel: QuorumChannel;
-  /** Whether it logs what is proposed, and says so; others are told of what is committed. */
-  isFollower = false;
-  /** It has made the leader's history its own. */
-  isSynced = false;
-  /** It gets the whole tree, not only what it lacks. */
-  needsSnapshot = false;
+  /** In wall-clock milliseconds. */
   readonly establishedMs: number;
-  /** Since it takes part, for those who look on (chapter 26). */
+  /** Whether the learner gets proposals and acknowledges them. An observer gets only committed transactions. */
+  isFollower = false;
+  /** Whether the learner is synchronized with SNAP rather than DIFF or TRUNC. */
+  needsSnapshot = false;
+  /** Counted in the broadcast phase, for monitoring (chapter 26). */
   packetsReceived = 0;
   requestsReceived = 0;
-  /** Of an observer: the last commit that it was told of. */
-  lastInformedZxid: QuorumPacket['zxid'] | null = null;
+  /** The last INFORM that an observer was sent. */
+  lastInformedZxid: Zxid | null = null;
   private readonly learnerMaster: LearnerMaster;
+  private currentPhase: ZabPhase = 'discovery';
+  private learnerId: ServerId | null = null;
   /** Whether the learner was asked for progress reports. */
   private expectsProgressReports = false;
-  private learnerId: ServerId | null = null;
-  /** Null for an observer, and until a follower has confirmed UPTODATE. */
+  private lastAckedZxid = NO_ZXID;
+  /** Null for an observer, and until a follower has acknowledged UPTODATE. */
   private syncLimitCheck: SyncLimitCheck | null = null;
 
   constructor(connection: Connection, channel: QuorumChannel, learnerMaster: LearnerMaster) {
@@ -82,56 +92,34 @@ export class LearnerHandler {
     this.establishedMs = learnerMaster.member.world.clock.wallMs();
   }
 
-  /** Null until it has introduced itself. */
+  /** Null until the learner has identified itself. */
   get id(): ServerId | null {
     return this.learnerId;
   }
 
-  /** @returns never settles well: rejects with the reason why the learner is gone @throws {ChannelError | DiskError} */
-  async run(): Promise<never> {
+  get phase(): ZabPhase {
+    return this.currentPhase;
+  }
+
+  /** Whether the learner has acknowledged NEWLEADER, and so has persisted the leader's history. */
+  get isSynced(): boolean {
+    return this.currentPhase === 'broadcast';
+  }
+
+  /** Never resolves. @throws {ChannelError | DiskError} (as a rejection) why the connection has ended */
+  async run(): Promise<void> {
     const { learnerMaster, channel } = this;
-    const { newEpoch, member } = learnerMaster;
-    const { quorumConfig, serverConfig } = member;
+    const { quorumConfig, serverConfig } = learnerMaster.member;
     channel.setReadTimeoutMs((quorumConfig.initLimitTicks + quorumConfig.syncLimitTicks) * serverConfig.tickTimeMs);
     const { id, acceptedEpoch } = await this.readLearnerInfo();
-    const { epoch, lastZxid } = await newEpoch.negotiateEpoch(this.handshakeChannel(), id, acceptedEpoch);
+    const { epoch, lastZxid } = await learnerMaster.newEpoch.negotiateEpoch(this.handshakeChannel(), id, acceptedEpoch);
+
+    this.currentPhase = 'synchronization';
     if (learnerMaster.restored) await learnerMaster.restored;
     await this.synchronize(epoch, lastZxid);
-    this.isSynced = true;
-    // Nobody waits for an observer. One that is too slow comes back, and gets what it lacks in one go.
-    channel.setMaxBacklogBytes(() => (this.isFollower ? this.maxBacklogBytes : quorumConfig.observerSizeLimitBytes));
-    await newEpoch.waitForNewLeaderAck(id);
-    await learnerMaster.serving;
-    channel.send(encodePacket(PacketType.upToDate));
-    channel.markTransfer();
-    // It passes on what its clients ask for, and with each ping the sessions that were heard of.
-    channel.setMaxPacketBytes(Math.max(serverConfig.juteMaxBufferBytes + REQUEST_HEADER_BYTES, MIN_PACKET_LIMIT_BYTES));
-    channel.setReadTimeoutMs(quorumConfig.syncLimitTicks * serverConfig.tickTimeMs);
-    const link: LearnerLink = { id, send: (packet) => channel.send(packet) };
-    await channel.readPackets(
-      (packet) => {
-        this.packetsReceived++;
-        if (packet.type === PacketType.request) this.requestsReceived++;
-        if (packet.type === PacketType.ack && this.isFollower) {
-          this.syncLimitCheck ??= new SyncLimitCheck(quorumConfig.syncLimitTicks);
-          this.syncLimitCheck.updateAck(packet.zxid);
-        }
-        learnerMaster.processPacket(link, packet);
-      },
-      () => learnerMaster.batchDone(),
-    );
-    throw new ChannelError('has said all');
-  }
 
-  /** To be called once per ping round. */
-  enforceSyncLimit(lastProposedZxid: Zxid): void {
-    const overdueZxid = this.syncLimitCheck?.check(lastProposedZxid) ?? null;
-    if (overdueZxid === null) return;
-    this.channel.close(`has not acknowledged proposal 0x${hex(overdueZxid)} within syncLimit; check its disk`);
-  }
-
-  private get maxBacklogBytes(): number {
-    return MAX_LAG_BYTES + (this.learnerMaster.outstandingBytes ?? 0);
+    this.currentPhase = 'broadcast';
+    await this.broadcast(id, epoch);
   }
 
   resetStats(): void {
@@ -141,27 +129,24 @@ export class LearnerHandler {
     this.lastInformedZxid = null;
   }
 
+  // ---------------------------------------------------------------------------------------------------- discovery
+
   private async readLearnerInfo(): Promise<{ id: ServerId; acceptedEpoch: bigint }> {
-    const { type, zxid, data } = await this.channel.readPacket();
-    if (type !== PacketType.followerInfo && type !== PacketType.observerInfo) {
-      throw new ChannelError(`has begun with a packet of type ${type}, not with who it is`);
+    const packet = decodePacket(await this.channel.readPacket(), 'learner');
+    if (packet.type !== PacketType.followerInfo && packet.type !== PacketType.observerInfo) {
+      throw unexpectedPacket(packet, PacketType.followerInfo, PacketType.observerInfo);
     }
-    this.isFollower = type === PacketType.followerInfo;
-    const archive = new BinaryInputArchive(data ?? Buffer.alloc(0));
-    const claimedId = archive.remainingBytes >= 8 ? serverId(archive.readLong()) : serverId(0n);
-    const protocolVersion = archive.remainingBytes >= 4 ? archive.readInt() : 0;
-    const configVersion = archive.remainingBytes >= 8 ? archive.readLong() : 0n;
-    if (data !== null && protocolVersion < PROTOCOL_VERSION) {
-      throw new ChannelError(
-        `speaks version 0x${protocolVersion.toString(16)} of the protocol, as servers before 3.4 do`,
-      );
+    const { acceptedEpoch, info } = packet;
+    this.isFollower = packet.type === PacketType.followerInfo;
+    if (info !== null && info.protocolVersion < PROTOCOL_VERSION) {
+      throw new ChannelError(`uses protocol version 0x${info.protocolVersion.toString(16)}, from before ZooKeeper 3.4`);
     }
-    const { latest } = this.learnerMaster.member.membership;
-    if (configVersion > latest.version) {
-      throw new ChannelError(`has a later configuration: version ${configVersion}, against ${latest.version}`);
+    const { version } = this.learnerMaster.member.membership.latest;
+    if (info !== null && info.configVersion > version) {
+      throw new ChannelError(`has a newer configuration: version ${info.configVersion}, this server has ${version}`);
     }
-    this.learnerId = this.learnerMaster.registerLearner(this, data === null ? null : claimedId);
-    return { id: this.learnerId, acceptedEpoch: epochOf(zxid) };
+    this.learnerId = this.learnerMaster.registerLearner(this, info?.serverId ?? null);
+    return { id: this.learnerId, acceptedEpoch };
   }
 
   /** The channel for LEADERINFO, which asks for progress reports unless there is too little data for one. */
@@ -176,33 +161,34 @@ export class LearnerHandler {
     };
   }
 
-  /** Settles when the learner has made the leader's history its own. */
-  private async synchronize(epoch: bigint, lastZxid: QuorumPacket['zxid']): Promise<void> {
+  // ---------------------------------------------------------------------------------------------- synchronization
+
+  /** Resolves when the learner has acknowledged NEWLEADER. */
+  private async synchronize(epoch: bigint, lastZxid: Zxid): Promise<void> {
     const { channel } = this;
-    const { member } = this.learnerMaster;
-    const { history } = member.database;
-    const { sent } = history.isReadyFor(lastZxid)
+    const { database, membership, world } = this.learnerMaster.member;
+    const { sent } = database.history.isReadyFor(lastZxid)
       ? this.startTransfer(lastZxid)
       : await this.startTransferFromLog(lastZxid);
-    // A tree holds parts of what is committed while it is being sent. That has to stand before NEWLEADER: from there on
-    // Apache's learners compare digests, and a tree that is ahead of its transactions has another one.
+    // A fuzzy snapshot contains parts of the transactions that commit while it is being sent. Those must precede
+    // NEWLEADER: from there on Apache's learners compare digests, and a tree that is ahead of its zxid would not match.
     await sent;
-    channel.send(encodePacket(PacketType.newLeader, epochZxid(epoch), Buffer.from(member.membership.latest.toText())));
+    channel.send(encodePacket({ type: PacketType.newLeader, epoch, configuration: membership.latest.toText() }));
     channel.markTransfer();
     for (;;) {
-      const { type, zxid } = await channel.readPacket();
-      if (type === PacketType.ping && this.expectsProgressReports) {
-        channel.lastTransferMs = member.world.clock.monotonicMs();
+      const packet = decodePacket(await channel.readPacket(), 'learner');
+      if (packet.type === PacketType.ping && this.expectsProgressReports) {
+        channel.lastTransferMs = world.clock.monotonicMs();
         continue;
       }
-      if (type !== PacketType.ack) throw new ChannelError(`has answered to a new leader with a packet of type ${type}`);
-      if (zxid === epochZxid(epoch)) return;
+      if (packet.type !== PacketType.ack) throw unexpectedPacket(packet, PacketType.ack);
+      if (packet.zxid === epochZxid(epoch)) return;
     }
   }
 
   private startTransferFromLog(lastZxid: Zxid): Promise<{ sent: Promise<void> }> {
     return this.learnerMaster.member.database.history.load(lastZxid, () => {
-      if (this.channel.isClosed) throw new ChannelError('has disconnected while the log was being read for it');
+      if (this.channel.isClosed) throw new ChannelError('closed the connection while the log was being read for it');
       return this.startTransfer(lastZxid);
     });
   }
@@ -218,11 +204,59 @@ export class LearnerHandler {
     // A larger snapshot takes longer to transfer, so more writes queue up behind it.
     const extraBacklogBytes = this.needsSnapshot ? approximateSnapshotBytes(member.database.tree) / 2 : 0;
     channel.setMaxBacklogBytes(() => this.maxBacklogBytes + extraBacklogBytes);
-    // Nobody waits for the tree if the learner is sent away now.
+    // If `startForwarding` turns the learner away, nothing awaits the snapshot.
     sent.catch(() => {});
-    // In the same turn, so that nothing is left out between the past and the present.
+    // In the same turn of the event loop, so that no transaction falls between the history and the broadcast.
     learnerMaster.startForwarding(this);
-    member.world.log.info(`server ${this.id} ${this.isFollower ? 'follows' : 'observes'}, and is sent ${description}`);
+    member.world.log.info(
+      `synchronizing ${this.isFollower ? 'follower' : 'observer'} ${this.id}: sending ${description}`,
+    );
     return { sent };
+  }
+
+  // ---------------------------------------------------------------------------------------------------- broadcast
+
+  /** Sends UPTODATE once the leader serves clients, and then processes the learner's packets until the connection ends. */
+  private async broadcast(id: ServerId, epoch: bigint): Promise<void> {
+    const { learnerMaster, channel } = this;
+    const { epochs, quorumConfig, serverConfig } = learnerMaster.member;
+    // No write waits for an observer. One that is too slow is disconnected, and catches up when it reconnects.
+    channel.setMaxBacklogBytes(() => (this.isFollower ? this.maxBacklogBytes : quorumConfig.observerSizeLimitBytes));
+    await learnerMaster.newEpoch.waitForNewLeaderAck(id);
+    await learnerMaster.serving;
+    invariant('learners-serve-only-in-an-established-epoch', epochs.current >= epoch);
+    channel.send(encodePacket({ type: PacketType.upToDate }));
+    channel.markTransfer();
+    // From here on, the learner forwards client requests and reports its active sessions.
+    channel.setMaxPacketBytes(
+      Math.max(serverConfig.juteMaxBufferBytes + REQUEST_OVERHEAD_BYTES, MIN_PACKET_LIMIT_BYTES),
+    );
+    channel.setReadTimeoutMs(quorumConfig.syncLimitTicks * serverConfig.tickTimeMs);
+    const link: LearnerLink = { id, send: (packet) => channel.send(packet) };
+    await channel.readPackets(
+      (record) => this.onPacket(link, decodePacket(record, 'learner')),
+      () => learnerMaster.onBatchDone(),
+    );
+  }
+
+  private onPacket(link: LearnerLink, packet: LearnerPacket): void {
+    this.packetsReceived++;
+    if (packet.type === PacketType.request) this.requestsReceived++;
+    if (packet.type === PacketType.ack && this.isFollower) {
+      this.syncLimitCheck ??= new SyncLimitCheck(this.learnerMaster.member.quorumConfig.syncLimitTicks);
+      if (packet.zxid > this.lastAckedZxid) this.lastAckedZxid = packet.zxid;
+    }
+    this.learnerMaster.processPacket(link, packet);
+  }
+
+  /** Disconnects a follower that has left a proposal unacknowledged for `syncLimit`. Call this once per ping round. */
+  enforceSyncLimit(lastProposedZxid: Zxid): void {
+    const overdueZxid = this.syncLimitCheck?.check(lastProposedZxid, this.lastAckedZxid) ?? null;
+    if (overdueZxid === null) return;
+    this.channel.close(`has not acknowledged proposal 0x${hex(overdueZxid)} within syncLimit; check its disk`);
+  }
+
+  private get maxBacklogBytes(): number {
+    return MAX_LAG_BYTES + (this.learnerMaster.outstandingBytes ?? 0);
   }
 }

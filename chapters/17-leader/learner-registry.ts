@@ -1,24 +1,31 @@
 /**
- * All who have come to a leader, or to a follower that looks after observers: from their first word until their connection
- * ends.
+ * The learners that are connected to a leader or an observer master, from the moment they connect until they
+ * disconnect.
+ *
+ * @apache server.quorum.Leader#learners, server.quorum.Leader#forwardingFollowers
  */
 import type { Buffer } from 'node:buffer';
+import { invariant } from '#00-introduction/invariant.js';
 import type { Connection } from '#00-introduction/world.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import { acceptClaim } from '#15-fast-leader-election/connections/peer-identity.js';
 import type { LearnerCounts, LearnerSet } from '#17-leader/leader-zookeeper-server.js';
 import { LearnerHandler, type LearnerMaster } from '#17-leader/learner-handler.js';
+import { encodePacket, peekRecord } from '#29-zab/packet-codec.js';
 import { ChannelError, QuorumChannel } from '#29-zab/quorum-channel.js';
-import { peekPacket } from '#29-zab/quorum-packets.js';
+import { PacketType } from '#29-zab/quorum-packets.js';
 
-/** Connections that have not said yet who they are; and learners that this configuration does not know. */
+/**
+ * The limit on connections that have not identified themselves, and separately on learners that are not in the
+ * configuration.
+ */
 const MAX_UNKNOWN_LEARNERS = 100;
 
 interface LearnerRegistryCallbacks {
-  /** A server is gone, and has not connected again. */
+  /** A learner has disconnected and has no newer connection. */
   onDisconnect(id: ServerId): void;
-  /** It is this server that can't go on. */
+  /** A handler failed because of this server, not because of its learner. */
   onFailure(error: unknown): void;
 }
 
@@ -26,7 +33,7 @@ export class LearnerRegistry implements LearnerSet {
   private readonly learnerMaster: LearnerMaster;
   private readonly callbacks: LearnerRegistryCallbacks;
   private readonly handlers = new Set<LearnerHandler>();
-  /** Those who are sent what happens. */
+  /** The learners that receive the broadcast, including those that are still synchronizing. */
   private readonly forwarding = new Set<LearnerHandler>();
   private lastAssignedId = serverId(0n);
   private isClosed = false;
@@ -46,27 +53,31 @@ export class LearnerRegistry implements LearnerSet {
     const learner = new LearnerHandler(connection, channel, this.learnerMaster);
     this.handlers.add(learner);
     learner.run().catch((error) => this.remove(learner, error));
-    // A server says at once who it is; who has said nothing for the longest time is none.
+    // A real server identifies itself immediately, so the oldest silent connection is the least likely to be one.
     const unidentified = [...this.handlers].filter(({ id }) => id === null);
-    if (unidentified.length > MAX_UNKNOWN_LEARNERS) unidentified[0]?.channel.close('has not said who it is');
+    if (unidentified.length > MAX_UNKNOWN_LEARNERS) unidentified[0]?.channel.close('did not identify itself');
   }
 
-  /** @throws {ChannelError} there are too many of its kind */
+  /**
+   * Admits a learner that has identified itself, and closes any older connection from the same server.
+   * @returns its id; a learner without one is assigned a negative id
+   * @throws {ChannelError} if its certificate does not match, or too many learners are not in the configuration
+   */
   register(learner: LearnerHandler, id: ServerId | null): ServerId {
     if (id === null) {
       this.lastAssignedId = serverId(this.lastAssignedId - 1n);
       return this.lastAssignedId;
     }
     if (!acceptClaim(learner.connection, id)) {
-      throw new ChannelError(`claims to be server ${id}, which its certificate does not name`);
+      throw new ChannelError(`claims to be server ${id}, but its certificate does not name that server`);
     }
     const { allMembers } = this.learnerMaster.member.verifier;
     const nonMembers = [...this.handlers].filter((other) => other.id !== null && !allMembers.has(other.id));
     if (!allMembers.has(id) && nonMembers.length >= MAX_UNKNOWN_LEARNERS) {
-      throw new ChannelError('is not in the configuration, as too many others');
+      throw new ChannelError('is not in the configuration, and too many such servers are already connected');
     }
     for (const other of this.handlers) {
-      if (other !== learner && other.id === id) other.channel.close('has connected again');
+      if (other !== learner && other.id === id) other.channel.close('opened a new connection');
     }
     return id;
   }
@@ -81,20 +92,21 @@ export class LearnerRegistry implements LearnerSet {
     if (this.isClosed) return;
     const label = id === null ? `a server at ${channel.remoteText}` : `server ${id}`;
     if (error instanceof ChannelError) {
-      this.learnerMaster.member.world.log.warn(`${label} is no longer with this server: it ${error.message}`);
+      this.learnerMaster.member.world.log.warn(`${label} is disconnected: it ${error.message}`);
     } else this.callbacks.onFailure(error);
   }
 
-  /** All of them have to go, and whoever comes after them. */
+  /** Disconnects all learners and refuses new ones. */
   close(reason: string): void {
     this.isClosed = true;
     for (const { channel } of this.handlers) channel.close(reason);
   }
 
-  // ------------------------------------------------------------------------------- what they are told
+  // --------------------------------------------------------------------------------------- broadcast
 
   /** Sends a PING to the learners that are synchronized. */
-  ping(packet: Uint8Array): void {
+  ping(zxid: Zxid): void {
+    const packet = encodePacket({ type: PacketType.ping, zxid });
     for (const { isSynced, channel } of this.handlers) if (isSynced) channel.send(packet);
   }
 
@@ -114,18 +126,21 @@ export class LearnerRegistry implements LearnerSet {
   }
 
   /**
-   * The quorum needs its followers, however many come at once; observers can come later.
-   * @throws {ChannelError} an observer, and too many servers are being brought up to date
+   * Adds a learner to the broadcast. Only observers are throttled, because the quorum needs every follower.
+   * @throws {ChannelError} if the learner is an observer and too many servers are already synchronizing
    * @apache server.quorum.LearnerSyncThrottler
    */
   startForwarding(learner: LearnerHandler): void {
+    invariant('forwarding-starts-during-synchronization', learner.phase === 'synchronization');
     const { maxConcurrentSnapSyncs, maxConcurrentDiffSyncs } = this.learnerMaster.member.quorumConfig;
     const limit = learner.needsSnapshot ? maxConcurrentSnapSyncs : maxConcurrentDiffSyncs;
     const syncing = [...this.forwarding].filter(
       ({ isSynced, needsSnapshot }) => !isSynced && needsSnapshot === learner.needsSnapshot,
     );
     if (!learner.isFollower && syncing.length >= limit) {
-      throw new ChannelError(`has to come again: ${syncing.length} others are being brought up to date`);
+      throw new ChannelError(
+        `must retry later: the limit of concurrent synchronizations is reached (${syncing.length} in progress)`,
+      );
     }
     this.forwarding.add(learner);
   }
@@ -139,7 +154,7 @@ export class LearnerRegistry implements LearnerSet {
     for (const learner of this.forwarding) {
       if (learner.isFollower) continue;
       learner.channel.send(packet);
-      zxid ??= peekPacket(packet).zxid;
+      zxid ??= peekRecord(packet).zxid;
       learner.lastInformedZxid = zxid;
     }
   }

@@ -1,15 +1,15 @@
 /**
- * What a leader has decided and not everybody may know yet: its side of the two phases (chapter 31). It proposes each
- * transaction to all; each logs it, and says so when it is on disk; when a quorum has said so, it is committed. Nobody can
- * refuse: what a leader proposes is decided already, and the question is only whether it will be remembered.
+ * The leader's side of Zab's broadcast, a two-phase commit without aborts (chapter 31). The leader proposes each
+ * transaction, every server logs it and acknowledges it, and the leader commits it once a quorum has. No server can
+ * refuse a proposal: the only question is whether it will be durable.
  *
- * A leader can't know by itself whether it still is one. The others may have given it up, have another one, and have
- * committed what it has never heard of. So before it says that somebody knows everything, it asks who follows.
+ * A leader cannot tell on its own whether it is still the leader. The others may have elected another one and committed
+ * writes that it has never seen. So before it answers a `sync`, it confirms that a quorum still follows it.
  *
  * Invariants:
  *
- * - Transactions are committed in their order, without a gap, and only when a quorum has them on disk.
- * - Who has asked is told before anything is committed that was proposed later.
+ * - Transactions are committed in zxid order, without gaps, and only after a quorum has logged them.
+ * - A `sync` is answered after all earlier proposals are committed, and before any later one is.
  *
  * @apache server.quorum.Leader#propose, server.quorum.Leader#tryToCommit, server.quorum.Leader#processSync
  */
@@ -18,48 +18,49 @@ import { NO_ZXID, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { epochOf } from '#29-zab/epochs.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import { encodePacket, epochZxid, PacketType } from '#29-zab/quorum-packets.js';
+import { encodePacket } from '#29-zab/packet-codec.js';
+import { epochZxid, PacketType } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import { Fifo } from '#runtime/fifo.js';
 
-/** What becomes of proposals. */
+/**
+ * The effects of proposing and committing. Packets are passed in encoded form, so that all learners share one encoding.
+ */
 export interface ProposalSink<P> {
-  /** To those who log what is proposed. */
   sendToFollowers(packet: Buffer): void;
-  /** To those who only hear what is committed. */
   sendToObservers(packet: Buffer): void;
-  /** Begins to write it to the log of this server, which acknowledges it when it is on disk, like any other. */
+  /** Starts writing it to this server's log. This server acknowledges it once it is durable, like any other server. */
   log(proposal: P): void;
-  /** It takes effect on this server, and who has asked for it is answered. */
+  /** Applies it on this server, and replies to the client if that is connected here. */
   apply(proposal: P): void;
 }
 
-/** Somebody wants to know everything that was ever acknowledged. */
+/** A `sync` that is waiting for its answer. */
 interface PendingSync {
-  /** Goes to the followers in place of a zxid. They send it back. */
+  /** Sent to the followers in the zxid field of a PING, which they echo. */
   readonly heartbeatId: Zxid;
-  /** What had been proposed last when it was asked. */
+  /** The last zxid that had been proposed when the `sync` arrived. */
   readonly barrierZxid: Zxid;
   readonly callback: () => void;
 }
 
-/** So many transactions can be numbered in an epoch: the next number would belong to the epoch after it. */
+/** The highest counter that a zxid may have. The epoch ends before the counter can overflow into the epoch bits. */
 const MAX_ZXID_COUNTER = 0xffff_fffen;
 
 export class Proposals<P extends LoggedTxn> {
   private readonly leader: Pick<EnsembleMember, 'id' | 'verifier'>;
   private readonly sink: ProposalSink<P>;
-  /** Those that are not committed yet, the oldest first. */
+  /** The proposals that are not committed yet, oldest first. */
   private readonly outstanding = new Fifo<P>();
-  /** Up to where each server has everything on disk. They say it in order, so the last word of each is enough. */
+  /** The highest zxid that each server has acknowledged. Servers log in order, so it covers all earlier ones. */
   private readonly ackedZxids = new Map<ServerId, Zxid>();
-  /** The last number of the epoch. */
+  /** The last zxid that may be proposed in this epoch. */
   private readonly maxZxid: Zxid;
   private lastProposedZxid: Zxid;
   private lastCommittedZxid: Zxid;
   private readonly pendingSyncs = new Fifo<PendingSync>();
   private lastHeartbeatId = NO_ZXID;
-  /** The last call that each server has answered. */
+  /** The last heartbeat id that each server has echoed. */
   private readonly ackedHeartbeatIds = new Map<ServerId, Zxid>();
 
   constructor(leader: Pick<EnsembleMember, 'id' | 'verifier'>, epoch: bigint, sink: ProposalSink<P>) {
@@ -70,40 +71,41 @@ export class Proposals<P extends LoggedTxn> {
     this.maxZxid = zxid(this.lastProposedZxid + MAX_ZXID_COUNTER);
   }
 
-  /** Those that are not committed yet, the oldest first. */
+  /** The proposals that are not committed yet, oldest first. */
   get outstandingProposals(): readonly P[] {
     return this.outstanding.toArray();
   }
 
-  /** How many wait to be told that this server knows everything. */
+  /** How many `sync` requests are waiting. */
   get pendingSyncCount(): number {
     return this.pendingSyncs.length;
   }
 
-  /** What a PING says: the last transaction, or else the call that some have not answered yet. */
+  /**
+   * The zxid for a periodic PING: the latest heartbeat id while a `sync` is waiting, otherwise the last proposed zxid.
+   */
   get pingZxid(): Zxid {
     return this.pendingSyncs.length > 0 ? this.lastHeartbeatId : this.lastProposedZxid;
   }
 
   /**
-   * Begins the first phase of a transaction that is decided and has its number: it is outstanding from now on. The followers
-   * get it as a PROPOSAL, with its number and its bytes, before this server begins to log it. So all disks work at the same
-   * time.
-   * @returns false, and nothing is proposed, when the number is later than the last one of this epoch
+   * Proposes a transaction that already has its zxid, which makes it outstanding. The followers are sent a PROPOSAL
+   * before this server starts to log it, so that all disks work in parallel.
+   * @returns false, without proposing anything, if the zxid is beyond the last one of this epoch
    * @lab 17.1
    */
   propose(proposal: P): boolean {
-    const { zxid: proposalZxid, bytes } = proposal;
-    if (proposalZxid > this.maxZxid) return false;
-    this.lastProposedZxid = proposalZxid;
+    if (proposal.zxid > this.maxZxid) return false;
+    this.lastProposedZxid = proposal.zxid;
     this.outstanding.push(proposal);
-    this.sink.sendToFollowers(encodePacket(PacketType.proposal, proposalZxid, bytes));
+    this.sink.sendToFollowers(encodePacket({ type: PacketType.proposal, txn: proposal }));
     this.sink.log(proposal);
     return true;
   }
 
   /**
-   * A server says that it has a transaction on disk, and so everything before it. It may say so again, or late.
+   * Records that a server has logged a transaction, and so all earlier ones. An ACK may be repeated or arrive late.
+   *
    * @lab 17.2
    */
   recordAck(id: ServerId, ackedZxid: Zxid): void {
@@ -111,7 +113,8 @@ export class Proposals<P extends LoggedTxn> {
   }
 
   /**
-   * Whether a quorum has said that it has a transaction on disk. This server counts as any other does.
+   * Whether a quorum has acknowledged a transaction. This server counts like any other.
+   *
    * @lab 17.2
    */
   hasQuorumAck(proposalZxid: Zxid): boolean {
@@ -121,12 +124,12 @@ export class Proposals<P extends LoggedTxn> {
   }
 
   /**
-   * Hears that a server has a transaction on disk, and commits what a quorum has now: in order, and nothing before what was
-   * proposed earlier. The followers get a COMMIT with the number, since they have the rest. Observers get all of it with
-   * INFORM. Then it takes effect here.
+   * Records an ACK and commits every outstanding proposal that a quorum has now acknowledged, strictly in zxid order.
+   * For each one, the followers are sent a COMMIT and the observers an INFORM, and then it is applied on this server.
    *
-   * `releasePendingSyncs` tells those who wait to be in step. It is called before each commit, and when there is none left: who has asked
-   * before a transaction was proposed is told before that is committed.
+   * Calls `releasePendingSyncs` before each commit and once more when nothing is left to commit, so that a `sync` is
+   * answered before any transaction that was proposed after it is committed.
+   *
    * @lab 17.3
    */
   processAck(id: ServerId, ackedZxid: Zxid): void {
@@ -145,25 +148,27 @@ export class Proposals<P extends LoggedTxn> {
 
   /** @lab 17.3 helper */
   private commit(proposal: P): void {
-    const { zxid: proposalZxid, bytes } = proposal;
-    this.lastCommittedZxid = proposalZxid;
-    this.sink.sendToFollowers(encodePacket(PacketType.commit, proposalZxid));
-    this.sink.sendToObservers(encodePacket(PacketType.inform, proposalZxid, bytes));
+    this.lastCommittedZxid = proposal.zxid;
+    this.sink.sendToFollowers(encodePacket({ type: PacketType.commit, zxid: proposal.zxid }));
+    this.sink.sendToObservers(encodePacket({ type: PacketType.inform, txn: proposal }));
     this.sink.apply(proposal);
   }
 
   /**
-   * One more follower has come. It has all that is committed, and from now on it gets what the others get. Here it is sent
-   * what lies between: the proposals whose COMMIT is still to come.
+   * Sends a PROPOSAL for each outstanding transaction to a follower that has just joined. The follower already has
+   * everything that is committed and will get everything that is broadcast from here on, including the COMMITs of these
+   * proposals.
+   *
    * @lab 17.4
    */
   sendOutstandingProposals(send: (packet: Buffer) => void): void {
-    for (const { zxid: proposalZxid, bytes } of this.outstandingProposals)
-      send(encodePacket(PacketType.proposal, proposalZxid, bytes));
+    for (const txn of this.outstandingProposals) send(encodePacket({ type: PacketType.proposal, txn }));
   }
 
   /**
-   * The connection to a server has ended. What it has then, it will say when it is back; it may have lost its disk.
+   * Discards the ACKs of a server that has disconnected. It may have lost its disk, and will report what it has when it
+   * reconnects.
+   *
    * @lab 17.4
    */
   removeLearner(id: ServerId): void {
@@ -171,30 +176,34 @@ export class Proposals<P extends LoggedTxn> {
   }
 
   /**
-   * Calls back when this server knows everything that was acknowledged up to now, by any leader: when all is committed that
-   * is under way now, and a quorum has shown that it follows still. The followers are asked at once, with a PING that has a
-   * call of its own in place of a zxid: 1, 2, 3 and so on.
+   * Calls back once this server has every write that any leader has acknowledged so far. That is the case when all
+   * proposals that are outstanding now are committed, and a quorum has confirmed that it still follows this leader. To
+   * ask for that confirmation, the followers are immediately sent a PING whose zxid is a new heartbeat id: 1, 2, 3 and
+   * so on.
+   *
    * @lab 17.5
    */
   readBarrier(callback: () => void): void {
     this.lastHeartbeatId = zxid(this.lastHeartbeatId + 1n);
     this.pendingSyncs.push({ heartbeatId: this.lastHeartbeatId, barrierZxid: this.lastProposedZxid, callback });
-    this.sink.sendToFollowers(encodePacket(PacketType.ping, this.lastHeartbeatId));
+    this.sink.sendToFollowers(encodePacket({ type: PacketType.ping, zxid: this.lastHeartbeatId }));
     this.releasePendingSyncs();
   }
 
   /**
-   * A PING has come back: one with a call, or one of those that only say that this server lives.
+   * Handles the reply to a PING. It echoes either a heartbeat id or, for a periodic PING, an ordinary zxid, which
+   * confirms nothing.
+   *
    * @lab 17.5
    */
   onPingReply(id: ServerId, echoedZxid: Zxid): void {
-    // Those have the zxid of a transaction, and so an epoch.
+    // An ordinary zxid has an epoch in its upper half.
     if (epochOf(echoedZxid) !== 0n) return;
     this.ackedHeartbeatIds.set(id, echoedZxid);
     this.releasePendingSyncs();
   }
 
-  /** Tells all who need not wait any longer. */
+  /** Answers the pending syncs that need not wait any longer, oldest first. */
   private releasePendingSyncs(): void {
     for (
       let oldest = this.pendingSyncs.peek();
@@ -207,9 +216,10 @@ export class Proposals<P extends LoggedTxn> {
   }
 
   /**
-   * Whether all is committed that was under way when somebody asked, and a quorum has shown since then that it follows. This
-   * server does. Another one does if it has answered this call, or a later one; or if it has acknowledged what was proposed
-   * after the question.
+   * Whether every proposal that was outstanding when the `sync` arrived is committed, and a quorum has confirmed since
+   * then that it follows this leader. This server always counts. Another server counts if it has echoed this heartbeat
+   * id or a later one, or if it has acknowledged a transaction that was proposed after the `sync`.
+   *
    * @lab 17.5
    */
   private canReleaseSync({ heartbeatId, barrierZxid }: PendingSync): boolean {

@@ -1,28 +1,39 @@
 /**
- * To follow: logs what the leader proposes, and says when it is on the disk. The leader counts on that. What takes effect,
- * and when, the leader says with COMMIT.
+ * The follower role in the broadcast phase. A follower logs each PROPOSAL, sends an ACK once it is durable, and applies the
+ * transaction when its COMMIT arrives.
  *
- * @apache server.quorum.Follower
+ * Invariants: ACKs are sent in zxid order, and a transaction is added to the log before it is applied.
+ *
+ * @apache server.quorum.Follower, server.quorum.SendAckRequestProcessor
  */
+import { invariant } from '#00-introduction/invariant.js';
 import type { QuorumPacket } from '#05-jute/records/quorum.js';
+import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { leaderAddresses } from '#18-follower/leader-connector.js';
-import type { LearnerContext, LearnerRole, LearnerType } from '#18-follower/learner.js';
-import { ChannelError } from '#29-zab/quorum-channel.js';
-import { encodePacket, PacketType, txnOf } from '#29-zab/quorum-packets.js';
+import type { LearnerContext, LearnerRole, LearnerType } from '#18-follower/learner-role.js';
+import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/packet-codec.js';
+import {
+  type HandshakePacket,
+  type InformAndActivatePacket,
+  type InformPacket,
+  PacketType,
+  type RevalidateReplyPacket,
+  type SyncPacket,
+} from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 
-/** Observers that learn from a follower, to spare the leader (chapter 19). They ask the leader over its connection. */
+/** Serves observers from this follower (chapter 19). Their requests share its connection to the leader. */
 export interface ObserverRelay {
-  /** This server asks the leader something for itself. */
+  /** Called with each request that this server sends for its own clients. */
   onLocalRequest(packet: Uint8Array): void;
-  /** The leader has answered. @returns whether one of them had asked */
-  relayReply(packet: QuorumPacket): boolean;
-  /** A transaction is committed, and has taken effect here. */
+  /** Forwards a reply from the leader if it is for an observer. @returns whether it was */
+  relayReply(reply: SyncPacket | RevalidateReplyPacket): boolean;
+  /** Called after a committed transaction has been applied here. */
   onCommit(txn: LoggedTxn): void;
   stop(): Promise<void>;
 }
 
-/** @param createObserverRelay lets others learn from this server. Default: nobody does */
+/** @param createObserverRelay default: this follower serves no observers */
 export const createFollowerType = (createObserverRelay?: (context: LearnerContext) => ObserverRelay): LearnerType => ({
   mode: 'follower',
   masterAddresses: leaderAddresses,
@@ -32,10 +43,39 @@ export const createFollowerType = (createObserverRelay?: (context: LearnerContex
 class Follower implements LearnerRole {
   private readonly context: LearnerContext;
   private readonly observerRelay: ObserverRelay | null;
+  private lastAckedZxid = NO_ZXID;
 
   constructor(context: LearnerContext, observerRelay: ObserverRelay | null) {
     this.context = context;
     this.observerRelay = observerRelay;
+  }
+
+  processPacket(record: QuorumPacket): void {
+    const { chain, log, upstream } = this.context;
+    const { channel, pendingTxns, reconfig } = upstream;
+    const packet = decodePacket(record, 'leader');
+    switch (packet.type) {
+      case PacketType.proposal:
+        reconfig.onProposal(packet);
+        if (pendingTxns.propose(packet.txn)) log.add(packet.txn);
+        return;
+      case PacketType.commit:
+      case PacketType.commitAndActivate:
+        reconfig.onCommit(packet);
+        this.commit(packet.zxid);
+        return;
+      case PacketType.ping:
+        channel.send(encodePacket({ ...packet, sessions: chain.drainTouchedSessions() }));
+        return;
+      case PacketType.revalidate:
+        if (!this.observerRelay?.relayReply(packet)) chain.onRevalidateReply(packet.result);
+        return;
+      case PacketType.sync:
+        if (!this.observerRelay?.relayReply(packet)) chain.onSyncReply();
+        return;
+      default:
+        throw unexpectedPacket(packet satisfies HandshakePacket | InformPacket | InformAndActivatePacket);
+    }
   }
 
   request(packet: Uint8Array): void {
@@ -44,41 +84,21 @@ class Follower implements LearnerRole {
   }
 
   onLogged({ zxid }: LoggedTxn): void {
-    this.context.upstream.channel.send(encodePacket(PacketType.ack, zxid));
+    invariant('follower-acknowledges-in-zxid-order', zxid > this.lastAckedZxid);
+    this.lastAckedZxid = zxid;
+    this.context.upstream.channel.send(encodePacket({ type: PacketType.ack, zxid }));
   }
 
   async stop(): Promise<void> {
     await this.observerRelay?.stop();
   }
 
-  processPacket(packet: QuorumPacket): void {
-    const { chain, log, upstream } = this.context;
-    const { channel, pendingTxns } = upstream;
-    const { type, zxid, data } = packet;
-    switch (type) {
-      case PacketType.proposal: {
-        const txn = txnOf(packet);
-        if (pendingTxns.propose(txn)) log.add(txn);
-        return;
-      }
-      case PacketType.commit: {
-        const txn = pendingTxns.commit(zxid);
-        if (txn === null) return;
-        chain.commit(txn);
-        this.observerRelay?.onCommit(txn);
-        return;
-      }
-      case PacketType.ping:
-        channel.send(encodePacket(PacketType.ping, zxid, chain.drainTouchedSessions()));
-        return;
-      case PacketType.revalidate:
-        if (!this.observerRelay?.relayReply(packet) && data) chain.onRevalidateReply(data);
-        return;
-      case PacketType.sync:
-        if (!this.observerRelay?.relayReply(packet)) chain.onSyncReply();
-        return;
-      default:
-        throw new ChannelError(`has sent a packet of type ${type}, which this server does not know`);
-    }
+  private commit(zxid: Zxid): void {
+    const { chain, member, upstream } = this.context;
+    const txn = upstream.pendingTxns.commit(zxid);
+    if (txn === null) return;
+    invariant('follower-logs-before-it-applies', zxid <= member.database.lastLoggedZxid);
+    chain.commit(txn);
+    this.observerRelay?.onCommit(txn);
   }
 }

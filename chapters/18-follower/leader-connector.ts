@@ -1,60 +1,64 @@
 /**
- * The way to a leader, or to a server that stands in for it: a connection, a promise, and what this server lacks.
+ * Connects a learner to the leader or an observer master, and takes it through discovery and synchronization.
  *
- *     connect → FOLLOWERINFO → LEADERINFO → ACKEPOCH → catch up (chapter 16)
+ *     connect → FOLLOWERINFO → LEADERINFO → ACKEPOCH → synchronization (chapter 16)
  *
  * @apache server.quorum.Learner#connectToLeader, server.quorum.Learner#registerWithLeader
  */
 
+import { invariant } from '#00-introduction/invariant.js';
 import type { Address, Timer } from '#00-introduction/world.js';
 import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
-import { hasProgressRequest } from '#16-leader-follower-sync/sync-progress.js';
+import { ProgressReporter } from '#16-leader-follower-sync/sync-progress.js';
 import { syncWithLeader } from '#16-leader-follower-sync/synchronization.js';
-import { LearnerChannel } from '#18-follower/learner-channel.js';
+import { LearnerReconfig } from '#18-follower/learner-reconfig.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { acceptEpoch } from '#29-zab/new-epoch.js';
-import { ChannelError } from '#29-zab/quorum-channel.js';
-import { encodeLearnerInfo, encodePacket, epochZxid, PacketType } from '#29-zab/quorum-packets.js';
+import { decodePacket, encodePacket } from '#29-zab/packet-codec.js';
+import { ChannelError, type ChannelTap, QuorumChannel } from '#29-zab/quorum-channel.js';
+import { type LeaderPacket, PacketType, PROTOCOL_VERSION } from '#29-zab/quorum-packets.js';
 import type { PendingTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
 import { formatAddress } from '#runtime/network-error.js';
 
-/** A leader that has just been elected may not listen yet: soon is soon enough, and later is not too late. */
+/** A newly elected leader may not be listening yet, so a learner retries with exponential backoff. */
 const MAX_CONNECT_ATTEMPTS = 8;
 const INITIAL_BACKOFF_MS = 10;
 /** How long a learner retries an address that refuses or drops its connections. */
 export const CONNECT_RETRY_WINDOW_MS = INITIAL_BACKOFF_MS * (2 ** (MAX_CONNECT_ATTEMPTS - 1) - 1);
 
-/** A server that one can learn from. */
+/** A server that a learner can connect to: the leader or an observer master. */
 export interface MasterAddress {
   readonly id: ServerId;
   readonly address: Address;
-  /** For so long this server tries others, or waits, before it goes there. Default: not at all. */
+  /** How long the learner tries other servers, or waits, before it tries this one. Default: 0. */
   readonly delayMs?: number;
 }
 
+/** The connection of a learner that has synchronized, and the state that carries over into the broadcast phase. */
 export interface Upstream {
-  /** Whom this server has come to. */
+  /** The server at the other end. */
   readonly masterId: ServerId;
-  readonly channel: LearnerChannel;
+  readonly channel: QuorumChannel;
   readonly epoch: bigint;
-  /** What this server was told of, and is not committed yet. */
+  /** The proposals that are not committed yet. */
   readonly pendingTxns: PendingTxns;
+  readonly reconfig: LearnerReconfig;
 }
 
 export class LeaderConnector {
-  /** The one that was tried last. */
+  /** The server that was tried last. */
   masterId: ServerId | null = null;
   private readonly member: EnsembleMember;
   private readonly leaderId: ServerId;
   private readonly masters: readonly MasterAddress[];
   private readonly mode: 'follower' | 'observer';
-  private channel: LearnerChannel | null = null;
+  private channel: QuorumChannel | null = null;
   private pendingSleep: { readonly timer: Timer; readonly wake: () => void } | null = null;
   private isStopped = false;
 
-  /** @param masters where it may go, the first choice first */
+  /** @param masters the servers to try, in order of preference */
   constructor(
     member: EnsembleMember,
     leaderId: ServerId,
@@ -67,7 +71,7 @@ export class LeaderConnector {
     this.mode = mode;
   }
 
-  /** Ends the connection, too. */
+  /** Also closes the connection. */
   stop(): void {
     this.isStopped = true;
     this.channel?.close();
@@ -79,32 +83,36 @@ export class LeaderConnector {
   async run(): Promise<Upstream> {
     const upstream = await this.connectAndSync(this.member.database.lastLoggedZxid);
     if (upstream) return upstream;
-    // This server can't go back to where its history is the leader's. It asks for everything, as if it had nothing.
+    // This server cannot truncate its log as far as the leader demands. Reporting an empty log gets it a snapshot.
     this.channel?.close();
     const snapshotUpstream = await this.connectAndSync(NO_ZXID);
-    if (snapshotUpstream === null) throw new ChannelError('has not sent its tree to a server that has nothing');
+    if (snapshotUpstream === null) throw new ChannelError('did not send a snapshot to a server with an empty log');
     return snapshotUpstream;
   }
 
-  /** @returns null when the leader wants this server to go back to where it can't */
+  /** @returns null if the leader demands a truncation that this server cannot perform */
   private async connectAndSync(lastZxid: Zxid): Promise<Upstream | null> {
     const { member } = this;
-    const { channel, reply } = await this.connectToLeader();
+    const { channel, reconfig, reply } = await this.connectToLeader();
     channel.setReadTimeoutMs(member.quorumConfig.initLimitTicks * member.serverConfig.tickTimeMs);
     const epoch = await acceptEpoch(withUnreadPacket(reply, channel), member.epochs, lastZxid);
-    // A leader is believed whatever it says: nodes may be longer than what clients may send here.
+
+    // The leader is trusted with any size: its znodes may be larger than this server accepts from clients.
     channel.setMaxPacketBytes(Number.MAX_SAFE_INTEGER);
-    if (hasProgressRequest(reply)) channel.startProgressReports();
+    channel.tap = createSyncTap(channel, decodePacket(reply, 'leader'), reconfig);
     const pendingTxns = await syncWithLeader(channel, member, epoch);
-    channel.checkConfiguration();
-    return pendingTxns && { masterId: this.masterId as ServerId, channel, epoch, pendingTxns };
+    channel.tap = null;
+    reconfig.checkConfiguration();
+    if (pendingTxns === null) return null;
+    invariant('synchronized-learner-is-in-the-epoch-of-its-leader', member.epochs.current === epoch);
+    return { masterId: this.masterId as ServerId, channel, epoch, pendingTxns, reconfig };
   }
 
   /**
    * An attempt succeeds only when the first packet arrives. A proxy accepts the connection even if the leader is not listening
    * yet, and then closes it or stays silent. Retrying is safe, because this server has promised nothing so far.
    */
-  private async connectToLeader(): Promise<{ readonly channel: LearnerChannel; readonly reply: QuorumPacket }> {
+  private async connectToLeader(): Promise<Pick<Upstream, 'channel' | 'reconfig'> & { readonly reply: QuorumPacket }> {
     const { world, quorumConfig, serverConfig } = this.member;
     const { clock } = world;
     const candidates = this.masters.map((master) => ({
@@ -117,18 +125,19 @@ export class LeaderConnector {
     const startMs = clock.monotonicMs();
     const delaysMs = candidates.map(({ delayMs }) => delayMs);
     const deadlineMs = startMs + Math.max(...delaysMs) + quorumConfig.initLimitTicks * serverConfig.tickTimeMs;
-    // One of several networks may be down: the others need some of the time, before the leader's initLimit has passed.
+    // One of several networks may be down, so the other addresses must get their turn within the leader's initLimit.
     const replyTimeoutMs =
       (Math.min(quorumConfig.syncLimitTicks, quorumConfig.initLimitTicks / 2) * serverConfig.tickTimeMs) /
       candidates.length;
     await this.sleep(Math.min(...delaysMs));
     for (;;) {
-      // The rest may have ended early, by a hair or by `stop`.
+      // The sleep may have ended early, by a rounding error or because of `stop`.
       const elapsedMs = Math.max(clock.monotonicMs() - startMs, Math.min(...delaysMs));
       const candidate = leastAttempted(candidates.filter(({ delayMs }) => delayMs <= elapsedMs));
       candidate.attempts++;
       this.masterId = candidate.id;
-      const channel = new LearnerChannel(this.member, this.leaderId);
+      const channel = new QuorumChannel(clock);
+      const reconfig = new LearnerReconfig(this.member, this.leaderId);
       this.channel = channel;
       if (this.isStopped) channel.close();
       let replyDeadlineMs = Number.POSITIVE_INFINITY;
@@ -138,14 +147,14 @@ export class LeaderConnector {
         const remainingMs = deadlineMs - clock.monotonicMs();
         const timeoutMs = remainingMs > 0 ? Math.min(replyTimeoutMs, Math.ceil(remainingMs)) : replyTimeoutMs;
         replyDeadlineMs = clock.monotonicMs() + timeoutMs;
-        return { channel, reply: await this.sendLearnerInfo(channel, timeoutMs) };
+        return { channel, reconfig, reply: await this.sendLearnerInfo(channel, timeoutMs) };
       } catch (error) {
         if (!(error instanceof ChannelError) || this.isStopped) throw error;
         // A leader is silent until it has a quorum, so only the deadline limits the attempts that end in silence.
         if (clock.monotonicMs() < replyDeadlineMs) candidate.failures++;
         const isPastDeadline = leastAttempted(candidates).attempts > 0 && clock.monotonicMs() >= deadlineMs;
         if (isPastDeadline || candidates.every(({ failures }) => failures >= MAX_CONNECT_ATTEMPTS)) {
-          throw new ChannelError(`can't be reached at ${formatAddress(candidate.address)}: ${error.message}`);
+          throw new ChannelError(`cannot be reached at ${formatAddress(candidate.address)}: ${error.message}`);
         }
       }
       await this.sleep(INITIAL_BACKOFF_MS * 2 ** (Math.min(Math.max(candidate.failures, 1), MAX_CONNECT_ATTEMPTS) - 1));
@@ -153,15 +162,16 @@ export class LeaderConnector {
   }
 
   /** Sends FOLLOWERINFO or OBSERVERINFO. @returns the reply @throws {ChannelError} (as a rejection) */
-  private sendLearnerInfo(channel: LearnerChannel, timeoutMs: number): Promise<QuorumPacket> {
+  private sendLearnerInfo(channel: QuorumChannel, timeoutMs: number): Promise<QuorumPacket> {
     const { id, verifier, epochs } = this.member;
     const type = this.mode === 'follower' ? PacketType.followerInfo : PacketType.observerInfo;
     channel.setReadTimeoutMs(timeoutMs);
-    channel.send(encodePacket(type, epochZxid(epochs.accepted), encodeLearnerInfo(id, verifier.version)));
+    const info = { serverId: id, protocolVersion: PROTOCOL_VERSION, configVersion: verifier.version };
+    channel.send(encodePacket({ type, acceptedEpoch: epochs.accepted, info }));
     return channel.readPacket();
   }
 
-  /** Waits, at the longest until `stop`. */
+  /** `stop` ends the sleep early. */
   private async sleep(durationMs: number): Promise<void> {
     if (this.isStopped || durationMs === 0) return;
     await new Promise<void>((resolve) => {
@@ -171,18 +181,32 @@ export class LeaderConnector {
   }
 }
 
+/** The two things that a learner does during synchronization besides copying the history: reconfiguration and progress reports. */
+function createSyncTap(channel: QuorumChannel, leaderInfo: LeaderPacket, reconfig: LearnerReconfig): ChannelTap {
+  const wantsReports = leaderInfo.type === PacketType.leaderInfo && leaderInfo.wantsProgressReports;
+  let progress = wantsReports ? new ProgressReporter(channel) : null;
+  return {
+    onBytes: (lengthBytes) => progress?.onBytes(lengthBytes),
+    onPacket: (record) => {
+      const packet = decodePacket(record, 'leader');
+      if (packet.type === PacketType.newLeader) progress = null;
+      reconfig.onSyncPacket(packet);
+    },
+  };
+}
+
 /** A view of the channel in which a packet that was already read comes first again. */
-function withUnreadPacket(first: QuorumPacket, channel: LearnerChannel): Pick<LearnerChannel, 'readPacket' | 'send'> {
+function withUnreadPacket(first: QuorumPacket, channel: QuorumChannel): Pick<QuorumChannel, 'readPacket' | 'send'> {
   const unread = [first];
   return { readPacket: async () => unread.shift() ?? channel.readPacket(), send: (packet) => channel.send(packet) };
 }
 
-/** @returns the first of those that were tried least */
+/** @returns the first candidate with the fewest attempts */
 function leastAttempted<T extends { readonly attempts: number }>(candidates: readonly T[]): T {
   return candidates.reduce((least, candidate) => (candidate.attempts < least.attempts ? candidate : least));
 }
 
-/** Where the leader expects its learners: at any of its addresses. */
+/** The leader's quorum addresses. It accepts learners on all of them. */
 export function leaderAddresses({ verifier }: EnsembleMember, leaderId: ServerId): MasterAddress[] {
   const addresses = verifier.allMembers.get(leaderId)?.addresses ?? [];
   return addresses.map(({ quorum }) => ({ id: leaderId, address: quorum }));

@@ -4,8 +4,9 @@ import { KeeperException } from '#06-network-protocol/error-codes.js';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { serverId } from '#14-leader-election/server-id.js';
 import { QuorumChannel } from '#29-zab/quorum-channel.js';
-import { encodeInt, encodeLearnerInfo, encodePacket, epochZxid, PacketType } from '#29-zab/quorum-packets.js';
+import { epochZxid, PacketType } from '#29-zab/quorum-packets.js';
 import { SimulatedEnsemble, SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import { encodeInt, encodeLearnerInfo, encodeRawPacket } from '#testing/fixtures/raw-packets.js';
 import { proves } from '#testing/harness/proves.js';
 
 const MASTER_PORT = 2191;
@@ -65,18 +66,18 @@ test('followers say how many observers learn from them', () => {
 
 describe('a follower takes observers', () => {
   const epoch = epochZxid(1n);
-  const info = encodePacket(PacketType.observerInfo, zxid(0n), encodeLearnerInfo(99n, 0n));
-  const promise = (last: Zxid): Uint8Array => encodePacket(PacketType.ackEpoch, last, encodeInt(0));
+  const info = encodeRawPacket(PacketType.observerInfo, zxid(0n), encodeLearnerInfo(99n, 0n));
+  const promise = (last: Zxid): Uint8Array => encodeRawPacket(PacketType.ackEpoch, last, encodeInt(0));
 
   test('and nobody who wants to follow', async () => {
-    const other = encodePacket(PacketType.followerInfo, zxid(0n), encodeLearnerInfo(99n, 0n));
+    const other = encodeRawPacket(PacketType.followerInfo, zxid(0n), encodeLearnerInfo(99n, 0n));
     expect(await disconnectReason(await callFollower(other))).toMatch(/wants to follow a server that does not lead$/);
     proves('ZB-37');
   });
 
   test('and no word of them about transactions', async () => {
-    const vote = encodePacket(PacketType.ack, zxid(epoch + 1n));
-    const channel = await callFollower(info, promise(epoch), encodePacket(PacketType.ack, epoch), vote);
+    const vote = encodeRawPacket(PacketType.ack, zxid(epoch + 1n));
+    const channel = await callFollower(info, promise(epoch), encodeRawPacket(PacketType.ack, epoch), vote);
     expect(await disconnectReason(channel)).toMatch(/has acknowledged a transaction, without a vote$/);
     proves('ZB-37');
   });

@@ -1,36 +1,42 @@
 /**
- * Lets observers learn from a follower, which spares the leader: it sends each transaction once to this server, and not to each
- * of them. A follower hears of everything that is committed, so it has what they need.
+ * Lets a follower serve observers. A follower sees every commit, so it has all that they need, and the leader sends
+ * each transaction once to the follower instead of once to every observer.
  *
  *     leader ── COMMIT ──▶ follower ── INFORM ──▶ observers
- *            ◀── REQUEST, REVALIDATE, who lives ──
+ *            ◀── REQUEST, REVALIDATE, active sessions ──
  *
- * What observers ask goes to the leader over the connection of this server, among its own questions. The answers don't say
- * whose they are, but they come in the order of the questions.
+ * The observers' requests share the follower's connection to the leader. Replies do not say whom they are for, but they
+ * arrive in the order of the requests.
  *
  * @apache server.quorum.ObserverMaster
  */
 import { Buffer } from 'node:buffer';
+import { invariant } from '#00-introduction/invariant.js';
 import type { Listener, Timer } from '#00-introduction/world.js';
-import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
-import type { QuorumPacket } from '#05-jute/records/quorum.js';
-import { sessionId, type Zxid } from '#06-network-protocol/ids.js';
+import type { Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
+import { isReconfigTxn } from '#06-network-protocol/txn.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { listenForLearners } from '#17-leader/learner-cnx-acceptor.js';
-import type { LearnerHandler, LearnerMaster } from '#17-leader/learner-handler.js';
-import type { LearnerLink } from '#17-leader/learner-packet-processor.js';
+import type { LearnerHandler, LearnerLink, LearnerMaster } from '#17-leader/learner-handler.js';
 import { LearnerRegistry } from '#17-leader/learner-registry.js';
 import type { ObserverRelay } from '#18-follower/follower.js';
-import type { LearnerContext } from '#18-follower/learner.js';
-import { isReconfigTxn } from '#18-follower/learner-channel.js';
+import type { LearnerContext } from '#18-follower/learner-role.js';
 import { epochOf } from '#29-zab/epochs.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
+import { decodePacket, decodeSessions, encodePacket, peekRecord, unexpectedPacket } from '#29-zab/packet-codec.js';
 import { ChannelError, type QuorumChannel } from '#29-zab/quorum-channel.js';
-import { encodeInt, encodePacket, epochZxid, PacketType, PROTOCOL_VERSION } from '#29-zab/quorum-packets.js';
+import {
+  type AckEpochPacket,
+  epochZxid,
+  type LearnerInfoPacket,
+  type LearnerPacket,
+  PacketType,
+  type RevalidateReplyPacket,
+  type SyncPacket,
+} from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import { Fifo } from '#runtime/fifo.js';
-import { NO_BYTES } from '#runtime/no-bytes.js';
 
 export class ObserverMaster implements ObserverRelay, LearnerMaster {
   readonly member: EnsembleMember;
@@ -43,12 +49,12 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster {
   private readonly observers: LearnerRegistry;
   private readonly listeners: Promise<readonly Listener[]>;
   private timer: Timer | null = null;
-  /** Who has asked the leader something that it has not answered; null: this server. The oldest question first. */
+  /** Who is waiting for each outstanding reply from the leader, oldest first. Null stands for this server. */
   private readonly pendingReplies = {
     sync: new Fifo<LearnerLink | null>(),
     revalidate: new Fifo<LearnerLink | null>(),
   };
-  /** Observers that have heard of more than this server has. */
+  /** The observers that are ahead of this server and wait for it to catch up. */
   private readonly zxidWaiters = new Set<{ readonly targetZxid: Zxid; readonly wake: () => void }>();
 
   constructor(context: LearnerContext) {
@@ -63,7 +69,7 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster {
     const port = member.quorumConfig.observerMasterPort;
     this.listeners = listenForLearners(member, (connection) => this.observers.accept(connection), port).catch(
       (error) => {
-        member.world.log.warn(`observers can't learn from this server: it can't listen on port ${port}`, error);
+        member.world.log.warn(`cannot serve observers: cannot listen on observerMasterPort ${port}`, error);
         return [];
       },
     );
@@ -73,41 +79,41 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster {
   async stop(): Promise<void> {
     this.timer?.cancel();
     this.member.metrics.listObservers = null;
-    this.observers.close('has no leader any more from which it could learn');
+    this.observers.close('was disconnected because this server stopped following');
     for (const listener of await this.listeners) await listener.close();
   }
 
   private ping(): void {
     const { world, serverConfig, database } = this.member;
-    this.observers.ping(encodePacket(PacketType.ping, database.tree.lastProcessedZxid));
+    this.observers.ping(database.tree.lastProcessedZxid);
     this.timer = world.clock.schedule(serverConfig.tickTimeMs / 2, () => this.ping());
   }
 
-  // ------------------------------------------------------------------------------------ an observer comes
+  // --------------------------------------------------------------------------- discovery and synchronization
 
-  /** @throws {ChannelError} it wants to follow, and only the leader counts votes */
+  /** @throws {ChannelError} if the learner is a follower, whose ACKs only the leader can count */
   registerLearner(learner: LearnerHandler, id: ServerId | null): ServerId {
-    if (learner.isFollower) throw new ChannelError('wants to follow a server that does not lead');
+    if (learner.isFollower) throw new ChannelError('tried to follow this server, which is not the leader');
     return this.observers.register(learner, id);
   }
 
-  /** The epoch is that of the leader, and nobody's promise is waited for. */
+  /** The epoch is already established, so there is no quorum to wait for. */
   private async negotiateEpoch(
     channel: Pick<QuorumChannel, 'readPacket' | 'send'>,
   ): Promise<{ epoch: bigint; lastZxid: Zxid }> {
     const { epoch } = this.context.upstream;
-    channel.send(encodePacket(PacketType.leaderInfo, epochZxid(epoch), encodeInt(PROTOCOL_VERSION)));
-    const { type, zxid: lastZxid } = await channel.readPacket();
-    if (type !== PacketType.ackEpoch) {
-      throw new ChannelError(`has answered to an epoch with a packet of type ${type}`);
-    }
+    channel.send(encodePacket({ type: PacketType.leaderInfo, epoch }));
+    const reply = decodePacket(await channel.readPacket(), 'learner');
+    if (reply.type !== PacketType.ackEpoch) throw unexpectedPacket(reply, PacketType.ackEpoch);
+    const { lastZxid } = reply;
     await this.waitForZxid(lastZxid);
     return { epoch, lastZxid };
   }
 
   /**
-   * An observer may have come from a server that was quicker. What it has of this epoch will be here in a moment, and it need
-   * not go back. A number without a transaction, with which an epoch begins, is as good as reached.
+   * Waits up to a tick for this server to apply a zxid. An observer that comes from a faster server is ahead only
+   * briefly, and need not truncate its log. The zxid with which the epoch starts belongs to no transaction and counts
+   * as reached.
    */
   private async waitForZxid(targetZxid: Zxid): Promise<void> {
     const { world, serverConfig, database } = this.member;
@@ -132,77 +138,68 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster {
   }
 
   startForwarding(learner: LearnerHandler): void {
+    invariant('observer-master-serves-only-observers', !learner.isFollower);
     this.observers.startForwarding(learner);
   }
 
+  // ----------------------------------------------------------------------------------------------- broadcast
+
   onCommit(txn: LoggedTxn): void {
     const { zxid } = txn;
+    invariant('observers-get-only-applied-transactions', zxid <= this.member.database.tree.lastProcessedZxid);
     this.observers.sendToObservers(this.encodeInform(txn));
     for (const { targetZxid, wake } of this.zxidWaiters) if (targetZxid <= zxid) wake();
   }
 
-  /** Who changes the ensemble says who leads from then on. */
-  private encodeInform({ zxid, bytes }: LoggedTxn): Buffer {
-    if (!isReconfigTxn(bytes)) return encodePacket(PacketType.inform, zxid, bytes);
-    const leaderIdBytes = Buffer.alloc(8);
-    leaderIdBytes.writeBigInt64BE(this.context.upstream.channel.designatedLeaderId ?? this.context.upstream.masterId);
-    return encodePacket(PacketType.informAndActivate, zxid, Buffer.concat([leaderIdBytes, bytes]));
+  private encodeInform(txn: LoggedTxn): Buffer {
+    if (!isReconfigTxn(txn.bytes)) return encodePacket({ type: PacketType.inform, txn });
+    const { reconfig, masterId } = this.context.upstream;
+    const designatedLeaderId = reconfig.designatedLeaderId ?? masterId;
+    return encodePacket({ type: PacketType.informAndActivate, txn, designatedLeaderId });
   }
 
-  // -------------------------------------------------------------------------- what observers say and ask
-
-  processPacket(observer: LearnerLink, packet: QuorumPacket): void {
-    const { type, zxid, authinfo } = packet;
-    const data = packet.data ?? NO_BYTES;
-    if (type === PacketType.ping) this.touchSessions(data);
-    else if (type === PacketType.request || type === PacketType.revalidate) {
-      this.trackPendingReply(type, data, observer);
-      this.context.upstream.channel.send(encodePacket(type, zxid, data, authinfo));
-    } else if (type !== PacketType.ack) {
-      throw new ChannelError(`has sent a packet of type ${type}, which is none of an observer's`);
-    } else if (zxid !== epochZxid(epochOf(zxid)))
-      throw new ChannelError('has acknowledged a transaction, without a vote');
-  }
-
-  batchDone(): void {}
-
-  /** Clients of an observer live. The leader hears of it with the next answer to its pings. */
-  private touchSessions(data: Buffer): void {
-    const archive = new BinaryInputArchive(data);
-    while (archive.remainingBytes > 0) {
-      const id = sessionId(archive.readLong());
-      this.context.chain.touch({ id, timeoutMs: archive.readInt(), isClosing: false, owner: this.member.id });
+  processPacket(observer: LearnerLink, packet: LearnerPacket): void {
+    const { chain, upstream } = this.context;
+    switch (packet.type) {
+      case PacketType.request:
+      case PacketType.revalidate:
+        this.trackPendingReply(packet, observer);
+        upstream.channel.send(encodePacket(packet));
+        return;
+      case PacketType.ping:
+        // The leader learns of these sessions from this server's next PING reply.
+        for (const { id, timeoutMs } of decodeSessions(packet.sessions)) {
+          chain.touch({ id, timeoutMs, isClosing: false, owner: this.member.id });
+        }
+        return;
+      case PacketType.ack:
+        // An observer acknowledges UPTODATE, and nothing after that.
+        if (packet.zxid === epochZxid(epochOf(packet.zxid))) return;
+        throw new ChannelError('acknowledged a transaction although it is an observer');
+      default:
+        throw unexpectedPacket(packet satisfies LearnerInfoPacket | AckEpochPacket);
     }
   }
 
-  // ------------------------------------------------------------------------------------ whose answer is it?
+  onBatchDone(): void {}
 
-  onLocalRequest(packet: Uint8Array): void {
-    const { buffer, byteOffset, length } = packet;
-    const bytes = Buffer.from(buffer, byteOffset, length);
-    this.trackPendingReply(bytes.readInt32BE(0), bytes.subarray(PACKET_DATA_OFFSET), null);
+  // ----------------------------------------------------------------------------------------- routing replies
+
+  onLocalRequest({ buffer, byteOffset, length }: Uint8Array): void {
+    this.trackPendingReply(decodePacket(peekRecord(Buffer.from(buffer, byteOffset, length)), 'learner'), null);
   }
 
-  relayReply({ type, zxid, data }: QuorumPacket): boolean {
-    const requester = (type === PacketType.sync ? this.pendingReplies.sync : this.pendingReplies.revalidate).shift();
-    requester?.send(encodePacket(type, zxid, data));
+  relayReply(reply: SyncPacket | RevalidateReplyPacket): boolean {
+    const { sync, revalidate } = this.pendingReplies;
+    const requester = (reply.type === PacketType.sync ? sync : revalidate).shift();
+    requester?.send(encodePacket(reply));
     return Boolean(requester);
   }
 
-  /** The answer to a write is the transaction, and says whose it is. */
-  private trackPendingReply(type: number, data: Buffer, requester: LearnerLink | null): void {
-    if (type === PacketType.revalidate) this.pendingReplies.revalidate.push(requester);
-    else if (type === PacketType.request && readOpcode(data) === OpCode.sync) this.pendingReplies.sync.push(requester);
+  /** Writes need no tracking: a transaction names its session and xid. */
+  private trackPendingReply(packet: LearnerPacket, requester: LearnerLink | null): void {
+    const { sync, revalidate } = this.pendingReplies;
+    if (packet.type === PacketType.revalidate) revalidate.push(requester);
+    else if (packet.type === PacketType.request && packet.opcode === OpCode.sync) sync.push(requester);
   }
-}
-
-/** Type, zxid and length stand before the data of a packet. */
-const PACKET_DATA_OFFSET = 16;
-
-/** @throws {ArchiveError} */
-function readOpcode(request: Buffer): number {
-  const archive = new BinaryInputArchive(request);
-  archive.readLong(); // the session
-  archive.readInt(); // its number
-  return archive.readInt();
 }

@@ -1,11 +1,11 @@
 /**
- * To observe: what a follower does, without a voice. An observer hears of a transaction when it is decided, so no write ever
- * waits for it, and there may be as many observers as reads need.
+ * The observer role: a learner without a vote. An observer receives a transaction only once it is committed, so no
+ * write ever waits for it, and an ensemble can have as many observers as its reads require.
  *
- *     follower   ← PROPOSAL   → ACK   ← COMMIT     it is asked, and may be the one that was missing
- *     observer                        ← INFORM     it is told
+ *     follower   ← PROPOSAL   → ACK   ← COMMIT     its ACK may complete the quorum
+ *     observer                        ← INFORM     it only learns the outcome
  *
- * It need not hear it from the leader. A follower knows what is committed as well, and has less to do.
+ * It need not connect to the leader. A follower also sees every commit, and has less to do.
  *
  * @apache server.quorum.Observer, server.quorum.ObserverZooKeeperServer
  */
@@ -13,15 +13,16 @@ import type { Random } from '#00-introduction/world.js';
 import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { leaderAddresses, type MasterAddress } from '#18-follower/leader-connector.js';
-import type { LearnerContext, LearnerRole, LearnerType } from '#18-follower/learner.js';
+import type { LearnerContext, LearnerRole, LearnerType } from '#18-follower/learner-role.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
+import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/packet-codec.js';
 import { ChannelError } from '#29-zab/quorum-channel.js';
-import { encodePacket, PacketType, txnOf } from '#29-zab/quorum-packets.js';
+import { type HandshakePacket, PacketType } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 
-/** With `syncEnabled=false`: whoever waits for a sync waits for others to share it with. */
+/** With `syncEnabled=false`, the log is fsynced about once a second, in large batches. */
 const LAZY_FSYNC_SETTINGS = { maxBatchSize: 0, flushDelayMs: 1000, maxWriteQueuePollTimeMs: 1000 };
-/** When more than this waits for the disk, the disk can't keep up. */
+/** When more than this is waiting to be logged, the disk cannot keep up. */
 const MAX_UNSYNCED_BYTES = 0x400_0000;
 
 export const observerType: LearnerType = {
@@ -32,15 +33,16 @@ export const observerType: LearnerType = {
 };
 
 /**
- * Where an observer may go, the first choice first.
+ * The servers that an observer may connect to, in order of preference.
  *
- * Where followers take observers (`observerMasterPort`), it goes to one of them: each server that votes, but for the leader,
- * at that port of each of its `quorum` addresses. The order is random (`shuffled`), so that observers spread over the
- * followers. Only if none of them takes it for `syncLimitTicks` it goes to the leader, at the addresses that `leaderAddresses`
- * gives. Without that port there is only the leader.
+ * If followers serve observers (`observerMasterPort` is set), they come first: every voting member except the leader,
+ * at that port on each of its `quorum` addresses. Their order is random (`shuffled`), so that observers spread across
+ * the followers. The leader comes last, at the addresses from `leaderAddresses`, and is tried only if no follower has
+ * accepted the observer within `syncLimitTicks`. Without that port, the leader is the only choice.
  *
- * When there is a new leader, all observers want to come to it at once. So each waits for a random time before it does,
- * below `observerReconnectDelayMs`. `delayMs` is for both.
+ * After an election, all observers would connect to the leader at once. So each one first waits for a random time below
+ * `observerReconnectDelayMs`. The leader's `delayMs` is the sum of both waits.
+ *
  * @lab 19.1
  */
 export function observerMasterAddresses(member: EnsembleMember, leaderId: ServerId): MasterAddress[] {
@@ -64,26 +66,26 @@ function shuffled<T>(items: readonly T[], random: Random): T[] {
 
 export class Observer implements LearnerRole {
   private readonly context: LearnerContext;
-  /** Of the transactions that are not on the disk yet. */
+  /** The size of the transactions that are not durable yet. */
   private unsyncedBytes = 0;
 
   constructor(context: LearnerContext) {
     this.context = context;
   }
 
-  /** What this server wants to know or to have done in the name of its clients. */
+  /** Sends a REQUEST or a REVALIDATE on behalf of a client. */
   request(packet: Uint8Array): void {
     this.context.upstream.channel.send(packet);
   }
 
   /**
-   * A transaction is committed. It goes to the log, and takes effect at once: nobody needs to know whether it is on this disk.
+   * Logs a committed transaction and applies it immediately, since no server depends on its being durable here.
    *
-   * What comes first may be in the tree already, when this server was sent the whole of it. `upstream.pendingTxns` knows that,
-   * and finds out when something is missing. It counts in two steps, `propose` and `commit`, as followers hear of it.
-   * @throws {OutOfOrderError} something is missing before it
-   * @throws {ChannelError} the disk can't keep up: with this one, which has taken effect all the same, more than
-   *   `MAX_UNSYNCED_BYTES` wait for it. This server has to come again, since who catches up waits for the disk
+   * After a snapshot, the first transactions may already be in the tree, and are skipped. `upstream.pendingTxns`
+   * recognizes those, and detects gaps. It must be told both steps that a follower would see, `propose` and `commit`.
+   * @throws {OutOfOrderError} if an earlier transaction is missing
+   * @throws {ChannelError} if more than `MAX_UNSYNCED_BYTES` are waiting for the disk, counting this transaction, which
+   * is still logged and applied. The observer then reconnects, and synchronization waits for the disk
    * @lab 19.2
    */
   processInform(txn: LoggedTxn): void {
@@ -94,11 +96,12 @@ export class Observer implements LearnerRole {
     chain.commit(txn);
     this.unsyncedBytes += txn.bytes.length;
     if (this.unsyncedBytes > MAX_UNSYNCED_BYTES)
-      throw new ChannelError('sends more than the disk of this server can take');
+      throw new ChannelError('is sending transactions faster than this server can log them');
   }
 
   /**
-   * A transaction that went to the log is on the disk.
+   * Called when a transaction that was added to the log is durable.
+   *
    * @lab 19.2
    */
   onLogged(txn: LoggedTxn): void {
@@ -106,35 +109,44 @@ export class Observer implements LearnerRole {
   }
 
   /**
-   * A packet has come from the server that this one learns from. INFORM brings a transaction (`txnOf`). REVALIDATE, with its
-   * data, and SYNC are answers to what `chain` has asked. A PING is sent back with its zxid, and brings along whose clients
-   * were heard (`drainTouchedSessions`). PROPOSAL and COMMIT are for those who vote, and mean nothing here.
+   * Handles a packet from the leader or observer master, which `decodePacket` interprets:
    *
-   * Nothing else is ever sent: an observer acknowledges no transaction.
-   * @throws {ChannelError} a packet of any other type
+   * - INFORM carries a committed transaction.
+   * - INFORMANDACTIVATE does too, after it has been passed to `upstream.reconfig.onInform`.
+   * - A PING is echoed with its zxid and the active sessions (`drainTouchedSessions`).
+   * - REVALIDATE, with its `result`, and SYNC are replies to requests from `chain`.
+   * - PROPOSAL, COMMIT and COMMITANDACTIVATE are meant for followers, and are ignored.
+   *
+   * The reply to a PING is the only packet that this method sends: an observer never acknowledges a transaction.
+   * @throws {ChannelError} for any other type of packet
    * @lab 19.3
    */
-  processPacket(packet: QuorumPacket): void {
+  processPacket(record: QuorumPacket): void {
     const { chain, upstream } = this.context;
-    const { type, zxid, data } = packet;
-    switch (type) {
+    const packet = decodePacket(record, 'leader');
+    switch (packet.type) {
       case PacketType.inform:
-        this.processInform(txnOf(packet));
+        this.processInform(packet.txn);
+        return;
+      case PacketType.informAndActivate:
+        upstream.reconfig.onInform(packet);
+        this.processInform(packet.txn);
         return;
       case PacketType.ping:
-        upstream.channel.send(encodePacket(PacketType.ping, zxid, chain.drainTouchedSessions()));
+        upstream.channel.send(encodePacket({ ...packet, sessions: chain.drainTouchedSessions() }));
         return;
       case PacketType.revalidate:
-        if (data) chain.onRevalidateReply(data);
+        chain.onRevalidateReply(packet.result);
         return;
       case PacketType.sync:
         chain.onSyncReply();
         return;
       case PacketType.proposal:
       case PacketType.commit:
+      case PacketType.commitAndActivate:
         return;
       default:
-        throw new ChannelError(`has sent a packet of type ${type}, which means nothing to an observer`);
+        throw unexpectedPacket(packet satisfies HandshakePacket);
     }
   }
 

@@ -1,13 +1,13 @@
 /**
- * The two epochs of a server, which outlive it. Each leader has an epoch of its own, and its transactions carry that
- * number in the upper half of their zxids.
+ * The two epochs that a server persists. Each leader has its own epoch, which forms the upper half of its zxids.
  *
- * - `accepted`: the latest epoch that this server has promised to take part in. It refuses all earlier ones from then on.
- * - `current`: the latest epoch whose leader's history this server has made its own. It is part of its vote: who was with
- *   a later leader knows everything that was ever acknowledged before.
+ * - `accepted`: the highest epoch that this server has promised to join. It rejects leaders of all earlier epochs.
+ * - `current`: the epoch of the last leader whose history this server has persisted. It is part of the server's vote,
+ *   because that history includes every write that was acknowledged in earlier epochs.
  *
- * Invariant, also after a crash at any point: epoch of the last zxid ≤ current ≤ accepted. What breaks it is a folder put
- * together from several: such a server must not vote, since its word would count for what it does not have.
+ * Invariant, even after a crash at any point: epoch of the last zxid ≤ current ≤ accepted. Only a data directory that
+ * was assembled from several sources can violate it. Such a server must not vote, because its vote would claim a
+ * history that it does not have.
  *
  * @apache server.quorum.QuorumPeer#loadDataBase
  */
@@ -32,31 +32,33 @@ export class Epochs {
   private acceptedEpoch: bigint;
 
   /**
-   * Reads both from the disk. A file that is missing, as in a folder that never belonged to an ensemble, is made from the
-   * last zxid.
-   * @param directory the version-2 folder of `dataDir`
+   * Reads both epochs from disk. A missing file, as in a directory that never belonged to an ensemble, is created from
+   * the last zxid.
+   * @param directory the version-2 directory of `dataDir`
    * @throws {EpochFileError | DiskError}
    */
   static load({ disk, log }: { disk: Disk; log: Log }, directory: string, lastZxid: Zxid): Epochs {
     const readOrCreate = (name: string): bigint => {
       const epoch = readEpochFile(disk, `${directory}/${name}`);
       if (epoch !== null) return epoch;
-      log.info(`${directory}/${name} is not there yet; it becomes ${epochOf(lastZxid)}, by the last transaction`);
+      log.info(
+        `${directory}/${name} does not exist; creating it with epoch ${epochOf(lastZxid)}, taken from the last zxid`,
+      );
       writeEpochFile(disk, `${directory}/${name}`, epochOf(lastZxid));
       return epochOf(lastZxid);
     };
     const currentPath = `${directory}/${CURRENT_EPOCH}`;
     let current = readOrCreate(CURRENT_EPOCH);
     if (current < epochOf(lastZxid)) {
-      // A crash after the history of a new leader was written, and before the file had its name.
+      // The server may have crashed after logging a new leader's history and before renaming the epoch file.
       const pendingEpoch = readEpochFile(disk, `${currentPath}${TMP_EXTENSION}`);
       if (pendingEpoch === null || pendingEpoch < epochOf(lastZxid)) {
         throw new EpochFileError(
-          `${currentPath} is ${current}, but the last transaction, 0x${hex(lastZxid)}, is of epoch ${epochOf(lastZxid)}: ` +
-            'log and epochs are of different servers or days. Let this server begin with an empty data folder.',
+          `${currentPath} is ${current}, but the last zxid, 0x${hex(lastZxid)}, is from epoch ${epochOf(lastZxid)}: ` +
+            'the log and the epoch files come from different servers or backups. Start this server with an empty data directory.',
         );
       }
-      // Not the later one, should it be: this server does not have what its leader had.
+      // Not `pendingEpoch`, which may be higher: this server does not have that leader's history.
       current = epochOf(lastZxid);
       writeEpochFile(disk, currentPath, current);
     }
@@ -64,7 +66,7 @@ export class Epochs {
     if (accepted < current) {
       throw new EpochFileError(
         `${directory}/${ACCEPTED_EPOCH} is ${accepted}, but must not be less than ${CURRENT_EPOCH}, which is ${current}. ` +
-          'Let this server begin with an empty data folder.',
+          'Start this server with an empty data directory.',
       );
     }
     return new Epochs(disk, directory, { current, accepted });
@@ -87,15 +89,15 @@ export class Epochs {
   }
 
   /**
-   * To be called before anything of a new epoch goes to the log: a crash may come before `setCurrent`, and the next start
-   * then finds out here that the two belong together.
+   * Announces a new epoch before any of its transactions is logged. If the server crashes before `setCurrent`, this
+   * tells the next start that the log and the epoch files belong together.
    * @throws {DiskError}
    */
   prepareCurrent(epoch: bigint): void {
     writeEpochFile(this.disk, `${this.directory}/${CURRENT_EPOCH}${TMP_EXTENSION}`, epoch);
   }
 
-  /** To be called when the leader's history is durable, and before the leader is told so. @throws {DiskError} */
+  /** Call this once the leader's history is durable, and before acknowledging NEWLEADER. @throws {DiskError} */
   setCurrent(epoch: bigint): void {
     invariant('current-epoch-was-accepted', epoch <= this.acceptedEpoch && epoch >= this.currentEpoch);
     writeEpochFile(this.disk, `${this.directory}/${CURRENT_EPOCH}`, epoch);
@@ -103,17 +105,17 @@ export class Epochs {
   }
 
   /**
-   * A role is over. Who has a transaction of a leader has all that came before it, and so everything that was acknowledged
-   * before that leader, even if it never came to `setCurrent`.
+   * Call this when a role ends. A log that contains one of a leader's transactions contains that leader's whole
+   * history, and so every write acknowledged in earlier epochs, even if the server never reached `setCurrent`.
    * @throws {DiskError}
    */
   advanceToZxid(lastZxid: Zxid): void {
     if (epochOf(lastZxid) > this.currentEpoch) this.setCurrent(epochOf(lastZxid));
   }
 
-  /** To be called before the promise is given. @throws {DiskError} */
+  /** Call this before sending the promise (ACKEPOCH). @throws {DiskError} */
   setAccepted(epoch: bigint): void {
-    invariant('accepted-epoch-never-goes-back', epoch >= this.acceptedEpoch);
+    invariant('accepted-epoch-never-decreases', epoch >= this.acceptedEpoch);
     writeEpochFile(this.disk, `${this.directory}/${ACCEPTED_EPOCH}`, epoch);
     this.acceptedEpoch = epoch;
   }

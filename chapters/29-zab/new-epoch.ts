@@ -1,55 +1,49 @@
 /**
- * How the epoch of a new leader begins: a quorum gives up all earlier leaders, and makes one history its own. After that
- * the epoch is the leader's alone, and what it began with can't be lost.
+ * Zab's discovery phase, and the quorum that ends synchronization. A quorum promises to reject all earlier leaders and
+ * then persists the new leader's history. After that, the epoch belongs to this leader alone, and the history that it
+ * started with cannot be lost.
  *
- *     learner                                        leader
- *     the latest epoch that I have promised      →   `getEpochToPropose`     The new epoch is later than all of these.
- *     `acceptEpoch`                             ←   `negotiateEpoch`    This is the new epoch.
- *     my promise, and what I know                →   `waitForEpochAck`  Does anybody know more than I do?
- *     I have your history on my disk             →   `waitForNewLeaderAck`   Then I may add to it. (Chapter 16 has sent it in between.)
+ *     learner                                  leader
+ *     FOLLOWERINFO: its accepted epoch    →    `getEpochToPropose`     picks an epoch above all accepted ones
+ *     `acceptEpoch`                       ←    `negotiateEpoch`        LEADERINFO: proposes that epoch
+ *     ACKEPOCH: its promise and history   →    `waitForEpochAck`       checks that no history is more recent
+ *     ACK of NEWLEADER (chapter 16)       →    `waitForNewLeaderAck`   the leader may extend the history
  *
- * Each step of the leader is over when a quorum has taken it. The leader takes them too, and is one of the quorum like any
- * other server. Who comes later goes the same way, and waits for nobody.
+ * Each step completes when a quorum has taken it. The leader takes the steps too, and counts like any other server. A
+ * learner that connects later takes the same steps without waiting.
  *
- * Invariants: no epoch has two leaders; no epoch begins without what was acknowledged in earlier ones.
+ * Invariants: no epoch has two leaders, and every epoch starts with all writes that were acknowledged in earlier ones.
  *
  * @apache server.quorum.Leader#getEpochToPropose, server.quorum.Leader#waitForEpochAck, server.quorum.Learner#registerWithLeader
  */
-import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
-import { type Epochs, epochOf } from '#29-zab/epochs.js';
+import type { Epochs } from '#29-zab/epochs.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
+import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/packet-codec.js';
 import { ChannelError, type QuorumChannel } from '#29-zab/quorum-channel.js';
-import {
-  EPOCH_ALREADY_ACCEPTED,
-  encodeInt,
-  encodePacket,
-  epochZxid,
-  PacketType,
-  PROTOCOL_VERSION,
-} from '#29-zab/quorum-packets.js';
+import { type AckEpochPacket, NO_PACKET_ZXID, PacketType } from '#29-zab/quorum-packets.js';
 import type { Database } from '#32-storage/database.js';
 
-/** What a server knows: the epoch of the last leader whose history it has made its own, and its last transaction. */
+/** How recent a server's history is: its current epoch and its last zxid. */
 export interface StateSummary {
   readonly epoch: bigint;
   readonly zxid: Zxid;
 }
 
-/** What both sides need of their connection. */
+/** The part of the connection that discovery uses. */
 type HandshakeChannel = Pick<QuorumChannel, 'readPacket' | 'send'>;
 
-/** Waits until a quorum has done something. */
+/** Waits until a quorum of servers has reached a step. */
 export class QuorumBarrier {
-  /** Settles when a quorum has. Who comes later finds it settled. */
+  /** Resolves when a quorum has reached the step, and stays resolved for servers that arrive later. */
   readonly complete: Promise<void>;
-  /** Whether it is settled. */
+  /** Whether `complete` has been resolved. */
   isComplete = false;
   private readonly verifier: QuorumVerifier;
   private readonly ids = new Set<ServerId>();
-  /** Settles `complete`. */
+  /** Resolves `complete`. */
   private resolveComplete!: () => void;
 
   constructor(verifier: QuorumVerifier) {
@@ -60,8 +54,10 @@ export class QuorumBarrier {
   }
 
   /**
-   * A server has done it. The same one may say so again; one that has no vote does not make a quorum.
-   * @param onQuorum is called once: when a quorum has done it, and before anybody is told. If it throws, nobody is told
+   * Records that a server has reached the step. The same server may be added again, and servers without a vote do not
+   * count toward the quorum.
+   * @param onQuorum called once, when the quorum is reached and before the barrier completes. If it throws, the barrier
+   * stays incomplete
    * @lab 29.1
    */
   add(id: ServerId, onQuorum: () => void = () => {}): void {
@@ -80,17 +76,17 @@ interface NewEpochDependencies extends Pick<EnsembleMember, 'epochs' | 'verifier
 /** The leader's side. */
 export class NewEpoch {
   private readonly epochs: Epochs;
-  /** What the leader knows. */
+  /** The leader's history at the start of discovery. */
   private readonly leaderStateSummary: StateSummary;
   private readonly learnerInfos: QuorumBarrier;
   private readonly epochAcks: QuorumBarrier;
   private readonly newLeaderAcks: QuorumBarrier;
-  /** Of all that were promised, by the leader and by those who have come. */
+  /** The highest epoch accepted by the leader or by any server that has connected. */
   private maxAcceptedEpoch: bigint;
 
   constructor({ epochs, database, verifier }: NewEpochDependencies) {
     this.epochs = epochs;
-    // At once: others may come before this server joins them.
+    // Set here, because other servers may reach the barrier before the leader does.
     this.maxAcceptedEpoch = epochs.accepted;
     this.leaderStateSummary = { epoch: epochs.current, zxid: database.lastLoggedZxid };
     this.learnerInfos = new QuorumBarrier(verifier);
@@ -99,11 +95,11 @@ export class NewEpoch {
   }
 
   /**
-   * A server has come. When a quorum has, the new epoch is decided: one more than the latest that any of those who have
-   * come has promised, whether it votes or not. The leader accepts it before anybody hears of it. Nothing changes it after
-   * that, whoever comes.
-   * @param accepted the latest epoch that the server has promised to take part in
-   * @returns the new epoch, when it is decided
+   * Records that a server has connected. Once a quorum has, the new epoch is decided: one more than the highest epoch
+   * accepted by any server that has connected so far, with or without a vote. The leader persists it as its accepted
+   * epoch before any caller learns it. Servers that connect later do not change it.
+   * @param acceptedEpoch the highest epoch that the server has accepted
+   * @returns the new epoch, once it is decided
    * @throws {DiskError} (as a rejection)
    * @lab 29.2
    */
@@ -115,20 +111,24 @@ export class NewEpoch {
   }
 
   /**
-   * A server has promised to take part in the new epoch, and says what it knows. Whoever knows more than the leader may not
-   * follow it: it would have to forget what may have been acknowledged. The later epoch knows more; in the same one, the
-   * later transaction. When a quorum has promised, the new epoch is the leader's current one, also on its disk. From then
-   * on that quorum outweighs whatever else somebody may know, and nobody is refused.
-   * @param known null when the server has promised this epoch before, perhaps to another leader: that does not count again
-   * @returns settles when a quorum has promised
-   * @throws {ChannelError | DiskError} (as a rejection) the server knows more than the leader
+   * Records that a server has accepted the new epoch. A server whose history is more recent than the leader's is
+   * rejected, because following would make it discard writes that may have been acknowledged. A history is more recent
+   * if its epoch is higher, or if the epochs are equal and its zxid is higher.
+   *
+   * Once a quorum has accepted, the leader persists the new epoch as its current epoch. From then on no server is
+   * rejected: whatever that quorum lacks was never committed.
+   * @param stateSummary null if the server had already accepted this epoch, possibly from another leader. It then does
+   * not count toward the quorum
+   * @returns resolves once a quorum has accepted
+   * @throws {ChannelError | DiskError} (as a rejection) a `ChannelError` if the server's history is more recent than
+   * the leader's
    * @lab 29.3
    */
   async waitForEpochAck(id: ServerId, stateSummary: StateSummary | null): Promise<void> {
     if (stateSummary !== null && !this.epochAcks.isComplete) {
       if (isMoreRecent(stateSummary, this.leaderStateSummary)) {
         throw new ChannelError(
-          `knows more than this server: ${formatStateSummary(stateSummary)}, against ${formatStateSummary(this.leaderStateSummary)}`,
+          `is ahead of the leader: it has ${formatStateSummary(stateSummary)}, the leader has ${formatStateSummary(this.leaderStateSummary)}`,
         );
       }
       this.epochAcks.add(id, () => this.epochs.setCurrent(this.epochs.accepted));
@@ -137,12 +137,12 @@ export class NewEpoch {
   }
 
   /**
-   * Goes the first two steps with a learner: when the new epoch is decided, tells it (LEADERINFO, with `epochZxid` of the
-   * epoch, and `PROTOCOL_VERSION` as its data); hears its promise (ACKEPOCH, read by `decodeStateSummary`); and waits with it until
-   * a quorum has promised.
-   * @param accepted as in `getEpochToPropose`
-   * @returns the new epoch, and the last transaction that the learner has
-   * @throws {ChannelError | DiskError} (as a rejection) it has answered with something else, or knows more than the leader
+   * Runs discovery with one learner. Once the new epoch is decided, sends it in a LEADERINFO. Then reads the learner's
+   * ACKEPOCH, which `toStateSummary` converts, and waits until a quorum has accepted the epoch.
+   * @param acceptedEpoch as in `getEpochToPropose`
+   * @returns the new epoch and the learner's last zxid
+   * @throws {ChannelError | DiskError} (as a rejection) a `ChannelError` if the learner replies with another packet, or
+   * if its history is more recent than the leader's
    * @lab 29.4
    */
   async negotiateEpoch(
@@ -151,18 +151,16 @@ export class NewEpoch {
     acceptedEpoch: bigint,
   ): Promise<{ readonly epoch: bigint; readonly lastZxid: Zxid }> {
     const epoch = await this.getEpochToPropose(id, acceptedEpoch);
-    channel.send(encodePacket(PacketType.leaderInfo, epochZxid(epoch), encodeInt(PROTOCOL_VERSION)));
-    const reply = await channel.readPacket();
-    if (reply.type !== PacketType.ackEpoch) {
-      throw new ChannelError(`has answered to a new epoch with a packet of type ${reply.type}`);
-    }
-    await this.waitForEpochAck(id, decodeStateSummary(reply));
-    return { epoch, lastZxid: reply.zxid };
+    channel.send(encodePacket({ type: PacketType.leaderInfo, epoch }));
+    const reply = decodePacket(await channel.readPacket(), 'learner');
+    if (reply.type !== PacketType.ackEpoch) throw unexpectedPacket(reply, PacketType.ackEpoch);
+    await this.waitForEpochAck(id, toStateSummary(reply));
+    return { epoch, lastZxid: reply.lastZxid };
   }
 
   /**
-   * A server has the leader's history on its disk.
-   * @returns settles when a quorum has: then it can't be lost, and the leader may add to it
+   * Records that a server has persisted the leader's history.
+   * @returns resolves once a quorum has. The history can then no longer be lost, and the leader may extend it
    */
   waitForNewLeaderAck(id: ServerId): Promise<void> {
     this.newLeaderAcks.add(id);
@@ -171,44 +169,43 @@ export class NewEpoch {
 }
 
 /**
- * @returns whether one knows more than the other
+ * Whether the first history is more recent than the second.
+ *
  * @lab 29.3 helper
  */
 const isMoreRecent = (summary: StateSummary, other: StateSummary): boolean =>
   summary.epoch > other.epoch || (summary.epoch === other.epoch && summary.zxid > other.zxid);
 
-const formatStateSummary = ({ epoch, zxid }: StateSummary): string => `epoch ${epoch} and 0x${hex(zxid)}`;
+const formatStateSummary = ({ epoch, zxid }: StateSummary): string => `epoch ${epoch} and zxid 0x${hex(zxid)}`;
 
-/** What a learner says with its promise; null when it has promised this epoch before. */
-function decodeStateSummary({ zxid, data }: QuorumPacket): StateSummary | null {
-  const epoch = data !== null && data.length >= 4 ? data.readInt32BE() : EPOCH_ALREADY_ACCEPTED;
-  return epoch === EPOCH_ALREADY_ACCEPTED || zxid === -1n ? null : { epoch: BigInt(epoch), zxid };
+/** The history that an ACKEPOCH reports; null if the learner had already accepted the epoch. */
+function toStateSummary({ currentEpoch, lastZxid }: AckEpochPacket): StateSummary | null {
+  return currentEpoch === null || lastZxid === NO_PACKET_ZXID ? null : { epoch: currentEpoch, zxid: lastZxid };
 }
 
 /**
- * The learner's side: hears the new epoch (LEADERINFO, whose zxid begins with it), and promises to take part in it and in
- * no earlier one ever again (ACKEPOCH).
+ * The learner's side of discovery: reads the new epoch from a LEADERINFO, and replies with an ACKEPOCH, the promise
+ * never to follow a leader of an earlier epoch.
  *
- * An epoch that is earlier than what this server has promised already is refused. A promise has to outlive a crash, so it
- * is on the disk before it is given. With it goes what this server knows: `lastZxid` as the packet's zxid, and its current
- * epoch as the data. For an epoch that it has promised before the data are `EPOCH_ALREADY_ACCEPTED`.
+ * An epoch below this server's accepted epoch is rejected. The promise must survive a crash, so it is persisted before
+ * it is sent. The ACKEPOCH carries `lastZxid` and this server's current epoch, or a `currentEpoch` of null if this
+ * server had already accepted the new epoch.
  * @param lastZxid the last transaction that this server has, or wants to keep
  * @returns the new epoch
- * @throws {ChannelError | DiskError} (as a rejection) the other side has said something else, or leads in an earlier epoch
+ * @throws {ChannelError | DiskError} (as a rejection) a `ChannelError` if the leader sends another packet or an earlier
+ * epoch
  * @lab 29.5
  */
 export async function acceptEpoch(channel: HandshakeChannel, epochs: Epochs, lastZxid: Zxid): Promise<bigint> {
-  const { type, zxid } = await channel.readPacket();
-  if (type !== PacketType.leaderInfo) {
-    throw new ChannelError(`has answered with a packet of type ${type}, not with its epoch`);
-  }
-  const epoch = epochOf(zxid);
+  const packet = decodePacket(await channel.readPacket(), 'leader');
+  if (packet.type !== PacketType.leaderInfo) throw unexpectedPacket(packet, PacketType.leaderInfo);
+  const { epoch } = packet;
   const { accepted, current } = epochs;
   if (epoch < accepted) {
-    throw new ChannelError(`leads in epoch ${epoch}, but this server has promised to take part in ${accepted}`);
+    throw new ChannelError(`proposed epoch ${epoch}, but this server has already accepted epoch ${accepted}`);
   }
   if (epoch > accepted) epochs.setAccepted(epoch);
-  const reportedEpoch = epoch > accepted ? Number(current) : EPOCH_ALREADY_ACCEPTED;
-  channel.send(encodePacket(PacketType.ackEpoch, lastZxid, encodeInt(reportedEpoch)));
+  const currentEpoch = epoch > accepted ? current : null;
+  channel.send(encodePacket({ type: PacketType.ackEpoch, lastZxid, currentEpoch }));
   return epoch;
 }

@@ -2,7 +2,8 @@
  * The bytes that a quorum connection has not handed to its socket yet, kept in chunks.
  *
  * The socket gets one chunk at a time. A backlog therefore takes no more memory than its length, however small its
- * packets are, and each chunk that the socket accepts shows that the peer is still reading.
+ * packets are, and each chunk that the socket accepts shows that the peer is still reading. A client's `SendQueue`
+ * makes the opposite choice: it holds views of large znode data in order not to copy it.
  *
  * @apache server.quorum.LearnerHandler#queuedPackets
  */

@@ -3,10 +3,11 @@ import { beforeEach, describe, expect, test } from 'vitest';
 import type { Connection } from '#00-introduction/world.js';
 import { zxid } from '#06-network-protocol/ids.js';
 import { ChannelError, QuorumChannel } from '#29-zab/quorum-channel.js';
-import { encodePacket, PacketType } from '#29-zab/quorum-packets.js';
+import { PacketType } from '#29-zab/quorum-packets.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Simulation } from '#simulator/world/simulation.js';
 import { createChannelPair } from '#testing/fixtures/channel-pair.js';
+import { encodeRawPacket } from '#testing/fixtures/raw-packets.js';
 
 const MEGABYTE = 0x10_0000;
 
@@ -18,7 +19,7 @@ beforeEach(async () => {
 });
 
 const proposal = (number: number, dataBytes = 10): Buffer =>
-  encodePacket(PacketType.proposal, zxid(BigInt(number)), Buffer.alloc(dataBytes, number));
+  encodeRawPacket(PacketType.proposal, zxid(BigInt(number)), Buffer.alloc(dataBytes, number));
 
 /** What was sent, as the learner reads it: the numbers of so many packets. */
 async function read(count: number): Promise<number[]> {

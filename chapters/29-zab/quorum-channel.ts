@@ -1,12 +1,12 @@
 /**
- * The connection between a leader and a learner. Packets go over it without a length before them, and in the middle of
- * them a whole tree: what has arrived is read piece by piece, and a piece that is not all there is tried again when there
- * is more.
+ * The connection between a leader and a learner. It carries `QuorumPacket` records, which `packet-codec.ts` interprets,
+ * and during synchronization possibly a snapshot. Neither has a length prefix, so the channel parses what has arrived
+ * and retries an incomplete record when more bytes come in.
  *
- * Getting to know each other is a conversation, so `readPacket` waits for one packet. Afterwards `readPackets` hands over each packet
- * as it comes, without a promise for each.
+ * The handshake alternates between the two sides, so `readPacket` waits for a single packet. In the broadcast phase,
+ * `readPackets` delivers each packet to a callback, without a promise per packet.
  *
- * What is sent in one turn leaves with one write.
+ * Everything that is sent in one turn of the event loop goes out in one write.
  */
 import { Buffer } from 'node:buffer';
 import type { Address, Clock, Connection, ConnectionHandler, Network, Timer } from '#00-introduction/world.js';
@@ -15,30 +15,38 @@ import { QuorumPacket } from '#05-jute/records/quorum.js';
 import { CHUNK_BYTES, PacketQueue } from '#29-zab/packet-queue.js';
 import { formatAddress } from '#runtime/network-error.js';
 
-/** The connection has ended, or nothing more may come over it. The message says why, of the other side: "has hung up". */
+/** The connection has ended or must end. The message completes a sentence about the peer: "closed the connection". */
 export class ChannelError extends Error {
   override readonly name = 'ChannelError';
 }
 
-/** Takes one thing after the other out of what arrives. */
+/** Watches what a channel receives, whichever code is reading from it. */
+export interface ChannelTap {
+  /** Called with each packet before its reader gets it. An exception ends the connection. */
+  onPacket(packet: QuorumPacket): void;
+  /** Called after each chunk from the socket has been read or buffered. */
+  onBytes(lengthBytes: number): void;
+}
+
+/** Consumes a sequence of values from the incoming bytes. */
 interface Reader<T = unknown> {
   readonly read: (archive: BinaryInputArchive) => T;
-  /** @returns true when it has enough */
+  /** @returns true after the last value that it wants */
   readonly onValue: (value: T) => boolean;
   readonly onEnd: (error: Error | null) => void;
-  /** Everything that has arrived so far was taken. */
+  /** Called when everything that has arrived so far has been consumed. */
   readonly onBatchEnd?: (() => void) | undefined;
 }
 
 const INITIAL_BUFFER_BYTES = 0x1_0000;
-/** So much is kept of what nobody reads at the moment. */
+/** The socket is paused when this much has arrived and there is no reader. */
 const MAX_UNREAD_BYTES = 0x40_0000;
 /** The default of `setMaxBacklogBytes`. */
 const DEFAULT_MAX_BACKLOG_BYTES = 0x2000_0000;
-/** No string or buffer is longer in the first packets. */
+/** The maximum length of a string or buffer until `setMaxPacketBytes` raises it. */
 const HANDSHAKE_MAX_PACKET_BYTES = 0x1000;
 
-/** Thrown again and again: packets arrive in pieces all the time, and capturing a stack trace costs more than reading one. */
+/** Shared, because packets often arrive in pieces and capturing a stack trace costs more than reading a packet. */
 const INCOMPLETE_ERROR = new ArchiveError('end-of-data', 'the rest has not arrived yet');
 
 /** Reads the bytes that have arrived so far. */
@@ -55,6 +63,7 @@ export class QuorumChannel implements ConnectionHandler {
   /** When the peer last accepted part of a stream or of what `markTransfer` covers, or reported progress, in monotonic milliseconds. */
   lastTransferMs = Number.NEGATIVE_INFINITY;
   packetsSent = 0;
+  tap: ChannelTap | null = null;
   private readonly clock: Clock;
   private connection: Connection | null = null;
   private reader: Reader | null = null;
@@ -62,7 +71,7 @@ export class QuorumChannel implements ConnectionHandler {
   private failure: ChannelError | null = null;
   private readTimer: Timer | null = null;
   private isPaused = false;
-  /** What has arrived and was not read: `buffer` from `start` to `end`. */
+  /** The unread bytes are `buffer` from `start` to `end`. */
   private buffer = Buffer.alloc(0);
   private start = 0;
   private end = 0;
@@ -71,7 +80,7 @@ export class QuorumChannel implements ConnectionHandler {
   private queuedBehindStream: PacketQueue | null = null;
   private remainingTransferBytes = 0;
   private isFlushScheduled = false;
-  /** From `setMaxBacklogBytes`: how much may be added to what waited when least did. */
+  /** How far the backlog may grow above `minUnsentBytes`. */
   private maxBacklogBytes = (): number => DEFAULT_MAX_BACKLOG_BYTES;
   private minUnsentBytes = 0;
   private drainWaiters: (() => void)[] = [];
@@ -84,7 +93,7 @@ export class QuorumChannel implements ConnectionHandler {
     this.lastReceivedMs = clock.monotonicMs();
   }
 
-  /** Takes over a connection that was accepted. */
+  /** Takes over an accepted connection. */
   attach(connection: Connection): void {
     this.connection = connection;
     this.wasOpen = true;
@@ -106,7 +115,7 @@ export class QuorumChannel implements ConnectionHandler {
     this.resolveConnect();
   }
 
-  /** The other side is known now: from here on it may send larger things, up to this size. */
+  /** Raises the size limit for incoming packets, once the peer has identified itself. */
   setMaxPacketBytes(maxPacketBytes: number): void {
     this.input = new PartialInputArchive(this.buffer, 0, 0, maxPacketBytes);
   }
@@ -125,7 +134,7 @@ export class QuorumChannel implements ConnectionHandler {
 
   // ------------------------------------------------------------------------------------------- sending
 
-  /** @param packet as `encodePacket` gives it; copied at once */
+  /** @param packet the result of `encodePacket`, which is copied immediately */
   send(packet: Uint8Array): void {
     if (this.failure) return;
     this.packetsSent++;
@@ -139,14 +148,14 @@ export class QuorumChannel implements ConnectionHandler {
     else this.flushAtEndOfTurn();
   }
 
-  /** A stream is on its way. */
+  /** Whether `sendStream` is in progress. */
   get isStreaming(): boolean {
     return this.queuedBehindStream !== null;
   }
 
   /**
-   * Sends something long, piece by piece. What `send` is given meanwhile waits behind it.
-   * @param write is handed what sends a piece, and settles when the other side has taken it
+   * Sends a long stream in chunks. Packets passed to `send` in the meantime are queued behind it.
+   * @param write is given a function that sends one chunk and resolves when the socket has accepted it
    * @throws {ChannelError} (as a rejection)
    */
   async sendStream(write: (send: (chunk: Uint8Array) => Promise<void>) => Promise<void>): Promise<void> {
@@ -172,7 +181,7 @@ export class QuorumChannel implements ConnectionHandler {
     this.remainingTransferBytes = this.output.sizeBytes;
   }
 
-  /** Settles when all has left that was sent. @throws {ChannelError} (as a rejection) */
+  /** Resolves when the socket has accepted everything sent so far. @throws {ChannelError} (as a rejection) */
   async waitForDrain(): Promise<void> {
     this.flush();
     if (this.failure) throw this.failure;
@@ -215,25 +224,37 @@ export class QuorumChannel implements ConnectionHandler {
   private enforceBacklogLimit(): void {
     const unsentBytes = this.unsentBytes + (this.queuedBehindStream?.sizeBytes ?? 0);
     this.minUnsentBytes = Math.min(this.minUnsentBytes, unsentBytes);
-    if (unsentBytes > this.minUnsentBytes + this.maxBacklogBytes()) this.close(`has left ${unsentBytes} bytes unread`);
+    if (unsentBytes > this.minUnsentBytes + this.maxBacklogBytes())
+      this.close(`is reading too slowly: ${unsentBytes} bytes are waiting to be sent to it`);
   }
 
   // ------------------------------------------------------------------------------------------- reading
 
   /** The next packet. @throws {ChannelError} (as a rejection) */
   async readPacket(): Promise<QuorumPacket> {
-    let packet: QuorumPacket | null = null;
-    await this.readUntil(QuorumPacket.read, (value) => {
-      packet = value;
+    let next!: QuorumPacket;
+    await this.readPacketsUntil((packet) => {
+      next = packet;
       return true;
     });
-    return packet as unknown as QuorumPacket;
+    return next;
   }
 
   /**
-   * Reads one thing after the other, without a pause between them.
-   * @param take is handed each, and says whether it was the last one; what it throws ends the connection
-   * @throws {ChannelError} (as a rejection) the connection ended before; and what `take` throws
+   * Delivers packets to `onPacket` until it returns true. An exception from it ends the connection.
+   * @throws {ChannelError} (as a rejection) if the connection ends first; also whatever `onPacket` throws
+   */
+  readPacketsUntil(onPacket: (packet: QuorumPacket) => boolean, onBatchEnd?: () => void): Promise<void> {
+    const dispatch = (packet: QuorumPacket): boolean => {
+      this.tap?.onPacket(packet);
+      return onPacket(packet);
+    };
+    return this.readUntil(QuorumPacket.read, dispatch, onBatchEnd);
+  }
+
+  /**
+   * Like `readPacketsUntil`, for values of any kind, such as the records of a snapshot.
+   * @throws {ChannelError} (as a rejection) if the connection ends first; also whatever `onValue` throws
    */
   readUntil<T>(
     read: (archive: BinaryInputArchive) => T,
@@ -250,19 +271,19 @@ export class QuorumChannel implements ConnectionHandler {
   }
 
   /**
-   * Hands over each packet from now on.
-   * @param onBatchEnd is called when all that has come in this turn was handed over
-   * @returns settles never; rejects when the connection has ended, or one of both throws
+   * Delivers every packet from here on.
+   * @param onBatchEnd called after the last packet that has arrived in this turn of the event loop
+   * @returns never resolves; rejects when the connection ends or a callback throws
    */
   readPackets(onPacket: (packet: QuorumPacket) => void, onBatchEnd: () => void): Promise<void> {
     const dispatch = (packet: QuorumPacket): boolean => {
       onPacket(packet);
       return false;
     };
-    return this.readUntil(QuorumPacket.read, dispatch, onBatchEnd);
+    return this.readPacketsUntil(dispatch, onBatchEnd);
   }
 
-  /** From now on the other side is given up when nothing comes for this long. */
+  /** Closes the connection whenever the peer is silent for this long. */
   setReadTimeoutMs(timeoutMs: number): void {
     if (this.failure) return;
     this.readTimer?.cancel();
@@ -270,7 +291,7 @@ export class QuorumChannel implements ConnectionHandler {
       Math.max(this.lastReceivedMs, this.lastTransferMs) + timeoutMs - this.clock.monotonicMs();
     const scheduleTimeout = (): void => {
       const timer = this.clock.schedule(remainingMs(), () => {
-        // Nothing can be heard where nobody listens.
+        // A paused socket receives nothing, which is not the peer's fault.
         if (this.isPaused) this.lastReceivedMs = this.clock.monotonicMs();
         if (remainingMs() > 0) scheduleTimeout();
         // If it was this server that stalled, the peer's packets are waiting in the socket: read them first.
@@ -281,7 +302,7 @@ export class QuorumChannel implements ConnectionHandler {
     const onTimeout = (timer: Timer): void => {
       if (this.failure || this.readTimer !== timer) return;
       if (remainingMs() > 0) scheduleTimeout();
-      else this.close(`has not been heard for ${timeoutMs} ms`);
+      else this.close(`timed out: nothing received for ${timeoutMs} ms`);
     };
     this.lastReceivedMs = this.clock.monotonicMs();
     scheduleTimeout();
@@ -306,13 +327,14 @@ export class QuorumChannel implements ConnectionHandler {
     // During a stream the peer sends nothing but progress reports, which are read afterward.
     if (this.isStreaming) this.lastTransferMs = this.lastReceivedMs;
     if (this.start === this.end) {
-      // What is read at once need not be copied.
+      // Bytes that can be parsed right away need not be copied.
       const consumedBytes = this.readFrom(chunk, 0, chunk.length);
       if (consumedBytes < chunk.length) this.appendToBuffer(chunk.subarray(consumedBytes));
     } else {
       this.appendToBuffer(chunk);
       this.readBuffered();
     }
+    this.tap?.onBytes(chunk.length);
     if (this.reader !== null || this.isPaused || this.end - this.start < MAX_UNREAD_BYTES) return;
     this.isPaused = true;
     this.connection?.pause();
@@ -326,7 +348,7 @@ export class QuorumChannel implements ConnectionHandler {
     this.end = 0;
   }
 
-  /** @returns up to where it was read */
+  /** @returns the position of the first unread byte */
   private readFrom(buffer: Buffer, start: number, end: number): number {
     let position = start;
     this.isReading = true;
@@ -381,25 +403,25 @@ export class QuorumChannel implements ConnectionHandler {
     this.end += bytes.length;
   }
 
-  // -------------------------------------------------------------------------------------------- the end
+  // ------------------------------------------------------------------------------------------- closing
 
-  /** @param reason what has become of the other side; told to whoever reads */
-  close(reason = 'is not needed any more'): void {
+  /** @param reason completes a sentence about the peer, and is reported to the reader */
+  close(reason = 'was disconnected by this server'): void {
     this.terminate(new ChannelError(reason), new ChannelError(reason));
     this.connection?.destroy();
   }
 
   closed(error: Error | null): void {
-    const reason = this.wasOpen ? `is gone (${error?.message})` : error?.message;
-    const failure = new ChannelError(error === null ? 'has hung up' : reason);
+    const reason = this.wasOpen ? `is unreachable (${error?.message})` : error?.message;
+    const failure = new ChannelError(error === null ? 'closed the connection' : reason);
     this.terminate(failure, failure);
   }
 
-  /** This side can't go on. Whoever reads is told why. */
+  /** Ends the connection because of an error on this side, which is reported to the reader. */
   fail(error: unknown): void {
     const cause = error instanceof Error ? error : new Error(String(error));
     const failure =
-      error instanceof ArchiveError ? new ChannelError(`has sent what is no packet: ${error.message}`) : cause;
+      error instanceof ArchiveError ? new ChannelError(`sent a malformed packet: ${error.message}`) : cause;
     this.terminate(new ChannelError(cause.message), failure);
     this.connection?.destroy();
   }
@@ -420,5 +442,5 @@ export class QuorumChannel implements ConnectionHandler {
   }
 }
 
-/** There is more of it to come. */
-const NEEDS_MORE_DATA = Symbol('cut');
+/** The result of reading a value that has not fully arrived. */
+const NEEDS_MORE_DATA = Symbol('needs more data');

@@ -1,108 +1,267 @@
 /**
- * What a leader and its learners say to each other: each packet has a type, a number (a transaction, an epoch, or none),
- * and data that the type decides. `M` is the leader, `L` a learner: a follower or an observer.
+ * The messages of Zab: every packet that a leader and a learner (a follower or an observer) exchange, as one union.
  *
- * @apache server.quorum.Leader
+ *     phase            learner                          leader
+ *     discovery        FOLLOWERINFO, OBSERVERINFO  →
+ *                                                  ←    LEADERINFO
+ *                      ACKEPOCH                    →
+ *     synchronization                              ←    DIFF, TRUNC or SNAP; PROPOSAL, COMMIT …; NEWLEADER
+ *                      ACK                         →
+ *                                                  ←    UPTODATE
+ *                      ACK                         →
+ *     broadcast        REQUEST                     →
+ *                                                  ←    PROPOSAL (to followers)
+ *                      ACK                         →
+ *                                                  ←    COMMIT (to followers), INFORM (to observers)
+ *
+ * A follower that serves observers (chapter 19) plays the leader's part toward them. `packet-codec.ts` converts between these
+ * types and the wire format. Transactions stay encoded, so the leader serializes each one only once.
+ *
+ * @apache server.quorum.Leader, server.quorum.QuorumPacket
  */
-import { Buffer } from 'node:buffer';
-import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
+import type { Buffer } from 'node:buffer';
 import type { Id } from '#05-jute/records/data.js';
-import { LearnerInfo, QuorumPacket } from '#05-jute/records/quorum.js';
-import { type Zxid, zxid } from '#06-network-protocol/ids.js';
+import { type SessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
+import type { ServerId } from '#14-leader-election/server-id.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
-import { NO_BYTES } from '#runtime/no-bytes.js';
 
+/**
+ * The phases that follow an election. In discovery, a quorum agrees on a new epoch. In synchronization, it persists the
+ * leader's history. In broadcast, the leader replicates new transactions.
+ *
+ * @apache server.quorum.QuorumPeer.ZabState
+ */
+export type ZabPhase = 'discovery' | 'synchronization' | 'broadcast';
+
+export type ZabPacket = LeaderPacket | LearnerPacket;
+
+/** What a leader sends to a learner. */
+export type LeaderPacket =
+  | HandshakePacket
+  | ProposalPacket
+  | CommitPacket
+  | CommitAndActivatePacket
+  | InformPacket
+  | InformAndActivatePacket
+  | PingPacket
+  | RevalidateReplyPacket
+  | SyncPacket;
+
+/** What a leader sends only before the broadcast phase. */
+export type HandshakePacket =
+  | LeaderInfoPacket
+  | DiffPacket
+  | TruncPacket
+  | SnapPacket
+  | NewLeaderPacket
+  | UpToDatePacket;
+
+/** What a learner sends to a leader. */
+export type LearnerPacket =
+  | LearnerInfoPacket
+  | AckEpochPacket
+  | AckPacket
+  | RequestPacket
+  | PingReplyPacket
+  | RevalidatePacket;
+
+/** The type codes on the wire. PING and REVALIDATE go in both directions, with different fields. */
 export const PacketType = {
-  /** L→M: a client of this learner wants to write. */
   request: 1,
-  /** M→L: a transaction, to be logged. */
   proposal: 2,
-  /** L→M: the transaction is durable here. */
   ack: 3,
-  /** M→L: it is durable at a quorum, and may be applied. */
   commit: 4,
-  /** Both: I am alive. The answer tells which clients were heard. */
   ping: 5,
-  /** L→M: is this session open? M→L: the answer. */
   revalidate: 6,
-  /** M→L: all that was committed before you asked has been sent to you. */
   sync: 7,
-  /** M→L: a transaction that is committed already, for those that have no vote. */
   inform: 8,
   commitAndActivate: 9,
-  /** M→L: you have my history now; if you make it yours, say so. */
   newLeader: 10,
-  /** L→M: the first word of one that has a vote. */
   followerInfo: 11,
-  /** M→L: a quorum has made it theirs. Serve. */
   upToDate: 12,
-  /** M→L: you lack only what follows. */
   diff: 13,
-  /** M→L: forget what comes after this transaction. */
   trunc: 14,
-  /** M→L: forget everything; here is my whole tree. */
   snap: 15,
-  /** L→M: the first word of one that has no vote. */
   observerInfo: 16,
-  /** M→L: the new epoch. */
   leaderInfo: 17,
-  /** L→M: I promise to listen to no earlier one; and this is how far my history goes. */
   ackEpoch: 18,
   informAndActivate: 19,
 } as const;
 
-/** The version of the protocol that both sides name. */
+// ----------------------------------------------------------------------------------------------------- discovery
+
+/** Learner to leader: the first packet on a connection. Its type says whether the learner acknowledges proposals. */
+export interface LearnerInfoPacket {
+  readonly type: typeof PacketType.followerInfo | typeof PacketType.observerInfo;
+  /** The highest epoch that the learner has accepted. The new epoch must be higher. */
+  readonly acceptedEpoch: bigint;
+  /** Null if the learner does not identify itself; the leader then assigns it a negative id. */
+  readonly info: {
+    readonly serverId: ServerId;
+    readonly protocolVersion: number;
+    /** The version of the learner's committed configuration. */
+    readonly configVersion: bigint;
+  } | null;
+}
+
+/** Leader to learner: proposes the new epoch. */
+export interface LeaderInfoPacket {
+  readonly type: typeof PacketType.leaderInfo;
+  readonly epoch: bigint;
+  /** Asks for PINGs during a long synchronization, an extension of Apache's protocol (see `sync-progress.ts`). */
+  readonly wantsProgressReports?: boolean;
+}
+
+/** Learner to leader: promises to reject all earlier epochs, and reports how recent the learner's history is. */
+export interface AckEpochPacket {
+  readonly type: typeof PacketType.ackEpoch;
+  readonly lastZxid: Zxid;
+  /** Null if the learner had already accepted the new epoch, in which case the promise does not count toward a quorum. */
+  readonly currentEpoch: bigint | null;
+}
+
+// ----------------------------------------------------------------------------------------------- synchronization
+
+/** Leader to learner: keep the whole log. The missing transactions follow. */
+export interface DiffPacket {
+  readonly type: typeof PacketType.diff;
+  /** The leader's last committed transaction. */
+  readonly zxid: Zxid;
+}
+
+/** Leader to learner: truncate the log, whose tail was never committed. The missing transactions follow. */
+export interface TruncPacket {
+  readonly type: typeof PacketType.trunc;
+  /** The last transaction to keep. */
+  readonly zxid: Zxid;
+}
+
+/** Leader to learner: replace all state with the snapshot that follows this packet on the connection. */
+export interface SnapPacket {
+  readonly type: typeof PacketType.snap;
+  /** The snapshot includes every transaction up to this one, and possibly parts of later ones. */
+  readonly zxid: Zxid;
+}
+
+/** Leader to learner: the history is complete. Persist it, then reply with an ACK of `epochZxid(epoch)`. */
+export interface NewLeaderPacket {
+  readonly type: typeof PacketType.newLeader;
+  readonly epoch: bigint;
+  /** The leader's latest configuration, in the format of zoo.cfg; null if it sends none. */
+  readonly configuration: string | null;
+}
+
+/** Leader to learner: a quorum has acknowledged NEWLEADER, so start serving clients. */
+export interface UpToDatePacket {
+  readonly type: typeof PacketType.upToDate;
+}
+
+// ----------------------------------------------------------------------------------------------------- broadcast
+
+/** Learner to leader: forwards a client's write or `sync`. */
+export interface RequestPacket {
+  readonly type: typeof PacketType.request;
+  readonly sessionId: SessionId;
+  readonly xid: number;
+  readonly opcode: number;
+  /** The operation's record, as the client encoded it. */
+  readonly body: Buffer;
+  /** The client's authenticated identities, for ACL checks. */
+  readonly identities: readonly Id[] | null;
+}
+
+/** Leader to follower: log this transaction, then acknowledge it. */
+export interface ProposalPacket {
+  readonly type: typeof PacketType.proposal;
+  readonly txn: LoggedTxn;
+}
+
+/** Learner to leader: this transaction and all earlier ones are durable. Also the reply to NEWLEADER and UPTODATE. */
+export interface AckPacket {
+  readonly type: typeof PacketType.ack;
+  readonly zxid: Zxid;
+}
+
+/** Leader to follower: a quorum has logged this proposal, so apply it. */
+export interface CommitPacket {
+  readonly type: typeof PacketType.commit;
+  readonly zxid: Zxid;
+}
+
+/** Leader to follower: the COMMIT of a reconfiguration, which also activates the new configuration. */
+export interface CommitAndActivatePacket {
+  readonly type: typeof PacketType.commitAndActivate;
+  readonly zxid: Zxid;
+  /** The server that leads under the new configuration. */
+  readonly designatedLeaderId: ServerId;
+}
+
+/** Leader to observer: a committed transaction, in place of PROPOSAL and COMMIT. */
+export interface InformPacket {
+  readonly type: typeof PacketType.inform;
+  readonly txn: LoggedTxn;
+}
+
+/** Leader to observer: the INFORM of a reconfiguration, which also activates the new configuration. */
+export interface InformAndActivatePacket {
+  readonly type: typeof PacketType.informAndActivate;
+  readonly txn: LoggedTxn;
+  /** The server that leads under the new configuration. */
+  readonly designatedLeaderId: ServerId;
+}
+
+/** Leader to learner: a heartbeat. */
+export interface PingPacket {
+  readonly type: typeof PacketType.ping;
+  /** The last proposed zxid, or the heartbeat id of a pending `sync` (see `Proposals.readBarrier`). */
+  readonly zxid: Zxid;
+}
+
+/** Learner to leader: the reply to a PING, or a progress report during synchronization. */
+export interface PingReplyPacket {
+  readonly type: typeof PacketType.ping;
+  /** Echoes the zxid of the PING. */
+  readonly zxid: Zxid;
+  /** The sessions that were active since the last reply, from `encodeSessions`; null in a progress report. */
+  readonly sessions: Buffer | null;
+}
+
+/** Learner to leader: a client has reconnected to this learner. Is its session still open? */
+export interface RevalidatePacket {
+  readonly type: typeof PacketType.revalidate;
+  readonly sessionId: SessionId;
+  readonly timeoutMs: number;
+}
+
+/** Leader to learner: the reply to the oldest unanswered REVALIDATE. */
+export interface RevalidateReplyPacket {
+  readonly type: typeof PacketType.revalidate;
+  /** From `encodeRevalidateResult`. Only the server that asked decodes it; an observer master relays it. */
+  readonly result: Buffer;
+}
+
+/** Leader to learner: the reply to the oldest unanswered `sync`. It follows the commits that the `sync` must see. */
+export interface SyncPacket {
+  readonly type: typeof PacketType.sync;
+}
+
+// ----------------------------------------------------------------------------------------------------- constants
+
+/** The protocol version of ZooKeeper 3.4 and later. */
 export const PROTOCOL_VERSION = 0x1_0000;
 
-/** What is sent in place of an epoch by a learner that has promised to take part in it before: it does not count again. */
+/** How ACKEPOCH encodes a `currentEpoch` of null. */
 export const EPOCH_ALREADY_ACCEPTED = -1;
 
+/** The zxid field of a packet that refers to no transaction. */
+export const NO_PACKET_ZXID = zxid(-1n);
+
+/** The zxid with which an epoch starts. Its counter is 0, so no transaction has it. */
 export const epochZxid = (epoch: bigint): Zxid => zxid(epoch << 32n);
 
-/** The number of a packet that is about no transaction. */
-const NO_PACKET_ZXID = zxid(-1n);
+const PACKET_NAMES = new Map<number, string>(
+  Object.entries(PacketType).map(([name, type]) => [type, name.toUpperCase()]),
+);
 
-/** In the form in which it goes over the wire. */
-export function encodePacket(
-  type: number,
-  packetZxid: Zxid = NO_PACKET_ZXID,
-  data: Uint8Array | null = null,
-  authinfo: Id[] | null = null,
-): Buffer {
-  const archive = new BinaryOutputArchive(PACKET_OVERHEAD_BYTES + (data?.length ?? 0));
-  QuorumPacket.write(archive, { type, zxid: packetZxid, data: data as Buffer | null, authinfo });
-  return archive.bytes();
-}
-
-/** What an encoded packet says, without its identities. */
-export function peekPacket(packet: Buffer): { readonly type: number; readonly zxid: Zxid; readonly data: Buffer } {
-  const lengthBytes = Math.max(0, packet.readInt32BE(DATA_OFFSET));
-  const data = packet.subarray(DATA_OFFSET + 4, DATA_OFFSET + 4 + lengthBytes);
-  return { type: packet.readInt32BE(0), zxid: zxid(packet.readBigInt64BE(4)), data };
-}
-
-/** Behind type and number. */
-const DATA_OFFSET = 12;
-
-/** What PROPOSAL and INFORM bring. */
-export const txnOf = ({ zxid: packetZxid, data }: QuorumPacket): LoggedTxn => ({
-  zxid: packetZxid,
-  bytes: data ?? NO_BYTES,
-});
-
-/** Type, number, the length of the data, and no identities. */
-const PACKET_OVERHEAD_BYTES = 20;
-
-/** The data of FOLLOWERINFO and OBSERVERINFO. */
-export function encodeLearnerInfo(serverid: bigint, configVersion: bigint): Buffer {
-  const archive = new BinaryOutputArchive(20);
-  LearnerInfo.write(archive, { serverid, protocolVersion: PROTOCOL_VERSION, configVersion });
-  return archive.bytes();
-}
-
-/** Four bytes: a version, or an epoch. */
-export function encodeInt(value: number): Buffer {
-  const bytes = Buffer.alloc(4);
-  bytes.writeInt32BE(value);
-  return bytes;
-}
+/** Apache's name for a packet type, such as `NEWLEADER`. */
+export const packetName = (type: number): string => PACKET_NAMES.get(type) ?? `packet type ${type}`;

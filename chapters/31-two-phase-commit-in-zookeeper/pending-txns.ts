@@ -1,15 +1,18 @@
 /**
- * A learner's side of the two phases: the transactions that it was told of, in their order, until it hears that they are
- * committed.
+ * A learner's side of the two-phase commit: the proposals that it has received and that are not committed yet, in zxid
+ * order.
+ *
+ * Invariant: the queue holds exactly the proposals after the last committed one.
  *
  * @apache server.quorum.FollowerZooKeeperServer#commit
  */
 
+import { invariant } from '#00-introduction/invariant.js';
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import { Fifo } from '#runtime/fifo.js';
 
-/** The leader has left something out, or mixed it up: from here on, this server could only go wrong. */
+/** The leader skipped or reordered a transaction. Continuing would make this server diverge. */
 export class OutOfOrderError extends Error {
   override readonly name = 'OutOfOrderError';
 }
@@ -27,20 +30,20 @@ export class PendingTxns {
     this.lastCommittedZxid = lastAppliedZxid;
   }
 
-  /** Those that are not committed yet, the oldest first. */
+  /** The proposals that are not committed yet, oldest first. */
   get uncommitted(): readonly LoggedTxn[] {
     return this.queue.toArray();
   }
 
   /**
-   * @returns false when this server has it already: what comes right after a whole tree may be in the tree
-   * @throws {OutOfOrderError} something is missing before it
+   * @returns false if this server already has the transaction, as it may right after a snapshot
+   * @throws {OutOfOrderError} if an earlier transaction is missing
    */
   propose(txn: LoggedTxn): boolean {
     if (txn.zxid <= this.lastProposedZxid) return false;
     const isNextEpoch = txn.zxid >> 32n !== this.lastProposedZxid >> 32n;
     if (txn.zxid !== this.lastProposedZxid + 1n && !isNextEpoch) {
-      throw new OutOfOrderError(`has proposed 0x${hex(txn.zxid)} after 0x${hex(this.lastProposedZxid)}`);
+      throw new OutOfOrderError(`proposed 0x${hex(txn.zxid)} right after 0x${hex(this.lastProposedZxid)}`);
     }
     this.lastProposedZxid = txn.zxid;
     this.queue.push(txn);
@@ -49,18 +52,20 @@ export class PendingTxns {
   }
 
   /**
-   * @returns the transaction, to be applied; null when that was done already
-   * @throws {OutOfOrderError} it is not the oldest one that waits for this
+   * @returns the transaction to apply; null if it was already applied
+   * @throws {OutOfOrderError} if it is not the oldest pending proposal
    */
   commit(zxid: Zxid): LoggedTxn | null {
     if (zxid <= this.lastCommittedZxid) return null;
-    const oldest = this.queue.shift();
+    const oldest = this.queue.peek();
     if (oldest?.zxid !== zxid) {
       const expected = oldest === undefined ? 'nothing was proposed' : `0x${hex(oldest.zxid)} is next`;
-      throw new OutOfOrderError(`has committed 0x${hex(zxid)}, but ${expected}`);
+      throw new OutOfOrderError(`committed 0x${hex(zxid)}, but ${expected}`);
     }
+    this.queue.shift();
     this.lastCommittedZxid = zxid;
     this.sizeBytes -= oldest.bytes.length;
+    invariant('every-proposal-is-pending-or-committed', (this.queue.length === 0) === (zxid === this.lastProposedZxid));
     return oldest;
   }
 }

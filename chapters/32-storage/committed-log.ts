@@ -8,6 +8,7 @@
  * @apache server.ZKDatabase#committedLog
  */
 import { Buffer } from 'node:buffer';
+import { invariant } from '#00-introduction/invariant.js';
 import { toUnpooledBuffer } from '#01-data-model/memory/slab.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { Fifo } from '#runtime/fifo.js';
@@ -39,6 +40,10 @@ export class CommittedLog {
 
   add({ zxid, bytes }: LoggedTxn): void {
     const txn = { zxid, bytes: bytes.length > MAX_CHUNKED_BYTES ? toUnpooledBuffer(bytes) : this.copyToChunk(bytes) };
+    invariant(
+      'committed-log-retains-only-what-it-counts',
+      txn.bytes.buffer === this.chunk.buffer || txn.bytes.buffer.byteLength === bytes.length,
+    );
     this.txns.push(txn);
     this.listener?.(txn);
     this.sizeBytes += bytes.length;

@@ -60,6 +60,10 @@ export class TxnLog {
   /** The bytes in files that were rolled because of the size limit since the last `roll`. */
   private rolledBytes = 0;
   private rollRequested = false;
+  /** Whether the directory entry of the current file is durable. */
+  private isFileLinked = false;
+  /** Whether transactions were written after the last commit finished. */
+  private hasUnsyncedWrites = false;
   private failure: unknown = null;
 
   /** @param directory the version-2 directory */
@@ -101,7 +105,11 @@ export class TxnLog {
    */
   async commit(): Promise<void> {
     try {
-      await (this.settings.isNonBlocking ? this.commitSerially() : this.sync(this.writePending()));
+      if (this.settings.isNonBlocking) await this.commitSerially();
+      else {
+        await this.sync(this.writePending());
+        this.hasUnsyncedWrites = false;
+      }
     } catch (error) {
       throw this.recordFailure(error);
     }
@@ -113,6 +121,7 @@ export class TxnLog {
     try {
       this.inFlight = this.writePendingAsync().then((file) => this.sync(file));
       await this.inFlight;
+      this.hasUnsyncedWrites = false;
     } finally {
       this.inFlight = null;
     }
@@ -138,6 +147,7 @@ export class TxnLog {
       const padding = this.nextPadding();
       if (padding !== null) tryWritePadding(file, padding);
       if (this.settings.forceSync) file.syncNow();
+      this.hasUnsyncedWrites = false;
     } catch (error) {
       throw this.recordFailure(error);
     }
@@ -191,6 +201,9 @@ export class TxnLog {
 
   /** Drains the oldest pending entries and assigns them their position at the end of the file. */
   private nextSlice({ path }: DiskFile): { readonly bytes: Buffer; readonly positionBytes: number } {
+    invariant('no-log-write-after-a-disk-error', !(this.failure instanceof DiskError));
+    invariant('log-file-is-durable-before-its-first-transaction', this.isFileLinked);
+    this.hasUnsyncedWrites = true;
     const positionBytes = this.endBytes;
     this.index.add(path, this.pending.firstZxid as Zxid, positionBytes);
     const bytes = this.pending.drainSlice();
@@ -216,6 +229,7 @@ export class TxnLog {
     // Write the header immediately: Apache ZooKeeper before 3.9.3 cannot start if a crash leaves a log without one.
     file.writeNow(txnLogHeader(), 0);
     this.disk.syncDirectory(this.directory);
+    this.isFileLinked = true;
     return file;
   }
 
@@ -223,11 +237,14 @@ export class TxnLog {
     const file = this.startFile(await this.disk.openAsync(`${this.directory}/${formatLogName(firstZxid)}`, 'create'));
     await file.write(txnLogHeader(), 0);
     await this.disk.syncDirectoryAsync(this.directory);
+    this.isFileLinked = true;
     return file;
   }
 
   private startFile(file: DiskFile): DiskFile {
     this.file = file;
+    invariant('only-the-newest-log-file-has-unsynced-writes', !this.hasUnsyncedWrites);
+    this.isFileLinked = false;
     this.endBytes = FILE_HEADER_BYTES;
     this.preallocatedBytes = FILE_HEADER_BYTES;
     // The log was closed while the file was being opened.

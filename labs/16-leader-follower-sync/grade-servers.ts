@@ -8,7 +8,7 @@ import { withDefaults } from '#07-standalone-startup/config/server-settings.js';
 import { sendSnapshot } from '#16-leader-follower-sync/snapshot-stream.js';
 import { Epochs } from '#29-zab/epochs.js';
 import type { QuorumChannel } from '#29-zab/quorum-channel.js';
-import { encodePacket, epochZxid, PacketType } from '#29-zab/quorum-packets.js';
+import { epochZxid, PacketType } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import {
   applyTransaction,
@@ -21,6 +21,7 @@ import { QuorumTranscript } from '#simulator/cluster/ensemble/quorum-transcript.
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import { connectChannelPair } from '#testing/fixtures/channel-pair.js';
+import { encodeRawPacket } from '#testing/fixtures/raw-packets.js';
 import { OPEN_ACL } from '#testing/fixtures/sample-log.js';
 import { withDisplayName } from '../runner/report/format-value.js';
 
@@ -161,7 +162,7 @@ export async function say(channel: QuorumChannel, words: string): Promise<void> 
   const [type = '', name = '', , ...inTree] = words.split(' ');
   const number = name === '' ? epochZxid(EPOCH) : at(name);
   const bytes = ['PROPOSAL', 'INFORM'].includes(type) ? txn(name).bytes : null;
-  channel.send(encodePacket(TYPES[type] as number, number, bytes));
+  channel.send(encodeRawPacket(TYPES[type] as number, number, bytes));
   if (type === 'SNAP') await sendSnapshot(channel, treeOf(inTree));
 }
 

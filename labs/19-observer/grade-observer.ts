@@ -5,7 +5,7 @@ import { QuorumPacket } from '#05-jute/records/quorum.js';
 import { zxid } from '#06-network-protocol/ids.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import { serverId } from '#14-leader-election/server-id.js';
-import type { LearnerContext } from '#18-follower/learner.js';
+import type { LearnerContext } from '#18-follower/learner-role.js';
 import type { Observer } from '#19-observer/observer.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { ChannelError } from '#29-zab/quorum-channel.js';
@@ -22,6 +22,9 @@ const EPOCH = 1n << 32n;
 const FIRST = 5;
 export const HALF_OF_WHAT_MAY_WAIT = 0x200_0000;
 const LONG = Buffer.alloc(HALF_OF_WHAT_MAY_WAIT);
+
+/** The first eight bytes of an INFORMANDACTIVATE are the designated leader. */
+const PAYLOADS: Partial<Record<PacketName, string>> = { revalidate: 'alice', informAndActivate: '12345678txn' };
 
 const numbered = (count: number) => zxid(EPOCH + BigInt(FIRST + count));
 const nameOf = (number: bigint): string => `transaction ${number - EPOCH}`;
@@ -51,6 +54,7 @@ export class ObserverUnderTest {
       upstream: {
         channel: { send: (packet: Uint8Array) => this.does(`it sends ${textOf(packet)}`) },
         pendingTxns: new PendingTxns(numbered(0)),
+        reconfig: { onInform: () => this.does('the new configuration is activated') },
       },
     };
     // What an observer uses of its place, and no more.
@@ -72,7 +76,7 @@ export class ObserverUnderTest {
   }
 
   hears(name: PacketName, count: number): void {
-    const data = name === 'revalidate' ? Buffer.from('alice') : Buffer.from('txn');
+    const data = Buffer.from(PAYLOADS[name] ?? 'txn');
     const packet = { type: PacketType[name], zxid: numbered(count), data, authinfo: null };
     this.plays(`take(${name.toUpperCase()} ${nameOf(packet.zxid)})`, () => this.observer.processPacket(packet));
   }

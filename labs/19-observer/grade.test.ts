@@ -104,7 +104,16 @@ unit({ gap: '19.3', name: 'answers go to who has asked', invariant: AS_PROMISED 
 unit({ gap: '19.3', name: 'what nobody knows ends the connection', invariant: AS_PROMISED }, (attempt) => {
   const observer = new ObserverUnderTest(attempt, observers);
   observer.hears('upToDate', 1);
-  observer.expectDone('the connection is given up: ChannelError');
+  const disconnected = observer.take();
+  attempt.equal(disconnected, ['the connection is given up: ChannelError'], 'what comes of it');
+
+  const reconfigured = new ObserverUnderTest(attempt, observers);
+  reconfigured.hears('informAndActivate', 1);
+  const done = reconfigured.take();
+  // The first starter had no INFORMANDACTIVATE. Disconnecting is also safe: synchronization then delivers the reconfig.
+  if (done.join() === disconnected.join()) return;
+  attempt.equal(done[0], 'the new configuration is activated', 'the first effect of INFORMANDACTIVATE');
+  attempt.equal(done.includes('transaction 6 takes effect'), true, 'whether its transaction is applied');
 });
 
 // ----------------------------------------------------------------------------------- an ensemble, simulated

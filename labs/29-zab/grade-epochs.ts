@@ -10,10 +10,11 @@ import { ACCEPTED_EPOCH, CURRENT_EPOCH, readEpochFile } from '#20-data-files/epo
 import { Epochs } from '#29-zab/epochs.js';
 import type { NewEpoch, StateSummary } from '#29-zab/new-epoch.js';
 import { ChannelError } from '#29-zab/quorum-channel.js';
-import { encodeInt, encodePacket, epochZxid, PacketType } from '#29-zab/quorum-packets.js';
+import { epochZxid, PacketType } from '#29-zab/quorum-packets.js';
 import { formatQuorumPacket } from '#simulator/cluster/ensemble/quorum-transcript.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { Simulation } from '#simulator/world/simulation.js';
+import { encodeInt, encodeRawPacket } from '#testing/fixtures/raw-packets.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { formatValue, withDisplayName } from '../runner/report/format-value.js';
 
@@ -128,10 +129,10 @@ const readPacket = (bytes: Buffer): QuorumPacket => QuorumPacket.read(new Binary
 const dataText = ({ data }: QuorumPacket): string => (data?.length === 4 ? `, data ${data.readInt32BE()}` : '');
 
 export const leaderInfo = (epoch: number): Buffer =>
-  encodePacket(PacketType.leaderInfo, epochZxid(BigInt(epoch)), encodeInt(0x1_0000));
+  encodeRawPacket(PacketType.leaderInfo, epochZxid(BigInt(epoch)), encodeInt(0x1_0000));
 
 export const ackEpoch = (last: Zxid, epoch: number): Buffer =>
-  encodePacket(PacketType.ackEpoch, last, encodeInt(epoch));
+  encodeRawPacket(PacketType.ackEpoch, last, encodeInt(epoch));
 
 export const STILL_WAITS = 'still waits';
 

@@ -1,7 +1,7 @@
-/** A server that was away comes back, with a history that is not that of the others. */
+/** Scenario: a former leader rejoins with a history that has diverged from the ensemble's. */
 import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
 
-/** By then the others have a new leader. */
+/** Long enough for the others to elect a new leader. */
 const DOWNTIME_MS = 15_000;
 
 export const divergentHistory: EnsembleScenario = {

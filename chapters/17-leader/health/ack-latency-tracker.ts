@@ -1,6 +1,6 @@
 /**
- * How long it takes from a proposal until a server has it on disk, for each server; and until a quorum has. Of each, one
- * proposal at a time is watched: the work is the same however many are under way.
+ * Measures the time from a proposal to its ACK, for each server and for the quorum. Each measurement samples one
+ * proposal at a time, so the cost does not depend on how many are in flight.
  *
  * @apache server.ServerMetrics#ACK_LATENCY, server.ServerMetrics#QUORUM_ACK_LATENCY
  */
@@ -10,7 +10,7 @@ import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { Summary } from '#runtime/summary.js';
 
-/** One whose word is waited for, or a quorum. */
+/** The measurement for one server, or for the quorum. */
 class LatencyProbe {
   readonly latencies = Summary.spread();
   zxid = NO_ZXID;
@@ -21,7 +21,7 @@ export class AckLatencyTracker {
   private readonly clock: Clock;
   private readonly quorumProbe = new LatencyProbe();
   private readonly serverProbes = new Map<ServerId, LatencyProbe>();
-  /** Those for whom no proposal is watched. */
+  /** The probes that will sample the next proposal. */
   private idleProbes: LatencyProbe[] = [this.quorumProbe];
 
   constructor(clock: Clock) {
@@ -38,7 +38,7 @@ export class AckLatencyTracker {
     this.idleProbes = [];
   }
 
-  /** A server has all on disk up to a transaction. */
+  /** A server has acknowledged everything up to a zxid. */
   onAck(id: ServerId, lastZxid: Zxid): void {
     const serverProbe = this.serverProbes.get(id);
     if (serverProbe) this.recordLatency(serverProbe, lastZxid);
@@ -53,7 +53,7 @@ export class AckLatencyTracker {
     this.recordLatency(this.quorumProbe, lastZxid);
   }
 
-  /** It is gone, and is another one when it is back. */
+  /** Discards a disconnected server's measurements. They start over when it reconnects. */
   removeServer(id: ServerId): void {
     const serverProbe = this.serverProbes.get(id);
     this.serverProbes.delete(id);

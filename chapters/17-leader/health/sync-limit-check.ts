@@ -11,7 +11,6 @@ import { PING_ROUNDS_PER_TICK } from '#17-leader/ping-rounds.js';
 
 export class SyncLimitCheck {
   private readonly maxRounds: number;
-  private lastAckedZxid = NO_ZXID;
   /** The last proposal that needs no ACK: those sent during synchronization may have been committed without one. */
   private lastExemptZxid: Zxid | null = null;
   private awaitedZxid = NO_ZXID;
@@ -21,17 +20,13 @@ export class SyncLimitCheck {
     this.maxRounds = syncLimitTicks * PING_ROUNDS_PER_TICK;
   }
 
-  updateAck(zxid: Zxid): void {
-    if (zxid > this.lastAckedZxid) this.lastAckedZxid = zxid;
-  }
-
   /**
    * To be called once per ping round.
    * @returns the proposal that the follower has not acknowledged within `syncLimit`; null while it keeps up
    */
-  check(lastProposedZxid: Zxid): Zxid | null {
+  check(lastProposedZxid: Zxid, lastAckedZxid: Zxid): Zxid | null {
     this.lastExemptZxid ??= lastProposedZxid;
-    if (this.awaitedZxid <= this.lastAckedZxid || this.awaitedZxid <= this.lastExemptZxid) {
+    if (this.awaitedZxid <= lastAckedZxid || this.awaitedZxid <= this.lastExemptZxid) {
       this.awaitedZxid = lastProposedZxid;
       this.roundsWaited = 0;
       return null;

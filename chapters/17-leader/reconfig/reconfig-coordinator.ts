@@ -1,15 +1,15 @@
 /**
- * How a leader changes who is in the ensemble. The change is a transaction like others; while it is under way, `membership`
- * asks two configurations for a quorum. With its commit it takes effect, and everybody is told who leads from then on: a leader
- * may be among those who leave.
+ * The leader's side of dynamic reconfiguration. A reconfiguration is a transaction like any other, except that while it
+ * is outstanding, `membership` requires a joint quorum of the old and the new configuration. Its commit activates the
+ * new configuration and names the next leader, because the current one may be leaving.
  *
- *     PROPOSAL            as always
- *     COMMITANDACTIVATE   in place of COMMIT: the same, and the next leader
- *     INFORMANDACTIVATE   in place of INFORM
+ *     PROPOSAL            as usual
+ *     COMMITANDACTIVATE   in place of COMMIT, with the designated leader
+ *     INFORMANDACTIVATE   in place of INFORM, with the designated leader
  *
  * @apache server.quorum.Leader#commitAndActivate, server.quorum.Leader#informAndActivate
  */
-import { Buffer } from 'node:buffer';
+import type { Buffer } from 'node:buffer';
 import type { DiskError } from '#00-introduction/world.js';
 import type { ReconfigRequest } from '#05-jute/records/proto.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
@@ -21,28 +21,30 @@ import type { ServerId } from '#14-leader-election/server-id.js';
 import { resolveReconfigRequest } from '#25-production-ensemble/reconfig-request.js';
 import { epochOf } from '#29-zab/epochs.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import { encodePacket, epochZxid, PacketType, peekPacket } from '#29-zab/quorum-packets.js';
+import { decodePacket, encodePacket, peekRecord } from '#29-zab/packet-codec.js';
+import { epochZxid, PacketType } from '#29-zab/quorum-packets.js';
 
 export class ReconfigCoordinator {
   private readonly member: EnsembleMember;
   private readonly followers: () => ReadonlySet<ServerId>;
-  /** What each server has acknowledged since the change was proposed. */
+  /** What each server has acknowledged since the reconfiguration was proposed. */
   private readonly ackedZxids = new Map<ServerId, Zxid>();
 
-  /** @param followers those that log what is proposed, and have all that came before */
+  /** @param followers returns the followers that are synchronized */
   constructor(member: EnsembleMember, followers: () => ReadonlySet<ServerId>) {
     this.member = member;
     this.followers = followers;
   }
 
   /**
-   * @param diskError why this server could not write another configuration now
+   * Validates a reconfig request and computes the new configuration.
+   * @param diskError why this server could not persist a configuration now
    * @throws {KeeperException}
    */
   prepare(request: ReconfigRequest, zxid: Zxid, diskError: DiskError | null = null): NextConfiguration {
     const { id, membership, quorumConfig, quorumOptions, world } = this.member;
     const rules = { ...quorumOptions, standaloneEnabled: quorumConfig.standaloneEnabled };
-    // One that has yet to hear that it observes will cease to log as soon as it does.
+    // A follower that has been demoted to observer stops acknowledging as soon as it learns of that.
     const participantIds = [id, ...this.followers()].filter(
       (participantId) => membership.roleOf(participantId) === 'participant',
     );
@@ -52,8 +54,8 @@ export class ReconfigCoordinator {
       );
       return { text: configuration.toText(), propose: () => this.propose(configuration, diskError) };
     } catch (error) {
-      // The client is told a number only.
-      if (error instanceof KeeperException) world.log.warn(`the ensemble stays as it is: ${error.message}`);
+      // The client only gets an error code.
+      if (error instanceof KeeperException) world.log.warn(`reconfig rejected: ${error.message}`);
       throw error;
     }
   }
@@ -61,39 +63,52 @@ export class ReconfigCoordinator {
   private propose(configuration: QuorumVerifier, diskError: DiskError | null): void {
     const { membership, world } = this.member;
     if (diskError !== null && !configuration.equals(membership.committed)) {
-      world.log.error('the ensemble stays as it is: this server can’t write down another list of servers', diskError);
+      world.log.error('reconfig rejected: this server cannot write the dynamic configuration file', diskError);
       throw KeeperException.of(ErrorCode.SystemError);
     }
     membership.propose(configuration);
-    world.log.info(`another configuration is proposed:\n${configuration.toText()}`);
+    world.log.info(`proposed a new configuration:\n${configuration.toText()}`);
     this.ackedZxids.clear();
   }
 
-  /** A server has a transaction on disk. */
+  /** A server has logged a transaction. */
   processAck(id: ServerId, ackedZxid: Zxid): void {
     if (this.member.membership.proposed !== null) this.ackedZxids.set(id, ackedZxid);
   }
 
-  /** @returns a packet as it is sent: the commit of the change says more than others */
-  withActivation(packet: Buffer): Buffer {
+  /** @returns the packet to broadcast: the same one, unless it is the COMMIT or INFORM of the pending reconfiguration */
+  withActivation(encoded: Buffer): Buffer {
     const { proposed } = this.member.membership;
-    if (proposed === null) return packet;
-    const { type, zxid, data } = peekPacket(packet);
-    if (zxid !== proposed.version || (type !== PacketType.commit && type !== PacketType.inform)) return packet;
-    const leaderIdBytes = Buffer.alloc(8);
-    leaderIdBytes.writeBigInt64BE(this.designatedLeader());
-    if (type === PacketType.commit) return encodePacket(PacketType.commitAndActivate, zxid, leaderIdBytes);
-    return encodePacket(PacketType.informAndActivate, zxid, Buffer.concat([leaderIdBytes, data]));
+    if (proposed === null) return encoded;
+    const packet = decodePacket(peekRecord(encoded), 'leader');
+    if (packet.type === PacketType.commit && packet.zxid === proposed.version) {
+      return encodePacket({
+        ...packet,
+        type: PacketType.commitAndActivate,
+        designatedLeaderId: this.designatedLeader(),
+      });
+    }
+    if (packet.type === PacketType.inform && packet.txn.zxid === proposed.version) {
+      return encodePacket({
+        ...packet,
+        type: PacketType.informAndActivate,
+        designatedLeaderId: this.designatedLeader(),
+      });
+    }
+    return encoded;
   }
 
-  /** All have been told. If another server leads from now on, this one goes on until its followers have gone there. */
+  /**
+   * Call this after a commit has been broadcast. If another server is designated, this one leads until its followers
+   * have left.
+   */
   onCommit(zxid: Zxid): void {
     const { id, membership, world, designateLeader } = this.member;
     const { proposed } = membership;
     if (proposed?.version !== zxid) return;
     const leaderId = this.designatedLeader();
     membership.activate(proposed);
-    world.log.info(`another configuration is in force, under server ${leaderId}:\n${proposed.toText()}`);
+    world.log.info(`activated a new configuration, with server ${leaderId} as leader:\n${proposed.toText()}`);
     if (leaderId !== id) designateLeader(leaderId);
   }
 
@@ -105,8 +120,8 @@ export class ReconfigCoordinator {
 }
 
 /**
- * The servers of a zoo.cfg have no version until somebody leads. With the epoch as theirs, they go before those of a server that
- * is new and may know only some of the others.
+ * Gives the configuration from zoo.cfg its first version, the start of the epoch. It then takes precedence over the
+ * unversioned configuration of a new server, which may list only some of the others.
  */
 export function versionInitialConfiguration(
   { membership, quorumConfig, quorumOptions }: EnsembleMember,
@@ -117,12 +132,12 @@ export function versionInitialConfiguration(
 }
 
 /**
- * A new epoch has to be later than this one. The version of a change is its zxid, and only a later version counts; but after the
- * way back to a backup, the data and their epochs are older than the configuration, which lies elsewhere. A snapshot that is
- * being restored may be of any epoch.
+ * The epoch that a new one must exceed. This is usually the accepted epoch, with two exceptions. A configuration's
+ * version is its zxid and must increase, but after a backup is restored, the epoch files are older than the
+ * configuration, which is stored elsewhere. And a snapshot that is being restored may be from any epoch.
  */
 export function lastUsedEpoch({ epochs, membership, quorumConfig, restore }: EnsembleMember): bigint {
-  // The first configuration of an epoch is before all of its transactions.
+  // A version whose counter is 0 precedes all transactions of its epoch, so that epoch may be used again.
   const reconfigEpoch = quorumConfig.reconfigEnabled ? epochOf((membership.latest.version - 1n) as Zxid) : 0n;
   return [reconfigEpoch, restore?.lastEpoch ?? 0n].reduce((a, b) => (a > b ? a : b), epochs.accepted);
 }

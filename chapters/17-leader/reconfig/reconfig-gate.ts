@@ -34,7 +34,7 @@ export class ReconfigGate implements RequestProcessor {
     else this.next.process(request);
   }
 
-  /** Runs a step after the requests that are waiting; at once if there are none. */
+  /** Runs a task after the requests that are waiting; immediately if there are none. */
   runInOrder(task: () => void): void {
     if (this.held) this.held.tasks.push(task);
     else task();

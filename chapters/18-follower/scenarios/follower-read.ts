@@ -1,4 +1,4 @@
-/** A client reads what another has just written, from a server that may not have heard of it. */
+/** Scenario: a client reads what another has just written, from a follower that may not have applied it yet. */
 import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
 
 export const followerRead: EnsembleScenario = {
@@ -14,7 +14,7 @@ export const followerRead: EnsembleScenario = {
     await client('w1').setData('/payout', 'batch=8');
     narrate('w1', 'it is done: look!');
     if (choice('w2') === 'reads 1 ms later') await wait(1);
-    // Nobody has to wait for sync: the read behind it is answered after it.
+    // There is no need to await the sync: the read behind it is answered after it.
     if (choice('w2') === 'calls sync, and reads')
       client('w2')
         .sync('/payout')

@@ -1,4 +1,4 @@
-/** An observer beside three servers that vote: what it hears, and whom it can't replace. */
+/** Scenario: three voters and an observer. The observer serves reads, but cannot stand in for a voter. */
 import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
 
 const CRASHED_SERVERS: Readonly<Record<string, readonly number[]>> = {

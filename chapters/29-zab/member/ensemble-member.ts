@@ -1,4 +1,4 @@
-/** What leading, following and observing have in common: what such a role is given, and what it is to the peer. */
+/** The interface between a quorum peer and its roles (leader, follower, observer), in both directions. */
 import type { World } from '#00-introduction/world.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import type { FourLetterWords } from '#07-standalone-startup/four-letter-words.js';
@@ -13,28 +13,31 @@ import type { EnsembleRestore } from '#29-zab/member/ensemble-restore.js';
 import type { MemberMetrics } from '#29-zab/member/member-metrics.js';
 import type { Database } from '#32-storage/database.js';
 
-/** What a peer does while it is in a state, such as to lead. */
+/** What a peer runs while it is in one state, such as LEADING. */
 export interface Role {
   /**
-   * Does it, until it can't be done any more: the leader is gone, too few servers follow, or `stop` was called.
-   * Nothing of it is left when the promise settles. A rejection is a reason like any other, and is logged.
+   * Runs until the role ends: the leader is lost, the quorum is lost, or `stop` is called. All resources are released
+   * when the promise settles. A rejection ends the role like any other cause, and is logged.
    */
   run(): Promise<void>;
-  /** Asks it to end. May be called at any time, also twice; `run` settles soon. */
+  /** Asks the role to end, after which `run` settles soon. Idempotent, and safe to call at any time. */
   stop(): void;
 }
 
-/** The peer, as its roles see it. What is in it outlives them. */
+/** The quorum peer as its roles see it. Everything in it outlives a role. */
 export interface EnsembleMember {
   readonly world: World;
   readonly id: ServerId;
-  /** Who may decide: by the configuration in force, and while another one is proposed, by both. */
+  /**
+   * Decides what is a quorum: under the committed configuration and, during a reconfiguration, also under the proposed
+   * one.
+   */
   readonly verifier: QuorumVerifier;
-  /** The same, for those who change it. */
+  /** The same object as `verifier`, for code that changes the configuration. */
   readonly membership: Membership;
   /** Where `membership` persists its configurations. */
   readonly configurationStore: Pick<QueuedConfigurationStore, 'pending' | 'probe'>;
-  /** How another configuration is to be read. */
+  /** The options for parsing a configuration. */
   readonly quorumOptions: QuorumOptions;
   readonly serverConfig: ServerConfig;
   readonly quorumConfig: QuorumConfig;
@@ -43,40 +46,40 @@ export interface EnsembleMember {
   readonly database: Database;
   readonly epochs: Epochs;
   readonly metrics: MemberMetrics;
-  /** The snapshot with which it has to begin its epoch, if it leads for that. */
+  /** The snapshot with which this server must start its epoch, if it leads in order to restore one. */
   readonly restore: EnsembleRestore | null;
-  /** Clients are turned away from now on, and those that are connected have to go. */
+  /** Disconnects all clients and refuses new ones. */
   stopServing(): void;
-  /** A quorum follows in this epoch, and this server is part of it: its vote says so from now on. */
+  /** This server has synchronized with a quorum in this epoch. Its vote reports the epoch from here on. */
   onEpochEstablished(epoch: bigint): void;
-  /** When the present role has ended, nobody has to be elected: this server leads. */
+  /** Names the next leader, so that no election is needed when the current role ends. */
   designateLeader(leaderId: ServerId): void;
 }
 
 export interface QuorumConfig {
-  /** Whether clients may change who is in the ensemble. */
+  /** Whether clients may change the ensemble's membership. */
   readonly reconfigEnabled: boolean;
-  /** Whether a single participant would be no ensemble. */
+  /** Whether a configuration with a single participant means standalone mode. */
   readonly standaloneEnabled: boolean;
-  /** How long a new leader and its followers may take to find together. */
+  /** How long a new leader and its followers may take to connect and synchronize. */
   readonly initLimitTicks: number;
-  /** How long one of them may be silent after that. */
+  /** How long either side may be silent after that. */
   readonly syncLimitTicks: number;
   readonly quorumListenOnAllIps: boolean;
-  /** Where followers let observers learn from them; 0: nowhere, and observers go to the leader. */
+  /** The port on which followers serve observers; 0 if they do not, and observers connect to the leader. */
   readonly observerMasterPort: number;
-  /** An observer for which more than this waits to be sent is given up. */
+  /** An observer whose send queue exceeds this size is disconnected. */
   readonly observerSizeLimitBytes: number;
-  /** So many observers are sent the whole tree at a time; others have to come again. */
+  /** An observer that needs a snapshot is turned away while this many are being sent. */
   readonly maxConcurrentSnapSyncs: number;
-  /** The same for those who only lack the last transactions. */
+  /** The same limit for DIFF and TRUNC. */
   readonly maxConcurrentDiffSyncs: number;
-  /** So long an observer waits at most before it goes to the leader. */
+  /** The upper bound of an observer's random delay before it connects to the leader. */
   readonly observerReconnectDelayMs: number;
-  /** Whether an observer syncs its log as others do, or only now and then. */
+  /** Whether an observer fsyncs its log as promptly as a follower does, or only periodically. */
   readonly syncEnabled: boolean;
-  /** Whether new sessions are known to one server only. */
+  /** Whether a new session is known only to the server that created it. */
   readonly localSessionsEnabled: boolean;
-  /** Whether they become known to all when they need it. */
+  /** Whether a local session becomes global when it needs to. */
   readonly localSessionsUpgradingEnabled: boolean;
 }

@@ -1,31 +1,34 @@
 /**
- * How a whole ensemble goes back to a snapshot while it runs. A server that replaced only its own data would differ from the
- * others, under the same zxid. So the snapshot becomes the first transaction of a new epoch:
+ * Restores a running ensemble from a snapshot. A server that replaced only its own data would diverge from the others
+ * at the same zxid, so the snapshot becomes the first transaction of a new epoch:
  *
- *     1. the leader steps down, and is elected again
- *     2. a quorum promises the new epoch: its numbers are this leader's alone
- *     3. the snapshot takes the place of the leader's data, as of number 1 of that epoch
- *     4. no log leads there, so each learner is sent the whole tree, now or whenever it comes back
+ *     1. The leader steps down and is elected again.
+ *     2. A quorum accepts the new epoch, whose zxids only this leader can assign.
+ *     3. The snapshot replaces the leader's data, as transaction 1 of that epoch.
+ *     4. No log leads to that state, so every learner is sent a snapshot when it connects.
  *
- * Invariant: like any transaction it takes effect on all servers or on none, wherever the leader is lost on the way.
+ * Invariant: like any transaction, the restore takes effect on all servers or on none, whenever the leader fails.
  */
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { epochOf } from '#29-zab/epochs.js';
 import { epochZxid } from '#29-zab/quorum-packets.js';
 import type { Database, TreeAndSessions } from '#32-storage/database.js';
 
-/** The ensemble has not gone back to the snapshot, or nobody knows yet; the message says which. */
+/** The restore failed, or its outcome is unknown. The message says which. */
 export class RestoreError extends Error {
   override readonly name = 'RestoreError';
 }
 
-/** An epoch has 31 bits, and elections to come need some of them. */
+/** An epoch has 31 bits, and future elections need part of that range. */
 const MAX_SNAPSHOT_EPOCH = 0x7000_0000n;
 
 export class EnsembleRestore {
-  /** The new epoch has to be later: the snapshot may be of another ensemble, and no node may be from the future. */
+  /**
+   * The new epoch must be higher than this one. The snapshot may come from another ensemble, and no znode may have a
+   * future zxid.
+   */
   readonly lastEpoch: bigint;
-  /** Gives the transaction that the snapshot has become, when a quorum has it. Rejects with a `RestoreError`. */
+  /** Resolves to the restore's zxid once a quorum has persisted it. Rejects with a `RestoreError`. */
   readonly outcome: Promise<Zxid>;
   private readonly snapshot: TreeAndSessions;
   private installation: Promise<void> | null = null;
@@ -33,15 +36,15 @@ export class EnsembleRestore {
   private reject!: (error: RestoreError) => void;
 
   /**
-   * @param snapshot as of the latest transaction that they or this server know of
-   * @throws {RestoreError} no epoch could come after them
+   * @param snapshot its `lastProcessedZxid` is the highest zxid that the snapshot or this server knows
+   * @throws {RestoreError} if the snapshot's epoch is too close to the maximum
    */
   constructor(snapshot: TreeAndSessions) {
     this.snapshot = snapshot;
     this.lastEpoch = epochOf(snapshot.tree.lastProcessedZxid);
     if (this.lastEpoch > MAX_SNAPSHOT_EPOCH) {
       throw new RestoreError(
-        `The snapshot is of epoch ${this.lastEpoch}, and few are left after it; nothing has changed`,
+        `The snapshot is from epoch ${this.lastEpoch}, which leaves too few epochs for future elections; nothing has changed`,
       );
     }
     this.outcome = new Promise((resolve, reject) => {
@@ -51,7 +54,7 @@ export class EnsembleRestore {
   }
 
   /**
-   * To be called when a quorum has promised the epoch, and before any learner is told what the leader has.
+   * Call this after a quorum has accepted the epoch, and before any learner starts to synchronize.
    * @throws {DiskError} (as a rejection)
    */
   install(database: Database, epoch: bigint): Promise<void> {
@@ -60,18 +63,18 @@ export class EnsembleRestore {
     return this.installation;
   }
 
-  /** A quorum has it on its disks. */
+  /** A quorum has persisted the snapshot. */
   commit(): void {
     this.resolve(this.snapshot.tree.lastProcessedZxid);
   }
 
   /**
    * Does nothing after `commit`.
-   * @returns settles when the data no longer change, so that this server knows what to vote by
+   * @returns settles when the data has stopped changing, so that this server can vote with the right zxid
    */
   async abort(reason: string): Promise<void> {
     const consequence = this.installation
-      ? 'the next leader has either the snapshot or the old data: send it there once more'
+      ? 'the next leader has either the snapshot or the old data: repeat the restore there'
       : 'nothing has changed';
     this.reject(new RestoreError(`${reason}; ${consequence}`));
     await this.installation?.catch(() => {});

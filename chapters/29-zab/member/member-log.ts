@@ -16,17 +16,17 @@ import type { Database } from '#32-storage/database.js';
  */
 export const MAX_LAG_BYTES = 0x800_0000;
 
-/** The disk of this server can't keep up with the ensemble. */
+/** This server's disk cannot keep up with the ensemble. */
 export class LogStalledError extends Error {
   override readonly name = 'LogStalledError';
 }
 
 export interface MemberLogCallbacks {
-  /** A transaction is on disk, and all before it. */
+  /** Called when a transaction and all earlier ones are durable. */
   readonly onLogged: (txn: LoggedTxn) => void;
-  /** Called after `onLogged` was called for all that one sync has made so. */
-  readonly batchDone?: () => void;
-  /** Called when the log can't be written. Nothing is durable after that. */
+  /** Called after `onLogged` has been called for every transaction of one group commit. */
+  readonly onBatchDone?: () => void;
+  /** Called when the log cannot be written. Nothing becomes durable after that. */
   readonly onFailure: (error: unknown) => void;
 }
 
@@ -37,11 +37,11 @@ export class MemberLog {
   private readonly syncProcessor: SyncRequestProcessor<LoggedTxn>;
   /** When the commit that is in flight began; null when there is none. */
   private commitStartMs: number | null = null;
-  /** Of the transactions that were added and are not durable yet. */
+  /** The size of the transactions that were added and are not durable yet. */
   private unloggedBytes = 0;
 
   constructor(member: EnsembleMember, settings: BatchSettings, callbacks: MemberLogCallbacks) {
-    const { onLogged, batchDone: onBatchDone = () => {}, onFailure } = callbacks;
+    const { onLogged, onBatchDone = () => {}, onFailure } = callbacks;
     this.clock = member.world.clock;
     this.database = member.database;
     this.syncLimitMs = member.quorumConfig.syncLimitTicks * member.serverConfig.tickTimeMs;
@@ -59,7 +59,7 @@ export class MemberLog {
     );
   }
 
-  /** Appended at once, not when its turn comes: should the role end before, nothing is left out. */
+  /** Appends immediately instead of with the next batch, so that no transaction is skipped if the role ends first. */
   add(txn: LoggedTxn): void {
     this.unloggedBytes += txn.bytes.length;
     this.database.appendSerialized(txn);

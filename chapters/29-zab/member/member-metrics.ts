@@ -1,6 +1,6 @@
 /**
- * What a member of an ensemble has lived through since it was started, in whichever roles: the numbers of its server begin anew
- * with each of them.
+ * The metrics of an ensemble member since it started, across all its roles. The metrics of its `ZooKeeperServer` are
+ * reset with each role.
  *
  * @apache server.ServerMetrics
  */
@@ -10,21 +10,21 @@ import type { LearnerStats, RoleReport } from '#12-request-processors/request-ch
 import { Summary } from '#runtime/summary.js';
 
 export class MemberMetrics {
-  /** As a learner: how long it took to catch up with the leader. */
+  /** As a learner: how long synchronization with the leader took. */
   readonly followerSyncTimes = Summary.spread();
   readonly observerSyncTimes = Summary.spread();
-  /** From the moment when the leader made a transaction, by its clock, until it has taken effect here. */
+  /** The time from a transaction's creation, by the leader's clock, until it was applied here. */
   readonly propagationLatencies = Summary.spread();
-  /** What the leader has sent. */
+  /** As a learner: packets received from the leader. */
   proposalsReceived = 0;
   commitsReceived = 0;
-  /** As a leader: learners that were sent the whole tree, or the transactions that they lacked. */
+  /** As a leader: synchronizations by SNAP, and by DIFF or TRUNC. */
   snapCount = 0;
   diffCount = 0;
-  /** Sessions that came back by way of a learner. */
+  /** REVALIDATE requests, for sessions that reconnected through a learner. */
   sessionsRevalidated = 0;
 
-  /** While it follows: which observers learn from this server. Null where they may not. */
+  /** The observers that this follower serves. Null unless it is an observer master. */
   listObservers: (() => readonly LearnerStats[]) | null = null;
 
   readonly clock: Clock;

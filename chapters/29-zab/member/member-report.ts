@@ -1,4 +1,6 @@
-/** What a member of an ensemble has to say of itself, beside what every server says (chapter 26). */
+/**
+ * What an ensemble member reports to the monitoring commands (chapter 26), in addition to what every server reports.
+ */
 import type { NamedSummary, RoleReport } from '#12-request-processors/request-chain.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 

@@ -1,4 +1,7 @@
-/** The server of the clients of a member of an ensemble. It differs from one that is alone in its chain. */
+/**
+ * Creates the client-facing server of an ensemble member. It differs from a standalone server only in its request
+ * chain.
+ */
 import { Buffer } from 'node:buffer';
 import type { DataTree } from '#01-data-model/data-tree.js';
 import { CONFIG_PATH } from '#01-data-model/reserved-paths.js';
@@ -9,7 +12,7 @@ import { LocalSessions } from '#12-request-processors/sessions/local-sessions.js
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 
-/** @param onFailure is called when nothing can be acknowledged any more */
+/** @param onFailure called when the server can no longer acknowledge writes */
 export function createQuorumZooKeeperServer(
   member: EnsembleMember,
   createChain: (owner: ChainOwner) => RequestChain,
@@ -38,7 +41,8 @@ export function createQuorumZooKeeperServer(
 }
 
 /**
- * Each member writes the configuration in force into its own tree, without a transaction.
+ * Each member writes the committed configuration into its own tree, without a transaction.
+ *
  * @apache server.ZKDatabase#initConfigInZKDatabase
  */
 function initConfigNode(tree: DataTree, verifier: QuorumVerifier, nowMs: number): void {

@@ -1,4 +1,4 @@
-/** The leader dies in the middle of a write: what is the client told, and what is there? */
+/** Scenario: the leader crashes during a write. What is the client told, and does the write survive? */
 import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
 
 export const leaderCrash: EnsembleScenario = {

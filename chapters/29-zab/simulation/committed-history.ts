@@ -1,18 +1,18 @@
 /**
- * All that an ensemble has committed, in order, and what each node held at each moment: what somebody would know who was
- * always there. Servers and clients are judged by it.
+ * Every transaction that an ensemble has committed, in order, and the state of each znode after each one. The checkers
+ * compare servers and clients against this global view.
  */
 import type { Buffer } from 'node:buffer';
 import { DataTree } from '#01-data-model/data-tree.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { decodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
-import { applyTransaction as applyTo, type TreeAndSessions } from '#32-storage/database.js';
+import { applyTransaction, type TreeAndSessions } from '#32-storage/database.js';
 
-/** A node from a transaction on, until the next one that changes it. */
+/** The state of a znode from one transaction until the next one that changes it. */
 export interface NodeState {
   readonly zxid: Zxid;
-  /** Undefined: there is no such node. */
+  /** Undefined if the znode does not exist. */
   readonly data: Buffer | null | undefined;
 }
 
@@ -38,7 +38,7 @@ export class CommittedHistory {
     return this.transactions.length;
   }
 
-  /** The number of the last transaction. */
+  /** The zxid of the last transaction. */
   get lastZxid(): Zxid {
     return this.transactions.at(-1)?.header.zxid ?? NO_ZXID;
   }
@@ -56,7 +56,7 @@ export class CommittedHistory {
     return this.transactions[this.indexByZxid.get(zxid) ?? -1] ?? null;
   }
 
-  /** The number of the one before it. */
+  /** The zxid of the preceding transaction. */
   previousZxid(zxid: Zxid): Zxid {
     return this.transactions[(this.indexByZxid.get(zxid) ?? 0) - 1]?.header.zxid ?? NO_ZXID;
   }
@@ -65,15 +65,15 @@ export class CommittedHistory {
     const transaction = decodeTransaction(bytes);
     this.indexByZxid.set(zxid, this.transactions.length);
     this.transactions.push(transaction);
-    applyTo(this.data, transaction);
+    applyTransaction(this.data, transaction);
   }
 
-  /** What a node was when a transaction had just taken effect; null before it was created first. */
+  /** The state of a znode right after a transaction; null before the znode was first created. */
   nodeAt(path: string, zxid: Zxid): NodeState | null {
     return this.nodeStates.get(path)?.findLast((state) => state.zxid <= zxid) ?? null;
   }
 
-  /** When a node was changed next after a transaction; null when it never was. */
+  /** The zxid of the first change to a znode after a transaction; null if there is none. */
   nextChangeZxid(path: string, afterZxid: Zxid): Zxid | null {
     return this.nodeStates.get(path)?.find((state) => state.zxid > afterZxid)?.zxid ?? null;
   }

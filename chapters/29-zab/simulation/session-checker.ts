@@ -1,13 +1,14 @@
 /**
- * What clients may rely on, whichever servers they speak to and whatever becomes of these. It is judged by what passed
- * between clients and servers, and by what was committed:
+ * Checks ZooKeeper's guarantees to clients, whichever servers they use and whatever happens to those. It compares the
+ * traffic between clients and servers with the committed history:
  *
- * - `no-acknowledged-write-is-lost`: a write that was answered is committed, with the number that the answer tells.
- * - `writes-are-linearizable`: a write that is sent after another one was answered, to anybody, is committed later.
- * - `a-read-tells-what-was-committed`: a read finds the node as it was at the moment that the answer tells.
- * - `a-session-sees-its-own-writes`, also on another server, and after it, `a-session-never-goes-back-in-time`.
- * - `a-read-after-sync-is-up-to-date`: it finds all that was acknowledged, to anybody, before the sync was asked for.
- * - `no-watch-is-lost`: who watches a node hears that it has changed before he can read what it has become.
+ * - `no-acknowledged-write-is-lost`: an acknowledged write is committed, with the zxid in its reply.
+ * - `writes-are-linearizable`: a write that is sent after another was acknowledged, to any client, commits after it.
+ * - `a-read-tells-what-was-committed`: a read returns the znode as of the zxid in its reply.
+ * - `a-session-sees-its-own-writes` and `a-session-never-goes-back-in-time`, even after it moves to another server.
+ * - `a-read-after-sync-is-up-to-date`: it sees every write that was acknowledged, to any client, before the sync was
+ *   sent.
+ * - `no-watch-is-lost`: a client gets the watch event for a change before it can read the changed znode.
  */
 import type { Buffer } from 'node:buffer';
 import type { ConnectResponse, WatcherEvent } from '#05-jute/records/proto.js';
@@ -20,9 +21,9 @@ import { type Exchange, extractExchanges } from '#simulator/cluster/server/excha
 import type { PacketEntry, TranscriptEntry } from '#simulator/cluster/server/transcript.js';
 
 /**
- * @param entries all that clients and servers have said
- * @param history all that was committed
- * @returns the first promise that was not kept; null when all were
+ * @param entries the traffic between all clients and servers
+ * @param history everything that was committed
+ * @returns the first violation; null if there is none
  */
 export function checkSessions(entries: readonly TranscriptEntry[], history: CommittedHistory): Violation | null {
   const exchanges = extractExchanges(entries).filter(isCompleted);
@@ -51,7 +52,7 @@ type CompletedExchange = Exchange & { readonly repliedMs: number };
 
 const isCompleted = (exchange: Exchange): exchange is CompletedExchange => exchange.repliedMs !== null;
 
-/** What is asked of a write or a sync because of what others were told before. */
+/** Checks that a write or a sync is ordered after every write that was acknowledged before it was sent. */
 function checkRealTimeOrder(exchange: Exchange, latestWriteBefore: (ms: number) => Exchange | null): Violation | null {
   const isSync = exchange.opcode === OpCode.sync && exchange.error === ErrorCode.OK;
   if (!exchange.isWrite && !isSync) return null;
@@ -64,34 +65,34 @@ function checkRealTimeOrder(exchange: Exchange, latestWriteBefore: (ms: number) 
     return null;
   return {
     invariant: isSync ? 'a-read-after-sync-is-up-to-date' : 'writes-are-linearizable',
-    details: `${formatExchange(exchange)}, though before it was sent there was an answer: ${formatExchange(precedingWrite)}`,
+    details: `${formatExchange(exchange)}, although this write was acknowledged before it was sent: ${formatExchange(precedingWrite)}`,
   };
 }
 
-/** @returns finds, of all writes that were answered before a time, the one that was committed last */
+/** @returns a function that finds the write with the highest zxid among those acknowledged before a given time */
 function indexCompletedWrites(exchanges: readonly CompletedExchange[]): (ms: number) => Exchange | null {
-  const latestWrites: { readonly answeredMs: number; readonly write: Exchange }[] = [];
+  const latestWrites: { readonly repliedMs: number; readonly write: Exchange }[] = [];
   for (const write of exchanges.filter(({ isWrite }) => isWrite).sort((a, b) => a.repliedMs - b.repliedMs)) {
     const last = latestWrites.at(-1)?.write;
-    if (!last || write.zxid > last.zxid) latestWrites.push({ answeredMs: write.repliedMs, write });
+    if (!last || write.zxid > last.zxid) latestWrites.push({ repliedMs: write.repliedMs, write });
   }
   return (ms) => {
     let [low, high] = [0, latestWrites.length];
     while (low < high) {
       const middle = (low + high) >> 1;
-      if ((latestWrites[middle]?.answeredMs ?? ms) < ms) low = middle + 1;
+      if ((latestWrites[middle]?.repliedMs ?? ms) < ms) low = middle + 1;
       else high = middle;
     }
     return latestWrites[low - 1]?.write ?? null;
   };
 }
 
-/** What the client of a session knows, over all its connections. */
+/** What the client of a session has observed, across all its connections. */
 class SessionView {
   private readonly history: CommittedHistory;
   private lastSeenZxid: Zxid = NO_ZXID;
   private lastWrittenZxid: Zxid = NO_ZXID;
-  /** The nodes that it watches, and since when. */
+  /** The watched paths, each with the zxid at which the watch was set. */
   private readonly watches = new Map<string, Zxid>();
 
   constructor(history: CommittedHistory) {
@@ -108,7 +109,7 @@ class SessionView {
     if (violatedInvariant)
       return {
         invariant: violatedInvariant,
-        details: `${formatExchange(exchange)}; before it the client knew ${formatZxid(this.lastSeenZxid)}`,
+        details: `${formatExchange(exchange)}; the client had already seen ${formatZxid(this.lastSeenZxid)}`,
       };
     this.lastSeenZxid = exchange.zxid;
     if (exchange.isWrite) this.lastWrittenZxid = exchange.zxid;

@@ -1,4 +1,7 @@
-/** @returns the same object but for some of its methods. It goes on living: whoever holds the original sees all changes */
+/**
+ * A proxy that replaces some members of an object. All others are forwarded, so the proxy and the original share their
+ * state.
+ */
 export function withOverrides<T extends object>(target: T, overrides: Partial<T>): T {
   return new Proxy(target, {
     get(_, key) {

@@ -1,15 +1,15 @@
 /**
- * Watches all servers of an ensemble at once, as none of them can, and asks whether they keep what Zab promises:
+ * Observes all servers of an ensemble at once, which no server can do, and checks Zab's safety properties:
  *
- * - `integrity`: a server has only what a leader has proposed, as it was proposed. No number is used twice.
- * - `primary-order`: a leader numbers its transactions without a gap, in its own epoch, behind all that it knows.
- * - `total-order`: whoever has a transaction has before it what its leader had before it, and so all have one order.
- * - `agreement`: what takes effect on one server never contradicts what took effect on another one.
- * - `one-leader-an-epoch`: no two servers ever serve as leaders of the same epoch.
- * - `nothing-committed-is-lost`: whoever begins to lead has all that ever took effect anywhere.
+ * - `integrity`: a server logs only what a leader proposed, unchanged. No zxid is used twice.
+ * - `primary-order`: a leader assigns consecutive zxids in its own epoch, after everything in its history.
+ * - `total-order`: a transaction has the same predecessor on every server as on its leader.
+ * - `agreement`: what one server applies never contradicts what another has applied.
+ * - `one-leader-an-epoch`: no two servers ever serve as leader of the same epoch.
+ * - `nothing-committed-is-lost`: a new leader has every transaction that any server has ever applied.
  *
- * What a new leader has when a quorum has made it its own is committed by that, also what the leader before it had proposed
- * and never committed.
+ * When a quorum persists a new leader's history, all of that history is committed, including proposals that the
+ * previous leader never committed.
  */
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
@@ -18,13 +18,13 @@ import { CommittedHistory } from '#29-zab/simulation/committed-history.js';
 import type { ZabEvent } from '#29-zab/simulation/zab-event.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 
-/** A promise that was not kept. */
+/** A violation of an invariant. */
 export interface Violation {
-  /** The name of the promise. */
+  /** The name of the invariant. */
   readonly invariant: string;
-  /** What was so instead, in a sentence. */
+  /** What happened instead, in one sentence. */
   readonly details: string;
-  /** When it came to light. Default: at the end of the run. */
+  /** When it was detected. Default: at the end of the run. */
   readonly atMs?: number;
 }
 
@@ -36,15 +36,15 @@ export class ZabChecker {
   private readonly leaderByEpoch = new Map<bigint, ServerId>();
   private firstViolation: Violation | null = null;
 
-  /** How many transactions were committed only by a leader that had not proposed them. */
+  /** How many transactions were committed by a later leader than the one that proposed them. */
   inheritedCount = 0;
 
-  /** The first one; after it nothing is looked at any more. */
+  /** The first violation. Later events are ignored. */
   get violation(): Violation | null {
     return this.firstViolation;
   }
 
-  /** How many were proposed, and never committed. */
+  /** How many transactions were proposed and never committed. */
   get discardedCount(): number {
     return this.proposals.size - this.history.length;
   }
@@ -102,11 +102,11 @@ export class ZabChecker {
     this.check(
       'integrity',
       !this.proposals.has(zxid),
-      () => `${formatZxid(zxid)} was proposed twice, now by server ${server}`,
+      () => `${formatZxid(zxid)} was proposed twice, the second time by server ${server}`,
     );
     const isNext = epochOf(previous) === epoch ? zxid === previous + 1n : zxid > previous;
     this.check('primary-order', isNext && this.leaderByEpoch.get(epoch) === server, () => {
-      return `server ${server} has proposed ${formatZxid(zxid)} after ${formatZxid(previous)}; epoch ${epoch} is led by ${this.leaderByEpoch.get(epoch)}`;
+      return `server ${server} proposed ${formatZxid(zxid)} after ${formatZxid(previous)}; the leader of epoch ${epoch} is ${this.leaderByEpoch.get(epoch)}`;
     });
     this.proposals.set(zxid, { ...txn, previous });
   }
@@ -118,18 +118,18 @@ export class ZabChecker {
     this.check(
       'integrity',
       matchesProposal,
-      () => `server ${server} has a ${formatZxid(zxid)} that nobody has proposed like this`,
+      () => `server ${server} logged a transaction ${formatZxid(zxid)} that no leader proposed with that content`,
     );
     const expectedPrevious = proposal?.previous ?? previous;
     this.check('total-order', expectedPrevious === previous, () => {
-      return `server ${server} has ${formatZxid(zxid)} right after ${formatZxid(previous)}, its leader had it after ${formatZxid(expectedPrevious)}`;
+      return `server ${server} logged ${formatZxid(zxid)} right after ${formatZxid(previous)}, but its leader proposed it after ${formatZxid(expectedPrevious)}`;
     });
   }
 
   private onDeliver({ server, zxid, previous }: EventOf<'delivers'>): void {
     const { history } = this;
     const details = (): string => {
-      return `on server ${server} ${formatZxid(zxid)} took effect after ${formatZxid(previous)}; elsewhere the last was ${formatZxid(history.lastZxid)}`;
+      return `server ${server} applied ${formatZxid(zxid)} after ${formatZxid(previous)}, but the last committed zxid was ${formatZxid(history.lastZxid)}`;
     };
     if (history.has(zxid)) {
       this.check('total-order', history.previousZxid(zxid) === previous, details);

@@ -1,6 +1,6 @@
 /**
- * What members of an ensemble do that Zab has something to say about. It is told by what they do to their data, so no
- * message has to be believed: `instrumentMember` stands between a role and the database that it is given.
+ * The events that `ZabChecker` checks. They are derived from what a server does to its data, not from the messages that
+ * it sends: `instrumentMember` sits between a role and its database.
  */
 import type { Zxid } from '#06-network-protocol/ids.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
@@ -11,22 +11,22 @@ import type { Database } from '#32-storage/database.js';
 
 export type ZabEvent = {
   readonly server: ServerId;
-} /** It serves from now on, and `last` is the last transaction that it has. */ & (
+} /** The server starts serving clients, and `last` is its last applied transaction. */ & (
   | { readonly kind: 'leads'; readonly epoch: bigint; readonly last: Zxid }
   | { readonly kind: 'follows'; readonly epoch: bigint; readonly last: Zxid }
-  /** A leader puts a transaction behind what it has, and sends it to the others … */
+  /** A leader appends a transaction to its log and proposes it. */
   | { readonly kind: 'proposes'; readonly txn: LoggedTxn; readonly previous: Zxid }
-  /** … who put it behind what they have. */
+  /** A learner appends a transaction to its log. */
   | { readonly kind: 'logs'; readonly txn: LoggedTxn; readonly previous: Zxid }
-  /** A transaction is committed, as far as this server knows, and takes effect for its clients. */
+  /** The server applies a transaction that it considers committed, which makes it visible to its clients. */
   | { readonly kind: 'delivers'; readonly zxid: Zxid; readonly previous: Zxid }
-  /** It forgets what comes after a transaction. */
+  /** The server truncates its log after a transaction. */
   | { readonly kind: 'goes back'; readonly to: Zxid }
-  /** It takes over the whole tree of its leader. */
+  /** The server installs a snapshot from its leader. */
   | { readonly kind: 'takes a tree'; readonly last: Zxid }
 );
 
-/** @returns the same member for a role that leads, or does not; what it does is told */
+/** @returns a view of the member that emits an event for everything that a role does to its database */
 export function instrumentMember(
   member: EnsembleMember,
   isLeader: boolean,

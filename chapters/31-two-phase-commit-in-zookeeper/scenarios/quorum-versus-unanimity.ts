@@ -1,11 +1,11 @@
-/** A write that a quorum has to agree to, and one that all three have to. */
+/** Scenario: a write that needs a quorum, compared with one that needs all three servers. */
 
 import { createServerRoles } from '#08-cluster-startup/quorum-peer.js';
 import { withOverrides } from '#29-zab/simulation/with-overrides.js';
 import type { RolesFactory } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
 import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
 
-/** Servers that go on when all three are there, as in the two-phase commit of databases. */
+/** Servers that need all three to make progress, as in the two-phase commit of databases. */
 export const unanimousRoles: RolesFactory = (peer) =>
   createServerRoles({
     get member() {

@@ -1,60 +1,62 @@
 /**
- * How a learner gets the history of its leader. It has said what its last transaction is; it keeps what both have in
- * common, and is sent the rest, by the shortest way:
+ * Zab's synchronization phase: how a learner gets its leader's history. The learner has reported its last zxid. It
+ * keeps the prefix that both histories share, and the leader sends the rest in the cheapest way:
  *
- *     learner  1 2 3          leader  1 2 3 4 5      DIFF   4 and 5 are enough
- *     learner  1 2 3 4 5 6    leader  1 2 3 4 5      TRUNC  nobody else has 6
- *     learner  1 2 3 4'       leader  1 2 3 5        TRUNC  back to 3, then 5
- *     learner  1              leader    … 8 9        SNAP   the log does not reach back: everything
+ *     learner  1 2 3          leader  1 2 3 4 5      DIFF   send 4 and 5
+ *     learner  1 2 3 4 5 6    leader  1 2 3 4 5      TRUNC  6 was never committed: truncate the log after 5
+ *     learner  1 2 3 4'       leader  1 2 3 5        TRUNC  truncate the log after 3, then send 5
+ *     learner  1              leader    … 8 9        SNAP   the leader's log starts too late: send a snapshot
  *
- * The conversation:
+ * The exchange:
  *
- *     leader   DIFF | TRUNC | SNAP and a tree, PROPOSAL, COMMIT …     what was
- *     leader   NEWLEADER                                              that is all I had when you came: make it yours
- *     learner  ACK                                                    it is on my disk
- *     leader   PROPOSAL, COMMIT …                                     what happens meanwhile; some of it before NEWLEADER
- *     leader   UPTODATE                                               a quorum has it: serve
+ *     leader   DIFF | TRUNC | SNAP and a snapshot, PROPOSAL, COMMIT …   the history
+ *     leader   NEWLEADER                                                the history is complete: persist it
+ *     learner  ACK                                                      it is durable
+ *     leader   PROPOSAL, COMMIT …                                       new transactions, possibly also before NEWLEADER
+ *     leader   UPTODATE                                                 a quorum has the history: serve clients
  *     learner  ACK
  *
- * The first ACK is a promise: this server will vote by what the leader has. So nothing may be left to write when it is
- * sent.
+ * The first ACK promises that this server will vote with the leader's history, so all of it must be durable before that
+ * ACK is sent. `chapters/32-storage/truncate-log.ts` does the truncation.
  *
  * @apache server.quorum.LearnerHandler#syncFollower, server.quorum.Learner#syncWithLeader
  */
-import { QuorumPacket } from '#05-jute/records/quorum.js';
+import { invariant } from '#00-introduction/invariant.js';
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
 import { decodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
 import { receiveSnapshot, sendSnapshot } from '#16-leader-follower-sync/snapshot-stream.js';
 import { epochOf } from '#29-zab/epochs.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import { ChannelError, type QuorumChannel } from '#29-zab/quorum-channel.js';
-import { encodePacket, epochZxid, PacketType, txnOf } from '#29-zab/quorum-packets.js';
+import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/packet-codec.js';
+import type { QuorumChannel } from '#29-zab/quorum-channel.js';
+import { epochZxid, PacketType } from '#29-zab/quorum-packets.js';
 import { PendingTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
-import { applyTransaction as applyTo, type Database, type TreeAndSessions } from '#32-storage/database.js';
+import { applyTransaction, type Database, type TreeAndSessions } from '#32-storage/database.js';
 
 // ------------------------------------------------------------------------------------------- the leader's side
 
 export type SyncPlan =
-  /** The learner keeps all that it has. */
+  /** The learner keeps its whole log. */
   | { readonly kind: 'diff'; readonly missing: readonly LoggedTxn[] }
-  /** It keeps what comes up to `last`. */
+  /** The learner truncates its log after `truncZxid`. */
   | { readonly kind: 'trunc'; readonly truncZxid: Zxid; readonly missing: readonly LoggedTxn[] }
-  /** It gets the whole tree. */
+  /** The learner is sent a snapshot. */
   | { readonly kind: 'snap' };
 
 /**
- * Finds what a learner lacks, and the shortest way to give it that.
+ * Determines what a learner is missing, and the cheapest way to send it.
  *
- * Each leader numbers without gaps and sends in order. So who has a transaction has all that came before it, and the two
- * histories are the same up to the learner's last one, if the leader has that. If it has not, the learner has to go back to the
- * last one before it that the leader has; as long as what the leader has next is of the same epoch as the learner's last one, or
- * nothing. From another epoch nobody can see where the ways have parted, and only the whole tree is right.
- * @param learnerZxid the last transaction in the learner's log. One that ends with a counter of 0 is none: the learner has
- *   all of the earlier epochs, and nothing of this one
- * @param leaderZxid the last transaction that is committed
- * @param historyFrom gives what was committed from a transaction on: that one, or else the last one before it, is the first
- *   of the list. Null when it is not to be had
+ * Each leader assigns consecutive zxids and sends them in order, so a server that has a transaction also has all
+ * earlier ones. If the leader has the learner's last transaction, the two histories are therefore identical up to that
+ * point. Otherwise the learner must truncate its log after the leader's last transaction before it. That is safe only
+ * if the leader's next transaction is from the same epoch as the learner's last one, or if there is no next one. Across
+ * epochs the point of divergence is unknown, and only a snapshot is correct.
+ * @param learnerZxid the last zxid in the learner's log. A zxid whose counter is 0 is not a transaction: it means that
+ * the learner has everything from earlier epochs and nothing from this one
+ * @param leaderZxid the last committed zxid
+ * @param historyFrom returns the committed transactions starting with the given one or, if the leader does not have it,
+ * with the last one before it; null if that part of the history is not available
  * @lab 16.1
  */
 export function planSync(
@@ -66,14 +68,15 @@ export function planSync(
 }
 
 /**
- * Sends a learner what it lacks, as `planSync` has it: DIFF, with the last transaction that is committed; TRUNC, with the one
- * to go back to; or SNAP, with the last one that is committed, and the tree behind it, which `sendSnapshot` sends. Each transaction
- * that is missing follows as if it had just been made: as a PROPOSAL, and its COMMIT.
+ * Sends a learner what it is missing, according to `planSync`: DIFF with the last committed zxid; TRUNC with the zxid
+ * to truncate after; or SNAP with the last committed zxid, followed by the snapshot (`sendSnapshot`). Each missing
+ * transaction follows as it would in the broadcast, as a PROPOSAL and its COMMIT.
  *
- * All that is committed at this moment is on its way when the call returns, or will go before what is sent after it. So the
- * caller can send each transaction from here on like any other, and the learner gets all of them, once.
- * @param learnerZxid the last transaction in its log
- * @returns what it was given, for a log line; and a promise that settles when a tree, which takes a while, has been sent
+ * When the call returns, everything that is committed has been sent or is queued ahead of any later packet. The caller
+ * can therefore add the learner to the broadcast right away, and the learner gets every transaction exactly once.
+ * @param learnerZxid the last zxid in the learner's log
+ * @returns a description of what was sent, for the log; and a promise that resolves once the snapshot, if any, has been
+ * sent
  * @lab 16.2
  */
 export function syncFollower(
@@ -89,11 +92,11 @@ export function syncFollower(
 type SyncDependencies = Pick<EnsembleMember, 'database' | 'epochs' | 'world'>;
 
 /**
- * Hears how much of its history this server keeps, and gives up the rest: nothing for DIFF; for TRUNC what came after the
- * packet's transaction (`truncateTo`). For SNAP all of it, as soon as there is something better: a tree follows (`receiveSnapshot`),
- * as of the packet's transaction.
- * @returns where the leader's transactions go from here on; null when this server can't go back that far
- * @throws {ChannelError | DiskError} (as a rejection) the leader has begun with something else
+ * Reads the first packet of the synchronization, which says how much of its history this server keeps. For DIFF, it
+ * keeps everything. For TRUNC, it discards what follows the packet's zxid (`truncateTo`). For SNAP, it receives a
+ * snapshot as of the packet's zxid (`receiveSnapshot`), and keeps the old data until the snapshot is persisted.
+ * @returns where the leader's transactions go from here on; null if this server cannot truncate its log that far
+ * @throws {ChannelError | DiskError} (as a rejection) a `ChannelError` if the leader starts with any other packet
  * @lab 16.3
  */
 export async function beginSync(
@@ -104,8 +107,9 @@ export async function beginSync(
 }
 
 /**
- * Takes what the leader sends, until a packet of a certain type has come. What it proposes is kept in `pendingTxns`, and added to
- * the history when it is committed, not before. An observer is sent both in one, as an INFORM. Other packets mean nothing here.
+ * Processes the leader's packets up to and including the first one of type `untilType`. A proposed transaction waits in
+ * `pendingTxns`, and is added to `target` only when it is committed. An observer gets both steps in one INFORM.
+ * COMMITANDACTIVATE and INFORMANDACTIVATE count as COMMIT and INFORM, and all other packets are ignored.
  * @throws {ChannelError | OutOfOrderError} (as a rejection)
  * @lab 16.4
  */
@@ -119,15 +123,16 @@ export function receiveTxnsUntil(
 }
 
 /**
- * Makes the leader's history this server's own, until NEWLEADER comes, and says so; then goes on taking what happens, until
- * UPTODATE comes, and says that, too. Both are said with an ACK of `epochZxid(epoch)`.
+ * The learner's side of synchronization. Receives the leader's history up to NEWLEADER, persists it and acknowledges
+ * it. Then receives new transactions up to UPTODATE, and acknowledges that too. Both replies are an ACK of
+ * `epochZxid(epoch)`.
  *
- * The power may fail at any moment, and this server will be asked what it knows. So neither an ACK nor the current epoch may say
- * more than what is on its disk. And a log that is ahead of the current epoch is taken for that of another server, unless
- * `epochs.prepareCurrent` has announced the epoch before.
- * @param epoch the leader's, which this server has promised to take part in
- * @returns what was proposed to this server and is not committed yet; null when it can't go back to where its history is the
- *   leader's: it has to ask for everything
+ * Power may fail at any moment, and this server will then vote with whatever it finds on disk. So neither an ACK nor
+ * the current epoch may claim more than is durable. Also, a log that is ahead of the current epoch is rejected at
+ * startup as another server's, unless `epochs.prepareCurrent` announced the epoch first.
+ * @param epoch the leader's epoch, which this server has accepted
+ * @returns the proposals that are not committed yet; null if this server cannot truncate its log as the leader demands,
+ * and must ask for a snapshot instead
  * @throws {ChannelError | OutOfOrderError | DiskError} (as a rejection)
  * @lab 16.5
  */
@@ -139,19 +144,19 @@ export async function syncWithLeader(
   throw new Error('lab 16.5 is not written yet: syncWithLeader');
 }
 
-/** Where the transactions go that the leader has committed. */
+/** Where a learner puts the committed transactions that it receives during synchronization. */
 export interface SyncTarget {
-  /** What follows has to follow on this one. */
+  /** The zxid that the next transaction must follow. */
   readonly lastZxid: Zxid;
   add(txn: LoggedTxn, transaction: Transaction): void;
-  /** Settles when all of it is on the disk. From then on it is what the database has, and goes on as a `LogSyncTarget`. */
+  /** Resolves when everything is durable and in the database. Later transactions go to a `LogSyncTarget`. */
   persist(): Promise<void>;
 }
 
-/** So much of what the leader sends is kept in memory before it is written. */
+/** How much is buffered in memory before it is written to the log. */
 const MAX_PENDING_BYTES = 0x40_0000;
 
-/** They follow on what this server has. */
+/** Appends the transactions to this server's existing log. */
 class LogSyncTarget implements SyncTarget {
   private readonly database: Database;
 
@@ -164,6 +169,7 @@ class LogSyncTarget implements SyncTarget {
   }
 
   add(txn: LoggedTxn, transaction: Transaction): void {
+    invariant('synchronization-appends-in-zxid-order', txn.zxid > this.lastZxid);
     this.database.appendSerialized(txn);
     this.database.applyCommitted(txn, transaction);
     if (this.database.pendingBytes > MAX_PENDING_BYTES) this.database.commitNow();
@@ -174,7 +180,7 @@ class LogSyncTarget implements SyncTarget {
   }
 }
 
-/** They follow on a tree that the leader has sent. It takes the place of the old one when it is whole. */
+/** Applies the transactions to a snapshot from the leader, which replaces this server's data when it is persisted. */
 class SnapshotSyncTarget implements SyncTarget {
   private readonly database: Database;
   private readonly snapshot: TreeAndSessions;
@@ -189,7 +195,7 @@ class SnapshotSyncTarget implements SyncTarget {
   }
 
   add(_: LoggedTxn, transaction: Transaction): void {
-    applyTo(this.snapshot, transaction);
+    applyTransaction(this.snapshot, transaction);
   }
 
   persist(): Promise<void> {

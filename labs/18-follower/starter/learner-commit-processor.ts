@@ -1,17 +1,17 @@
 /**
- * The chain of a server that follows or observes: it answers reads itself, and leaves writes to the leader.
+ * The request chain of a follower or an observer. It serves reads locally, forwards writes to the leader, and matches
+ * each committed transaction with the request that is waiting for it.
  *
- *     write → REQUEST … PROPOSAL, COMMIT → applied here like everybody's → its client is answered
+ *     write → REQUEST … PROPOSAL, COMMIT → apply, as on every server → reply to the client
  *
- * The leader takes the requests of a learner in the order in which they come, so their transactions come back in that
- * order, among those of others. The next one that is ours is the oldest that waits.
+ * The leader processes a learner's requests in the order in which they arrive, so their transactions come back in that
+ * order, interleaved with those of other servers. A transaction can therefore only belong to the oldest forwarded
+ * write.
  *
  * @apache server.quorum.FollowerRequestProcessor, server.quorum.CommitProcessor
  */
 import type { Buffer } from 'node:buffer';
-import { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import type { SessionId } from '#06-network-protocol/ids.js';
-import { sessionId, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { decodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
 import { firstSessionIdAfter, nextSessionId } from '#09-session-creation/session-handshake.js';
@@ -21,14 +21,14 @@ import { createSession } from '#12-request-processors/operations/session.js';
 import { createInternalRequest, type Request } from '#12-request-processors/request.js';
 import type { ChainOwner, RequestChain, RoleReport } from '#12-request-processors/request-chain.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
-import { encodeRequestPacket } from '#18-follower/request-packet.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { createMemberReport } from '#29-zab/member/member-report.js';
-import { encodePacket, PacketType } from '#29-zab/quorum-packets.js';
+import { decodeRevalidateResult, encodePacket, encodeSessions, toRequestPacket } from '#29-zab/packet-codec.js';
+import { PacketType } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import { Fifo } from '#runtime/fifo.js';
 
-/** The way to the leader. */
+/** The connection to the leader, or to the observer master that relays to it. */
 export interface LeaderLink {
   readonly id: ServerId;
   send(packet: Uint8Array): void;
@@ -42,16 +42,16 @@ export class LearnerCommitProcessor implements RequestChain {
   private readonly owner: ChainOwner;
   private readonly leader: LeaderLink;
   private readonly finalProcessor: FinalRequestProcessor;
-  /** Those whose clients speak to this server, or did. */
+  /** The sessions whose clients are or were connected to this server. */
   private readonly knownSessions = new Map<SessionId, Session>();
-  /** Those that were heard since the leader was told last. */
+  /** The sessions that have been active since the last PING reply. */
   private touchedSessions = new Map<SessionId, Session>();
   private lastSessionId: SessionId;
-  /** Writes that the leader was asked for, and whose transactions have not come back; the oldest first. */
+  /** The forwarded writes whose transactions have not been committed yet, oldest first. */
   private readonly forwardedWrites = new Fifo<Request>();
-  /** The same for `sync`. */
+  /** The forwarded `sync` requests that have not been answered yet, oldest first. */
   private readonly pendingSyncs = new Fifo<Request>();
-  /** Sessions of which the leader was asked whether they are open, the oldest question first. */
+  /** The REVALIDATE requests that have not been answered yet, oldest first. */
   private readonly pendingRevalidations = new Fifo<{
     readonly id: SessionId;
     readonly callback: (isOpen: boolean) => void;
@@ -79,7 +79,7 @@ export class LearnerCommitProcessor implements RequestChain {
   stop(): void {}
   onBatchDone(): void {}
 
-  /** The leader counts their time. */
+  /** Only the leader tracks session expiry. */
   get sessions(): RequestChain['sessions'] {
     return { buckets: () => [], count: this.member.database.sessionTimeoutsMs.size };
   }
@@ -103,24 +103,25 @@ export class LearnerCommitProcessor implements RequestChain {
     const request = createInternalRequest(fields);
     this.knownSessions.set(session.id, session);
     this.forwardedWrites.push(request);
-    this.leader.send(encodeRequestPacket(request));
+    this.leader.send(encodePacket(toRequestPacket(request)));
   }
 
-  /** Only the leader can say: any session may be open. */
+  /** Any session may be open: only the leader knows. */
   findSession(id: SessionId): Session {
     return this.knownSessions.get(id) ?? { id, timeoutMs: 0, isClosing: false, owner: this.member.id };
   }
 
-  // ------------------------------------------------------------------------------- requests, and answers
+  // ------------------------------------------------------------------------------- requests and replies
 
   /**
-   * A client of this server has asked for something. What has to wait for the leader (`awaitsCommit`: a write, or a `sync`)
-   * is sent to it, and answered when `commit` or `onSyncReply` is called. All else is read from the tree of this server: at
-   * once, or, if something of the same client is under way, in its turn.
+   * Handles a request from a client of this server. A request that must wait for the leader (`awaitsCommit`: a write or
+   * a `sync`) is forwarded, and answered when `commit` or `onSyncReply` is called. Any other request is a read from
+   * this server's tree. It is answered immediately, unless earlier requests of the same client are still outstanding.
    *
-   * `requester.order` keeps the turns. It has to know of all that is not answered at once. When `finalProcessor` has answered what
-   * the leader had to say something to, it goes on with the reads behind it.
-   * @throws {Error} nobody waits for an answer: a learner asks nothing of itself
+   * `requester.order` keeps each client's requests in FIFO order, so every request that is not answered immediately
+   * must be added to it. When `finalProcessor` completes a write or a `sync`, it goes on to answer the reads queued
+   * behind it.
+   * @throws {Error} if the request has no requester, since a learner submits no requests of its own
    * @lab 18.1
    */
   submit(request: Request): void {
@@ -128,9 +129,10 @@ export class LearnerCommitProcessor implements RequestChain {
   }
 
   /**
-   * A transaction is committed. It takes effect on this server, whoever has asked for it. If that was a client of this server,
-   * it is answered. A session that is closed by it is not known here any longer, and its client loses its connection, unless
-   * it has asked for that itself.
+   * Applies a committed transaction, whichever server its request came through, and replies if it came through this
+   * one. If the transaction closes a session, this server removes the session from those it knows, and closes the
+   * client's connection unless the client requested the close here.
+   *
    * @lab 18.2
    */
   commit(txn: LoggedTxn): void {
@@ -138,8 +140,9 @@ export class LearnerCommitProcessor implements RequestChain {
   }
 
   /**
-   * The request that a transaction comes from, which does not wait any longer; null if no client of this server has sent it.
-   * The leader takes what this server passes on in its order, and commits in the order in which it took it.
+   * Removes and returns the forwarded write that produced a transaction; null if no client of this server sent it. The
+   * leader commits this server's requests in the order in which they were forwarded.
+   *
    * @lab 18.2
    */
   private matchForwardedWrite({ header }: Transaction): Request | null {
@@ -147,8 +150,9 @@ export class LearnerCommitProcessor implements RequestChain {
   }
 
   /**
-   * The leader answers a `sync`: everything has come that was committed when it was asked. It answers in the order of the
-   * questions.
+   * Handles the leader's reply to a `sync`, which means that this server has received everything that was committed
+   * when the `sync` reached the leader. The leader replies in the order of the requests.
+   *
    * @lab 18.2
    */
   onSyncReply(): void {
@@ -158,9 +162,10 @@ export class LearnerCommitProcessor implements RequestChain {
   // ------------------------------------------------------------------------------------------ sessions
 
   /**
-   * The client of a session has come to this server, with a time-out that it may have changed. Only the leader can say whether
-   * the session is open still. It is asked with a REVALIDATE: the id, a long, and the time-out, an int. If it is open, this
-   * server knows it from then on.
+   * Handles a client that reconnects to this server with an existing session, and possibly with a different timeout.
+   * Only the leader knows whether the session is still open, so it is sent a REVALIDATE with the id and the new
+   * timeout. If the session is open, this server knows it from then on.
+   *
    * @lab 18.3
    */
   resume(session: Session, timeoutMs: number, callback: (isOpen: boolean) => void): void {
@@ -168,16 +173,18 @@ export class LearnerCommitProcessor implements RequestChain {
   }
 
   /**
-   * The leader says whether a session that came back is open: its id, a long, and a boolean. It answers in the order of the
-   * questions; what is no answer to the oldest of them is left aside.
+   * Handles the leader's reply to a REVALIDATE, which `decodeRevalidateResult` reads. The leader replies in the order
+   * of the requests. A reply that is not about the session of the oldest request is ignored.
+   *
    * @lab 18.3
    */
-  onRevalidateReply(data: Buffer): void {
+  onRevalidateReply(result: Buffer): void {
     throw new Error('lab 18.3 is not written yet: LearnerCommitProcessor.onRevalidateReply');
   }
 
   /**
-   * The client of a session was heard. The server around this chain calls it for each request, besides `submit`.
+   * Records that a session's client is active. The server calls this for every request, in addition to `submit`.
+   *
    * @lab 18.4
    */
   touch(session: Session): void {
@@ -185,8 +192,9 @@ export class LearnerCommitProcessor implements RequestChain {
   }
 
   /**
-   * Whose clients were heard since the last call: for each session its id, a long, and its time-out, an int. The leader wants
-   * to know that at each ping, since it counts the time of all sessions.
+   * Returns the sessions that have been active since the last call, each once, encoded by `encodeSessions`. They go
+   * into the reply to each PING, because the leader tracks the expiry of all sessions.
+   *
    * @lab 18.4
    */
   drainTouchedSessions(): Buffer {

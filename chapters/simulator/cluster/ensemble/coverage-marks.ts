@@ -70,7 +70,7 @@ function countServerMarks({ plan, events, checker, zoo, faults }: EnsembleFaultR
     count('a server stopped after a disk error', stops.length);
   }
   count('a server restarted with an empty disk', faults.wipedDisks);
-  const isObserverLogEntry = ({ message }: { message: string }): boolean => /^server \d+ observes/.test(message);
+  const isObserverLogEntry = ({ message }: { message: string }): boolean => /^synchronizing observer/.test(message);
   if (plan.observerSource === 'followers') {
     const seen = zoo.members.flatMap(({ machine }) => machine.logEntries.filter(isObserverLogEntry));
     count('an observer synchronized from a follower', seen.length);

@@ -71,7 +71,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
     roles: defectiveRoles({
       createLeader: ({ database, ...member }) => {
         const acknowledgeForAll = (zxid: Database['lastLoggedZxid']): void => {
-          const ack = { type: PacketType.ack, zxid, data: null, authinfo: null };
+          const ack = { type: PacketType.ack, zxid };
           for (const id of member.verifier.votingMembers.keys()) leader.processPacket({ id, send: () => {} }, ack);
         };
         const appendSerialized: Database['appendSerialized'] = (txn) => {

@@ -13,7 +13,8 @@ import { hex } from '#06-network-protocol/ids.js';
 import { opCodeName } from '#06-network-protocol/opcodes.js';
 import { decodeTransaction, type TxnBody } from '#06-network-protocol/txn.js';
 import { SNAPSHOT_SIGNATURE } from '#16-leader-follower-sync/snapshot-stream.js';
-import { PacketType } from '#29-zab/quorum-packets.js';
+import { decodePacket } from '#29-zab/packet-codec.js';
+import { PacketType, packetName } from '#29-zab/quorum-packets.js';
 import { InFlightMessages } from '#simulator/cluster/server/in-flight-messages.js';
 import type { Simulation } from '#simulator/world/simulation.js';
 import type { SimulationEvent } from '#simulator/world/simulation-event.js';
@@ -119,9 +120,6 @@ class PacketStreamDecoder {
   }
 }
 
-const PACKET_NAMES = new Map<number, string>(
-  Object.entries(PacketType).map(([name, type]) => [type, name.toUpperCase()]),
-);
 const EPOCH_PACKET_TYPES: readonly number[] = [
   PacketType.followerInfo,
   PacketType.observerInfo,
@@ -129,8 +127,6 @@ const EPOCH_PACKET_TYPES: readonly number[] = [
   PacketType.newLeader,
 ];
 const TXN_PACKET_TYPES: readonly number[] = [PacketType.proposal, PacketType.inform];
-/** Session and cxid, then the opcode. */
-const OPCODE_OFFSET = 12;
 
 /** A lab solution may send malformed data, and the transcript of that run must still be readable. */
 function formatPacketSafely(packet: QuorumPacket): string {
@@ -142,10 +138,12 @@ function formatPacketSafely(packet: QuorumPacket): string {
 }
 
 /** `PROPOSAL 0x100000003 setData /payout` */
-export function formatQuorumPacket({ type, zxid, data }: QuorumPacket): string {
-  const name = PACKET_NAMES.get(type) ?? `type ${type}`;
+export function formatQuorumPacket(record: QuorumPacket): string {
+  const { type, zxid, data } = record;
+  const name = packetName(type);
   if (EPOCH_PACKET_TYPES.includes(type)) return `${name} epoch ${zxid >> 32n}`;
-  if (type === PacketType.request && data) return `${name} ${opCodeName(data.readInt32BE(OPCODE_OFFSET))}`;
+  const request = type === PacketType.request && data ? decodePacket(record, 'learner') : null;
+  if (request?.type === PacketType.request) return `${name} ${opCodeName(request.opcode)}`;
   if (TXN_PACKET_TYPES.includes(type) && data)
     return `${name} 0x${hex(zxid)} ${formatTxnSummary(decodeTransaction(data).body)}`;
   return zxid > 0n ? `${name} 0x${hex(zxid)}` : name;

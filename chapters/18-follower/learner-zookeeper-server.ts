@@ -1,0 +1,119 @@
+/**
+ * A learner in the broadcast phase. It connects the client-facing server, the commit processor, the log and the role
+ * (`Follower` or `Observer`), and passes the leader's packets to the role.
+ *
+ * @apache server.quorum.LearnerZooKeeperServer, server.quorum.FollowerZooKeeperServer
+ */
+import type { QuorumPacket } from '#05-jute/records/quorum.js';
+import type { Zxid } from '#06-network-protocol/ids.js';
+import { peekTxnTimeMs } from '#06-network-protocol/txn.js';
+import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
+import type { Upstream } from '#18-follower/leader-connector.js';
+import { LearnerCommitProcessor } from '#18-follower/learner-commit-processor.js';
+import type { LearnerRole, LearnerType } from '#18-follower/learner-role.js';
+import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
+import { LogStalledError, MemberLog } from '#29-zab/member/member-log.js';
+import { createQuorumZooKeeperServer } from '#29-zab/member/quorum-zookeeper-server.js';
+import { ChannelError } from '#29-zab/quorum-channel.js';
+import { PacketType } from '#29-zab/quorum-packets.js';
+
+const COMMIT_TYPES: readonly number[] = [
+  PacketType.commit,
+  PacketType.commitAndActivate,
+  PacketType.inform,
+  PacketType.informAndActivate,
+];
+
+export class LearnerZooKeeperServer {
+  private readonly member: EnsembleMember;
+  private readonly upstream: Upstream;
+  private readonly zkServer: ZooKeeperServer;
+  private readonly log: MemberLog;
+  private readonly role: LearnerRole;
+  private lastMeasuredZxid: Zxid | null = null;
+
+  constructor(member: EnsembleMember, learnerType: LearnerType, upstream: Upstream) {
+    const { channel, masterId } = upstream;
+    const onFailure = (error: unknown): void => channel.fail(error);
+    this.member = member;
+    this.upstream = upstream;
+    this.lastMeasuredZxid = member.database.committedLog.last?.zxid ?? null;
+    let chain!: LearnerCommitProcessor;
+    this.zkServer = createQuorumZooKeeperServer(
+      member,
+      (owner) => {
+        chain = new LearnerCommitProcessor(learnerType.mode, member, owner, {
+          id: masterId,
+          send: (packet) => this.role.request(packet),
+        });
+        return chain;
+      },
+      onFailure,
+    );
+    const settings = { ...member.serverConfig, ...learnerType.batchSettings?.(member) };
+    this.log = new MemberLog(member, settings, {
+      onLogged: (txn) => this.role.onLogged(txn),
+      onFailure,
+    });
+    this.role = learnerType.createRole({ member, upstream, chain, log: this.log });
+  }
+
+  /** @throws {ChannelError | OutOfOrderError | LogStalledError | DiskError} (as a rejection) why the broadcast phase has ended */
+  async run(): Promise<void> {
+    const { member, zkServer, log, role } = this;
+    const { channel, epoch, pendingTxns, reconfig } = this.upstream;
+    try {
+      member.onEpochEstablished(epoch);
+      zkServer.start();
+      for (const txn of pendingTxns.uncommitted) log.add(txn);
+      member.world.log.info(`serving clients as ${zkServer.mode}, in epoch ${epoch}`);
+      channel.setReadTimeoutMs(member.quorumConfig.syncLimitTicks * member.serverConfig.tickTimeMs);
+      await channel.readPackets(
+        (packet) => {
+          this.countPacket(packet);
+          role.processPacket(packet);
+        },
+        () => {
+          this.recordPropagationLatency();
+          zkServer.onBatchDone();
+          this.checkLogStall();
+          // After `onBatchDone`, so that the client that requested a reconfig gets its reply.
+          reconfig.checkConfiguration();
+        },
+      );
+    } catch (error) {
+      // If the leader has dropped this server because of its disk, the disk is what the operator needs to hear about.
+      if (error instanceof ChannelError) this.checkLogStall();
+      throw error;
+    } finally {
+      member.stopServing();
+      zkServer.stop();
+      log.stop();
+      await role.stop();
+    }
+  }
+
+  /** @throws {LogStalledError} */
+  private checkLogStall(): void {
+    const stallReason = this.log.stallReason(this.upstream.pendingTxns.sizeBytes);
+    if (stallReason !== null) throw new LogStalledError(stallReason);
+  }
+
+  private countPacket({ type }: QuorumPacket): void {
+    const { metrics } = this.member;
+    if (type === PacketType.proposal) metrics.proposalsReceived++;
+    else if (COMMIT_TYPES.includes(type)) metrics.commitsReceived++;
+  }
+
+  /** Samples only the last transaction of each batch. */
+  private recordPropagationLatency(): void {
+    const { database, metrics, world } = this.member;
+    const { last } = database.committedLog;
+    if (last === undefined || last.zxid === this.lastMeasuredZxid) return;
+    this.lastMeasuredZxid = last.zxid;
+    metrics.propagationLatencies.add(
+      Math.max(0, world.clock.wallMs() - peekTxnTimeMs(last.bytes)),
+      world.clock.monotonicMs(),
+    );
+  }
+}
