@@ -131,7 +131,7 @@ describe('three servers started one second apart', () => {
       await zoo.settle(zoo.member(id).start());
       await zoo.simulation.runFor(id * 1000 - zoo.simulation.nowMs);
     }
-    const leftOut = /is not there yet|cannot open an election connection/;
+    const leftOut = /does not exist; creating it|cannot open an election connection/;
     expect(TEXT.table('| ms | | |')).toEqual(rows.filter(([, , message = '']) => !leftOut.test(message)));
     const at = (name: string, begin: string): number =>
       Number(rows.find(([, machine, message]) => machine === name && message?.startsWith(begin))?.[0]);

@@ -179,8 +179,8 @@ describe('a peer that is not serving', () => {
     await ensemble.startAll(3n);
     const log = (id: bigint) => ensemble.machine(id).logEntries.map(({ message }) => message);
     expect(log(1n)).toEqual([
-      expect.stringMatching(/currentEpoch is not there yet; it becomes 0/),
-      expect.stringMatching(/acceptedEpoch is not there yet; it becomes 0/),
+      expect.stringMatching(/currentEpoch does not exist; creating it with epoch 0/),
+      expect.stringMatching(/acceptedEpoch does not exist; creating it with epoch 0/),
       'server 1 of 3, a participant, with zxid 0x0 and epoch 0',
       'serving clients as follower, in epoch 1',
     ]);

@@ -31,7 +31,11 @@ const CASES: readonly Case[] = [
   {
     leads: 'apache',
     learns: 'ours',
-    said: { diff: /Sending DIFF zxid=/, trunc: /going back to 0x/, snap: /Sending snapshot last zxid of peer/ },
+    said: {
+      diff: /Sending DIFF zxid=/,
+      trunc: /truncating the log after zxid 0x/,
+      snap: /Sending snapshot last zxid of peer/,
+    },
   },
 ];
 

@@ -23,6 +23,6 @@ test('a SNAP that takes longer than initLimit and syncLimit together completes a
   network.throttleLearner(1, 600_000);
   const follower = await zoo.startZoowalk(1);
   await follower.waitForLog(/serving clients as/);
-  expect(follower.logText().match(/taking over the whole tree/g)).toHaveLength(1);
-  expect(zoo.logText(leader)).not.toMatch(/server 1 is no longer|no quorum has followed/);
+  expect(follower.logText().match(/receiving a snapshot/g)).toHaveLength(1);
+  expect(zoo.logText(leader)).not.toMatch(/server 1 is disconnected|no quorum has synchronized/);
 });

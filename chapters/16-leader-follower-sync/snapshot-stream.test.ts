@@ -67,11 +67,11 @@ describe('a tree on its way to a learner', () => {
     }
     expect([...endings].sort()).toEqual([
       'a tree',
-      'has not been heard for … ms',
-      'has sent a tree that ends with …',
-      'has sent what is no packet: Unreasonable length = …',
-      'has sent what is no tree: the node … is there twice',
-      'has sent what is no tree: the node … stands before its parent',
+      'sent a malformed packet: Unreasonable length = …',
+      'sent a snapshot with the wrong signature: …',
+      'sent an invalid snapshot: the znode … appears before its parent',
+      'sent an invalid snapshot: the znode … appears twice',
+      'timed out: nothing received for … ms',
     ]);
   });
 });

@@ -35,7 +35,7 @@ function blockingCallsWhileServing(server: ZoowalkProcess): string[] {
     .split('\n')
     .filter((line) => {
       if (line.includes('serving clients as')) isServing = true;
-      else if (/no longer (leading|following)/.test(line)) isServing = false;
+      else if (/stepping down as leader|stopped following/.test(line)) isServing = false;
       return isServing && line.startsWith('BLOCKING') && !HARMLESS.test(line);
     });
 }
@@ -73,12 +73,12 @@ test('writes, snapshots, purges, a reconfig, DIFF, SNAP, monitoring, a backup an
   await zoo.kill(followerId);
   await write(600);
   await start(followerId);
-  await leader.waitForLog(/is sent 6\d\d transactions/);
+  await leader.waitForLog(/sending 6\d\d transactions/);
   await zoo.waitUntilServing();
 
   await zoo.kill(followerId);
   rmSync(zoo.member(followerId).dataDir, { recursive: true });
-  await (await start(followerId)).waitForLog(/taking over the whole tree/);
+  await (await start(followerId)).waitForLog(/receiving a snapshot/);
   await zoo.waitUntilServing();
   await client.close();
 

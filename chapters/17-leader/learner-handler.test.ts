@@ -35,7 +35,7 @@ const warnings = (): string[] =>
   zoo
     .member(2)
     .machine.logEntries.map(({ message }) => message)
-    .filter((message) => message.includes('is no longer with'));
+    .filter((message) => message.includes('is disconnected'));
 
 class ScriptedLearner {
   private readonly channel: QuorumChannel;
@@ -158,9 +158,14 @@ describe('a learner that comes', () => {
   });
 
   test.each([
-    ['another packet', PacketType.ackEpoch, null, 'has begun with a packet of type 18, not with who it is'],
-    ['an old protocol', PacketType.followerInfo, encodeLearnerInfo(3n, 0n).subarray(0, 8), 'speaks version 0x0 of'],
-    ['a later configuration', PacketType.followerInfo, encodeLearnerInfo(3n, 7n), 'a later configuration: version 7'],
+    ['another packet', PacketType.ackEpoch, null, 'sent ACKEPOCH instead of FOLLOWERINFO or OBSERVERINFO'],
+    [
+      'an old protocol',
+      PacketType.followerInfo,
+      encodeLearnerInfo(3n, 0n).subarray(0, 8),
+      'uses protocol version 0x0,',
+    ],
+    ['a later configuration', PacketType.followerInfo, encodeLearnerInfo(3n, 7n), 'a newer configuration: version 7'],
   ])('with %s is refused', async (_what, type, data, why) => {
     const learner = await ScriptedLearner.connect();
     learner.say(type, zxid(0n), data);
@@ -176,7 +181,7 @@ describe('a learner that comes', () => {
     learner.say(PacketType.ackEpoch, zxid(0n), encodeInt(0));
     await learner.hear(PacketType.newLeader);
     const log = zoo.member(2).machine.logEntries.map(({ message }) => message);
-    expect(log).toContainEqual(expect.stringMatching(/^server -1 observes/));
+    expect(log).toContainEqual(expect.stringMatching(/^synchronizing observer -1:/));
     proves('ZB-26');
   });
 
@@ -192,7 +197,9 @@ describe('a learner that comes', () => {
     ];
     await first.catchUp(PacketType.observerInfo, 7n);
     await expect(second.catchUp(PacketType.observerInfo, 8n)).rejects.toThrow(ChannelError);
-    expect(warnings()).toEqual([expect.stringContaining('has to come again: 1 others are being brought up to date')]);
+    expect(warnings()).toEqual([
+      expect.stringContaining('limit of concurrent synchronizations is reached (1 in progress)'),
+    ]);
     await follower.catchUp(PacketType.followerInfo, 3n);
     for (const ready of [first, follower]) {
       ready.say(PacketType.ack, epochZxid(EPOCH));
@@ -211,7 +218,7 @@ describe('a learner that comes', () => {
     learner.say(PacketType.ack, epochZxid(EPOCH + 1n));
     learner.say(PacketType.ping, NONE, Buffer.alloc(0));
     await expect(learner.hear(PacketType.upToDate)).rejects.toThrow(ChannelError);
-    expect(warnings()).toEqual([expect.stringContaining('has answered to a new leader with a packet of type 5')]);
+    expect(warnings()).toEqual([expect.stringContaining('sent PING instead of ACK')]);
     proves('ZB-28', 'ZB-30');
   });
 });
@@ -309,6 +316,6 @@ describe('a learner asks in the name of its clients', () => {
   test('nothing that no learner asks', async () => {
     learner.say(PacketType.proposal);
     await expect(learner.hear(PacketType.snap)).rejects.toThrow(ChannelError);
-    expect(warnings()).toEqual([expect.stringContaining("a packet of type 2, which is none of a learner's")]);
+    expect(warnings()).toEqual([expect.stringContaining('sent an unexpected PROPOSAL')]);
   });
 });

@@ -8,6 +8,8 @@ import {
   type SimulatedMember,
 } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 
+const ROLE_OR_CONNECTION_ENDED = /stepping down as leader|stopped (following|observing)|is disconnected/;
+
 const SYNC_LIMIT_MS = 10_000;
 const SESSION_TIMEOUT_MS = 4000;
 const MEGABYTE = Buffer.alloc(1_000_000);
@@ -36,7 +38,7 @@ describe('a leader whose disk stalls for less than syncLimit', () => {
     expect(zoo.simulation.nowMs).toBeLessThan(stallEndMs);
     await zoo.simulation.runFor(15_000);
     expect(await zoo.settle(client.exists('/lock'))).not.toBeNull();
-    expect(logOf(leader)).not.toMatch(/expired|no longer/);
+    expect(logOf(leader)).not.toMatch(/expired|stepping down|is disconnected/);
   });
 });
 
@@ -72,7 +74,7 @@ describe('a leader that was paused', () => {
     await zoo.simulation.runFor(5000 + pause.offsetMs);
     leader.machine.freeze(pause.pauseMs);
     await zoo.simulation.runFor(20_000);
-    expect(logOf(leader)).not.toMatch(/expired|no longer/);
+    expect(logOf(leader)).not.toMatch(/expired|stepping down|is disconnected/);
   });
 
   test('waits for a learner whose replies are slow', async () => {
@@ -82,7 +84,7 @@ describe('a leader that was paused', () => {
     await zoo.simulation.runFor(4900);
     follower.machine.freeze(2500);
     await zoo.simulation.runFor(20_000);
-    expect(logOf(leader)).not.toMatch(/expired|no longer/);
+    expect(logOf(leader)).not.toMatch(/expired|stepping down|is disconnected/);
   });
 
   test('still expires the session of a dead client, even if the pauses never stop', async () => {
@@ -113,9 +115,9 @@ describe('a member whose disk hangs', () => {
       stalled.machine.stallDisk(30_000);
       await zoo.settle(client.create('/before', '', { mode: CreateMode.ephemeral }));
       await zoo.simulation.runFor(SYNC_LIMIT_MS - 500);
-      expect(logOf(stalled)).not.toContain('no longer');
+      expect(logOf(stalled)).not.toMatch(ROLE_OR_CONNECTION_ENDED);
       await zoo.simulation.runFor(3000);
-      expect(logOf(stalled)).toMatch(new RegExp(`no longer ${state}: .* fsync .* has exceeded syncLimit`));
+      expect(logOf(stalled)).toMatch(new RegExp(`stopped ${state}: .* fsync .* has exceeded syncLimit`));
       await zoo.settle(client.create('/during'));
 
       await zoo.simulation.runFor(25_000);
@@ -132,9 +134,9 @@ describe('a member whose disk hangs', () => {
     await zoo.settle(client.create('/a'));
     stalled.machine.stallDisk(60_000);
     for (let i = 0; i < 130; i++) await zoo.settle(client.setData('/a', MEGABYTE));
-    expect(logOf(stalled)).not.toContain('no longer');
+    expect(logOf(stalled)).not.toMatch(ROLE_OR_CONNECTION_ENDED);
     for (let i = 0; i < 6; i++) await zoo.settle(client.setData('/a', MEGABYTE).catch(() => {}));
-    expect(logOf(stalled)).toContain(`no longer ${state}: the transaction log is more than 128 MiB behind`);
+    expect(logOf(stalled)).toContain(`stopped ${state}: the transaction log is more than 128 MiB behind`);
   });
 });
 
@@ -143,7 +145,7 @@ test('the followers of a leader with a hung disk elect a successor, even if they
   const client = await clientOf(follower);
   leader.machine.stallDisk(600_000);
   await zoo.settle(client.create('/a'));
-  await zoo.simulation.runUntil(() => logOf(leader).includes('no longer leading'));
+  await zoo.simulation.runUntil(() => logOf(leader).includes('stepping down as leader'));
   follower.machine.stallDisk(600);
   await zoo.untilAgreed(learners, { withinMs: 1200 });
   expect(learners.map(({ state }) => state).sort()).toEqual(['following', 'leading']);
@@ -156,7 +158,7 @@ test('a follower with a slow fsync acknowledges everything that one fsync has ma
   follower.machine.disk.faults.syncMs = [1000, 1000];
   await zoo.settle(Promise.all(Array.from({ length: 200 }, () => client.setData('/a', ''))));
   await zoo.simulation.runFor(2 * SYNC_LIMIT_MS);
-  expect(logOf(leader)).not.toContain('no longer');
+  expect(logOf(leader)).not.toMatch(ROLE_OR_CONNECTION_ENDED);
 });
 
 const FAST_NETWORK = { windowBytes: 0x40_0000, latencyMs: [0.1, 0.1] } as const;
@@ -167,9 +169,11 @@ test('the leader drops a frozen follower when 128 MiB are waiting for it', async
   await zoo.settle(client.create('/a'));
   follower.machine.freeze(60_000);
   for (let i = 0; i < 130; i++) await zoo.settle(client.setData('/a', MEGABYTE));
-  expect(logOf(leader)).not.toContain('no longer');
+  expect(logOf(leader)).not.toMatch(ROLE_OR_CONNECTION_ENDED);
   for (let i = 0; i < 12; i++) await zoo.settle(client.setData('/a', MEGABYTE));
-  expect(logOf(leader)).toMatch(new RegExp(`server ${follower.id} is no longer .* has left \\d+ bytes unread`));
+  expect(logOf(leader)).toMatch(
+    new RegExp(`server ${follower.id} is disconnected: it is reading too slowly: \\d+ bytes`),
+  );
 });
 
 describe('a transfer that takes longer than initLimit but makes progress', () => {
@@ -197,7 +201,7 @@ describe('a transfer that takes longer than initLimit but makes progress', () =>
       withinMs: 120_000,
     });
     expect(zoo.simulation.nowMs - startMs).toBeGreaterThan(25_000);
-    expect(logOf(leader)).toContain(kind === 'SNAP' ? 'is sent the whole tree' : 'is sent 100 transactions');
-    expect(logOf(leader)).not.toMatch(/has not been heard|no quorum has followed/);
+    expect(logOf(leader)).toContain(kind === 'SNAP' ? 'sending a snapshot' : 'sending 100 transactions');
+    expect(logOf(leader)).not.toMatch(/nothing received for|no quorum has synchronized/);
   });
 });

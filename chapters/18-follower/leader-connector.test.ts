@@ -62,7 +62,8 @@ async function startUntilServing(zoo: SimulatedEnsemble): Promise<number> {
 const warningsOf = (zoo: SimulatedEnsemble): string[] =>
   zoo.members.flatMap(({ machine }) => machine.logEntries.map(({ message }) => message)).filter(endsRole);
 
-const endsRole = (message: string): boolean => message.startsWith('no longer ');
+const endsRole = (message: string): boolean =>
+  /^(stepping down as leader|stopped (following|observing)):/.test(message);
 
 describe.each(Object.entries(DROPS))('behind a proxy that %s', (_, behave) => {
   test('followers and observers retry, and need no second election', async () => {
@@ -87,7 +88,7 @@ describe.each(Object.entries(DROPS))('behind a proxy that %s', (_, behave) => {
     await zoo.simulation.runUntil(() => warningsOf(zoo).length > 0);
     expect([acceptedMs.length, warningsOf(zoo)]).toEqual([
       8,
-      [expect.stringContaining("can't be reached at zoo2:2888")],
+      [expect.stringContaining('cannot be reached at zoo2:2888')],
     ]);
   });
 });
@@ -104,7 +105,7 @@ describe('behind a proxy that stays silent', () => {
     const zoo = ensemble({ participants: 2, observers: 0, peer: { syncLimitTicks } });
     const acceptedMs = await intercept(zoo, QUORUM_PORT, Number.POSITIVE_INFINITY, staysSilent);
     await zoo.settle(zoo.startAll());
-    await zoo.simulation.runUntil(() => warningsOf(zoo).some((line) => line.startsWith('no longer following')));
+    await zoo.simulation.runUntil(() => warningsOf(zoo).some((line) => line.startsWith('stopped following')));
     expect(Math.abs(zoo.simulation.nowMs - (acceptedMs[0] as number) - INIT_LIMIT_MS)).toBeLessThan(100);
   });
 

@@ -28,7 +28,7 @@ function mastersOf(): Map<number, SimulatedMember> {
   const masters = new Map<number, SimulatedMember & { atMs?: number }>();
   const seen = zoo.members.flatMap((member) =>
     member.machine.logEntries.flatMap(({ atMs, message }) => {
-      const observer = /^server (\d+) observes/.exec(message)?.[1];
+      const observer = /^synchronizing observer (\d+):/.exec(message)?.[1];
       return observer === undefined ? [] : [{ atMs, observer: Number(observer), member }];
     }),
   );
@@ -71,14 +71,16 @@ describe('a follower takes observers', () => {
 
   test('and nobody who wants to follow', async () => {
     const other = encodeRawPacket(PacketType.followerInfo, zxid(0n), encodeLearnerInfo(99n, 0n));
-    expect(await disconnectReason(await callFollower(other))).toMatch(/wants to follow a server that does not lead$/);
+    expect(await disconnectReason(await callFollower(other))).toMatch(
+      /tried to follow this server, which is not the leader$/,
+    );
     proves('ZB-37');
   });
 
   test('and no word of them about transactions', async () => {
     const vote = encodeRawPacket(PacketType.ack, zxid(epoch + 1n));
     const channel = await callFollower(info, promise(epoch), encodeRawPacket(PacketType.ack, epoch), vote);
-    expect(await disconnectReason(channel)).toMatch(/has acknowledged a transaction, without a vote$/);
+    expect(await disconnectReason(channel)).toMatch(/acknowledged a transaction although it is an observer$/);
     proves('ZB-37');
   });
 
@@ -145,7 +147,7 @@ test('an observer that no follower takes goes to the leader', async () => {
   await simulation.settle(observer.start());
   await simulation.runUntil(() => observer.peer?.report.isServing === true);
   expect(voters[2]?.machine.logEntries).toContainEqual(
-    expect.objectContaining({ message: expect.stringMatching(/^server 4 observes/) }),
+    expect.objectContaining({ message: expect.stringMatching(/^synchronizing observer 4:/) }),
   );
 });
 

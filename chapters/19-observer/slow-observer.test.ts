@@ -19,7 +19,7 @@ const isServing = ({ zoo }: RecordedEnsemble): boolean => zoo.member(OBSERVER).p
 const warnings = ({ zoo }: RecordedEnsemble): string[] =>
   zoo.members
     .flatMap(({ machine }) => machine.logEntries.map(({ message }) => message))
-    .filter((message) => message.startsWith(`server ${OBSERVER} is no longer with`));
+    .filter((message) => message.startsWith(`server ${OBSERVER} is disconnected`));
 
 /** @returns how long each write took */
 async function write(serving: RecordedEnsemble): Promise<number[]> {
@@ -49,7 +49,7 @@ test('an observer that does not move slows nobody down, and is brought up to dat
   const timesMs = await write(serving);
   expect(median(timesMs)).toBeLessThan(1.2 * usual);
   expect(Math.max(...timesMs)).toBeLessThan(10 * usual);
-  expect(warnings(serving)).toEqual([expect.stringMatching(/has left \d+ bytes unread$/)]);
+  expect(warnings(serving)).toEqual([expect.stringMatching(/\d+ bytes are waiting to be sent to it$/)]);
   await expectRejoined(serving);
 });
 
@@ -64,7 +64,7 @@ test('an observer on a slow line takes no more memory from the leader than it ma
   }
   await write(serving);
   const [complaint = ''] = warnings(serving);
-  const unreadBytes = Number(/has left (\d+) bytes unread$/.exec(complaint)?.[1]);
+  const unreadBytes = Number(/(\d+) bytes are waiting to be sent to it$/.exec(complaint)?.[1]);
   expect(unreadBytes).toBeGreaterThan(LIMIT_BYTES);
   expect(unreadBytes).toBeLessThan(LIMIT_BYTES + 3 * DATA.length);
   network.heal();

@@ -76,7 +76,9 @@ test('the followers commit a change while the disk of the leader is stalled, and
   await zoo.settle(client.setData('/a', 'during'));
   expect(zoo.simulation.nowMs).toBeLessThan(stallEndMs);
   await zoo.simulation.runFor(15_000);
-  expect(leader.machine.logEntries.map(({ message }) => message).join('\n')).not.toMatch(/expired|no longer/);
+  expect(leader.machine.logEntries.map(({ message }) => message).join('\n')).not.toMatch(
+    /expired|stepping down|is disconnected/,
+  );
 });
 
 test.each(['leader', 'follower'] as const)('a sync through the %s does not overtake a waiting change', async (role) => {

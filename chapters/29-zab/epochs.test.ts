@@ -55,11 +55,7 @@ describe('the epochs of a server', () => {
   });
 
   test.each<[Record<string, string>, bigint, string]>([
-    [
-      { currentEpoch: '4', acceptedEpoch: '6' },
-      0x5_0000_0001n,
-      'currentEpoch is 4, but the last transaction, 0x500000001',
-    ],
+    [{ currentEpoch: '4', acceptedEpoch: '6' }, 0x5_0000_0001n, 'currentEpoch is 4, but the last zxid, 0x500000001'],
     [
       { currentEpoch: '4', acceptedEpoch: '3' },
       0n,

@@ -16,16 +16,16 @@ test('what a client is told, and what is there, when the leader dies', async () 
   const cases = ['"done", and it is there', '"done", and it is not', 'connection lost, and it is there'];
   cases.push('connection lost, and it is not');
   const rows: string[][] = [];
-  for (const after of [...(leaderCrash.choices?.['dies after'] ?? [])].sort()) {
+  for (const after of [...(leaderCrash.choices?.['crashes after'] ?? [])].sort()) {
     const outcomes: (string | null)[] = [];
     for (let seed = 0; seed < SEEDS; seed++) {
-      outcomes.push((await EnsembleRun.of(leaderCrash, { seed, choices: { 'dies after': after } })).outcome);
+      outcomes.push((await EnsembleRun.of(leaderCrash, { seed, choices: { 'crashes after': after } })).outcome);
     }
     const counts = cases.map((each) => outcomes.filter((outcome) => outcome === each).length);
     expect(counts.reduce((sum, count) => sum + count)).toBe(SEEDS);
     rows.push([after, ...counts.map(String)]);
   }
-  expect(TEXT.table(`| \`zoo3\` dies after | ${cases.join(' | ')} |`)).toEqual(rows);
+  expect(TEXT.table(`| \`zoo3\` crashes after | ${cases.join(' | ')} |`)).toEqual(rows);
   const afterSix = rows[3]?.slice(1).map(Number) as [number, number, number, number];
   expect(Math.min(afterSix[0], afterSix[2], afterSix[3])).toBe(afterSix[3]);
 });

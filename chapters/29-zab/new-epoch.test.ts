@@ -90,11 +90,19 @@ describe('a promise', () => {
   });
 
   test.each([
-    ['a later leader', { epoch: 5n, zxid: zxid(1n) }, 'epoch 5 and 0x1, against epoch 4 and 0x400000007'],
-    ['more', { epoch: 4n, zxid: zxid(LAST + 1n) }, 'epoch 4 and 0x400000008, against epoch 4 and 0x400000007'],
+    [
+      'a later leader',
+      { epoch: 5n, zxid: zxid(1n) },
+      'epoch 5 and zxid 0x1, the leader has epoch 4 and zxid 0x400000007',
+    ],
+    [
+      'more',
+      { epoch: 4n, zxid: zxid(LAST + 1n) },
+      'epoch 4 and zxid 0x400000008, the leader has epoch 4 and zxid 0x400000007',
+    ],
   ])('of one that knows %s is not taken, and the others go on', async (_what, known, message) => {
     const leader = promise(1n, { epoch: 4n, zxid: LAST });
-    await expect(promise(3n, known)).rejects.toThrow(`knows more than this server: ${message}`);
+    await expect(promise(3n, known)).rejects.toThrow(`is ahead of the leader: it has ${message}`);
     expect(await isSettled(leader)).toBe(false);
     await promise(2n, { epoch: 4n, zxid: LAST });
     // Whoever comes now gets what the quorum has.

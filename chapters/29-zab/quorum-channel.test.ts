@@ -82,7 +82,7 @@ describe('a channel ends', () => {
     await simulation.runFor(2900);
     expect(learner.isClosed).toBe(false);
     await simulation.runFor(200);
-    await expect(next).rejects.toThrow(new ChannelError('has not been heard for 3000 ms'));
+    await expect(next).rejects.toThrow(new ChannelError('timed out: nothing received for 3000 ms'));
     await expect(leader.readPacket()).rejects.toThrow(ChannelError);
   });
 
@@ -106,13 +106,13 @@ describe('a channel ends', () => {
     channel.attach(stuck);
     channel.send(proposal(1));
     await simulation.runUntilIdle();
-    await expect(channel.readPacket()).rejects.toThrow('has left 536870943 bytes unread');
+    await expect(channel.readPacket()).rejects.toThrow('is reading too slowly: 536870943 bytes');
   });
 
   test('when one who is not known yet sends something long', async () => {
     leader.send(proposal(1, 5000));
     await expect(simulation.settle(learner.readPacket())).rejects.toThrow(
-      'has sent what is no packet: Unreasonable length = 5000',
+      'sent a malformed packet: Unreasonable length = 5000',
     );
   });
 
@@ -121,7 +121,7 @@ describe('a channel ends', () => {
     learner.close('is not needed');
     learner.setReadTimeoutMs(60_000);
     await expect(learner.readPacket()).rejects.toThrow('is not needed');
-    await expect(simulation.settle(leader.readPacket())).rejects.toThrow('has hung up');
+    await expect(simulation.settle(leader.readPacket())).rejects.toThrow('closed the connection');
     const { nowMs } = simulation;
     await simulation.runUntilIdle();
     expect(simulation.nowMs - nowMs).toBeLessThan(1000);
@@ -146,8 +146,8 @@ test('bytes of a stranger are packets or an error, never a hang', async () => {
     endings.add((error as ChannelError).message.replace(/[-\d]+/g, 'N'));
   }
   expect([...endings].sort()).toEqual([
-    'has not been heard for N ms',
-    'has sent what is no packet: Unreasonable length = N',
-    'has sent what is no packet: Unreasonable length = N for a vector',
+    'sent a malformed packet: Unreasonable length = N',
+    'sent a malformed packet: Unreasonable length = N for a vector',
+    'timed out: nothing received for N ms',
   ]);
 });

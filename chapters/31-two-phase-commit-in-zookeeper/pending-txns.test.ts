@@ -38,14 +38,14 @@ describe('what a learner was told of', () => {
   test('has no gap within an epoch', () => {
     const txns = withProposals(LAST + 1n);
     expect(() => txns.propose(txn(LAST + 3n))).toThrow(
-      new OutOfOrderError('has proposed 0x100000008 after 0x100000006'),
+      new OutOfOrderError('proposed 0x100000008 right after 0x100000006'),
     );
     proves('LS-8');
   });
 
   test.each([
-    ['the next one', [LAST + 1n, LAST + 2n], 'has committed 0x100000007, but 0x100000006 is next'],
-    ['any', [], 'has committed 0x100000007, but nothing was proposed'],
+    ['the next one', [LAST + 1n, LAST + 2n], 'committed 0x100000007, but 0x100000006 is next'],
+    ['any', [], 'committed 0x100000007, but nothing was proposed'],
   ])('ends it all when a commit is not of %s', (_what, proposed, message) => {
     expect(() => withProposals(...proposed).commit(zxid(LAST + 2n))).toThrow(new OutOfOrderError(message));
     proves('ZB-13');

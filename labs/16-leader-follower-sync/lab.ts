@@ -23,7 +23,7 @@ export default defineLab({
       title: 'The leader sends it',
       hints: [
         '`planSync` says what to send. `database.historyFrom` is what it asks, and what is committed here is in `database.tree`.',
-        'Each packet is `channel.send(encodePacket(type, zxid, snapshot))`. The bytes of a transaction are the data of its PROPOSAL; a COMMIT has none.',
+        'Send a packet with `channel.send(encodePacket({ type, … }))`. A PROPOSAL carries a `txn`, and a COMMIT only its `zxid`; `quorum-packets.ts` lists all fields.',
         'A transaction that is logged may not be committed yet, and then it is not in the tree either. After which one should a learner go on that gets the tree?',
       ],
     },
@@ -40,9 +40,9 @@ export default defineLab({
       id: '16.4',
       title: 'What the leader commits',
       hints: [
-        '`channel.readUntil(QuorumPacket.read, take)` hands over one packet after the other, until `take` returns true.',
+        '`channel.readPacketsUntil(onPacket)` delivers one record after another, until `onPacket` returns true.',
         '`pendingTxns.propose` and `pendingTxns.commit` know what this server has already. What do they return then?',
-        '`txnOf(packet)` is the transaction that a packet brings, and `decodeTransaction` reads its bytes.',
+        "`decodePacket(record, 'leader')` returns the packet. PROPOSAL and INFORM have a `txn`, whose bytes `decodeTransaction` reads.",
       ],
     },
     {

@@ -14,7 +14,7 @@ export default defineLab({
       hints: [
         'Four things have to be remembered or done, and one may keep you from all of them. Which number does the next PING say?',
         '`maxZxid` is a number that may still be given. `outstanding` is what you will commit from.',
-        'Packets are made by `encodePacket(PacketType.proposal, …)`. `sink.log` comes last: it is the slow one, and nobody waits for it here.',
+        'Packets are made by `encodePacket({ type: PacketType.proposal, txn })`. `sink.log` comes last: it is the slow one, and nobody waits for it here.',
       ],
     },
     {

@@ -14,7 +14,7 @@ export default defineLab({
       hints: [
         'There are three cases: the leader has to say something to it, it can be answered now, or it has to wait for another request of the same client.',
         'Whoever waits is in `requester.order`, in the order in which the client has asked. Those for the leader are in a second queue besides: writes in `forwardedWrites`, syncs in `pendingSyncs`.',
-        '`requester.order.isIdle` says that nothing of this client is under way. `encodeRequestPacket` makes the packet, and `finalProcessor.processRead` answers.',
+        '`requester.order.isIdle` says that nothing of this client is under way. `encodePacket(toRequestPacket(request))` makes the packet, and `finalProcessor.processRead` answers.',
       ],
     },
     {
@@ -33,7 +33,7 @@ export default defineLab({
       hints: [
         'The answer comes later, in `onRevalidateReply`, and has no more in it than the id. What do you have to keep until then?',
         '`pendingRevalidations` is for that. What you push may do more than call `callback`: a session that is open goes into `knownSessions`.',
-        'The packet is `encodePacket(PacketType.revalidate, zxid(-1n), …)`, and its data come from a `BinaryOutputArchive`.',
+        'The packet is `encodePacket({ type: PacketType.revalidate, sessionId, timeoutMs })`.',
       ],
     },
     {

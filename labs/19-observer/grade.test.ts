@@ -143,7 +143,7 @@ simulated(
   async (attempt) => {
     const zoo = await observersOfFollowers(attempt);
     for (const { machine, state } of zoo.members.slice(0, 3)) {
-      const count = machine.logEntries.filter(({ message }) => /^server \d+ observes/.test(message)).length;
+      const count = machine.logEntries.filter(({ message }) => /^synchronizing observer/.test(message)).length;
       const [isRight, expected] =
         state === 'leading'
           ? [count === 0, 'none at the leader']

@@ -41,7 +41,7 @@ export default defineLab({
       hints: [
         'Two of the methods above do the thinking. What is left is to say one thing and to hear one.',
         'The order: `getEpochToPropose`, send, `readPacket`, look at the type, `waitForEpochAck`. Each of them has to be over before the next one begins.',
-        '`encodePacket(type, zxid, data)` makes a packet, and `encodeInt` four bytes. `decodeStateSummary` reads the answer.',
+        "`encodePacket({ type, … })` builds a packet, `decodePacket(record, 'learner')` reads the reply, and `unexpectedPacket` makes the error for a wrong type.",
       ],
     },
     {

@@ -5,12 +5,12 @@ import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
 const DOWNTIME_MS = 15_000;
 
 export const divergentHistory: EnsembleScenario = {
-  title: 'A server finds its way back',
+  title: 'A former leader rejoins',
   description:
-    'zoo3 leads, and loses its power. The others go on under zoo2. After 15 seconds zoo3 is started again. Choose what has happened before, and meanwhile.',
+    'zoo3, the leader, loses power, and the others elect zoo2. After 15 seconds, zoo3 restarts. Choose what happens before the crash and during the downtime.',
   clients: { w1: 1, w3: 3 },
   choices: {
-    'before, zoo3': ['led alone: two writes that nobody else has', 'did nothing'],
+    'before, zoo3': ['logged two writes that no other server has', 'did nothing'],
     'meanwhile, the others': ['write nothing', 'write batch=10'],
   },
   async run({ zoo, choice, client, wait, untilAgreed }) {

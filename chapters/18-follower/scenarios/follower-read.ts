@@ -3,16 +3,16 @@ import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
 
 export const followerRead: EnsembleScenario = {
   title: 'A read from a follower',
-  description: 'w1 writes batch=8, through zoo3, which leads. Once it is told "done", w2 reads from zoo1.',
+  description: 'w1 writes batch=8 through zoo3, the leader. Once the write is acknowledged, w2 reads from zoo1.',
   clients: { w1: 3, w2: 1 },
   choices: {
     w2: ['reads at once', 'reads 1 ms later', 'calls sync, and reads'],
-    zoo1: ['hears its leader', 'hears nothing of it'],
+    zoo1: ['is connected to the leader', 'is partitioned from the leader'],
   },
   async run({ zoo, choice, client, wait, narrate }) {
-    if (choice('zoo1') === 'hears nothing of it') zoo.simulation.network.partitionOneWay('zoo3', 'zoo1');
+    if (choice('zoo1') === 'is partitioned from the leader') zoo.simulation.network.partitionOneWay('zoo3', 'zoo1');
     await client('w1').setData('/payout', 'batch=8');
-    narrate('w1', 'it is done: look!');
+    narrate('w1', 'the write is acknowledged');
     if (choice('w2') === 'reads 1 ms later') await wait(1);
     // There is no need to await the sync: the read behind it is answered after it.
     if (choice('w2') === 'calls sync, and reads')

@@ -9,20 +9,20 @@ const CRASHED_SERVERS: Readonly<Record<string, readonly number[]>> = {
 };
 
 export const observerRead: EnsembleScenario = {
-  title: 'A server without a vote',
-  description: 'zoo4 observes. w1 writes batch=8 through zoo3, which leads. Then w2 asks zoo4 what the batch is.',
+  title: 'An observer has no vote',
+  description: 'zoo4 is an observer. w1 writes batch=8 through zoo3, the leader. Then w2 reads the batch from zoo4.',
   clients: { w1: 3, w2: 4 },
   observers: 1,
-  choices: { 'the power fails at': Object.keys(CRASHED_SERVERS) },
+  choices: { 'power fails on': Object.keys(CRASHED_SERVERS) },
   async run({ zoo, choice, client, narrate }) {
-    for (const id of CRASHED_SERVERS[choice('the power fails at')] ?? []) zoo.member(id).crash();
+    for (const id of CRASHED_SERVERS[choice('power fails on')] ?? []) zoo.member(id).crash();
     const isWritten = await client('w1')
       .setData('/payout', 'batch=8')
       .then(
         () => true,
         () => false,
       );
-    narrate('w1', isWritten ? 'it is done' : 'I have lost my server, and don’t know');
+    narrate('w1', isWritten ? 'the write is acknowledged' : 'connection lost; the outcome is unknown');
     const readResult = await client('w2')
       .sync('/payout')
       .then(() => client('w2').getData('/payout'))

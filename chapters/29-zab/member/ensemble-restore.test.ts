@@ -116,7 +116,7 @@ test('a follower names the leader, and what is damaged or of the last epoch dist
   await expect(zoo.settle(restore(zoo.member(1), snapshot))).rejects.toThrow('Server 2 is the leader');
   await expect(zoo.settle(restore(zoo.member(2), snapshot.subarray(0, 100)))).rejects.toThrow('not whole');
   database.tree.setData('/after', null, 1, zxid(0x7fff_ffff_0000_0001n), 0);
-  await expect(zoo.settle(restore(zoo.member(2), await takeSnapshot(zoo)))).rejects.toThrow('few are left');
+  await expect(zoo.settle(restore(zoo.member(2), await takeSnapshot(zoo)))).rejects.toThrow('too few epochs');
   await zoo.simulation.runFor(1000);
   expect(peerOf(zoo.member(2)).server).toBe(server);
 });

@@ -2,10 +2,10 @@
 import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
 
 export const leaderCrash: EnsembleScenario = {
-  title: 'The leader dies in the middle of a write',
-  description: 'w1 writes batch=8, through zoo1. Some milliseconds later the power of zoo3 fails, which leads.',
+  title: 'The leader crashes during a write',
+  description: 'w1 writes batch=8 through zoo1. A few milliseconds later, zoo3, the leader, loses power.',
   clients: { w1: 1 },
-  choices: { 'dies after': ['4 ms', '0 ms', '2 ms', '6 ms', '8 ms'] },
+  choices: { 'crashes after': ['4 ms', '0 ms', '2 ms', '6 ms', '8 ms'] },
   async run({ zoo, choice, client, wait, untilAgreed, narrate }) {
     const reply = client('w1')
       .setData('/payout', 'batch=8')
@@ -13,7 +13,7 @@ export const leaderCrash: EnsembleScenario = {
         () => '"done"',
         () => 'connection lost',
       );
-    await wait(Number.parseInt(choice('dies after'), 10));
+    await wait(Number.parseInt(choice('crashes after'), 10));
     zoo.leader?.crash();
     const result = await reply;
     narrate('w1', result);

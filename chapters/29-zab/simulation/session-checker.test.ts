@@ -50,14 +50,14 @@ test('a write is not committed before one that was answered when it was sent', (
 test('a read tells what was there, at that moment', () => {
   const read = last(isOf(OpCode.getData));
   expect(violationWith(withReply(read, {}, { data: Buffer.from('something else') }))).toBe(
-    'a-read-tells-what-was-committed',
+    'reads-return-committed-data',
   );
 });
 
 test('a sync is not answered by somebody who lacks what was acknowledged before', () => {
   const sync = last(isOf(OpCode.sync));
   const before = (sync.zxid - 1n) as Exchange['zxid'];
-  expect(violationWith(withReply(sync, { zxid: before }))).toBe('a-read-after-sync-is-up-to-date');
+  expect(violationWith(withReply(sync, { zxid: before }))).toBe('reads-after-sync-are-up-to-date');
 });
 
 /** A read of a server that has come to a transaction, and tells rightly what was there. */
@@ -77,7 +77,7 @@ test('a session sees what it has written, and nothing older than what it has see
       exchanges[i - 1]?.session === exchange.session,
   );
   const [write, read] = [exchanges[index - 1], exchanges[index]] as [Exchange, Exchange];
-  expect(violationWith(asOf(read, (write.zxid - 1n) as Exchange['zxid']))).toBe('a-session-sees-its-own-writes');
+  expect(violationWith(asOf(read, (write.zxid - 1n) as Exchange['zxid']))).toBe('read-your-writes');
   const later = exchanges.findIndex(
     (exchange, i) =>
       isOf(OpCode.getData)(exchange) &&
@@ -86,7 +86,7 @@ test('a session sees what it has written, and nothing older than what it has see
       lastWriteOf(exchange, i) < exchange.zxid,
   );
   const reread = exchanges[later] as Exchange;
-  expect(violationWith(asOf(reread, lastWriteOf(reread, later)))).toBe('a-session-never-goes-back-in-time');
+  expect(violationWith(asOf(reread, lastWriteOf(reread, later)))).toBe('monotonic-reads');
 });
 
 const lastWriteOf = ({ session }: Exchange, before: number): Exchange['zxid'] =>

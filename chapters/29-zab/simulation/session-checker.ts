@@ -4,9 +4,9 @@
  *
  * - `no-acknowledged-write-is-lost`: an acknowledged write is committed, with the zxid in its reply.
  * - `writes-are-linearizable`: a write that is sent after another was acknowledged, to any client, commits after it.
- * - `a-read-tells-what-was-committed`: a read returns the znode as of the zxid in its reply.
- * - `a-session-sees-its-own-writes` and `a-session-never-goes-back-in-time`, even after it moves to another server.
- * - `a-read-after-sync-is-up-to-date`: it sees every write that was acknowledged, to any client, before the sync was
+ * - `reads-return-committed-data`: a read returns the znode as of the zxid in its reply.
+ * - `read-your-writes` and `monotonic-reads`, even after it moves to another server.
+ * - `reads-after-sync-are-up-to-date`: it sees every write that was acknowledged, to any client, before the sync was
  *   sent.
  * - `no-watch-is-lost`: a client gets the watch event for a change before it can read the changed znode.
  */
@@ -64,7 +64,7 @@ function checkRealTimeOrder(exchange: Exchange, latestWriteBefore: (ms: number) 
   )
     return null;
   return {
-    invariant: isSync ? 'a-read-after-sync-is-up-to-date' : 'writes-are-linearizable',
+    invariant: isSync ? 'reads-after-sync-are-up-to-date' : 'writes-are-linearizable',
     details: `${formatExchange(exchange)}, although this write was acknowledged before it was sent: ${formatExchange(precedingWrite)}`,
   };
 }
@@ -119,8 +119,8 @@ class SessionView {
   }
 
   private checkSessionOrder({ zxid }: Exchange): string | null {
-    if (zxid < this.lastWrittenZxid) return 'a-session-sees-its-own-writes';
-    if (zxid < this.lastSeenZxid) return 'a-session-never-goes-back-in-time';
+    if (zxid < this.lastWrittenZxid) return 'read-your-writes';
+    if (zxid < this.lastSeenZxid) return 'monotonic-reads';
     for (const [path, watchZxid] of this.watches) {
       const changeZxid = this.history.nextChangeZxid(path, watchZxid);
       if (changeZxid !== null && changeZxid <= zxid) return 'no-watch-is-lost';
@@ -142,7 +142,7 @@ class SessionView {
       error === ErrorCode.NoNode || response === null
         ? state?.data === undefined
         : state?.zxid === response.stat.mzxid && String(state.data) === String(response.data);
-    return matchesHistory ? null : 'a-read-tells-what-was-committed';
+    return matchesHistory ? null : 'reads-return-committed-data';
   }
 }
 

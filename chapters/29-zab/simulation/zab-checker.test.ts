@@ -76,7 +76,7 @@ test.each<[string, string, ZabEvent[]]>([
     'a server with what was never committed',
     [{ kind: 'follows', server: three, epoch: 1n, last: at(1, 3) }],
   ],
-  ['one-leader-an-epoch', 'two of them', [leads(two, 1, at(1, 2))]],
+  ['one-leader-per-epoch', 'two of them', [leads(two, 1, at(1, 2))]],
   ['nothing-committed-is-lost', 'a leader that lacks something', [leads(three, 2, at(1, 1))]],
 ])('%s is broken by %s', (promise, _, events) => {
   expect(violationOf(...events)).toBe(promise);

@@ -5,7 +5,7 @@
  * - `primary-order`: a leader assigns consecutive zxids in its own epoch, after everything in its history.
  * - `total-order`: a transaction has the same predecessor on every server as on its leader.
  * - `agreement`: what one server applies never contradicts what another has applied.
- * - `one-leader-an-epoch`: no two servers ever serve as leader of the same epoch.
+ * - `one-leader-per-epoch`: no two servers ever serve as leader of the same epoch.
  * - `nothing-committed-is-lost`: a new leader has every transaction that any server has ever applied.
  *
  * When a quorum persists a new leader's history, all of that history is committed, including proposals that the
@@ -66,7 +66,7 @@ export class ZabChecker {
     const { history, leaderByEpoch } = this;
     const otherLeader = leaderByEpoch.get(epoch);
     this.check(
-      'one-leader-an-epoch',
+      'one-leader-per-epoch',
       !otherLeader,
       () => `servers ${otherLeader} and ${server} both led in epoch ${epoch}`,
     );

@@ -21,9 +21,9 @@ export type ZabEvent = {
   /** The server applies a transaction that it considers committed, which makes it visible to its clients. */
   | { readonly kind: 'delivers'; readonly zxid: Zxid; readonly previous: Zxid }
   /** The server truncates its log after a transaction. */
-  | { readonly kind: 'goes back'; readonly to: Zxid }
+  | { readonly kind: 'truncates'; readonly to: Zxid }
   /** The server installs a snapshot from its leader. */
-  | { readonly kind: 'takes a tree'; readonly last: Zxid }
+  | { readonly kind: 'installs a snapshot'; readonly last: Zxid }
 );
 
 /** @returns a view of the member that emits an event for everything that a role does to its database */
@@ -52,12 +52,12 @@ export function instrumentMember(
     },
     truncateTo: async (last) => {
       const isTruncated = await database.truncateTo(last);
-      if (isTruncated) emit({ kind: 'goes back', server, to: last });
+      if (isTruncated) emit({ kind: 'truncates', server, to: last });
       return isTruncated;
     },
     replaceWith: async (data) => {
       await database.replaceWith(data);
-      emit({ kind: 'takes a tree', server, last: data.tree.lastProcessedZxid });
+      emit({ kind: 'installs a snapshot', server, last: data.tree.lastProcessedZxid });
     },
   };
   return {

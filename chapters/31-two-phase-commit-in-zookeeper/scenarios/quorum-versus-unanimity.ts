@@ -19,19 +19,19 @@ const PAUSE_MS = 5000;
 const TIMEOUT_MS = 20_000;
 
 export const quorumVersusUnanimity: EnsembleScenario = {
-  title: 'One of three does not answer',
+  title: 'One of three servers does not respond',
   description:
-    'w1 writes batch=8, through zoo3, which leads. Choose who has to agree, and what is the matter with zoo2.',
+    'w1 writes batch=8 through zoo3, the leader. Choose how many ACKs a commit needs, and what happens to zoo2.',
   clients: { w1: 3 },
   choices: {
-    agree: ['a quorum has to', 'all three have to'],
-    zoo2: ['stands still for 5 s', 'is dead', 'is well'],
+    'a commit needs': ['a quorum', 'all three servers'],
+    zoo2: ['pauses for 5 s', 'crashes', 'is healthy'],
   },
-  roles: (choice) => (choice('agree') === 'all three have to' ? unanimousRoles : createServerRoles),
+  roles: (choice) => (choice('a commit needs') === 'all three servers' ? unanimousRoles : createServerRoles),
   async run({ zoo, choice, client, wait, narrate }) {
-    const second = zoo.member(2);
-    if (choice('zoo2') === 'is dead') second.crash();
-    if (choice('zoo2') === 'stands still for 5 s') second.machine.freeze(PAUSE_MS);
+    const zoo2 = zoo.member(2);
+    if (choice('zoo2') === 'crashes') zoo2.crash();
+    if (choice('zoo2') === 'pauses for 5 s') zoo2.machine.freeze(PAUSE_MS);
     const { simulation } = zoo;
     const startMs = simulation.nowMs;
     while (simulation.nowMs < startMs + TIMEOUT_MS) {

@@ -108,16 +108,17 @@ test('the sync mode of a rejoining server depends on both histories', async () =
 
 test('a follower that is partitioned from its leader serves stale reads, but not after sync', async () => {
   const outcome = async (w2: string): Promise<string | null> =>
-    (await EnsembleRun.of(followerRead, { seed: 7, choices: { w2, zoo1: 'hears nothing of it' } })).outcome;
+    (await EnsembleRun.of(followerRead, { seed: 7, choices: { w2, zoo1: 'is partitioned from the leader' } })).outcome;
   expect(await outcome('reads 1 ms later')).toBe('w2 reads batch=7');
   expect(await outcome('calls sync, and reads')).not.toContain('batch=7');
 });
 
 test('one crashed server blocks a write only if a commit needs all servers', async () => {
   const outcome = async (agree: string): Promise<string | null> =>
-    (await EnsembleRun.of(quorumVersusUnanimity, { seed: 7, choices: { agree, zoo2: 'is dead' } })).outcome;
-  expect(await outcome('a quorum has to')).toBe('done within a second');
-  expect(await outcome('all three have to')).toBe('not done after 20 s');
+    (await EnsembleRun.of(quorumVersusUnanimity, { seed: 7, choices: { 'a commit needs': agree, zoo2: 'crashes' } }))
+      .outcome;
+  expect(await outcome('a quorum')).toBe('done within a second');
+  expect(await outcome('all three servers')).toBe('not done after 20 s');
 });
 
 test.each([
@@ -126,6 +127,6 @@ test.each([
   ['zoo1 and zoo2', 'w1 has no answer, w2 has no server'],
   ['zoo4', 'w1 has written, w2 has no server'],
 ])('an observer beside three servers, when the power fails at %s: %s', async (lost, outcome) => {
-  const choices = { 'the power fails at': lost };
+  const choices = { 'power fails on': lost };
   expect((await EnsembleRun.of(observerRead, { seed: 7, choices })).outcome).toBe(outcome);
 });

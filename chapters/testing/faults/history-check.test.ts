@@ -70,7 +70,7 @@ describe('a history recorded from real servers', () => {
 
   test('is rejected when a read returns stale data', () => {
     const record = { ...lastReplyTo(OpCode.getData).packet.details.record, data: Buffer.from('old') };
-    expect(checkHistory(withChangedRead({ record }), records)?.invariant).toBe('a-read-tells-what-was-committed');
+    expect(checkHistory(withChangedRead({ record }), records)?.invariant).toBe('reads-return-committed-data');
   });
 
   test('is rejected when a reply belongs to another request', () => {

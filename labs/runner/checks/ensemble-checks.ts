@@ -80,7 +80,7 @@ const GUARANTEE_DESCRIPTIONS: Readonly<Record<string, string>> = {
   'primary-order': 'a leader numbers its transactions without a gap, behind all that it knows',
   'total-order': 'all servers have the same transactions in the same order',
   agreement: 'what takes effect on one server takes effect on all',
-  'one-leader-an-epoch': 'an epoch has one leader',
+  'one-leader-per-epoch': 'an epoch has one leader',
   'only-disk-errors-stop-a-server': 'the servers go on',
 };
 

@@ -50,8 +50,8 @@ function countServerMarks({ plan, events, checker, zoo, faults }: EnsembleFaultR
     const previous = lastEventByServer.get(event.server);
     lastEventByServer.set(event.server, event);
     if (event.kind === 'leads') epoch = event.epoch;
-    else if (event.kind === 'goes back') count('a learner truncated its log (TRUNC)');
-    else if (event.kind === 'takes a tree') {
+    else if (event.kind === 'truncates') count('a learner truncated its log (TRUNC)');
+    else if (event.kind === 'installs a snapshot') {
       count('a learner installed a snapshot (SNAP)');
       const writes = events.some(
         ({ kind, atMs }) => kind === 'proposes' && atMs < event.atMs && atMs > event.atMs - 100,

@@ -47,13 +47,13 @@ function staleLeaderFaults(server: number): EnsembleFault[] {
 }
 
 const NO_COMMIT_LOST = 'nothing-committed-is-lost';
-const ONE_LEADER_PER_EPOCH = 'one-leader-an-epoch';
+const ONE_LEADER_PER_EPOCH = 'one-leader-per-epoch';
 const TOTAL_ORDER = 'total-order';
 const AGREEMENT = 'agreement';
 const REPLICAS_CONVERGE = 'replicas-converge';
 const NO_ACKED_WRITE_LOST = 'no-acknowledged-write-is-lost';
-const READ_COMMITTED = 'a-read-tells-what-was-committed';
-const FRESH_READ_AFTER_SYNC = 'a-read-after-sync-is-up-to-date';
+const READ_COMMITTED = 'reads-return-committed-data';
+const FRESH_READ_AFTER_SYNC = 'reads-after-sync-are-up-to-date';
 const ENSEMBLE_RECOVERS = 'ensemble-recovers';
 const NO_UNEXPECTED_STOP = 'only-disk-errors-stop-a-server';
 

@@ -78,7 +78,7 @@ class Diagram {
       this.write(
         atMs,
         column,
-        `${event.kind}: ${formatEpochCounter(event.kind === 'goes back' ? event.to : event.last)}`,
+        `${event.kind}: ${formatEpochCounter(event.kind === 'truncates' ? event.to : event.last)}`,
       );
   }
 
