@@ -302,7 +302,7 @@ test('the log lines about roles', async () => {
   const zoo = new SimulatedEnsemble({ seed: 7, observers: 1 });
   const lines: string[] = [];
   zoo.simulation.onEvent((event) => {
-    const isOfRoles = event.kind === 'log' && /is sent|serving clients/.test(event.message);
+    const isOfRoles = event.kind === 'log' && /^synchronizing|serving clients/.test(event.message);
     if (isOfRoles) lines.push(`${event.machine}: ${event.message}`);
   });
   await toTenSeconds(zoo);

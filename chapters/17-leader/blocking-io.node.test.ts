@@ -35,7 +35,7 @@ function blockingCallsWhileServing(server: ZoowalkProcess): string[] {
     .split('\n')
     .filter((line) => {
       if (line.includes('serving clients as')) isServing = true;
-      else if (/stepping down as leader|stopped following/.test(line)) isServing = false;
+      else if (/stopped (leading|following)/.test(line)) isServing = false;
       return isServing && line.startsWith('BLOCKING') && !HARMLESS.test(line);
     });
 }

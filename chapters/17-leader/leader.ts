@@ -139,7 +139,7 @@ export class Leader implements Role, LearnerMaster {
   private stepDown(reason: string): void {
     if (this.phase === 'ended') return;
     this.phase = 'ended';
-    this.member.world.log.warn(`stepping down as leader: ${reason}`);
+    this.member.world.log.warn(`stopped leading: ${reason}`);
     this.resolveEnded();
   }
 

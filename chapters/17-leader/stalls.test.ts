@@ -8,7 +8,7 @@ import {
   type SimulatedMember,
 } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 
-const ROLE_OR_CONNECTION_ENDED = /stepping down as leader|stopped (following|observing)|is disconnected/;
+const ROLE_OR_CONNECTION_ENDED = /stopped (leading|following|observing)|is disconnected/;
 
 const SYNC_LIMIT_MS = 10_000;
 const SESSION_TIMEOUT_MS = 4000;
@@ -38,7 +38,7 @@ describe('a leader whose disk stalls for less than syncLimit', () => {
     expect(zoo.simulation.nowMs).toBeLessThan(stallEndMs);
     await zoo.simulation.runFor(15_000);
     expect(await zoo.settle(client.exists('/lock'))).not.toBeNull();
-    expect(logOf(leader)).not.toMatch(/expired|stepping down|is disconnected/);
+    expect(logOf(leader)).not.toMatch(/expired|stopped leading|is disconnected/);
   });
 });
 
@@ -74,7 +74,7 @@ describe('a leader that was paused', () => {
     await zoo.simulation.runFor(5000 + pause.offsetMs);
     leader.machine.freeze(pause.pauseMs);
     await zoo.simulation.runFor(20_000);
-    expect(logOf(leader)).not.toMatch(/expired|stepping down|is disconnected/);
+    expect(logOf(leader)).not.toMatch(/expired|stopped leading|is disconnected/);
   });
 
   test('waits for a learner whose replies are slow', async () => {
@@ -84,7 +84,7 @@ describe('a leader that was paused', () => {
     await zoo.simulation.runFor(4900);
     follower.machine.freeze(2500);
     await zoo.simulation.runFor(20_000);
-    expect(logOf(leader)).not.toMatch(/expired|stepping down|is disconnected/);
+    expect(logOf(leader)).not.toMatch(/expired|stopped leading|is disconnected/);
   });
 
   test('still expires the session of a dead client, even if the pauses never stop', async () => {
@@ -145,7 +145,7 @@ test('the followers of a leader with a hung disk elect a successor, even if they
   const client = await clientOf(follower);
   leader.machine.stallDisk(600_000);
   await zoo.settle(client.create('/a'));
-  await zoo.simulation.runUntil(() => logOf(leader).includes('stepping down as leader'));
+  await zoo.simulation.runUntil(() => logOf(leader).includes('stopped leading'));
   follower.machine.stallDisk(600);
   await zoo.untilAgreed(learners, { withinMs: 1200 });
   expect(learners.map(({ state }) => state).sort()).toEqual(['following', 'leading']);

@@ -62,8 +62,7 @@ async function startUntilServing(zoo: SimulatedEnsemble): Promise<number> {
 const warningsOf = (zoo: SimulatedEnsemble): string[] =>
   zoo.members.flatMap(({ machine }) => machine.logEntries.map(({ message }) => message)).filter(endsRole);
 
-const endsRole = (message: string): boolean =>
-  /^(stepping down as leader|stopped (following|observing)):/.test(message);
+const endsRole = (message: string): boolean => /^stopped (leading|following|observing):/.test(message);
 
 describe.each(Object.entries(DROPS))('behind a proxy that %s', (_, behave) => {
   test('followers and observers retry, and need no second election', async () => {

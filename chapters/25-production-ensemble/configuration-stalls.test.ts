@@ -77,7 +77,7 @@ test('the followers commit a change while the disk of the leader is stalled, and
   expect(zoo.simulation.nowMs).toBeLessThan(stallEndMs);
   await zoo.simulation.runFor(15_000);
   expect(leader.machine.logEntries.map(({ message }) => message).join('\n')).not.toMatch(
-    /expired|stepping down|is disconnected/,
+    /expired|stopped leading|is disconnected/,
   );
 });
 
