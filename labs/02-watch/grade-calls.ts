@@ -127,7 +127,7 @@ class Table {
 
   look(): Record<string, unknown> {
     const { watchCount, pathCount, watcherCount } = this.watches;
-    const held = [...this.watches.entries()].flatMap(([path, modes]) =>
+    const held = [...this.entries()].flatMap(([path, modes]) =>
       [...modes].map(([watcher, mode]) => `${namesOf([watcher])} at ${path}: ${mode}`),
     );
     return {
@@ -136,6 +136,19 @@ class Table {
       'the counts': { watchCount, pathCount, watcherCount },
       'the previous result of watchersOf': namesOf(this.given),
     };
+  }
+
+  /** The first released starter had no `entries` method, so a file written for it is queried with `contains`. */
+  private entries(): Iterable<readonly [string, Iterable<readonly [Watcher, number]>]> {
+    const { watches } = this;
+    if (typeof watches.entries === 'function') return watches.entries();
+    return PATHS.map((path) => {
+      const modes = [...this.listeners.values()].map((watcher) => {
+        const held = MODES.filter((mode) => watches.contains(path, watcher, mode));
+        return [watcher, held.reduce((all, mode) => all | mode, 0)] as const;
+      });
+      return [path, modes.filter(([, mode]) => mode !== 0)];
+    });
   }
 
   private listener(name: string): Listener {

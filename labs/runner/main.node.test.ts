@@ -1,12 +1,16 @@
 /** The program as people call it, in a copy of the project. */
 import { execFile, spawn } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { strFromU8, unzipSync } from 'fflate';
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { GradeResult } from './grading/result.js';
+import { readReleasedAnswers } from './migration/released-answers.node.js';
+import { releasedFileName } from './migration/rename-table.node.js';
 import { copyWorkspace, findLab, type Lab, loadLabs, projectRoot, type Workspace } from './project.node.js';
+import { isCurrentFilePassing } from './workspace/progress.node.js';
 
 // Each test grades, some a class of files; what watches a learner's file may take minutes until it speaks.
 vi.setConfig({ testTimeout: 600_000, hookTimeout: 600_000 });
@@ -349,6 +353,55 @@ test('the autograder grades in an empty folder, with seeds that nobody is told',
   expect(tests.find(({ name }) => name.startsWith('s4'))?.score).toBe(0);
   expect(results).not.toContain('424242');
   expect(readdirSync(join(empty, 'results'))).toEqual(['results.json']);
+});
+
+describe('a file that was written for a released starter', () => {
+  let renamedLab: Lab;
+  let releasedName: string;
+  let released: string;
+
+  beforeAll(async () => {
+    renamedLab = findLab(await loadLabs(), '23');
+    releasedName = releasedFileName(renamedLab);
+    released = `\ufeff// My notes.\n${readReleasedAnswers(renamedLab)[0]?.text}`.replaceAll('\n', '\r\n');
+  });
+
+  test("is migrated once in the learner's checkout, and keeps its grade", async () => {
+    const { points } = renamedLab.manifest;
+    const progressFile = workspace.path('labs', '.progress', `${renamedLab.folder}.json`);
+    const passedFile = createHash('sha256').update(released).digest('hex');
+    mkdirSync(join(progressFile, '..'));
+    writeFileSync(progressFile, JSON.stringify({ points, hasPassed: true, passedFile, gap: null, hints: {} }));
+    writeFileSync(workspace.labFile(renamedLab, releasedName), released);
+
+    const listed = await run(['list', '--json']);
+    expect(JSON.parse(listed.out)).toContainEqual(expect.objectContaining({ number: '23', state: 'passed' }));
+    expect(listed.err).toContain(`Your original is in labs/${renamedLab.folder}/${releasedName}.before-1`);
+    expect(readFileSync(workspace.labFile(renamedLab, `${releasedName}.before-1`), 'utf8')).toBe(released);
+    expect(readFileSync(workspace.learnerFile(renamedLab), 'utf8')).toMatch(/^\ufeff\/\/ My notes\.\r\n/);
+    expect(isCurrentFilePassing(workspace, renamedLab)).toBe(true);
+
+    const { code, out, err } = await run(['23', '--json']);
+    expect([code, err, (JSON.parse(out) as GradeResult).points]).toEqual([0, '', points]);
+  });
+
+  test('is graded in a class under its released name, and the submission is not changed', async () => {
+    const folder = workspace.path('released-class');
+    const paths = [join('alice', releasedName), `bob-${releasedName}`];
+    mkdirSync(join(folder, 'alice'), { recursive: true });
+    writeFileSync(join(folder, 'alice', 'notes.ts'), '');
+    for (const path of paths) writeFileSync(join(folder, path), released);
+    const before = readdirSync(folder, { recursive: true });
+
+    await run(['class', folder, '--out', workspace.path('released-out')]);
+    const { points } = renamedLab.manifest;
+    expect(JSON.parse(readFileSync(workspace.path('released-out/grades.json'), 'utf8'))).toMatchObject([
+      { student: 'alice', lab: renamedLab.folder, points },
+      { student: 'bob', lab: renamedLab.folder, points },
+    ]);
+    expect(readdirSync(folder, { recursive: true })).toEqual(before);
+    expect(paths.map((path) => readFileSync(join(folder, path), 'utf8'))).toEqual([released, released]);
+  });
 });
 
 function shell(script: string, autograder: string): Promise<void> {

@@ -3,10 +3,11 @@
  * that is broken, and the line, and mends it.
  */
 import { Command, CommanderError, InvalidArgumentError } from 'commander';
+import { migrateCaseFile } from '../migration/learner-files.node.js';
 import { LabError, loadLabs, projectWorkspace } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import { wrap } from '../report/theme.js';
-import { type BugContext, type LoadedCase, loadCase } from './case-state.node.js';
+import { type BugContext, caseFilePath, type LoadedCase, loadCase } from './case-state.node.js';
 import * as commands from './commands.node.js';
 
 const HELP = `
@@ -88,10 +89,14 @@ const program = new Command('npm run bug')
   .exitOverride()
   .action(async (number: number | undefined, command: string | undefined, argument: string | undefined, { ascii }) => {
     const context = { workspace: projectWorkspace, labs: await loadLabs(), theme: terminalTheme({ ascii }) };
+    const loadedCase = number === undefined ? null : loadCase(context, number);
+    const notice =
+      loadedCase && (await migrateCaseFile(projectWorkspace, loadedCase.lab, caseFilePath(context, loadedCase)));
+    if (notice !== null) console.error(notice);
     const text =
-      number === undefined
+      loadedCase === null
         ? commands.listCases(context)
-        : await dispatch(context, loadCase(context, number), command ?? 'show', argument);
+        : await dispatch(context, loadedCase, command ?? 'show', argument);
     process.stdout.write(`\n${text}`);
   });
 

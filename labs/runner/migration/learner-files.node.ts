@@ -1,5 +1,6 @@
 /** Migrates the files in a learner's checkout, together with what the runner remembers about them. */
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { detectEncoding, type Lab, readText, type Workspace } from '../project.node.js';
 import { createBackup, displayPath } from '../workspace/learner-file.node.js';
 import { keepPassing, mergeBaseFile, readMergeBase, saveMergeBase } from '../workspace/progress.node.js';
@@ -8,28 +9,54 @@ import { releasedFileName } from './rename-table.node.js';
 
 /** @returns what to tell the learner, or null if there was nothing to migrate */
 export async function migrateLearnerFile(workspace: Workspace, lab: Lab): Promise<string | null> {
-  const path = workspace.learnerFile(lab);
-  const source = [path, workspace.labFile(lab, releasedFileName(lab))].find((each) => existsSync(each));
-  if (source === undefined) return null;
-  const bytes = readFileSync(source);
+  const migration = await planMigration(lab, workspace.learnerFile(lab));
+  if (migration === null) return null;
+  const releasedBase = mergeBaseFile(workspace, lab, releasedFileName(lab));
+  const base = readMergeBase(workspace, lab) ?? (existsSync(releasedBase) ? readText(releasedBase) : null);
+  const isUntouched = base === readText(migration.from);
+  const starter = isUntouched ? readText(workspace.starterFile(lab)) : null;
+  // With the same renames in the base, `update` does not take them for edits of the learner's.
+  const newBase = starter ?? (base === null ? null : await migrateSource(lab, base));
+
+  const notice = backUpAndMove(workspace, migration);
+  keepPassing(workspace, lab, () => writeFileSync(migration.to, starter ?? migration.contents));
+  if (newBase !== null) saveMergeBase(workspace, lab, newBase);
+  if (releasedBase !== mergeBaseFile(workspace, lab)) rmSync(releasedBase, { force: true });
+  return notice;
+}
+
+/**
+ * Migrates the file of a case of `npm run bug`.
+ * @returns what to tell the learner, or null if there was nothing to migrate
+ */
+export async function migrateCaseFile(workspace: Workspace, lab: Lab, path: string): Promise<string | null> {
+  const migration = await planMigration(lab, path);
+  if (migration === null) return null;
+  const notice = backUpAndMove(workspace, migration);
+  writeFileSync(path, migration.contents);
+  return notice;
+}
+
+interface Migration {
+  readonly from: string;
+  readonly to: string;
+  readonly contents: Buffer;
+}
+
+async function planMigration(lab: Lab, to: string): Promise<Migration | null> {
+  const from = [to, join(dirname(to), releasedFileName(lab))].find((path) => existsSync(path));
+  if (from === undefined) return null;
+  const bytes = readFileSync(from);
   // Unlike `readText`, this keeps the byte order mark and the line endings.
   const text = bytes.toString('utf8');
   const migrated = detectEncoding(bytes) === 'utf-8' ? await migrateSource(lab, text) : text;
-  if (migrated === text && source === path) return null;
-
-  const releasedBase = mergeBaseFile(workspace, lab, releasedFileName(lab));
-  const base = readMergeBase(workspace, lab) ?? (existsSync(releasedBase) ? readText(releasedBase) : null);
-  const starter = base === readText(source) ? readText(workspace.starterFile(lab)) : null;
-  const newBase = starter ?? (base === null ? null : await migrateSource(lab, base));
-
-  const backup = createBackup(workspace, source);
-  renameSync(source, path);
-  if (starter !== null || migrated !== text)
-    keepPassing(workspace, lab, () => writeFileSync(path, starter ?? migrated));
-  if (newBase !== null) saveMergeBase(workspace, lab, newBase);
-  if (releasedBase !== mergeBaseFile(workspace, lab)) rmSync(releasedBase, { force: true });
-  return migrationNotice(displayPath(workspace, path), backup);
+  if (migrated !== text) return { from, to, contents: Buffer.from(migrated) };
+  return from === to ? null : { from, to, contents: bytes };
 }
 
-export const migrationNotice = (path: string, backup: string): string =>
-  `Updated ${path} to the project's current names.\nYour original is in ${backup}.`;
+/** @returns what to tell the learner */
+function backUpAndMove(workspace: Workspace, { from, to }: Migration): string {
+  const backup = createBackup(workspace, from);
+  renameSync(from, to);
+  return `Updated ${displayPath(workspace, to)} to the current names.\nYour original is in ${backup}`;
+}

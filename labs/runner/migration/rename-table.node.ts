@@ -54,6 +54,7 @@ export class RenameTable {
   }
 
   releasedModule(current: string): string {
+    if (this.modules.has(current) && this.currentModule(current) === current) return current;
     return [...this.modules].find(([, { movedTo }]) => movedTo === current)?.[0] ?? current;
   }
 
