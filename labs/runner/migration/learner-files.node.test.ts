@@ -41,7 +41,7 @@ test('a file is migrated once, and `update` then merges without conflicts', asyn
   write(workspace.labFile(lab, releasedName), answer);
   expect(await migrateLearnerFile(workspace, lab)).not.toBeNull();
   expect(await migrateLearnerFile(workspace, lab)).toBeNull();
-  expect(update(workspace, lab)).not.toMatchObject({ conflicts: expect.toSatisfy((count: number) => count > 0) });
+  expect(update(workspace, lab)).toMatchObject({ kind: 'merged', conflicts: 0 });
   expect(countErrors(readText(workspace.learnerFile(lab)))).toBe(0);
 });
 

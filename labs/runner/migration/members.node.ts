@@ -130,10 +130,13 @@ class MemberRenamer {
     );
     // The members of a union disagree. A later round may narrow it.
     if (names.size > 1) return;
-    const root = this.rootOf(site);
-    for (const other of answers.filter((answer) => typeof answer === 'object')) {
-      if (this.nameAt(other) === undefined && this.rootOf(other) !== root) this.answers.set(this.rootOf(other), root);
-    }
+    const declarations = answers.filter((answer) => typeof answer === 'object');
+    const roots = [...declarations, site]
+      .filter((each) => this.nameAt(each) === undefined)
+      .map((each) => this.rootOf(each));
+    // A use follows its declaration and not the other way around, so that the declaration stays open to other evidence.
+    const root = roots[0] as MemberName;
+    for (const other of roots) if (other !== root) this.answers.set(other, root);
     for (const name of names) this.answers.set(root, name);
   }
 

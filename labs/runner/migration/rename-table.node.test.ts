@@ -46,7 +46,7 @@ test('every target in renames.json exists', () => {
 test('the released answers of all 29 labs are unchanged', () => {
   const answers = labs.map(readReleasedAnswers).filter(({ length }) => length > 0);
   expect(answers).toHaveLength(29);
-  expect(createHash('sha256').update(JSON.stringify(answers)).digest('hex').slice(0, 16)).toBe('HASH');
+  expect(createHash('sha256').update(JSON.stringify(answers)).digest('hex').slice(0, 16)).toBe('3f1cac0eafaa2640');
 });
 
 test.each(labs)('the edition of a file of lab $number is told without the compiler', (lab) => {

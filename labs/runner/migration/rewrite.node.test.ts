@@ -1,5 +1,6 @@
 /** The hard cases, with an invented past for two real modules. */
 import { describe, expect, test } from 'vitest';
+import { unwrittenGaps } from '../grading/unwritten.js';
 import { RenameTable } from './rename-table.node.js';
 import { countErrors, rewrite } from './rewrite.node.js';
 
@@ -134,6 +135,12 @@ describe('imports', () => {
 test('comments, strings, line endings and the byte order mark stay', () => {
   const text = (name: string): string => `\ufeff// Box\r\nexport   class ${name}\r\n{ label = 'Box' } /* Box */\r\n`;
   expect(migrate(text('Box'))).toBe(text('Store'));
+});
+
+test('an unwritten gap of a released starter is recognized, under its new name', () => {
+  const migrated = migrate("class Box { put() {\n  throw new Error('lab 01.2 is not written yet: Box.put');\n} }");
+  expect(migrated).toContain("Store.add');");
+  expect(unwrittenGaps(migrated)).toEqual(['01.2']);
 });
 
 test('a file with errors is migrated as far as possible', () => {

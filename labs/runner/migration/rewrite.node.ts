@@ -1,6 +1,7 @@
 /** Applies the rename table to a file of the released edition. Everything but names and import paths stays byte for byte. */
 import ts from 'typescript';
 import { compilerOptionsOf, createCachingHost, diagnosticsOf } from '../grading/types-layer.node.js';
+import { parseUnwritten, unwrittenMessage } from '../grading/unwritten.js';
 import { projectWorkspace } from '../project.node.js';
 import { importEdits, namespaceEdits, targetOf } from './imports.node.js';
 import { isMemberName, type MemberName } from './member-sites.js';
@@ -38,6 +39,7 @@ export function rewrite(text: string, module: string, table: RenameTable): strin
   const fixedEdits = [
     ...importEdits(file, table, localName, (name) => table.target(module, name.text).name),
     ...[...namespaces.values()].flat(),
+    ...nodes.filter(ts.isStringLiteral).flatMap((literal) => unwrittenGapEdits(literal, module, table)),
     ...[...variables]
       .filter(([node]) => !isShorthand(node) && !ts.isImportOrExportSpecifier(node.parent) && !namespaces.has(node))
       .map(([node, name]) => replaceName(node, name)),
@@ -76,6 +78,15 @@ function currentNameOf(name: ts.Identifier, module: string, table: RenameTable):
     return parent.propertyName === undefined ? targetOf(parent, table)?.name : undefined;
   const path = pathOf(name);
   return path === name.text ? table.target(module, path).name : table.lookUp(module, 'locals', path);
+}
+
+/** An unwritten gap throws a message with its own name. With the old name, `update` would conflict in every gap. */
+function unwrittenGapEdits(literal: ts.StringLiteral, module: string, table: RenameTable): Edit[] {
+  const gap = parseUnwritten(literal.text);
+  if (gap === null || !/^[\w.]+$/.test(gap.symbol)) return [];
+  const [owner = '', member] = gap.symbol.split('.');
+  const suffix = member === undefined ? '' : `.${table.lookUp(module, 'members', gap.symbol) ?? member}`;
+  return [replaceName(literal, unwrittenMessage({ ...gap, symbol: table.target(module, owner).name + suffix }))];
 }
 
 /** The file exists only in memory. Its path is inside the project so that `#` imports resolve. */
