@@ -38,6 +38,7 @@ test('an untouched released starter becomes the current one', async () => {
 });
 
 test('a file is migrated once, and `update` then merges without conflicts', async () => {
+  write(workspace.starterFile(lab), `// A new comment.\n${readText(workspace.starterFile(lab))}`);
   write(workspace.labFile(lab, releasedName), answer);
   expect(await migrateLearnerFile(workspace, lab)).not.toBeNull();
   expect(await migrateLearnerFile(workspace, lab)).toBeNull();
