@@ -142,7 +142,7 @@ class Table {
   private entries(): Iterable<readonly [string, Iterable<readonly [Watcher, number]>]> {
     const { watches } = this;
     if (typeof watches.entries === 'function') return watches.entries();
-    return PATHS.map((path) => {
+    return ['/', ...PATHS].map((path) => {
       const modes = [...this.listeners.values()].map((watcher) => {
         const held = MODES.filter((mode) => watches.contains(path, watcher, mode));
         return [watcher, held.reduce((all, mode) => all | mode, 0)] as const;
