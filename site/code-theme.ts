@@ -1,4 +1,4 @@
-/** How code is coloured: few colours, each legible on its ground. */
+/** Syntax highlighting themes, with a few colors that all have enough contrast. */
 import type { PrismTheme } from 'prism-react-renderer';
 
 interface Palette {

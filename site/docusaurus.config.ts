@@ -1,8 +1,9 @@
 /**
- * The site: the chapters and labs as they stand in their folders, the API by typedoc, and a few pages of its own.
+ * The Docusaurus configuration. The site consists of the chapters and labs, read in place, the TypeDoc API reference,
+ * and a few standalone pages.
  *
- * One instance of the docs plugin over the project's folder takes all pages that are texts, so that they can link to each
- * other by file. Which these are is said in book.ts.
+ * A single docs plugin instance, rooted at the project directory, handles all Markdown pages so that they can link to
+ * each other by file path. book.ts lists them.
  */
 import type { Config } from '@docusaurus/types';
 import { allPages, chapters, chapterUrl, guides, labs } from './book';
@@ -23,7 +24,7 @@ import { editUrl, repositoryUrl } from './repository';
 
 const config: Config = {
   title: 'Zoowalk',
-  tagline: 'ZooKeeper told as a book whose code runs',
+  tagline: 'ZooKeeper as a book with runnable code',
   url: process.env.ZOOWALK_SITE_URL ?? 'http://localhost:3000',
   baseUrl: process.env.ZOOWALK_SITE_BASE_URL ?? '/',
   future: {
@@ -31,14 +32,14 @@ const config: Config = {
     faster: { rspackBundler: true, swcJsLoader: true, swcHtmlMinimizer: true, mdxCrossCompilerCache: true },
   },
   favicon: 'img/favicon.svg',
-  // Each page is a folder with an index.html, which any web server can show.
+  // Emit each page as a directory with an index.html, which any web server can serve.
   trailingSlash: true,
   onBrokenLinks: 'throw',
   onBrokenAnchors: 'throw',
   onDuplicateRoutes: 'throw',
   i18n: { defaultLocale: 'en', locales: ['en'] },
   markdown: {
-    // .md is plain Markdown, so that a fact may hold < and {; .mdx is MDX.
+    // Treat .md as plain Markdown, so that facts can contain < and {. Only .mdx is MDX.
     format: 'detect',
     mermaid: true,
     hooks: { onBrokenMarkdownLinks: 'throw', onBrokenMarkdownImages: 'throw' },
@@ -92,7 +93,7 @@ const config: Config = {
         highlightSearchTermsOnTargetPage: true,
         explicitSearchResultPath: true,
         searchBarShortcutHint: false,
-        // A typo is one wrong letter of a whole word; of a word without its ending it could be three.
+        // Fuzzy matching allows one wrong letter per word. After stemming, that could amount to three.
         removeDefaultStemmer: true,
       },
     ],
@@ -114,9 +115,9 @@ const config: Config = {
           position: 'left',
           items: [
             { type: 'docSidebar', sidebarId: 'facts', label: 'Facts' },
-            { to: '/ours-and-apaches', label: "Ours and Apache's" },
+            { to: '/ours-and-apaches', label: 'Apache class map' },
             { to: '/glossary', label: 'Glossary' },
-            { to: '/benchmarks', label: 'Benchmarks and proofs' },
+            { to: '/benchmarks', label: 'Benchmarks and conformance' },
           ],
         },
         { type: 'search', position: 'right' },
@@ -125,8 +126,8 @@ const config: Config = {
     },
     footer: {
       copyright:
-        'Zoowalk, under the Apache License 2.0. Protocols and formats are those of Apache ZooKeeper; Apache, Apache ' +
-        'ZooKeeper and ZooKeeper are trademarks of the Apache Software Foundation, which neither makes nor endorses this project.',
+        "Zoowalk is licensed under the Apache License 2.0. It implements Apache ZooKeeper's protocols and formats. Apache, Apache " +
+        'ZooKeeper and ZooKeeper are trademarks of the Apache Software Foundation, which is not affiliated with and does not endorse this project.',
     },
     tableOfContents: { minHeadingLevel: 2, maxHeadingLevel: 3 },
     prism: { theme: lightCodeTheme, darkTheme: darkCodeTheme, additionalLanguages: ['bash', 'java', 'properties'] },
@@ -137,7 +138,7 @@ const config: Config = {
   },
 };
 
-/** What comes first in a search (src/search): 0 is the first, and other pages have 2. */
+/** Page ranks for search results (see src/search). Lower ranks come first, and unlisted pages have rank 2. */
 function searchRanks(): Readonly<Record<string, number>> {
   return Object.fromEntries([
     ...chapters.map(({ folder }): [string, number] => [`${chapterUrl(folder)}/`, 0]),

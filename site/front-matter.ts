@@ -1,10 +1,13 @@
-/** What each page's front matter is unless the page says otherwise: from where it lies, so that nobody has to write it. */
+/** Derives each page's default front matter from its path. */
 import { basename, dirname } from 'node:path';
 import { bugsPage, chapterOf, chapterUrl, guides, labsPage, projectPath, teachersPage } from './book';
 
 type FrontMatter = Readonly<Record<string, unknown>>;
 
-/** @param declared what the page says itself; it wins, but for a chapter's number, which is book.ts's to say */
+/**
+ * @param declared the page's own front matter. It takes precedence, except for chapter numbering, which comes from
+ * book.ts
+ */
 export function frontMatterOf(filePath: string, content: string, declared: FrontMatter): Record<string, unknown> {
   const path = projectPath(filePath);
   const chapter = chapterOf(path);
@@ -21,7 +24,7 @@ export function frontMatterOf(filePath: string, content: string, declared: Front
     return {
       slug: `${chapterUrl(chapter.folder)}/facts`,
       title: headingOf(content),
-      description: `What Apache ZooKeeper does: rows for chapter ${chapter.number}`,
+      description: `Facts about Apache ZooKeeper's behavior for chapter ${chapter.number}`,
       ...declared,
       sidebar_label: sidebarLabel,
     };
@@ -39,11 +42,11 @@ export function frontMatterOf(filePath: string, content: string, declared: Front
 function apiFrontMatter(path: string): Record<string, unknown> {
   const name = path.slice('site/api/'.length).replace(/\.md$/, '');
   if (name === 'index') return { slug: '/api', title: 'API', custom_edit_url: null };
-  if (name === 'zoowalk') return { slug: '/api/zoowalk', sidebar_label: 'The package zoowalk', custom_edit_url: null };
+  if (name === 'zoowalk') return { slug: '/api/zoowalk', sidebar_label: 'The zoowalk package', custom_edit_url: null };
   return { slug: `/api/${name}`, sidebar_label: basename(name), custom_edit_url: null, toc_max_heading_level: 3 };
 }
 
-/** The first heading, without the signs of Markdown. */
+/** Returns the first heading, without Markdown formatting. */
 function headingOf(content: string): string | undefined {
   return /^#\s+(.+)$/m.exec(content)?.[1]?.replace(/[`*]/g, '').trim();
 }

@@ -1,12 +1,12 @@
-/** The words of the book, each in a sentence or two. The text marks them where a page uses them first. */
+/** The book's glossary. The first use of each term on a page links to its definition. */
 
 export interface GlossaryEntry {
-  /** As the text writes it inside a sentence. */
+  /** The term as it appears mid-sentence. */
   readonly term: string;
-  /** Other forms that mean the same. */
+  /** Synonyms and inflected forms. */
   readonly aliases?: readonly string[];
   readonly meaning: string;
-  /** The chapter that says more: its folder. */
+  /** The directory of the chapter that explains the term. */
   readonly chapter: string;
 }
 
@@ -239,5 +239,5 @@ export const glossary: readonly GlossaryEntry[] = [
   },
 ];
 
-/** What stands behind the # in its address. */
+/** Returns the term's URL fragment. */
 export const termId = (term: string): string => term.toLowerCase().replaceAll(' ', '-');

@@ -1,6 +1,6 @@
 /**
- * Where the project's files can be seen and edited: in the repository that package.json names, or a fork's, by
- * ZOOWALK_REPOSITORY_URL. While there is none, the site shows the files itself (plugins/sources.ts).
+ * Builds links to view and edit source files, in the repository from package.json or ZOOWALK_REPOSITORY_URL (for
+ * forks). Without a repository, the site serves the sources itself (plugins/sources.ts).
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ function declaredUrl(): string | null {
   return url?.replace(/^git\+/, '').replace(/\.git$/, '') ?? null;
 }
 
-/** @param path of a file of a chapter, from the project's folder on */
+/** @param path a chapter file, relative to the project root */
 export function sourceUrl(path: string, fromLine?: number, toLine?: number): string {
   const from = fromLine === undefined ? '' : `#L${fromLine}`;
   if (repositoryUrl === null) return `/source/${path}${from}`;

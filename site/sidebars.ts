@@ -21,7 +21,7 @@ const facts = chapters.flatMap(({ facts: page, number, label }) =>
   page === null ? [] : [{ type: 'doc' as const, id: pageId(page), label: `${number} ${label}` }],
 );
 
-/** Typedoc writes a page for each file, in a folder for each chapter. */
+/** Builds the API sidebar. TypeDoc writes one page per file and one directory per chapter. */
 function apiItems() {
   const root = join(project, apiDirectory);
   const folders = existsSync(root) ? readdirSync(root, { withFileTypes: true }) : [];

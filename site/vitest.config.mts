@@ -1,6 +1,6 @@
 import { defineConfig } from 'vitest/config';
 
-/** No deadline that a slow machine could miss: only there so that a hang is reported. */
+/** Only reports hangs. It is too long for a slow machine to hit. */
 const GUARD_MS = 300_000;
 
 export default defineConfig({
@@ -10,7 +10,7 @@ export default defineConfig({
     testTimeout: GUARD_MS,
     hookTimeout: GUARD_MS,
     expect: { poll: { timeout: GUARD_MS } },
-    // They share two cores with the browser that they drive.
+    // The tests share two cores with the browser that they drive.
     fileParallelism: false,
   },
 });

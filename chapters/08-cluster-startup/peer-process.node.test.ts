@@ -33,7 +33,7 @@ describe('three processes', () => {
     const servers = await Promise.all([start(config, 1), start(config, 2), start(config, 3)]);
     const [one, two, three] = servers as [ZoowalkProcess, ZoowalkProcess, ZoowalkProcess];
     try {
-      expect(one.logText()).toContain('Server 1, beside servers 2, 3, looks for a leader.\n');
+      expect(one.logText()).toContain('Server 1 is starting leader election (peers: 2, 3).\n');
       // The winner depends on which two servers start first, but all three eventually agree.
       await Promise.all(servers.map((server) => server.waitForLog(/serving clients as (the leader|follower)/)));
       const leader = servers.find((server) => server.logText().includes('serving clients as the leader'));
@@ -69,7 +69,7 @@ describe('one process', () => {
 
   test('leads an ensemble of one', async () => {
     await using server = await start({ ...(await ensembleOf(1)), standaloneEnabled: 'false' }, 1);
-    expect(server.logText()).toContain('Server 1, beside no others, looks for a leader.\n');
+    expect(server.logText()).toContain('Server 1 is starting leader election (no peers).\n');
     await server.waitForLog(/serving clients as the leader/);
     expect(await server.kill('SIGINT')).toEqual(exitStatusAfter('SIGINT'));
   });
@@ -84,7 +84,7 @@ describe('one process', () => {
       await using server = await start(config, 1);
       expect(await server.exited).toEqual({ exitCode: 14, signal: null });
       expect(server.logText()).toContain(
-        `cannot listen on 127.0.0.1:${port}: address already in use (EADDRINUSE); the port is one of the server line\n`,
+        `cannot listen on 127.0.0.1:${port}: address already in use (EADDRINUSE); the port comes from this server's server.N line: free the port or change that line\n`,
       );
       proves('QC-13', 'FI-13');
     } finally {
@@ -98,8 +98,8 @@ describe('one process', () => {
     await using server = await start(config, 1);
     expect(await server.exited).toEqual({ exitCode: 14, signal: null });
     expect(server.logText()).toContain(
-      ': the address is not assigned to this machine (EADDRNOTAVAIL); the server line has it: correct the line, or set ' +
-        'quorumListenOnAllIPs=true if others reach this machine by it\n',
+      ": the address is not assigned to this machine (EADDRNOTAVAIL); the address comes from this server's server.N line: " +
+        'correct it, or set quorumListenOnAllIPs=true if other servers reach this machine at that address\n',
     );
     await using other = await start({ ...config, quorumListenOnAllIPs: 'true' }, 1);
     await other.waitForLog(/no leader yet; next notification timeout/);
@@ -111,11 +111,11 @@ describe('one process', () => {
     const config = await ensembleOf(3);
     const dataDir = join(folder, 'data');
     const starting = (): Promise<ZoowalkProcess> => startZoowalkProcess({ config, dataDir });
-    await expect(starting()).rejects.toThrow(/it ended with 2\n.*\/myid is missing: create it with this server's ID/);
+    await expect(starting()).rejects.toThrow(/the process exited with 2\n.*\/myid is missing: create it with this server's ID/);
     mkdirSync(dataDir, { recursive: true });
     writeFileSync(join(dataDir, 'myid'), '7\n');
     await expect(starting()).rejects.toThrow(
-      /it ended with 2\n.*\/myid, line 1 is "7", but the configuration has no server\.7/,
+      /the process exited with 2\n.*\/myid, line 1 is "7", but the configuration has no server\.7/,
     );
     proves('CF-08');
   });

@@ -38,7 +38,7 @@ describeWithPeers([peers.apacheServer], 'random requests', () => {
     }
     context.annotate(formatDifferentialReport(runner));
     for (const [about, { succeeded, failed }] of runner.replyCounts) {
-      if (about !== 'other numbers and bytes') expect(succeeded, about).toBeGreaterThan(0);
+      if (about !== 'malformed requests') expect(succeeded, about).toBeGreaterThan(0);
       if (mayFail(about)) expect(failed, about).toBeGreaterThan(0);
     }
     // A known difference that does not occur must be removed from the list.

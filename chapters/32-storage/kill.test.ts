@@ -1,7 +1,6 @@
 /**
- * The server as a process that is killed in the middle of its work, again and again on the same data: what it has
- * acknowledged is there, and of what it has not, each write whole or not at all, and none out of its turn. And as a
- * process that is told to stop.
+ * Kills a real server process repeatedly under load. Every acknowledged write must survive, and unacknowledged writes
+ * must be applied atomically and in order, or not at all. Also tests graceful shutdown.
  */
 import { mkdtempSync, readdirSync, rmSync, statSync, watch, writeFileSync } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
@@ -20,7 +19,7 @@ import { peers } from '#testing/peers/peers.node.js';
 import { type ExitStatus, startZoowalkProcess, type ZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
 import { PipelinedWriter, type WrittenNode } from '#testing/workloads/pipelined-writer.js';
 
-/** A hundred kills, on four folders. */
+/** A hundred kills in total, over four data directories. */
 const ROUNDS = 25;
 const FOLDERS = [1, 2, 3, 4];
 const WRITERS = 4;
@@ -32,7 +31,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dataDir, { recursive: true, force: true }));
 
-/** So few transactions to a snapshot that one is often under way; and each start begins with a purge. */
+/** A low snapCount means that a snapshot is often in progress. Autopurge runs at every startup. */
 const CONFIG = { snapCount: '60', 'autopurge.purgeInterval': '1' };
 const start = (): Promise<ZoowalkProcess> => startZoowalkProcess({ dataDir, config: CONFIG });
 
@@ -45,7 +44,7 @@ async function openWriters(port: number): Promise<PipelinedWriter[]> {
   return roots.map((root) => new PipelinedWriter(root, DATA_BYTES));
 }
 
-/** @returns how many writes were done without having been acknowledged */
+/** Checks the server's tree against the writers' records. Returns the number of writes applied but not acknowledged. */
 async function settle(server: ServerProcess, writers: readonly PipelinedWriter[]): Promise<number> {
   using session = await openSession(server.port);
   const found = new Map<string, WrittenNode>();
@@ -56,7 +55,7 @@ async function settle(server: ServerProcess, writers: readonly PipelinedWriter[]
   return writers.reduce((sum, writer) => sum + writer.reconcile(found), 0);
 }
 
-/** Lets the writers write, and ends the server by a signal that is sent in the midst of it. */
+/** Runs the writers and signals the server at the specified moment. */
 async function writeUntil(
   server: ZoowalkProcess,
   writers: readonly PipelinedWriter[],
@@ -75,13 +74,13 @@ async function writeUntil(
 
 interface Moment {
   readonly signal: NodeJS.Signals;
-  /** After so many writes … */
+  /** Send the signal after this many acknowledged writes. */
   readonly acknowledged: number;
-  /** … or, after them, when a file of that kind is begun. */
+  /** If set, also wait until a file of this kind is created. */
   readonly file: 'log' | 'unfinished.snapshot' | null;
 }
 
-/** Calls it once, when a file of that kind appears. */
+/** Calls `then` once, when a file of this kind appears. */
 function whenThereIs(kind: string, then: () => void): void {
   const watcher = watch(join(dataDir, 'version-2'), (event, name) => {
     if (event !== 'rename' || !name?.startsWith(`${kind}.`)) return;
@@ -98,7 +97,7 @@ const drawMoment = (random: SeededRandom, round: number): Moment => ({
 
 describe('a server that is killed', () => {
   test.each(FOLDERS)(
-    `${ROUNDS} times, while it writes logs and snapshots, keeps what it acknowledged (%i)`,
+    `${ROUNDS} times while writing logs and snapshots keeps all acknowledged writes (%i)`,
     async (folder) => {
       const random = new SeededRandom(testSeed + folder);
       const writers: PipelinedWriter[] = [];
@@ -118,7 +117,7 @@ describe('a server that is killed', () => {
       }
       await using server = await start();
       await settle(server, writers);
-      // More than one for each start.
+      // More than one per startup, so logs were also rolled and snapshots taken under load.
       expect(logs.size).toBeGreaterThan(ROUNDS);
       expect(snapshots.size).toBeGreaterThan(ROUNDS);
       expect(filesOf(parseSnapshotName).length).toBeLessThan(snapshots.size / 2);
@@ -126,8 +125,8 @@ describe('a server that is killed', () => {
   );
 });
 
-describeWithPeers([peers.apacheServer], 'what is left of killed servers', () => {
-  test("is read by Apache's server", async () => {
+describeWithPeers([peers.apacheServer], 'the data directory of a killed server', () => {
+  test("can be loaded by Apache's server", async () => {
     const random = new SeededRandom(testSeed);
     const writers: PipelinedWriter[] = [];
     for (let round = 1; round <= 3; round++) {
@@ -136,7 +135,7 @@ describeWithPeers([peers.apacheServer], 'what is left of killed servers', () => 
       else await settle(server, writers);
       await writeUntil(server, writers, drawMoment(random, round));
     }
-    // A write that was cut short keeps Apache's server from starting; ours cuts it off.
+    // A torn write would keep Apache's server from starting, so let ours truncate it first.
     await using ours = await start();
     await ours.kill('SIGTERM');
     await using apaches = await startApacheServer({ dataDir });
@@ -144,9 +143,9 @@ describeWithPeers([peers.apacheServer], 'what is left of killed servers', () => 
   });
 });
 
-describe('a server that is told to stop', () => {
+describe('graceful shutdown', () => {
   test.each(['SIGTERM', 'SIGINT'] as const)(
-    'by %s while it works ends with 0, and keeps what it acknowledged',
+    'on %s under load exits with 0 and keeps all acknowledged writes',
     async (signal) => {
       await using server = await start();
       const writers = await openWriters(server.port);
@@ -161,19 +160,19 @@ describe('a server that is told to stop', () => {
 });
 
 describe('a second server', () => {
-  test('on the port and the data of one that runs says so in a line, and leaves the data alone', async () => {
+  test('with the same port and data directory prints a one-line error and touches no files', async () => {
     await using first = await start();
     using session = await openSession(first.port);
     await createNode(session, '/before');
-    // What a start removes, and the first server may be about to write.
+    // Recovery would remove these files, although the first server may be about to write them.
     for (const name of ['log.fff', 'unfinished.snapshot.fff']) writeFileSync(join(dataDir, 'version-2', name), '');
     const filesAndSizes = () =>
       filesOf(() => true).map((name) => [name, statSync(join(dataDir, 'version-2', name)).size]);
     const before = filesAndSizes();
     await expect(startZoowalkProcess({ dataDir, port: first.port })).rejects.toThrow(
       new Error(
-        'the server did not start: it ended with 3\n' +
-          `${dataDir} is in use by another server, process ${first.pid} on ${hostname()}; stop that one, or choose another dataDir\n`,
+        'the server did not start: the process exited with 3\n' +
+          `${dataDir} is in use by another server, process ${first.pid} on ${hostname()}; stop that server or choose a different dataDir\n`,
       ),
     );
     expect(filesAndSizes()).toEqual(before);

@@ -1,6 +1,6 @@
 /**
- * The API pages: typedoc over the files of all chapters, one page a file, and over what the package exports, which is one
- * page with all of it. A warning of typedoc fails the build.
+ * Generates the API reference with TypeDoc: one page per chapter file, plus a single page for the package's exports.
+ * Any TypeDoc warning fails the build.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -32,19 +32,19 @@ export default function api(context: LoadContext): Plugin {
   return { name: 'zoowalk-api' };
 }
 
-/** In the place of typedoc's list: by chapters, with what each file says of itself. */
+/** Replaces TypeDoc's index with a per-chapter list of files and their summaries. */
 function indexPage(out: string): string {
   const lines = [
     '# API',
     '',
-    "What a program may rely on is [the package zoowalk](zoowalk.md). Everything else is the book's own code, file by file, and may change.",
+    "The public API is [the zoowalk package](zoowalk.md). The files below are the book's internal code and may change.",
   ];
   for (const folder of codeFolders) {
     const files = chapterFiles(folder).filter(({ name }) =>
       existsSync(join(out, folder, name.replace(/\.ts$/, '.md'))),
     );
     if (files.length === 0) continue;
-    lines.push('', `## ${folder}`, '', '| File | What it is |', '|---|---|');
+    lines.push('', `## ${folder}`, '', '| File | Description |', '|---|---|');
     for (const { name, summary } of files) {
       const page = `${folder}/${name.replace(/\.ts$/, '.md')}`;
       lines.push(`| [${name}](${page}) | ${summary.replaceAll('|', '\\|')} |`);
@@ -53,7 +53,7 @@ function indexPage(out: string): string {
   return `${lines.join('\n')}\n`;
 }
 
-/** Docusaurus asks for its plugins more than once in one build. */
+/** Docusaurus loads its plugins several times per build, so TypeDoc reruns only if an input has changed. */
 function isOutdated(out: string): boolean {
   const index = statSync(join(out, 'index.md'), { throwIfNoEntry: false });
   if (index === undefined) return true;

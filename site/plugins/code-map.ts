@@ -1,6 +1,6 @@
 /**
- * What lies in the folders of the chapters: each file with the first sentence of its head comment, and the names that
- * Apache ZooKeeper has for what is in it, from the `@apache` tags.
+ * Indexes the chapters' source files: the first sentence of each header comment, and the Apache ZooKeeper counterparts
+ * from the `@apache` tags.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,26 +9,26 @@ import { project } from '../book';
 import { nameOf, parseSource, tagValues } from './source-symbols';
 
 export interface CodeFile {
-  /** From the project's folder on. */
+  /** Relative to the project root. */
   readonly path: string;
-  /** Inside its chapter. */
+  /** Relative to the chapter's directory. */
   readonly name: string;
-  /** The first sentence of its head; empty when it has none. */
+  /** The first sentence of the header comment, or empty if there is none. */
   readonly summary: string;
   readonly counterparts: readonly Counterpart[];
   readonly isTest: boolean;
 }
 
 export interface Counterpart {
-  /** Of ours; null for the whole file. */
+  /** The Zoowalk symbol, or null for the whole file. */
   readonly symbol: string | null;
-  /** Of Apache's, below org.apache.zookeeper unless it begins with java. */
+  /** Apache's name, relative to org.apache.zookeeper unless it starts with `java.`. */
   readonly apache: string;
 }
 
 const cache = new Map<string, readonly CodeFile[]>();
 
-/** The files in a folder of chapters/, sorted by name. */
+/** Lists the files in a subdirectory of chapters/, sorted by name. */
 export function chapterFiles(folder: string): readonly CodeFile[] {
   const cached = cache.get(folder);
   if (cached) return cached;
@@ -71,7 +71,7 @@ function readCodeFile(root: string, folder: string, name: string): CodeFile {
     name,
     summary: firstSentence(headerComment ?? ''),
     counterparts: counterparts.filter((counterpart, index) => {
-      // The head's tag may also be found at the first declaration.
+      // TypeScript may also attach the header comment's tag to the first declaration.
       return counterparts.findIndex(({ apache }) => apache === counterpart.apache) === index;
     }),
     isTest: name.endsWith('.test.ts'),
@@ -97,7 +97,7 @@ const splitNames = (list: string): string[] =>
     .map((name) => name.trim())
     .filter((name) => name !== '');
 
-/** The comment that a file begins with, without its stars. */
+/** Returns the text of the file's header comment, without delimiters. */
 export function headerCommentOf(source: ts.SourceFile): string | null {
   const range = ts.getLeadingCommentRanges(source.text, 0)?.[0];
   const text = range === undefined ? '' : source.text.slice(range.pos, range.end);

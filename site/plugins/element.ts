@@ -1,8 +1,8 @@
 import type { PhrasingContent, RootContent } from 'mdast';
 
 /**
- * A node of Markdown that becomes an element of that name, in .md and in .mdx alike. What the element looks like is said
- * in src/theme/MDXComponents.tsx.
+ * Creates a Markdown AST node that renders as the named element in both .md and .mdx. src/theme/MDXComponents.tsx maps
+ * element names to components.
  */
 export function element(
   name: string,

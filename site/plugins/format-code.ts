@@ -1,7 +1,6 @@
 /**
- * Code as the book shows it. The files are written for a wide window, and a column of the book is narrower: the project's
- * formatter lays the code out anew for it. The lines of a comment become paragraphs, which the browser then breaks at any
- * width.
+ * Reformats code for the book's text column, which is narrower than the source files. The project's formatter rewraps
+ * the code, and comment lines are joined into paragraphs so that the browser can wrap them.
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -9,15 +8,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { project } from '../book';
 
-/** What a column has room for in a window of 1280 pixels. */
+/** The number of characters that fit in the text column of a 1280-pixel window. */
 const COLUMNS = 78;
 
-/** By the text as it stands in the file. */
+/** Formatted text, keyed by the original file contents. */
 const formatted = new Map<string, string>();
 
-/** @param text a file of a chapter */
+/** @param text the contents of a chapter file */
 export function formatForBook(text: string): string {
-  // One start of the formatter for all files costs less than one for each that is cited.
+  // Running the formatter once for all files is faster than once per cited file.
   if (!formatted.has(text)) formatChapters();
   return formatted.get(text) ?? text;
 }
@@ -44,7 +43,10 @@ function formatChapters(): void {
   }
 }
 
-/** A paragraph goes on until an empty line, a tag, a point of a list, or code. What is set in belongs to a point. */
+/**
+ * Joins comment lines into paragraphs, which end at a blank line, tag, list item or code. Indented lines continue a
+ * list item.
+ */
 export function joinComments(code: string): string {
   const lines: string[] = [];
   let isFenced = false;

@@ -1,6 +1,6 @@
 /**
- * Pages that are made from what lies elsewhere: Apache's classes beside ours (from the `@apache` tags), the glossary, and
- * what was proved and measured (the last run of the tests, the results that were kept in bench/results).
+ * Generates the reference pages: the Apache class map (from `@apache` tags), the glossary, fact coverage (from the last
+ * test run) and benchmarks (from bench/results).
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -31,26 +31,26 @@ export interface GlossaryRow {
 }
 
 export interface ProofsData {
-  /** Null when the tests have not been run here. */
+  /** Null if the tests have not been run in this checkout. */
   readonly coverage: readonly (ChapterCoverage & { readonly href: string })[] | null;
   readonly results: readonly {
     readonly startedAt: string;
     readonly machine: Machine;
     readonly rounds: number;
     readonly rows: readonly ResultRow[];
-    /** Many who wait for one lock; empty when that was not measured. */
+    /** Lock contention results, or empty if they were not measured. */
     readonly lock: readonly LockResult[];
   }[];
 }
 
-/** One thing that was measured, with medians of the rounds. */
+/** One measurement, as the median over all rounds. */
 export interface ResultRow {
   readonly name: string;
   readonly unit: 'ops/s' | 'ms' | 'B';
   readonly ours: number;
-  /** Null when Apache's server took no part. */
+  /** Null if Apache's server was not measured. */
   readonly apache: number | null;
-  /** Ours divided by Apache's, within each round: the median, the least, the most. */
+  /** The median, minimum and maximum of the per-round ratio of Zoowalk to Apache. */
   readonly ratio: { readonly median: number; readonly least: number; readonly most: number } | null;
 }
 
@@ -119,7 +119,7 @@ function glossaryRows(): GlossaryRow[] {
     .sort((a, b) => a.term.localeCompare(b.term))
     .map(({ term, meaning, chapter }) => {
       const owner = chapters.find(({ folder }) => folder === chapter);
-      if (owner === undefined) throw new Error(`the glossary's ${term} names chapter ${chapter}, which there is not`);
+      if (owner === undefined) throw new Error(`glossary term "${term}" refers to unknown chapter ${chapter}`);
       const label = `${owner.number} ${owner.label}`;
       return { id: termId(term), term, meaning, chapter: { href: chapterUrl(chapter), label } };
     });
@@ -160,7 +160,7 @@ function results(): ProofsData['results'] {
     }));
 }
 
-/** Medians of the rounds, one for each client. */
+/** Returns each client's medians over all rounds. */
 function lockRows({ lock }: BenchResults): LockResult[] {
   if (!lock) return [];
   return (lock.rounds[0] ?? []).map(({ client, count }, index) => {
@@ -176,13 +176,13 @@ function lockRows({ lock }: BenchResults): LockResult[] {
   });
 }
 
-/** What one idle session costs, and one watch. */
+/** Returns the memory cost per idle session and per watch. */
 function memoryRows(result: BenchResults): ResultRow[] {
   return (['sessions', 'watches'] as const).flatMap((kind) => {
     const samples = result.memory.map((ofServer) => ofServer[kind]);
     const [first] = samples;
     if (first === undefined) return [];
-    const name = `memory of each of ${first.count.toLocaleString('en')} ${kind}`;
+    const name = `memory per ${kind === 'sessions' ? 'session' : 'watch'}, with ${first.count.toLocaleString('en')} ${kind}`;
     return [resultRow(result, { name, rounds: [samples] }, 'B', ({ rssBytes, count }) => rssBytes / count)];
   });
 }

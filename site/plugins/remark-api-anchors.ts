@@ -1,6 +1,6 @@
 /**
- * Typedoc and Docusaurus count headings that differ only in case differently. A link between API pages to a heading that
- * there is not goes to the first one of that name.
+ * Repairs anchors in links between API pages. TypeDoc and Docusaurus disagree on how to number headings that differ
+ * only in case, so a link to a missing anchor is redirected to the first heading of that name.
  */
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

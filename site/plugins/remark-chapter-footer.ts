@@ -1,4 +1,4 @@
-/** What stands below every chapter: its files, their names in Apache ZooKeeper, the facts. Made, so never out of date. */
+/** Generates each chapter's footer: its files, their Apache ZooKeeper counterparts, and links to its facts and labs. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Root } from 'mdast';
@@ -9,7 +9,7 @@ import { sourceUrl } from '../repository';
 import { chapterFiles, inReadingOrder } from './code-map';
 import { element } from './element';
 
-/** What the component is handed, as JSON. */
+/** The data passed to the component as JSON. */
 export interface ChapterFooterData {
   readonly files: readonly {
     readonly name: string;
@@ -51,14 +51,14 @@ export default function remarkChapterFooter() {
       {
         type: 'heading',
         depth: 2,
-        children: [{ type: 'text', value: data.files.length === 0 ? 'Facts' : 'The code of this chapter' }],
+        children: [{ type: 'text', value: data.files.length === 0 ? 'Facts' : 'Code in this chapter' }],
       },
       element('chapter-foot', { 'data-foot': JSON.stringify(data) }),
     );
   };
 }
 
-/** Null for files that typedoc leaves out. */
+/** Returns null for files that TypeDoc omits. */
 function apiUrl(folder: string, name: string): string | null {
   const page = `${folder}/${name.replace(/\.ts$/, '')}`;
   return existsSync(join(project, apiDirectory, `${page}.md`)) ? `/api/${page}` : null;

@@ -1,4 +1,4 @@
-/** "Chapter 12" in the text is a link, and so is each number of "chapters 14 to 19 and 29". */
+/** Turns "Chapter 12", and each number in "chapters 14 to 19 and 29", into a link. */
 import type { Root } from 'mdast';
 import type { VFile } from 'vfile';
 import { chapterOf, chapters, chapterUrl, projectPath } from '../book';
@@ -14,8 +14,7 @@ export default function remarkChapters() {
     replaceInText(tree, CHAPTER_REFERENCE, SKIPPED_NODE_TYPES, ([matchedText], { position }) => {
       const number = matchedText.slice(-2);
       const chapter = chapters.find((candidate) => candidate.number === number);
-      if (chapter === undefined)
-        throw new Error(`${path}, line ${position?.start.line}: there is no chapter ${number}`);
+      if (chapter === undefined) throw new Error(`${path}, line ${position?.start.line}: unknown chapter ${number}`);
       if (chapter === currentChapter) return null;
       return { type: 'link', url: chapterUrl(chapter.folder), children: [{ type: 'text', value: matchedText }] };
     });

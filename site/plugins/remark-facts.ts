@@ -1,6 +1,6 @@
 /**
- * Facts in the text: an ID such as (FR-01) becomes a link to its row, with the row shown when one points at it; and in
- * facts.md each row gets its ID as an anchor.
+ * Turns fact IDs such as (FR-01) into links that show the fact on hover, and gives each row of facts.md its ID as an
+ * anchor.
  */
 import type { Root, TableRow } from 'mdast';
 import { visit } from 'unist-util-visit';
@@ -20,8 +20,7 @@ export default function remarkFacts() {
     replaceInText(tree, ID, SKIPPED_NODE_TYPES, ([id], { position }) => {
       const fact = facts.get(id);
       if (fact === undefined) {
-        if (prefixes.has(prefixOf(id)))
-          throw new Error(`${path}, line ${position?.start.line}: there is no fact ${id}`);
+        if (prefixes.has(prefixOf(id))) throw new Error(`${path}, line ${position?.start.line}: unknown fact ${id}`);
         return null;
       }
       const since = fact.since === '' ? '' : ` (${fact.since})`;
@@ -49,7 +48,7 @@ const prefixOf = (id: string): string => id.slice(0, id.indexOf('-'));
 
 export const factUrl = (fact: Fact): string => `${chapterUrl(fact.chapter)}/facts#${fact.id}`;
 
-/** A row as a text to hover: without the signs of Markdown. */
+/** Converts a fact's Markdown to plain text for the tooltip. */
 function stripMarkdown(markdown: string): string {
   return markdown.replace(/\*\*|`/g, '').replace(/\[([^\]]*)\]\([^)]*\)/g, '$1');
 }

@@ -1,4 +1,4 @@
-/** The first time that a page uses a word of the glossary, the word can be pointed at. */
+/** Adds a tooltip and a link to the first use of each glossary term on a page. */
 import type { Root } from 'mdast';
 import type { VFile } from 'vfile';
 import { projectPath } from '../book';
@@ -34,7 +34,7 @@ const definitions = new Map(
   glossary.flatMap((entry) => [entry.term, ...(entry.aliases ?? [])].map((word) => [word, entry])),
 );
 
-/** Longer words first, so that "session time-out" is not found as "session". */
+/** Longer terms come first, so that "session timeout" does not match as "session". */
 const TERM_PATTERN = new RegExp(
   `\\b(${[...definitions.keys()].sort((a, b) => b.length - a.length).join('|')})(?![\\w-]|\\.\\w)`,
   'g',

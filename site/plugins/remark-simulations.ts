@@ -1,4 +1,4 @@
-/** A panel names a scenario; one that there is not fails the build. */
+/** Fails the build if a simulation panel names an unknown scenario. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Root } from 'mdast';
@@ -7,7 +7,7 @@ import type { VFile } from 'vfile';
 import { project, projectPath } from '../book';
 import { memberNames, parseSource } from './source-symbols';
 
-/** Of a server with its clients, of servers that elect, and of ensembles with their clients. */
+/** The scenario registries: standalone server, election, ensemble and small protocols. */
 const REGISTRIES = {
   server: { path: 'chapters/simulator/player/server-scenarios.ts', symbol: 'scenarios' },
   election: {
@@ -28,7 +28,7 @@ export default function remarkSimulations() {
       const names = scenarioNames(kind);
       if (typeof scenario === 'string' && names.includes(scenario)) return;
       const location = `${projectPath(page.path)}, line ${node.position?.start.line}`;
-      throw new Error(`${location}: there is no scenario ${String(scenario)}; there are ${names.join(', ')}`);
+      throw new Error(`${location}: unknown scenario ${String(scenario)}; expected one of ${names.join(', ')}`);
     });
   };
 }
@@ -44,7 +44,7 @@ function isPanel(node: { readonly type: string }): node is Panel & { type: strin
 
 const namesCache = new Map<keyof typeof REGISTRIES, readonly string[]>();
 
-/** Read from the source, since the scenarios themselves belong into the reader's browser. */
+/** Parses the names from the source, because the scenarios themselves are loaded only in the browser. */
 function scenarioNames(kind: keyof typeof REGISTRIES): readonly string[] {
   const { path, symbol } = REGISTRIES[kind];
   const names =

@@ -1,11 +1,11 @@
 /**
- * Code in the text is cited by file and symbol, and filled in from the source when the page is built:
+ * Fills code blocks from the source at build time. A page cites code by file and symbol:
  *
  *     ```ts file=framing.ts symbol=FrameParser.next
  *     ```
  *
- * The file is relative to the chapter's folder. A file or a symbol that there is not fails the build; so does code that
- * was written into such a fence, since it would be a copy.
+ * The path is relative to the chapter's directory. A missing file or symbol fails the build. So does a non-empty block,
+ * because a copy could go stale.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -41,9 +41,9 @@ function parseCitation(meta: string): Citation | null {
 
 function snippet(node: Code, { file, symbol }: Citation, page: VFile): RootContent {
   const location = `${projectPath(page.path)}, line ${node.position?.start.line}`;
-  if (node.value.trim() !== '') throw new Error(`${location}: the fence cites ${symbol}, so it must be empty`);
+  if (node.value.trim() !== '') throw new Error(`${location}: the code block cites ${symbol}, so it must be empty`);
   const path = projectPath(join(dirname(page.path), file));
-  if (!existsSync(join(project, path))) throw new Error(`${location}: there is no ${path}`);
+  if (!existsSync(join(project, path))) throw new Error(`${location}: cannot find ${path}`);
   const text = readFileSync(join(project, path), 'utf8');
   let original: SymbolSource;
   let formatted: SymbolSource;

@@ -1,11 +1,11 @@
-/** Finds words in the sentences of a page, and puts something in their place. */
+/** Replaces pattern matches in a page's prose with Markdown nodes. */
 import type { PhrasingContent, Root, Text } from 'mdast';
 import { SKIP, visit } from 'unist-util-visit';
 
 /**
- * @param pattern with the flag g
- * @param skippedTypes types of nodes that are left as they are
- * @param replacer null: the words stay
+ * @param pattern must have the `g` flag
+ * @param skippedTypes node types to leave unchanged
+ * @param replacer returns null to keep the matched text
  */
 export function replaceInText(
   tree: Root,

@@ -1,20 +1,19 @@
 /**
- * Finds a declaration in a TypeScript file by its name, `Class.member` or a name of the top level, and cuts it out as it
- * stands there, with its doc comment.
+ * Extracts a declaration verbatim from a TypeScript file, with its doc comment, by top-level name or as `Class.member`.
  *
- * The body of what has the tag `@lab 15.2` is left out: it is the reader's to write.
+ * Bodies tagged like `@lab 15.2` are omitted, because the reader implements them.
  */
 import ts from 'typescript';
 
 export interface SymbolSource {
-  /** With `// You write this in lab 15.2.` where a gap is. */
+  /** The code with `// You write this in lab 15.2.` in place of each gap. */
   readonly code: string;
-  /** With our answer in each gap. */
+  /** The code with the reference solution in each gap. */
   readonly answer: string;
-  /** Lines in the file, counted from 1. */
+  /** One-based line numbers in the file. */
   readonly fromLine: number;
   readonly toLine: number;
-  /** Labs whose gaps are in it, such as `15.2`; in the order of the text. */
+  /** The IDs of the lab gaps in the code, such as `15.2`, in source order. */
   readonly gaps: readonly string[];
 }
 
@@ -22,13 +21,15 @@ export class MissingSymbolError extends Error {
   override readonly name = 'MissingSymbolError';
 }
 
-/** @throws {MissingSymbolError} when the file does not have it; the message names what it has */
+/** @throws {MissingSymbolError} if the file does not declare the symbol; the message lists its declarations */
 export function extractSymbol(source: ts.SourceFile, symbol: string): SymbolSource {
   const nodes = declarationsOf(source, symbol);
   const first = nodes[0];
   const last = nodes.at(-1);
   if (first === undefined || last === undefined) {
-    throw new MissingSymbolError(`there is no ${symbol} in ${source.fileName}; it has ${namesIn(source).join(', ')}`);
+    throw new MissingSymbolError(
+      `cannot find ${symbol} in ${source.fileName}, which declares ${namesIn(source).join(', ')}`,
+    );
   }
   const holes = nodes.map(holesIn);
   return {
@@ -44,7 +45,7 @@ export function parseSource(fileName: string, text: string): ts.SourceFile {
   return ts.createSourceFile(fileName, text, ts.ScriptTarget.Latest, true);
 }
 
-/** What a declaration, or the head of a file, says by its tags: `tagValues(node, 'apache')`. */
+/** Returns the values of a JSDoc tag on a declaration or file header: `tagValues(node, 'apache')`. */
 export function tagValues(node: ts.Node, tag: string): string[] {
   return ts
     .getJSDocTags(node)
@@ -52,7 +53,7 @@ export function tagValues(node: ts.Node, tag: string): string[] {
     .map((jsDocTag) => (ts.getTextOfJSDocComment(jsDocTag.comment) ?? '').trim());
 }
 
-/** The name that a statement of the top level declares; null for imports and the like. */
+/** Returns the name that a top-level statement declares, or null for imports and similar statements. */
 export function nameOf(statement: ts.Node): string | null {
   if (ts.isVariableStatement(statement)) {
     const name = statement.declarationList.declarations[0]?.name;
@@ -62,7 +63,7 @@ export function nameOf(statement: ts.Node): string | null {
   return null;
 }
 
-/** The names of what a class, an interface or an object has. */
+/** Returns the member names of a class, interface or object literal. */
 export function memberNames(source: ts.SourceFile, symbol: string): string[] {
   return declarationsOf(source, symbol)
     .flatMap(membersOf)
@@ -70,7 +71,7 @@ export function memberNames(source: ts.SourceFile, symbol: string): string[] {
     .filter((name) => name !== null);
 }
 
-// ------------------------------------------------------------------------------------------ finding
+// ------------------------------------------------------------------------------------------ lookup
 
 function declarationsOf(source: ts.SourceFile, symbol: string): ts.Node[] {
   const [outer = '', ...path] = symbol.split('.');
@@ -107,7 +108,7 @@ function namesIn(source: ts.SourceFile): string[] {
   return [...new Set(source.statements.map(nameOf).filter((name) => name !== null))];
 }
 
-// ------------------------------------------------------------------------------------------ cutting
+// ------------------------------------------------------------------------------------------ extraction
 
 function extractText(source: ts.SourceFile, node: ts.Node, holes: readonly Hole[] = []): string {
   const start = startOf(source, node);
@@ -123,14 +124,14 @@ function extractText(source: ts.SourceFile, node: ts.Node, holes: readonly Hole[
   return ts.isPropertyAssignment(node) || !ts.isStatement(node) ? dedent(text, character) : text;
 }
 
-/** With its doc comment: the last one, since a file's head may stand before it. */
+/** Includes only the last doc comment, because the file's header comment may precede it. */
 function startOf(source: ts.SourceFile, node: ts.Node): number {
   const doc = ts.getJSDocCommentsAndTags(node).filter(ts.isJSDoc).at(-1);
   return doc ? doc.getStart(source) : node.getStart(source);
 }
 
 interface Hole {
-  /** `15.2` */
+  /** The gap's ID, such as `15.2`. */
   readonly gap: string;
   readonly from: number;
   readonly to: number;
@@ -174,7 +175,7 @@ function indentOf(node: ts.Node): string {
   return /^\s*/.exec(source.text.slice(lineStart))?.[0] ?? '';
 }
 
-/** Takes so many spaces from the beginning of each line but the first. */
+/** Removes `spaces` leading spaces from every line except the first. */
 function dedent(text: string, spaces: number): string {
   return text.replaceAll(`\n${' '.repeat(spaces)}`, '\n');
 }

@@ -1,4 +1,4 @@
-/** Pages with the files of the chapters, for links to them while there is no repository to lead to. */
+/** Generates pages for the chapters' source files, as link targets when no repository is configured. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Plugin } from '@docusaurus/types';
@@ -7,7 +7,7 @@ import { repositoryUrl, sourceUrl } from '../repository';
 import { chapterFiles } from './code-map';
 
 export interface SourceData {
-  /** From the project's folder on. */
+  /** Relative to the project root. */
   readonly path: string;
   readonly text: string;
 }

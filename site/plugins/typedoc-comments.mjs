@@ -1,7 +1,7 @@
 /**
- * For typedoc, three rules of the house. The comment that a file begins with is about the file; typedoc asks for a tag to
- * believe that. And `@throws {DiskError} when …` names the class of an error; all of them become one list.
- * And what has no default is not `undefined` by default.
+ * A TypeDoc plugin for this project's comment conventions. A file's leading comment documents the module, without the
+ * tag that TypeDoc normally requires. `@throws {DiskError} when …` tags are merged into one list. Parameters without a
+ * default do not show `undefined` as their default.
  */
 import { readFileSync } from 'node:fs';
 import { Comment, CommentTag, Converter, PageEvent, ReflectionKind } from 'typedoc';
@@ -15,7 +15,7 @@ export function load(app) {
     for (const { comment } of project.getReflectionsByKind(ReflectionKind.All)) {
       if (comment) listErrors(comment);
     }
-    // How an Error is made that has no constructor of its own is TypeScript's to say.
+    // Hide the constructors that error classes inherit from TypeScript's standard library.
     for (const made of project.getReflectionsByKind(ReflectionKind.Constructor)) {
       const sources = made.signatures?.flatMap((signature) => signature.sources ?? []) ?? [];
       if (sources.some(({ fullFileName }) => fullFileName.includes('/node_modules/'))) project.removeReflection(made);
@@ -23,7 +23,7 @@ export function load(app) {
   });
   app.converter.on(Converter.EVENT_CREATE_DECLARATION, (context, reflection) => {
     if (!reflection.kindOf(ReflectionKind.Module)) return;
-    // What `import from 'zoowalk'` gives is called so.
+    // Name the entry module as users import it.
     if (reflection.name === 'index.node') reflection.name = 'zoowalk';
     if (reflection.comment) return;
     const file =
@@ -45,7 +45,7 @@ export function load(app) {
   });
 }
 
-/** One list of all errors, each with its class. */
+/** Merges all `@throws` tags into one list of error classes. */
 function listErrors(comment) {
   const [first, ...others] = comment.blockTags.filter(({ tag }) => tag === '@throws');
   if (first === undefined) return;
@@ -58,7 +58,7 @@ function listErrors(comment) {
   comment.blockTags = comment.blockTags.filter((tag) => !others.includes(tag));
 }
 
-/** Null when the comment belongs to what follows it at once, and not to the file. */
+/** Returns null if the leading comment documents the first declaration rather than the file. */
 function headOf(source) {
   const match = /^\/\*\*([\s\S]*?)\*\/\s*(?=import |export \* |export \{|export type \{|\/\/|\/\*\*)/.exec(source);
   return match?.[1]?.replace(/^\s*\*? ?/gm, '').trim() ?? null;

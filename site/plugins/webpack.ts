@@ -34,7 +34,7 @@ export default function webpack({ siteDir }: LoadContext): Plugin {
           },
           // Chapters import each other as `#06-network-protocol/ids.js`, which is a .ts file.
           extensionAlias: { '.js': ['.js', '.ts'] },
-          // Packages of the chapters' code come from here too: the project's own may not be installed.
+          // Resolve the chapters' dependencies from the site too, because the project's own may not be installed.
           modules: [packages, 'node_modules'],
         },
         plugins: [

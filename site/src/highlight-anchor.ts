@@ -1,6 +1,6 @@
 /**
- * Marks the place that the address names, such as a row of facts or a line of a file: the browser's own `:target` does
- * not follow a link inside the site.
+ * Highlights the element that the URL fragment names, such as a fact or a source line. CSS `:target` is not updated on
+ * client-side navigation.
  */
 import type { ClientModule } from '@docusaurus/types';
 

@@ -1,4 +1,4 @@
-/** The built site in a browser, for tests. What the browser's console says of errors fails the test that caused it. */
+/** Opens the built site in a browser for tests. A console error fails the test that caused it. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -13,28 +13,28 @@ const axeFile = fileURLToPath(new URL('../node_modules/axe-core/axe.min.js', imp
 export const WIDE = { width: 1280, height: 860 };
 export const NARROW = { width: 390, height: 844 };
 
-/** Only there so that a hang is reported. */
+/** Only reports hangs. */
 const HANG_TIMEOUT_MS = 240_000;
 
 export interface OpenOptions {
   readonly viewport?: { readonly width: number; readonly height: number };
   readonly dark?: boolean;
-  /** Simulations play by themselves. Default: as for those who have asked for less motion. */
+  /** Lets simulations autoplay. Default: emulate `prefers-reduced-motion`. */
   readonly allowMotion?: boolean;
 }
 
 export interface Site {
-  /** Opens a page, and hands it to `use`. Fails when the console tells of an error, or a request fails. */
+  /** Opens a page and passes it to `use`. Fails on a console error or a failed request. */
   visit(path: string, options: OpenOptions, use: (page: Page) => Promise<void>): Promise<void>;
 }
 
 let sharedSite: Site | undefined;
 
-/** Skipped where there is no browser, aloud; a failure where there has to be one. */
+/** Declares browser tests. Without Chromium they are skipped with a notice, or fail if peers are required. */
 export function describeSite(name: string, define: (site: Site) => void): void {
   const shouldRun = peers.chromium.isInstalled() || peersAreRequired();
   if (!shouldRun) {
-    test.skip(`${name} (no ${peers.chromium.title} here)`, () => {});
+    test.skip(`${name} (${peers.chromium.title} is not installed)`, () => {});
     return;
   }
   const site = sharedSite ?? startSite();
@@ -50,9 +50,9 @@ function startSite(): Site {
   beforeAll(async () => {
     assertInstalled(peers.chromium);
     if (!existsSync(join(buildDirectory, 'index.html')))
-      throw new Error('there is no site/build: npm run site:build first');
+      throw new Error('site/build is missing: run npm run site:build first');
     server = await serveDirectory(buildDirectory);
-    // A browser that root starts has no sandbox; it sees nothing but our own pages.
+    // Chromium cannot use its sandbox as root. It loads only our own pages.
     const args = ['--disable-gpu', ...(process.getuid?.() === 0 ? ['--no-sandbox'] : [])];
     // All visits share one tab of a temporary profile: a new context costs seconds of CPU time, and has no scripts cached.
     context = await chromium.launchPersistentContext('', { executablePath: chromiumBinary, args });
@@ -71,7 +71,7 @@ function startSite(): Site {
         reducedMotion: allowMotion ? 'no-preference' : 'reduce',
       });
       page.setDefaultTimeout(HANG_TIMEOUT_MS);
-      // The first complaint ends the visit: what it has broken may never come, and would be waited for.
+      // Fail on the first error, because the test might otherwise wait forever for something that the error broke.
       const pageError = new Promise<never>((_, reject) => {
         const fail = (text: string): void => reject(new Error(`${path}: ${text}`));
         page.on('console', (message) => {
@@ -80,12 +80,12 @@ function startSite(): Site {
         page.on('pageerror', (error) => fail(String(error.stack ?? error)));
         page.on('requestfailed', (request) => {
           const reason = request.failure()?.errorText;
-          // A page that is left gives up what it was still asking for.
+          // Navigating away aborts a page's pending requests.
           if (reason !== 'net::ERR_ABORTED') fail(`${request.url()} ${reason}`);
         });
         page.on('request', (request) => {
           if (!request.url().startsWith(server.url) && !/^(data|blob):/.test(request.url())) {
-            fail(`asked somebody else: ${request.url()}`);
+            fail(`unexpected external request: ${request.url()}`);
           }
         });
       });
@@ -93,7 +93,7 @@ function startSite(): Site {
         await page.goto(server.url + path);
         await pageReady(page);
         await use(page);
-        // Whatever the page has said so far is heard before this is answered.
+        // This round trip flushes any pending console events.
         await page.evaluate(() => {});
       };
       try {
@@ -109,7 +109,7 @@ function startSite(): Site {
   };
 }
 
-/** Leaves nothing behind for the next visit but the cache. */
+/** Clears all state except the cache before the next visit. */
 async function reset(page: Page): Promise<void> {
   await page.removeAllListeners();
   await page.evaluate(() => {
@@ -127,7 +127,7 @@ export async function pageReady(page: Page): Promise<void> {
   await page.evaluate(async () => void (await document.fonts.ready));
 }
 
-/** What axe finds against WCAG 2.1 AA, a line for each element. */
+/** Returns axe's WCAG 2.1 AA violations, one line per element. */
 export async function accessibilityProblems(page: Page): Promise<string[]> {
   if (!(await page.evaluate(() => 'axe' in window))) await page.addScriptTag({ path: axeFile });
   return page.evaluate(async () => {
@@ -136,7 +136,7 @@ export async function accessibilityProblems(page: Page): Promise<string[]> {
       runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'best-practice'],
       // Every rule still runs. This only skips computing a selector for each element that passed.
       resultTypes: ['violations'],
-      // A table that is read in both directions has nothing to say in its corner.
+      // A table with both row and column headers has an empty corner cell.
       rules: { 'empty-table-header': { enabled: false } },
     });
     return violations.flatMap(({ id, help, nodes }) =>

@@ -1,4 +1,4 @@
-/** Every kind of page: can it be read by everybody, wide and narrow, by day and by night? */
+/** Tests every kind of page for accessibility and layout, on wide and narrow screens and in light and dark mode. */
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { repositoryUrl } from '../repository.js';
@@ -61,7 +61,7 @@ async function layoutSettled(page: Page): Promise<void> {
   });
 }
 
-/** Code that goes on beyond the right edge of its block. */
+/** Returns the code blocks that overflow horizontally. */
 const codeCutOff = (page: Page): Promise<(string | null)[]> =>
   page
     .locator('main pre')
@@ -71,7 +71,7 @@ const codeCutOff = (page: Page): Promise<(string | null)[]> =>
 
 describeSite('every kind of page', (site) => {
   for (const path of PAGES) {
-    test(`${path} can be used by everybody: light, dark, on a phone`, async () => {
+    test(`${path} is accessible in light mode, in dark mode and on a phone`, async () => {
       await site.visit(path, { viewport: WIDE }, async (page) => {
         if (path.startsWith('/search')) await page.getByText(/\d+ documents found/).waitFor();
         await startSimulations(page);
@@ -95,25 +95,25 @@ describeSite('every kind of page', (site) => {
   }
 });
 
-describeSite('finding one’s way', (site) => {
+describeSite('navigation', (site) => {
   /** The box becomes a combobox once the index is loaded, and loses the focus for a moment when it does. */
   const focusSearch = async (page: Page): Promise<void> => {
     await page.getByPlaceholder('Search').focus();
     await page.locator('.navbar__search-input[role="combobox"]:focus').waitFor();
   };
 
-  /** The link below the suggestions names their query, which tells them from the suggestions for earlier input. */
+  /** The link below the suggestions contains their query, which distinguishes them from stale suggestions. */
   const suggestionsShown = (page: Page, words: string): Promise<void> =>
     page.locator(`[class*="hitFooter_"] a[href$="?${new URLSearchParams({ q: words })}"]`).waitFor();
 
-  /** What the box of the search offers, with the address of each page. */
+  /** Returns the page path of each search suggestion. */
   const offersFor = async (page: Page, words: string): Promise<string[]> => {
     await page.getByPlaceholder('Search').fill(words);
     await suggestionsShown(page, words);
     return page.locator('[class*="hitPath_"]').allTextContents();
   };
 
-  test('one search finds chapters and the API, the chapters first, and forgives a typo', async () => {
+  test('search covers chapters and the API, ranks chapters first, and tolerates a typo', async () => {
     await site.visit('/', {}, async (page) => {
       await focusSearch(page);
       for (const words of ['session time-out', 'ephemerel', 'leader electoin']) {
@@ -123,7 +123,7 @@ describeSite('finding one’s way', (site) => {
     });
   });
 
-  test('search, by keyboard, to a page that has the word', async () => {
+  test('a keyboard search leads to a page that contains the term', async () => {
     await site.visit('/', {}, async (page) => {
       await focusSearch(page);
       await page.keyboard.type('NodeExists');
@@ -135,7 +135,7 @@ describeSite('finding one’s way', (site) => {
     });
   });
 
-  test('dark, light, and it is remembered', async () => {
+  test('the color mode can be toggled and survives a reload', async () => {
     await site.visit('/chapters/00-introduction', {}, async (page) => {
       const theme = () => page.evaluate(() => document.documentElement.dataset.theme);
       const ground = () => page.evaluate(() => getComputedStyle(document.documentElement).backgroundColor);
@@ -150,7 +150,7 @@ describeSite('finding one’s way', (site) => {
     });
   });
 
-  test('all 34 chapters are in the sidebar, in five parts, and next leads to the next one', async () => {
+  test('the sidebar lists all 34 chapters in five parts, and Next opens the following chapter', async () => {
     await site.visit('/chapters/06-network-protocol', {}, async (page) => {
       const links = page.locator('.theme-doc-sidebar-menu a[href*="/chapters/"]');
       const labels = await links.allTextContents();
@@ -163,7 +163,7 @@ describeSite('finding one’s way', (site) => {
     });
   });
 
-  test('a fact shows its row when one comes to it by keyboard, and leads there', async () => {
+  test('a fact reference shows a tooltip on keyboard focus and links to its row', async () => {
     await site.visit('/chapters/06-network-protocol', {}, async (page) => {
       const ref = page.locator('main a', { hasText: /^FR-02$/ }).first();
       await ref.focus();
@@ -185,7 +185,7 @@ describeSite('finding one’s way', (site) => {
     });
   });
 
-  test('on a phone the menu opens, and has the chapters', async () => {
+  test('the phone menu opens and lists the chapters', async () => {
     await site.visit('/chapters/00-introduction', { viewport: NARROW }, async (page) => {
       await page.getByRole('button', { name: 'Toggle navigation bar' }).click();
       await page
@@ -196,7 +196,7 @@ describeSite('finding one’s way', (site) => {
     });
   });
 
-  test.skipIf(repositoryUrl !== null)('code leads to its file, at its line', async () => {
+  test.skipIf(repositoryUrl !== null)('a snippet links to its line in the source file', async () => {
     await site.visit('/chapters/06-network-protocol', {}, async (page) => {
       const snippet = page.locator('figure', { has: page.locator('figcaption') }).first();
       const firstLine = await snippet.locator('.token-line').first().textContent();
@@ -206,13 +206,13 @@ describeSite('finding one’s way', (site) => {
     });
   });
 
-  test('what a lab asks for is shown to whoever wants to see it', async () => {
+  test('a lab solution is hidden until requested', async () => {
     await site.visit('/chapters/15-fast-leader-election', {}, async (page) => {
       const snippet = page.locator('figure:has(button)', { has: page.locator('figcaption') }).first();
       const code = snippet.locator('pre');
       expect(await code.textContent()).toContain('// You write this in lab 15.');
-      await snippet.getByRole('button', { name: 'Show our answer' }).click();
-      await snippet.getByRole('button', { name: 'Hide the answer' }).waitFor();
+      await snippet.getByRole('button', { name: 'Show the solution' }).click();
+      await snippet.getByRole('button', { name: 'Hide the solution' }).waitFor();
       expect(await code.textContent()).not.toContain('// You write this');
     });
   });

@@ -1,4 +1,4 @@
-/** What the pages' texts are turned into, and which mistakes in them fail the build. */
+/** Tests of the remark plugins: their output, and the mistakes that fail the build. */
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Root } from 'mdast';
@@ -19,7 +19,7 @@ import remarkSnippets from '../plugins/remark-snippets.js';
 const project = fileURLToPath(new URL('../..', import.meta.url));
 const PAGE = 'chapters/06-network-protocol/index.mdx';
 
-/** The page that a plugin makes of a text. */
+/** Returns the syntax tree after running a plugin on the text. */
 function transformed(plugin: Plugin<[], Root>, text: string, path = PAGE): Root {
   const file = new VFile({ path: join(project, path), value: text });
   const parser = unified()
@@ -29,7 +29,7 @@ function transformed(plugin: Plugin<[], Root>, text: string, path = PAGE): Root 
   return unified().use(plugin).runSync(parser.parse(file), file) as Root;
 }
 
-/** The elements that a plugin makes of a text, by name, with their properties. */
+/** Returns the name and properties of each element that a plugin generates. */
 function elements(...page: Parameters<typeof transformed>) {
   const found: { name: string; properties: Record<string, unknown> }[] = [];
   visit(transformed(...page), (node) => {
@@ -41,7 +41,7 @@ function elements(...page: Parameters<typeof transformed>) {
 
 const fence = (meta: string, body = '') => `\`\`\`ts ${meta}\n${body}\`\`\`\n`;
 
-test('an empty fence is filled from the source', () => {
+test('an empty code block is filled from the source', () => {
   const [snippet] = elements(remarkSnippets, fence('file=framing.ts symbol=FrameParser.next'));
   expect(snippet?.name).toBe('code-snippet');
   expect(snippet?.properties['data-code']).toMatch(/\nnext\(\): boolean \{/);
@@ -49,8 +49,8 @@ test('an empty fence is filled from the source', () => {
   expect(snippet?.properties['data-href']).toMatch(/framing\.ts#L\d+/);
 });
 
-test('code is laid out for a column, and the lines of a comment become paragraphs', () => {
-  const text = fence('operation.ts symbol=ReadOperation');
+test('code is reformatted for the text column, and comment lines are joined into paragraphs', () => {
+  const text = fence('file=operations/operation.ts symbol=ReadOperation');
   const [snippet] = elements(remarkSnippets, text, 'chapters/12-request-processors/index.mdx');
   const code = String(snippet?.properties['data-code']);
   for (const line of code.split('\n')) if (!/^\s*[/*]/.test(line)) expect(line.length).toBeLessThanOrEqual(78);
@@ -61,16 +61,16 @@ test('code is laid out for a column, and the lines of a comment become paragraph
   ).toBe('/**\n * One two.\n *\n * - a b\n * ```ts\n * c();\n * d();\n * ```\n * @throws e\n */\n// f g\nh(); // i');
 });
 
-test('a missing symbol, a missing file and a copy fail the build, and say where', () => {
+test('a missing symbol, a missing file or a non-empty block fails the build with its location', () => {
   const at = (meta: string, body?: string) => () => elements(remarkSnippets, `Text.\n\n${fence(meta, body)}`);
   expect(at('file=framing.ts symbol=FrameParser.nothing')).toThrow(
-    'chapters/06-network-protocol/index.mdx, line 3: there is no FrameParser.nothing in',
+    'chapters/06-network-protocol/index.mdx, line 3: cannot find FrameParser.nothing in',
   );
-  expect(at('file=nothing.ts symbol=a')).toThrow('there is no chapters/06-network-protocol/nothing.ts');
+  expect(at('file=nothing.ts symbol=a')).toThrow('cannot find chapters/06-network-protocol/nothing.ts');
   expect(at('file=framing.ts symbol=FrameParser', 'class FrameParser {}\n')).toThrow('must be empty');
 });
 
-test('a fact is linked to its row, and one that there is not fails the build', () => {
+test('a fact ID links to its row, and an unknown ID fails the build', () => {
   const [ref, ...more] = elements(remarkFacts, 'Frames (FR-01) are UTF-8, `FR-02`.');
   expect(more).toEqual([]);
   expect(ref).toMatchObject({
@@ -78,10 +78,10 @@ test('a fact is linked to its row, and one that there is not fails the build', (
     properties: { 'data-href': '/chapters/06-network-protocol/facts#FR-01' },
   });
   expect(ref?.properties['data-text']).toMatch(/TCP stream of frames/);
-  expect(() => elements(remarkFacts, 'See FR-99.')).toThrow('index.mdx, line 1: there is no fact FR-99');
+  expect(() => elements(remarkFacts, 'See FR-99.')).toThrow('index.mdx, line 1: unknown fact FR-99');
 });
 
-test('a chapter that is named is linked, but for the one that names it', () => {
+test('chapter references become links, except to the current chapter', () => {
   const links = (text: string): string[] => {
     const urls: string[] = [];
     visit(transformed(remarkChapters, text), 'link', ({ url }) => {
@@ -97,7 +97,7 @@ test('a chapter that is named is linked, but for the one that names it', () => {
     '/chapters/31-two-phase-commit-in-zookeeper',
   ]);
   expect(links('Chapter 06 is this one; [chapter 12](x).')).toEqual(['x']);
-  expect(() => links('See chapter 34.')).toThrow('index.mdx, line 1: there is no chapter 34');
+  expect(() => links('See chapter 34.')).toThrow('index.mdx, line 1: unknown chapter 34');
 });
 
 test('a row of facts.md has its ID as an anchor', () => {
@@ -110,7 +110,7 @@ test('a row of facts.md has its ID as an anchor', () => {
   ]);
 });
 
-test('a word of the glossary is marked once in a page, not in headings, links and code', () => {
+test('a glossary term is marked once per page, and never in headings, links or code', () => {
   const text =
     '# A session\n\n`zxid` and [a zxid](x) and a session time-out. Sessions, a session, a session, a zxid-like zxid.\n';
   expect(elements(remarkGlossary, text).map(({ properties }) => properties['data-href'])).toEqual([
@@ -121,10 +121,10 @@ test('a word of the glossary is marked once in a page, not in headings, links an
   expect(elements(remarkGlossary, 'A session.', 'site/api/index.md')).toEqual([]);
 });
 
-test('a panel names a scenario that there is', () => {
+test('a panel must name an existing scenario', () => {
   expect(() => elements(remarkSimulations, '<Simulation scenario="three-workers" seed={7} />\n')).not.toThrow();
   expect(() => elements(remarkSimulations, '<Simulation ensemble scenario="leader-dies" seed={7} />\n')).not.toThrow();
   expect(() => elements(remarkSimulations, '<Simulation scenario="nothing" seed={7} />\n')).toThrow(
-    'index.mdx, line 1: there is no scenario nothing; there are three-workers',
+    'index.mdx, line 1: unknown scenario nothing; expected one of three-workers',
   );
 });

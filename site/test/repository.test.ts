@@ -5,7 +5,7 @@ afterEach(() => {
   vi.resetModules();
 });
 
-test('a fork says where its sources are', async () => {
+test('ZOOWALK_REPOSITORY_URL points source and edit links at a fork', async () => {
   vi.stubEnv('ZOOWALK_REPOSITORY_URL', 'https://example.org/fork');
   const fork = await import('../repository.js');
   expect(fork.sourceUrl('chapters/a.ts', 3, 5)).toBe('https://example.org/fork/blob/main/chapters/a.ts#L3-L5');

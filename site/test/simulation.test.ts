@@ -1,4 +1,4 @@
-/** The world in the page: it is the code of the tests, and one can do with it what one likes. */
+/** Tests that the in-browser simulations match the runs in Node, and that their controls work. */
 import type { Locator, Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { leaderCrash } from '../../chapters/29-zab/scenarios/leader-crash.js';
@@ -38,12 +38,12 @@ async function rerun(panel: Locator, action: () => Promise<unknown>): Promise<vo
   await expect.poll(transcript).not.toBe(before);
 }
 
-describeSite('a simulation in the page', (site) => {
-  test('gives the very run that the tests get', async () => {
+describeSite('a standalone simulation in the browser', (site) => {
+  test('produces the same run as in Node', async () => {
     const run = expected.server;
     await site.visit('/', {}, async (page) => {
       const panel = await panelOn(page, 'three-workers');
-      await panel.getByRole('button', { name: 'To the end' }).click();
+      await panel.getByRole('button', { name: 'Go to end' }).click();
       expect(await panel.locator('[data-outcome]').textContent()).toBe(run.outcome);
       expect(await panel.locator('[data-transcript]').textContent()).toBe(run.text());
       expect(await stepOf(panel)).toBe(run.frames.length - 1);
@@ -82,7 +82,7 @@ describeSite('a simulation in the page', (site) => {
     });
   });
 
-  test('plays when it is seen, and waits for those who have asked for less motion', async () => {
+  test('autoplays when visible if motion is allowed', async () => {
     await site.visit('/', { allowMotion: true }, async (page) => {
       const panel = await panelOn(page, 'three-workers');
       await panel.getByRole('slider', { name: 'Step' }).scrollIntoViewIfNeeded();
@@ -90,14 +90,14 @@ describeSite('a simulation in the page', (site) => {
     });
   });
 
-  test('another seed is another run', async () => {
+  test('changing the seed changes the run', async () => {
     await site.visit('/', {}, async (page) => {
       const panel = await panelOn(page, 'three-workers');
       await rerun(panel, () => panel.getByLabel('Seed').fill('8'));
     });
   });
 
-  test('a message is lost, and the client does not know whether it arrived', async () => {
+  test("dropping a message breaks the client's connection", async () => {
     await site.visit('/', {}, async (page) => {
       const panel = await panelOn(page, 'three-workers');
       const what = panel.locator('[aria-live="polite"]').first();
@@ -105,12 +105,12 @@ describeSite('a simulation in the page', (site) => {
         expect(steps).toBeLessThan(40);
         await panel.getByRole('button', { name: 'Step forward' }).click();
       }
-      await panel.getByRole('button', { name: 'Lose this message' }).click();
+      await panel.getByRole('button', { name: 'Drop this message' }).click();
       await expect.poll(() => panel.locator('[data-transcript]').textContent()).toContain('the connection breaks');
     });
   });
 
-  test('a hundred seeds are counted', async () => {
+  test('tallies the outcomes of 100 seeds', async () => {
     await site.visit('/chapters/00-introduction', {}, async (page) => {
       const panel = await panelOn(page, 'crash-loses-unsynced-write');
       await rerun(panel, () => panel.getByLabel('forceSync').selectOption('yes'));
@@ -119,15 +119,15 @@ describeSite('a simulation in the page', (site) => {
     });
   });
 
-  test('in free play the reader acts, crashes the server and finds what was written', async () => {
+  test('in free play, a write survives a server crash and restart', async () => {
     await site.visit('/playground', { viewport: NARROW }, async (page) => {
       const panel = await panelOn(page, 'free-play');
       const line = panel.getByLabel('Operation');
-      const tree = panel.locator('section', { has: page.getByRole('heading', { name: 'The tree' }) }).last();
+      const tree = panel.locator('section', { has: page.getByRole('heading', { name: 'Data tree' }) }).last();
       await line.fill('create -e /payout/leader "it is w1"');
       await page.keyboard.press('Enter');
       await tree.getByText('"it is w1"').waitFor();
-      await tree.getByText('ephemeral, of w1').waitFor();
+      await tree.getByText('ephemeral, owned by w1').waitFor();
 
       await panel.getByRole('radio', { name: 'w2' }).check();
       await line.fill('create /payout/leader w2');
@@ -150,16 +150,16 @@ describeSite('a simulation in the page', (site) => {
   });
 });
 
-describeSite('an election in the page', (site) => {
+describeSite('an election in the browser', (site) => {
   const doing = (panel: Locator, server: number) =>
     panel.locator(`[data-server="${server}"] [class*="doing"]`).textContent();
   const server = (panel: Locator, id: number) => panel.locator('fieldset', { hasText: `server ${id}` });
 
-  test('gives the very run that the tests get', async () => {
+  test('produces the same run as in Node', async () => {
     const run = expected.election;
     await site.visit('/chapters/15-fast-leader-election', {}, async (page) => {
       const panel = await panelOn(page, 'five-peers');
-      await panel.getByRole('button', { name: 'To the end' }).click();
+      await panel.getByRole('button', { name: 'Go to end' }).click();
       expect(await panel.locator('[data-outcome]').textContent()).toBe(run.outcome);
       expect(await panel.locator('[data-transcript]').textContent()).toBe(run.text());
       const doings = run.frames.at(-1)?.servers.map(({ status }) => status);
@@ -167,36 +167,36 @@ describeSite('an election in the page', (site) => {
     });
   });
 
-  test('the reader kills the leader, cuts off the next one, heals and starts, and they vote', async () => {
+  test('elects a new leader after a kill and after a partition, and recovers when healed', async () => {
     await site.visit('/chapters/15-fast-leader-election', { viewport: NARROW }, async (page) => {
       const panel = await panelOn(page, 'five-peers');
-      const toEnd = () => panel.getByRole('button', { name: 'To the end' }).click();
+      const toEnd = () => panel.getByRole('button', { name: 'Go to end' }).click();
       await toEnd();
       await server(panel, 5).getByRole('button', { name: 'Kill' }).click();
       await server(panel, 5).getByRole('button', { name: 'Start' }).waitFor();
       await toEnd();
-      expect(await doing(panel, 4)).toBe('leads, in step');
+      expect(await doing(panel, 4)).toBe('leads, synchronized');
       await server(panel, 4).getByRole('button', { name: 'Isolate' }).click();
       await server(panel, 4).getByRole('button', { name: 'Heal' }).waitFor();
       await toEnd();
-      await panel.getByRole('button', { name: 'Let 10 s pass' }).click();
+      await panel.getByRole('button', { name: 'Advance 10 s' }).click();
       await expect.poll(() => panel.locator('[data-transcript]').textContent()).toContain('leads, round 3');
       await toEnd();
-      expect(await doing(panel, 3)).toBe('leads, in step');
+      expect(await doing(panel, 3)).toBe('leads, synchronized');
       expect(await doing(panel, 4)).toContain('isolated');
       await panel.getByRole('button', { name: 'Heal all' }).click();
       await server(panel, 4).getByRole('button', { name: 'Isolate' }).waitFor();
       await toEnd();
-      expect(await doing(panel, 4)).toBe('follows 3, in step');
+      expect(await doing(panel, 4)).toBe('follows 3, synchronized');
       const undo = panel.getByRole('button', { name: 'Undo everything' });
       await rerun(panel, () => undo.click());
       await undo.waitFor({ state: 'detached' });
       await toEnd();
-      expect(await doing(panel, 5)).toBe('leads, in step');
+      expect(await doing(panel, 5)).toBe('leads, synchronized');
     });
   });
 
-  test('another log is another leader', async () => {
+  test('changing the logs changes the leader', async () => {
     await site.visit('/chapters/15-fast-leader-election', {}, async (page) => {
       const panel = await panelOn(page, 'five-peers');
       await rerun(panel, () => panel.getByLabel('logs').selectOption('server 2 has a later epoch'));
@@ -206,8 +206,8 @@ describeSite('an election in the page', (site) => {
   });
 });
 
-describeSite('a box that asks first', (site) => {
-  test('takes an answer by keyboard, and tells', async () => {
+describeSite('a prediction question', (site) => {
+  test('accepts an answer by keyboard and reveals the explanation', async () => {
     await site.visit('/chapters/00-introduction', {}, async (page) => {
       const box = page.locator('[data-predict]').first();
       const show = box.getByRole('button', { name: 'Show what happens' });
@@ -217,53 +217,53 @@ describeSite('a box that asks first', (site) => {
       await page.keyboard.press('Space');
       await page.keyboard.press('Tab');
       await page.keyboard.press('Enter');
-      expect(await box.locator('[data-verdict]').textContent()).toBe('No: In none of them');
+      expect(await box.locator('[data-verdict]').textContent()).toBe('Incorrect. Answer: In none of them');
       await box.getByText('A silent peer').waitFor();
     });
   });
 
-  test('believes the right one, and lets one pass', async () => {
+  test('confirms a correct answer, and can be skipped', async () => {
     await site.visit('/chapters/00-introduction', {}, async (page) => {
       const [first, second] = [page.locator('[data-predict]').nth(0), page.locator('[data-predict]').nth(1)];
       await first.getByRole('radio').nth(3).check();
       await first.getByRole('button', { name: 'Show what happens' }).click();
-      expect(await first.locator('[data-verdict]').textContent()).toBe('That is what happens.');
+      expect(await first.locator('[data-verdict]').textContent()).toBe('Correct.');
       await second.getByRole('button', { name: "I don't know" }).click();
-      expect(await second.locator('[data-verdict]').textContent()).toMatch(/^The answer: /);
+      expect(await second.locator('[data-verdict]').textContent()).toMatch(/^Answer: /);
     });
   });
 });
 
-describeSite('an ensemble in the page', (site) => {
-  test('gives the very run that the tests get', async () => {
+describeSite('an ensemble in the browser', (site) => {
+  test('produces the same run as in Node', async () => {
     const run = expected.ensemble;
     await site.visit('/chapters/29-zab', {}, async (page) => {
       const predict = page.locator('[data-predict]').first();
       await predict.getByRole('radio').first().check();
       await predict.getByRole('button', { name: 'Show what happens' }).click();
       const panel = await panelOn(page, 'leader-dies');
-      await panel.getByRole('button', { name: 'To the end' }).click();
+      await panel.getByRole('button', { name: 'Go to end' }).click();
       expect(await panel.locator('[data-outcome]').textContent()).toBe(run.outcome);
       expect(await panel.locator('[data-transcript]').textContent()).toBe(run.text());
     });
   });
 
-  test('the reader writes, kills the leader, and the others still have it', async () => {
+  test('a write survives on the other servers after the leader is killed', async () => {
     await site.visit('/playground', { viewport: NARROW }, async (page) => {
       const panel = page.locator('[data-scenario="three-servers"]');
       await page.locator('[class*="simulation_"]').last().scrollIntoViewIfNeeded();
       await panel.waitFor();
       const trees = panel.locator('[data-tree]');
-      const toEnd = () => panel.getByRole('button', { name: 'To the end' }).click();
+      const toEnd = () => panel.getByRole('button', { name: 'Go to end' }).click();
       await panel.getByLabel('Operation').fill('set /payout batch=8');
       await rerun(panel, () => page.keyboard.press('Enter'));
       await toEnd();
-      await expect.poll(() => trees.allTextContents()).toEqual(Array(3).fill('in its tree: /payout batch=8'));
+      await expect.poll(() => trees.allTextContents()).toEqual(Array(3).fill('tree: /payout batch=8'));
       await panel.locator('fieldset', { hasText: 'server 3' }).getByRole('button', { name: 'Kill' }).click();
       await panel.locator('fieldset', { hasText: 'server 3' }).getByRole('button', { name: 'Start' }).waitFor();
       await toEnd();
-      const held = 'in its tree: /payout batch=8';
-      await expect.poll(() => trees.allTextContents()).toEqual([held, held, 'serves nobody']);
+      const held = 'tree: /payout batch=8';
+      await expect.poll(() => trees.allTextContents()).toEqual([held, held, 'not serving']);
     });
   });
 });

@@ -56,7 +56,7 @@ export const table = {
 const source = parseSource('queue.ts', SOURCE);
 const code = (symbol: string) => extractSymbol(source, symbol).code;
 
-test('a declaration, with its doc comment and its place', () => {
+test('extracts a declaration with its doc comment and line numbers', () => {
   const found = extractSymbol(source, 'Queue.size');
   expect(found.code).toBe('get size(): number {\n  return this.count;\n}');
   const line = SOURCE.split('\n').indexOf('  get size(): number {') + 1;
@@ -65,7 +65,7 @@ test('a declaration, with its doc comment and its place', () => {
   expect(code('Queue.constructor')).toContain('super();');
 });
 
-test('a constant and the type of the same name are one', () => {
+test('extracts a constant together with the type of the same name', () => {
   expect(code('Kind')).toBe(
     '/** A kind. */\nexport const Kind = { one: 1, two: 2 } as const;\n\nexport type Kind = (typeof Kind)[keyof typeof Kind];',
   );
@@ -75,11 +75,11 @@ test('overloads stay together', () => {
   expect(code('Queue.add')).toMatch(/^add\(one: string\): void;\n\nadd\(one: string, two\?: string\): void \{/);
 });
 
-test('what an object has', () => {
+test('extracts a property of an object literal', () => {
   expect(code('table.add')).toBe('/** Adds. */\nadd: { run: () => a }');
 });
 
-test('a gap is folded, with the contract above it', () => {
+test('omits the body of a lab gap but keeps its contract', () => {
   const found = extractSymbol(source, 'Queue.take');
   expect(found.gaps).toEqual(['11.3']);
   expect(found.code).toBe(
@@ -89,7 +89,7 @@ test('a gap is folded, with the contract above it', () => {
   expect(code('compare')).not.toContain('x - y');
 });
 
-test('a class with a gap in it is shown with the hole', () => {
+test('omits only the gap from a class that contains one', () => {
   const found = extractSymbol(source, 'Queue');
   expect(found.gaps).toEqual(['11.3']);
   expect(found.code).toContain('  take(): string {\n    // You write this in lab 11.3.\n  }');
@@ -97,9 +97,9 @@ test('a class with a gap in it is shown with the hole', () => {
   expect(found.code).toContain('return this.count;');
 });
 
-test('a symbol that there is not is told with those that there are', () => {
+test("the error for a missing symbol lists the file's declarations", () => {
   expect(() => code('Queue.nothing')).toThrow(
-    'there is no Queue.nothing in queue.ts; it has Kind, compare, Queue, table',
+    'cannot find Queue.nothing in queue.ts, which declares Kind, compare, Queue, table',
   );
-  expect(() => code('nothing')).toThrow('there is no nothing');
+  expect(() => code('nothing')).toThrow('cannot find nothing');
 });

@@ -1,4 +1,4 @@
-/** Serves the built site as any web server would: files as they are, and a folder by its index.html. */
+/** A static file server for the built site. It serves a directory's index.html, as any web server would. */
 import { createReadStream, statSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -29,7 +29,7 @@ export async function serveDirectory(directory: string): Promise<StaticServer> {
     response.statusCode = file === null ? 404 : 200;
     const servedFile = file ?? join(directory, '404.html');
     response.setHeader('content-type', CONTENT_TYPES[extname(servedFile)] ?? 'application/octet-stream');
-    // Their names contain a hash of their content.
+    // Asset names contain a content hash, so they can be cached.
     if (file !== null && pathname.startsWith('/assets/')) response.setHeader('cache-control', 'max-age=3600');
     createReadStream(servedFile).pipe(response);
   });

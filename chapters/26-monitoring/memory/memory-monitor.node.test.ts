@@ -1,4 +1,7 @@
-/** Real servers with a small heap. Long paths fill it quickly: unlike node data, they are on the heap. */
+/**
+ * Tests the memory alarms on real servers with a small heap. Long paths fill it quickly: unlike node data, they are on
+ * the heap.
+ */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -23,10 +26,10 @@ const start = (heapMebibytes: number, name: string): Promise<ZoowalkProcess> =>
 
 const connect = (server: ZoowalkProcess): Promise<RawSession> => openSession(server.port, { timeoutMs: 40_000 });
 
-test('a filling heap causes a warning, and a restart that cannot fit says what to do', async () => {
+test('a filling heap causes a warning, and a restart with too small a heap exits with advice', async () => {
   await using server = await start(48, 'full');
   using session = await connect(server);
-  // Without a warning, this goes on until the server aborts and the request fails.
+  // If there is no warning, the loop ends when the server aborts and the request fails.
   for (let i = 0; !HEAP_WARNING.test(server.logText()); i++) await createNode(session, pathOf(i));
   const mntr = await sendFourLetterWord(server.port, 'mntr');
   expect(mntr).toContain(`zk_heap_limit_bytes\t${48 * 0x10_0000}\n`);
@@ -34,7 +37,7 @@ test('a filling heap causes a warning, and a restart that cannot fit says what t
   await server.kill();
 
   await expect(start(32, 'full')).rejects.toThrow(
-    /it ended with 1\n[\s\S]*the data does not fit in memory.*NODE_OPTIONS=--max-old-space-size=64/,
+    /the process exited with 1\n[\s\S]*the data does not fit in memory.*NODE_OPTIONS=--max-old-space-size=64/,
   );
 });
 

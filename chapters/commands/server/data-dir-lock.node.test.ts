@@ -1,4 +1,4 @@
-/** Who may start on a data folder, and what the folder is for others meanwhile. */
+/** Tests the data directory lock, and that a locked directory can still be copied. */
 
 import { cpSync, existsSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
@@ -17,10 +17,10 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const start = (options: StartServerOptions) => startServer({ quiet: true, ...options });
 const inUse = (path: string, pid: number): string =>
-  `${path} is in use by another server, process ${pid} on ${hostname()}; stop that one, or choose another dataDir`;
+  `${path} is in use by another server, process ${pid} on ${hostname()}; stop that server or choose a different dataDir`;
 
 describe('a second server', () => {
-  test('does not start, however long the path is', async () => {
+  test('is rejected, even with a very long path', async () => {
     const dataDir = diskPath(folder, 'x'.repeat(200));
     {
       await using _ = await start({ dataDir });
@@ -30,7 +30,7 @@ describe('a second server', () => {
     expect(again.dataDir).toBe(dataDir);
   });
 
-  test('does not start on the logs of another one, nor on its folder under another name', async () => {
+  test('is rejected if it shares only the log directory or uses a symlink', async () => {
     const dataLogDir = diskPath(folder, 'logs');
     await using _ = await start({ dataDir: diskPath(folder, 'one'), config: { dataLogDir } });
     const sameLogs = start({ dataDir: diskPath(folder, 'two'), config: { dataLogDir } });
@@ -42,23 +42,23 @@ describe('a second server', () => {
     );
   });
 
-  test('one server may have two names for its folder', async () => {
+  test('one server may use two paths to the same directory', async () => {
     symlinkSync(folder, diskPath(folder, 'link'), 'junction');
     await using server = await start({ dataDir: folder, config: { dataLogDir: diskPath(folder, 'link') } });
     expect(server.dataDir).toBe(folder);
   });
 
-  test.each(['a new folder', "a killed server's folder"])(
-    'of five that start at once on %s, one runs',
+  test.each(['a new directory', "a killed server's directory"])(
+    'exactly one of five servers started concurrently on %s runs',
     async (kind) => {
       const dataDir = diskPath(folder, 'data');
-      if (kind !== 'a new folder') await (await startZoowalkProcess({ dataDir })).kill('SIGKILL');
+      if (kind !== 'a new directory') await (await startZoowalkProcess({ dataDir })).kill('SIGKILL');
       const starts = await Promise.allSettled(Array.from({ length: 5 }, () => startZoowalkProcess({ dataDir })));
       const running = starts.filter((one) => one.status === 'fulfilled').map(({ value }) => value);
       try {
         expect(running).toHaveLength(1);
         const { pid } = running[0] as ZoowalkProcess;
-        const refused = `the server did not start: it ended with 3\n${inUse(dataDir, pid)}\n`;
+        const refused = `the server did not start: the process exited with 3\n${inUse(dataDir, pid)}\n`;
         const messages = starts.flatMap((one) => (one.status === 'rejected' ? [(one.reason as Error).message] : []));
         expect(messages).toEqual([refused, refused, refused, refused]);
       } finally {
@@ -68,7 +68,7 @@ describe('a second server', () => {
   );
 });
 
-test('where a folder has no lock, a server starts all the same, and says so', async () => {
+test('a server starts with a warning if locking is unavailable', async () => {
   vi.doMock('#commands/server/directory-lock.node.js', () => ({
     lockDirectory: () => Promise.reject(new Error('no such program')),
   }));
@@ -82,14 +82,16 @@ test('where a folder has no lock, a server starts all the same, and says so', as
   const started = await startWithDataDirLock(server, realWorld({ log: { info() {}, warn, error() {} } }), folders);
   expect(started.address).toBe(address);
   expect(warn.mock.calls).toEqual([
-    [`${folder} can't be locked (no such program): see to it that no other server is started on it`],
+    [
+      `cannot lock ${folder} (no such program); continuing without a lock, so make sure that no other server uses this directory`,
+    ],
   ]);
   started.unlock();
   expect(readdirSync(folder)).toEqual([]);
 });
 
-describe('a data folder', () => {
-  test('has plain files only, and can be copied, while a server runs and when it was killed', async () => {
+describe('a data directory', () => {
+  test('has only regular files and can be copied while the server runs and after a kill', async () => {
     const dataDir = diskPath(folder, 'data');
     await using server = await startZoowalkProcess({ dataDir });
     const client = await connect(`127.0.0.1:${server.port}`);
@@ -107,7 +109,7 @@ describe('a data folder', () => {
     }
   });
 
-  test('loses the socket that an earlier version left', async () => {
+  test('is cleared of the socket left by an earlier version', async () => {
     writeFileSync(diskPath(folder, 'zoowalk.sock'), '');
     await using _ = await start({ dataDir: folder });
     expect(readdirSync(folder)).toEqual(['version-2']);

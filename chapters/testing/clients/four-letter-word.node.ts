@@ -1,12 +1,12 @@
-/** Asks a server one of the four-letter words. */
+/** Sends a four-letter word command to a server. */
 import { connect } from 'node:net';
 import { HANG_TIMEOUT_MS } from '#testing/processes/child-process.node.js';
 
 /**
- * Sends the word and collects the answer until the server closes the connection.
- * @param host an address, or a name
- * @param timeoutMs how long the server may be silent
- * @throws {Error} (as a rejection) when there is no connection, or no end of the answer
+ * Sends the command and reads the reply until the server closes the connection.
+ * @param host an IP address or host name
+ * @param timeoutMs the socket's idle timeout
+ * @throws {Error} (as a rejection) if the connection fails or times out
  */
 export function sendFourLetterWord(
   port: number,
@@ -19,7 +19,7 @@ export function sendFourLetterWord(
     const socket = connect({ port, host, noDelay: true }, () => socket.write(command));
     socket.setEncoding('utf8');
     socket.setTimeout(timeoutMs, () =>
-      socket.destroy(new Error(`no end of the answer to ${command} in ${timeoutMs} ms`)),
+      socket.destroy(new Error(`timeout after ${timeoutMs} ms waiting for the end of the reply to ${command}`)),
     );
     socket.on('data', (text: string) => {
       reply += text;

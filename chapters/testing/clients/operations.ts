@@ -1,4 +1,4 @@
-/** Which record goes with which operation: what a test needs in order to send a request and read its reply. */
+/** Maps each operation to the records that a test needs to encode its request and decode its reply. */
 import type { RecordType } from '#04-serialization/record-type.js';
 import { type MultiResult, type MultiStep, readMultiResponse, writeMultiRequest } from '#06-network-protocol/multi.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';

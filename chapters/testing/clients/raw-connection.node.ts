@@ -1,6 +1,6 @@
 /**
- * A bare TCP connection to a server that sends exactly the bytes a test wants, frames or garbage, and hands out what
- * comes back, frame by frame, in the order of arrival.
+ * A raw TCP connection for tests. It sends arbitrary bytes, valid frames or not, and returns the server's frames in
+ * arrival order.
  */
 import { Buffer } from 'node:buffer';
 import { connect, type Socket } from 'node:net';
@@ -12,28 +12,28 @@ export class ConnectionClosedError extends Error {
 }
 
 export interface RawConnection extends Disposable {
-  /** Sends a frame: its length, then the bytes. */
+  /** Sends a frame with its length prefix. */
   send(frame: Uint8Array): void;
-  /** Sends bytes as they are. */
+  /** Sends bytes without framing. */
   sendBytes(bytes: Uint8Array): void;
   /**
-   * The next frame that has not been received yet, without its length.
-   * @throws {ConnectionClosedError} (as a rejection) when the connection ends before one comes
+   * Returns the next frame, without its length prefix.
+   * @throws {ConnectionClosedError} (as a rejection) if the connection closes first
    */
   receive(): Promise<Buffer>;
-  /** Every byte that no `receive` has taken, once the server has closed the connection. */
+  /** Waits for the server to close the connection, then returns the bytes that `receive` has not consumed. */
   receiveRemaining(): Promise<Buffer>;
-  /** Settles when the connection is closed, by whomever. */
+  /** Resolves when either side closes the connection. */
   readonly closed: Promise<void>;
-  /** Sends nothing more; the server closes its side too when it has seen that. */
+  /** Half-closes the connection. The server responds by closing its side. */
   end(): void;
-  /** Closes at once, without a goodbye, as a crash would. */
+  /** Closes the socket abruptly, as a client crash would. */
   destroy(): void;
 }
 
 /**
- * @param tlsOptions with which key and certificates; left out: without TLS
- * @throws {Error} (as a rejection) when there is no connection
+ * @param tlsOptions the TLS key and certificates; omit for plaintext
+ * @throws {Error} (as a rejection) if the connection fails
  */
 export function connectRaw(
   port: number,
@@ -51,7 +51,7 @@ export function connectRaw(
   });
 }
 
-/** An int with the length, then the bytes. */
+/** Prepends the 4-byte length prefix. */
 export function framed(frame: Uint8Array): Buffer {
   const bytes = Buffer.alloc(4 + frame.length);
   bytes.writeInt32BE(frame.length);
@@ -64,7 +64,7 @@ class SocketConnection implements RawConnection {
   private readonly socket: Socket;
   private received: Buffer = Buffer.alloc(0);
   private isClosed = false;
-  /** Called when bytes arrived or the connection ended. */
+  /** Called when data arrives or the connection closes. */
   private readonly waiters = new Set<() => void>();
 
   constructor(socket: Socket) {
@@ -74,7 +74,7 @@ class SocketConnection implements RawConnection {
       this.received = Buffer.concat([this.received, chunk]);
       this.wake();
     });
-    // A reset by the server is one of the ways to be closed; `close` follows.
+    // A connection reset counts as a close, and a `close` event follows it.
     socket.on('error', () => {});
     socket.once('close', () => {
       this.isClosed = true;
@@ -95,7 +95,7 @@ class SocketConnection implements RawConnection {
   }
 
   receiveRemaining(): Promise<Buffer> {
-    return this.waitFor('the end of the connection', () => (this.isClosed ? this.received : null));
+    return this.waitFor('the connection to close', () => (this.isClosed ? this.received : null));
   }
 
   end(): void {
@@ -122,7 +122,7 @@ class SocketConnection implements RawConnection {
   private throwIfClosed(): null {
     if (this.isClosed) {
       throw new ConnectionClosedError(
-        `the server closed the connection; ${this.received.length} bytes of no whole frame were left`,
+        `the server closed the connection with ${this.received.length} bytes of an incomplete frame buffered`,
       );
     }
     return null;
@@ -144,7 +144,9 @@ class SocketConnection implements RawConnection {
       const timer = setTimeout(() => {
         done();
         reject(
-          new Error(`waited ${HANG_TIMEOUT_MS} ms for ${description}, with ${this.received.length} bytes received`),
+          new Error(
+            `timeout after ${HANG_TIMEOUT_MS} ms waiting for ${description} (${this.received.length} bytes buffered)`,
+          ),
         );
       }, HANG_TIMEOUT_MS);
       const done = () => {

@@ -1,7 +1,6 @@
 /**
- * A session on a raw connection: the handshake, requests one at a time or many at once, and the notifications that
- * come between. It sends no pings of its own and forgives nothing: a reply with bytes too few or too many, or with the
- * number of another request, is an error.
+ * A minimal client session over a raw connection: handshake, single or pipelined requests, and watch notifications. It
+ * sends no automatic pings and is strict: a reply with missing bytes, trailing bytes or the wrong xid is an error.
  */
 import { Buffer } from 'node:buffer';
 import type { ConnectionOptions } from 'node:tls';
@@ -14,34 +13,34 @@ import { type OperationName, operations, type RequestOf, type ResponseOf } from 
 import { connectRaw, type RawConnection } from '#testing/clients/raw-connection.node.js';
 
 /**
- * The most that a server grants with a tick of two seconds. A raw session sends no pings, and an abandoned one that expires
- * takes a zxid in the middle of a later test.
+ * The maximum session timeout for a two-second tick. A raw session sends no pings, and an abandoned one that expires
+ * consumes a zxid in the middle of a later test.
  */
 const DEFAULT_TIMEOUT_MS = 40_000;
 
 export interface SessionOptions {
-  /** What the client asks for, in milliseconds. */
+  /** The requested session timeout. */
   readonly timeoutMs?: number;
-  /** Goes on with an earlier session; needs its password. */
+  /** Resumes an existing session. Requires `password`. */
   readonly sessionId?: SessionId;
   readonly password?: Buffer;
   readonly readOnly?: boolean;
   readonly lastZxidSeen?: Zxid;
-  /** With which key and certificates it connects by TLS. Default: without. */
+  /** The TLS key and certificates. Default: plaintext. */
   readonly tls?: ConnectionOptions;
 }
 
 export interface RawReply {
   readonly header: ReplyHeader;
-  /** What follows the header. */
+  /** The bytes after the header. */
   readonly body: BinaryInputArchive;
 }
 
-/** The reply to a request of a known kind. */
+/** A reply decoded for a known operation. */
 export interface DecodedReply<Response> {
   readonly err: number;
   readonly zxid: Zxid;
-  /** Null when the request failed, or when its kind has nothing to say. */
+  /** Null if the request failed or the operation has no response body. */
   readonly response: Response | null;
 }
 
@@ -53,17 +52,17 @@ export interface Notification {
 }
 
 /**
- * Opens a connection and a session on it.
- * @throws {Error} (as a rejection) when the server refuses the session
+ * Connects and opens a session.
+ * @throws {Error} (as a rejection) if the server rejects the session
  */
 export async function openSession(port: number, options: SessionOptions = {}): Promise<RawSession> {
   const connection = await connectRaw(port, '127.0.0.1', options.tls);
   const response = await handshake(connection, options);
-  if (response.timeOut <= 0) throw new Error('the server says that the session has expired');
+  if (response.timeOut <= 0) throw new Error('the server reports that the session has expired');
   return new RawSession(connection, response);
 }
 
-/** Sends a ConnectRequest and reads the answer, whatever it says. */
+/** Sends a ConnectRequest and returns the response, even if it is a rejection. */
 export async function handshake(connection: RawConnection, options: SessionOptions = {}): Promise<ConnectResponse> {
   const archive = new BinaryOutputArchive();
   ConnectRequest.write(archive, {
@@ -85,9 +84,9 @@ export class RawSession implements Disposable {
   readonly connection: RawConnection;
   readonly id: SessionId;
   readonly password: Buffer;
-  /** What was agreed on. */
+  /** The negotiated session timeout. */
   readonly timeoutMs: number;
-  /** What came from the server since the handshake, in its order: `reply 3`, `event /a`. */
+  /** The packets received since the handshake, in order: `reply 3`, `event /a`. */
   readonly transcript: string[] = [];
   private readonly replies: RawReply[] = [];
   private readonly notifications: Notification[] = [];
@@ -101,15 +100,15 @@ export class RawSession implements Disposable {
     this.timeoutMs = response.timeOut;
   }
 
-  /** Sends a request and waits for its reply. For several at once use `send` and `reply`. */
+  /** Sends a request and waits for its reply. To pipeline requests, use `send` and `reply`. */
   async call<N extends OperationName>(name: N, request: RequestOf<N>): Promise<DecodedReply<ResponseOf<N>>> {
     const xid = this.send(name, request);
     const reply = await this.reply();
-    if (reply.header.xid !== xid) throw new Error(`the reply to request ${xid} has the number ${reply.header.xid}`);
+    if (reply.header.xid !== xid) throw new Error(`expected a reply with xid ${xid}, got ${reply.header.xid}`);
     return this.decodeReply(name, reply);
   }
 
-  /** Like `call`, for a request that must succeed. */
+  /** Like `call`, but throws if the request fails. */
   async ok<N extends OperationName>(name: N, request: RequestOf<N>): Promise<NonNullable<ResponseOf<N>>> {
     const { err, response } = await this.call(name, request);
     if (err !== 0) throw new Error(`${name} failed with ${err}`);
@@ -117,9 +116,9 @@ export class RawSession implements Disposable {
   }
 
   /**
-   * Sends a request and does not wait.
-   * @param xid its number; the next one by default
-   * @returns the number
+   * Sends a request without waiting for the reply.
+   * @param xid defaults to the next xid
+   * @returns the request's xid
    */
   send<N extends OperationName>(name: N, request: RequestOf<N>, xid?: number): number {
     const { code, request: record } = operations[name];
@@ -137,12 +136,12 @@ export class RawSession implements Disposable {
     return xid;
   }
 
-  /** The next reply; notifications that come before it are kept. */
+  /** Returns the next reply. Notifications that arrive before it are queued. */
   reply(): Promise<RawReply> {
     return this.receiveUntil(() => this.replies.shift());
   }
 
-  /** Reads the body of a reply that was asked for with `send`. */
+  /** Decodes the reply to a request sent with `send`. */
   decodeReply<N extends OperationName>(name: N, reply: RawReply): DecodedReply<ResponseOf<N>> {
     const { header, body } = reply;
     const record = operations[name].reply;
@@ -151,27 +150,27 @@ export class RawSession implements Disposable {
     return { err: header.err, zxid: header.zxid, response };
   }
 
-  /** The next notification, whether it has come already or not; replies that come before it are kept. */
+  /** Returns the next notification, waiting if necessary. Replies that arrive before it are queued. */
   nextNotification(): Promise<Notification> {
     return this.receiveUntil(() => this.notifications.shift());
   }
 
   /**
-   * The notifications that have come up to now: a ping is sent, and what came before its reply is returned. The
-   * server sends in order, so what is not there was not sent.
+   * Returns all notifications sent so far, using a ping as a barrier. The server sends in order, so any earlier
+   * notification arrives before the ping's reply.
    */
   async drainNotifications(): Promise<Notification[]> {
     await this.call('ping', null);
     return this.notifications.splice(0);
   }
 
-  /** Closes the session and waits for the end of the connection. */
+  /** Closes the session and waits for the connection to close. */
   async close(): Promise<void> {
     await this.call('closeSession', null);
     await this.connection.closed;
   }
 
-  /** Drops the connection; the session stays until it expires. */
+  /** Drops the connection. The session lives on until it expires. */
   [Symbol.dispose](): void {
     this.connection.destroy();
   }
@@ -210,5 +209,5 @@ export class RawSession implements Disposable {
 }
 
 function assertFullyRead(archive: BinaryInputArchive, description: string): void {
-  if (archive.remainingBytes > 0) throw new Error(`${archive.remainingBytes} bytes are left over after ${description}`);
+  if (archive.remainingBytes > 0) throw new Error(`${archive.remainingBytes} trailing bytes after ${description}`);
 }

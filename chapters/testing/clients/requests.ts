@@ -1,9 +1,9 @@
-/** The requests that nearly every conformance test makes, in one short call each. They must succeed unless said otherwise. */
+/** Shorthands for the requests that most conformance tests send. They throw on failure unless documented otherwise. */
 import { Buffer } from 'node:buffer';
 import type { ACL, Stat } from '#05-jute/records/data.js';
 import type { RawSession } from '#testing/clients/raw-session.node.js';
 
-/** Anybody may do anything. */
+/** Grants all permissions to everyone. */
 export const OPEN_ACL: readonly ACL[] = [{ perms: 31, id: { scheme: 'world', id: 'anyone' } }];
 
 export interface CreateOptions {
@@ -12,7 +12,7 @@ export interface CreateOptions {
   readonly acl?: readonly ACL[] | null;
 }
 
-/** The record of a create request. */
+/** Builds a create request record. */
 export function createRequest(path: string | null, options: CreateOptions = {}) {
   const { data = '', flags = 0, acl = OPEN_ACL } = options;
   return { path, data: typeof data === 'string' ? Buffer.from(data) : data, acl: acl as ACL[] | null, flags };
@@ -26,12 +26,12 @@ export function deleteRequest(path: string, version = -1) {
   return { path, version };
 }
 
-/** @returns the path that the node got */
+/** @returns the path of the created node */
 export async function createNode(session: RawSession, path: string, options: CreateOptions = {}): Promise<string> {
   return (await session.ok('create', createRequest(path, options))).path ?? '';
 }
 
-/** @returns null when there is no such node */
+/** @returns null if the node does not exist */
 export async function exists(session: RawSession, path: string, watch = false): Promise<Stat | null> {
   const { err, response } = await session.call('exists', { path, watch });
   if (err === -101) return null;
@@ -39,10 +39,10 @@ export async function exists(session: RawSession, path: string, watch = false): 
   return response.stat;
 }
 
-/** The stat of a node that is there. */
+/** Returns the stat of a node that must exist. */
 export async function statOf(session: RawSession, path: string): Promise<Stat> {
   const stat = await exists(session, path);
-  if (!stat) throw new Error(`there is no ${path}`);
+  if (!stat) throw new Error(`${path} does not exist`);
   return stat;
 }
 

@@ -1,4 +1,4 @@
-/** A client in a simulation that pipelines raw requests, and reads its socket only when the test lets it. */
+/** A simulated client that pipelines raw requests and lets the test pause reading from its socket. */
 import { Buffer } from 'node:buffer';
 import type { Connection, ConnectionHandler } from '#00-introduction/world.js';
 import { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
@@ -11,7 +11,7 @@ export class SimulatedRawClient implements ConnectionHandler {
   isClosed = false;
   private readonly simulation: Simulation;
   private readonly connection: Connection;
-  /** Of the replies that have come whole. */
+  /** The headers of the fully received replies. */
   readonly replies: ReplyHeader[] = [];
   /** The bodies of those replies. */
   readonly bodies: BinaryInputArchive[] = [];
@@ -59,7 +59,7 @@ export class SimulatedRawClient implements ConnectionHandler {
     return this;
   }
 
-  /** Several requests in one piece. */
+  /** Sends several requests in a single write. */
   send<N extends OperationName>(name: N, ...requests: RequestOf<N>[]): void {
     const { code, request: record } = operations[name];
     const frames: Buffer[] = requests.map((request) => {

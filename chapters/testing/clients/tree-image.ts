@@ -1,26 +1,26 @@
-/** What a client can see of a server's tree, whole: to be compared with what another server shows of the same data. */
+/** Reads a server's whole tree as a client sees it, for comparison with another server's. */
 import type { Stat } from '#05-jute/records/data.js';
 import type { RawSession } from '#testing/clients/raw-session.node.js';
 
 export interface NodeImage {
-  /** In base64; null is no data at all. */
+  /** Base64, or null if the node's data is null. */
   readonly data: string | null;
-  /** `scheme:id=perms`, in their order. */
+  /** Entries as `scheme:id=perms`, in ACL order. */
   readonly acl: readonly string[];
   readonly stat: Stat;
 }
 
-/** Every node by its path, sorted. */
+/** All nodes, keyed and sorted by path. */
 export type TreeImage = Readonly<Record<string, NodeImage>>;
 
-/** Requests that are under way at a time. */
+/** How many nodes are read in one pipelined batch. */
 const BATCH_SIZE = 200;
 
 /**
- * Reads the whole tree, or the part below a node that is there.
- * @param isExcluded says which nodes below it to leave out, with all that is below them
- * @param session one that may read everything, and has ADMIN where an ACL has a digest: others see it masked
- * @throws {Error} (as a rejection) when something can't be read, or the tree changes meanwhile
+ * Reads the subtree at `root`, which must exist.
+ * @param isExcluded selects descendants to skip, along with their subtrees
+ * @param session needs READ on every node, and ADMIN wherever an ACL has a digest, which is otherwise masked
+ * @throws {Error} (as a rejection) if a node cannot be read or the tree changes during the traversal
  */
 export async function readTree(
   session: RawSession,
@@ -49,7 +49,7 @@ async function readNodes(session: RawSession, paths: string[], into: Map<string,
     const data = session.decodeReply('getData', await session.reply()).response;
     const acl = session.decodeReply('getACL', await session.reply()).response;
     const children = session.decodeReply('getChildren', await session.reply()).response?.children;
-    if (!data || !acl || !children) throw new Error(`${path} can't be read whole`);
+    if (!data || !acl || !children) throw new Error(`cannot read the data, ACL and children of ${path}`);
     into.set(path, {
       data: data.data?.toString('base64') ?? null,
       acl: (acl.acl ?? []).map(({ perms, id }) => `${id.scheme}:${id.id}=${perms}`),

@@ -1,42 +1,42 @@
-/** Compares what two servers showed, observation by observation. */
+/** Compares the responses of two servers, one observation at a time. */
 import { type KnownDifference, knownDifferences } from '#testing/differential/known-differences.js';
 import { firstDifference, type Observation, type Value } from '#testing/differential/observation.js';
 import type { Slot, Step } from '#testing/differential/step.js';
 import { isAtLeast } from '#testing/peers/versions.js';
 
-/** How often each row explained a difference. */
+/** The number of differences that each fact ID explained. */
 export type ExplainedCounts = Map<string, number>;
 
 export interface Difference {
-  /** Of the session that saw it. */
+  /** The slot of the session that observed the difference. */
   readonly slot: Slot;
-  /** The field, as `fields.body.stat.version`; empty when one of the two saw nothing. */
+  /** The differing field, such as `fields.body.stat.version`. Empty if one side has no observation. */
   readonly fieldPath: string;
-  /** Null: nothing came, or nothing any more. */
+  /** Null if that server produced no observation at this position. */
   readonly apache: Observation | null;
   readonly zoowalk: Observation | null;
 }
 
 export interface ComparisonResult {
   readonly difference: Difference | null;
-  /** To be played before the next step. */
+  /** Steps to run before the next one, to resynchronize the servers. */
   readonly resyncSteps: readonly Step[];
 }
 
 export class ObservationComparator {
   readonly explained: ExplainedCounts = new Map();
-  /** Those that explained something of the step at hand. */
+  /** The known differences that matched in the current step. */
   private readonly matched = new Set<KnownDifference>();
   private readonly known: readonly KnownDifference[];
 
-  /** @param apacheVersion decides which differences are to be expected */
+  /** @param apacheVersion determines which known differences apply */
   constructor(apacheVersion: string) {
     this.known = knownDifferences.filter(({ since }) => since === null || !isAtLeast(apacheVersion, since));
   }
 
   /**
-   * @param apache normalized, like `zoowalk`; in their order for each session
-   * @returns the first difference that is not a known one, and what the known ones ask for
+   * @param apache normalized and in per-session order, like `zoowalk`
+   * @returns the first unexplained difference, and the resync steps that the known differences require
    */
   compare(step: Step | null, apache: readonly Observation[], zoowalk: readonly Observation[]): ComparisonResult {
     this.matched.clear();
@@ -59,7 +59,7 @@ export class ObservationComparator {
     return null;
   }
 
-  /** What a session saw, without what a known difference leaves out. */
+  /** Returns a session's observations, except those that a known difference ignores. */
   private comparableObservations(observations: readonly Observation[], slot: Slot): Observation[] {
     const sessionObservations = observations.filter((observation) => observation.slot === slot);
     return sessionObservations.filter((observation) => {

@@ -1,4 +1,4 @@
-/** Runs sequences on two servers at once, and stops at the first difference that nothing explains. */
+/** Runs request sequences against two servers in lockstep and stops at the first unexplained difference. */
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { openSession, type RawSession } from '#testing/clients/raw-session.node.js';
 import { type Difference, type ExplainedCounts, ObservationComparator } from '#testing/differential/compare.js';
@@ -8,7 +8,7 @@ import { SequenceExecutor } from '#testing/differential/sequence-executor.node.j
 import type { Slot, Step } from '#testing/differential/step.js';
 import { isAtLeast, OUR_VERSION } from '#testing/peers/versions.js';
 
-/** Both servers need these: ticks so short that a test can wait for an expiry, and no deletions of their own. */
+/** Settings for both servers: ticks short enough to wait for session expiration, and no background deletions. */
 export const differentialProperties: Readonly<Record<string, string>> = {
   'zookeeper.extendedTypesEnabled': 'true',
   'zookeeper.enforceQuota': 'true',
@@ -24,10 +24,10 @@ export const differentialConfig: Readonly<Record<string, string>> = {
 };
 
 export interface Failure {
-  /** Of the sequence; its length for what was seen at its end. */
+  /** An index into the sequence. Equal to its length if the final comparison failed. */
   readonly stepIndex: number;
   readonly difference: Difference;
-  /** What was seen at the steps before, ours, for the transcript. */
+  /** Zoowalk's observations for the preceding steps, for the transcript. */
   readonly history: readonly (readonly Observation[])[];
 }
 
@@ -40,9 +40,9 @@ export interface ServerInfo {
 
 export class DifferentialRunner implements AsyncDisposable {
   readonly normalizationCounts: NormalizationCounts = new Map();
-  /** Steps that were compared. */
+  /** The number of steps compared. */
   steps = 0;
-  /** How the requests of each kind went. */
+  /** Success and failure counts per operation. */
   readonly replyCounts: ReplyCounts = new Map();
   private readonly comparator: ObservationComparator;
   private readonly apache: Side;
@@ -55,7 +55,7 @@ export class DifferentialRunner implements AsyncDisposable {
     this.comparator = new ObservationComparator(apache.version);
   }
 
-  /** @param name of the nodes that the sequences get: no other run on these servers may have it */
+  /** Sequences run under `/d1`, `/d2` and so on, so no other run may use those paths on these servers. */
   static async start(apache: ServerInfo, zoowalk: { readonly port: number }): Promise<DifferentialRunner> {
     const sides = await Promise.all([connectAdmin(apache), connectAdmin({ ...zoowalk, version: OUR_VERSION })]);
     return new DifferentialRunner(...sides);
@@ -65,7 +65,7 @@ export class DifferentialRunner implements AsyncDisposable {
     return this.comparator.explained;
   }
 
-  /** @returns null when both servers showed the same throughout */
+  /** @returns null if the two servers behaved identically */
   async run(sequence: readonly Step[]): Promise<Failure | null> {
     this.sequences++;
     const root = `/d${this.sequences}`;
@@ -99,7 +99,7 @@ export class DifferentialRunner implements AsyncDisposable {
   private countReplies(slot: Slot, observations: readonly Observation[]): void {
     for (const { kind, about, fields, slot: seenBy } of observations) {
       if (kind !== 'reply' || seenBy !== slot) continue;
-      const label = about.startsWith('opcode') ? 'other numbers and bytes' : about;
+      const label = about.startsWith('opcode') ? 'malformed requests' : about;
       const counts = this.replyCounts.get(label) ?? { succeeded: 0, failed: 0 };
       const isFailure = fields.err !== 0 || (Array.isArray(fields.body) && fields.body.some(isError));
       this.replyCounts.set(label, {

@@ -1,22 +1,22 @@
 /**
- * Makes sequences of steps from a seed. A few names and a few sessions, so that requests meet: nodes that are there and
- * that are not, versions that fit and that do not, watches that are told.
+ * Generates step sequences from a seed. Paths and sessions come from small pools so that requests interact: nodes exist
+ * or not, versions match or not, and watches fire.
  *
- * What is left out, because 3.8.0 or chance would decide it and not the server's rules:
- * - a top-level `check`, which 3.8.0 never answers (DV-03); createSession and deleteContainer sent by a client, which 3.8.0
- *   takes and reads from the wrong place (OP-20);
- * - createTTL with flags of another kind and a time to live below 0, which ends a 3.8.0 server; createContainer with the
- *   flags of an ephemeral node, which its change record is taken for until the transaction is applied (CM-5);
- * - a step of a multi or multiRead without a path: for the one 3.8.0 uses up a zxid and makes no transaction (FR-08), for
- *   the other it sends results behind the error (MU-8); flags in a multi that are none, or of another type (CM-8);
- * - the number of all nodes below the path "", in which Apache's servers count the root too (OP-27);
- * - watches without a path, which Apache's servers keep under the name null, and ours does not (WE-4);
- * - watches of different modes of one connection at one path, and the watcher types 4 and 5 (DV-05): a session uses the same mode
- *   for a path throughout a sequence;
- * - auth packets beside other requests: they take effect at once, not in their turn;
- * - setACL beside other requests: Apache's servers judge those by the old list until it is applied (AL-16);
- * - quotas beside requests that are under way: usage is read from the tree, which may or may not have them yet;
- * - the server's own deletions (containers, time to live): their moment is chance. They have tests of their own.
+ * These cases are excluded because a 3.8.0 quirk or timing would decide the outcome:
+ * - a top-level `check`, which 3.8.0 never answers (DV-03); createSession and deleteContainer from a client, which
+ *   3.8.0 accepts and parses at the wrong offset (OP-20);
+ * - createTTL with non-TTL flags and a negative TTL, which crashes a 3.8.0 server; createContainer with ephemeral
+ *   flags, whose change record counts as ephemeral until the transaction is applied (CM-5);
+ * - a multi or multiRead operation with a null path: for multi, 3.8.0 consumes a zxid without a transaction (FR-08),
+ *   and for multiRead it sends results after the error (MU-8); invalid or mismatched flags in a multi (CM-8);
+ * - getAllChildrenNumber for the path "", where Apache also counts the root (OP-27);
+ * - watches with a null path, which Apache registers under null and Zoowalk does not (WE-4);
+ * - different watch modes on one connection and path, and watcher types 4 and 5 (DV-05): a session uses one mode per
+ *   path for the whole sequence;
+ * - auth packets pipelined with other requests: they take effect immediately, out of order;
+ * - setACL pipelined with other requests: Apache checks those against the old ACL until it is applied (AL-16);
+ * - quotas with pipelined requests: usage is read from the tree, which may not reflect outstanding requests yet;
+ * - background deletion of container and TTL nodes, whose timing is nondeterministic. It has separate tests.
  */
 import { Buffer } from 'node:buffer';
 import type { ACL } from '#05-jute/records/data.js';
@@ -37,7 +37,7 @@ import { LONG_TIMEOUT_MS, type RequestSpec, requestSpec, type Slot, type Step } 
 export interface SequenceShape {
   readonly steps: number;
   readonly sessions: number;
-  /** How many steps wait until a session has expired: each takes some tenths of a second. */
+  /** The number of steps that wait for a session to expire. Each takes a few hundred milliseconds. */
   readonly expirations: number;
 }
 
@@ -51,7 +51,7 @@ type WeightedRequestFactories = readonly (readonly [weight: number, factory: (sl
 class SequenceGenerator {
   private readonly random: SeededRandom;
   private readonly shape: SequenceShape;
-  /** A sequence has either quotas or requests that are sent without waiting. */
+  /** A sequence uses either quotas or pipelined requests, never both. */
   private readonly hasQuotas: boolean;
   private readonly modesSeed: number;
   private readonly factories: WeightedRequestFactories;
@@ -86,7 +86,7 @@ class SequenceGenerator {
     const roll = this.random.integer(1000);
     if (roll < 30) return this.reconnectAndSetWatches(slot);
     if (roll < 45) return [singleRequestStep(slot, requestSpec('closeSession', null)), this.open(slot)];
-    // After some of these the connection is closed.
+    // Some of these requests make the server close the connection.
     if (roll < 60) return [singleRequestStep(slot, this.malformedRequest()), this.reconnect(slot)];
     if (roll < 80) return [singleRequestStep(slot, this.auth()), ...(this.coinFlip() ? [this.reconnect(slot)] : [])];
     if (roll < 100 && this.hasQuotas) return this.quotaNodes();
@@ -96,7 +96,7 @@ class SequenceGenerator {
 
   private open(slot: Slot): Step {
     const timeoutMs = this.random.withProbability(0.1) ? this.pick([0, -1, 1, 2 ** 31 - 1]) : LONG_TIMEOUT_MS;
-    // Too short a session would end by itself.
+    // A session with a short timeout would expire unprompted.
     return { kind: 'open', slot, timeoutMs: timeoutMs < LONG_TIMEOUT_MS ? LONG_TIMEOUT_MS : timeoutMs };
   }
 
@@ -106,7 +106,7 @@ class SequenceGenerator {
     return { kind: 'return', slot, timeoutMs: LONG_TIMEOUT_MS, password, claimedZxid };
   }
 
-  /** As a client does: it connects again, tells who it is, and asks for its watches. */
+  /** Reconnects the session and re-registers its watches, as a client does. */
   private reconnectAndSetWatches(slot: Slot): Step[] {
     const steps: Step[] = [];
     if (this.random.withProbability(0.5)) steps.push({ kind: 'drop', slot });
@@ -132,7 +132,7 @@ class SequenceGenerator {
       if (roll < weight) return factory(slot);
       roll -= weight;
     }
-    throw new Error('the weights do not add up');
+    throw new Error('no request factory matches the weighted roll');
   }
 
   private requestFactories(): WeightedRequestFactories {
@@ -173,7 +173,7 @@ class SequenceGenerator {
     return steps.filter(({ record }) => record.path !== null);
   }
 
-  /** Steps that build on each other, and mostly succeed. */
+  /** Generates operations that depend on each other and usually succeed. */
   private likelyMulti(): MultiStep[] {
     const parent = this.pick(['~', '~/a', '~/b']);
     const path = `${parent}/m`;
@@ -258,7 +258,7 @@ class SequenceGenerator {
     return requestSpec('removeWatches', { path, type });
   }
 
-  /** Numbers that nobody answers to, and bodies that end too early. */
+  /** Generates an unknown opcode or a truncated body. */
   private malformedRequest(): RequestSpec {
     if (this.random.withProbability(0.3)) {
       return { operation: null, opcode: this.pick([0, 10, 23, 99, 108, -1, -3, 2 ** 31 - 1]), body: Buffer.alloc(0) };
@@ -299,7 +299,7 @@ class SequenceGenerator {
     ];
   }
 
-  // ------------------------------------------------------------------------------------------ parts
+  // ------------------------------------------------------------------------------------------ fields
 
   private slot(): Slot {
     return this.random.integer(this.shape.sessions);
@@ -314,7 +314,7 @@ class SequenceGenerator {
     return this.path() ?? '';
   }
 
-  /** A list that shuts everybody out of `/` would end the run. */
+  /** Avoids `/`, because an ACL that locks everyone out of the root would end the run. */
   private aclTargetPath(): string | null {
     const path = this.path();
     return path?.startsWith('/') ? '/zookeeper/config' : path;
@@ -363,7 +363,7 @@ class SequenceGenerator {
     return this.random.withProbability(0.95) ? 1 + this.random.integer(3) : this.pick([0, -1, 6]);
   }
 
-  /** One for each session and path. */
+  /** The mode is fixed for each session and path. */
   private watchMode(slot: Slot, path: string | null): WatchMode {
     const roll = new SeededRandom(`${this.modesSeed}/${slot}/${path}`).integer(10);
     if (roll < 6) return 'standard';

@@ -1,6 +1,6 @@
 /**
- * Where the two servers differ and are meant to: each is a row of the facts. A difference that no entry here explains
- * fails the run. What could not be compared any more after such a difference is not asked for at all: see `generate.ts`.
+ * The intentional differences between Apache and Zoowalk, each tied to a documented fact. Any other difference fails
+ * the run. Requests that would leave the servers incomparable are never generated: see `generate.ts`.
  */
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
@@ -10,23 +10,23 @@ import { requestSpec, type Step } from '#testing/differential/step.js';
 export interface KnownDifference {
   readonly factId: string;
   readonly reason: string;
-  /** From this release on Apache's servers do as ours; null: none does. */
+  /** The first Apache release that behaves like Zoowalk, or null if none does. */
   readonly since: string | null;
   /**
-   * Whether to leave out something that was seen, on both sides alike.
-   * @param sessionObservations all of the step that the session saw
+   * Whether to drop an observation. Applied to both servers.
+   * @param sessionObservations everything that the session observed in this step
    */
   readonly shouldIgnore?: (observation: Observation, sessionObservations: readonly Observation[]) => boolean;
-  /** @returns Apache's observation as it would be without the difference; null when this is another one */
+  /** @returns Apache's observation with this difference removed, or null if it does not apply */
   readonly adjust?: (apache: Observation, zoowalk: Observation) => Observation | null;
-  /** What both servers are asked to do then, so that they are alike again. What comes of it is not compared. */
+  /** A step that resynchronizes the two servers afterward. Its results are not compared. */
   readonly resyncStep?: (step: Step) => Step;
 }
 
 export const knownDifferences: readonly KnownDifference[] = [
   {
     factId: 'DV-04',
-    reason: 'a create2 inside a multi is answered as a create, without a stat',
+    reason: 'a create2 inside a multi gets a create response, without a stat',
     since: '3.8.2',
     adjust: (apache, zoowalk) => {
       const [theirs, ours] = [multiResults(apache), multiResults(zoowalk)];
@@ -42,7 +42,7 @@ export const knownDifferences: readonly KnownDifference[] = [
   },
   {
     factId: 'WE-8',
-    reason: "events in answer to setWatches are told without a look at the node's ACL",
+    reason: 'events triggered by setWatches are sent without an ACL check',
     since: null,
     shouldIgnore: ({ kind, fields }, sessionObservations) =>
       kind === 'event' &&
@@ -50,7 +50,7 @@ export const knownDifferences: readonly KnownDifference[] = [
   },
   {
     factId: 'DV-02',
-    reason: 'exists tells of a node that the session may not read, and watches it',
+    reason: 'exists returns the stat of a node that the session cannot read, and sets the watch',
     since: '3.8.4/3.9.2',
     adjust: (apache, zoowalk) =>
       apache.about === 'exists' && apache.fields.err === 0 && zoowalk.fields.err === ErrorCode.NoAuth
@@ -60,7 +60,7 @@ export const knownDifferences: readonly KnownDifference[] = [
   },
   {
     factId: 'OP-17',
-    reason: "checkWatches finds other connections' watches at the path too, and fails for a path without a slash",
+    reason: "checkWatches also matches other connections' watches, and fails for a path without a slash",
     since: '3.9.0',
     adjust: (apache, zoowalk) =>
       apache.about === 'checkWatches' &&
@@ -71,7 +71,7 @@ export const knownDifferences: readonly KnownDifference[] = [
   },
 ];
 
-/** Takes away the data watches of all nodes that the step has asked for with a watch. */
+/** Removes the data watches that the step's `exists` requests set. */
 function removeWatchesStep(step: Step): Step {
   const requests = step.kind === 'requests' ? step.requests : [];
   const paths = requests.flatMap(({ operation, body }) => {

@@ -1,6 +1,6 @@
 /**
- * `npm run diff`: random sequences on Apache's server and on ours, until the time is over or something differs. What
- * differs is made as short as it gets, and printed.
+ * The `npm run diff` command, which runs random sequences against Apache ZooKeeper and Zoowalk. It shrinks and prints
+ * the first sequence on which they differ.
  */
 import { Command, InvalidArgumentError } from 'commander';
 import { startServer } from '#commands/server/start-server.node.js';
@@ -21,20 +21,25 @@ interface Options extends SequenceShape {
 }
 
 const program = new Command('npm run diff --')
-  .description("Sends the same random requests to Apache's server and to ours, and compares all that comes back.")
-  .option('--seed <number>', 'of the first sequence; each further one has the next', parseCount, Date.now() % 1_000_000)
-  .option('--sequences <number>', 'how many', parseCount, 100)
-  .option('--steps <number>', 'of each sequence', parseCount, 200)
-  .option('--sessions <number>', 'of each sequence', parseCount, 3)
-  .option('--expirations <number>', 'how many steps of each sequence wait for the end of a session', parseCount, 0)
+  .description('Sends the same random requests to Apache ZooKeeper and Zoowalk, and compares the responses.')
+  .option(
+    '--seed <number>',
+    'seed of the first sequence, incremented for each later one',
+    parseCount,
+    Date.now() % 1_000_000,
+  )
+  .option('--sequences <number>', 'number of sequences', parseCount, 100)
+  .option('--steps <number>', 'steps per sequence', parseCount, 200)
+  .option('--sessions <number>', 'sessions per sequence', parseCount, 3)
+  .option('--expirations <number>', 'session expirations per sequence', parseCount, 0)
   .action(async (options: Options) => {
     process.exitCode = await runAll(options);
   });
 await program.parseAsync();
 
-/** @throws {InvalidArgumentError} no whole number */
+/** @throws {InvalidArgumentError} if the string is not a non-negative integer */
 function parseCount(text: string): number {
-  if (!/^\d+$/.test(text)) throw new InvalidArgumentError('It has to be a whole number.');
+  if (!/^\d+$/.test(text)) throw new InvalidArgumentError('Expected a non-negative integer.');
   return Number(text);
 }
 
@@ -49,7 +54,7 @@ async function runAll({ seed, sequences, ...shape }: Options): Promise<number> {
     const failure = await runner.run(sequence);
     if (failure === null) continue;
     console.log(
-      `With seed ${seed + i} they differ at step ${failure.stepIndex + 1} of ${sequence.length}. Making it shorter …`,
+      `Seed ${seed + i}: the servers differ at step ${failure.stepIndex + 1} of ${sequence.length}. Shrinking …`,
     );
     console.log(await explainFailure(runner, sequence, failure));
     return 1;

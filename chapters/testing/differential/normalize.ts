@@ -1,9 +1,9 @@
 /**
- * Two servers that do the same still show different numbers: their clocks, their sessions, the order of a set. Each of
- * these is taken away by a rule with a name, and each rule keeps what can be compared: a session is still the second
- * one, a time still that of its transaction. What no rule knows is compared as it is.
+ * Normalizes the values that legitimately differ between two equivalent servers, such as timestamps, session IDs and
+ * set order. Each named rule preserves what is comparable: which session an ID denotes, or which transaction a
+ * timestamp belongs to. All other values are compared verbatim.
  *
- * One `Normalizer` per server and sequence: it learns which session is which, and when a transaction took place.
+ * Use one `Normalizer` per server and sequence, because it tracks session identities and transaction times.
  */
 import { Buffer } from 'node:buffer';
 import type { SessionId } from '#06-network-protocol/ids.js';
@@ -11,50 +11,49 @@ import { sessionPassword } from '#09-session-creation/session-handshake.js';
 import type { Fields, Observation, Value } from '#testing/differential/observation.js';
 import { type Step, slotName } from '#testing/differential/step.js';
 
-/** What each rule does, and why it must. */
+/** What each rule does and why it is needed. */
 export const normalizationRules = {
-  zxid: 'counted from the begin of the sequence: a server may have done something for itself before it',
+  zxid: 'relative to the start of the sequence: a server may have run its own transactions earlier',
   'event-zxid':
-    'as "of its transaction" when it is that: 3.8.0 sends -1 with every notification, since 3.9.0 it is the zxid (DV-01)',
-  'session-id': 'as the name of the session: a server makes ids of the time at which it was started (SE-01)',
-  password: 'as "of its session" when it is the one that follows from the session id (SE-06)',
-  time: 'as "of its transaction": clocks differ, but all nodes that a transaction touches have one time (ST-11)',
-  'order of children': 'sorted: they are a set, and the protocol promises no order (OP-09)',
-  'order of ephemerals': 'sorted: they are a set (OP-26, DT-09)',
+    'replaced by "of its transaction" if valid: 3.8.0 sends -1 in every notification, 3.9.0 and later the zxid (DV-01)',
+  'session-id': "replaced by the session's name: a server derives session IDs from its start time (SE-01)",
+  password: 'replaced by "of its session" if it is the password derived from the session ID (SE-06)',
+  time: 'replaced by "of its transaction": clocks differ, but each transaction has a single timestamp (ST-11)',
+  'order of children': 'sorted: children are a set, and the protocol guarantees no order (OP-09)',
+  'order of ephemerals': 'sorted: ephemerals are a set (OP-26, DT-09)',
   'order of identities':
-    'sorted, also where `auth` in a list stands for them: what a connection has proved is a set (AU-2, OP-30, SC-2)',
-  'order of ends':
-    'a session that ends takes its ephemerals along in the order of a set, so the events of that are sorted (PR-06, WM-3)',
+    "sorted, including those expanded from an `auth` ACL entry: a connection's identities are a set (AU-2, OP-30, SC-2)",
+  'order of close events': 'sorted: closing a session deletes its ephemerals in an unspecified order (PR-06, WM-3)',
 } as const;
 
 export type NormalizationRule = keyof typeof normalizationRules;
 export type NormalizationCounts = Map<NormalizationRule, number>;
 
-/** Apart from the second at which the runner looked at the clock, times lie within the run. */
+/** Timestamps must fall within the run, give or take this margin. */
 const CLOCK_SLACK_MS = 1000;
 
 export interface NormalizerOptions {
   readonly counts: NormalizationCounts;
   readonly baseZxid: bigint;
-  /** What is known of the server's transactions. One of these serves all sequences on it. */
+  /** The server's transaction timestamps, shared by all sequences on that server. */
   readonly times: TxnTimes;
   /** Whether notifications carry the zxid of their transaction (3.9.0). */
   readonly eventsHaveZxid: boolean;
 }
 
-/** When each transaction took place, as the server says. */
+/** Records the timestamp that the server reports for each transaction. */
 export class TxnTimes {
   private readonly byZxid = new Map<bigint, number>();
   private readonly startMs: number;
   private readonly nowMs: () => number;
 
-  /** @param nowMs the wall clock of the server's machine, ms */
+  /** @param nowMs the wall clock of the server's host */
   constructor(nowMs: () => number) {
     this.startMs = nowMs();
     this.nowMs = nowMs;
   }
 
-  /** Whether it says the same each time, and the run has lasted that long. */
+  /** Whether the timestamp matches earlier reports for this zxid and falls within the run. */
   isConsistent(zxid: bigint, timeMs: number): boolean {
     const recordedMs = this.byZxid.get(zxid) ?? timeMs;
     this.byZxid.set(zxid, recordedMs);
@@ -66,9 +65,9 @@ export class Normalizer {
   private readonly options: NormalizerOptions;
   private readonly sessionNames = new Map<bigint, string>();
   private lastZxid: bigint;
-  /** The transactions of the step at hand lie above this one. */
+  /** The current step's transactions have higher zxids than this. */
   private stepBaseZxid: bigint;
-  /** What a client missed while it was away is told without a zxid. */
+  /** Events that a client missed while disconnected are delivered without a zxid. */
   private mayLackZxid = false;
 
   constructor(options: NormalizerOptions) {
@@ -77,7 +76,7 @@ export class Normalizer {
     this.stepBaseZxid = options.baseZxid;
   }
 
-  /** @param observations all that was seen of the step, in its order for each session */
+  /** @param observations all observations of the step, in per-session order */
   normalizeStep(normalizeStep: Step | null, observations: readonly Observation[]): Observation[] {
     this.stepBaseZxid = this.lastZxid;
     this.mayLackZxid = isSetWatchesStep(normalizeStep);
@@ -109,7 +108,7 @@ export class Normalizer {
     };
   }
 
-  /** A, and A', A'' when the slot had others before. */
+  /** Names a slot's successive sessions A, A', A'' and so on. */
   private newName(slot: number): string {
     const earlier = [...this.sessionNames.values()].filter((name) => name.startsWith(slotName(slot))).length;
     return slotName(slot) + "'".repeat(earlier);
@@ -143,7 +142,7 @@ export class Normalizer {
     return normalized.sort(compareSerialized);
   }
 
-  /** An entry `auth` became one for each identity of the session: such neighbours are sorted, all others stay. */
+  /** Sorts each run of adjacent entries that an `auth` entry may have expanded to. Other entries keep their order. */
   private sortAuthEntries(entries: readonly Value[]): Value[] {
     const sorted: Value[] = [];
     let run: Value[] = [];
@@ -165,7 +164,7 @@ export class Normalizer {
   }
 
   private zxid(value: bigint): Value {
-    // what was there before any transaction, and what has none
+    // These values mean "initial state" or "no zxid".
     if (value <= 0n) return value;
     this.count('zxid');
     return `base ${value >= this.options.baseZxid ? '+' : ''}${value - this.options.baseZxid}`;
@@ -185,7 +184,7 @@ export class Normalizer {
 
   private time(value: Value | undefined, txn: Value | undefined): Value {
     if (value === undefined || typeof value === 'string' || typeof txn !== 'bigint') return value as Value;
-    // the nodes that every tree has were made by no transaction
+    // Built-in nodes were not created by a transaction.
     if (Number(value) === 0) return value as Value;
     this.count('time');
     return this.options.times.isConsistent(txn, Number(value)) ? 'of its transaction' : (value as Value);
@@ -195,7 +194,7 @@ export class Normalizer {
     const sorted: Observation[] = [];
     let events: Observation[] = [];
     const flush = (): void => {
-      if (events.length > 1) this.count('order of ends');
+      if (events.length > 1) this.count('order of close events');
       sorted.push(...events.sort((a, b) => compareSerialized(a.fields, b.fields)));
       events = [];
     };
@@ -234,7 +233,7 @@ function isSetWatchesStep(step: Step | null): boolean {
   return step.requests.some(({ operation }) => operation === 'setWatches' || operation === 'setWatches2');
 }
 
-/** The permissions of an entry that may have come from `auth`, of a getACL or of a tree image; null for others. */
+/** Returns the permissions of a getACL or tree image entry that may have been expanded from `auth`, otherwise null. */
 function authEntryPerms(entry: Value | undefined): Value {
   if (typeof entry === 'string') return entry.startsWith('digest:') ? (entry.split('=').at(-1) ?? null) : null;
   const { id, perms } = entry as Fields;

@@ -1,6 +1,6 @@
 /**
- * What a client sees of a server: one of these for each packet that comes, and for the end of a connection. Everything
- * that was in the packet is in here, so what two servers do alike is alike in every field.
+ * Observations: what a client sees of a server, one per received packet or connection close. An observation holds every
+ * field of its packet, so equal observations mean equal behavior.
  */
 import { Buffer } from 'node:buffer';
 import type { Slot } from '#testing/differential/step.js';
@@ -8,11 +8,11 @@ import type { Slot } from '#testing/differential/step.js';
 export interface Observation {
   readonly slot: Slot;
   /**
-   * `replaced` is about the connection that a session had before its present one; `guarded` names the nodes of a
-   * setWatches that not everybody may read.
+   * `replaced` refers to the session's previous connection. `guarded` lists the nodes in a setWatches request that are
+   * not world-readable.
    */
   readonly kind: 'connected' | 'reply' | 'event' | 'closed' | 'replaced' | 'expired' | 'guarded' | 'tree';
-  /** The operation that was asked for; empty when it has none. */
+  /** The requested operation, or empty if there is none. */
   readonly about: string;
   readonly fields: Fields;
 }
@@ -20,7 +20,7 @@ export interface Observation {
 export type Fields = { readonly [name: string]: Value };
 export type Value = null | boolean | number | bigint | string | readonly Value[] | Fields;
 
-/** Records, as plain values: bytes become text of their own kind. */
+/** Converts a record to plain values. Buffers become `0x…` strings. */
 export function toValue(value: unknown): Value {
   if (Buffer.isBuffer(value)) return `0x${value.toString('hex')}`;
   if (Array.isArray(value)) return value.map(toValue);
@@ -32,7 +32,7 @@ export function toFields(record: object): Fields {
   return Object.fromEntries(Object.entries(record).map(([name, value]) => [name, toValue(value)]));
 }
 
-/** Where two values differ first, as `fields.stat.version`; null when they don't. */
+/** Returns the path of the first differing field, such as `fields.stat.version`, or null if the values are equal. */
 export function firstDifference(a: Value | undefined, b: Value | undefined, fieldPath = ''): string | null {
   if (Object.is(a, b)) return null;
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return fieldPath;

@@ -1,4 +1,6 @@
-/** What a differential run has compared, and what it has not: every rule that was used, and how often. */
+/**
+ * Formats the summary of a differential run: what was compared, and how often each rule and known difference applied.
+ */
 
 import type { DifferentialRunner } from '#testing/differential/differential-runner.node.js';
 import { knownDifferences } from '#testing/differential/known-differences.js';
@@ -15,14 +17,14 @@ export function formatDifferentialReport({
   const formatRow = (count: number, name: string, reason: string): string =>
     `  ${String(count).padStart(8)}  ${name.padEnd(20)} ${reason}`;
   return [
-    `${steps} steps. Requests that succeeded and that failed:`,
+    `${steps} steps. Successful and failed requests:`,
     ...[...replyCounts]
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(
         ([about, { succeeded, failed }]) =>
           `  ${String(succeeded).padStart(8)}  ${String(failed).padStart(8)}  ${about}`,
       ),
-    'Normalised:',
+    'Normalized:',
     ...Object.entries(normalizationRules).map(([name, reason]) =>
       formatRow(normalizationCounts.get(name as never) ?? 0, name, reason),
     ),

@@ -1,18 +1,18 @@
-/** What the requests of a differential run are made of. */
+/** The paths, ACLs and credentials from which differential requests are generated. */
 import { generateDigest } from '#03-acl/auth-providers.js';
 import type { ACL } from '#05-jute/records/data.js';
 
-/** Made first of all, so that much of what is asked for is there. */
+/** Created first, so that many requests target existing nodes. */
 export const initialPaths: readonly string[] = ['~', '~/a', '~/b', '~/a/x', '~/ä'];
 
-/** The node of the sequence, and what may be below it. */
+/** The sequence's root node (`~`) and its likely descendants. */
 export const hotPaths: readonly string[] = [
   '~',
   ...['~/a', '~/a/x', '~/a/y', '~/a/x/1', '~/a/x/2', '~/b', '~/b/x', '~/b/x/1', '~/c', '~/c/x', '~/d', '~/ä/木'],
   ...['~/ä', '~/a/x0000000000', '~/a/0000000000', '~/a/0000000001', '~/b/x0000000001'],
 ];
 
-/** Paths that are wrong, or that are none of the sequence's. */
+/** Paths that are invalid or outside the sequence's usual set. */
 export const edgeCasePaths: readonly (string | null)[] = [
   ...[null, '', '/', 'a', '~/', '//', '~//x', '~/.', '~/..', '~/a/../b', '~/a/.', '~/...', '~/a b'],
   ...['~/\0', '~/a\u0001', '~/\u007f', '~/\u009f', '~/\ud800', '~/\uf8ff', '~/\ufff0', '~/\uffef', '~/a/x/y/z'],
@@ -27,7 +27,7 @@ const digestAclEntry = (user: string, perms: number): ACL => ({
 });
 const aclEntry = (scheme: string | null, id: string | null, perms: number): ACL => ({ perms, id: { scheme, id } });
 
-/** Lists besides the open one: such that somebody can do something, nobody can, and such that there can't be. */
+/** ACLs other than the open one: restrictive, unusable and invalid. */
 export const acls: readonly (ACL[] | null)[] = [
   [aclEntry('world', 'anyone', 1)],
   [aclEntry('world', 'anyone', 1 | 2), digestAclEntry('ann', 31)],
@@ -55,7 +55,7 @@ export const acls: readonly (ACL[] | null)[] = [
   null,
 ];
 
-/** What an auth packet may say. */
+/** Credentials for auth packets. */
 export const credentials: readonly { scheme: string | null; auth: string }[] = [
   { scheme: 'digest', auth: 'ann:password of ann' },
   { scheme: 'digest', auth: 'ann:password of ann' },

@@ -1,4 +1,7 @@
-/** The differential test tested: what is compared, that a fault is found, and that what is printed of it is short. */
+/**
+ * Tests of the differential tester itself: every field is compared, injected faults are detected, and transcripts are
+ * short.
+ */
 import { describe, expect, test } from 'vitest';
 import { startServer } from '#commands/server/start-server.node.js';
 import { openSession } from '#testing/clients/raw-session.node.js';
@@ -21,8 +24,8 @@ import { OUR_VERSION } from '#testing/peers/versions.js';
 const start = (config: Readonly<Record<string, string>> = {}) =>
   startServer({ quiet: true, config: { ...differentialConfig, ...differentialProperties, ...config } });
 
-describe('what is compared', () => {
-  test('every field of all that comes: each is changed once, and the change is found', async () => {
+describe('the comparison', () => {
+  test('detects a change to any single field of any observation', async () => {
     const steps = [...everyOperation, ...generateSequence('fields', { steps: 150, sessions: 3, expirations: 1 })];
     const { seen, baseZxid } = await record(steps);
     const names = new Set<string>();
@@ -31,7 +34,7 @@ describe('what is compared', () => {
       const isLeftOut = observations.some(({ kind }) => kind === 'guarded');
       for (const [i, observation] of observations.entries()) {
         for (const [name, changed] of changesOf(observation)) {
-          // what a known difference leaves out is not compared, and is counted as that
+          // Observations that a known difference ignores are counted but not compared.
           if (names.has(name) || (isLeftOut && observation.kind === 'event')) continue;
           names.add(name);
           const altered = seen.with(step, observations.with(i, changed));
@@ -43,7 +46,7 @@ describe('what is compared', () => {
     expect(names.size).toBeGreaterThan(150);
   });
 
-  test('that something comes, how often, and in which order', async () => {
+  test('detects missing, duplicated and reordered events', async () => {
     const steps = generateSequence('order', { steps: 150, sessions: 3, expirations: 0 });
     const { seen, baseZxid } = await record(steps);
     let events = 0;
@@ -62,7 +65,7 @@ describe('what is compared', () => {
     expect(events).toBeGreaterThan(10);
   });
 
-  test('two runs of the same server show the same, and every rule has had its work', async () => {
+  test('finds no difference between two Zoowalk servers, and applies every normalization rule', async () => {
     await using one = await start();
     await using two = await start();
     await using runner = await DifferentialRunner.start({ port: one.port, version: OUR_VERSION }, two);
@@ -76,27 +79,27 @@ describe('what is compared', () => {
     }
   });
 
-  test('a sequence is the same for the same seed', () => {
+  test('uses a sequence that is determined by the seed', () => {
     const shape = { steps: 100, sessions: 3, expirations: 2 };
     expect(generateSequence(7, shape)).toEqual(generateSequence(7, shape));
     expect(generateSequence(7, shape)).not.toEqual(generateSequence(8, shape));
   });
 
-  test('each known difference is a row of the facts', () => {
+  test('has a documented fact for each known difference', () => {
     const facts = readFacts();
     for (const { factId } of knownDifferences) expect(facts.has(factId), factId).toBe(true);
   });
 });
 
-describe('a server that does something else', () => {
+describe('a misbehaving server', () => {
   const faults = [
-    { what: 'lets everybody do everything', config: { skipACL: 'yes' }, expected: /NoAuth|-102/ },
-    { what: 'does not keep to quotas', config: { enforceQuota: 'false' }, expected: /QuotaExceeded|-125/ },
-    { what: 'has no time to live', config: { extendedTypesEnabled: 'false' }, expected: /createTTL/ },
-    { what: 'has shorter sessions', config: { maxSessionTimeout: '60000' }, expected: /time-out 60000/ },
+    { what: 'skips ACL checks', config: { skipACL: 'yes' }, expected: /NoAuth|-102/ },
+    { what: 'does not enforce quotas', config: { enforceQuota: 'false' }, expected: /QuotaExceeded|-125/ },
+    { what: 'does not support TTL nodes', config: { extendedTypesEnabled: 'false' }, expected: /createTTL/ },
+    { what: 'has a lower maximum session timeout', config: { maxSessionTimeout: '60000' }, expected: /timeout 60000/ },
   ];
   for (const { what, config, expected } of faults) {
-    test(`is found when it ${what}, and the transcript is short`, async () => {
+    test(`is detected when it ${what}, with a short transcript`, async () => {
       await using right = await start();
       await using wrong = await startServer({
         quiet: true,
@@ -109,16 +112,16 @@ describe('a server that does something else', () => {
         if (!failure) continue;
         const transcript = await explainFailure(runner, sequence, failure);
         expect(transcript).toMatch(expected);
-        expect(transcript).toContain('here they differ');
+        expect(transcript).toContain('the servers differ');
         expect(transcript.split('\n').length, transcript).toBeLessThan(30);
         return;
       }
-      expect.fail('it was not found');
+      expect.fail('the difference was not detected');
     });
   }
 });
 
-/** One of each, so that every kind of reply is there with its fields. */
+/** Covers the operations needed to observe every reply type and its fields. */
 const everyOperation: readonly Step[] = [
   { kind: 'open', slot: 0, timeoutMs: 600_000 },
   ...[
@@ -151,7 +154,7 @@ function OPEN() {
   return [{ perms: 31, id: { scheme: 'world', id: 'anyone' } }];
 }
 
-/** What our own server shows of a sequence. */
+/** Runs a sequence on a Zoowalk server and records the observations. */
 async function record(steps: readonly Step[]): Promise<{ seen: Observation[][]; baseZxid: bigint }> {
   await using server = await start();
   using admin = await openSession(server.port, { timeoutMs: 2_000_000 });
@@ -164,7 +167,7 @@ async function record(steps: readonly Step[]): Promise<{ seen: Observation[][]; 
   return { seen, baseZxid: player.baseZxid };
 }
 
-/** Whether two servers that have shown this would be found to differ. */
+/** Whether the comparator finds a difference between two recordings. */
 function differ(
   steps: readonly Step[],
   baseZxid: bigint,
@@ -180,12 +183,12 @@ function differ(
 }
 
 function normalizer(baseZxid: bigint): Normalizer {
-  // as if everything had taken place within a minute of now
+  // Treats the current time as the start of the run.
   const times = new TxnTimes(Date.now);
   return new Normalizer({ counts: new Map(), baseZxid, times, eventsHaveZxid: true });
 }
 
-/** Each field by its name, with the observation in which only that field is another. */
+/** Yields each field's name with a copy of the observation in which only that field is changed. */
 function* changesOf(observation: Observation): Iterable<[name: string, changed: Observation]> {
   const { kind, about, fields } = observation;
   if (kind === 'guarded') return;
@@ -203,7 +206,7 @@ function* changesIn(value: Value, at: string): Iterable<[name: string, changed: 
   } else if (typeof value === 'object' && value !== null) {
     const fields = value as Fields;
     for (const [name, field] of Object.entries(fields)) {
-      // in an image of the tree the names are paths
+      // In a tree image, the keys are paths.
       const shown = name.startsWith('/') ? 'path' : name;
       for (const [inner, changed] of changesIn(field, `${at}.${shown}`)) yield [inner, { ...fields, [name]: changed }];
     }
@@ -215,7 +218,7 @@ function* changesIn(value: Value, at: string): Iterable<[name: string, changed: 
 const HOUR_MS = 3_600_000;
 
 function changedLeaf(value: Value, at: string): Value {
-  // within the second that a run may take, a time is as good as another
+  // The normalizer accepts any timestamp within the run, so move it well outside.
   if (at.endsWith('time')) return typeof value === 'bigint' ? value + BigInt(HOUR_MS) : Number(value) + HOUR_MS;
   if (typeof value === 'bigint') return value + 1n;
   if (typeof value === 'number') return value + 1;

@@ -1,7 +1,7 @@
 /**
- * Plays a sequence on one server. After each step it waits until all that comes of it has come: the replies, and, since a
- * server sends in order, on every other connection what came before the reply to a ping. So whatever is seen belongs to
- * the step, and the order of events and replies is that of the server.
+ * Executes a step sequence on one server. After each step it waits for the replies, then pings the other connections as
+ * a barrier, since the server sends in order. Every observation therefore belongs to its step, and events and replies
+ * keep the server's order.
  */
 import { Buffer } from 'node:buffer';
 import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
@@ -27,10 +27,10 @@ import {
   type Step,
 } from '#testing/differential/step.js';
 
-/** A session that is about to expire waits so long at most, and a tick. The server must be given short ticks. */
+/** A session that should expire does so within this timeout plus one tick. The server needs a short tick. */
 const SHORT_TIMEOUT_MS = 200;
 const MARKER = '~/about to expire';
-/** Far more than a run has. */
+/** Far more transactions than any run has. */
 const FUTURE_ZXID_OFFSET = 1_000_000n;
 
 interface SessionState {
@@ -42,7 +42,7 @@ interface SessionState {
 }
 
 export class SequenceExecutor implements AsyncDisposable {
-  /** What the server had done before the sequence began. */
+  /** The server's last zxid before the sequence started. */
   readonly baseZxid: Zxid;
   private readonly port: number;
   private readonly root: string;
@@ -57,14 +57,14 @@ export class SequenceExecutor implements AsyncDisposable {
   }
 
   /**
-   * @param root the sequence's node, `/name`, which nobody has used before
-   * @param admin a session that may read everything; it writes nothing
+   * @param root the sequence's root node, `/name`, which must be unused
+   * @param admin a session that can read everything; it never writes
    */
   static async start(port: number, root: string, admin: RawSession): Promise<SequenceExecutor> {
     return new SequenceExecutor(port, root, admin, (await admin.call('ping', null)).zxid);
   }
 
-  /** @returns what every client sees of it; nothing when the step makes no sense, such as a request without a session */
+  /** @returns all clients' observations, or none if the step does not apply, such as a request without a session */
   async execute(step: Step): Promise<Observation[]> {
     const observations = await this.perform(step);
     if (isReadOnlyStep(step)) return observations;
@@ -73,7 +73,7 @@ export class SequenceExecutor implements AsyncDisposable {
     return [...observations, ...pingObservations.flat()];
   }
 
-  /** Ends every session, with what is seen of that, and reads what is left of the tree. */
+  /** Closes every session, recording the resulting observations and the tree before and after. */
   async finish(): Promise<Observation[]> {
     const observations = [await this.tree()];
     for (const [slot, session] of [...this.sessions]) {
@@ -107,7 +107,7 @@ export class SequenceExecutor implements AsyncDisposable {
 
   // -------------------------------------------------------------------------------------- sessions
 
-  /** A new session, or a new connection of the one that the slot has. */
+  /** Opens a new session, or a new connection for the slot's existing session. */
   private async connect(slot: Slot, options: SessionOptions): Promise<Observation[]> {
     const connection = await connectRaw(this.port);
     try {
@@ -141,7 +141,7 @@ export class SequenceExecutor implements AsyncDisposable {
     const { slot, timeoutMs } = step;
     const session = this.sessions.get(slot);
     if (!session) return [];
-    // Apache's server ends the old connection before it looks at the password (HS-6).
+    // Apache's server closes the old connection before it checks the password (HS-6).
     if (step.password === 'wrong') await this.drop(slot);
     const oldConnection = session.connection;
     const lastZxidSeen =
@@ -154,7 +154,7 @@ export class SequenceExecutor implements AsyncDisposable {
       observations.push({ slot, kind: 'replaced', about: '', fields: {} });
     }
     const last = observations.find(({ kind }) => kind === 'connected');
-    // it has expired meanwhile
+    // The session has expired in the meantime.
     if (last?.fields.timeOut === 0 && step.password === 'right') await this.discardSession(slot);
     return observations;
   }
@@ -172,7 +172,7 @@ export class SequenceExecutor implements AsyncDisposable {
     this.sessions.delete(slot);
   }
 
-  /** Leaves a node that goes with the session, comes back with a short time-out and goes, and waits until the node has gone. */
+  /** Creates an ephemeral marker, reconnects with a short timeout, disconnects, and waits for the marker's deletion. */
   private async expire(slot: Slot): Promise<Observation[]> {
     const session = this.sessions.get(slot);
     if (!session) return [];
@@ -194,7 +194,7 @@ export class SequenceExecutor implements AsyncDisposable {
 
   // -------------------------------------------------------------------------------------- requests
 
-  /** Sends all of them, then takes what comes until the last one is answered, or the server has had enough. */
+  /** Pipelines the requests, then reads until the last reply arrives or the server closes the connection. */
   private async exchange(slot: Slot, requests: readonly RequestSpec[]): Promise<Observation[]> {
     const session = this.sessions.get(slot);
     const connection = session?.connection;
@@ -205,7 +205,7 @@ export class SequenceExecutor implements AsyncDisposable {
       for (const { part, xid } of outstanding) {
         const received = await this.receive(slot, session, part, xid);
         observations.push(...received);
-        // The end comes soon, but not at once.
+        // The server closes the connection shortly after the reply.
         if (expectsClose(part, received)) await connection.receive();
       }
       if (requests.at(-1)?.opcode !== OpCode.closeSession) return observations;
@@ -218,7 +218,7 @@ export class SequenceExecutor implements AsyncDisposable {
     return [...observations, { slot, kind: 'closed', about: '', fields: {} }];
   }
 
-  /** Everything up to the reply to a request. */
+  /** Reads packets up to and including the reply to a request. */
   private async receive(slot: Slot, session: SessionState, part: RequestSpec, xid: number): Promise<Observation[]> {
     const observations: Observation[] = [];
     for (;;) {
@@ -235,7 +235,7 @@ export class SequenceExecutor implements AsyncDisposable {
     }
   }
 
-  /** @returns the number of the request */
+  /** @returns the request's xid */
   private send(session: SessionState, connection: RawConnection, part: RequestSpec): number {
     const { opcode } = part;
     const xid = opcode === OpCode.ping ? Xid.ping : opcode === OpCode.auth ? Xid.auth : ++session.lastXid;
@@ -243,7 +243,9 @@ export class SequenceExecutor implements AsyncDisposable {
     return xid;
   }
 
-  /** Which nodes of a setWatches have a list that lets not everybody read them, before the step or after it. */
+  /**
+   * Sends a step's requests. For setWatches, also records which nodes are not world-readable before or after the step.
+   */
   private async request({ slot, requests }: Extract<Step, { kind: 'requests' }>): Promise<Observation[]> {
     const setWatchesRequests = requests.filter(
       ({ operation }) => operation === 'setWatches' || operation === 'setWatches2',
@@ -271,7 +273,7 @@ export class SequenceExecutor implements AsyncDisposable {
   private async tree(): Promise<Observation> {
     const exists = (await this.admin.call('exists', { path: this.root, watch: false })).err === 0;
     const subtree = exists ? await readTree(this.admin, this.root) : {};
-    // Earlier sequences have left their quotas.
+    // Skip the quota nodes left by earlier sequences.
     const quotas = '/zookeeper/quota/';
     const isExcluded = (path: string): boolean =>
       path.startsWith(quotas) && !`${path}/`.startsWith(`${quotas.slice(0, -1)}${this.root}/`);
@@ -280,7 +282,7 @@ export class SequenceExecutor implements AsyncDisposable {
   }
 }
 
-/** Whoever asks for what there is not, or can't prove who it is, is told so and cut off. */
+/** The server closes the connection after replying to an unknown opcode or a failed authentication. */
 function expectsClose({ operation }: RequestSpec, received: readonly Observation[]): boolean {
   const err = received.at(-1)?.fields.err;
   return operation === null ? err === ErrorCode.Unimplemented : err === ErrorCode.AuthFailed;
@@ -297,12 +299,12 @@ function readReply(
   const record = operation === null ? null : operations[operation].reply;
   const body = header.err === 0 && record ? toValue(record.read(archive)) : null;
   const about = operation ?? `opcode ${opcode}`;
-  // to which request, not by which number: that of a request depends on what came before
+  // Record only whether the xid matches, because its value depends on earlier requests.
   const isMine = header.xid === xid;
   const fields = { isMine, zxid: header.zxid, err: header.err, body, rest: trailingBytesOf(frame, archive) };
   return { slot, kind: 'reply', about, fields };
 }
 
-/** Bytes behind the record: there should be none. */
+/** Returns the bytes after the record. There should be none. */
 const trailingBytesOf = (frame: Buffer, archive: BinaryInputArchive): string =>
   frame.subarray(archive.position).toString('hex');

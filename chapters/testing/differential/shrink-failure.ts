@@ -1,4 +1,4 @@
-/** Makes a sequence on which two servers differ as short as it gets. */
+/** Shrinks a sequence on which two servers differ. */
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { DifferentialRunner, Failure } from '#testing/differential/differential-runner.node.js';
 import { shrink } from '#testing/differential/shrink.js';
@@ -10,8 +10,8 @@ export interface MinimalFailure {
 }
 
 /**
- * @param runner whose servers still run; each try gets a new node and new sessions on them
- * @returns null when the same steps do not fail again: then something else decides, such as two threads of a server
+ * @param runner its servers must still be running; each attempt uses a new root node and new sessions
+ * @returns null if the failure does not reproduce, for example because it depends on a race between server threads
  */
 export async function shrinkFailure(
   runner: Pick<DifferentialRunner, 'run'>,
@@ -31,12 +31,12 @@ export async function shrinkFailure(
   return minimal;
 }
 
-/** Not just any difference: a part of the sequence may well show another one. */
+/** Identifies the difference, because a subsequence may fail for another reason. */
 function signature({ difference: { fieldPath, apache, zoowalk } }: Failure): string {
   return `${apache?.kind} ${apache?.about} ${zoowalk?.kind} ${zoowalk?.about} ${fieldPath.replace(/\/[^.]*/g, '/')}`;
 }
 
-/** Fewer requests at once, fewer steps of a multi. */
+/** Returns variants with one pipelined request or one multi operation removed. */
 function simplerSteps(step: Step): Step[] {
   if (step.kind !== 'requests') return [];
   const { requests } = step;

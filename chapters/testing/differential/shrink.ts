@@ -1,12 +1,12 @@
 /**
- * Makes a failing sequence short: leaves out parts of it, large ones first, and keeps what still fails. What is left is
- * a sequence of which no single part can be left out.
+ * Shrinks a failing sequence by removing chunks, largest first, as long as it still fails. The result is 1-minimal: no
+ * single item can be removed.
  */
 
 /**
- * @param items what fails, whole
- * @param stillFails asks whether a part of it fails too, in the same way
- * @param simpler items that may take an item's place, simplest first
+ * @param items the complete failing sequence
+ * @param stillFails whether a candidate fails in the same way
+ * @param simpler returns possible replacements for an item, simplest first
  */
 export async function shrink<T>(
   items: readonly T[],
@@ -28,7 +28,7 @@ async function removeChunks<T>(
 ): Promise<readonly T[]> {
   let smallest = items;
   for (let size = Math.ceil(items.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-    // from the end: what comes late seldom is the reason
+    // Work backward, because late items are rarely the cause.
     for (let end = smallest.length; end > 0; end -= size) {
       const candidate = [...smallest.slice(0, Math.max(0, end - size)), ...smallest.slice(end)];
       if (candidate.length < smallest.length && (await stillFails(candidate))) smallest = candidate;

@@ -1,9 +1,8 @@
 /**
- * What a differential run does, step by step, as plain values: the same steps go to both servers, a part of them can be
- * left out, and they can be printed.
+ * The steps of a differential run. They are plain values, so they can be sent to both servers, shrunk and printed.
  *
- * Each sequence has a node of its own under `/`, so that many can run on one server, one after the other. It is written
- * `~` wherever a path has it, and a zxid that is meant relative to what the session has seen is a `RelativeZxid`.
+ * Each sequence has its own root node under `/`, so many sequences can run on one server in turn. Paths write that root
+ * as `~`. A `RelativeZxid` is an offset from the last zxid that the session has seen.
  */
 import { Buffer } from 'node:buffer';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
@@ -11,47 +10,47 @@ import { RequestHeader } from '#05-jute/records/proto.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { type OperationName, operations, type RequestOf } from '#testing/clients/operations.js';
 
-/** Long enough to outlive a run that somebody has stopped for a while. */
+/** Long enough to survive a temporary suspension of the run. */
 export const LONG_TIMEOUT_MS = 600_000;
 
-/** One of the sessions of a sequence: 0 is A, 1 is B. */
+/** Identifies a session within a sequence: 0 is A, 1 is B. */
 export type Slot = number;
 
 export type Step =
-  /** A new session, when the slot has none. */
+  /** Opens a session if the slot has none. */
   | { readonly kind: 'open'; readonly slot: Slot; readonly timeoutMs: number }
-  /** A second connection of the session, whether or not the first one still stands. */
+  /** Reconnects the session, whether or not its previous connection is still open. */
   | {
       readonly kind: 'return';
       readonly slot: Slot;
       readonly timeoutMs: number;
       readonly password: 'right' | 'wrong';
-      /** What the client says that it has seen: more than there is, or what it has. */
+      /** Whether the client reports its real last zxid or one that is ahead of the server. */
       readonly claimedZxid: 'true' | 'too much';
     }
-  /** The connection ends; the session stays. */
+  /** Closes the connection but keeps the session. */
   | { readonly kind: 'drop'; readonly slot: Slot }
-  /** The session is left alone until the server has ended it. */
+  /** Leaves the session idle until it expires. */
   | { readonly kind: 'expire'; readonly slot: Slot }
-  /** One request, or several that are sent without waiting for a reply. */
+  /** Sends one request, or several pipelined requests. */
   | { readonly kind: 'requests'; readonly slot: Slot; readonly requests: readonly RequestSpec[] };
 
 export interface RequestSpec {
-  /** What the reply is read as; null: a number that stands for no operation, or a body that is none of it. */
+  /** Determines how the reply is decoded. Null for an unknown opcode or a malformed body. */
   readonly operation: OperationName | null;
   readonly opcode: number;
-  /** A record of the operation, with `~` and `RelativeZxid`; or bytes. */
+  /** The operation's record, which may contain `~` and `RelativeZxid`, or raw bytes. */
   readonly body: unknown;
 }
 
-/** So many transactions before the last one that the session has seen. */
+/** An offset back from the last zxid that the session has seen. */
 export interface RelativeZxid {
   readonly zxidBack: number;
 }
 
 export const isRelativeZxid = (value: object): value is RelativeZxid => 'zxidBack' in value;
 
-/** A request of a known operation. Its record may have `RelativeZxid` in place of a zxid. */
+/** Builds a request for a known operation. A `RelativeZxid` may stand in for a zxid. */
 export function requestSpec<N extends OperationName>(
   operation: N,
   body: { readonly [Field in keyof RequestOf<N>]: RequestOf<N>[Field] | RelativeZxid } | null,
@@ -59,7 +58,7 @@ export function requestSpec<N extends OperationName>(
   return { operation, opcode: operations[operation].code, body };
 }
 
-/** Puts the sequence's node and what the session has seen where a request only speaks of them. */
+/** Replaces `~` and `RelativeZxid` placeholders with concrete values. */
 export function resolveBody(body: unknown, root: string, lastZxidSeen: bigint): unknown {
   const resolve = (value: unknown): unknown => {
     if (typeof value === 'string') return value.replaceAll('~', root);
@@ -71,7 +70,7 @@ export function resolveBody(body: unknown, root: string, lastZxidSeen: bigint): 
   return resolve(body);
 }
 
-/** The frame of a request, without its length. */
+/** Encodes a request frame without its length prefix. */
 export function encodeRequest(spec: RequestSpec, xid: number, root: string, lastZxidSeen: bigint): Buffer {
   const { operation, opcode, body } = spec;
   const archive = new BinaryOutputArchive();
@@ -83,7 +82,7 @@ export function encodeRequest(spec: RequestSpec, xid: number, root: string, last
 
 export const slotName = (slot: Slot): string => String.fromCharCode('A'.charCodeAt(0) + slot);
 
-/** Opcodes whose requests can change something that other sessions hear of. */
+/** Opcodes that cannot trigger events in other sessions. */
 const readOpcodes: ReadonlySet<number> = new Set([
   OpCode.exists,
   OpCode.getData,
@@ -103,7 +102,7 @@ const readOpcodes: ReadonlySet<number> = new Set([
   OpCode.removeWatches,
 ]);
 
-/** Whether all that comes of a step comes to the session that it is about. */
+/** Whether only the step's own session can observe its effects. */
 export function isReadOnlyStep(step: Step): boolean {
   return step.kind === 'requests' && step.requests.every(({ opcode }) => readOpcodes.has(opcode));
 }

@@ -1,4 +1,4 @@
-/** A failing sequence as people read it: who asked what, what came of it, and where the two servers part. */
+/** Formats a failing sequence as a transcript of requests, responses and the point where the servers diverge. */
 import { Buffer } from 'node:buffer';
 import { requestSummary } from '#06-network-protocol/decoder/packet-summary.js';
 import { errorCodeName } from '#06-network-protocol/error-codes.js';
@@ -11,7 +11,7 @@ import type { Fields, Observation, Value } from '#testing/differential/observati
 import { shrinkFailure } from '#testing/differential/shrink-failure.js';
 import { isRelativeZxid, type RequestSpec, type Step, slotName } from '#testing/differential/step.js';
 
-/** The shortest sequence that fails in the same way; when none does again, the end of this one. */
+/** Formats the minimal failing sequence, or the tail of the original if the failure does not reproduce. */
 export async function explainFailure(
   runner: Pick<DifferentialRunner, 'run'>,
   sequence: readonly Step[],
@@ -20,7 +20,7 @@ export async function explainFailure(
   const minimal = await shrinkFailure(runner, sequence, failure);
   if (minimal) return formatFailure(minimal.sequence, minimal.failure);
   const last = formatFailure(sequence, failure).split('\n').slice(-FLAKY_TAIL_LINES);
-  return ['The same steps show no difference when they are taken again. The last of them:', ...last].join('\n');
+  return ['The difference did not reproduce. The last steps of the original run:', ...last].join('\n');
 }
 
 const FLAKY_TAIL_LINES = 30;
@@ -37,9 +37,9 @@ export function formatFailure(sequence: readonly Step[], failure: Failure): stri
     ]);
   if (stepIndex >= sequence.length) lines.push('     at the end, all sessions closed:');
   const { fieldPath, apache, zoowalk } = difference;
-  lines.push(`     here they differ${fieldPath === '' ? '' : ` in ${fieldPath}`}:`);
-  lines.push(`       Apache's  ${formatSide(apache, fieldPath)}`);
-  lines.push(`       ours      ${formatSide(zoowalk, fieldPath)}`);
+  lines.push(`     the servers differ${fieldPath === '' ? '' : ` in ${fieldPath}`}:`);
+  lines.push(`       Apache    ${formatSide(apache, fieldPath)}`);
+  lines.push(`       Zoowalk   ${formatSide(zoowalk, fieldPath)}`);
   return lines.join('\n');
 }
 
@@ -47,27 +47,26 @@ export function formatStep(step: Step): string {
   const sessionName = slotName(step.slot);
   switch (step.kind) {
     case 'open':
-      return `${sessionName} opens a session, time-out ${step.timeoutMs} ms`;
+      return `${sessionName} opens a session, timeout ${step.timeoutMs} ms`;
     case 'return':
-      return `${sessionName} connects again with the ${step.password} password${step.claimedZxid === 'true' ? '' : ', and has seen too much'}`;
+      return `${sessionName} reconnects with the ${step.password} password${step.claimedZxid === 'true' ? '' : ' and a future zxid'}`;
     case 'drop':
       return `${sessionName} loses its connection`;
     case 'expire':
-      return `${sessionName} is silent until its session expires`;
+      return `${sessionName} is idle until its session expires`;
     case 'requests':
       return `${sessionName} ${step.requests.map(formatRequest).join('  &  ')}`;
   }
 }
 
 function formatRequest({ operation, opcode, body }: RequestSpec): string {
-  if (operation === null)
-    return `${opCodeName(opcode)} (${opcode}) with the bytes 0x${(body as Buffer).toString('hex')}`;
+  if (operation === null) return `${opCodeName(opcode)} (${opcode}) with body 0x${(body as Buffer).toString('hex')}`;
   if (!Array.isArray(body)) return formatRecord(opcode, body as Fields | null);
   const steps = (body as MultiStep[]).map(({ type, record }) => formatRecord(type, record as unknown as Fields));
   return `${opCodeName(opcode)} [${steps.join('; ')}]`;
 }
 
-/** The usual summary, and what it leaves out and a difference may lie in. */
+/** Extends the standard request summary with omitted fields that could explain a difference. */
 function formatRecord(opcode: number, record: Fields | null): string {
   const parts = [requestSummary(opcode, record)];
   for (const name of EXTRA_FIELDS) {
@@ -90,7 +89,7 @@ function formatObservation({ slot, kind, about, fields }: Observation): string {
   const sessionName = slotName(slot);
   switch (kind) {
     case 'connected':
-      return `${sessionName} <- session ${formatValue(fields.sessionId)}, time-out ${formatValue(fields.timeOut)}`;
+      return `${sessionName} <- session ${formatValue(fields.sessionId)}, timeout ${formatValue(fields.timeOut)}`;
     case 'reply': {
       const body = fields.body === null || fields.body === undefined ? '' : ` ${formatValue(fields.body)}`;
       return `${sessionName} <- ${about} ${fields.err === 0 ? 'ok' : errorCodeName(Number(fields.err))}${body}`;
@@ -98,33 +97,33 @@ function formatObservation({ slot, kind, about, fields }: Observation): string {
     case 'event':
       return `${sessionName} <- event ${eventTypeName(Number(fields.type)) ?? formatValue(fields.type)} ${formatValue(fields.path)}`;
     case 'closed':
-      return `${sessionName} <- end of the connection`;
+      return `${sessionName} <- connection closed`;
     case 'replaced':
-      return `${sessionName} <- end of its old connection`;
+      return `${sessionName} <- previous connection closed`;
     case 'expired':
-      return `${sessionName}'s session has ended`;
+      return `${sessionName}'s session expired`;
     case 'guarded':
-      return `not everybody may read ${formatValue(fields.paths)}`;
+      return `not world-readable: ${formatValue(fields.paths)}`;
     case 'tree':
-      return 'the tree that is left';
+      return 'final tree';
   }
 }
 
 function formatSide(observation: Observation | null, at: string): string {
-  if (observation === null) return 'nothing more';
+  if (observation === null) return 'no observation';
   const path = at.split('.');
   let value: Value | undefined = observation as unknown as Value;
   for (const name of path) value = (value as Fields | undefined)?.[name];
-  const context = observation.kind === 'tree' ? `the tree that is left` : formatObservation(observation);
-  return at === '' ? context : `${formatValue(value)}   of: ${context}`;
+  const context = observation.kind === 'tree' ? 'final tree' : formatObservation(observation);
+  return at === '' ? context : `${formatValue(value)}   in: ${context}`;
 }
 
 function formatValue(value: unknown): string {
-  if (value === undefined) return '(not there)';
+  if (value === undefined) return '(missing)';
   return JSON.stringify(value, (_name, inner) => {
     if (typeof inner === 'bigint') return String(inner);
     if (typeof inner === 'object' && inner !== null && isRelativeZxid(inner))
-      return `${inner.zxidBack} before the last seen`;
+      return `${inner.zxidBack} before the last zxid seen`;
     if (inner?.type === 'Buffer') return `0x${Buffer.from(inner.data).toString('hex')}`;
     return inner;
   });

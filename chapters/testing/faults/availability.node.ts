@@ -22,7 +22,7 @@ const PROBE_TIMEOUT_MS = 10_000;
 
 /**
  * Waits until every server accepts a write and the leader counts all its followers as synchronized.
- * @throws {Violation} (as a rejection) that takes longer than the recovery limit
+ * @throws {Violation} (as a rejection) if this exceeds the recovery limit
  */
 export async function waitForRecovery(cluster: Cluster): Promise<Recovered> {
   let recovered: Recovered | undefined;
@@ -39,8 +39,8 @@ export async function waitForRecovery(cluster: Cluster): Promise<Recovered> {
 }
 
 /**
- * Waits until the other servers have a leader among them and accept writes.
- * @throws {Violation} (as a rejection) that takes longer than the recovery limit
+ * Waits until the other servers have elected a leader and accept writes.
+ * @throws {Violation} (as a rejection) if this exceeds the recovery limit
  */
 export function waitForMajorityWithout(cluster: Cluster, faulty: number): Promise<void> {
   const others = SERVER_IDS.filter((id) => id !== faulty);

@@ -1,4 +1,4 @@
-/** What a fault is given, and what it provides. */
+/** The interface of an injectable fault, and the context that it runs in. */
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Cluster } from '#testing/faults/availability.node.js';
 import type { Workload } from '#testing/faults/workload.node.js';
@@ -12,7 +12,7 @@ export interface FaultContext extends Cluster {
   readonly follower: number;
   /** Ends the fault and waits for recovery. The round calls it if the fault does not. */
   heal(): Promise<void>;
-  /** Reports that a check could not be judged. */
+  /** Reports that a check was inconclusive. */
   inconclusive(reason: string): void;
 }
 
@@ -21,7 +21,7 @@ export interface Fault {
   readonly summary: string;
   /**
    * Injects the fault, and returns when it has lasted long enough.
-   * @throws {Violation} (as a rejection) the ensemble did not react as it must
+   * @throws {Violation} (as a rejection) if the ensemble does not react as required
    */
   inject(context: FaultContext): Promise<void>;
 }

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { FaultProxy } from '#testing/faults/fault-proxy.node.js';
 import { eventually } from '#testing/processes/ensemble-under-test.node.js';
 
-/** A connection through a new proxy. */
+/** Opens a connection through a new proxy. */
 async function connected(): Promise<{ proxy: FaultProxy; client: Socket; peer: Socket }> {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');

@@ -1,4 +1,6 @@
-/** Three server processes with a network and disks that can fail, and a watch on their memory and their exits. */
+/**
+ * An ensemble of three server processes with injectable network and disk faults, monitored for crashes and memory use.
+ */
 import { cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
@@ -41,12 +43,12 @@ export class FaultyEnsemble implements AsyncDisposable {
     return new FaultyEnsemble(servers, await ProxiedNetwork.install(servers), program);
   }
 
-  /** Starts every server that is not running, on the data that it had. */
+  /** Starts every server that is not running, on its existing data directory. */
   async startMissing(): Promise<void> {
     await Promise.all(SERVER_IDS.filter((id) => !this.running.has(id)).map((id) => this.start(id)));
   }
 
-  /** Sends SIGKILL to all of them at once. */
+  /** Sends SIGKILL to the given servers simultaneously. */
   async kill(...ids: readonly number[]): Promise<void> {
     for (const id of ids) this.running.delete(id);
     await Promise.all(ids.map((id) => this.servers.kill(id)));

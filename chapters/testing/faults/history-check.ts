@@ -28,7 +28,7 @@ export interface HistoryCounts {
   readonly leaderChanges: number;
 }
 
-/** @returns the first guarantee that the run violated; null when it kept all of them */
+/** @returns the first invariant that the run violated, or null */
 export function checkHistory(entries: readonly TranscriptEntry[], records: readonly LogRecord[]): Violation | null {
   const { violation, history } = replay(records);
   if (violation) return violation;
@@ -40,7 +40,7 @@ export function checkHistory(entries: readonly TranscriptEntry[], records: reado
   }
 }
 
-/** Counts what a history contains that `checkHistory` has accepted. */
+/** Computes statistics for a history that `checkHistory` has accepted. */
 export function countHistory(entries: readonly TranscriptEntry[], records: readonly LogRecord[]): HistoryCounts {
   const exchanges = extractExchanges(entries);
   const acknowledgedWrites = exchanges.filter(({ isWrite }) => isWrite).length;

@@ -41,7 +41,7 @@ export class LogCollector {
     }
   }
 
-  /** @throws {TxnLogError | DiskError} (as a rejection) a log is corrupt or unreadable */
+  /** @throws {TxnLogError | DiskError} (as a rejection) if a log is corrupt or unreadable */
   async collectAfterStop(committed: Zxid): Promise<void> {
     for (const server of this.servers.members.keys()) await this.collectFrom(server, committed);
   }

@@ -32,7 +32,7 @@ export interface FaultResult {
   readonly name: FaultName;
   readonly heldMs: number;
   readonly recoveryMs: number;
-  /** Why one of its checks could not be judged. */
+  /** Why one of the fault's checks was inconclusive, or null. */
   readonly inconclusive: string | null;
 }
 
@@ -51,7 +51,7 @@ export interface RoundProgress {
   faultSurvived(result: FaultResult): void;
 }
 
-/** Longer than the waits within one fault together, so that those report first: they know what is wrong. */
+/** Longer than all waits within one fault combined, so that their more specific errors are reported first. */
 const FAULT_LIMIT_MS = 5 * RECOVERY_LIMIT_MS;
 
 export async function runRound(plan: RoundPlan, progress: RoundProgress): Promise<RoundResult> {

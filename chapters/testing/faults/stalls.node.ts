@@ -119,7 +119,7 @@ async function holdLock({ clients }: FaultContext, id: number): Promise<ZooKeepe
   return client;
 }
 
-/** Only the leader knows for sure, and it rejects the writes of an expired session. */
+/** Tests the session with a write, because only the leader knows for certain whether it has expired. */
 async function isSessionAlive(client: ZooKeeper): Promise<boolean> {
   for (;;) {
     try {

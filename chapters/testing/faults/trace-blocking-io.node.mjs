@@ -1,5 +1,5 @@
 /**
- * Makes a server report each synchronous call to `node:fs`, as a line among those of its log:
+ * Makes a server log each synchronous `node:fs` call:
  *
  *     node --import ./trace-blocking-io.node.mjs dist/zoowalk.js server …
  *     BLOCKING renameSync /data/version-2/acceptedEpoch.unfinished

@@ -1,4 +1,4 @@
-/** How a check of the fault test fails, and how it waits for a condition. */
+/** The error type for failed fault-test checks, and helpers that wait with a deadline. */
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const POLL_MS = 50;

@@ -1,7 +1,4 @@
-/**
- * The client, before a server that says anything. Whatever comes, each of its promises must settle, and nothing may be
- * thrown past them.
- */
+/** Fuzzes the client with arbitrary server responses. Every promise must settle, and no exception may escape. */
 import { Buffer } from 'node:buffer';
 import type { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import {
@@ -73,7 +70,7 @@ export class ClientTarget implements FuzzTarget {
     await feed(frames.slice(1));
     connection?.closeFromRemote();
     await world.settle();
-    // Nobody is there any more: the session ends, and with it all that waits.
+    // With the server gone, the session expires and all pending requests are rejected.
     for (let i = 0; i < 8; i++) {
       world.clock.advance(5000);
       world.opened.at(-1)?.closeFromRemote();
@@ -82,14 +79,14 @@ export class ClientTarget implements FuzzTarget {
     if (settled.length !== expectedCount)
       throw new Error(`${expectedCount - settled.length} of ${expectedCount} promises have not settled`);
     const error = world.lines.find(({ level }) => level === 'error');
-    if (error) throw new Error(`it logged an error: ${error.text}`);
-    return client ? `connected, ${settled.filter((text) => !text.includes(':')).length} answers` : 'not connected';
+    if (error) throw new Error(`the client logged an error: ${error.text}`);
+    return client ? `connected, ${settled.filter((text) => !text.includes(':')).length} replies` : 'not connected';
   }
 }
 
 const noop = (): void => {};
 
-/** In the order of the replies in the seeds. */
+/** Sends requests in the order of the replies in the seed inputs. */
 function sendAllRequests(client: ZooKeeper): Promise<unknown>[] {
   return [
     client.create('/a', 'data'),

@@ -1,7 +1,4 @@
-/**
- * Which parts of the code a run has been in: V8 tells, block by block. An input that gets somewhere new is worth keeping,
- * and worth changing further.
- */
+/** Collects V8 block coverage. The fuzzer keeps and further mutates inputs that reach new blocks. */
 import { Session } from 'node:inspector';
 
 interface Coverage {
@@ -18,7 +15,7 @@ export class CodeCoverage implements Disposable {
   private readonly session = new Session();
   private readonly isIncluded: (url: string) => boolean;
 
-  /** @param isIncluded says which files count */
+  /** @param isIncluded selects the files to measure */
   constructor(isIncluded: (url: string) => boolean) {
     this.isIncluded = isIncluded;
     this.session.connect();
@@ -27,10 +24,10 @@ export class CodeCoverage implements Disposable {
     this.collect();
   }
 
-  /** The blocks that the program was in since this was last called. */
+  /** Returns the blocks executed since the previous call. */
   collect(): Set<string> {
     const blocks = new Set<string>();
-    // Within one thread the answer comes before `post` returns.
+    // On the same thread, the callback runs before `post` returns.
     this.session.post('Profiler.takePreciseCoverage', (error: Error | null, coverage: object) => {
       if (error) throw error;
       for (const { scriptId, url, functions } of (coverage as Coverage).result) {

@@ -1,4 +1,4 @@
-/** The decoder of captured packets: bytes of both directions, of a program that nobody has vetted. It never throws. */
+/** Fuzzes the packet decoder with untrusted bytes in both directions. The decoder must never throw. */
 import { PacketDecoder } from '#06-network-protocol/packet-decoder.js';
 import { ClientTarget } from '#testing/fuzz/client-target.js';
 import type { FuzzInput, FuzzTarget } from '#testing/fuzz/fuzz-target.js';
@@ -10,7 +10,7 @@ export class DecoderTarget implements FuzzTarget {
   readonly isFramed = true;
   readonly seeds = decoderSeeds();
 
-  /** Even frames are the client's, odd ones the server's. */
+  /** Even frames come from the client and odd frames from the server. */
   async run({ frames, chunkSeed }: FuzzInput): Promise<string> {
     const decoder = new PacketDecoder();
     const clientChunks = chunksOf({ frames: frames.filter((_frame, i) => i % 2 === 0), chunkSeed });
@@ -20,7 +20,7 @@ export class DecoderTarget implements FuzzTarget {
       ...serverChunks.flatMap((chunk) => decoder.feedServerBytes(chunk)),
     ];
     for (const { summary, sizeBytes } of packets) {
-      if (summary.length === 0 || sizeBytes < 0) throw new Error('a packet says nothing');
+      if (summary.length === 0 || sizeBytes < 0) throw new Error('a packet has an empty summary or a negative size');
     }
     return packets.at(-1)?.kind ?? 'nothing';
   }

@@ -1,7 +1,6 @@
 /**
- * A World for fuzzing: no real time, no sockets, nothing that has to be waited for. Bytes are handed to a connection
- * directly, and `settle` lets everything happen that comes of them. A few microseconds for each, where the simulation
- * takes a few hundred.
+ * A minimal `World` for fuzzing, with no real time, sockets or waiting. Bytes are fed directly to a connection, and
+ * `settle` runs the resulting work. That takes a few microseconds, where the simulator takes a few hundred.
  */
 
 import { Buffer } from 'node:buffer';
@@ -32,10 +31,10 @@ export class DirectWorld implements World {
   readonly disk: Disk = new MemoryDisk();
   readonly network: Network;
   readonly log: Log;
-  /** Since they were last taken away. */
+  /** The lines logged since the caller last cleared this array. */
   readonly lines: LogLine[] = [];
   private accept: ((connection: Connection) => void) | null = null;
-  /** Connections that a program has opened, which a test answers. */
+  /** Outbound connections, which the test responds to. */
   readonly opened: DirectConnection[] = [];
 
   constructor() {
@@ -57,14 +56,14 @@ export class DirectWorld implements World {
     };
   }
 
-  /** A client connects to whoever listens. */
+  /** Connects a client to the listener. */
   connect(port: number): DirectConnection {
     const connection = new DirectConnection(this.clock, { host: '10.0.0.1', port });
     this.accept?.(connection);
     return connection;
   }
 
-  /** Runs what is to be done at the end of turns, until nothing is. */
+  /** Runs end-of-turn callbacks until none remain. */
   async settle(): Promise<void> {
     for (let idle = 0; idle < 3; idle++) {
       await null;
@@ -96,7 +95,7 @@ class DirectClock implements Clock {
     this.endOfTurnCallbacks.push(run);
   }
 
-  /** @returns false when there was nothing to do */
+  /** @returns false if no callbacks were queued */
   runTurn(): boolean {
     const { endOfTurnCallbacks } = this;
     if (endOfTurnCallbacks.length === 0) return false;
@@ -105,7 +104,7 @@ class DirectClock implements Clock {
     return true;
   }
 
-  /** Lets time pass, with what is due meanwhile. */
+  /** Advances the time and runs the timers that become due. */
   advance(byMs: number): void {
     const untilMs = this.nowMs + byMs;
     for (;;) {
@@ -123,7 +122,7 @@ export class DirectConnection implements Connection {
   readonly local: Address = { host: '10.0.0.2', port: 2181 };
   readonly remote: Address;
   readonly unsentBytes = 0;
-  /** `ended` after all that was written, `destroyed` without it. */
+  /** `ended` is a graceful close after all writes. `destroyed` is an abrupt close. */
   state: 'open' | 'ended' | 'destroyed' = 'open';
   isPaused = false;
   private readonly clock: DirectClock;
@@ -162,24 +161,23 @@ export class DirectConnection implements Connection {
     this.close('destroyed');
   }
 
-  // ------------------------------------------------------------------------------- for the other side
+  // ------------------------------------------------------------------------------- remote side
 
   simulateOpen(): void {
     this.handler.opened?.();
   }
 
-  /** Bytes arrive; while reading is paused they wait. */
+  /** Delivers bytes, or queues them while reading is paused. */
   feed(bytes: Buffer): void {
     if (this.isPaused) this.pendingChunks.push(bytes);
     else if (this.state === 'open') this.handler.data(bytes);
   }
 
-  /** The other side closes. */
   closeFromRemote(): void {
     this.close('destroyed');
   }
 
-  /** All that was written since this was last called. */
+  /** Returns the bytes written since the previous call. */
   drainWritten(): Buffer {
     const bytes = Buffer.concat(this.written);
     this.written = [];
@@ -199,7 +197,7 @@ export class DirectConnection implements Connection {
   }
 }
 
-/** Keeps names and sizes, and what is read again; nothing is ever lost. */
+/** An in-memory disk that never loses data. */
 class MemoryDisk extends InstantDisk implements Disk {
   private readonly files = new Map<string, { bytes: Buffer; sizeBytes: number }>();
   private readonly directories = new Set(['/', '']);
@@ -220,7 +218,7 @@ class MemoryDisk extends InstantDisk implements Disk {
   open(path: string, mode: 'read' | 'write' | 'create'): DiskFile {
     if (mode === 'create') this.files.set(path, { bytes: Buffer.alloc(0), sizeBytes: 0 });
     const content = this.files.get(path);
-    if (!content) throw new Error(`there is no ${path}`);
+    if (!content) throw new Error(`${path} does not exist`);
     return createMemoryFile(path, content);
   }
 
@@ -240,7 +238,7 @@ class MemoryDisk extends InstantDisk implements Disk {
   }
 
   async gzip(): Promise<never> {
-    throw new Error('nobody packs anything here');
+    throw new Error('MemoryDisk does not support gzip');
   }
 }
 

@@ -1,6 +1,6 @@
 /**
- * The readers of the files on a disk. Each entry of a log gets the checksum of what was made of it, and a snapshot its
- * seals, so that it is not they that find a change, but whoever reads the records.
+ * Fuzz targets for the log and snapshot readers. Checksums and seals are recomputed after mutation, so that corrupt
+ * input reaches the record parsers.
  */
 import { Buffer } from 'node:buffer';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
@@ -19,7 +19,7 @@ export class LogTarget implements FuzzTarget {
   readonly isFramed = true;
   readonly seeds: readonly FuzzInput[];
 
-  /** @param log a file that Apache's server has written */
+  /** @param log a transaction log written by Apache ZooKeeper */
   constructor(log: Buffer) {
     const entries = [...readTxnLog(bufferSource('seed', log))].map(({ startBytes, endBytes }): Frame => {
       return { body: log.subarray(startBytes + CHECKSUM_AND_LENGTH_BYTES, endBytes - 1), length: null };
@@ -27,7 +27,7 @@ export class LogTarget implements FuzzTarget {
     this.seeds = entries.map((_entry, i) => ({ frames: entries.slice(i, i + 6), chunkSeed: 0 }));
   }
 
-  /** A frame is the body of an entry. */
+  /** Each frame is the body of a log entry. */
   async run({ frames, chunkSeed }: FuzzInput): Promise<string> {
     const archive = new BinaryOutputArchive();
     archive.writeRaw(txnLogHeader());
@@ -45,13 +45,13 @@ export class LogTarget implements FuzzTarget {
       ];
       return `${entries.length === frames.length ? 'all' : 'some'} entries read`;
     } catch (error) {
-      if (error instanceof TxnLogError) return `refused: ${error.reason}`;
+      if (error instanceof TxnLogError) return `rejected: ${error.reason}`;
       throw error;
     }
   }
 }
 
-/** A large window takes longer to make than the input to read. */
+/** Allocating a large window would take longer than reading the input. */
 const SMALL_WINDOW = { windowBytes: 4096 };
 
 const CHECKSUM_AND_LENGTH_BYTES = 12;
@@ -61,7 +61,7 @@ export class SnapshotTarget implements FuzzTarget {
   readonly isFramed = false;
   readonly seeds: readonly FuzzInput[];
 
-  /** @param snapshot a file that Apache's server has written, with a digest */
+  /** @param snapshot a snapshot with a digest, written by Apache ZooKeeper */
   constructor(snapshot: Buffer) {
     const sealed = snapshot.subarray(0, snapshot.length - SEAL_AND_DIGEST_BYTES);
     const contents = sealed.subarray(0, sealed.length - SEAL_BYTES);
@@ -77,7 +77,7 @@ export class SnapshotTarget implements FuzzTarget {
     ];
   }
 
-  /** A frame is what stands before a seal. */
+  /** Each frame is a section that is followed by a seal. */
   async run({ frames }: FuzzInput): Promise<string> {
     const archive = new BinaryOutputArchive();
     for (const { body } of frames) {
@@ -91,7 +91,7 @@ export class SnapshotTarget implements FuzzTarget {
       readSnapshot(bufferSource('snapshot.1', archive.bytes()), visitor, SMALL_WINDOW);
       return 'read';
     } catch (error) {
-      if (error instanceof SnapshotError) return `refused: ${error.reason}`;
+      if (error instanceof SnapshotError) return `rejected: ${error.reason}`;
       throw error;
     }
   }
@@ -100,7 +100,7 @@ export class SnapshotTarget implements FuzzTarget {
 const SEAL_BYTES = 13;
 const SEAL_AND_DIGEST_BYTES = 20 + SEAL_BYTES;
 
-/** What is read of a packed file; no reader wants more before it has looked at it. */
+/** Caps the decompressed output. No reader requests more than this before validating it. */
 const MAX_DECOMPRESSED_BYTES = 0x10_0000;
 
 export class CompressedSnapshotTarget implements FuzzTarget {
@@ -108,12 +108,12 @@ export class CompressedSnapshotTarget implements FuzzTarget {
   readonly isFramed = false;
   readonly seeds: readonly FuzzInput[];
 
-  /** @param files snapshots that Apache's server has packed, with gzip and with Snappy */
+  /** @param files snapshots that Apache ZooKeeper compressed with gzip and Snappy */
   constructor(files: { readonly gz: Buffer; readonly snappy: Buffer }) {
     this.seeds = [files.snappy, files.gz].map((body, chunkSeed) => ({ frames: [{ body, length: null }], chunkSeed }));
   }
 
-  /** The frames are the file, and `chunkSeed` says what has packed it. */
+  /** The frames form the file, and `chunkSeed` selects the codec. */
   async run({ frames, chunkSeed }: FuzzInput): Promise<string> {
     const compression = chunkSeed % 2 === 0 ? 'snappy' : 'gz';
     const file = bufferSource('snapshot.1', Buffer.concat(frames.map(({ body }) => body)));
@@ -122,9 +122,9 @@ export class CompressedSnapshotTarget implements FuzzTarget {
     let position = 0;
     for (let read = -1; read !== 0 && position < MAX_DECOMPRESSED_BYTES; position += read)
       read = source.read(chunk, position);
-    return `${compression}: ${position === 0 ? 'nothing' : position < SEED_DECOMPRESSED_BYTES ? 'a part' : 'all, or more'}`;
+    return `${compression}: ${position === 0 ? 'no output' : position < SEED_DECOMPRESSED_BYTES ? 'partial output' : 'full output or more'}`;
   }
 }
 
-/** What is in the seeds. */
+/** The uncompressed size of the seed inputs. */
 const SEED_DECOMPRESSED_BYTES = 2012;

@@ -1,7 +1,7 @@
 import type { Buffer } from 'node:buffer';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 
-/** The bytes that a writer writes. */
+/** Returns the bytes that `write` serializes. */
 export function encodeRecord(write: (archive: BinaryOutputArchive) => void): Buffer {
   const archive = new BinaryOutputArchive();
   write(archive);

@@ -1,9 +1,9 @@
-/** Targets that do not bear what they are given, each in its own way: to see that this is noticed. */
+/** Deliberately faulty fuzz targets, used to verify that the fuzzer detects each kind of failure. */
 import { Buffer } from 'node:buffer';
 import { fuzzInThread } from '#testing/fuzz/fuzz-in-thread.node.js';
 import type { FuzzTarget } from '#testing/fuzz/fuzz-target.js';
 
-/** The first byte has to be changed to get there. */
+/** A target fails only if this first byte is mutated. */
 const SEED_BYTE = 0x40;
 
 const faultyTarget = (name: string, misbehave: () => Promise<void>): FuzzTarget => ({
@@ -12,16 +12,16 @@ const faultyTarget = (name: string, misbehave: () => Promise<void>): FuzzTarget 
   seeds: [{ frames: [{ body: Buffer.of(SEED_BYTE, 1, 2, 3), length: 'none' }], chunkSeed: 0 }],
   async run({ frames }) {
     if (frames[0]?.body[0] !== SEED_BYTE) await misbehave();
-    return 'borne';
+    return 'ok';
   },
 });
 
 const throws = async (): Promise<void> => {
-  throw new RangeError('not borne');
+  throw new RangeError('injected failure');
 };
 const hangs = async (): Promise<void> => {
   for (;;) {
-    /* for ever */
+    /* Spin forever. */
   }
 };
 const floods = async (): Promise<void> => {
@@ -30,7 +30,7 @@ const floods = async (): Promise<void> => {
 };
 const leaks = async (): Promise<void> => {
   setImmediate(() => {
-    throw new RangeError('thrown past the promise');
+    throw new RangeError('uncaught outside the promise');
   });
   await new Promise(() => {});
 };

@@ -1,4 +1,4 @@
-/** The thread's side of `runGuarded`: fuzzes one target, or plays one input, and says how it went. */
+/** The worker side of `runWithWatchdog`: fuzzes one target or replays one input, and posts the result. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { fuzz } from '#testing/fuzz/fuzz.node.js';
 import type { FuzzInput, FuzzTarget } from '#testing/fuzz/fuzz-target.js';
@@ -7,7 +7,7 @@ import { SharedProgress, type ThreadData, type WatchdogResult } from '#testing/f
 
 type Targets = Readonly<Record<string, () => FuzzTarget | Promise<FuzzTarget>>>;
 
-/** @param targets by their names */
+/** @param targets target factories by name */
 export function fuzzInThread(targets: Targets): void {
   void run(targets, workerData as ThreadData).then((result) => parentPort?.postMessage(result));
 }
@@ -18,7 +18,7 @@ async function run(
 ): Promise<WatchdogResult> {
   const progress = new SharedProgress(shared);
   const target = await targets[name]?.();
-  if (!target) return { kind: 'failure', message: `there is no target ${name}` };
+  if (!target) return { kind: 'failure', message: `unknown target ${name}` };
   try {
     if (input !== null) {
       progress.startInput(input);

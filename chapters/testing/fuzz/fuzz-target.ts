@@ -1,31 +1,29 @@
-/** What is fuzzed: something that reads bytes of a stranger, and a way to tell whether it bore them. */
+/** The interface of a fuzz target, which parses untrusted bytes, and the format of its inputs. */
 import type { Buffer } from 'node:buffer';
 
-/**
- * Bytes for one run. A stream of frames is kept frame by frame, so that a change inside one leaves the others readable.
- */
+/** The input for one run. It is stored as frames, so that mutating one frame leaves the others parseable. */
 export interface FuzzInput {
   readonly frames: readonly Frame[];
-  /** Where the stream is cut into chunks: 0 is nowhere, each other number is one way to do it. */
+  /** Determines how the stream is split into chunks. 0 means a single chunk. */
   readonly chunkSeed: number;
 }
 
 export interface Frame {
   readonly body: Buffer;
-  /** What its length is said to be; null is the truth, and `none` is no length at all. */
+  /** The length prefix to send: null for the correct length, `none` for no prefix. */
   readonly length: number | null | 'none';
 }
 
 export interface FuzzTarget {
   readonly name: string;
-  /** Whether its bytes are frames with a length. */
+  /** Whether the input consists of length-prefixed frames. */
   readonly isFramed: boolean;
-  /** Inputs that make sense. All others are made of these. */
+  /** Valid inputs, from which all others are derived. */
   readonly seeds: readonly FuzzInput[];
   /**
-   * Reads the input.
-   * @returns how it went, in a word or two, to be counted
-   * @throws {Error} (as a rejection) when it did not bear it
+   * Processes the input.
+   * @returns a short outcome label, for statistics
+   * @throws {Error} (as a rejection) if the target misbehaves
    */
   run(input: FuzzInput): Promise<string>;
 }

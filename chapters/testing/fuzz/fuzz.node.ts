@@ -1,4 +1,4 @@
-/** The loop: take an input, change it, run it, and keep it when it got somewhere new. */
+/** The fuzzing loop: pick an input, mutate it, run it, and keep it if it increases coverage. */
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 import { CodeCoverage } from '#testing/fuzz/coverage.node.js';
 import type { FuzzInput, FuzzTarget } from '#testing/fuzz/fuzz-target.js';
@@ -8,32 +8,32 @@ import { mutate } from '#testing/fuzz/mutate.js';
 export interface FuzzOptions {
   readonly seed: number;
   readonly inputs: number;
-  /** Is called before each input: whoever ends a run that hangs knows which one it was. */
+  /** Called before each input, so that the watchdog can report which input hung. */
   readonly onInput?: (input: FuzzInput) => void;
 }
 
 export interface FuzzReport {
   readonly inputs: number;
-  /** Inputs that were kept because they got somewhere new. */
+  /** The number of inputs kept because they increased coverage. */
   readonly addedToCorpus: number;
-  /** Blocks of code of the chapters that were reached. */
+  /** The number of code blocks covered in the chapters. */
   readonly blocks: number;
-  /** How the inputs went, by word. */
+  /** The number of inputs per outcome label. */
   readonly outcomes: ReadonlyMap<string, number>;
 }
 
-/** A target did not bear an input. */
+/** A target failed on an input. */
 export class FuzzFailure extends Error {
   override readonly name = 'FuzzFailure';
   readonly input: FuzzInput;
   constructor(target: string, input: FuzzInput, cause: unknown) {
     const details = cause instanceof Error ? (cause.stack ?? cause.message) : String(cause);
-    super(`${target} did not bear this input:\n${formatInput(input)}\n${details}`, { cause });
+    super(`${target} failed on this input:\n${formatInput(input)}\n${details}`, { cause });
     this.input = input;
   }
 }
 
-/** To ask for the coverage takes as long as many inputs: it is asked for once for so many. */
+/** Collecting coverage costs as much as many inputs, so it is done once per batch. */
 const BATCH_SIZE = 500;
 const RECENT_INPUTS = 50;
 
@@ -53,7 +53,7 @@ export async function fuzz(target: FuzzTarget, { seed, inputs, onInput }: FuzzOp
     }
   };
 
-  /** Those of the inputs that reach the blocks, found by halving. They are run again for that, right after a `collect`. */
+  /** Finds the inputs that reach `blocks` by bisection. It reruns them, so call it right after `collect`. */
   const findInputsReaching = async (blocks: Set<string>, candidates: readonly FuzzInput[]): Promise<FuzzInput[]> => {
     for (const input of candidates) await run(input);
     const reached = [...coverage.collect()].filter((block) => blocks.has(block));
@@ -72,7 +72,7 @@ export async function fuzz(target: FuzzTarget, { seed, inputs, onInput }: FuzzOp
   let done = target.seeds.length;
   while (done < inputs) {
     const batch = Array.from({ length: Math.min(BATCH_SIZE, inputs - done) }, () => {
-      // What was kept last is most worth another try.
+      // Recent corpus entries are the most promising.
       const recent =
         corpus.length > RECENT_INPUTS && random.withProbability(0.5) ? corpus.slice(-RECENT_INPUTS) : corpus;
       const { isFramed } = target;

@@ -1,6 +1,6 @@
 /**
- * Changed bytes for everything that reads bytes of a stranger: no crash, no hang, no flood of memory, and a word in the
- * log for who is cut off. A few thousand of each here; `npm run fuzz` takes as many as one likes.
+ * Fuzz tests for every parser of untrusted bytes: no crash, no hang, no memory exhaustion, and a log line for each
+ * dropped connection. Each target gets a few thousand inputs here. `npm run fuzz` runs any number.
  */
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
@@ -15,7 +15,7 @@ import { testSeed } from '#testing/harness/test-seed.node.js';
 const thread = new URL('./thread.node.ts', import.meta.url);
 const badTargets = new URL('./faulty-targets.node.ts', import.meta.url);
 
-describe('changed bytes', () => {
+describe('mutated inputs', () => {
   const targets = [
     { target: 'server', inputs: 4000 },
     { target: 'client', inputs: 1000 },
@@ -25,37 +25,37 @@ describe('changed bytes', () => {
     { target: 'packed', inputs: 2000 },
   ];
   for (const { target, inputs } of targets) {
-    test(`${inputs} of them are borne by the ${target}`, async (context) => {
+    test(`the ${target} target survives ${inputs} inputs`, async (context) => {
       const result = await runWithWatchdog(thread, { target, inputs, seed: testSeed, input: null });
       if (result.kind === 'failure') expect.fail(result.message);
       expect(result.report.inputs).toBe(inputs);
-      expect(result.report.outcomes.size, 'more than one way to go').toBeGreaterThan(3);
+      expect(result.report.outcomes.size, 'distinct outcomes').toBeGreaterThan(3);
       context.annotate(formatFuzzReport(target, testSeed, result.report, 1000));
     });
   }
 });
 
-describe('what is not borne', () => {
+describe('a failing target', () => {
   const faults = [
-    { target: 'throws', message: 'RangeError: not borne', hangTimeoutMs: 20_000 },
-    { target: 'hangs', message: 'it has been busy for 2 s', hangTimeoutMs: 2000 },
+    { target: 'throws', message: 'RangeError: injected failure', hangTimeoutMs: 20_000 },
+    { target: 'hangs', message: 'no progress for 2 s', hangTimeoutMs: 2000 },
     { target: 'floods', message: 'reaching memory limit', hangTimeoutMs: 60_000 },
-    { target: 'leaks', message: 'thrown past the promise', hangTimeoutMs: 20_000 },
+    { target: 'leaks', message: 'uncaught outside the promise', hangTimeoutMs: 20_000 },
   ];
   for (const { target, message, hangTimeoutMs } of faults) {
-    test(`is told when it ${target}, with the input`, async () => {
+    test(`is reported with the input when it ${target}`, async () => {
       const options = { target, inputs: 1000, seed: 1, input: null, hangTimeoutMs };
       const result = await runWithWatchdog(badTargets, options);
-      if (result.kind === 'report') expect.fail('it was not noticed');
+      if (result.kind === 'report') expect.fail('the failure was not detected');
       expect(result.message).toContain(message);
       const line = /^\d+ \S*:[\da-f]*.*$/m.exec(result.message)?.[0] ?? '';
-      expect(parseInput(line).frames[0]?.body[0], 'the input that did it').not.toBe(0x40);
+      expect(parseInput(line).frames[0]?.body[0], 'the failing input').not.toBe(0x40);
     });
   }
 
-  test('is so again when its input is played', async () => {
+  test('fails again when the input is replayed', async () => {
     const result = await runWithWatchdog(badTargets, { target: 'throws', inputs: 1, seed: 9, input: '0 none:41' });
-    expect(result).toMatchObject({ kind: 'failure', message: expect.stringContaining('not borne') });
+    expect(result).toMatchObject({ kind: 'failure', message: expect.stringContaining('injected failure') });
     const borne = await runWithWatchdog(badTargets, { target: 'throws', inputs: 1, seed: 9, input: '0 none:40' });
     expect(borne).toMatchObject({ kind: 'report' });
   });
@@ -71,13 +71,13 @@ describe('inputs', () => {
     ],
   };
 
-  test('are one line, and read from it', () => {
+  test('round-trip through a single line of text', () => {
     expect(formatInput(input)).toBe('7 :0001 none: -5:ff');
     expect(parseInput(formatInput(input))).toEqual(input);
-    expect(() => parseInput('7 zz')).toThrow('"zz" is no frame');
+    expect(() => parseInput('7 zz')).toThrow('"zz" is not a valid frame');
   });
 
-  test('come in chunks, the same each time, with all their bytes', () => {
+  test('are split into chunks deterministically, without losing bytes', () => {
     const long = { ...input, frames: Array.from({ length: 40 }, () => input.frames[0] as FuzzInput['frames'][0]) };
     const chunks = chunksOf(long);
     expect(chunks.length).toBeGreaterThan(3);
@@ -85,7 +85,7 @@ describe('inputs', () => {
     expect(Buffer.concat(chunks)).toEqual(Buffer.concat(chunksOf({ ...long, chunkSeed: 0 })));
   });
 
-  test('are changed the same way with the same seed, and in many ways', () => {
+  test('mutate deterministically for one seed, and differently across seeds', () => {
     const changed = (seed: number): string => {
       const options = { random: new SeededRandom(seed), corpus: [input], isFramed: true };
       return formatInput(mutate(input, options));

@@ -1,9 +1,9 @@
-/** An input as the bytes that arrive, and as text to be kept and played again. */
+/** Converts a fuzz input to wire bytes, and to and from a line of text for replay. */
 import { Buffer } from 'node:buffer';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Frame, FuzzInput } from '#testing/fuzz/fuzz-target.js';
 
-/** The stream in the chunks in which it arrives. */
+/** Serializes the input and splits it into chunks. */
 export function chunksOf({ frames, chunkSeed }: FuzzInput): Buffer[] {
   const bytes = Buffer.concat(frames.map(frameBytes));
   if (chunkSeed === 0) return [bytes];
@@ -24,20 +24,21 @@ function frameBytes({ body, length }: Frame): Buffer {
   return Buffer.concat([prefix, body]);
 }
 
-/** One line. `parseInput` reads it. */
+/** Formats an input as one line that `parseInput` accepts. */
 export function formatInput({ frames, chunkSeed }: FuzzInput): string {
   return [String(chunkSeed), ...frames.map(({ body, length }) => `${length ?? ''}:${body.toString('hex')}`)].join(' ');
 }
 
-/** @throws {Error} it is no such line */
+/** @throws {Error} if the line is malformed */
 export function parseInput(line: string): FuzzInput {
   const [cuts, ...frames] = line.trim().split(' ');
-  if (cuts === undefined || !/^\d+$/.test(cuts)) throw new Error('an input begins with the number of its cuts');
+  if (cuts === undefined || !/^\d+$/.test(cuts))
+    throw new Error('an input must start with its chunk seed, a non-negative integer');
   return {
     chunkSeed: Number(cuts),
     frames: frames.map((text) => {
       const match = /^(none|-?\d+|):([\da-f]*)$/.exec(text);
-      if (!match) throw new Error(`"${text}" is no frame: it should be length:hex`);
+      if (!match) throw new Error(`"${text}" is not a valid frame: expected length:hex`);
       const [, length = '', hex = ''] = match;
       return {
         body: Buffer.from(hex, 'hex'),

@@ -1,12 +1,12 @@
 /**
- * `npm run fuzz`: changes inputs at random, keeps those that reach new code, and looks whether each is borne. A run that
- * finds nothing ends with how the inputs went; one that does prints the input, and `--input` plays it again.
+ * The `npm run fuzz` command, a coverage-guided fuzzer. A clean run prints outcome counts. A failing run prints the
+ * input, which `--input` replays.
  */
 import { Command, InvalidArgumentError } from 'commander';
 import { formatFuzzReport } from '#testing/fuzz/report.js';
 import { runWithWatchdog, type WatchdogOptions } from '#testing/fuzz/watchdog.node.js';
 
-/** In the order of the way of bytes: from a socket, then from a disk. */
+/** Network parsers first, then file parsers. */
 const TARGETS = ['server', 'client', 'decoder', 'log', 'snapshot', 'packed'];
 
 interface Options {
@@ -17,11 +17,11 @@ interface Options {
 }
 
 const program = new Command('npm run fuzz --')
-  .description('Gives changed bytes to whatever reads bytes of a stranger.')
-  .option('--target <names>', `with commas between them: ${TARGETS.join(', ')}; all by default`, parseTargets)
-  .option('--seed <number>', 'of the changes', parseCount, Date.now() % 1_000_000)
-  .option('--inputs <number>', 'how many for each target', parseCount, 100_000)
-  .option('--input <line>', 'plays one input that an earlier run has printed; needs --target')
+  .description('Fuzzes every parser of untrusted bytes with mutated inputs.')
+  .option('--target <names>', `comma-separated targets: ${TARGETS.join(', ')} (default: all)`, parseTargets)
+  .option('--seed <number>', 'seed for the mutations', parseCount, Date.now() % 1_000_000)
+  .option('--inputs <number>', 'number of inputs per target', parseCount, 100_000)
+  .option('--input <line>', 'replay an input printed by an earlier run; requires --target')
   .action(async (options: Options) => {
     process.exitCode = await runAll(options);
   });
@@ -33,7 +33,7 @@ async function runAll({ target = TARGETS, seed, inputs, input }: Options): Promi
     const startMs = performance.now();
     const result = await runWithWatchdog(new URL('./thread.node.ts', import.meta.url), options);
     if (result.kind === 'failure') {
-      console.log(`${result.message}\nPlay it again: npm run fuzz -- --target ${name} --input '<the line above>'`);
+      console.log(`${result.message}\nTo replay it: npm run fuzz -- --target ${name} --input '<the line above>'`);
       return 1;
     }
     console.log(formatFuzzReport(name, seed, result.report, performance.now() - startMs));
@@ -45,12 +45,12 @@ async function runAll({ target = TARGETS, seed, inputs, input }: Options): Promi
 function parseTargets(names: string): string[] {
   const targets = names.split(',');
   const unknown = targets.find((name) => !TARGETS.includes(name));
-  if (unknown !== undefined) throw new InvalidArgumentError(`There is no "${unknown}".`);
+  if (unknown !== undefined) throw new InvalidArgumentError(`Unknown target "${unknown}"; --help lists the targets.`);
   return targets;
 }
 
 /** @throws {InvalidArgumentError} */
 function parseCount(text: string): number {
-  if (!/^\d+$/.test(text)) throw new InvalidArgumentError('It has to be a whole number.');
+  if (!/^\d+$/.test(text)) throw new InvalidArgumentError('Expected a non-negative integer.');
   return Number(text);
 }

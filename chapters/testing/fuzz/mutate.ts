@@ -1,4 +1,4 @@
-/** Makes inputs of inputs: most of one stays, so that a reader gets far into it before it meets what is wrong. */
+/** Mutates fuzz inputs. Most of an input stays intact, so that the parser gets far before it hits the corruption. */
 import { Buffer } from 'node:buffer';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Frame, FuzzInput } from '#testing/fuzz/fuzz-target.js';
@@ -6,7 +6,7 @@ import type { Frame, FuzzInput } from '#testing/fuzz/fuzz-target.js';
 const MAX_FRAMES = 24;
 const MAX_BODY_BYTES = 4096;
 
-/** Numbers that lengths, counts, versions and sizes are often checked against. */
+/** Boundary values for lengths, counts, versions and sizes. */
 const BOUNDARY_INTS = [
   ...[0, 1, -1, 2, -2, 4, 16, 100, 127, 128, 255, 256, 1023, 1024, 65_535, 65_536, 0xf_fffe, 0xf_ffff, 0x10_0000],
   ...[0x1f_fffe, 0x1f_ffff, 2 ** 31 - 1, -(2 ** 31), 0x7275_6f6b, -0xb0003],
@@ -14,7 +14,7 @@ const BOUNDARY_INTS = [
 
 export interface MutateOptions {
   readonly random: SeededRandom;
-  /** Parts are taken from these. */
+  /** The source of spliced frames and bytes. */
   readonly corpus: readonly FuzzInput[];
   readonly isFramed: boolean;
 }
@@ -61,7 +61,7 @@ function mutateFrames({ frames, chunkSeed }: FuzzInput, { random, corpus }: Muta
 function mutateBody({ frames, chunkSeed }: FuzzInput, options: MutateOptions): FuzzInput {
   if (frames.length === 0) return { frames, chunkSeed };
   const { random } = options;
-  // The first frame opens the session: leave it alone most of the time.
+  // The first frame opens the session, so it is rarely mutated.
   const first = options.isFramed && frames.length > 1 && random.withProbability(0.85) ? 1 : 0;
   const at = first + random.integer(frames.length - first);
   const frame = frames[at] as Frame;
@@ -109,7 +109,7 @@ function mutateBytes(bytes: Buffer, { random, corpus }: MutateOptions): Buffer {
   }
 }
 
-/** Finds something that looks like a length, and makes it another. */
+/** Finds an int that looks like a length and changes it. */
 function mutateLength(bytes: Buffer, random: SeededRandom): Buffer {
   const lengths: number[] = [];
   for (let at = 0; at + 4 <= bytes.length; at++) {

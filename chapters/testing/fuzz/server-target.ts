@@ -1,6 +1,6 @@
 /**
- * The server, whole: handshake, frames, four-letter words, every operation. After each input a neighbour, who has done
- * nothing wrong, must be answered as before; a connection that the server has closed without a word must be in its log.
+ * Fuzzes a whole server: handshake, framing, four-letter words and every operation. After each input, a well-behaved
+ * canary client must still get correct replies, and any connection that the server dropped must appear in its log.
  */
 import { Buffer } from 'node:buffer';
 import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
@@ -21,7 +21,7 @@ import type { Frame, FuzzInput, FuzzTarget } from '#testing/fuzz/fuzz-target.js'
 import { chunksOf } from '#testing/fuzz/input-bytes.js';
 
 const PORT = 2181;
-/** Sessions and nodes stay behind: after so many inputs there is a new server. */
+/** Sessions and nodes accumulate, so the server is replaced after this many inputs. */
 const INPUTS_PER_SERVER = 2000;
 const CANARY_DATA = 'alive';
 const MAX_REPLY_BYTES = 0x100_0000;
@@ -84,29 +84,29 @@ async function start(): Promise<RunningServer> {
   return { world, server, canary };
 }
 
-/** What came back has to be frames, and what is said in the log has to fit. */
+/** Checks that the response consists of valid frames and is consistent with the log, and returns an outcome label. */
 function classifyOutcome(connection: DirectConnection, world: DirectWorld): string {
   const lines = world.lines.splice(0);
   const error = lines.find(({ level }) => level === 'error');
-  if (error) throw new Error(`it logged an error: ${error.text}`);
+  if (error) throw new Error(`the server logged an error: ${error.text}`);
   const written = connection.drainWritten();
   const wasDropped = connection.state === 'destroyed';
   const warning = lines.find(({ level, text }) => level === 'warn' && /^(closing|refusing)/.test(text));
-  if (wasDropped && !warning) throw new Error('it has closed the connection without a word in its log');
-  if (wasDropped) return `cut off: ${normalizeReason(warning?.text ?? '')}`;
-  if (connection.state === 'ended' && isText(written)) return 'a word answered';
+  if (wasDropped && !warning) throw new Error('the server dropped the connection without logging a reason');
+  if (wasDropped) return `dropped: ${normalizeReason(warning?.text ?? '')}`;
+  if (connection.state === 'ended' && isText(written)) return 'four-letter word reply';
   const replies = parseReplies(written);
-  if (replies.length === 0) return 'nothing came back';
-  if (connection.state === 'ended') return 'ended after replies';
+  if (replies.length === 0) return 'no reply';
+  if (connection.state === 'ended') return 'closed after replies';
   const errors = replies.slice(1).map(({ err }) => err);
-  return `answered, the last with ${errors.at(-1) ?? 'a session'}`;
+  return `replied, last result: ${errors.at(-1) ?? 'session opened'}`;
 }
 
-/** Without what is different each time. */
+/** Strips the parts that vary between inputs. */
 const normalizeReason = (text: string): string =>
   text
     .replace(/^.*? at 10\.0\.0\.1:2181: /, '')
-    .replace(/^refusing .*/, 'has seen too much')
+    .replace(/^refusing .*/, 'client zxid is ahead of the server')
     .replace(/-?\d+/g, 'n');
 
 interface ParsedReply {
@@ -114,7 +114,7 @@ interface ParsedReply {
   readonly err: number;
 }
 
-/** @throws {Error} these are no frames with headers */
+/** @throws {Error} if the bytes are not complete frames with reply headers */
 function parseReplies(bytes: Buffer): ParsedReply[] {
   const parser = new FrameParser(MAX_REPLY_BYTES);
   parser.push(bytes);
@@ -129,22 +129,23 @@ function parseReplies(bytes: Buffer): ParsedReply[] {
     const { xid, err } = ReplyHeader.read(new BinaryInputArchive(parser.buffer, parser.start, parser.end));
     replies.push({ xid, err });
   }
-  if (readBytes !== bytes.length) throw new Error(`${bytes.length - readBytes} bytes that are no frame came back`);
+  if (readBytes !== bytes.length)
+    throw new Error(`the response has ${bytes.length - readBytes} bytes outside any frame`);
   return replies;
 }
 
-/** An answer to a four-letter word has no length in front. */
+/** A four-letter word reply has no length prefix. */
 const isText = (bytes: Buffer): boolean => bytes.length > 0 && (bytes[0] as number) >= 0x20;
 
 function assertNoLeaks(server: ZooKeeperServer): void {
   const { connections, outstanding, watches } = server;
   const remaining = { connections: connections.length, outstanding, watchers: watches.data.watcherCount };
   if (remaining.connections !== 1 || remaining.outstanding !== 0 || remaining.watchers !== 0) {
-    throw new Error(`when the connection has gone there are still ${JSON.stringify(remaining)}`);
+    throw new Error(`resources leaked after the connection closed: ${JSON.stringify(remaining)}`);
   }
 }
 
-/** The neighbour. */
+/** Checks that the well-behaved client still gets correct replies. */
 async function checkCanary({ world, canary }: RunningServer): Promise<void> {
   send(canary, request(requestSpec('ping', null), Xid.ping));
   send(canary, request(requestSpec('getData', { path: '/canary', watch: false }), 7));
@@ -160,7 +161,7 @@ async function checkCanary({ world, canary }: RunningServer): Promise<void> {
     actual.push(`${xid} ${err} ${data}`);
   }
   const expected = ['-2 0 ', `7 0 ${CANARY_DATA}`];
-  if (actual.join() !== expected.join()) throw new Error(`the neighbour was answered ${actual.join() || 'nothing'}`);
+  if (actual.join() !== expected.join()) throw new Error(`the canary client received ${actual.join() || 'nothing'}`);
 }
 
 const OPEN_ACL = [{ perms: 31, id: { scheme: 'world', id: 'anyone' } }];
@@ -183,7 +184,7 @@ function connectFrame(sessionId: SessionId, passwd: Buffer): Buffer {
   return encodeRecord((archive) => ConnectRequest.write(archive, record));
 }
 
-/** Conversations as the differential test has them, cut into short ones; other ways to begin; words. */
+/** Builds the seed inputs: short slices of a differential sequence, handshake variants and four-letter words. */
 function serverSeeds(): FuzzInput[] {
   const connect = framed(connectFrame(NO_SESSION, Buffer.alloc(16)));
   const parts = generateSequence('fuzz', { steps: 700, sessions: 1, expirations: 0 }).flatMap(requestsOf);

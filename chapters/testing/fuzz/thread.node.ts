@@ -1,4 +1,4 @@
-/** The thread of `runGuarded`, with all that reads bytes of a stranger. */
+/** The worker thread for `runWithWatchdog`, which registers all fuzz targets. */
 import { readFileSync } from 'node:fs';
 import { fuzzInThread } from '#testing/fuzz/fuzz-in-thread.node.js';
 

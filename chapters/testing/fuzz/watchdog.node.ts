@@ -1,5 +1,5 @@
 /**
- * Fuzzes in a thread of its own, so that somebody can tell when it hangs or takes all the memory, and on which input.
+ * Runs the fuzzer in a worker thread, so that a hang or memory exhaustion can be detected and attributed to an input.
  */
 import { Buffer } from 'node:buffer';
 import { Worker } from 'node:worker_threads';
@@ -9,7 +9,7 @@ export interface WatchdogOptions {
   readonly target: string;
   readonly seed: number;
   readonly inputs: number;
-  /** Plays this one input only, as `formatInput` writes it. */
+  /** If set, replays only this input, in the format of `formatInput`. */
   readonly input: string | null;
   /** How long one input may take before it counts as a hang; 20 s by default. */
   readonly hangTimeoutMs?: number;
@@ -17,21 +17,21 @@ export interface WatchdogOptions {
 
 export type WatchdogResult =
   | { readonly kind: 'report'; readonly report: FuzzReport }
-  /** In words, with the input. */
+  /** The message includes the input. */
   | { readonly kind: 'failure'; readonly message: string };
 
-/** One input takes far below a millisecond. */
+/** An input normally takes well under a millisecond. */
 const DEFAULT_HANG_TIMEOUT_MS = 20_000;
 const POLL_MS = 200;
 const MAX_HEAP_MB = 512;
 const MAX_RSS_BYTES = 0x6000_0000;
-/** What the thread shares: how many inputs it has begun, the length of the present one, and its text. */
+/** The layout of the shared buffer: the number of inputs started, then the current input's length and text. */
 const COUNT_INDEX = 0;
 const LENGTH_INDEX = 1;
 const TEXT_OFFSET_BYTES = 8;
 const SHARED_BYTES = 0x8_0000;
 
-/** The side of the thread: tells which input comes next. */
+/** Shared memory in which the worker publishes its current input. */
 export class SharedProgress {
   private readonly header: Int32Array;
   private readonly text: Buffer;
@@ -55,18 +55,18 @@ export class SharedProgress {
   }
 }
 
-/** What the thread is given, and what it says at the end. */
+/** The `workerData` passed to the thread. */
 export interface ThreadData extends WatchdogOptions {
   readonly shared: SharedArrayBuffer;
 }
 
-/** A thread does not inherit the loader that reads TypeScript. */
+/** A worker thread does not inherit the TypeScript loader. */
 const BOOTSTRAP_SCRIPT = `
   const { loader, thread } = require('node:worker_threads').workerData;
   import(loader).then(({ register }) => { register(); return import(thread); });
 `;
 
-/** @param thread the file that fuzzes when it is run as a thread with `ThreadData`, and posts a `WatchdogResult` */
+/** @param thread a module that reads `ThreadData`, runs the fuzzer and posts a `WatchdogResult` */
 export function runWithWatchdog(thread: URL, options: WatchdogOptions): Promise<WatchdogResult> {
   const shared = new SharedArrayBuffer(SHARED_BYTES);
   const progress = new SharedProgress(shared);
@@ -79,7 +79,7 @@ export function runWithWatchdog(thread: URL, options: WatchdogOptions): Promise<
     });
     const { hangTimeoutMs = DEFAULT_HANG_TIMEOUT_MS } = options;
     let lastCount = 0;
-    // Looks without progress, not time: a machine that was put to sleep is no hang.
+    // Count polls rather than elapsed time, so that a suspended machine does not look like a hang.
     let idlePolls = 0;
     const end = (result: WatchdogResult): void => {
       clearInterval(watchdog);
@@ -93,16 +93,16 @@ export function runWithWatchdog(thread: URL, options: WatchdogOptions): Promise<
       });
     };
     const watchdog = setInterval(() => {
-      if (process.memoryUsage.rss() > MAX_RSS_BYTES) fail('it takes more than 1.5 GB of memory');
+      if (process.memoryUsage.rss() > MAX_RSS_BYTES) fail('memory use exceeded 1.5 GB');
       if (progress.count !== lastCount) {
         lastCount = progress.count;
         idlePolls = 0;
       } else if (++idlePolls * POLL_MS > hangTimeoutMs) {
-        fail(`it has been busy for ${hangTimeoutMs / 1000} s`);
+        fail(`no progress for ${hangTimeoutMs / 1000} s`);
       }
     }, POLL_MS);
     worker.once('message', (result: WatchdogResult) => end(result));
-    worker.once('error', (error) => fail(`the thread has ended (${error.stack ?? error.message})`));
-    worker.once('exit', (code) => fail(`the thread has ended with ${code}`));
+    worker.once('error', (error) => fail(`the worker failed (${error.stack ?? error.message})`));
+    worker.once('exit', (code) => fail(`the worker exited with code ${code}`));
   });
 }

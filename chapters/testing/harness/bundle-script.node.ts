@@ -1,14 +1,14 @@
-/** Code of the chapters in one piece, for a process or a page that can't import it. */
+/** Bundles chapter code into a single script, for a process or page that cannot import it. */
 import { fileURLToPath } from 'node:url';
 import { build } from 'rolldown';
 
-/** In whose place the source is put. */
+/** A placeholder module ID, under which the source is loaded. */
 const ENTRY = fileURLToPath(import.meta.url);
 
 /**
- * @param source a module; it imports chapters by their names
- * @param platform in a browser there is nothing of Node, and `Buffer` comes from a package, as on the site
- * @returns a script
+ * @param source a module that imports chapters by their aliases
+ * @param platform for `browser`, Node's modules are unavailable and `Buffer` comes from a package, as on the site
+ * @returns the bundled script
  */
 export async function bundleScript(source: string, platform: 'browser' | 'node'): Promise<string> {
   const { output } = await build({

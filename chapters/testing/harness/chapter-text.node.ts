@@ -1,28 +1,28 @@
-/** The text of a chapter, as a test compares its figures with what the code does (`figures.test.ts` of the chapters). */
+/** Reads a chapter's text, so that its `figures.test.ts` can compare the figures with the code's behavior. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 export interface ChapterText {
-  /** As it stands in the file: for what is in fences. */
+  /** The file verbatim, for matching code blocks. */
   readonly source: string;
-  /** With one space for each piece of white space: for sentences, which may be wrapped anywhere. */
+  /** The text with whitespace collapsed, for matching sentences regardless of line wrapping. */
   readonly prose: string;
-  /** The cells of the table with this first line, row by row; without that line and the dashes. */
+  /** Returns the body cells, row by row, of the table with this header line. */
   table(header: string): string[][];
-  /** The lines of the first fence after these words, of those in a language. Default: `text` */
+  /** Returns the lines of the first code block in `language` (default: `text`) after the phrase. */
   fenceAfter(phrase: string, language?: string): string[];
-  /** The option that is right, of the prediction whose question has these words. */
+  /** Returns the correct option of the prediction whose question contains the phrase. */
   answerTo(phrase: string): string | undefined;
 }
 
-/** @param directory the chapter's folder: `import.meta.dirname` of its test */
+/** @param directory the chapter's directory, normally the test's `import.meta.dirname` */
 export function chapterText(directory: string): ChapterText {
   const source = readFileSync(join(directory, 'index.mdx'), 'utf8');
   const prose = source.replace(/\s+/g, ' ');
   const lines = source.split('\n');
   const sliceFrom = (text: string, phrase: string): string => {
     const start = text.indexOf(phrase);
-    if (start < 0) throw new Error(`${directory}/index.mdx does not say: ${phrase}`);
+    if (start < 0) throw new Error(`${directory}/index.mdx does not contain: ${phrase}`);
     return text.slice(start);
   };
   return {
@@ -30,7 +30,7 @@ export function chapterText(directory: string): ChapterText {
     prose,
     table(header) {
       const start = lines.indexOf(header);
-      if (start < 0) throw new Error(`${directory}/index.mdx has no table that begins with ${header}`);
+      if (start < 0) throw new Error(`${directory}/index.mdx has no table with the header ${header}`);
       const end = lines.findIndex((line, index) => index > start && !line.startsWith('|'));
       return lines.slice(start + 2, end).map((line) =>
         line
@@ -49,11 +49,11 @@ export function chapterText(directory: string): ChapterText {
   };
 }
 
-/** A number as the texts have it: 65 459. */
+/** Groups digits as the book does: 65 459. */
 export const formatThousands = (value: number): string => String(value).replace(/\B(?=(\d{3})+$)/g, ' ');
 
-/** With a minus, not a hyphen. */
+/** Uses a minus sign instead of a hyphen. */
 export const formatSigned = (value: number | undefined): string => String(value).replace('-', '−');
 
-/** Whole milliseconds, in groups from five digits on: 7208, 13 408. */
+/** Rounds to whole milliseconds, and groups five-digit values: 7208, 13 408. */
 export const formatRoundedMs = (timeMs: number): string => `${Math.round(timeMs)}`.replace(/^(\d\d)(\d{3})$/, '$1 $2');

@@ -10,7 +10,7 @@ const sample = `
   describe('with a server', () => test('passes', ({ task }) => { task.meta.server = 'apache'; proves('FR-05'); }));
 `;
 
-test('only what passed tests proved counts, for the server that they ran against', async () => {
+test('counts only proofs from passing tests, attributed to the server they ran against', async () => {
   const { facts, stdout } = await runVitestOn(sample, { ZOOWALK_FACTS: '1' });
   expect(facts.testFiles).toBe(1);
   expect(facts.proofs.map(({ id, server, test }) => ({ id, server, test }))).toEqual([

@@ -1,7 +1,6 @@
 /**
- * A reporter for vitest: collects what passed tests proved into `coverage/facts.json` (or the file that
- * ZOOWALK_FACTS_FILE names), says at the end which of the others' programs were missing, and with ZOOWALK_FACTS=1 prints
- * the table of what is proved.
+ * A Vitest reporter that writes the facts proved by passing tests to `coverage/facts.json` (or ZOOWALK_FACTS_FILE). At
+ * the end it lists missing third-party programs and, with ZOOWALK_FACTS=1, prints the fact coverage table.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
@@ -9,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import type { Reporter, TestCase } from 'vitest/node';
 import { readExcludedFacts, readFacts } from '#testing/harness/facts.node.js';
 import { coverageByChapter, formatCoverageTable, type Proof } from '#testing/harness/facts-coverage.js';
-// For what it adds to vitest's TaskMeta.
+// Imported for its augmentation of Vitest's TaskMeta.
 import type {} from '#testing/harness/proves.js';
 import { missingPeersMessage } from '#testing/peers/peers.node.js';
 
@@ -17,7 +16,7 @@ const projectDirectory = fileURLToPath(new URL('../../..', import.meta.url));
 
 export const coverageFile = process.env.ZOOWALK_FACTS_FILE ?? join(projectDirectory, 'coverage', 'facts.json');
 
-/** What `coverage/facts.json` holds: the proofs of the last run, and how many test files it had. */
+/** The contents of `coverage/facts.json`: the last run's proofs and its number of test files. */
 export interface FactsReport {
   readonly testFiles: number;
   readonly proofs: readonly Proof[];

@@ -1,4 +1,6 @@
-/** `describeServers` with servers that are processes of their own, so that a test can kill one and start it again. */
+/**
+ * A variant of `describeServers` that runs each server as a separate process, so that tests can kill and restart it.
+ */
 
 import { describeServers, type ServerUnderTest } from '#testing/harness/describe-servers.js';
 import { type ApacheServer, startApacheServer } from '#testing/peers/apache-server.node.js';
@@ -7,20 +9,20 @@ import { startZoowalkProcess, type ZoowalkProcess } from '#testing/processes/zoo
 export type ServerProcess = ZoowalkProcess | ApacheServer;
 
 export interface ServerProcessOptions {
-  /** The port for clients; a free one by default. */
+  /** The client port. Default: a free port. */
   readonly port?: number;
-  /** Kept afterwards when given. */
+  /** If given, the directory is not deleted afterward. */
   readonly dataDir?: string;
-  /** Keys of zoo.cfg. */
+  /** zoo.cfg settings. */
   readonly config?: Readonly<Record<string, string>>;
 }
 
 export interface ServerLauncher extends Pick<ServerUnderTest, 'name' | 'version' | 'has'> {
-  /** Starts one that serves clients. Use `await using`. */
+  /** Starts a server and waits until it serves clients. Use `await using`. */
   start(options?: ServerProcessOptions): Promise<ServerProcess>;
 }
 
-/** Describes tests once for each server; the name of each stands in the title. */
+/** Declares the tests once per server, with the server's name in the title. */
 export function describeServerProcesses(title: string, tests: (server: ServerLauncher) => void): void {
   describeServers(title, ({ name, version, has }) => {
     tests({ name, version, has, start: name === 'apache' ? startApacheServer : startZoowalkProcess });

@@ -13,28 +13,28 @@ const sample = `
 const stateOf = (tests: readonly { fullName: string; status: string }[], part: string) =>
   tests.filter(({ fullName }) => fullName.includes(part)).map(({ fullName, status }) => `${status}: ${fullName}`);
 
-test('without a peer its tests are skipped, and their name says why', async () => {
+test('skips tests whose peer is missing, with the reason in their name', async () => {
   const { tests } = await runVitestOn(sample, { ZOOWALK_REQUIRE_PEERS: '' });
   expect(stateOf(tests, 'nobody')).toEqual([
-    'skipped: beside nobody: Nobody not installed, get them with: npm run setup:peers (Debian, as root) runs',
+    'skipped: beside nobody: Nobody not installed, install with: npm run setup:peers (Debian, as root) runs',
   ]);
 });
 
-test('where peers are required, a missing one is a failure', async () => {
+test('fails on a missing peer when peers are required', async () => {
   const { tests } = await runVitestOn(sample, { ZOOWALK_REQUIRE_PEERS: '1' });
   expect(stateOf(tests, 'nobody')).toEqual(['failed: beside nobody needs Nobody']);
 });
 
-test('tests beside others can be left to another run, and their names say so', async () => {
+test('skips peer tests with ZOOWALK_SKIP_PEERS=1, with the reason in their name', async () => {
   const { tests } = await runVitestOn(sample, { ZOOWALK_SKIP_PEERS: '1' });
   expect(tests.map(({ fullName, status }) => `${status}: ${fullName}`)).toEqual([
-    'skipped: beside nobody: left out by ZOOWALK_SKIP_PEERS=1 runs',
+    'skipped: beside nobody: excluded by ZOOWALK_SKIP_PEERS=1 runs',
     'failed: a server [zoowalk] has a name',
-    'skipped: a server [apache]: left out by ZOOWALK_SKIP_PEERS=1 has a name',
+    'skipped: a server [apache]: excluded by ZOOWALK_SKIP_PEERS=1 has a name',
   ]);
 });
 
-test('each server has its own copy of the tests, and what it proves is noted for it', async () => {
+test('runs the tests once per server, and attributes proofs to that server', async () => {
   const { tests, facts } = await runVitestOn(sample, { ZOOWALK_SERVERS: 'zoowalk,apache' });
   const [ours, apaches] = stateOf(tests, 'a server');
   expect(ours).toBe('failed: a server [zoowalk] has a name');
@@ -44,9 +44,9 @@ test('each server has its own copy of the tests, and what it proves is noted for
   expect(facts.proofs.filter(({ server }) => server !== 'apache')).toEqual([]);
 });
 
-test('one server can be chosen', async () => {
+test('selects one server with ZOOWALK_SERVERS', async () => {
   const { tests } = await runVitestOn(sample, { ZOOWALK_SERVERS: 'apache' });
   expect(stateOf(tests, 'a server [zoowalk]')).toEqual([
-    'skipped: a server [zoowalk]: left out by ZOOWALK_SERVERS=apache has a name',
+    'skipped: a server [zoowalk]: excluded by ZOOWALK_SERVERS=apache has a name',
   ]);
 });

@@ -1,9 +1,9 @@
 /**
- * Runs the same tests against our server and Apache's. Where Apache's is missing they are skipped with the reason in
- * their name, or fail with ZOOWALK_REQUIRE_PEERS=1. ZOOWALK_SERVERS=apache (or zoowalk) runs one of the two.
+ * Runs the same tests against Zoowalk and Apache ZooKeeper. If Apache's server is not installed, its tests are skipped
+ * with the reason in their name, or fail with ZOOWALK_REQUIRE_PEERS=1. ZOOWALK_SERVERS=apache (or zoowalk) selects one.
  */
 import { afterAll, beforeAll, beforeEach, describe, test } from 'vitest';
-// For what it adds to vitest's TaskMeta.
+// Imported for its augmentation of Vitest's TaskMeta.
 import type {} from '#testing/harness/proves.js';
 import { startApacheServer } from '#testing/peers/apache-server.node.js';
 import {
@@ -18,9 +18,9 @@ import {
 import { isAtLeast, OUR_VERSION } from '#testing/peers/versions.js';
 
 export interface ServerOptions {
-  /** Kept afterwards when given. */
+  /** If given, the directory is not deleted afterward. */
   readonly dataDir?: string;
-  /** Lines of zoo.cfg. */
+  /** zoo.cfg settings. */
   readonly config?: Readonly<Record<string, string>>;
   /** System properties, without `-D`. */
   readonly properties?: Readonly<Record<string, string>>;
@@ -34,15 +34,15 @@ export interface RunningServer extends AsyncDisposable {
 
 export interface ServerUnderTest {
   readonly name: 'zoowalk' | 'apache';
-  /** The version of Apache's whose behaviour it has. */
+  /** The Apache ZooKeeper version whose behavior the server has. */
   readonly version: string;
-  /** Whether it has what came with a release, as the facts write it: `3.9.0`, `3.8.4/3.9.2`. */
+  /** Whether the server has the behavior introduced in a release, written as in the facts: `3.9.0`, `3.8.4/3.9.2`. */
   has(since: string): boolean;
-  /** Starts one that serves clients. Use `await using`, or dispose of it in `afterAll`. */
+  /** Starts a server and waits until it serves clients. Use `await using`, or dispose of it in `afterAll`. */
   start(options?: ServerOptions): Promise<RunningServer>;
 }
 
-/** For tests that look at what a server does when it is alone: every four-letter word is allowed. */
+/** The defaults for standalone server tests, with all four-letter words enabled. */
 const baseConfig = { '4lw.commands.whitelist': '*', 'admin.enableServer': 'false' };
 
 const zoowalk: ServerUnderTest = {
@@ -65,13 +65,13 @@ function apache(): ServerUnderTest {
   };
 }
 
-/** Describes tests once for each server; the name of each stands in the title. */
+/** Declares the tests once per server, with the server's name in the title. */
 export function describeServers(title: string, tests: (server: ServerUnderTest) => void): void {
   for (const server of [zoowalk, apache()]) {
     const fullTitle = `${title} [${server.name}]`;
     const only = process.env.ZOOWALK_SERVERS;
     if (only !== undefined && !only.split(',').includes(server.name)) {
-      describe.skip(`${fullTitle}: left out by ZOOWALK_SERVERS=${only}`, () => tests(server));
+      describe.skip(`${fullTitle}: excluded by ZOOWALK_SERVERS=${only}`, () => tests(server));
       continue;
     }
     const body = () => {
@@ -85,11 +85,11 @@ export function describeServers(title: string, tests: (server: ServerUnderTest) 
   }
 }
 
-/** One server for all tests of a `describe`: started before the first, ended after the last. */
+/** Shares one server among all tests in a `describe`. It starts before the first test and stops after the last. */
 export function useSharedServer(server: ServerUnderTest, options: ServerOptions = {}): Omit<RunningServer, symbol> {
   let running: RunningServer | null = null;
   const requireRunning = (): RunningServer => {
-    if (!running) throw new Error('the server runs only while tests do');
+    if (!running) throw new Error('the shared server is only available while tests are running');
     return running;
   };
   beforeAll(async () => {
@@ -112,10 +112,10 @@ export function useSharedServer(server: ServerUnderTest, options: ServerOptions 
   };
 }
 
-/** Describes tests that need programs of others. */
+/** Declares tests that require third-party programs. */
 export function describeWithPeers(requiredPeers: readonly Peer[], title: string, tests: () => void): void {
   if (peersAreSkipped()) {
-    describe.skip(`${title}: left out by ZOOWALK_SKIP_PEERS=1`, tests);
+    describe.skip(`${title}: excluded by ZOOWALK_SKIP_PEERS=1`, tests);
     return;
   }
   const missing = requiredPeers.filter((peer) => !peer.isInstalled());

@@ -1,14 +1,12 @@
-/**
- * From "this test proved these rows against this server" to the table of how much is proved, chapter by chapter.
- */
+/** Aggregates the proofs of individual tests into a per-chapter fact coverage table. */
 import type { ExcludedFact, Fact } from '#testing/harness/facts.node.js';
 
-/** What one passed test proved. */
+/** One fact proved by one passing test. */
 export interface Proof {
   readonly id: string;
-  /** `apache`, `zoowalk`, or null for a unit test, which is a test of ours. */
+  /** `apache`, `zoowalk`, or null for a unit test, which counts for Zoowalk. */
   readonly server: string | null;
-  /** The file, from the project's folder on. */
+  /** The test file, relative to the project root. */
   readonly file: string;
   /** The full name of the test. */
   readonly test: string;
@@ -19,11 +17,11 @@ export interface ChapterCoverage {
   readonly rows: number;
   readonly provedHere: number;
   readonly provedAgainstApache: number;
-  /** Rows that are left out, with the reason, and that no test of ours proved. */
+  /** The number of excluded facts that no Zoowalk test proved. */
   readonly leftOut: number;
-  /** IDs of the rows that no test of ours proved, and that are not left out. */
+  /** Facts that are neither excluded nor proved by a Zoowalk test. */
   readonly unprovedIds: readonly string[];
-  /** IDs of rows that are said to be left out, and are proved. */
+  /** Facts that are listed as excluded but were proved. */
   readonly provedAfterAllIds: readonly string[];
 }
 
@@ -53,7 +51,7 @@ export function coverageByChapter(
   }));
 }
 
-/** The table as lines of text, with a sum at its end. */
+/** Formats the table as lines, ending with a row of totals. */
 export function formatCoverageTable(chapters: readonly ChapterCoverage[]): string[] {
   const sum = (of: (chapter: ChapterCoverage) => number) => chapters.reduce((total, chapter) => total + of(chapter), 0);
   const total = {
@@ -68,7 +66,7 @@ export function formatCoverageTable(chapters: readonly ChapterCoverage[]): strin
   const formatRow = (chapter: string, ...cells: (string | number)[]) =>
     [chapter.padEnd(width), ...cells.map((cell) => String(cell).padStart(10))].join('');
   return [
-    formatRow('chapter', 'rows', 'proved', '+ Apache', 'left out', 'open'),
+    formatRow('chapter', 'rows', 'proved', '+ Apache', 'excluded', 'open'),
     ...chapters.map((c) =>
       formatRow(c.chapter, c.rows, c.provedHere, c.provedAgainstApache, c.leftOut, c.unprovedIds.length),
     ),

@@ -1,28 +1,28 @@
 /**
- * Reads the tables of all `facts.md`: what Apache ZooKeeper does, one row for one thing.
+ * Parses the tables in every `facts.md`. Each row documents one behavior of Apache ZooKeeper.
  *
- * Invariant: an ID stands in one row of one chapter, so that a test and a text can name a fact by it alone.
+ * Invariant: IDs are unique across chapters, so tests and pages can cite a fact by ID alone.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 export interface Fact {
-  /** Letters, a dash, digits: `FR-05`. */
+  /** Letters, a hyphen and digits: `FR-05`. */
   readonly id: string;
-  /** The folder of its chapter: `06-network-protocol`. */
+  /** The chapter's directory: `06-network-protocol`. */
   readonly chapter: string;
-  /** The cells of the row that say it, joined by ` · `. */
+  /** The row's descriptive cells, joined by ` · `. */
   readonly text: string;
-  /** The release that has it first; empty when 3.8.0 does. */
+  /** The release that introduced the behavior, or empty if 3.8.0 has it. */
   readonly since: string;
 }
 
 export const chaptersDirectory = fileURLToPath(new URL('../..', import.meta.url));
 
 /**
- * @param directory the folder with the chapters
- * @throws {Error} an ID twice, or a row that does not fit the head of its table; the message says where
+ * @param directory the directory that contains the chapters
+ * @throws {Error} on a duplicate ID or a row that does not match its table's header; the message gives the location
  */
 export function readFacts(directory: string = chaptersDirectory): ReadonlyMap<string, Fact> {
   const facts = new Map<string, Fact>();
@@ -42,7 +42,7 @@ export function readFacts(directory: string = chaptersDirectory): ReadonlyMap<st
   return facts;
 }
 
-/** Why a row is proved by no test: it belongs to a part that is not there yet, or it tells of Apache's sources alone. */
+/** A fact that no test proves, because its feature is not implemented or it only describes Apache's source code. */
 export interface ExcludedFact {
   readonly id: string;
   readonly chapter: string;
@@ -50,8 +50,8 @@ export interface ExcludedFact {
 }
 
 /**
- * @param directory the folder with the chapters
- * @throws {Error} a row that its chapter does not have
+ * @param directory the directory that contains the chapters
+ * @throws {Error} if an excluded ID is not defined in its chapter
  */
 export function readExcludedFacts(directory: string = chaptersDirectory): ExcludedFact[] {
   const excluded: ExcludedFact[] = [];
@@ -63,8 +63,8 @@ export function readExcludedFacts(directory: string = chaptersDirectory): Exclud
 }
 
 /**
- * The tables of one file whose head begins with `Not proved`: IDs with commas between them, and why.
- * @throws {Error} a row that the file does not have, or no reason
+ * Parses a file's `Not proved` tables, whose rows hold comma-separated IDs and a reason.
+ * @throws {Error} if an ID is not defined in the file or the reason is missing
  */
 export function parseExcludedFacts(markdown: string, chapter: string): ExcludedFact[] {
   const knownIds = new Set(parseFacts(markdown, chapter).map(({ id }) => id));
@@ -74,16 +74,16 @@ export function parseExcludedFacts(markdown: string, chapter: string): ExcludedF
     .flatMap(({ cells, line }) => {
       const [ids = '', reason = ''] = cells;
       const location = `${chapter}/facts.md, line ${line}`;
-      if (reason === '') throw new Error(`${location}: there is no reason`);
+      if (reason === '') throw new Error(`${location}: the reason is missing`);
       return ids.split(',').map((part) => {
         const id = part.trim();
-        if (!knownIds.has(id)) throw new Error(`${location}: there is no row ${id} in this file`);
+        if (!knownIds.has(id)) throw new Error(`${location}: fact ${id} is not defined in this file`);
         return { id, chapter, reason };
       });
     });
 }
 
-/** The rows of one file's tables. A table of facts is one whose head begins with `ID`. */
+/** Parses a file's fact tables, which are those whose first column is `ID`. */
 export function parseFacts(markdown: string, chapter: string): Fact[] {
   return parseTables(markdown)
     .filter(({ header }) => header[0] === 'ID')
@@ -92,7 +92,7 @@ export function parseFacts(markdown: string, chapter: string): Fact[] {
 
 interface Table {
   readonly header: readonly string[];
-  /** Their cells, and the number of their line. */
+  /** Each row's cells and line number. */
   readonly rows: { readonly cells: readonly string[]; readonly line: number }[];
 }
 
@@ -116,19 +116,20 @@ function parseTables(markdown: string): Table[] {
 function parseFactRow(cells: readonly string[], header: readonly string[], chapter: string, lineNumber: number): Fact {
   const id = cells[0] ?? '';
   const location = `${chapter}/facts.md, line ${lineNumber}`;
-  if (!/^[A-Z]{2,4}-\d+$/.test(id)) throw new Error(`${location}: "${id}" is no ID of a fact; one looks like FR-05`);
+  if (!/^[A-Z]{2,4}-\d+$/.test(id))
+    throw new Error(`${location}: "${id}" is not a valid fact ID; expected a form like FR-05`);
   if (cells.length !== header.length) {
     throw new Error(
-      `${location}: ${id} has ${cells.length} cells, the table's head has ${header.length} (write \\| for a bar in a cell)`,
+      `${location}: ${id} has ${cells.length} cells, but the header has ${header.length} (write \\| for a pipe in a cell)`,
     );
   }
   const sinceColumn = header.indexOf('Since');
   const text = cells.filter((cell, column) => column !== 0 && column !== sinceColumn && cell !== '').join(' · ');
-  if (text === '') throw new Error(`${location}: ${id} says nothing`);
+  if (text === '') throw new Error(`${location}: ${id} has no text`);
   return { id, chapter, text, since: sinceColumn === -1 ? '' : (cells[sinceColumn] ?? '') };
 }
 
-/** A bar ends a cell unless a backslash stands before it. */
+/** Splits a row at unescaped pipes. */
 function splitCells(line: string): string[] {
   const inner = line.trim().replace(/^\|/, '').replace(/\|$/, '');
   return inner.split(/(?<!\\)\|/).map((cell) => cell.trim().replaceAll('\\|', '|'));

@@ -1,4 +1,4 @@
-/** Runs before each test file. */
+/** Seeds fast-check before each test file. */
 import fc from 'fast-check';
 import { testSeed } from '#testing/harness/test-seed.node.js';
 

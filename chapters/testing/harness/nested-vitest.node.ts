@@ -1,4 +1,4 @@
-/** Runs vitest on the text of one test file, to see how a test or a reporter of ours behaves when tests fail. */
+/** Runs a nested Vitest on one test file's source, to test how our helpers and reporters handle failures. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -9,17 +9,17 @@ import { runProgram } from '#testing/processes/child-process.node.js';
 const project = fileURLToPath(new URL('../../..', import.meta.url));
 
 export interface NestedResult {
-  /** The full name and state of each test, as vitest's JSON report has them. */
+  /** Each test's full name and status, from Vitest's JSON report. */
   readonly tests: readonly { readonly fullName: string; readonly status: string }[];
   readonly stdout: string;
-  /** What our coverage reporter wrote. */
+  /** The coverage reporter's output. */
   readonly facts: FactsReport;
-  /** What our outcome reporter wrote. */
+  /** The outcome reporter's output. */
   readonly outcome: VitestOutcome;
 }
 
 export async function runVitestOn(testFile: string, env: Readonly<Record<string, string>>): Promise<NestedResult> {
-  // Inside the project, since `#testing` means this project's folder only there.
+  // The directory must be inside the project for `#testing` imports to resolve.
   mkdirSync(join(project, '.scratch'), { recursive: true });
   const directory = mkdtempSync(join(project, '.scratch', 'vitest-'));
   try {

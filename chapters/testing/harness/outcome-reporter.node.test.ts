@@ -24,7 +24,7 @@ test('reports failed tests, failed hooks and errors outside any test, with their
     failures: [
       expect.stringMatching(/^.*sample\.test\.ts > fails\n.*expected 1 to be 2/),
       expect.stringMatching(/^.*sample\.test\.ts > a server\n.*does not start/),
-      expect.stringMatching(/^outside of all tests\n.*of nobody/),
+      expect.stringMatching(/^outside any test\n.*of nobody/),
     ],
   });
 });

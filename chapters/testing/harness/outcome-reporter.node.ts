@@ -1,6 +1,6 @@
 /**
- * A reporter for vitest: writes how a run ended, so that `npm test` can say at its very end what failed and why, below
- * all that the later parts print.
+ * A Vitest reporter that saves a run's outcome, so that `npm test` can summarize the failures after all its later
+ * steps.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -13,7 +13,7 @@ export const outcomeFile =
 export interface VitestOutcome {
   readonly passed: number;
   readonly skipped: number;
-  /** For each test, hook or file that failed: where it stands, then its errors. */
+  /** The location and errors of each failed test, hook or file. */
   readonly failures: readonly string[];
 }
 
@@ -23,13 +23,13 @@ export default class OutcomeReporter implements Reporter {
     const inState = (state: string) => tests.filter((test) => test.result().state === state);
     const failures = [
       ...inState('failed').map((test) => formatFailure(`${fileOf(test)} > ${test.fullName}`, test.result().errors)),
-      // A hook that failed, or a file that can't be loaded: no test stands for these, and theirs are skipped.
+      // A failed hook or a file that cannot be loaded has no failing test, because its tests are skipped.
       ...modules.flatMap((module) =>
         [module, ...module.children.allSuites()]
           .filter((suite) => suite.errors().length > 0)
           .map((suite) => formatFailure(`${fileOf(suite)} > ${nameOf(suite)}`, suite.errors())),
       ),
-      ...unhandledErrors.map((error) => formatFailure('outside of all tests', [error])),
+      ...unhandledErrors.map((error) => formatFailure('outside any test', [error])),
     ];
     const outcome: VitestOutcome = {
       passed: inState('passed').length,

@@ -1,6 +1,6 @@
 /**
- * The package as somebody gets it who installs it: built and packed in a folder of its own, so that the dist/ of the
- * checkout stays as it is, and installed into an empty project without a network.
+ * Installs the package as a user would get it. It is built and packed in a separate directory, which leaves the
+ * checkout's dist/ untouched, and then installed offline into an empty project.
  */
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,19 +11,19 @@ export const project = fileURLToPath(new URL('../../..', import.meta.url));
 const tsx = pathToFileURL(fileURLToPath(import.meta.resolve('tsx'))).href;
 
 export interface PackedPackage {
-  /** The folder that was packed: the papers, package.json and dist/. */
+  /** The directory that was packed: README, license files, package.json and dist/. */
   readonly stage: string;
-  /** What is in the tarball, as npm says. */
+  /** The tarball's files, as reported by npm. */
   readonly files: readonly string[];
-  /** The project that has installed it. */
+  /** The project into which the package was installed. */
   readonly consumer: string;
-  /** Where it is there. */
+  /** The package's directory within that project. */
   readonly installed: string;
-  /** What npm had to say when it installed it. */
+  /** The stderr of `npm install`. */
   readonly warnings: string;
 }
 
-/** @param scratch an empty folder for all of it */
+/** @param scratch an empty working directory */
 export async function installPacked(scratch: string): Promise<PackedPackage> {
   const stage = join(scratch, 'stage');
   mkdirSync(stage);
@@ -45,7 +45,7 @@ export async function installPacked(scratch: string): Promise<PackedPackage> {
   };
 }
 
-/** @throws {Error} (as a rejection) when it fails, with what it printed */
+/** @throws {Error} (as a rejection) if the command fails; the message includes its output */
 export async function runOrThrow(command: string, args: readonly string[], cwd: string): Promise<RunResult> {
   const result = await runProgram(command, args, { cwd });
   if (result.exitCode !== 0) throw new Error(`${command} ${args.join(' ')}:\n${result.stdout}\n${result.stderr}`);

@@ -1,4 +1,4 @@
-/** What tests have to allow for on macOS and Windows. */
+/** Platform differences that tests must handle on macOS and Windows. */
 import { mkdtempSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,6 +17,6 @@ export const exitStatusAfter = (signal: NodeJS.Signals): { exitCode: number | nu
 /** Like `join`, but with the forward slashes that the server uses in its messages. */
 export const diskPath = (...parts: string[]): string => absolutePath(join(...parts));
 
-/** A new temporary directory, named as a server that runs in it names it. The caller removes it. */
+/** Creates a temporary directory and returns its path as the server would report it. The caller removes it. */
 export const temporaryDirectory = (prefix: string): string =>
   diskPath(realpathSync(mkdtempSync(join(tmpdir(), prefix))));

@@ -1,8 +1,8 @@
 /**
- * `proves('FR-05')` inside a test says which rows of the facts the test shows to be true. It counts only when the test
- * passes, and for the server that the test ran against: Apache's, ours, or none (a unit test of ours).
+ * Provides `proves('FR-05')`, which declares the facts that a test verifies. A proof counts only if the test passes,
+ * and only for the server that it ran against: Apache, Zoowalk, or none for a unit test.
  *
- * The calls that were really made in tests that really passed are the coverage table; nothing is written down twice.
+ * The coverage table is built from these calls at run time, so there is no separate list to maintain.
  */
 import { TestRunner } from 'vitest';
 import { type Fact, readFacts } from '#testing/harness/facts.node.js';
@@ -11,16 +11,16 @@ declare module 'vitest' {
   interface TaskMeta {
     /** IDs of facts that the test proves if it passes. */
     proves?: string[];
-    /** The server that the test ran against, when there was one: see `describeServers`. */
+    /** The server that the test ran against, if any: see `describeServers`. */
     server?: string;
   }
 }
 
 /**
- * To be called in the body of a test, where the fact is checked. In a branch that only one version of a server takes,
- * call it in that branch.
+ * Call this in the test body, where the fact is checked. If only one server version takes a branch, call it in that
+ * branch.
  *
- * @throws {Error} an ID that no `facts.md` has, or a call outside a test
+ * @throws {Error} if no `facts.md` defines an ID, or if called outside a test
  */
 export function proves(...ids: string[]): void {
   const test = TestRunner.getCurrentTest();
@@ -28,7 +28,7 @@ export function proves(...ids: string[]): void {
   const knownFacts = factsById();
   for (const id of ids) {
     if (!knownFacts.has(id))
-      throw new Error(`there is no fact ${id}; the nearest ID is ${nearestId(id, knownFacts.keys())}`);
+      throw new Error(`unknown fact ${id}; the nearest ID is ${nearestId(id, knownFacts.keys())}`);
   }
   test.meta.proves = [...(test.meta.proves ?? []), ...ids];
 }
@@ -40,7 +40,7 @@ function factsById(): ReadonlyMap<string, Fact> {
   return facts;
 }
 
-/** The ID with the fewest letters to change. */
+/** Returns the ID with the smallest edit distance. */
 export function nearestId(id: string, ids: Iterable<string>): string {
   let nearest = '(none)';
   let minDistance = Number.POSITIVE_INFINITY;

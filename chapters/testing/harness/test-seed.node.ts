@@ -5,7 +5,7 @@ const DEFAULT_SEED = 1;
 /** Set ZOOWALK_TEST_SEED to explore other inputs. */
 export const testSeed: number = parseSeed(process.env.ZOOWALK_TEST_SEED);
 
-/** @throws {Error} the text is not an integer */
+/** @throws {Error} if the string is not an integer */
 function parseSeed(text: string | undefined): number {
   if (!text) return DEFAULT_SEED;
   if (!/^-?\d{1,15}$/.test(text)) throw new Error(`ZOOWALK_TEST_SEED must be an integer, not "${text}"`);

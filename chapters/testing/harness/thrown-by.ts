@@ -1,7 +1,7 @@
 /**
- * For what has to fail, and to say how.
- * @returns the error; others are thrown on
- * @throws {Error} nothing was thrown
+ * Runs a function that must throw `errorClass`, so that a test can inspect the error.
+ * @returns the error; errors of other classes are rethrown
+ * @throws {Error} if nothing was thrown
  */
 export function thrownBy<E extends Error>(errorClass: new (...args: never[]) => E, run: () => unknown): E {
   try {

@@ -1,6 +1,6 @@
 /**
- * Apache ZooKeeper, as Debian installs it, as a child of the test: a zoo.cfg and a data folder of its own under the
- * system's folder for temporary files, a free port, no admin server, every four-letter word allowed.
+ * Runs Debian's Apache ZooKeeper as a child process, with a temporary zoo.cfg and data directory, a free port, no admin
+ * server and all four-letter words enabled.
  */
 
 import { closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -14,23 +14,23 @@ import { assertInstalled, javaBinary, peers, zookeeperClassPath } from '#testing
 import { HANG_TIMEOUT_MS, spawnManaged } from '#testing/processes/child-process.node.js';
 
 export interface ApacheServerOptions {
-  /** The port for clients; a free one by default. */
+  /** The client port. Default: a free port. */
   readonly port?: number;
-  /** Kept afterwards when given; otherwise a new folder that is removed at the end. */
+  /** Default: a temporary directory that is deleted on disposal. A given directory is kept. */
   readonly dataDir?: string;
-  /** Lines of zoo.cfg, added to or replacing `apacheDefaults`. `server.1` and so on make it a member of an ensemble. */
+  /** zoo.cfg settings, merged over `apacheDefaults`. `server.N` keys make it an ensemble member. */
   readonly config?: Readonly<Record<string, string>>;
-  /** Where its zoo.cfg is, which stays as it is when it is there. Default: a new one. */
+  /** The path of zoo.cfg. An existing file is not overwritten. Default: a temporary file. */
   readonly configFile?: string;
   /** System properties, without `-D`. */
   readonly properties?: Readonly<Record<string, string>>;
-  /** The number that goes into the file myid. */
+  /** The server ID to write to myid. */
   readonly myId?: number;
   readonly heapMb?: number;
-  /** Options of the JVM. The default is made for a quick start; a benchmark should say what it wants. */
+  /** JVM options. The defaults favor fast startup, so benchmarks should set their own. */
   readonly javaOptions?: readonly string[];
   readonly logLevel?: 'error' | 'warn' | 'info' | 'debug';
-  /** What to wait for: that it serves clients (default), or only that it answers `ruok`, as a member without a quorum does. */
+  /** Whether to wait until it serves clients (default), or only until it answers `ruok`, which needs no quorum. */
   readonly ready?: 'serving' | 'running';
 }
 
@@ -40,17 +40,17 @@ export interface ApacheServer {
   readonly dataDir: string;
   readonly configFile: string;
   readonly pid: number;
-  /** Settles when the process has ended. */
+  /** Resolves when the process exits. */
   readonly exited: Promise<void>;
-  /** Sends a signal (SIGKILL by default) and waits for the end, unless the signal only stops or continues it. */
+  /** Sends a signal (default: SIGKILL) and waits for the exit, except for SIGSTOP and SIGCONT. */
   kill(signal?: NodeJS.Signals): Promise<void>;
-  /** What it has logged so far. */
+  /** Returns the log so far. */
   logText(): string;
-  /** Ends it and removes what was made for it. */
+  /** Kills the server and removes its temporary files. */
   [Symbol.asyncDispose](): Promise<void>;
 }
 
-/** The lines of zoo.cfg that are there unless the options say otherwise. */
+/** The default zoo.cfg settings. */
 export const apacheDefaults: Readonly<Record<string, string>> = {
   'admin.enableServer': 'false',
   '4lw.commands.whitelist': '*',
@@ -60,8 +60,8 @@ export const apacheDefaults: Readonly<Record<string, string>> = {
 export const isApacheServerInstalled = (): boolean => peers.apacheServer.isInstalled();
 
 /**
- * Starts a server and waits until it answers.
- * @throws {Error} (as a rejection) it is not installed, or it ended before it answered: the message has its log
+ * Starts a server and waits until it is ready.
+ * @throws {Error} (as a rejection) if it is not installed or exits first; the message includes its log
  */
 export async function startApacheServer(options: ApacheServerOptions = {}): Promise<ApacheServer> {
   assertInstalled(peers.apacheServer);
@@ -69,7 +69,7 @@ export async function startApacheServer(options: ApacheServerOptions = {}): Prom
     try {
       return await startOnce(options, options.port ?? (await freePort()));
     } catch (error) {
-      // Somebody else may have taken the port between our look and the server's start.
+      // Another process may have bound the port after `freePort` checked it.
       const isPortInUse = String(error).includes('Address already in use') && options.port === undefined;
       if (!isPortInUse || attempt === 3) throw error;
     }
@@ -155,13 +155,13 @@ function javaArguments(options: ApacheServerOptions, configFile: string): string
       ? [...options.javaOptions, '-cp', `${zookeeperClassPath}:${LOGGER_JAR}`]
       : jvmOptions([LOGGER_JAR])),
     ...Object.entries(properties).map(([key, value]) => `-D${key}=${value}`),
-    // Runs a standalone server too, when its configuration has no ensemble.
+    // This class also runs a standalone server if the configuration has no ensemble.
     'org.apache.zookeeper.server.quorum.QuorumPeerMain',
     configFile,
   ];
 }
 
-/** A server that is asked before its database is there (3.8.0) fails inside and leaves the connection open, unanswered. */
+/** If probed before its database is loaded, 3.8.0 fails internally and leaves the connection open without replying. */
 const PROBE_TIMEOUT_MS = 250;
 
 const POLL_INTERVAL_MS = 40;
@@ -169,7 +169,7 @@ const POLL_INTERVAL_MS = 40;
 async function waitUntilReady(port: number, ready: 'serving' | 'running', hasExited: () => boolean): Promise<void> {
   const deadlineMs = performance.now() + HANG_TIMEOUT_MS;
   while (performance.now() < deadlineMs) {
-    if (hasExited()) throw new Error('its process ended');
+    if (hasExited()) throw new Error('the process exited');
     const command = ready === 'serving' ? 'srvr' : 'ruok';
     const reply = await sendFourLetterWord(port, command, '127.0.0.1', PROBE_TIMEOUT_MS).catch(() => '');
     if (ready === 'serving' ? reply.includes('Mode: ') : reply === 'imok') {
@@ -177,5 +177,5 @@ async function waitUntilReady(port: number, ready: 'serving' | 'running', hasExi
     }
     await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
   }
-  throw new Error(`no answer in ${HANG_TIMEOUT_MS} ms`);
+  throw new Error(`timeout after ${HANG_TIMEOUT_MS} ms waiting for a reply`);
 }

@@ -1,6 +1,6 @@
 /**
- * ZooKeeper's C client, as the program cli_mt, run against any server: one command, or line after line as a person
- * would type, each when the answer to the last has come (the program itself does not wait).
+ * Runs ZooKeeper's C client, cli_mt, against any server, with one command or interactively. The program does not wait
+ * for replies, so send each line only after the previous reply.
  */
 
 import { assertInstalled, cClientBinary, peers } from '#testing/peers/peers.node.js';
@@ -9,9 +9,8 @@ import { HANG_TIMEOUT_MS, type RunResult, runProgram, spawnManaged } from '#test
 export const isCClientInstalled = (): boolean => peers.cClient.isInstalled();
 
 /**
- * Runs one command, such as `get /a`. All that it prints is in `stderr`; it ends with 0 whatever the server answered:
- * look for `rc = `.
- * @throws {Error} (as a rejection) when it is not installed or does not end
+ * Runs one command, such as `get /a`. All output goes to `stderr`, and the exit code is always 0, so look for `rc = `.
+ * @throws {Error} (as a rejection) if the client is not installed or hangs
  */
 export function runCClient(port: number, command: string, host = '127.0.0.1'): Promise<RunResult> {
   assertInstalled(peers.cClient);
@@ -19,17 +18,17 @@ export function runCClient(port: number, command: string, host = '127.0.0.1'): P
 }
 
 export interface CClient extends AsyncDisposable {
-  /** Types a line. */
+  /** Writes a line to stdin. */
   sendLine(line: string): void;
   /**
-   * Waits until something that it printed since the last such wait matches.
-   * @returns what it printed up to the end of the match
-   * @throws {Error} (as a rejection) when it ends, or says nothing of the kind for very long
+   * Waits until the output since the previous match contains the pattern.
+   * @returns the output up to the end of the match
+   * @throws {Error} (as a rejection) on exit or timeout
    */
   waitFor(pattern: RegExp): Promise<string>;
 }
 
-/** Starts it, and waits until it has a session. */
+/** Starts the client and waits until it has a session. */
 export async function openCClient(port: number, host = '127.0.0.1'): Promise<CClient> {
   assertInstalled(peers.cClient);
   const child = spawnManaged(cClientBinary, ['-h', `${host}:${port}`], { stdio: ['pipe', 'pipe', 'pipe'] });
@@ -55,7 +54,7 @@ export async function openCClient(port: number, host = '127.0.0.1'): Promise<CCl
     waitFor: (pattern) =>
       new Promise((resolve, reject) => {
         const timer = setTimeout(
-          () => reject(new Error(`no ${pattern} in ${HANG_TIMEOUT_MS} ms:\n${unread}`)),
+          () => reject(new Error(`timeout after ${HANG_TIMEOUT_MS} ms waiting for ${pattern}:\n${unread}`)),
           HANG_TIMEOUT_MS,
         );
         wake = () => {
@@ -65,7 +64,7 @@ export async function openCClient(port: number, host = '127.0.0.1'): Promise<CCl
             resolve(unread.slice(0, end));
             unread = unread.slice(end);
           } else if (hasExited) {
-            reject(new Error(`the C client ended without ${pattern}:\n${unread}`));
+            reject(new Error(`the C client exited without printing ${pattern}:\n${unread}`));
           } else return;
           clearTimeout(timer);
           wake = () => {};

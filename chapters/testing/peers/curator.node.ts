@@ -1,4 +1,4 @@
-/** Curator, the fluent Java client, run against any server: the body of a Java program, to talk with while it runs. */
+/** Runs an interactive Java program that uses Apache Curator against any server. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
@@ -13,17 +13,17 @@ import {
 import { type InteractiveProcess, spawnInteractive } from '#testing/processes/interactive-process.node.js';
 
 /**
- * Starts a program that finds `client`, a started CuratorFramework, and `in`, a reader of what is typed; it answers with
- * `System.out.println`. All that recipes need is imported.
- * @param servers a port of this machine, or a connect string
- * @throws {Error} when Curator is not installed
+ * Starts a program with the given body. It has `client`, a started CuratorFramework, and `in`, a reader on stdin, and
+ * replies with `System.out.println`. The recipe packages are imported.
+ * @param servers a local port or a connect string
+ * @throws {Error} if Curator is not installed
  */
 export function spawnCurator(servers: number | string, body: string): InteractiveProcess {
   assertInstalled(peers.curator);
   const directory = createTempDirectory();
   const file = join(directory, 'Program.java');
   writeFileSync(file, javaSource(typeof servers === 'number' ? `127.0.0.1:${servers}` : servers, body));
-  // The jar's manifest names the others, all but a logger.
+  // The jar's manifest lists all its dependencies except a logger.
   const jars = [curatorRecipesJar, curatorDiscoveryJar, '/usr/share/java/slf4j-nop.jar'];
   const child = spawnInteractive(javaBinary, [...jvmOptions(jars), file]);
   return {

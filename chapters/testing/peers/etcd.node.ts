@@ -1,6 +1,6 @@
 /**
- * etcd, as Debian installs it, as children of the test or benchmark: one server, or several that are one store. Ports and data folders of
- * their own, everything else at its default.
+ * Runs Debian's etcd as child processes, either a single server or a cluster. Each member gets its own ports and data
+ * directory, and default settings otherwise.
  */
 import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -15,7 +15,7 @@ export interface EtcdMember {
   readonly name: string;
   readonly clientPort: number;
   readonly pid: number;
-  /** Sends a signal; settles when the process has ended, or at once when it only stops or goes on. */
+  /** Sends a signal and waits for the exit, except for SIGSTOP and SIGCONT. */
   kill(signal?: NodeJS.Signals): Promise<void>;
 }
 
@@ -29,8 +29,8 @@ export class EtcdUnderTest implements AsyncDisposable {
   }
 
   /**
-   * Starts them, and waits until each answers for all of them.
-   * @throws {Error} (as a rejection) when it is not installed, or they don't: with their logs
+   * Starts the cluster and waits until every member is healthy.
+   * @throws {Error} (as a rejection) if etcd is not installed or does not become healthy; the message includes the logs
    */
   static async start(count = 1): Promise<EtcdUnderTest> {
     assertInstalled(peers.etcd);
@@ -58,7 +58,7 @@ export class EtcdUnderTest implements AsyncDisposable {
     try {
       const allAreHealthy = async (): Promise<boolean> =>
         (await Promise.all(members.map(({ clientPort }) => isHealthy(clientPort)))).every((healthy) => healthy);
-      await eventually('etcd serves', allAreHealthy, () => etcd.logText());
+      await eventually('etcd is healthy', allAreHealthy, () => etcd.logText());
     } catch (error) {
       await etcd.stop();
       throw error;
@@ -66,7 +66,7 @@ export class EtcdUnderTest implements AsyncDisposable {
     return etcd;
   }
 
-  /** The one that leads now. */
+  /** Returns the current leader. */
   async leader(): Promise<EtcdMember> {
     const [firstMember] = this.members as [EtcdMember, ...EtcdMember[]];
     const { leader } = await statusOf(firstMember.clientPort);
@@ -77,14 +77,14 @@ export class EtcdUnderTest implements AsyncDisposable {
     throw new Error(`no member has the id ${leader}`);
   }
 
-  /** Runs a command of `etcdctl`, its own shell. @returns what it has printed */
+  /** Runs an `etcdctl` command. @returns its stdout */
   async ctl(...command: readonly string[]): Promise<string> {
     const { exitCode, stdout, stderr } = await runProgram(etcdctlBinary, [this.endpoints, ...command]);
     if (exitCode !== 0) throw new Error(`etcdctl ${command.join(' ')}: ${stderr}`);
     return stdout;
   }
 
-  /** Runs one that does not end by itself. */
+  /** Starts a long-running `etcdctl` command. */
   spawnCtl(...command: readonly string[]): InteractiveProcess {
     return spawnInteractive(etcdctlBinary, [this.endpoints, ...command]);
   }
@@ -93,7 +93,7 @@ export class EtcdUnderTest implements AsyncDisposable {
     return `--endpoints=${this.members.map(({ clientPort }) => `127.0.0.1:${clientPort}`).join()}`;
   }
 
-  /** What they have logged so far. */
+  /** Returns all members' logs so far. */
   logText(): string {
     const paths = this.members.map(({ name }) => join(this.directory, `${name}.log`));
     return paths.map((path) => (existsSync(path) ? readFileSync(path, 'utf8') : '')).join('\n');

@@ -1,4 +1,4 @@
-/** kazoo, the Python client, run against any server: a program's text on the standard input of the system's Python. */
+/** Runs Python programs that use the kazoo client against any server. */
 
 import { assertInstalled, peers, systemPython } from '#testing/peers/peers.node.js';
 import { type RunResult, runProgram } from '#testing/processes/child-process.node.js';
@@ -7,21 +7,20 @@ import { type InteractiveProcess, spawnInteractive } from '#testing/processes/in
 export const isKazooInstalled = (): boolean => peers.kazoo.isInstalled();
 
 /**
- * Runs a program that finds `client`, a started KazooClient, and `port`; what it prints is the result. The client is
- * stopped at its end.
- * @throws {Error} (as a rejection) when kazoo is not installed, or the program fails or does not end: the message has
- *                 what it printed
+ * Runs a program in which `client`, a started KazooClient, and `port` are defined. The client is stopped afterward.
+ * @throws {Error} (as a rejection) if kazoo is not installed, or the program fails or hangs; the message includes its
+ * output
  */
 export async function runKazoo(port: number, program: string, host = '127.0.0.1'): Promise<RunResult> {
   assertInstalled(peers.kazoo);
   const result = await runProgram(systemPython, ['-'], { stdin: prelude(host, port) + program + epilogue });
-  if (result.exitCode !== 0) throw new Error(`the program with kazoo failed:\n${result.stdout}\n${result.stderr}`);
+  if (result.exitCode !== 0) throw new Error(`the kazoo program failed:\n${result.stdout}\n${result.stderr}`);
   return result;
 }
 
 /**
- * The same program, to talk with while it runs: it finds what is typed on `sys.stdin`, and answers with `say`.
- * @param servers a port of this machine, or a connect string
+ * Starts such a program interactively. It reads from `sys.stdin` and replies with `say`.
+ * @param servers a local port or a connect string
  */
 export function spawnKazoo(servers: number | string, program: string): InteractiveProcess {
   assertInstalled(peers.kazoo);

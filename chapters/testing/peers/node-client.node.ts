@@ -1,11 +1,11 @@
 /**
- * node-zookeeper-client, another client for Node, from npm: what tests need of it, with promises in place of callbacks
- * and numbers in place of its bytes.
+ * A test wrapper for the npm package node-zookeeper-client, with promises instead of callbacks and bigints instead of
+ * buffers.
  */
 import type { EventEmitter } from 'node:events';
 import { createRequire } from 'node:module';
 
-/** Names of its codes: `BAD_VERSION`, `NOT_EMPTY`. */
+/** `name` is the library's name for the error code, such as `BAD_VERSION` or `NOT_EMPTY`. */
 export interface NodeClientError extends Error {
   readonly name: string;
   readonly code: number;
@@ -27,25 +27,25 @@ type Watcher = (event: { toString(): string }) => void;
 
 export interface NodeClient extends AsyncDisposable {
   readonly sessionId: bigint;
-  /** What has happened to the connection: `connected`, `disconnected`, `expired`. */
+  /** The connection's state changes so far: `connected`, `disconnected`, `expired`. */
   readonly states: readonly string[];
-  /** Settles when it has a connection and a session, at once if it has them. */
+  /** Resolves once the client is connected and has a session. */
   connected(): Promise<void>;
   disconnected(): Promise<void>;
   create(path: string, data: string, mode?: keyof typeof modes): Promise<string>;
   get(path: string, watcher?: Watcher): Promise<{ data: string; stat: NodeClientStat }>;
-  /** @returns null when there is no such node */
+  /** @returns null if the node does not exist */
   exists(path: string, watcher?: Watcher): Promise<NodeClientStat | null>;
   children(path: string, watcher?: Watcher): Promise<string[]>;
   set(path: string, data: string, version?: number): Promise<NodeClientStat>;
   remove(path: string, version?: number): Promise<void>;
   removeRecursive(path: string): Promise<void>;
   mkdirp(path: string): Promise<string>;
-  /** `world:anyone=31` for each entry. */
+  /** Returns each entry in the form `world:anyone=31`. */
   getAcl(path: string): Promise<string[]>;
-  /** Lets anybody do what the bits of `permissions` allow. */
+  /** Grants the `permissions` bits to `world:anyone`. */
   setAclForAnyone(path: string, permissions: number, version?: number): Promise<NodeClientStat>;
-  /** Adds steps to the transaction that it is given; all of them happen, or none. */
+  /** Commits the steps that `addSteps` adds as one atomic transaction. */
   transaction(addSteps: (steps: NodeClientTransaction) => void): Promise<void>;
 }
 
@@ -59,8 +59,8 @@ export interface NodeClientTransaction {
 const modes = { persistent: 0, ephemeral: 1, persistentSequential: 2, ephemeralSequential: 3 } as const;
 
 /**
- * Opens one, and waits until it has a session.
- * @param server a port of this machine, or a whole connect string
+ * Connects a client and waits until it has a session.
+ * @param server a local port or a connect string
  */
 export async function openNodeClient(
   server: number | string,
@@ -139,7 +139,7 @@ function call<T>(start: (done: Done) => void, result: (...results: unknown[]) =>
 const noop = (): void => {};
 const asStat = (stat: unknown): NodeClientStat => statOf(stat as RawStat);
 
-/** Longs are bytes. */
+/** The library represents longs as buffers. */
 type RawStat = { readonly [Field in keyof NodeClientStat]: NodeClientStat[Field] extends bigint ? Buffer : number };
 
 interface RawAcl {
@@ -162,7 +162,7 @@ function statOf(raw: RawStat): NodeClientStat {
   };
 }
 
-/** The package has no types of its own. */
+/** The package has no type declarations. */
 interface Library {
   createClient(connectString: string, options: { sessionTimeout: number; spinDelay: number }): RawClient;
   readonly ACL: new (permissions: number, id: unknown) => unknown;

@@ -1,4 +1,4 @@
-/** The programs of others do what our wrappers say, against Apache's own server. */
+/** Tests of the wrappers for third-party programs, run against Apache's server. */
 import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
@@ -12,19 +12,19 @@ import { apacheVersion, assertInstalled, peers } from '#testing/peers/peers.node
 import { runZkCli, runZkCliCommand } from '#testing/peers/zk-cli.node.js';
 import { runProgram } from '#testing/processes/child-process.node.js';
 
-test('a peer that is missing is named, with its package and the way to get it', () => {
+test('the error for a missing peer names its package and the install command', () => {
   const peer = { title: 'Nobody', debianPackage: 'no-such-package', isInstalled: () => false };
   expect(() => assertInstalled(peer)).toThrow('Nobody is not installed (package no-such-package)');
   expect(() => assertInstalled(peer)).toThrow('npm run setup:peers');
 });
 
-test('a program that does not end is ended by its guard, and what it printed is told', async () => {
+test('a hung program is killed on timeout, and the error includes its output', async () => {
   await expect(runProgram('/bin/sh', ['-c', 'echo said; exec sleep 1000'], { timeoutMs: 2000 })).rejects.toThrow(
     'said',
   );
 });
 
-test('what a program prints, reads and ends with comes back', async () => {
+test('runProgram passes stdin and the environment, and returns the output and exit code', async () => {
   const result = await runProgram('/bin/sh', ['-c', 'cat; echo $ASKED >&2; exit 3'], {
     stdin: 'in',
     env: { ASKED: 'x' },
@@ -33,7 +33,7 @@ test('what a program prints, reads and ends with comes back', async () => {
 });
 
 describeWithPeers([peers.apacheServer], "Apache's server", () => {
-  test('starts, answers, and leaves nothing behind', async () => {
+  test('starts, responds, and cleans up on disposal', async () => {
     const server = await startApacheServer({ config: { tickTime: '1234' } });
     const { port, dataDir } = server;
     const conf = await sendFourLetterWord(port, 'conf');
@@ -45,11 +45,11 @@ describeWithPeers([peers.apacheServer], "Apache's server", () => {
     await expect(sendFourLetterWord(port, 'ruok')).rejects.toThrow('ECONNREFUSED');
   });
 
-  test('that can not start says why', async () => {
+  test('reports why it cannot start', async () => {
     await expect(startApacheServer({ config: { tickTime: 'none' } })).rejects.toThrow(/did not start[\s\S]*"none"/);
   });
 
-  test('that was killed has what it acknowledged, when it starts again on its data', async () => {
+  test('keeps an acknowledged write across a kill and restart', async () => {
     await using first = await startApacheServer();
     using session = await openSession(first.port);
     await createNode(session, '/kept');
@@ -75,7 +75,7 @@ describeWithPeers([peers.apacheServer, peers.zkCli, peers.cClient, peers.kazoo],
     expect(stderr).toBe('Created /shell\n');
   });
 
-  test('zkCli runs one command, and its exit code tells how it went', async () => {
+  test('zkCli runs one command and reports failure in its exit code', async () => {
     expect((await runZkCliCommand(server, 'ls', '/zookeeper')).stdout).toContain('[config, quota]\n');
     const failed = await runZkCliCommand(server, 'get', '/none');
     expect(failed).toMatchObject({ exitCode: 1, stderr: 'Node does not exist: /none\n' });
@@ -87,7 +87,7 @@ describeWithPeers([peers.apacheServer, peers.zkCli, peers.cClient, peers.kazoo],
     expect((await runCClient(server.port, 'get /none')).stderr).toContain('rc = -101');
   });
 
-  test('the C client is typed to, line by line', async () => {
+  test('the C client runs interactively', async () => {
     await using client = await openCClient(server.port);
     client.sendLine('create /typed');
     await client.waitFor(/rc = 0/);

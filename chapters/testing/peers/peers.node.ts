@@ -1,25 +1,24 @@
 /**
- * The programs of others that the tests run beside: Apache's server, its shell, its C client, kazoo, Curator, a
- * browser, a collector of metrics, a younger store. They come from Debian's packages. A machine may lack them: then the tests that need
- * them are skipped, by name and aloud, or fail when ZOOWALK_REQUIRE_PEERS=1 says that they must be there.
- * ZOOWALK_SKIP_PEERS=1 skips them wherever they are.
+ * The third-party programs ("peers") that tests run against, such as Apache's server and clients, kazoo, Curator,
+ * Chromium, collectd and etcd. They come from Debian packages. If one is missing, its tests are skipped with a notice,
+ * or fail with ZOOWALK_REQUIRE_PEERS=1. ZOOWALK_SKIP_PEERS=1 skips them even if they are installed.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 
 export interface Peer {
-  /** What people call it. */
+  /** The display name. */
   readonly title: string;
   readonly debianPackage: string;
   isInstalled(): boolean;
 }
 
 export const zookeeperJar = '/usr/share/java/zookeeper.jar';
-/** The jar names the others that it needs, but for two without which Netty has no TLS. */
+/** The jar's manifest lists its dependencies, except two that Netty needs for TLS. */
 export const zookeeperClassPath = `${zookeeperJar}:/usr/share/java/netty-codec.jar:/usr/share/java/netty-resolver.jar`;
 export const zkCliScript = '/usr/share/zookeeper/bin/zkCli.sh';
 export const cClientBinary = '/usr/lib/zookeeper/bin/cli_mt';
-/** The system's own: another python3 that comes first in PATH does not see Debian's packages. */
+/** An absolute path, because another python3 earlier in PATH would not see Debian's packages. */
 export const systemPython = '/usr/bin/python3';
 export const curatorRecipesJar = '/usr/share/java/curator-recipes.jar';
 export const curatorDiscoveryJar = '/usr/share/java/curator-x-discovery.jar';
@@ -35,7 +34,7 @@ export const etcdctlBinary = '/usr/bin/etcdctl';
 export const h2loadBinary = '/usr/bin/h2load';
 
 export const javaBinary = '/usr/bin/java';
-/** Whether Java can run a program from its source. */
+/** Java needs the compiler to run a program from source. */
 const javaCompiler = '/usr/bin/javac';
 
 export const peers = {
@@ -45,7 +44,7 @@ export const peers = {
     isInstalled: () => existsSync(zookeeperJar) && existsSync(javaBinary),
   },
   zkCli: {
-    title: 'zkCli, the shell of Apache ZooKeeper',
+    title: "zkCli, Apache ZooKeeper's CLI",
     debianPackage: 'zookeeper',
     isInstalled: () => existsSync(zkCliScript) && existsSync(javaBinary),
   },
@@ -75,7 +74,7 @@ export const peers = {
     isInstalled: () => existsSync(chromiumBinary),
   },
   collectd: {
-    title: 'collectd, a collector of metrics',
+    title: 'collectd, a metrics collector',
     debianPackage: 'collectd-core',
     isInstalled: () => existsSync(collectdBinary) && existsSync(`${collectdPlugins}/zookeeper.so`),
   },
@@ -90,12 +89,12 @@ export const peers = {
     isInstalled: () => existsSync(etcdBinary),
   },
   etcdctl: {
-    title: 'etcdctl, the shell of etcd',
+    title: "etcdctl, etcd's CLI",
     debianPackage: 'etcd-client',
     isInstalled: () => existsSync(etcdctlBinary),
   },
   h2load: {
-    title: 'h2load, a generator of load',
+    title: 'h2load, a load generator',
     debianPackage: 'nghttp2-client',
     isInstalled: () => existsSync(h2loadBinary),
   },
@@ -106,42 +105,45 @@ export const peers = {
   },
 } as const satisfies Record<string, Peer>;
 
-export const PEER_INSTALL_HINT = 'get them with: npm run setup:peers (Debian, as root)';
+export const PEER_INSTALL_HINT = 'install with: npm run setup:peers (Debian, as root)';
 
-/** Whether a missing peer is a failure, as on the machine that decides about a change. */
+/** Whether a missing peer is a failure, as it is in CI. */
 export const peersAreRequired = (): boolean => process.env.ZOOWALK_REQUIRE_PEERS === '1';
 
-/** Whether tests beside others are for another run. They take most of the time. */
+/** Whether to skip the peer tests, which take most of the suite's time. */
 export const peersAreSkipped = (): boolean => process.env.ZOOWALK_SKIP_PEERS === '1';
 
 export function missingPeers(): Peer[] {
   return Object.values<Peer>(peers).filter((peer) => !peer.isInstalled());
 }
 
-/** One line that names what is missing and how to get it; null when all are there, or nobody wants them. */
+/**
+ * Returns a line that lists the missing peers and how to install them, or null if none are missing or peers are
+ * skipped.
+ */
 export function missingPeersMessage(): string | null {
   const missing = peersAreSkipped() ? [] : missingPeers();
   if (missing.length === 0) return null;
   const names = missing.map((peer) => `${peer.title} (package ${peer.debianPackage})`).join(', ');
-  return `Not on this machine, so tests beside them were skipped: ${names}; ${PEER_INSTALL_HINT}`;
+  return `Tests were skipped because these programs are not installed: ${names}; ${PEER_INSTALL_HINT}`;
 }
 
-/** @throws {Error} when it is missing; the message says what and how to get it */
+/** @throws {Error} if the peer is missing; the message says how to install it */
 export function assertInstalled(peer: Peer): void {
   if (!peer.isInstalled()) {
     throw new Error(`${peer.title} is not installed (package ${peer.debianPackage}); ${PEER_INSTALL_HINT}`);
   }
 }
 
-/** @returns null when it can't be told */
+/** @returns null if the version cannot be determined */
 export function etcdVersion(): string | null {
   const { stdout } = spawnSync(etcdBinary, ['--version'], { encoding: 'utf8' });
   return /^etcd Version: (\S+)$/m.exec(stdout ?? '')?.[1] ?? null;
 }
 
 /**
- * The version of Apache's server, from the name of its jar.
- * @returns null when it can't be told
+ * Returns the version of Apache's server, from its jar's file name.
+ * @returns null if the version cannot be determined
  */
 export function apacheVersion(): string | null {
   if (!peers.apacheServer.isInstalled()) return null;

@@ -19,10 +19,10 @@ const cases: [version: string, since: string, has: boolean][] = [
 ];
 
 for (const [version, since, has] of cases) {
-  test(`${version} ${has ? 'has' : 'lacks'} what came with ${since}`, () =>
+  test(`${version} ${has ? 'has' : 'lacks'} a change introduced in ${since}`, () =>
     expect(isAtLeast(version, since)).toBe(has));
 }
 
-test('what is no version is refused', () => {
-  expect(() => isAtLeast('3.9.5', 'H')).toThrow('"H" is no version');
+test('rejects an invalid version', () => {
+  expect(() => isAtLeast('3.9.5', 'H')).toThrow('"H" is not a valid version');
 });

@@ -1,12 +1,12 @@
-/** Compares releases of Apache ZooKeeper as the column "Since" of the facts writes them. */
+/** Compares Apache ZooKeeper versions, in the notation of the facts' "Since" column. */
 
-/** The release whose behaviour we follow. */
+/** The Apache release whose behavior Zoowalk follows. */
 export const OUR_VERSION = '3.9.5';
 
 /**
- * @param version three numbers: `3.8.0`
- * @param since one release (`3.9.0`), or the first ones of several lines (`3.8.4/3.9.2`): then a version of one of
- *              these lines has it from its line's release on, and a version of a later line has it
+ * @param version a full version: `3.8.0`
+ * @param since one release (`3.9.0`), or the first release on each of several branches (`3.8.4/3.9.2`). A version on a
+ * listed branch is compared with that branch's release, and any later branch qualifies
  */
 export function isAtLeast(version: string, since: string): boolean {
   const parsed = parseVersion(version);
@@ -20,7 +20,7 @@ type Version = readonly [number, number, number];
 
 function parseVersion(version: string): Version {
   const match = /^(\d+)\.(\d+)(?:\.(\d+))?$/.exec(version);
-  if (!match) throw new Error(`"${version}" is no version; one looks like 3.9.0`);
+  if (!match) throw new Error(`"${version}" is not a valid version; expected a form like 3.9.0`);
   return [Number(match[1]), Number(match[2]), Number(match[3] ?? 0)];
 }
 

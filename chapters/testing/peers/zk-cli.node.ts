@@ -1,4 +1,4 @@
-/** Apache's shell, zkCli.sh, run against any server: a script on its standard input, or one command. */
+/** Runs Apache's CLI, zkCli.sh, against any server, with a script on stdin or a single command. */
 
 import { jvmOptions } from '#testing/peers/java.node.js';
 import { assertInstalled, peers, zkCliScript } from '#testing/peers/peers.node.js';
@@ -17,21 +17,21 @@ export interface ZkCliOptions {
 export const isZkCliInstalled = (): boolean => peers.zkCli.isInstalled();
 
 /**
- * Types the commands, one a line, then `quit`, and waits for the end. The exit code is that of the last command that
- * was not `quit`.
- * @throws {Error} (as a rejection) when it is not installed or does not end
+ * Sends the commands, one per line, then `quit`, and waits for the exit. The exit code is that of the last command
+ * before `quit`.
+ * @throws {Error} (as a rejection) if zkCli is not installed or hangs
  */
 export function runZkCli(options: ZkCliOptions, commands: readonly string[]): Promise<RunResult> {
   return run(options, [], [...commands, 'quit', ''].join('\n'));
 }
 
-/** Runs one command, given as its words; its exit code says whether it succeeded. */
+/** Runs one command, given as separate arguments. The exit code indicates success. */
 export function runZkCliCommand(options: ZkCliOptions, ...command: string[]): Promise<RunResult> {
   return run(options, command, '');
 }
 
 /**
- * The shell, to talk with while it runs.
+ * Starts zkCli interactively.
  * @param servers a connect string
  */
 export function spawnZkCli(servers: string): InteractiveProcess {
@@ -44,7 +44,7 @@ async function run(options: ZkCliOptions, command: readonly string[], stdin: str
   const { host = '127.0.0.1', port, properties } = options;
   const args = ['-server', `${host}:${port}`, '-waitforconnection', ...(options.options ?? []), ...command];
   const result = await runProgram(zkCliScript, args, { stdin, env: zkCliEnvironment(properties) });
-  // The package comes without a logger, and the library complains about that.
+  // Debian's package has no logger binding, so SLF4J prints warnings.
   return { ...result, stderr: result.stderr.replaceAll(/^SLF4J: .*\n/gm, '') };
 }
 

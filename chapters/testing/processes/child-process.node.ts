@@ -1,16 +1,16 @@
 /**
- * Other programs as children of a test: they end when the test's process ends, however it ends, and none outlives its
- * guard. A guard is no deadline that a test could miss on a slow machine: it is there so that a hang is reported.
+ * Child processes for tests. They are killed when the test process exits for any reason, or when their timeout expires.
+ * The timeout exists only to report hangs, and is too long for a slow machine to hit.
  */
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 
-/** Long enough for a slow machine, short enough that somebody still waits. */
+/** Long enough for a slow machine, but short enough to wait for. */
 export const HANG_TIMEOUT_MS = 60_000;
 
 const setpriv = '/usr/bin/setpriv';
 
-/** Starts a program that does not outlive this process, not even when this one is killed (where Linux's setpriv is there). */
+/** Spawns a child that dies with this process. With Linux's setpriv, that holds even if this process is killed. */
 export function spawnManaged(command: string, args: readonly string[], options: SpawnOptions): ChildProcess {
   const child = existsSync(setpriv)
     ? spawn(setpriv, ['--pdeathsig', 'KILL', command, ...args], options)
@@ -21,13 +21,13 @@ export function spawnManaged(command: string, args: readonly string[], options: 
 }
 
 const running = new Set<ChildProcess>();
-// First of all that is done at the end: nobody removes the files of a server that still writes.
+// Registered before other exit handlers, so that none deletes the files of a server that is still writing.
 process.once('exit', () => {
   for (const child of running) child.kill('SIGKILL');
 });
 
 export interface RunOptions {
-  /** What the program reads; then its input ends. */
+  /** Written to stdin, which is then closed. */
   readonly stdin?: string;
   /** Added to this process's environment. */
   readonly env?: Readonly<Record<string, string>>;
@@ -36,16 +36,15 @@ export interface RunOptions {
 }
 
 export interface RunResult {
-  /** Null when a signal ended it. */
+  /** Null if the process was killed by a signal. */
   readonly exitCode: number | null;
   readonly stdout: string;
   readonly stderr: string;
 }
 
 /**
- * Runs a program to its end.
- * @throws {Error} (as a rejection) it can't be started, or it was still running when the guard ended it; what it
- *                 had printed is in the message
+ * Runs a program to completion.
+ * @throws {Error} (as a rejection) if it cannot start or times out; a timeout message includes its output
  */
 export function runProgram(command: string, args: readonly string[], options: RunOptions = {}): Promise<RunResult> {
   const { timeoutMs = HANG_TIMEOUT_MS } = options;
@@ -77,7 +76,7 @@ export function runProgram(command: string, args: readonly string[], options: Ru
       if (timedOut) reject(new Error(`${command} was still running after ${timeoutMs} ms:\n${stdout}\n${stderr}`));
       else resolve({ exitCode, stdout, stderr });
     });
-    // A program that ends without reading its input is not our failure.
+    // Ignore EPIPE from a program that exits without reading its input.
     child.stdin?.on('error', () => {});
     child.stdin?.end(options.stdin ?? '');
   });

@@ -1,4 +1,4 @@
-/** What the members of an ensemble show of one tree, which has to be the same. */
+/** Checks that all members of an ensemble have converged on the same tree. */
 import { expect } from 'vitest';
 import { CONFIG_PATH } from '#01-data-model/reserved-paths.js';
 import { openSession } from '#testing/clients/raw-session.node.js';
@@ -6,9 +6,9 @@ import { readTree, type TreeImage } from '#testing/clients/tree-image.js';
 import type { EnsembleUnderTest } from '#testing/processes/ensemble-under-test.node.js';
 
 /**
- * Reads the whole tree from every member, after all that was written before. The configuration is left out: each member
- * writes it down for itself, at a time of its own.
- * @returns the tree, when all of them show the same
+ * Syncs and reads the whole tree from every member. It skips the config node, which each member writes locally at a
+ * different time.
+ * @returns the tree, if it is the same on all members
  */
 export async function readConvergedTree(ensemble: EnsembleUnderTest): Promise<TreeImage> {
   const trees: TreeImage[] = [];

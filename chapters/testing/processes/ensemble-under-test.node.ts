@@ -1,6 +1,6 @@
 /**
- * An ensemble on this machine: ports of its own, a folder for each member, and members that may be Apache's servers or
- * ours, started, killed and started again in any order.
+ * A local test ensemble with its own ports and data directories. Each member can be an Apache or Zoowalk process, and
+ * can be started, killed and restarted in any order.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,7 +18,7 @@ import {
   type ZoowalkProcessOptions,
 } from '#testing/processes/zoowalk-process.node.js';
 
-/** Of a member, where others find it. */
+/** The ports on which peers reach a member. */
 export interface MemberPorts {
   readonly quorumPort: number;
   readonly electionPort: number;
@@ -27,7 +27,7 @@ export interface MemberPorts {
 export interface EnsembleMember extends MemberPorts {
   readonly id: number;
   readonly role: PeerRole;
-  /** Where other members find it. */
+  /** The address at which peers reach the member. */
   readonly host: string;
   readonly clientPort: number;
   readonly dataDir: string;
@@ -35,20 +35,20 @@ export interface EnsembleMember extends MemberPorts {
 
 const HOST = '127.0.0.1';
 
-/** Short, so that a leader without followers gives up soon. */
+/** Short timeouts, so that a leader without a quorum steps down quickly. */
 const DEFAULT_TIMING = { tickTime: '500', initLimit: '6', syncLimit: '4' };
 
 /** Limits for tests that do not wait for a timeout: with these, a busy machine does not cause an extra election. */
 export const GENEROUS_LIMITS = { initLimit: '30', syncLimit: '30', maxSessionTimeout: '40000' } as const;
 
-/** Whose server a member is. */
+/** Which server implementation a member runs. */
 export type Implementation = 'ours' | 'apache';
 
-/** Members of an ensemble, of whom nobody runs yet. */
+/** The members of an ensemble. None runs until it is started. */
 export class EnsembleUnderTest implements AsyncDisposable {
   readonly members: ReadonlyMap<number, EnsembleMember>;
   readonly verifier: QuorumMaj;
-  /** Where a member finds another one, perhaps in several places: for tests that stand between them. */
+  /** The ports that member `id` uses to reach another member. Override it to insert proxies or multiple addresses. */
   portsFor: (id: number, other: EnsembleMember) => readonly MemberPorts[] = (_, other) => [other];
   private readonly directory: string;
   private readonly settings: Record<string, string>;
@@ -69,9 +69,9 @@ export class EnsembleUnderTest implements AsyncDisposable {
   }
 
   /**
-   * @param settings other ones than the usual, as in zoo.cfg. With `reconfigEnabled=true` each member keeps its zoo.cfg; with
-   *   `observerMasterPort`, on which all members listen, each has an address of its own
-   * @param joiningIds those of them that the others don't know yet
+   * @param settings zoo.cfg overrides. With `reconfigEnabled=true`, each member keeps its zoo.cfg across restarts. With
+   * `observerMasterPort`, on which all members listen, each gets its own loopback address
+   * @param joiningIds members that are not yet in the others' configuration
    */
   static async plan(
     voters: readonly number[],
@@ -101,7 +101,7 @@ export class EnsembleUnderTest implements AsyncDisposable {
     return member;
   }
 
-  /** What stands in the zoo.cfg of a member beside its client port and data folder. */
+  /** Returns a member's zoo.cfg settings, except its client port and data directory. */
   configOf(id: number): Record<string, string> {
     const knownMembers = [...this.members.values()].filter(
       (member) => member.id === id || !this.joiningIds.includes(member.id),
@@ -117,7 +117,7 @@ export class EnsembleUnderTest implements AsyncDisposable {
     return { ...this.settings, ...Object.fromEntries(servers), ...(isObserver ? { peerType: 'observer' } : {}) };
   }
 
-  /** The line by which a change of the ensemble names a member. */
+  /** Returns the server specification that identifies a member in a reconfig. */
   serverSpecOf(id: number, role: PeerRole = 'participant'): string {
     const { quorumPort, electionPort, clientPort } = this.member(id);
     return `server.${id}=${HOST}:${quorumPort}:${electionPort}:${role};${HOST}:${clientPort}`;
@@ -127,7 +127,7 @@ export class EnsembleUnderTest implements AsyncDisposable {
     return this.settings.reconfigEnabled === 'true' ? { configFile: join(this.directory, `${id}.cfg`) } : {};
   }
 
-  /** Starts Apache's server as a member, over the data that it had before. It need not serve yet. */
+  /** Starts Apache's server as this member, on its existing data. Does not wait until it serves clients. */
   async startApache(id: number, options: Partial<ApacheServerOptions> = {}): Promise<ApacheServer> {
     const { clientPort, dataDir } = this.member(id);
     const server = await startApacheServer({
@@ -135,9 +135,9 @@ export class EnsembleUnderTest implements AsyncDisposable {
       logLevel: 'info',
       ...options,
       properties: {
-        // Who finds nobody asks again after a time that doubles, up to a minute: longer than a test waits.
+        // By default the notification backoff doubles up to a minute, which is longer than a test waits.
         'zookeeper.fastleader.maxNotificationInterval': '1000',
-        // There it is a property, which a line of zoo.cfg would set too late.
+        // Apache reads this system property before it loads zoo.cfg.
         ...(this.settings.skipACL && { 'zookeeper.skipACL': this.settings.skipACL }),
         ...options.properties,
       },
@@ -152,8 +152,8 @@ export class EnsembleUnderTest implements AsyncDisposable {
   }
 
   /**
-   * Starts our server as a member, over the data that it had before, whosever server wrote them.
-   * @param launchOptions those of learners that are in it
+   * Starts Zoowalk as this member, on its existing data, whichever implementation wrote it.
+   * @param launchOptions selects lab files or another build to run
    */
   async startZoowalk(
     id: number,
@@ -177,7 +177,7 @@ export class EnsembleUnderTest implements AsyncDisposable {
     return implementation === 'ours' ? this.startZoowalk(id) : this.startApache(id);
   }
 
-  /** Where clients find all members. */
+  /** The connect string for all members. */
   get connectString(): string {
     return this.connectStringOf(...this.members.keys());
   }
@@ -186,13 +186,13 @@ export class EnsembleUnderTest implements AsyncDisposable {
     return ids.map((id) => `${HOST}:${this.member(id).clientPort}`).join(',');
   }
 
-  /** Kills the process that is this member, as `kill -9` does. */
+  /** Kills the member's process with SIGKILL. */
   async kill(id: number): Promise<void> {
     await this.running.get(id)?.[Symbol.asyncDispose]();
     this.running.delete(id);
   }
 
-  /** Tells the process to stop, and waits until it has. */
+  /** Sends SIGTERM and waits for the exit. */
   async stop(id: number): Promise<void> {
     await this.running.get(id)?.kill('SIGTERM');
     await this.kill(id);
@@ -200,27 +200,27 @@ export class EnsembleUnderTest implements AsyncDisposable {
 
   pidOf(id: number): number {
     const server = this.running.get(id);
-    if (!server) throw new Error(`member ${id} does not run`);
+    if (!server) throw new Error(`member ${id} is not running`);
     return server.pid;
   }
 
-  /** The member stands still: its connections stay, and it neither reads nor says anything. */
+  /** Pauses the member with SIGSTOP. Its connections stay open, but it neither reads nor writes. */
   async pause(id: number): Promise<void> {
     const pid = this.pidOf(id);
     process.kill(pid, 'SIGSTOP');
-    await eventually(`member ${id} stands still`, () => isProcessStopped(pid));
+    await eventually(`member ${id} is paused`, () => isProcessStopped(pid));
   }
 
-  /** What the processes that run now have logged. */
+  /** Returns the logs of the running processes. */
   logText(...ids: readonly number[]): string {
     const selectedIds = ids.length === 0 ? [...this.running.keys()] : ids;
     return selectedIds.map((id) => this.running.get(id)?.logText() ?? '').join('\n');
   }
 
   /**
-   * Waits until all members that run serve clients.
-   * @returns the leader
-   * @throws {Error} (as a rejection) with their logs: they don't, for as long as a guard waits
+   * Waits until all running members serve clients.
+   * @returns the leader's ID
+   * @throws {Error} (as a rejection) on timeout; the message includes their logs
    */
   async waitUntilServing(): Promise<number> {
     const ids = [...this.running.keys()];
@@ -229,13 +229,13 @@ export class EnsembleUnderTest implements AsyncDisposable {
       modes = await Promise.all(ids.map((id) => this.modeOf(id)));
       return modes.includes('leader') && !modes.includes(null);
     };
-    await eventually(`members ${ids} serve`, allAreServing, () => `${modes}\n${this.logText()}`);
+    await eventually(`members ${ids} are serving`, allAreServing, () => `${modes}\n${this.logText()}`);
     return ids[modes.indexOf('leader')] as number;
   }
 
   /**
-   * What `srvr` says that the member is: leader, follower, observer; null when it does not serve.
-   * @param timeoutMs the default suits polling. A test that asks only once needs longer, since a busy server answers late
+   * Returns the mode that `srvr` reports (leader, follower or observer), or null if the member is not serving.
+   * @param timeoutMs the default suits polling. A single query needs longer, because a busy server replies late
    */
   async modeOf(id: number, timeoutMs = 1000): Promise<string | null> {
     const reply = await sendFourLetterWord(this.member(id).clientPort, 'srvr', HOST, timeoutMs).catch(() => '');
@@ -249,9 +249,9 @@ export class EnsembleUnderTest implements AsyncDisposable {
 }
 
 /**
- * Waits until something is so.
- * @param describeState what is there instead, for the message
- * @throws {Error} (as a rejection) it is not, for as long as a guard waits
+ * Polls until the condition holds.
+ * @param describeState describes the current state, for the error message
+ * @throws {Error} (as a rejection) after `HANG_TIMEOUT_MS`
  */
 export async function eventually(
   description: string,
@@ -261,18 +261,18 @@ export async function eventually(
   const deadlineMs = performance.now() + HANG_TIMEOUT_MS;
   while (!(await condition())) {
     if (performance.now() > deadlineMs)
-      throw new Error(`waited ${HANG_TIMEOUT_MS} ms until ${description}: ${describeState()}`);
+      throw new Error(`timeout after ${HANG_TIMEOUT_MS} ms waiting until ${description}: ${describeState()}`);
     await new Promise((resolve) => setTimeout(resolve, 100));
   }
 }
 
-/** Whether each thread of a process has stopped: one that works may go on for a moment after the signal. */
+/** Whether all of a process's threads have stopped. A running thread may continue briefly after the signal. */
 function isProcessStopped(pid: number): boolean {
   if (process.platform !== 'linux') return true;
   const threads = `/proc/${pid}/task`;
   return readdirSync(threads).every((id) => {
     const stat = readFileSync(`${threads}/${id}/stat`, 'utf8');
-    // The state stands behind the name, in which anything may be.
+    // The state follows the command name, which can contain any character.
     return /^ [Tt]/.test(stat.slice(stat.lastIndexOf(')') + 1));
   });
 }

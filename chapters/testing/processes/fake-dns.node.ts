@@ -23,7 +23,7 @@ dns.lookup = (host, options, done) => {
 
 export class FakeDns implements Disposable {
   private readonly directory = createTempDirectory();
-  /** The flag for Node that installs it. */
+  /** The Node flag that preloads the fake. */
   readonly flag = `--require=${join(this.directory, 'preload.cjs')}`;
 
   constructor(names: Readonly<Record<string, string>>) {

@@ -1,21 +1,19 @@
-/**
- * A program that a test talks with while it runs: it types lines, and waits until the program has said something.
- */
+/** A child process that a test drives by writing lines and waiting for output. */
 import { HANG_TIMEOUT_MS, spawnManaged } from '#testing/processes/child-process.node.js';
 
 export interface InteractiveProcess extends AsyncDisposable {
-  /** Types a line. */
+  /** Writes a line to stdin. */
   sendLine(line: string): void;
   /**
-   * Waits until something that it printed since the last such wait matches.
-   * @returns what it printed up to the end of the match
-   * @throws {Error} (as a rejection) when it ends, or says nothing of the kind for very long
+   * Waits until the output since the previous match contains the pattern.
+   * @returns the output up to the end of the match
+   * @throws {Error} (as a rejection) on exit or timeout
    */
   waitFor(pattern: RegExp): Promise<string>;
 }
 
 /**
- * Starts it. What it prints to its standard output and to its standard error is one text.
+ * Starts the process, merging its stdout and stderr.
  * @param env added to this process's environment
  */
 export function spawnInteractive(
@@ -43,7 +41,7 @@ export function spawnInteractive(
       wake();
     });
   }
-  // That it ended is told by the next `waitFor`.
+  // The next `waitFor` reports the exit.
   child.stdin?.on('error', () => {});
 
   return {
@@ -51,7 +49,7 @@ export function spawnInteractive(
     waitFor: (pattern) =>
       new Promise((resolve, reject) => {
         const timer = setTimeout(
-          () => reject(new Error(`no ${pattern} in ${HANG_TIMEOUT_MS} ms:\n${unread}`)),
+          () => reject(new Error(`timeout after ${HANG_TIMEOUT_MS} ms waiting for ${pattern}:\n${unread}`)),
           HANG_TIMEOUT_MS,
         );
         wake = () => {
@@ -61,7 +59,7 @@ export function spawnInteractive(
             resolve(unread.slice(0, end));
             unread = unread.slice(end);
           } else if (hasExited) {
-            reject(new Error(`${command} ended without ${pattern}:\n${unread}`));
+            reject(new Error(`${command} exited without printing ${pattern}:\n${unread}`));
           } else return;
           clearTimeout(timer);
           wake = () => {};

@@ -1,13 +1,13 @@
-/** CPU time and memory of another process, as Linux tells them in /proc. null on systems that have no /proc. */
+/** Reads other processes' CPU time and memory from Linux's /proc. The results are null on systems without /proc. */
 import { readFileSync } from 'node:fs';
 
-/** What the kernel counts CPU time in; 100 per second on every Linux that Node runs on. */
+/** The kernel's unit of CPU time (USER_HZ), which is 100 on every Linux that Node supports. */
 const TICKS_PER_SECOND = 100;
 
-/** CPU seconds that processes have used so far, all their threads, in user and kernel mode. */
+/** Returns the processes' total user and system CPU time, across all threads. */
 export const cpuSecondsOf = (pids: readonly number[]): number | null => sumOf(pids, readCpuSeconds);
 
-/** Memory of processes that is in RAM (resident set size). */
+/** Returns the processes' total resident set size. */
 export const rssBytesOf = (pids: readonly number[]): number | null => sumOf(pids, readRssBytes);
 
 function sumOf(pids: readonly number[], read: (pid: number) => number | null): number | null {
@@ -20,7 +20,7 @@ function sumOf(pids: readonly number[], read: (pid: number) => number | null): n
 function readCpuSeconds(pid: number): number | null {
   const stat = readProc(`/proc/${pid}/stat`);
   if (stat === null) return null;
-  // The second field is the program's name in brackets and may hold spaces: count from behind it.
+  // The second field is the command name in parentheses and may contain spaces, so count from its end.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const [userTicks, systemTicks] = [Number(fields[11]), Number(fields[12])];
   return (userTicks + systemTicks) / TICKS_PER_SECOND;

@@ -1,4 +1,4 @@
-/** Apache's server or ours on a data folder, and all that it shows of it. */
+/** Starts Apache ZooKeeper or Zoowalk on a data directory, and reads the state that clients see. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
@@ -23,12 +23,12 @@ export function startOnDataDir(
   return name === 'apache' ? startApacheServer(options) : startZoowalkProcess(options);
 }
 
-/** So few that snapshots are taken while the load goes on. */
+/** Low enough that snapshots are taken during the workload. */
 export const SNAP_COUNT = 40;
 
 /**
- * So many that none is taken: of one that it took while lists of permissions came and went, Apache's 3.8.0 may say "Failed
- * to fetch acls", and not start (ZOOKEEPER-4846). Ours starts.
+ * High enough that no snapshot is taken. Apache 3.8.0 may fail to start, with "Failed to fetch acls", from a snapshot
+ * taken while ACLs were added and removed (ZOOKEEPER-4846). Zoowalk is not affected.
  */
 export const NO_SNAPSHOTS = 100_000;
 
@@ -49,11 +49,11 @@ export function waitForSnapshot({ pid }: ServerProcess): Promise<void> {
   return eventually('the snapshot is written', () => readdirSync(`/proc/${pid}/task`).filter(isWriter).length <= 1);
 }
 
-/** What a server shows of its data. */
+/** A server's state as clients see it. */
 export interface VisibleState {
-  /** Every node with its data, its ACL and its whole stat. */
+  /** Every node with its data, ACL and stat. */
   readonly tree: TreeImage;
-  /** Before a session was opened to read the tree, and after it ended: each takes a zxid. */
+  /** The last zxid before the reading session opened and after it closed. Opening and closing each consume a zxid. */
   readonly zxids: readonly [bigint, bigint];
 }
 

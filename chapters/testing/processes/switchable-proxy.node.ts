@@ -1,20 +1,20 @@
 /**
- * A port that leads to a server, or to nobody: clients keep one address while servers come and go behind it, and get to
- * a server only once it serves. (Apache's 3.8.0 leaves who comes before that without any answer, for ever.)
+ * A TCP proxy with a switchable target. Clients keep one address while servers restart behind it, and reach a server
+ * only once it is serving. (Apache 3.8.0 never replies to a client that connects earlier.)
  */
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 
 export interface SwitchableProxy extends AsyncDisposable {
   readonly port: number;
-  /** Connections from now on lead to this port of 127.0.0.1. */
+  /** Forwards new connections to this port on 127.0.0.1. */
   forwardTo(port: number): void;
-  /** Ends the connections, and from now on every new one as soon as it comes. */
+  /** Closes all connections, and closes new ones immediately until the next `forwardTo`. */
   disconnect(): void;
 }
 
 /**
- * @param port where clients come; a free one by default
- * @returns a gate that is open
+ * @param port the listening port. Default: a free port
+ * @returns a proxy that already forwards to `targetPort`
  */
 export async function startSwitchableProxy(targetPort: number, port = 0): Promise<SwitchableProxy> {
   let target: number | null = targetPort;

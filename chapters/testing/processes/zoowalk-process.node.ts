@@ -1,7 +1,6 @@
 /**
- * Our server as a process of its own, as its users run it: `dist/zoowalk.js`, which runs the sources instead when they
- * are newer. Where nothing was built, the sources are run. It listens on 127.0.0.1, and every four-letter word is
- * allowed.
+ * Runs the Zoowalk server as a child process, as users do. It uses `dist/zoowalk.js`, or the sources if they are newer
+ * or there is no build. The server listens on 127.0.0.1 with all four-letter words enabled.
  */
 
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
@@ -13,23 +12,23 @@ import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-dir
 import { HANG_TIMEOUT_MS, spawnManaged } from '#testing/processes/child-process.node.js';
 
 export interface ZoowalkProcessOptions {
-  /** The port for clients; a free one by default. */
+  /** The client port. Default: a free port. */
   readonly port?: number;
-  /** Kept afterwards when given; otherwise a new folder that is removed at the end. */
+  /** Default: a temporary directory that is deleted on disposal. A given directory is kept. */
   readonly dataDir?: string;
-  /** Keys of zoo.cfg, and system properties. `server.1` and so on make it a member of an ensemble. */
+  /** zoo.cfg settings and system properties. `server.N` keys make it an ensemble member. */
   readonly config?: Readonly<Record<string, string>>;
-  /** Where its zoo.cfg is, which stays as it is when it is there. Default: none, and all is said on the command line. */
+  /** The path of zoo.cfg. An existing file is not overwritten. Default: pass all settings on the command line. */
   readonly configFile?: string;
-  /** The number that goes into the file myid. */
+  /** The server ID to write to myid. */
   readonly myId?: number;
-  /** Those of labs whose files are in it: `lab-17`. */
+  /** Import conditions that substitute lab files, such as `lab-17`. */
   readonly conditions?: readonly string[];
-  /** What Node.js is called with to run the command `zoowalk`. Default: what was built here. */
+  /** The Node.js arguments that run `zoowalk`. Default: this checkout's build. */
   readonly program?: readonly string[];
 }
 
-/** How a process ended: one of the two is null. */
+/** How a process exited. Exactly one of the fields is null. */
 export interface ExitStatus {
   readonly exitCode: number | null;
   readonly signal: NodeJS.Signals | null;
@@ -40,33 +39,34 @@ export interface ZoowalkProcess extends AsyncDisposable {
   readonly port: number;
   readonly dataDir: string;
   readonly pid: number;
-  /** Settles when the process has ended. */
+  /** Resolves when the process exits. */
   readonly exited: Promise<ExitStatus>;
-  /** Sends a signal (SIGKILL by default) and waits for the end. */
+  /** Sends a signal (default: SIGKILL) and waits for the exit. */
   kill(signal?: NodeJS.Signals): Promise<ExitStatus>;
-  /** What it has printed so far, its log included. */
+  /** Returns the output so far, including the log. */
   logText(): string;
   /**
-   * Waits until that has a pattern in it, so many times.
-   * @throws {Error} (as a rejection) the process ended before, or a guard was quicker; with what it printed
+   * Waits until the output has matched the pattern `times` times.
+   * @throws {Error} (as a rejection) on exit or timeout; the message includes the output
    */
   waitForLog(pattern: RegExp, times?: number): Promise<void>;
 }
 
-const STARTED = /^Serving ZooKeeper clients on |, looks for a leader\.$/m;
+const STARTED = /^Serving ZooKeeper clients on |^Server \d+ is starting leader election /m;
 
 const bundle = fileURLToPath(new URL('../../../dist/zoowalk.js', import.meta.url));
 const sources = fileURLToPath(new URL('../../zoowalk.node.ts', import.meta.url));
 
-/** What Node.js is called with to run the command `zoowalk`. */
+/** Returns the Node.js arguments that run `zoowalk`. */
 export function programArguments(): string[] {
   if (existsSync(bundle)) return [bundle];
   return ['--import', pathToFileURL(fileURLToPath(import.meta.resolve('tsx'))).href, sources];
 }
 
 /**
- * Starts a server and waits until it says that it serves clients, or as a member of an ensemble that it looks for a leader.
- * @throws {Error} (as a rejection) it ended first: the message has what it printed
+ * Starts a server and waits until it reports that it is serving or, in an ensemble, that it has started leader
+ * election.
+ * @throws {Error} (as a rejection) if it exits first; the message includes its output
  */
 export async function startZoowalkProcess(options: ZoowalkProcessOptions = {}): Promise<ZoowalkProcess> {
   const directory = createTempDirectory();
@@ -121,23 +121,20 @@ export async function startZoowalkProcess(options: ZoowalkProcessOptions = {}): 
         clearTimeout(timer);
         outputListeners.delete(check);
         if (failure === null) resolve();
-        else reject(new Error(`${failure} before it had printed ${pattern}:\n${output}`));
+        else reject(new Error(`${failure} while waiting for ${pattern}:\n${output}`));
       };
       const check = (): void => {
         if ((output.match(global)?.length ?? 0) >= times) settle(null);
       };
-      const timer = setTimeout(() => settle(`${HANG_TIMEOUT_MS} ms were over`), HANG_TIMEOUT_MS);
+      const timer = setTimeout(() => settle(`timeout after ${HANG_TIMEOUT_MS} ms`), HANG_TIMEOUT_MS);
       outputListeners.add(check);
-      void exited.then(() => settle('it ended'));
+      void exited.then(() => settle('the server exited'));
       check();
     });
 
   try {
     await new Promise<void>((resolve, reject) => {
-      const timer = setTimeout(
-        () => reject(new Error(`it did not serve clients in ${HANG_TIMEOUT_MS} ms`)),
-        HANG_TIMEOUT_MS,
-      );
+      const timer = setTimeout(() => reject(new Error(`timeout after ${HANG_TIMEOUT_MS} ms`)), HANG_TIMEOUT_MS);
       const settle = (error: Error | null): void => {
         clearTimeout(timer);
         if (error) reject(error);
@@ -151,7 +148,7 @@ export async function startZoowalkProcess(options: ZoowalkProcessOptions = {}): 
         });
       }
       child.once('error', settle);
-      void exited.then(({ exitCode, signal }) => settle(new Error(`it ended with ${exitCode ?? signal}`)));
+      void exited.then(({ exitCode, signal }) => settle(new Error(`the process exited with ${exitCode ?? signal}`)));
     });
   } catch (error) {
     await dispose();

@@ -1,6 +1,6 @@
 /**
- * A load that leaves every kind of transaction in a server's log, and enough of them for several snapshots: creates of
- * every kind, deletes, sets, ACLs, multis, requests that fail, sessions that end and one that stays.
+ * A workload that puts every transaction type into a server's log, with enough volume for several snapshots: all create
+ * modes, deletes, data and ACL updates, multis, failed requests, closed sessions and one live session.
  */
 import { Buffer } from 'node:buffer';
 import type { ACL } from '#05-jute/records/data.js';
@@ -10,7 +10,7 @@ import type { OperationName, RequestOf } from '#testing/clients/operations.js';
 import { openSession, type RawSession } from '#testing/clients/raw-session.node.js';
 import { createRequest, deleteRequest, OPEN_ACL, setDataRequest } from '#testing/clients/requests.js';
 
-/** Who gives this to `addauth` may do everything with the nodes of this load. */
+/** The `addauth` credentials that grant full access to this workload's nodes. */
 export const OWNER_CREDENTIALS = 'owner:secret';
 const ownerAcl: ACL = { perms: 31, id: { scheme: 'digest', id: 'owner:Vj++wdU3sMAbt+g9TyKj1BT+usI=' } };
 
@@ -18,11 +18,11 @@ const SESSION_TIMEOUT_MS = 40_000;
 const LARGE_BYTES = 3000;
 
 /**
- * Writes below a node of its own. Every request is answered when this returns.
- * @param root a path that is not there yet
- * @param nodeCount how many nodes are made, changed and in part deleted again
- * @returns a session that is still open, with ephemeral nodes below `root`; its connection is the caller's
- * @throws {Error} (as a rejection) when a request is answered otherwise than it must be
+ * Runs the workload under `root`. All requests have completed when it returns.
+ * @param root a path that does not exist yet
+ * @param nodeCount how many nodes to create, update and partly delete
+ * @returns an open session that owns ephemeral nodes under `root`; the caller owns its connection
+ * @throws {Error} (as a rejection) if a request gets an unexpected result
  */
 export async function writeAllTxnTypes(port: number, root: string, nodeCount: number): Promise<RawSession> {
   const liveSession = await openSession(port, { timeoutMs: SESSION_TIMEOUT_MS });
@@ -34,14 +34,14 @@ export async function writeAllTxnTypes(port: number, root: string, nodeCount: nu
   return liveSession;
 }
 
-/** The session proves that it is the owner. */
+/** Authenticates the session with `OWNER_CREDENTIALS`. */
 export async function authenticateAsOwner(session: RawSession): Promise<RawSession> {
   const { err } = await session.call('auth', { type: 0, scheme: 'digest', auth: Buffer.from(OWNER_CREDENTIALS) });
   if (err !== 0) throw new Error(`auth failed with ${err}`);
   return session;
 }
 
-/** The server keeps count in the second of these nodes, without a transaction. */
+/** Sets a quota. The server updates `zookeeper_stats` without a transaction. */
 async function writeQuota(session: RawSession, root: string): Promise<void> {
   const quota = `/zookeeper/quota${root}`;
   await session.ok('create', createRequest(quota));
@@ -82,7 +82,7 @@ async function writeNodeTypes(session: RawSession, root: string): Promise<void> 
   await writeMultis(session, root);
 }
 
-/** Each takes a zxid, and goes into the log. */
+/** Each failed write consumes a zxid and is logged. */
 async function writeFailures(session: RawSession, root: string): Promise<void> {
   await expectError(session, -110, 'create', createRequest(root));
   await expectError(session, -101, 'create', createRequest(`${root}/none/kid`));
@@ -109,10 +109,10 @@ async function writeMultis(session: RawSession, root: string): Promise<void> {
     { type: OpCode.setData, record: setDataRequest(path, 'never') },
   ]);
   const errors = failed.map((step) => ('error' in step ? step.error : 'done'));
-  if (errors.join() !== '0,-103,-2') throw new Error(`the multi that must fail was answered with ${errors}`);
+  if (errors.join() !== '0,-103,-2') throw new Error(`the multi that should fail returned ${errors}`);
 }
 
-/** Of one session that ends, with what it owns, and of the one that stays. */
+/** Creates ephemeral nodes in the live session and in a session that then closes. */
 async function writeEphemerals(port: number, root: string, liveSession: RawSession): Promise<void> {
   using closingSession = await openSession(port, { timeoutMs: SESSION_TIMEOUT_MS });
   for (const [session, name] of [
@@ -126,12 +126,12 @@ async function writeEphemerals(port: number, root: string, liveSession: RawSessi
     );
   }
   await closingSession.close();
-  // One that never owned anything.
+  // Also close a session that owns no ephemeral nodes.
   using idle = await openSession(port, { timeoutMs: SESSION_TIMEOUT_MS });
   await idle.close();
 }
 
-/** Two sessions at once, each with all its requests under way: while snapshots are taken, other writes go on. */
+/** Pipelines writes from two sessions concurrently, so that writes continue during snapshots. */
 async function writeBulk(port: number, root: string, nodeCount: number): Promise<void> {
   using one = await openSession(port, { timeoutMs: SESSION_TIMEOUT_MS });
   using two = await openSession(port, { timeoutMs: SESSION_TIMEOUT_MS });
@@ -150,7 +150,7 @@ async function writePipelined(session: RawSession, root: string, nodeCount: numb
   send('create', root, createRequest(root));
   for (let i = 0; i < nodeCount; i++) {
     const path = `${root}/${i}`;
-    // A list of its own for each: while a snapshot is written, lists come and go too.
+    // Give each node a distinct ACL, so that the ACL cache also changes during a snapshot.
     const acl: ACL[] = [{ perms: 1 + (i % 31), id: { scheme: 'digest', id: `${path}:x` } }, ...OPEN_ACL];
     send('create', path, createRequest(path, { data: Buffer.alloc(LARGE_BYTES, `${i} `), acl }));
     if (i % 2 === 0) send('setData', path, setDataRequest(path, `${i}`.repeat(LARGE_BYTES / 10), 0));
@@ -171,5 +171,5 @@ async function expectError<N extends OperationName>(
   request: RequestOf<N>,
 ): Promise<void> {
   const { err } = await session.call(name, request);
-  if (err !== expected) throw new Error(`${name} was answered with ${err}, not ${expected}`);
+  if (err !== expected) throw new Error(`${name} returned ${err}, expected ${expected}`);
 }

@@ -1,6 +1,6 @@
 /**
- * Clients that write to an ensemble without a pause, whatever happens to its members, and know in the end what has to be
- * there. Each write makes a node of its own: one whose answer was lost may be there or not.
+ * A workload that writes to an ensemble continuously, through any failures, and tracks which writes were acknowledged.
+ * Each write creates a distinct node. If its reply was lost, the node may or may not exist.
  */
 
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
@@ -9,13 +9,13 @@ import { connect } from '#10-client-cnxn/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { RealLog } from '#runtime/node/real-log.node.js';
 
-/** Servers are lost here, and nobody needs to be warned of it. */
+/** Connection loss is expected here, so warnings are suppressed. */
 const SILENT_LOG = new RealLog({ write: () => {} });
-/** Writes that are under way at a time, unless somebody wants fewer. */
+/** The default number of concurrent writes. */
 const WRITERS = 8;
 
 export class EnsembleLoad {
-  /** The nodes that have to be there, in the order of their acknowledgement. */
+  /** The nodes that must exist, in acknowledgment order. */
   readonly acknowledged: string[] = [];
   private readonly root: string;
   private readonly client: ZooKeeper;
@@ -29,13 +29,13 @@ export class EnsembleLoad {
     this.root = root;
     this.client = client;
     this.writers = Promise.all(Array.from({ length: writers }, () => this.writeLoop()));
-    // A failure is told to who waits for writes, or for the end.
+    // `waitForWrites` and `stop` report failures.
     this.writers.catch(() => {});
   }
 
   /**
-   * @param connectString all members
-   * @param root a node that is not there yet. Another one lasts as long as the client's session
+   * @param connectString lists all members
+   * @param root a path that does not exist yet. An ephemeral `<root>-session` node tracks the client's session
    */
   static async start(connectString: string, root: string, writers = WRITERS): Promise<EnsembleLoad> {
     const client = await connect(connectString, { sessionTimeoutMs: 20_000, log: SILENT_LOG });
@@ -45,8 +45,8 @@ export class EnsembleLoad {
   }
 
   /**
-   * Waits until so many more writes were acknowledged.
-   * @throws {Error} (as a rejection) one has failed, other than by the loss of its answer
+   * Waits until `count` more writes have been acknowledged.
+   * @throws {Error} (as a rejection) if a write fails with anything but ConnectionLoss
    */
   async waitForWrites(count: number): Promise<void> {
     const targetCount = this.acknowledged.length + count;
@@ -63,13 +63,13 @@ export class EnsembleLoad {
   }
 
   /**
-   * @returns the nodes that have to be there, in the order of their acknowledgement
-   * @throws {Error} (as a rejection) a write has failed, or the session did not outlive what happened
+   * @returns the nodes that must exist, in acknowledgment order
+   * @throws {Error} (as a rejection) if a write failed or the session did not survive
    */
   async stop(): Promise<readonly string[]> {
     this.isStopped = true;
     await this.writers;
-    if ((await this.client.exists(`${this.root}-session`)) === null) throw new Error('the session has ended');
+    if ((await this.client.exists(`${this.root}-session`)) === null) throw new Error('the session has expired');
     await this.client.close();
     return this.acknowledged;
   }

@@ -1,11 +1,11 @@
-/** Something that a simulated client does, disturbed once in each run, at another moment each time. */
+/** Reruns a simulated client action, injecting one fault at a different point in each run. */
 import type { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 
 /**
- * Begins anew for each event that the simulation has between the beginning of an action and its end.
- * @param start everything up to the action, which `act` begins
- * @param verify is given what the action has come to
- * @returns how many runs there were
+ * Runs once for each simulation event between the start and the end of the action.
+ * @param start sets up a run, up to the point where `act` starts the action
+ * @param verify checks the action's result
+ * @returns the number of runs
  */
 export async function injectFaultAtEachStep<Run extends { readonly zoo: SimulatedServer }, Result>(
   start: () => Promise<Run>,

@@ -1,7 +1,6 @@
 /**
- * A client that has many writes under way at a time, and knows what its server may have made of them when the
- * connection breaks: of the writes that it sent, in their order, all that were acknowledged and perhaps some more, and
- * of each of these the whole.
+ * A client that pipelines writes and checks the server's state after the connection breaks. The server must have
+ * applied a prefix of the writes, each atomically, that includes every acknowledged one.
  */
 import { Buffer } from 'node:buffer';
 import type { ReplyHeader } from '#05-jute/records/proto.js';
@@ -10,11 +9,11 @@ import { ConnectionClosedError } from '#testing/clients/raw-connection.node.js';
 import { openSession, type RawSession } from '#testing/clients/raw-session.node.js';
 import { createRequest, deleteRequest, setDataRequest } from '#testing/clients/requests.js';
 
-/** A node as it must be. */
+/** The expected state of a node. */
 export interface WrittenNode {
   readonly data: string;
   readonly version: number;
-  /** The zxid of its last change, where an answer has told it. */
+  /** The zxid of the last change, if a reply reported it. */
   readonly mzxid: bigint | null;
 }
 
@@ -24,7 +23,7 @@ interface Step {
   readonly data: string;
 }
 
-/** Several steps are a multi. */
+/** A write with several steps is a multi. */
 interface Write {
   readonly steps: readonly Step[];
   /** Null until it is acknowledged. */
@@ -33,23 +32,23 @@ interface Write {
 
 /** How many are sent before the first has to be acknowledged. */
 const MAX_OUTSTANDING = 16;
-/** What is written repeats itself after so many writes, with other nodes. */
+/** The pattern of writes repeats with this period, on different nodes. */
 const CYCLE_LENGTH = 8;
 
 export class PipelinedWriter {
   private readonly root: string;
   private readonly dataBytes: number;
   private readonly nodes = new Map<string, WrittenNode>();
-  /** Sent on this connection, and not known to be done or not done. */
+  /** Writes sent on this connection that have not been reconciled yet. */
   private writes: Write[] = [];
   private acknowledged = 0;
   private count = 0;
-  /** Nodes that were created, or will have been when what is sent now is done, and that nobody deletes. */
+  /** Nodes that exist once the outstanding writes complete, and that are never deleted. */
   private survivingPaths: string[] = [];
 
   /**
-   * @param root a node that is there, and below which nobody else writes
-   * @param dataBytes the length of the data that it writes
+   * @param root an existing node that no other client writes under
+   * @param dataBytes the size of each write's data
    */
   constructor(root: string, dataBytes: number) {
     this.root = root;
@@ -57,10 +56,10 @@ export class PipelinedWriter {
   }
 
   /**
-   * Writes until the connection ends.
+   * Writes until the connection closes.
    * @param onAcknowledged called after each acknowledged write
-   * @returns how many writes were acknowledged
-   * @throws {Error} (as a rejection) when a write is answered with an error
+   * @returns the number of acknowledged writes
+   * @throws {Error} (as a rejection) if a write fails
    */
   async writeUntilClosed(port: number, onAcknowledged: () => void): Promise<number> {
     using session = await openSession(port, { timeoutMs: 40_000 });
@@ -79,10 +78,10 @@ export class PipelinedWriter {
   }
 
   /**
-   * Finds out how many of the writes of the last connection were done, and takes that for granted from now on.
-   * @param tree every node that the server has now, by path
-   * @returns how many were done without having been acknowledged
-   * @throws {Error} when what is there can't be the outcome of its writes; the message names a node
+   * Determines how many of the last connection's writes were applied, and updates the expected state to match.
+   * @param tree the server's current nodes, by path
+   * @returns the number of writes that were applied but not acknowledged
+   * @throws {Error} if no valid prefix of the writes produces this tree; the message names a node
    */
   reconcile(tree: ReadonlyMap<string, WrittenNode>): number {
     const actual = new Map([...tree].filter(([path]) => path.startsWith(`${this.root}/`)));
@@ -98,7 +97,7 @@ export class PipelinedWriter {
     }
     if (difference !== null) {
       throw new Error(
-        `below ${this.root}, after ${this.acknowledged} acknowledged of ${this.writes.length} writes: ${firstDifference}`,
+        `under ${this.root}, with ${this.acknowledged} of ${this.writes.length} writes acknowledged: ${firstDifference}`,
       );
     }
     this.writes = [];
@@ -117,7 +116,7 @@ export class PipelinedWriter {
     else if (step) session.send('delete', deleteRequest(step.path));
   }
 
-  /** Creates, sets of nodes young and old, now and then a multi, now and then a delete. */
+  /** Returns the next write: a create, an update of a new or old node, or occasionally a multi or a delete. */
   private nextSteps(): Step[] {
     const n = this.count++;
     const data = `${n} of ${this.root} `.padEnd(this.dataBytes, '.');
@@ -146,7 +145,7 @@ export class PipelinedWriter {
 
   private onReply({ err, zxid }: ReplyHeader): void {
     const write = this.writes[this.acknowledged] as Write;
-    if (err !== 0) throw new Error(`${JSON.stringify(write.steps)} was answered with ${err}`);
+    if (err !== 0) throw new Error(`${JSON.stringify(write.steps)} failed with ${err}`);
     write.zxid = zxid;
     this.acknowledged++;
   }
@@ -166,19 +165,19 @@ function toMultiStep({ op, path, data }: Step) {
   return { type: OpCode.delete, record: deleteRequest(path) };
 }
 
-/** @returns null when there is none */
+/** @returns a description of the first difference, or null */
 function findDifference(
   expected: ReadonlyMap<string, WrittenNode>,
   actual: ReadonlyMap<string, WrittenNode>,
 ): string | null {
   for (const [path, node] of expected) {
     const actualNode = actual.get(path);
-    if (!actualNode) return `${path} is not there`;
+    if (!actualNode) return `${path} is missing`;
     if (actualNode.version !== node.version) return `${path} has version ${actualNode.version}, not ${node.version}`;
-    if (actualNode.data !== node.data) return `${path} has other data: ${actualNode.data.slice(0, 40)}`;
+    if (actualNode.data !== node.data) return `${path} has unexpected data: ${actualNode.data.slice(0, 40)}`;
     if (node.mzxid !== null && actualNode.mzxid !== node.mzxid)
-      return `${path} was changed at ${actualNode.mzxid}, not ${node.mzxid}`;
+      return `${path} has mzxid ${actualNode.mzxid}, not ${node.mzxid}`;
   }
-  for (const path of actual.keys()) if (!expected.has(path)) return `${path} is there`;
+  for (const path of actual.keys()) if (!expected.has(path)) return `${path} should not exist`;
   return null;
 }

@@ -1,4 +1,4 @@
-/** Programs that go on with their work while the servers of a simulated ensemble fail, and connections break all the time. */
+/** Runs client workloads against a simulated ensemble while servers fail and connections break repeatedly. */
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { ConnectError } from '#10-client-cnxn/client-errors.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
@@ -9,19 +9,19 @@ import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensembl
 
 const TICK_MS = 500;
 const DISCONNECT_INTERVAL_MS = 700;
-/** So long they work on when all is well again. */
+/** How long the clients keep working after all faults are healed. */
 const RECOVERY_MS = 10_000;
-/** Each write then takes a few hundred milliseconds, so the same amount of work needs more time. */
+/** On slow disks each write takes a few hundred milliseconds, so the same work needs more time. */
 const SLOW_DISK_RECOVERY_MS = 60_000;
 
 export interface ClientWorkload {
   readonly names: readonly string[];
   readonly sessionTimeoutMs: number;
-  /** What one does over and over, until its session is lost; then it begins anew with another client. */
+  /** Called repeatedly. When the session is lost, the calls continue with a new client. */
   readonly work: (client: ZooKeeper, name: string) => Promise<void>;
 }
 
-/** @returns the ensemble, when all have ended */
+/** @returns the ensemble, after all clients have finished */
 export async function runUnderFaults(
   seed: number,
   { names, sessionTimeoutMs, work }: ClientWorkload,
@@ -56,7 +56,7 @@ export async function runUnderFaults(
   await simulation.runFor(plan.disks === 'slow' ? SLOW_DISK_RECOVERY_MS : RECOVERY_MS);
   isStopped = true;
   await simulation.runFor(RECOVERY_MS);
-  // Who still waits does so for somebody who has ended.
+  // Any client that is still blocked is waiting for one that has finished.
   for (const client of clients) void client.close();
   await zoo.settle(done);
   return zoo;

@@ -8,7 +8,7 @@ interface Props {
   readonly 'data-foot': string;
 }
 
-/** The files of a chapter, and where to go on. */
+/** Lists a chapter's files, with links to its labs and facts. */
 export default function ChapterFooter({ 'data-foot': json }: Props): ReactNode {
   const { files, testCount, facts, labs } = JSON.parse(json) as ChapterFooterData;
   const hasCounterparts = files.some(({ apache }) => apache.length > 0);
@@ -17,22 +17,22 @@ export default function ChapterFooter({ 'data-foot': json }: Props): ReactNode {
       <p>
         {labs.map(({ href, number }) => (
           <span key={href}>
-            <Link to={href}>Lab {number}</Link> lets you write a part of it.{' '}
+            <Link to={href}>Lab {number}</Link> has you implement part of this code.{' '}
           </span>
         ))}
         {facts !== null && (
           <>
-            What Apache ZooKeeper does here stands in <Link to={facts.href}>{facts.rows} rows of facts</Link>.{' '}
+            Apache ZooKeeper's behavior is documented in <Link to={facts.href}>{facts.rows} facts</Link>.{' '}
           </>
         )}
-        {testCount > 0 && `Beside the code lie ${testCount} ${testCount === 1 ? 'file' : 'files'} of tests.`}
+        {testCount > 0 && `The chapter has ${testCount} test ${testCount === 1 ? 'file' : 'files'}.`}
       </p>
       {files.length > 0 && (
         <Table>
           <thead>
             <tr>
               <th>File</th>
-              <th>What it is</th>
+              <th>Description</th>
               {hasCounterparts && <th>In Apache ZooKeeper</th>}
             </tr>
           </thead>
@@ -63,7 +63,7 @@ export default function ChapterFooter({ 'data-foot': json }: Props): ReactNode {
   );
 }
 
-/** What stands between backticks is code. */
+/** Renders text between backticks as code. */
 const renderInlineCode = (text: string): ReactNode[] =>
-  // biome-ignore lint/suspicious/noArrayIndexKey: the pieces of one text never change places
+  // biome-ignore lint/suspicious/noArrayIndexKey: the pieces are never reordered
   text.split('`').map((piece, index) => (index % 2 === 0 ? piece : <code key={index}>{piece}</code>));

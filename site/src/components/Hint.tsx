@@ -12,7 +12,7 @@ interface Props {
 const WIDTH_PX = 340;
 const EDGE_PX = 12;
 
-/** A link that says what is behind it when one points at it, or comes to it by keyboard. Escape closes it. */
+/** A link that shows a tooltip on hover or keyboard focus. Escape closes the tooltip. */
 export default function Hint({ href, text, className, children }: Props): ReactNode {
   const [position, setPosition] = useState<{
     readonly left: number;
@@ -42,7 +42,7 @@ export default function Hint({ href, text, className, children }: Props): ReactN
     };
   }, [position, open]);
   return (
-    // biome-ignore lint/a11y/noStaticElementInteractions: the link inside is what one operates
+    // biome-ignore lint/a11y/noStaticElementInteractions: the nested link is the interactive element
     <span ref={anchor} onMouseEnter={open} onMouseLeave={close} onFocus={open} onBlur={close}>
       <Link to={href} className={className} aria-describedby={position === null ? undefined : id}>
         {children}

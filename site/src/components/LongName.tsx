@@ -5,16 +5,16 @@ interface Props {
   readonly className?: string;
 }
 
-/** Behind a sign that has a word before it, before a word inside a name, and around a flag. ".ts" stays with its name. */
+/** Break after punctuation that follows a word, at camelCase boundaries and around flags, but not before ".ts". */
 const BREAK_POINTS = /(?<=\w[.#/:;,|=_])(?!ts$)|(?<=[a-z])(?=[A-Z])|(?<=\s)(?=--\w)|(?<=\s--[\w-]+)(?=\s|$)/;
 
-/** A long name, or a command, that may go on in a second line, but only where one of its words ends. */
+/** Renders a long identifier or command that wraps only at word boundaries. */
 export default function LongName({ name, className }: Props): ReactNode {
   const pieces = name.split(BREAK_POINTS);
   return (
     <code className={className}>
       {pieces.map((piece, index) => (
-        // biome-ignore lint/suspicious/noArrayIndexKey: the pieces of one name never change places
+        // biome-ignore lint/suspicious/noArrayIndexKey: the pieces are never reordered
         <Fragment key={index}>
           {index > 0 && <wbr />}
           {piece.startsWith('--') ? <span className="flag">{piece}</span> : piece}

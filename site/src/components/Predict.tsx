@@ -3,15 +3,15 @@ import styles from './predict.module.css';
 
 interface Props {
   readonly question: ReactNode;
-  /** To choose from; without them the reader writes an answer. */
+  /** Multiple-choice options. Without them, the reader types an answer. */
   readonly options?: readonly string[];
-  /** The index of the right option, or the answer in words. */
+  /** The index of the correct option, or the answer as text. */
   readonly answer: number | string;
-  /** Why it is so; may hold a Simulation. */
+  /** The explanation, which may contain a Simulation. */
   readonly children?: ReactNode;
 }
 
-/** Asks before it tells: the reader commits to an answer, and then sees what happens. */
+/** A prediction question. The reader commits to an answer before seeing the explanation. */
 export default function Predict({ question, options, answer, children }: Props): ReactNode {
   const [choice, setChoice] = useState<number | null>(null);
   const [freeText, setFreeText] = useState('');
@@ -25,9 +25,9 @@ export default function Predict({ question, options, answer, children }: Props):
   const verdict = formatVerdict();
 
   function formatVerdict(): string {
-    if (options === undefined) return `The answer: ${answer}`;
-    if (choice === null) return `The answer: ${options[correctIndex] ?? answer}`;
-    return choice === correctIndex ? 'That is what happens.' : `No: ${options[correctIndex] ?? answer}`;
+    if (options === undefined) return `Answer: ${answer}`;
+    if (choice === null) return `Answer: ${options[correctIndex] ?? answer}`;
+    return choice === correctIndex ? 'Correct.' : `Incorrect. Answer: ${options[correctIndex] ?? answer}`;
   }
 
   return (
@@ -55,7 +55,7 @@ export default function Predict({ question, options, answer, children }: Props):
               <label key={option} data-state={isAnswered ? stateOf(index) : undefined}>
                 <input type="radio" name={id} checked={choice === index} onChange={() => setChoice(index)} />
                 <span>{option}</span>
-                {isAnswered && index === correctIndex && <b>right</b>}
+                {isAnswered && index === correctIndex && <b>correct</b>}
                 {isAnswered && index !== correctIndex && index === choice && <b>your answer</b>}
               </label>
             ))}

@@ -5,7 +5,7 @@ import styles from './snippet.module.css';
 
 interface Props {
   readonly 'data-code': string;
-  /** The same with the gaps of labs filled; empty when it has none. */
+  /** The code with the lab gaps filled in, or empty if it has no gaps. */
   readonly 'data-answer': string;
   readonly 'data-symbol': string;
   readonly 'data-path': string;
@@ -13,7 +13,7 @@ interface Props {
   readonly 'data-gaps': string;
 }
 
-/** Code from the source, with the way there. What a lab asks for is shown to whoever wants to see it. */
+/** A code excerpt with a link to its source. Lab solutions stay hidden until the reader asks for them. */
 export default function Snippet(props: Props): ReactNode {
   const { 'data-code': code, 'data-symbol': symbol, 'data-path': path, 'data-href': href } = props;
   const { 'data-answer': answer, 'data-gaps': gaps } = props;
@@ -27,7 +27,7 @@ export default function Snippet(props: Props): ReactNode {
         <span className={styles.symbol}>{symbol}</span>
         {answer !== '' && (
           <button type="button" className={styles.answer} onClick={() => setOpen(!isOpen)}>
-            {isOpen ? `Hide the answer to lab ${labs}` : 'Show our answer'}
+            {isOpen ? `Hide the solution to lab ${labs}` : 'Show the solution'}
           </button>
         )}
       </figcaption>

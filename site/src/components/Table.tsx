@@ -1,6 +1,6 @@
 import { type ComponentProps, type ReactNode, useEffect, useRef, useState } from 'react';
 
-/** A table that is wider than its place is moved sideways, by keyboard too. */
+/** A table that scrolls horizontally when it overflows, also by keyboard. */
 export default function Table(props: ComponentProps<'table'>): ReactNode {
   const table = useRef<HTMLTableElement>(null);
   const [isWide, setWide] = useState(false);

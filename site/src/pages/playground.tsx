@@ -9,9 +9,9 @@ export default function Playground(): ReactNode {
       <main className={styles.page} style={{ maxWidth: '84rem' }}>
         <h1>Playground</h1>
         <p>
-          One server and three workers run in this page, and below them an ensemble of three servers: the code of the
-          chapters, in a simulated world. Type what a worker does, break what you like, go back and try something else.
-          The same seed and the same doings give the same run, here and in the tests.
+          This page runs the book's code in a simulator: first a standalone server with three workers, then a
+          three-server ensemble. Type an operation for a worker, inject a fault, or rewind and try something else. The
+          same seed and actions always produce the same run, here and in the tests.
         </p>
         <Simulation scenario="free-play" seed={1} freePlay />
         <Simulation ensemble scenario="three-servers" seed={7} freePlay />

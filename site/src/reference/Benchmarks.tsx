@@ -9,18 +9,18 @@ import styles from './reference.module.css';
 export default function Benchmarks({ data }: { readonly data: ProofsData }): ReactNode {
   return (
     <Layout
-      title="Benchmarks and proofs"
-      description="How fast it is beside Apache ZooKeeper, and how much of it is proved"
+      title="Benchmarks and conformance"
+      description="Performance compared with Apache ZooKeeper, and test coverage of its documented behavior"
     >
       <main className={styles.page}>
-        <h1>Benchmarks and proofs</h1>
+        <h1>Benchmarks and conformance</h1>
         <p>
-          How fast it is beside Apache ZooKeeper on the same machine, and which of its facts a test has shown to be
-          true.
+          Zoowalk's performance compared with Apache ZooKeeper on the same machine, and how many of the documented facts
+          the tests verify.
         </p>
-        <h2>Speed</h2>
+        <h2>Performance</h2>
         <Speed results={data.results} />
-        <h2>Facts that are proved</h2>
+        <h2>Fact coverage</h2>
         <Coverage coverage={data.coverage} />
       </main>
     </Layout>
@@ -31,8 +31,8 @@ function Speed({ results }: { readonly results: ProofsData['results'] }): ReactN
   if (results.length === 0) {
     return (
       <p>
-        No result is kept in this checkout. <code>npm run bench get set create startup -- --vs apache --save</code>{' '}
-        measures for about ten minutes and keeps one, and this page shows it.
+        This checkout has no saved results. <code>npm run bench get set create startup -- --vs apache --save</code> runs
+        for about ten minutes and saves results for this page.
       </p>
     );
   }
@@ -42,9 +42,8 @@ function Speed({ results }: { readonly results: ProofsData['results'] }): ReactN
       <p>
         {machine.cpu}, {machine.cores} cores, Node {machine.node}
         {machine.apacheVersion !== null && `, Apache ZooKeeper ${machine.apacheVersion} on Java ${machine.java}`};{' '}
-        {machine.fsyncsPerSecond.toFixed(0)} syncs per second.
-        {rounds > 1 &&
-          ` Medians of ${rounds} rounds. The ratio is taken within each round; behind it stand the smallest and the largest.`}
+        {machine.fsyncsPerSecond.toFixed(0)} fsyncs per second.
+        {rounds > 1 && ` Medians of ${rounds} rounds. Ratios are computed per round, with the range in parentheses.`}
       </p>
       {rows.length > 0 && <Loads rows={rows} />}
       {lock.length > 0 && <Lock results={lock} />}
@@ -57,10 +56,10 @@ function Loads({ rows }: { readonly rows: readonly ResultRow[] }): ReactNode {
     <Table>
       <thead>
         <tr>
-          <th>Load</th>
-          <th className={styles.number}>Ours</th>
-          <th className={styles.number}>Apache's</th>
-          <th className={styles.number}>Ours / Apache's</th>
+          <th>Workload</th>
+          <th className={styles.number}>Zoowalk</th>
+          <th className={styles.number}>Apache</th>
+          <th className={styles.number}>Zoowalk / Apache</th>
         </tr>
       </thead>
       <tbody>
@@ -68,7 +67,7 @@ function Loads({ rows }: { readonly rows: readonly ResultRow[] }): ReactNode {
           <tr key={row.name}>
             <td>
               {row.name}
-              {row.unit !== 'ops/s' && ' (less is better)'}
+              {row.unit !== 'ops/s' && ' (lower is better)'}
             </td>
             <td className={styles.number}>{formatValue(row.ours, row.unit)}</td>
             <td className={styles.number}>{row.apache === null ? '–' : formatValue(row.apache, row.unit)}</td>
@@ -80,17 +79,17 @@ function Loads({ rows }: { readonly rows: readonly ResultRow[] }): ReactNode {
   );
 }
 
-/** The recipes of several clients, with the same server. */
+/** Compares several clients' lock recipes against the same server. */
 function Lock({ results }: { readonly results: readonly LockResult[] }): ReactNode {
   const count = results[0]?.count.toLocaleString('en');
   return (
     <Table>
       <thead>
         <tr>
-          <th>{count} wait for one lock</th>
-          <th className={styles.number}>Until each has had it</th>
-          <th className={styles.number}>Requests a handover</th>
-          <th className={styles.number}>Watches that fire</th>
+          <th>{count} contenders for one lock</th>
+          <th className={styles.number}>Total time</th>
+          <th className={styles.number}>Requests per handover</th>
+          <th className={styles.number}>Watch events per handover</th>
         </tr>
       </thead>
       <tbody>
@@ -118,7 +117,7 @@ function Coverage({ coverage }: { readonly coverage: ProofsData['coverage'] }): 
   if (coverage === null) {
     return (
       <p>
-        The tests have not been run in this checkout. <code>npm test</code> writes down which facts they prove.
+        The tests have not been run in this checkout. <code>npm test</code> records which facts they prove.
       </p>
     );
   }
@@ -127,16 +126,16 @@ function Coverage({ coverage }: { readonly coverage: ProofsData['coverage'] }): 
   return (
     <>
       <p>
-        A fact counts as proved when a test that names it has passed in the last run: against our server, and the same
-        test against Apache's.
+        A fact counts as proved if a test that cites it passed in the last run. Conformance tests run against both
+        Zoowalk and Apache ZooKeeper.
       </p>
       <Table>
         <thead>
           <tr>
             <th>Chapter</th>
             <th className={styles.number}>Facts</th>
-            <th>Proved here</th>
-            <th className={styles.number}>Against Apache's</th>
+            <th>Proved for Zoowalk</th>
+            <th className={styles.number}>Proved for Apache</th>
           </tr>
         </thead>
         <tbody>
@@ -154,7 +153,7 @@ function Coverage({ coverage }: { readonly coverage: ProofsData['coverage'] }): 
             </tr>
           ))}
           <tr>
-            <th scope="row">All</th>
+            <th scope="row">Total</th>
             <td className={styles.number}>{sum(({ rows }) => rows)}</td>
             <td>
               <Bar fraction={sum(({ provedHere }) => provedHere) / sum(({ rows }) => rows)} />

@@ -9,10 +9,10 @@ export default function Glossary({ data }: { readonly data: readonly GlossaryRow
   const { collectAnchor } = useBrokenLinks();
   for (const { id } of data) collectAnchor(id);
   return (
-    <Layout title="Glossary" description="The words of the book, each in a sentence or two">
+    <Layout title="Glossary" description="Short definitions of the terms used in the book">
       <main className={styles.page}>
         <h1>Glossary</h1>
-        <p>The words of the book. Where a page uses one for the first time, it is underlined with dots.</p>
+        <p>The terms used in the book. The first use of a term on a page has a dotted underline.</p>
         <dl className={styles.terms}>
           {data.map(({ id, term, meaning, chapter }) => (
             <div key={id} id={id}>

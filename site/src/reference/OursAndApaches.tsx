@@ -11,22 +11,22 @@ export default function OursAndApaches({ data }: { readonly data: readonly Count
   const query = filter.trim().toLowerCase();
   const rows = data.filter(({ apache, ours }) => `${apache} ${ours}`.toLowerCase().includes(query));
   return (
-    <Layout title="Ours and Apache's" description="Which class of Apache ZooKeeper is which file of this book">
+    <Layout title="Apache class map" description="Maps Apache ZooKeeper's classes to their counterparts in Zoowalk">
       <main className={styles.page}>
-        <h1>Ours and Apache's</h1>
+        <h1>Apache class map</h1>
         <p>
-          Names on the left are those of Apache ZooKeeper, below <code>org.apache.zookeeper</code>. The table is made
-          from the tags <code>@apache</code> in the code: what has none has no counterpart.
+          The names on the left are Apache ZooKeeper's, relative to <code>org.apache.zookeeper</code>. The table is
+          generated from the <code>@apache</code> tags in the code. Untagged code has no counterpart.
         </p>
         <label className={styles.filter}>
-          Show only what contains
+          Filter by name
           <input value={filter} onChange={(event) => setFilter(event.target.value)} type="search" />
         </label>
         <Table>
           <thead>
             <tr>
               <th>Apache ZooKeeper</th>
-              <th>Here</th>
+              <th>Zoowalk</th>
               <th>Chapter</th>
             </tr>
           </thead>
@@ -46,7 +46,7 @@ export default function OursAndApaches({ data }: { readonly data: readonly Count
             ))}
           </tbody>
         </Table>
-        {rows.length === 0 && <p>Nothing here contains “{filter}”.</p>}
+        {rows.length === 0 && <p>No names match “{filter}”.</p>}
       </main>
     </Layout>
   );

@@ -18,7 +18,7 @@ export default function Source({ data: { path, text } }: { readonly data: Source
   );
 }
 
-/** Each line has an anchor. */
+/** Renders the source with an anchor on each line. */
 function Lines({ text }: { readonly text: string }): ReactNode {
   const { collectAnchor } = useBrokenLinks();
   const isBrowser = useIsBrowser();
@@ -30,12 +30,12 @@ function Lines({ text }: { readonly text: string }): ReactNode {
       {({ tokens, getTokenProps }) => (
         <pre className={styles.source}>
           {tokens.map((line, index) => (
-            // biome-ignore lint/suspicious/noArrayIndexKey: a line is its number
+            // biome-ignore lint/suspicious/noArrayIndexKey: the line number identifies the line
             <code key={index} id={`L${index + 1}`}>
               {isBrowser
-                ? // biome-ignore lint/suspicious/noArrayIndexKey: the pieces of a line never change places
+                ? // biome-ignore lint/suspicious/noArrayIndexKey: tokens are never reordered
                   line.map((token, at) => <span key={at} {...getTokenProps({ token })} />)
-                : // Without colours, which would be most of a page.
+                : // Skip highlighting on the server, where it would dominate the page size.
                   lines[index] || '\n'}
             </code>
           ))}

@@ -9,17 +9,18 @@ import styles from './start-page.module.css';
 export default function StartPage({ data }: { readonly data: ContentsData }): ReactNode {
   return (
     <Layout
-      title="ZooKeeper told as a book whose code runs"
-      description="One readable TypeScript implementation of Apache ZooKeeper, chapter by chapter, with labs"
+      title="ZooKeeper as a book with runnable code"
+      description="A readable TypeScript implementation of Apache ZooKeeper, chapter by chapter, with labs"
     >
       <main className={styles.page}>
         <section className={styles.first}>
           <div className={styles.words}>
-            <h1>ZooKeeper, told as a book whose code runs</h1>
+            <h1>ZooKeeper as a book with runnable code</h1>
             <p className={styles.lead}>
-              ZooKeeper is where programs on many machines agree: who leads, who is there, how they are configured.
-              Zoowalk is one readable implementation of it, in TypeScript, laid out chapter by chapter. It speaks Apache
-              ZooKeeper's protocol, reads and writes its files, and is tested beside Apache's own server.
+              ZooKeeper is a coordination service: distributed programs use it for leader election, group membership and
+              configuration. Zoowalk is a readable TypeScript implementation of it, organized chapter by chapter. It
+              speaks Apache ZooKeeper's protocol, reads and writes its data files, and is tested against Apache's
+              server.
             </p>
             <ol className={styles.ways}>
               <li>
@@ -27,17 +28,17 @@ export default function StartPage({ data }: { readonly data: ContentsData }): Re
                 <p>
                   <code>npm ci && npm run lab 0</code>
                   <br />
-                  In the project's folder, with Node.js 20.19 or later:{' '}
-                  <Link to="/labs/00-introduction">the first lab</Link> takes ten minutes, and you need to know nothing.
-                  Or read first, from <Link to="/chapters/00-introduction">chapter 00</Link> on. When you have passed
-                  some labs, <Link to="/find-the-bug">find the bug</Link>.
+                  Run this in the project directory, with Node.js 20.19 or later.{' '}
+                  <Link to="/labs/00-introduction">The first lab</Link> takes ten minutes and assumes no prior
+                  knowledge. Or start reading at <Link to="/chapters/00-introduction">chapter 00</Link>. After a few
+                  labs, try to <Link to="/find-the-bug">find the bug</Link>.
                 </p>
               </li>
               <li>
                 <h2>Teach</h2>
                 <p>
-                  <Link to="/for-teachers">For teachers</Link>: a plan by weeks, questions to discuss, wrong answers to
-                  show, and a class that is graded at once.
+                  <Link to="/for-teachers">For teachers</Link>: a weekly plan, discussion questions, example wrong
+                  answers, and batch grading for a whole class.
                 </p>
               </li>
               <li>
@@ -45,8 +46,8 @@ export default function StartPage({ data }: { readonly data: ContentsData }): Re
                 <p>
                   <code>await startServer()</code>
                   <br />
-                  <Link to="/use-it-in-your-tests">Use it in your tests</Link>: a ZooKeeper in the same process, without
-                  Java, up in a tenth of a second.
+                  <Link to="/use-it-in-your-tests">Use it in your tests</Link>: an in-process ZooKeeper server that
+                  needs no Java and starts in a tenth of a second.
                 </p>
               </li>
               <li>
@@ -54,10 +55,10 @@ export default function StartPage({ data }: { readonly data: ContentsData }): Re
                 <p>
                   <code>npm run ensemble</code>
                   <br />
-                  Three servers that are one ZooKeeper: kill one, and go on writing. For Apache's servers and ours:{' '}
-                  <Link to="/chapters/25-production-ensemble">what to decide first</Link>,{' '}
-                  <Link to="/chapters/26-monitoring">how to see that all is well</Link>, and{' '}
-                  <Link to="/chapters/20-data-files">what to do when a server does not start</Link>.
+                  Start a three-server ensemble, kill one server, and keep writing. The operations chapters apply to
+                  Apache ZooKeeper too: <Link to="/chapters/25-production-ensemble">planning a deployment</Link>,{' '}
+                  <Link to="/chapters/26-monitoring">monitoring</Link>, and{' '}
+                  <Link to="/chapters/20-data-files">recovering a server that does not start</Link>.
                 </p>
               </li>
             </ol>
@@ -66,16 +67,16 @@ export default function StartPage({ data }: { readonly data: ContentsData }): Re
         </section>
 
         <section className={styles.try}>
-          <h2>It also runs in this page</h2>
+          <h2>Try it in your browser</h2>
           <p>
-            The server and the three clients below are the code of the book, in a simulated world where time stands
-            still when you say so, and where you may cut any wire.
+            The server and three clients below run the book's code in a simulator, where you can pause time and break
+            any connection.
           </p>
           <Simulation scenario="three-workers" seed={7} />
         </section>
 
         <section>
-          <h2>What is in it</h2>
+          <h2>Contents</h2>
           <div className={styles.parts}>
             {data.parts.map(({ title, about, chapters }) => (
               <div key={title}>
@@ -93,14 +94,14 @@ export default function StartPage({ data }: { readonly data: ContentsData }): Re
               </div>
             ))}
             <div>
-              <h3>To look things up</h3>
-              <p>made from the code, the tests and Apache's sources</p>
+              <h3>Reference</h3>
+              <p>generated from the code, the tests and Apache's sources</p>
               <ul>
                 <li>
                   <Link to="/chapters/00-introduction/facts">{data.factCount} facts about Apache ZooKeeper</Link>
                 </li>
                 <li>
-                  <Link to="/ours-and-apaches">Ours and Apache's</Link>
+                  <Link to="/ours-and-apaches">Apache class map</Link>
                 </li>
                 <li>
                   <Link to="/api">API</Link>
@@ -109,7 +110,7 @@ export default function StartPage({ data }: { readonly data: ContentsData }): Re
                   <Link to="/glossary">Glossary</Link>
                 </li>
                 <li>
-                  <Link to="/benchmarks">Benchmarks and proofs</Link>
+                  <Link to="/benchmarks">Benchmarks and conformance</Link>
                 </li>
                 <li>
                   <Link to="/playground">Playground</Link>

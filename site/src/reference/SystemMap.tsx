@@ -6,17 +6,17 @@ interface TagProps {
   readonly x: number;
   readonly y: number;
   readonly text: string;
-  /** Where it leads. */
+  /** The directory of the chapter that the tag links to. */
   readonly chapter: string;
   readonly name: string;
 }
 
-/** What the book takes apart, in one picture: each number is a chapter. */
+/** A diagram of the whole system, with each component linked to its chapter. */
 export default function SystemMap(): ReactNode {
   return (
     <figure className={styles.map}>
       <svg viewBox="0 0 470 452">
-        <title>A ZooKeeper server, its clients and its disk; each part has the number of its chapter</title>
+        <title>A ZooKeeper server, its clients and its disk; each component is labeled with its chapter number</title>
         <rect className={styles.world} x={1.5} y={1.5} width={467} height={449} rx={12} />
         <text className={styles.name} x={16} y={436}>
           the World
@@ -41,14 +41,14 @@ export default function SystemMap(): ReactNode {
           clients
         </text>
         <Tag x={106} y={311} text="10 13" chapter="10-client-cnxn" name="The client" />
-        <Tag x={125} y={190} text="04–06" chapter="06-network-protocol" name="The bytes on the wire" />
+        <Tag x={125} y={190} text="04–06" chapter="06-network-protocol" name="The wire protocol" />
 
         <Chain />
         <Tree />
         <Clock />
         <Disk />
       </svg>
-      <figcaption>One small system. Each number is a chapter, and each chapter is code that runs.</figcaption>
+      <figcaption>Each number links to the chapter that explains and implements that component.</figcaption>
     </figure>
   );
 }
@@ -93,7 +93,7 @@ function Chain(): ReactNode {
           {index < 2 && <path d={`M${243 + index * 62} ${CHAIN_Y - 1} h10`} />}
         </g>
       ))}
-      <Tag x={406} y={CHAIN_Y} text="12" chapter="12-request-processors" name="The request's way" />
+      <Tag x={406} y={CHAIN_Y} text="12" chapter="12-request-processors" name="Request processors" />
     </g>
   );
 }
@@ -117,7 +117,7 @@ function Tree(): ReactNode {
       <text x={366} y={188} textAnchor="middle">
         workers
       </text>
-      <Tag x={392} y={130} text="01–03" chapter="01-data-model" name="The tree, watches, access" />
+      <Tag x={392} y={130} text="01–03" chapter="01-data-model" name="Data tree, watches and ACLs" />
     </g>
   );
 }
@@ -135,7 +135,7 @@ function Clock(): ReactNode {
       <text className={styles.label} x={192} y={244}>
         sessions
       </text>
-      <Tag x={352} y={268} text="09 11" chapter="11-session-buckets" name="Sessions and their expiry" />
+      <Tag x={352} y={268} text="09 11" chapter="11-session-buckets" name="Sessions and expiration" />
     </g>
   );
 }

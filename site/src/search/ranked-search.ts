@@ -1,7 +1,7 @@
 /**
- * The site's search, in the place of the one that the search plugin's own pages would call (plugins/webpack.ts). It
- * asks the plugin's worker for more than is shown, and puts what somebody who reads the book wants first: chapters,
- * then labs and the package, then other pages. What fits only if a word was mistyped comes behind all that.
+ * Ranks search results, replacing the search plugin's own function (see plugins/webpack.ts). It fetches extra
+ * candidates from the plugin's worker and orders them: chapters, then labs and the package API, then other pages. Fuzzy
+ * matches come last.
  */
 import { processTreeStatusOfSearchResults as joinResultsOfPages } from '@easyops-cn/docusaurus-search-local/dist/client/client/utils/processTreeStatusOfSearchResults.js';
 import siteConfig from '@generated/docusaurus.config';
@@ -9,21 +9,21 @@ import { type Remote, wrap } from 'comlink';
 
 interface Result {
   readonly document: { readonly u: string };
-  /** By the words of the index that were found. */
+  /** Keyed by the matched index terms. */
   readonly metadata: Readonly<Record<string, unknown>>;
-  /** What was asked for. */
+  /** The query's tokens. */
   readonly tokens: readonly string[];
 }
 
-/** So many are put in order. */
+/** The number of candidates to rank. */
 const MAX_CANDIDATES = 200;
-/** The book takes no more of a short list than this part, if there is something else. */
+/** The maximum share of the results that chapters get when other pages also match. */
 const MAX_BOOK_SHARE = 0.6;
 
-/** Lower is sooner. */
+/** Lower ranks come first. */
 const pageRanks = siteConfig.customFields?.searchRanks as Readonly<Record<string, number>>;
 const DEFAULT_RANK = 2;
-/** More than any page has. */
+/** Greater than any page's rank. */
 const TYPO_PENALTY = 3;
 
 interface SearchWorker {
@@ -33,7 +33,7 @@ interface SearchWorker {
 
 let worker: Promise<Remote<SearchWorker>> | undefined;
 
-/** Null while the site is being written: there is no index then. */
+/** Returns null in development, where there is no index. */
 async function getWorker(): Promise<Remote<SearchWorker> | null> {
   if (process.env.NODE_ENV !== 'production') return null;
   if (worker === undefined) {

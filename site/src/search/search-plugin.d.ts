@@ -1,7 +1,7 @@
-/** The parts of the search plugin that run in the browser have no types. */
+/** Type declarations for the search plugin's browser modules, which ship without any. */
 declare module '@easyops-cn/docusaurus-search-local/dist/client/*';
 
 declare module 'lunr' {
-  /** By name; an index is saved with the names of those that a query goes through. */
+  /** Keyed by name, because a saved index refers to its query pipeline's functions by name. */
   const Pipeline: { readonly registeredFunctions: Record<string, (word: unknown) => unknown> };
 }

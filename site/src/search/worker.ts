@@ -1,4 +1,4 @@
-/** The worker of the search plugin, for an index of whole words: what is asked for keeps its endings, too. */
+/** The search plugin's worker with stemming disabled for queries, to match the unstemmed index. */
 import lunr from 'lunr';
 import '@easyops-cn/docusaurus-search-local/dist/client/client/theme/worker.js';
 

@@ -1,4 +1,4 @@
-/** What the elements that the remark plugins make, and the components that the text uses, look like. */
+/** Maps the elements that the remark plugins emit, and the components that pages use, to React components. */
 import useBrokenLinks from '@docusaurus/useBrokenLinks';
 import ChapterFoot from '@site/src/components/ChapterFooter';
 import Hint from '@site/src/components/Hint';
@@ -29,7 +29,7 @@ const GlossaryTerm = ({ 'data-href': href, 'data-text': text, children }: HintDa
   </Hint>
 );
 
-/** The ID in its own row: a link to the row, to be copied. */
+/** Renders the ID in a fact's own row as a permalink. */
 function FactId({ 'data-id': id, children }: { readonly 'data-id': string; readonly children: ReactNode }): ReactNode {
   return (
     <a href={`#${id}`} className={hintStyles.fact}>
@@ -38,14 +38,14 @@ function FactId({ 'data-id': id, children }: { readonly 'data-id': string; reado
   );
 }
 
-/** On a phone, a long name in the text may go on in a second line. */
+/** Lets long inline identifiers wrap on phones. */
 function Code(props: ComponentProps<'code'>): ReactNode {
   const { children } = props;
   const isName = typeof children === 'string' && children.length > 12 && !children.includes('\n');
   return isName ? <LongName name={children} className="inText" /> : <MDXComponents.code {...props} />;
 }
 
-/** Rows can be linked to. */
+/** Registers a row's ID as a link target. */
 function Row(props: ComponentProps<'tr'>): ReactNode {
   const { collectAnchor } = useBrokenLinks();
   if (props.id !== undefined) collectAnchor(props.id);

@@ -6,13 +6,13 @@ import styles from './styles.module.css';
 
 export interface ClusterActionsProps<Server> {
   readonly servers: readonly Server[];
-  /** The reader has done something already. */
+  /** Whether the reader has performed any action. */
   readonly hasActions: boolean;
   readonly onAct: (action: ServerAction) => void;
   readonly onReset: () => void;
-  /** What else the reader can do, before the servers. */
+  /** Extra controls, rendered before the servers. */
   readonly children?: ReactNode;
-  /** What else can be done to a server. */
+  /** Renders extra controls for one server. */
   readonly renderExtraActions: (server: Server) => ReactNode;
 }
 
@@ -22,7 +22,7 @@ interface Server {
   readonly isPartitioned: boolean;
 }
 
-/** What the reader can do to the servers of an ensemble at this step. */
+/** The actions that the reader can apply to an ensemble's servers at the current step. */
 export default function ClusterActions<S extends Server>(props: ClusterActionsProps<S>): ReactNode {
   const { servers, hasActions, onAct, onReset, children, renderExtraActions } = props;
   const button = createActionButton(onAct);

@@ -15,14 +15,14 @@ interface Props {
   readonly onChoose: (name: string, value: string) => void;
 }
 
-/** Where in the run one is, and which run it is. */
+/** Playback controls, and inputs for the seed and the scenario's options. */
 export default function Controls(props: Props): ReactNode {
   const { cursor, last, atMs, isPlaying, seed, choices, chosen, onSeek, onPlay, onSeed, onChoose } = props;
   const id = useId();
   return (
     <div className={styles.controls}>
       <div className={styles.transport}>
-        <button type="button" className={styles.button} onClick={() => onSeek(0)} aria-label="To the beginning">
+        <button type="button" className={styles.button} onClick={() => onSeek(0)} aria-label="Go to start">
           <Icon path="M5 4v12M16 4l-8 6 8 6z" />
         </button>
         <button type="button" className={styles.button} onClick={() => onSeek(cursor - 1)} aria-label="Step back">
@@ -34,7 +34,7 @@ export default function Controls(props: Props): ReactNode {
         <button type="button" className={styles.button} onClick={() => onSeek(cursor + 1)} aria-label="Step forward">
           <Icon path="M6 4l8 6-8 6z" />
         </button>
-        <button type="button" className={styles.button} onClick={() => onSeek(last)} aria-label="To the end">
+        <button type="button" className={styles.button} onClick={() => onSeek(last)} aria-label="Go to end">
           <Icon path="M15 4v12M4 4l8 6-8 6z" />
         </button>
       </div>

@@ -1,4 +1,4 @@
-/** Servers that elect a leader, to step through, to play, to go back in, and to interfere with. */
+/** An interactive leader election simulation with playback and fault injection. */
 import type { ElectionAction } from '@chapters/simulator/player/election-run.js';
 import { type ReactNode, useCallback } from 'react';
 import { createActionButton } from './action-buttons';
@@ -14,7 +14,7 @@ import { type Inputs, useSteppedRun } from './stepped-run';
 import styles from './styles.module.css';
 import type { RunView } from './worker';
 
-/** A wait of 200 ms is part of an election. */
+/** Low enough to label the election's 200 ms wait. */
 const PAUSE_MS = 100;
 
 const firstFrame = (): number => 0;
@@ -67,7 +67,7 @@ export default function ElectionPanel({ scenario, seed }: PanelProps): ReactNode
   );
 }
 
-/** What a server is doing stands at the head of its arrows. */
+/** Builds a server's lane, with its status in the header. */
 function laneOf(server: RunView<'election'>['frames'][number]['servers'][number]): Lane {
   const { id, state, status, isEstablished, isPartitioned } = server;
   const roleState = state === 'down' || !isEstablished ? undefined : state === 'leading' ? 'leading' : 'following';

@@ -5,15 +5,15 @@ import styles from './styles.module.css';
 
 interface Props {
   readonly servers: readonly ServerFrame[];
-  /** A step earlier. What the step has changed is marked. */
+  /** The previous step's state, used to highlight changes. */
   readonly previous: readonly ServerFrame[];
 }
 
-/** What each of them is, thinks, and counts. */
+/** Lists each server's state, round, log and vote tally. */
 export default function ElectionServerList({ servers, previous }: Props): ReactNode {
   return (
     <section className={clsx(styles.state, styles.wide)}>
-      <h4>The servers</h4>
+      <h4>Servers</h4>
       <ul className={styles.servers}>
         {servers.map((server, index) => {
           const { id, state, status, round, log, isEstablished, isPartitioned } = server;
@@ -24,7 +24,7 @@ export default function ElectionServerList({ servers, previous }: Props): ReactN
               <b>{id}</b>
               <span className={clsx(styles.doing, state === 'down' && styles.isDown, isEstablished && styles.isIn)}>
                 {status}
-                {isEstablished && ', in step'}
+                {isEstablished && ', synchronized'}
                 {isPartitioned && <em className={styles.isDown}> isolated</em>}
               </span>
               <span className={styles.small}>
@@ -43,12 +43,12 @@ export default function ElectionServerList({ servers, previous }: Props): ReactN
 const fingerprintOf = ({ status, round, isEstablished, isPartitioned }: ServerFrame): string =>
   [status, round, isEstablished, isPartitioned].join();
 
-/** `counts for 5: 1, 4, 5; for 3: 2` */
+/** Formats the tally as `votes for 5: 1, 4, 5; for 3: 2`. */
 function formatTally({ receivedVotes }: ServerFrame): string {
   const byLeader = new Map<number, number[]>();
   for (const [server, leader] of receivedVotes) byLeader.set(leader, [...(byLeader.get(leader) ?? []), server]);
   const parts = [...byLeader]
     .sort(([a], [b]) => b - a)
     .map(([leader, servers]) => `for ${leader}: ${servers.sort((a, b) => a - b).join(', ')}`);
-  return parts.length === 0 ? '' : `counts ${parts.join('; ')}`;
+  return parts.length === 0 ? '' : `votes ${parts.join('; ')}`;
 }

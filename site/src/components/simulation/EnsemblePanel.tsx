@@ -1,4 +1,4 @@
-/** An ensemble and its clients, to step through, to play, to go back in, and to interfere with. */
+/** An interactive simulation of an ensemble and its clients, with playback and fault injection. */
 import type { EnsembleAction } from '@chapters/simulator/player/ensemble-run.js';
 import { type ReactNode, useCallback, useState } from 'react';
 import { createActionButton } from './action-buttons';
@@ -71,7 +71,7 @@ export default function EnsemblePanel({ scenario, seed, freePlay = false }: Pane
           actionControls
         ) : (
           <details className={styles.interfere}>
-            <summary>Interfere at this step</summary>
+            <summary>Inject a fault at this step</summary>
             {actionControls}
           </details>
         )
@@ -89,7 +89,7 @@ export default function EnsemblePanel({ scenario, seed, freePlay = false }: Pane
   );
 }
 
-/** What a server is doing stands at the head of its arrows. */
+/** Builds a server's lane, with its status in the header. */
 function laneOf(server: RunView<'ensemble'>['frames'][number]['servers'][number]): Lane {
   const { id, state, status, isServing, isPartitioned } = server;
   const role = state === 'leading' ? 'leading' : 'following';

@@ -6,15 +6,15 @@ import styles from './styles.module.css';
 interface Props {
   readonly Title: 'h3' | 'h4';
   readonly members: readonly MemberFrame[];
-  /** A step earlier. What the step has changed is marked. */
+  /** The previous step's state, used to highlight changes. */
   readonly previous: readonly MemberFrame[];
 }
 
-/** What each server of an ensemble does, has on its disk, and tells its clients. */
+/** Lists each ensemble member's status, on-disk state and tree. */
 export default function MemberList({ Title, members, previous }: Props): ReactNode {
   return (
     <section className={clsx(styles.state, styles.wide)}>
-      <Title>The servers</Title>
+      <Title>Servers</Title>
       <ul className={styles.servers}>
         {members.map((member, index) => {
           const { id, state, status, isServing, isPartitioned, onDisk, nodes } = member;
@@ -35,7 +35,7 @@ export default function MemberList({ Title, members, previous }: Props): ReactNo
               </span>
               <span className={styles.small}>on disk: {onDisk}</span>
               <span className={styles.small} data-tree={id}>
-                {isServing ? `in its tree: ${nodes.join(', ') || 'nothing'}` : 'serves nobody'}
+                {isServing ? `tree: ${nodes.join(', ') || 'empty'}` : 'not serving'}
               </span>
             </li>
           );

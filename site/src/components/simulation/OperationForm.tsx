@@ -9,7 +9,7 @@ interface Props {
   readonly onAct: (action: { readonly kind: 'operation'; readonly client: string; readonly line: string }) => void;
 }
 
-/** A line in which the reader types what a client does. */
+/** An input in which the reader types a client operation. */
 export default function OperationForm({ client, clients, onClient, onAct }: Props): ReactNode {
   const [line, setLine] = useState('create -e /payout/leader w1');
   const [problem, setProblem] = useState<string | null>(null);
@@ -28,7 +28,7 @@ export default function OperationForm({ client, clients, onClient, onAct }: Prop
   return (
     <form className={styles.operation} onSubmit={submit}>
       <fieldset className={styles.who}>
-        <legend className={styles.hidden}>Who does it</legend>
+        <legend className={styles.hidden}>Client</legend>
         {clients.map((name) => (
           <label key={name} className={styles.worker}>
             <input type="radio" name={`${id}who`} checked={name === client} onChange={() => onClient(name)} />
@@ -49,7 +49,7 @@ export default function OperationForm({ client, clients, onClient, onAct }: Prop
         spellCheck={false}
       />
       <button type="submit" className={styles.play}>
-        Do it
+        Run
       </button>
       <p className={styles.usages}>{problem ?? operationUsages.join(' · ')}</p>
     </form>

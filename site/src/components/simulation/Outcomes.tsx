@@ -11,7 +11,7 @@ interface Props {
 
 const SEEDS = 100;
 
-/** Runs many seeds at once: what one run shows may be luck. */
+/** Runs many seeds and tallies the outcomes, because a single run may not be representative. */
 export default function Outcomes({ world, scenario, choices }: Props): ReactNode {
   const [counts, setCounts] = useState<readonly (readonly [string, number])[] | null>(null);
   const [isRunning, setRunning] = useState(false);

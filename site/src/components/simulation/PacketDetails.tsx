@@ -10,17 +10,17 @@ interface Props {
   readonly onDrop: (() => void) | null;
 }
 
-/** What is in a packet, field by field. */
+/** Shows a packet's decoded fields. */
 export default function PacketDetails({ entry, isInFlight, onDrop }: Props): ReactNode {
   if (entry === undefined) {
-    return <p className={styles.nothing}>Nothing has happened yet. Step forward, or press play.</p>;
+    return <p className={styles.nothing}>No events yet. Step forward or press Play.</p>;
   }
   const endpoints = entry.kind === 'packet' ? `${entry.from} → ${entry.to}` : entry.machine;
   return (
     <div className={styles.details}>
       <p className={styles.what} aria-live="polite">
         <b>{endpoints}</b> {entry.text}
-        {isInFlight && <span className={styles.small}> under way</span>}
+        {isInFlight && <span className={styles.small}> in flight</span>}
       </p>
       {entry.kind === 'packet' && (
         <dl className={styles.fields}>
@@ -35,7 +35,7 @@ export default function PacketDetails({ entry, isInFlight, onDrop }: Props): Rea
       )}
       {onDrop !== null && (
         <button type="button" className={styles.button} onClick={onDrop}>
-          Lose this message
+          Drop this message
         </button>
       )}
     </div>

@@ -15,24 +15,24 @@ interface Props {
     readonly title: string;
     readonly about: string;
     readonly choices: Readonly<Record<string, readonly string[]>>;
-    /** Null: the run did not come to its end. */
+    /** Null if the run did not finish. */
     readonly outcome: string | null;
     readonly text: string;
   };
   readonly lanes: readonly Lane[];
-  /** What has happened by now. */
+  /** The events up to the current step. */
   readonly diagramEntries: readonly DiagramEntry[];
   readonly pauseMs: number;
   readonly mergeBroadcasts: boolean;
-  /** A page of its own: nothing stands between its title and the panel's, and no two runs of it are alike. */
+  /** Whether the panel is a free-play page, which uses higher-level headings and has no outcome tally. */
   readonly isPage?: boolean;
-  /** What the reader can do at this step. */
+  /** The actions available at the current step. */
   readonly actionControls: ReactNode;
-  /** What stands beside the diagram. */
+  /** The content shown beside the diagram. */
   readonly sidebar: ReactNode;
 }
 
-/** What all panels have: a title, the diagram with its controls, and what has come of the run. */
+/** The layout shared by all panels: title, diagram, controls and outcome. */
 export default function PanelFrame(props: Props): ReactNode {
   const {
     world,
@@ -97,7 +97,7 @@ export default function PanelFrame(props: Props): ReactNode {
         )}
         {!isPage && <Outcomes world={world} scenario={scenario} choices={inputs.choices} />}
         <details>
-          <summary>The transcript as text</summary>
+          <summary>Text transcript</summary>
           <pre className={styles.transcript} data-transcript>
             {run.text}
           </pre>
@@ -107,7 +107,7 @@ export default function PanelFrame(props: Props): ReactNode {
   );
 }
 
-/** Plays it once it is in the middle of the window; not for those who have asked for less motion. */
+/** Starts playback when the element reaches the middle of the viewport, unless the user prefers reduced motion. */
 function useAutoplayWhenVisible(target: RefObject<HTMLElement | null>, setPlaying: (isPlaying: boolean) => void): void {
   useEffect(() => {
     if (target.current === null || matchMedia('(prefers-reduced-motion: reduce)').matches) return;
@@ -124,7 +124,7 @@ function useAutoplayWhenVisible(target: RefObject<HTMLElement | null>, setPlayin
   }, [target, setPlaying]);
 }
 
-/** @param failure null: the run is still to come */
+/** @param failure null while the run is loading */
 export function RunPlaceholder({ failure }: { readonly failure: string | null }): ReactNode {
   if (failure !== null) return <p className={styles.failure}>The simulation failed: {failure}</p>;
   return <p className={styles.loading}>The simulator is starting …</p>;

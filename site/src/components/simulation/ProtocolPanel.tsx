@@ -1,4 +1,4 @@
-/** A few machines that speak a small protocol, to step through, to play, to go back in, and to interfere with. */
+/** An interactive simulation of a small protocol among a few nodes, with playback and fault injection. */
 import type { ProtocolAction } from '@chapters/simulator/player/protocol-run.js';
 import clsx from 'clsx';
 import { type ReactNode, useCallback } from 'react';
@@ -63,7 +63,7 @@ export default function ProtocolPanel({ scenario, seed }: PanelProps): ReactNode
             <What entry={run.entries[stepped.activeIndex]} />
           </section>
           <section className={clsx(styles.state, styles.wide)}>
-            <h4>What each of them knows</h4>
+            <h4>Node state</h4>
             <ul className={clsx(styles.servers, styles.parties)}>
               {parties.map(({ name, status, isRunning, isPartitioned }, index) => (
                 <li key={name} className={clsx(previous[index] && previous[index].status !== status && styles.changed)}>

@@ -5,27 +5,30 @@ import { type Arrow, type Diagram, type LayoutOptions, layOutDiagram, type Note 
 import styles from './styles.module.css';
 
 interface Props extends Pick<LayoutOptions, 'atMs' | 'isEnd' | 'pauseMs' | 'mergeBroadcasts'> {
-  /** Of the panel: a page may have several. */
+  /** The panel's title, which distinguishes diagrams on the same page. */
   readonly title: string;
   readonly lanes: readonly Lane[];
-  /** What has happened by now. */
+  /** The events up to the current step. */
   readonly entries: readonly DiagramEntry[];
-  /** The first entry that the last step brought. */
+  /** The index of the first entry that the current step added. */
   readonly firstNewIndex: number;
   readonly selected: number;
   readonly onSelect: (index: number) => void;
 }
 
 export interface Lane {
-  /** Of the machine. */
+  /** The machine's name. */
   readonly name: string;
   readonly label: string;
   readonly state?: 'down' | 'leading' | 'following' | undefined;
-  /** In a word or two, below the label. */
+  /** A short status, shown below the label. */
   readonly status?: string;
 }
 
-/** The run so far, as messages between lifelines. It is drawn as wide as there is room, so that text keeps its size. */
+/**
+ * A sequence diagram of the run so far. It is laid out for the available width instead of scaled, so text keeps its
+ * size.
+ */
 export default function SequenceDiagram(props: Props): ReactNode {
   const { title, lanes, entries, firstNewIndex, selected, onSelect, ...options } = props;
   const [widthPx, widthRef] = useWidth(640);
@@ -64,7 +67,7 @@ export default function SequenceDiagram(props: Props): ReactNode {
           );
         })}
       </svg>
-      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls can be scrolled by keyboard */}
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable region must be keyboard-focusable */}
       <section className={styles.scroller} ref={scroller} tabIndex={0} aria-label={label}>
         <Drawing diagram={diagram} firstNewIndex={firstNewIndex} selected={selected} onSelect={onSelect} />
       </section>
@@ -72,7 +75,7 @@ export default function SequenceDiagram(props: Props): ReactNode {
   );
 }
 
-/** The middle of something so wide that stands at x, or as near as it has room. */
+/** Returns the center closest to `x` at which an element of this width fits. */
 const clampCenter = (widthPx: number, x: number, width: number): number =>
   Math.min(Math.max(x, width / 2 + 1), widthPx - width / 2 - 1);
 
@@ -86,7 +89,7 @@ function Drawing({ diagram, firstNewIndex, selected, onSelect }: DrawingProps): 
   const { widthPx, heightPx, lanes, arrows, notes, pauses, outages, times } = diagram;
   const state = (index: number) => clsx(index >= firstNewIndex && styles.fresh, index === selected && styles.selected);
   return (
-    // The same is said in words below it, in the transcript and in the details.
+    // Hidden from screen readers, because the transcript and details give the same information.
     <svg className={styles.drawing} width={widthPx} height={heightPx} aria-hidden="true">
       {lanes.map(({ name, x }) => (
         <line key={name} className={styles.lifeline} x1={x} y1={0} x2={x} y2={heightPx} />
@@ -103,7 +106,7 @@ function Drawing({ diagram, firstNewIndex, selected, onSelect }: DrawingProps): 
         </g>
       ))}
       {times.map(({ y, text }, index) =>
-        // The time is said when it changes.
+        // Show a timestamp only when it changes.
         times[index - 1]?.text === text ? null : (
           <text key={y} className={styles.time} x={0} y={y + 3}>
             {text}
@@ -132,7 +135,7 @@ function ArrowShape({ arrow, className, onSelect }: ShapeProps & { readonly arro
   const tipY = fromY + (toY - fromY) * fraction;
   const back = toX > fromX ? -1 : 1;
   return (
-    // biome-ignore lint/a11y/noStaticElementInteractions: the keyboard has the slider and the details
+    // biome-ignore lint/a11y/noStaticElementInteractions: keyboard users have the slider and the details
     <g
       className={clsx(styles.arrow, styles[tone], styles[state], className)}
       onClick={() => onSelect(index)}
@@ -155,7 +158,7 @@ function ArrowShape({ arrow, className, onSelect }: ShapeProps & { readonly arro
 function NoteShape({ note, className, onSelect }: ShapeProps & { readonly note: Note }): ReactNode {
   const { index, x, y, tone, label } = note;
   return (
-    // biome-ignore lint/a11y/noStaticElementInteractions: the keyboard has the slider and the details
+    // biome-ignore lint/a11y/noStaticElementInteractions: keyboard users have the slider and the details
     <g className={clsx(styles.note, styles[tone], className)} onClick={() => onSelect(index)} data-entry={index}>
       <rect x={label.x - label.widthPx / 2} y={y - 15} width={label.widthPx} height={21} rx={4} />
       {tone === 'crash' && <path d={`M${x - 6},${y + 8} l12,12 m0,-12 l-12,12`} />}
@@ -166,7 +169,7 @@ function NoteShape({ note, className, onSelect }: ShapeProps & { readonly note: 
   );
 }
 
-/** The width of an element, and the ref that it needs. */
+/** Tracks an element's width. Returns the width and the ref to attach. */
 function useWidth(initialWidth: number): [number, (element: HTMLElement | null) => void] {
   const [width, setWidth] = useState(initialWidth);
   const [element, setElement] = useState<HTMLElement | null>(null);

@@ -11,7 +11,7 @@ interface Props {
 
 type NodeView = RunView<'server'>['frames'][number]['nodes'][number];
 
-/** The tree in memory. What the last step changed is marked. */
+/** Shows the in-memory tree, highlighting the current step's changes. */
 export function Tree({ run, cursor, Title }: Props): ReactNode {
   const frame = run.frames[cursor];
   const previous = new Map(run.frames[cursor - 1]?.nodes.map((node) => [node.path, fingerprintOf(node)]));
@@ -19,9 +19,9 @@ export function Tree({ run, cursor, Title }: Props): ReactNode {
   const nodes = frame?.nodes.filter(({ path }) => !path.startsWith('/zookeeper')) ?? [];
   return (
     <section className={styles.state}>
-      <Title>The tree</Title>
+      <Title>Data tree</Title>
       {frame?.isServing === false ? (
-        <p className={styles.nothing}>The server is not running. What was in its memory is gone.</p>
+        <p className={styles.nothing}>The server is not running. Its in-memory state is lost.</p>
       ) : (
         <ul className={styles.tree}>
           {nodes.map((node) => (
@@ -37,7 +37,7 @@ export function Tree({ run, cursor, Title }: Props): ReactNode {
               {node.stat.version > 0 && <span className={styles.small}>version {node.stat.version}</span>}
               {node.stat.ephemeralOwner !== 0n && (
                 <span className={styles.small}>
-                  ephemeral, of {owners.get(node.stat.ephemeralOwner) ?? 'a session'}
+                  ephemeral, owned by {owners.get(node.stat.ephemeralOwner) ?? 'a session'}
                 </span>
               )}
             </li>
@@ -48,14 +48,14 @@ export function Tree({ run, cursor, Title }: Props): ReactNode {
   );
 }
 
-/** Logs and snapshots on the disk. */
+/** Shows the logs and snapshots on disk. */
 export function Files({ run, cursor, Title }: Props): ReactNode {
   const files = run.frames[cursor]?.files ?? [];
   const previous = new Set(run.frames[cursor - 1]?.files.flatMap(({ lines }) => lines));
   return (
     <section className={styles.state}>
       <Title>On disk</Title>
-      {files.length === 0 && <p className={styles.nothing}>Nothing yet.</p>}
+      {files.length === 0 && <p className={styles.nothing}>No files yet.</p>}
       {files.map(({ path, lines }) => (
         <div key={path}>
           <p className={styles.file}>
@@ -74,14 +74,14 @@ export function Files({ run, cursor, Title }: Props): ReactNode {
   );
 }
 
-/** What arrived, chunk by chunk. */
+/** Shows the most recently received chunks of bytes. */
 export function Chunks({ run, cursor, Title }: Props): ReactNode {
   const count = run.frames[cursor]?.chunkCount ?? 0;
   const visible = run.chunks.slice(0, count).slice(-12);
   return (
     <section className={clsx(styles.state, styles.wide)}>
-      <Title>Chunks, as they arrive</Title>
-      {visible.length === 0 && <p className={styles.nothing}>Nothing has arrived yet.</p>}
+      <Title>Received chunks</Title>
+      {visible.length === 0 && <p className={styles.nothing}>No data received yet.</p>}
       <ol className={styles.chunks} start={count - visible.length + 1}>
         {visible.map(({ atMs, from, to, bytes, bufferedBytes, packets }, index) => (
           <li
@@ -94,13 +94,13 @@ export function Chunks({ run, cursor, Title }: Props): ReactNode {
               </b>{' '}
               <span className={styles.small}>
                 {bytes.length} {bytes.length === 1 ? 'byte' : 'bytes'}
-                {bufferedBytes > 0 && `, ${bufferedBytes} held for a frame that is not whole`}
+                {bufferedBytes > 0 && `, ${bufferedBytes} buffered for an incomplete frame`}
               </span>
             </p>
             <code className={styles.hex}>{formatHex(bytes)}</code>
             {packets.map((packet) => (
               <p key={packet} className={styles.whole}>
-                whole: {packet}
+                complete: {packet}
               </p>
             ))}
           </li>
@@ -128,7 +128,7 @@ function formatHex(bytes: Uint8Array): string {
   return bytes.length > MAX_HEX_BYTES ? `${visible} …` : visible;
 }
 
-/** Which client has which session, from the replies to its connecting. */
+/** Maps session IDs to client names, using the connect responses. */
 function ownersOf(run: RunView<'server'>): ReadonlyMap<bigint, string> {
   const owners = new Map<bigint, string>();
   for (const entry of run.entries) {
@@ -139,7 +139,10 @@ function ownersOf(run: RunView<'server'>): ReadonlyMap<bigint, string> {
   return owners;
 }
 
-/** Of a transaction: its number and what it does. Of a node in a snapshot: its path and data. The whole line is shown when one points at it. */
+/**
+ * Shortens a transaction to its zxid and operation, and a snapshot node to its path and data. The full line appears on
+ * hover.
+ */
 function abbreviateLine(line: string): string {
   const [offset = '', zxid, , , , body] = line.split('  ');
   if (line.startsWith('"')) return `${offset} ${zxid}`;

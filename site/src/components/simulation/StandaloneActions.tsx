@@ -8,14 +8,14 @@ import type { RunView } from './worker';
 interface Props {
   readonly run: RunView<'server'>;
   readonly isServing: boolean;
-  /** The reader has done something already. */
+  /** Whether the reader has performed any action. */
   readonly hasActions: boolean;
   readonly freePlay: boolean;
   readonly onAct: (action: Action) => void;
   readonly onReset: () => void;
 }
 
-/** What the reader can do to the run at this step. */
+/** The actions that the reader can apply to a standalone run at the current step. */
 export default function StandaloneActions({ run, isServing, hasActions, freePlay, onAct, onReset }: Props): ReactNode {
   const [client, setClient] = useState(run.clients[0] ?? '');
   const id = useId();
@@ -43,7 +43,7 @@ export default function StandaloneActions({ run, isServing, hasActions, freePlay
         {button('Isolate', { kind: 'partition', client })}
         {button('Heal', { kind: 'heal', client })}
         {button('Crash', { kind: 'crash-client', client })}
-        {freePlay && button('Start again', { kind: 'start-client', client })}
+        {freePlay && button('Start', { kind: 'start-client', client })}
       </fieldset>
       <WaitOrUndo hasActions={hasActions} onAct={onAct} onReset={onReset} />
     </>
@@ -58,7 +58,7 @@ export default function StandaloneActions({ run, isServing, hasActions, freePlay
   }
   return (
     <details className={styles.interfere}>
-      <summary>Interfere at this step</summary>
+      <summary>Inject a fault at this step</summary>
       <div className={styles.doings}>{faults}</div>
     </details>
   );

@@ -1,4 +1,4 @@
-/** A simulated run to step through, to play, to go back in, and to interfere with. */
+/** An interactive simulation of a standalone server and its clients, with playback and fault injection. */
 import type { Action } from '@chapters/simulator/player/server-actions.js';
 import { type ReactNode, useCallback } from 'react';
 import { fromServerEntry } from './diagram-entries';
@@ -14,11 +14,11 @@ import type { RunView } from './worker';
 export interface PanelProps {
   readonly scenario: string;
   readonly seed: number;
-  /** With a line in which the reader types what the clients do. */
+  /** Adds an input in which the reader types client operations. */
   readonly freePlay?: boolean;
 }
 
-/** So often another outcome is drawn for a break, until the message is lost. */
+/** The maximum number of random outcomes to try for a connection break that drops the message. */
 const MAX_REDRAWS = 24;
 const PAUSE_MS = 500;
 
@@ -42,7 +42,7 @@ export default function StandalonePanel({ scenario, seed, freePlay = false }: Pa
   const isInFlight =
     entry?.kind === 'packet' && frame !== undefined && !(entry.arrivedMs !== null && entry.arrivedMs <= frame.atMs);
 
-  /** Goes back to where it was sent, and looks for a run in which the break catches it. */
+  /** Rewinds to when the message was sent, and searches for a connection break that drops it. */
   const dropMessage = async (index: number): Promise<void> => {
     const message = run.entries[index];
     const sentAt = run.frames.findIndex(({ entryCount }) => entryCount > index);
@@ -106,13 +106,13 @@ export default function StandalonePanel({ scenario, seed, freePlay = false }: Pa
   );
 }
 
-/** Where a reader begins: the clients are connected, and the play has not begun. */
+/** Returns the frame in which the clients have connected but the scenario has not started. */
 function initialFrameOf({ entries, frames }: RunView<'server'>): number {
   const isConnecting = ({ kind, ...entry }: RunView<'server'>['entries'][number]): boolean =>
     kind === 'disk' ||
     ('packet' in entry && (entry.packet.kind === 'connectRequest' || entry.packet.kind === 'connectResponse'));
   const first = entries.findIndex((entry) => !isConnecting(entry));
   if (first === -1) return 0;
-  // While the first requests leave, the last replies may still be under way.
+  // The last connect responses may still be in flight when the first requests are sent.
   return Math.max(0, frames.findIndex(({ entryCount }) => entryCount > first) - 1);
 }

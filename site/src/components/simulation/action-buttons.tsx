@@ -1,8 +1,8 @@
-/** What a reader can do to any run. */
+/** Action buttons shared by all panels. */
 import type { ReactNode } from 'react';
 import styles from './styles.module.css';
 
-/** @returns what makes a button of something to do */
+/** @returns a function that renders a button for an action */
 export const createActionButton =
   <Action,>(onAct: (action: Action) => void) =>
   (text: string, action: Action, isDisabled = false): ReactNode => (
@@ -12,9 +12,9 @@ export const createActionButton =
   );
 
 interface Props {
-  /** What else stands in the group, before the rest. */
+  /** Extra controls, rendered first in the group. */
   readonly children?: ReactNode;
-  /** The reader has done something already. */
+  /** Whether the reader has performed any action. */
   readonly hasActions: boolean;
   readonly onAct: (action: { readonly kind: 'wait'; readonly durationMs: number }) => void;
   readonly onReset: () => void;
@@ -25,8 +25,8 @@ export function WaitOrUndo({ children, hasActions, onAct, onReset }: Props): Rea
   return (
     <div className={styles.group}>
       {children}
-      {button('Let 1 s pass', { kind: 'wait', durationMs: 1000 })}
-      {button('Let 10 s pass', { kind: 'wait', durationMs: 10_000 })}
+      {button('Advance 1 s', { kind: 'wait', durationMs: 1000 })}
+      {button('Advance 10 s', { kind: 'wait', durationMs: 10_000 })}
       {hasActions && (
         <button type="button" className={styles.button} onClick={onReset}>
           Undo everything

@@ -1,4 +1,4 @@
-/** What a sequence diagram draws, whatever run it comes from. */
+/** Converts the entries of each kind of run to the common format that a sequence diagram draws. */
 
 import { formatVoteState } from '@chapters/15-fast-leader-election/vote-format.js';
 import type { ProtocolEntry } from '@chapters/28-two-and-three-phase-commit/simulation/simulated-nodes.js';
@@ -12,13 +12,13 @@ export type DiagramEntry = DiagramMessage | DiagramNote;
 export interface DiagramMessage {
   readonly kind: 'message';
   readonly atMs: number;
-  /** Null: it has not arrived by the end of the run. */
+  /** Null if the message has not arrived by the end of the run. */
   readonly arrivedMs: number | null;
   readonly from: string;
   readonly to: string;
   readonly tone: 'request' | 'reply' | 'failure' | 'event' | 'connect';
   readonly text: string;
-  /** When there is little room. */
+  /** Used when space is tight. */
   readonly shortText: string;
 }
 
@@ -27,12 +27,12 @@ export interface DiagramNote {
   readonly atMs: number;
   readonly machine: string;
   readonly tone: 'crash' | 'machine' | 'disk' | 'program' | 'log';
-  /** The machine goes down, or comes up. */
+  /** Set if the machine goes down or comes up. */
   readonly power: 'off' | 'on' | null;
   readonly text: string;
 }
 
-// ------------------------------------------------------------------------------- clients and their server
+// ------------------------------------------------------------------------------- standalone server
 
 export const fromServerEntry = (entry: RunEntry): DiagramEntry => {
   const { atMs } = entry;
@@ -72,7 +72,7 @@ function formatNote(entry: NoteEntry): string {
   return entry.text.replace(/^log (warn|error): (\/\S*\/)?/, '');
 }
 
-// ------------------------------------------------------------------------------------ a whole ensemble
+// ------------------------------------------------------------------------------------ ensemble
 
 export const fromEnsembleEntry = (entry: EnsembleEntry): DiagramEntry => {
   const { atMs } = entry;
@@ -99,7 +99,7 @@ function quorumTone(text: string): DiagramMessage['tone'] {
   return name === 'ACK' || name === 'COMMIT' ? 'reply' : 'connect';
 }
 
-// ----------------------------------------------------------------------------------- servers that elect
+// ----------------------------------------------------------------------------------- election
 
 export const fromElectionEntry = (entry: ElectionEntry): DiagramEntry => {
   const { atMs } = entry;
@@ -122,18 +122,18 @@ export const fromElectionEntry = (entry: ElectionEntry): DiagramEntry => {
   return { kind: 'note', atMs, machine, tone, power, text };
 };
 
-/** Five servers leave little room; what speaks for the candidate stands in the details. */
+/** Five lanes leave little space, so the candidate's epoch and zxid appear only in the details. */
 function formatShortVote({ vote, text }: ElectionEntry & { kind: 'message' }): string {
   if (vote === null) return text;
   const round = vote.electionEpoch === 1n ? '' : `, round ${vote.electionEpoch}`;
   return formatVoteState(vote) + round;
 }
 
-// ------------------------------------------------------------------------------------- a small protocol
+// ------------------------------------------------------------------------------------- small protocols
 
 export const fromProtocolEntry = (entry: ProtocolEntry): DiagramEntry => {
   const { atMs, text } = entry;
-  if (entry.kind === 'letter') {
+  if (entry.kind === 'protocolMessage') {
     const { arrivedMs, from, to } = entry;
     return { kind: 'message', atMs, arrivedMs, from, to, tone: 'request', text, shortText: text };
   }

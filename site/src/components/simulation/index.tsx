@@ -11,17 +11,17 @@ const panels = {
 };
 
 interface Props extends PanelProps {
-  /** Servers that elect a leader … */
+  /** Shows a leader election. */
   readonly election?: boolean;
-  /** … a whole ensemble with its clients … */
+  /** Shows an ensemble with its clients. */
   readonly ensemble?: boolean;
-  /** … or a few machines with a small protocol. None of them: one server with its clients. */
+  /** Shows a small protocol. If none of these flags is set, the panel shows a standalone server with its clients. */
   readonly parties?: boolean;
 }
 
 /**
- * Runs the servers of this book in the reader's browser: one with its clients, or several. The simulator is
- * loaded when the panel comes near the window, and begins to play when one can see it.
+ * Runs the book's servers in the reader's browser. The simulator loads when the panel nears the viewport, and starts
+ * playing when it is visible.
  */
 export default function Simulation({ election, ensemble, parties, ...props }: Props): ReactNode {
   const Panel = panels[election ? 'election' : ensemble ? 'ensemble' : parties ? 'parties' : 'server'];
@@ -39,7 +39,7 @@ export default function Simulation({ election, ensemble, parties, ...props }: Pr
 }
 
 function NoScriptFallback(): ReactNode {
-  return <p className={styles.loading}>Here a simulated server runs in your browser. It needs JavaScript.</p>;
+  return <p className={styles.loading}>This simulation runs in your browser and requires JavaScript.</p>;
 }
 
 function LoadWhenNearViewport({ children }: { readonly children: ReactNode }): ReactNode {

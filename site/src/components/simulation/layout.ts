@@ -1,6 +1,6 @@
 /**
- * Where everything of a sequence diagram goes, from what has happened by a moment. Rows follow the order of events, not
- * their distance in time, so that a quick exchange can be read; a long pause is said in words.
+ * Lays out a sequence diagram for the events up to a given time. Rows are spaced by event order rather than elapsed
+ * time, so that fast exchanges stay readable. Long gaps get a label.
  */
 import type { DiagramEntry, DiagramMessage, DiagramNote } from './diagram-entries';
 
@@ -11,7 +11,7 @@ export interface Diagram {
   readonly arrows: readonly Arrow[];
   readonly notes: readonly Note[];
   readonly pauses: readonly { readonly y: number; readonly text: string }[];
-  /** When a machine was down: from a crash to its restart, or to the end. */
+  /** The intervals in which a machine was down, from a crash to its restart or the end of the diagram. */
   readonly outages: readonly { readonly x: number; readonly fromY: number; readonly toY: number }[];
   readonly times: readonly { readonly y: number; readonly text: string }[];
 }
@@ -45,13 +45,13 @@ export interface Label {
 export interface LayoutOptions {
   readonly lanes: readonly string[];
   readonly widthPx: number;
-  /** How things stand: what comes later is not drawn, and what arrives later is under way. */
+  /** The current time. Messages that arrive later are drawn as in flight. */
   readonly atMs: number;
-  /** Nothing comes any more: what has not arrived is lost. */
+  /** Whether the run has ended, so that undelivered messages are drawn as lost. */
   readonly isEnd: boolean;
-  /** A pause that is longer is said in words. */
+  /** Gaps longer than this get a label. */
   readonly pauseMs: number;
-  /** What a machine says to several others in one breath stands in one row. */
+  /** Draws identical messages that a machine sends simultaneously in a single row. */
   readonly mergeBroadcasts: boolean;
 }
 
@@ -111,14 +111,14 @@ export function layOutDiagram(entries: readonly DiagramEntry[], options: LayoutO
       toY: arrivedY ?? Math.min(y + 2 * ARRIVAL_PX, bottom),
       state: arrivedY !== null ? 'arrived' : isLost ? 'lost' : 'under-way',
       tone: entry.tone,
-      // The text of a row stands with the first that goes out in it.
+      // Only the first arrow in a merged row has a label.
       label: rows.merged.has(index)
         ? label('', '', fromX, y, left, widthPx, 0)
         : label(entry.text, entry.shortText, labelX(entry, fromX, toX, (arrivedY ?? y) - y), y - 6, left, widthPx, 4),
     };
   }
 
-  /** Over the middle of an arrow; over the beginning of one that soon leaves its row. */
+  /** Centers the label on the arrow, or puts it at the start if the arrow slopes out of its row. */
   function labelX(entry: DiagramMessage, fromX: number, toX: number, dropPx: number): number {
     if (dropPx < PACKET_ROW_PX) return (fromX + toX) / 2;
     const halfPx = (entry.text.length * CHARACTER_PX) / 2 + 8;
@@ -138,18 +138,18 @@ export function layOutDiagram(entries: readonly DiagramEntry[], options: LayoutO
 }
 
 /**
- * How far down each thing is. What is sent or happens has a row of its own. An arrival stands as near to its sending as
- * the order of events at the receiver allows: so most arrows are nearly level, and one that was overtaken is not.
+ * Assigns vertical positions. Each send or local event gets its own row. An arrival is placed as close to its send as
+ * the receiver's event order allows, so most arrows are nearly horizontal and overtaken messages slope.
  */
 function rowsOf(entries: readonly DiagramEntry[], { atMs, pauseMs: longPauseMs, mergeBroadcasts }: LayoutOptions) {
   const sentAt = new Map<number, number>();
-  /** Those that stand in the row of an earlier one, and where the first of each breath stands. */
+  /** The entries merged into an earlier row. `broadcastYs` holds the position of each broadcast's row. */
   const merged = new Set<number>();
   const broadcastYs = new Map<string, number>();
   const arrivedAt = new Map<number, number>();
   const pauses: { y: number; text: string }[] = [];
   const times: { y: number; text: string }[] = [];
-  /** How far down the last event of each machine is. */
+  /** The vertical position of each machine's latest event. */
   const lastYByMachine = new Map<string, number>();
   let y = TOP_PX;
   let lastMs = 0;
@@ -193,7 +193,7 @@ function rowsOf(entries: readonly DiagramEntry[], { atMs, pauseMs: longPauseMs, 
   return { sentAt, merged, arrivedAt, pauses, times, heightPx: Math.max(y, ...lastYByMachine.values()) + 24 };
 }
 
-/** In order; what arrives comes before what is done about it. */
+/** Returns events in time order. On a tie, an arrival precedes the reaction to it. */
 function pointsOf(entries: readonly DiagramEntry[], atMs: number): Point[] {
   const points: Point[] = [];
   entries.forEach((entry, index) => {
@@ -214,7 +214,7 @@ function laneXs(lanes: readonly string[], left: number, widthPx: number): Map<st
   return new Map(lanes.map((name, index) => [name, left + margin + index * gap]));
 }
 
-/** Text around a point, moved and if need be cut so that it stays inside. */
+/** Centers text on a point, shifting or truncating it to stay inside the diagram. */
 function label(
   text: string,
   short: string,
@@ -239,5 +239,5 @@ function formatTime(atMs: number): string {
 }
 
 function formatPause(durationMs: number): string {
-  return durationMs < 1000 ? `${durationMs.toFixed(0)} ms pass` : `${(durationMs / 1000).toFixed(1)} s pass`;
+  return durationMs < 1000 ? `${durationMs.toFixed(0)} ms later` : `${(durationMs / 1000).toFixed(1)} s later`;
 }

@@ -1,4 +1,4 @@
-/** What the page and the worker say to each other. */
+/** The messages exchanged between the page and the simulation worker. */
 import type { RunOptions } from '@chapters/simulator/player/stepped-run.js';
 import type { RunView, ScenarioKind } from './worker';
 
@@ -6,7 +6,7 @@ export type WorkerRequest = { readonly id: number; readonly world: ScenarioKind;
   | { readonly kind: 'run'; readonly options: RunOptions<unknown> }
   | {
       readonly kind: 'count';
-      /** From 0 up to, not including. */
+      /** Runs seeds 0 to `seeds - 1`. */
       readonly seeds: number;
       readonly choices: Readonly<Record<string, string>>;
     }

@@ -1,4 +1,4 @@
-/** The page's side of the worker: one for all panels, started when the first of them needs it. */
+/** The page's client for the simulation worker. All panels share one worker, which starts on first use. */
 import type { RunOptions } from '@chapters/simulator/player/stepped-run.js';
 import type { WorkerRequest, WorkerResponse } from './protocol';
 import type { RunView, ScenarioKind } from './worker';
@@ -7,18 +7,18 @@ let worker: Worker | null = null;
 let lastId = 0;
 const pending = new Map<number, { resolve(response: WorkerResponse): void; reject(error: Error): void }>();
 
-/** Runs a scenario of one of the worlds there are. */
+/** Runs a scenario of the given kind. */
 export async function runScenario<W extends ScenarioKind>(
   world: W,
   scenario: string,
   options: RunOptions<unknown>,
 ): Promise<RunView<W>> {
   const response = await sendRequest({ id: ++lastId, kind: 'run', world, scenario, options });
-  if (response.kind !== 'run') throw new Error('the simulator gave no run');
+  if (response.kind !== 'run') throw new Error('unexpected simulator response to a run request');
   return response.run as RunView<W>;
 }
 
-/** Runs seeds from 0 on. @returns how often the play ended in which way, the most frequent first */
+/** Runs the first `seeds` seeds. @returns the count of each outcome, most frequent first */
 export async function countOutcomes(
   world: ScenarioKind,
   scenario: string,
@@ -26,7 +26,7 @@ export async function countOutcomes(
   choices: Readonly<Record<string, string>>,
 ): Promise<readonly (readonly [string, number])[]> {
   const response = await sendRequest({ id: ++lastId, kind: 'count', world, scenario, seeds, choices });
-  if (response.kind !== 'count') throw new Error('the simulator gave no count');
+  if (response.kind !== 'count') throw new Error('unexpected simulator response to a count request');
   return response.counts;
 }
 
@@ -47,7 +47,7 @@ function startWorker(): Worker {
     else caller?.resolve(data);
   };
   newWorker.onerror = ({ message }) => {
-    for (const { reject } of pending.values()) reject(new Error(`the simulator could not be started: ${message}`));
+    for (const { reject } of pending.values()) reject(new Error(`cannot start the simulator: ${message}`));
     pending.clear();
     worker = null;
   };

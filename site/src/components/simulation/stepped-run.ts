@@ -1,8 +1,8 @@
-/** A run that is stepped through, played, and made anew when the reader does something. Whatever it is a run of. */
+/** A React hook that steps through and plays any kind of run, and recomputes it when the reader acts. */
 import type { RunOptions } from '@chapters/simulator/player/stepped-run.js';
 import { useCallback, useEffect, useState } from 'react';
 
-/** What a run is made from. */
+/** The inputs that determine a run. */
 export type Inputs<Action> = Required<RunOptions<Action>>;
 
 interface SteppableRun {
@@ -11,14 +11,14 @@ interface SteppableRun {
 
 export interface SteppedRunOptions<Run, Action> {
   readonly seed: number;
-  /** Makes a run; has to stay the same function as long as it makes the same. */
+  /** Computes a run. Must be memoized, because a new function restarts the run. */
   readonly createRun: (inputs: Inputs<Action>) => Promise<Run>;
-  /** Which frame is shown at first. */
+  /** Selects the frame to show first. */
   readonly initialFrame: (run: Run) => number;
 }
 
 export const END = Number.MAX_SAFE_INTEGER;
-/** A step is so long, and shorter in a run that would take too long. */
+/** The duration of a playback step. It is shortened if playback would exceed `MAX_PLAYBACK_MS`. */
 const STEP_MS = 450;
 const MAX_PLAYBACK_MS = 20_000;
 
@@ -31,10 +31,10 @@ export function useSteppedRun<Run extends SteppableRun, Action>(options: Stepped
   const [isPlaying, setPlaying] = useState(false);
   const [selected, setSelected] = useState<number | null>(null);
 
-  /** Makes the run that the inputs give, and shows a frame of it; its last one when that is too far. */
+  /** Computes the run for these inputs and shows the given frame, clamped to the last one. */
   const loadRun = useCallback(
     async (next: Inputs<Action>, frame: number | 'beginning'): Promise<Run | null> => {
-      // At once: whoever does the next thing before the run is there has chosen already.
+      // Set the inputs immediately, so that an action taken while the run is loading builds on them.
       setInputs(next);
       try {
         const newRun = await createRun(next);
@@ -74,11 +74,11 @@ export function useSteppedRun<Run extends SteppableRun, Action>(options: Stepped
     failure,
     inputs,
     cursor: currentIndex,
-    /** The one that is shown. */
+    /** The current frame. */
     frame,
     last,
     isPlaying,
-    /** The entry that the reader points at, or else the last one that has happened. */
+    /** The selected entry, or the most recent one. */
     activeIndex: selected ?? (frame?.entryCount ?? 0) - 1,
     setSelected,
     setPlaying,
@@ -89,7 +89,7 @@ export function useSteppedRun<Run extends SteppableRun, Action>(options: Stepped
       setSelected(null);
       setCursor(Math.max(0, Math.min(frame, last)));
     },
-    /** From the beginning, with another seed or choice, and without what the reader has done. */
+    /** Restarts with a different seed or options, discarding the reader's actions. */
     restart(next: Partial<Inputs<Action>>): void {
       setPlaying(false);
       void loadRun({ ...inputs, actions: [], ...next }, 'beginning');
@@ -98,7 +98,7 @@ export function useSteppedRun<Run extends SteppableRun, Action>(options: Stepped
       if (run !== null && !isPlaying && cursor >= last) setCursor(initialFrame(run));
       setPlaying(!isPlaying);
     },
-    /** What comes later in the present run does not happen: the reader has gone another way. */
+    /** Applies an action at the current step and discards any later actions. */
     async act(action: Action): Promise<Run | null> {
       const earlierActions = inputs.actions.filter(({ afterFrame }) => afterFrame < currentIndex);
       const actions = [...earlierActions, { afterFrame: currentIndex, action }];

@@ -1,6 +1,5 @@
 /**
- * Runs scenarios in a worker of the browser: a run takes clock and chance away from everything around it, which the page
- * would not like.
+ * Runs scenarios in a Web Worker, because a run disables the global clock and randomness, which would break the page.
  */
 
 import { type ElectionAction, ElectionRun } from '@chapters/simulator/player/election-run.js';
@@ -20,7 +19,7 @@ const scope = self as unknown as {
   postMessage(response: WorkerResponse): void;
 };
 
-/** One after the other: two runs at once would take the clock away from each other's beginnings. */
+/** Serializes requests, because one run would disable the clock while another is starting. */
 let queue: Promise<void> = Promise.resolve();
 
 scope.onmessage = ({ data }) => {
@@ -37,7 +36,7 @@ async function handleRequest(request: WorkerRequest): Promise<void> {
     const counts = new Map<string, number>();
     for (let seed = 0; seed < request.seeds; seed++) {
       const { outcome } = await runners[world](scenario, { seed, choices: request.choices });
-      const text = outcome ?? 'it came to no end';
+      const text = outcome ?? 'did not finish';
       counts.set(text, (counts.get(text) ?? 0) + 1);
     }
     scope.postMessage({ id, kind: 'count', counts: [...counts].sort((a, b) => b[1] - a[1]) });
@@ -46,7 +45,7 @@ async function handleRequest(request: WorkerRequest): Promise<void> {
   }
 }
 
-/** What can be simulated: a server with its clients, servers that elect, a whole ensemble with clients, small protocols. */
+/** A runner for each scenario kind: standalone server, election, ensemble and small protocols. */
 const runners = {
   async server(name: string, options: RunOptions<Action>) {
     const scenario = findScenario(scenarios, name);
@@ -79,7 +78,7 @@ export type RunView<W extends ScenarioKind> = Awaited<ReturnType<(typeof runners
 
 function findScenario<Scenario>(all: Readonly<Record<string, Scenario>>, name: string): Scenario {
   const scenario = all[name];
-  if (scenario === undefined) throw new Error(`there is no scenario ${name}`);
+  if (scenario === undefined) throw new Error(`unknown scenario ${name}`);
   return scenario;
 }
 

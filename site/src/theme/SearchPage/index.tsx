@@ -1,4 +1,4 @@
-/** The page with all results, with what it lacks for those who can't see it. */
+/** Wraps the search results page to add the `main` landmark that screen readers need. */
 import SearchPage from '@theme-original/SearchPage';
 import { type ReactNode, useEffect } from 'react';
 

@@ -1,4 +1,4 @@
-/** A line of code that is longer than its column goes on below, set in, so that one sees where the next line begins. */
+/** Wraps long code lines with a hanging indent, so that continuations are distinct from new lines. */
 import type { Props } from '@theme/CodeBlock/Line';
 import Line from '@theme-original/CodeBlock/Line';
 import type { CSSProperties, ReactNode } from 'react';
@@ -17,15 +17,15 @@ export default function HangingLine(props: Props): ReactNode {
   );
 }
 
-/** Below the text of a comment, below the second column of a table, or else deeper than what a block contains. */
+/** Aligns with a comment's text or a table's second column, and otherwise indents deeper than a nested block. */
 function hangingIndent(line: string): number {
   const [comment] = /^\s*(\/\*\*|\*|\/\/) /.exec(line) ?? [];
-  // Or the address in a dump.
+  // This also matches the offset column of a hex dump.
   const [firstColumn] = /^(?:[\da-f]{8}: |\s*\S+(?: \S+)* {2,})(?=\S)/.exec(line) ?? [];
   if (comment !== undefined) return comment.length;
   if (firstColumn !== undefined && firstColumn.length <= MAX_COLUMN_WIDTH) return firstColumn.length;
   return line.search(/\S|$/) + 4;
 }
 
-/** On a phone, what stands below a wider one would have no room. */
+/** A wider indent would leave no space for the text on a phone. */
 const MAX_COLUMN_WIDTH = 16;

@@ -1,4 +1,4 @@
-/** Above a chapter: its number and its part. */
+/** Shows the chapter number and part above each chapter. */
 import { useDoc } from '@docusaurus/plugin-content-docs/client';
 import Content from '@theme-original/DocItem/Content';
 import type { ComponentProps, ReactNode } from 'react';
