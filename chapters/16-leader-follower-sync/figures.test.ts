@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, from the runs that it tells of. */
+/** Checks the chapter's figures against the simulated runs that they describe. */
 import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import { hex, type Zxid, zxid } from '#06-network-protocol/ids.js';
@@ -9,7 +9,7 @@ import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 
-/** What is said between a server that comes back and its leader, until it is up to date. */
+/** Returns the packets that a restarted server and its leader exchange, up to UPTODATE. */
 async function rejoin(serving: RecordedEnsemble, id: number): Promise<string[][]> {
   const { zoo } = serving;
   const startMs = zoo.simulation.nowMs;
@@ -29,7 +29,7 @@ test('DIFF', async () => {
   expect(TEXT.table('| from | to | after a crash |')).toEqual(await rejoin(serving, 1));
 });
 
-/** Server 3 leads, writes two transactions that nobody else gets, and loses its power. */
+/** Leader 3 logs two transactions that reach no follower, then loses power. */
 async function leadAlone(): Promise<RecordedEnsemble> {
   const serving = await RecordedEnsemble.start();
   const { zoo } = serving;
@@ -58,7 +58,7 @@ test('SNAP', async () => {
   expect(TEXT.table('| from | to | after leading alone, and a new epoch |')).toEqual(await rejoin(serving, 3));
 });
 
-test('what the leader decides', () => {
+test('the table of synchronization plans', () => {
   const at = (epoch: number, counter: number): Zxid => zxid((BigInt(epoch) << 32n) + BigInt(counter));
   const committed = [at(1, 1), at(1, 2), at(1, 3), at(1, 4), at(1, 5), at(2, 1), at(2, 2), at(2, 3)].map((id) => ({
     zxid: id,
@@ -78,7 +78,7 @@ test('what the leader decides', () => {
   expect(TEXT.table("| the follower's last one | it is sent | |")).toEqual(rows);
 });
 
-test('an ACK that is sent too early', async () => {
+test('the trace of an ACK that is sent before the fsync', async () => {
   const { diagram, explanation } = await reproduceDefect('ZOOKEEPER-4646');
   expect(TEXT.fenceAfter('### An ACK too early')).toEqual(diagram);
   expect(TEXT.prose).toContain(explanation);

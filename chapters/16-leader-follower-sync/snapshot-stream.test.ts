@@ -13,7 +13,7 @@ import { proves } from '#testing/harness/proves.js';
 
 const OPTIONS = { extendedTypes: true, digest: true };
 
-/** Nodes 1 to `count`, and two sessions. */
+/** Builds a tree with nodes 1 to `count`, and two sessions. */
 function dataOf(count: number, dataBytes: number): TreeAndSessions {
   const sessionTimeoutsMs = new Map([
     [sessionId(0x1_0000_0000_0001n), 4000],
@@ -33,8 +33,8 @@ function receive({ simulation, learner }: ChannelPair, last: DataTree['lastProce
   return simulation.settle(receiveSnapshot(learner, OPTIONS, last));
 }
 
-describe('a tree on its way to a learner', () => {
-  test('arrives with its sessions and lists, while the leader goes on', async () => {
+describe('a snapshot stream', () => {
+  test('delivers the tree, sessions and ACLs while the leader keeps applying writes', async () => {
     const pair = await createChannelPair();
     const data = dataOf(400, 3000);
     const last = data.tree.lastProcessedZxid;
@@ -43,13 +43,13 @@ describe('a tree on its way to a learner', () => {
     const received = await receive(pair, last);
     await sent;
     expect(received.sessionTimeoutsMs).toEqual(data.sessionTimeoutsMs);
-    // What follows on it may be in it already.
+    // The snapshot is fuzzy, so it may already contain the transactions that follow it.
     for (let id = 401; id <= 420; id++) create(received, id);
     expect(describeTree(received.tree)).toEqual(describeTree(data.tree));
     proves('SY-11');
   });
 
-  test('that is damaged is an error or another tree, never a hang', async () => {
+  test('that is corrupt yields an error or some tree, and never hangs', async () => {
     const random = new SeededRandom(1);
     const whole = await bytesOf(dataOf(6, 20));
     const endings = new Set<string>();
@@ -76,7 +76,7 @@ describe('a tree on its way to a learner', () => {
   });
 });
 
-/** What is sent for a tree. */
+/** Returns the bytes of the snapshot stream. */
 async function bytesOf(data: TreeAndSessions): Promise<Buffer> {
   const { simulation, leader } = await createChannelPair();
   const sent: Buffer[] = [];
@@ -88,7 +88,7 @@ async function bytesOf(data: TreeAndSessions): Promise<Buffer> {
   return Buffer.concat(sent);
 }
 
-/** A few bytes are others, or a piece is missing. */
+/** Overwrites a few bytes or removes a range. */
 function corrupted(whole: Buffer, random: SeededRandom): Buffer {
   const bytes = Buffer.from(whole);
   const at = random.integer(bytes.length);

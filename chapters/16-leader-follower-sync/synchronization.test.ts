@@ -15,7 +15,7 @@ const txns = (text: string): LoggedTxn[] =>
   text.split(' ').map((each) => ({ zxid: number(each), bytes: Buffer.from(each) }));
 const textOf = (missing: readonly LoggedTxn[]): string => missing.map(({ bytes }) => bytes.toString()).join(' ');
 
-/** @returns the end of a history from a transaction on, or from the last one before it; null when it begins later */
+/** @returns the history from `first`, or from its predecessor if it lacks `first`; null if the history starts later */
 function from(history: readonly LoggedTxn[], first: Zxid): LoggedTxn[] | null {
   const at = history.findLastIndex((txn) => txn.zxid <= first);
   return at === -1 ? null : history.slice(at);
@@ -26,18 +26,25 @@ function plan(learner: string, leader: string): SyncPlan {
   return planSync(number(learner), history.at(-1)?.zxid ?? zxid(0n), (first) => from(history, first));
 }
 
-describe('a learner is brought up to date', () => {
+describe('planSync', () => {
   test.each([
-    ['nothing is missing', '1.5', '1.4 1.5', 'diff', '', 'SY-2'],
-    ['it lacks the end', '1.3', '1.2 1.3 1.4 1.5', 'diff', '1.4 1.5', 'SY-4'],
-    ['it lacks an epoch', '1.3', '1.2 1.3 2.1 3.1', 'diff', '2.1 3.1', 'SY-7'],
-    ['it has heard of an epoch, and of nothing in it', '2.0', '1.2 1.3 2.1', 'diff', '2.1', 'SY-7'],
-    ['there is nothing in that epoch', '2.0', '1.2 1.3', 'diff', '', 'SY-8'],
-    ['it has what nobody has', '1.6', '1.4 1.5', 'trunc 1.5', '', 'SY-3'],
-    ['the same in an epoch that the leader has nothing of', '9.1', '1.4 1.5', 'trunc 1.5', '', 'SY-3'],
-    ['it has a transaction of its own in the middle', '1.5', '1.2 1.4 1.6', 'trunc 1.4', '1.6', 'SY-7'],
-    ['others have gone on in a later epoch', '1.5', '1.2 1.4 2.1', 'snap', '', 'SY-7'],
-    ['the history begins later', '1.1', '1.4 1.5', 'snap', '', 'SY-6'],
+    ['the learner is up to date', '1.5', '1.4 1.5', 'diff', '', 'SY-2'],
+    ['the learner is behind', '1.3', '1.2 1.3 1.4 1.5', 'diff', '1.4 1.5', 'SY-4'],
+    ['the learner has missed whole epochs', '1.3', '1.2 1.3 2.1 3.1', 'diff', '2.1 3.1', 'SY-7'],
+    ['the learner is in a new epoch but has none of its transactions', '2.0', '1.2 1.3 2.1', 'diff', '2.1', 'SY-7'],
+    ['the new epoch has no transactions yet', '2.0', '1.2 1.3', 'diff', '', 'SY-8'],
+    ['the learner has an uncommitted transaction', '1.6', '1.4 1.5', 'trunc 1.5', '', 'SY-3'],
+    ['the learner is ahead in an epoch that the leader lacks', '9.1', '1.4 1.5', 'trunc 1.5', '', 'SY-3'],
+    [
+      "the learner's last transaction is missing from the middle of the leader's history",
+      '1.5',
+      '1.2 1.4 1.6',
+      'trunc 1.4',
+      '1.6',
+      'SY-7',
+    ],
+    ['the histories diverged before a later epoch', '1.5', '1.2 1.4 2.1', 'snap', '', 'SY-7'],
+    ["the leader's history does not reach back far enough", '1.1', '1.4 1.5', 'snap', '', 'SY-6'],
   ])('when %s', (_what, learner, leader, how, missing, id) => {
     const made = plan(learner, leader);
     expect(made.kind === 'trunc' ? `trunc ${textOf(txnsUpTo(leader, made.truncZxid).slice(-1))}` : made.kind).toBe(how);
@@ -45,7 +52,7 @@ describe('a learner is brought up to date', () => {
     proves(id);
   });
 
-  test('so that it has what the leader has, whatever both have been through', () => {
+  test("leaves the learner with the leader's history, for any pair of histories", () => {
     const kinds = new Set<string>();
     const lengthsOfEpochs = fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 1, maxLength: 5 });
     fc.assert(
@@ -58,7 +65,7 @@ describe('a learner is brought up to date', () => {
           const leader = lengths.flatMap((length, i) => txns(epochOf(i + 1, length)));
           const learner = leader.slice(0, 1 + (shared % leader.length));
           const last = learner.at(-1)?.zxid ?? zxid(0n);
-          // What it was told right before the end of an epoch, and nobody else.
+          // Uncommitted proposals that only the learner received before the epoch ended.
           const isEndOfEpoch = !leader.some(({ zxid: other }) => other === last + 1n);
           if (isEndOfEpoch) for (let i = 1; i <= lost; i++) learner.push({ zxid: zxid(last + BigInt(i)), bytes: LOST });
           const known = leader.slice(forgotten % leader.length);
@@ -79,7 +86,7 @@ const epochOf = (epoch: number, length: number): string =>
   Array.from({ length }, (_, i) => `${epoch}.${i + 1}`).join(' ');
 const LOST = Buffer.from('lost');
 
-/** What the learner has when it has done what it was told. */
+/** Returns the learner's history after it has carried out the plan. */
 function followed(made: SyncPlan, learner: readonly LoggedTxn[], leader: readonly LoggedTxn[]): readonly LoggedTxn[] {
   if (made.kind === 'snap') return leader;
   const kept = made.kind === 'diff' ? learner : learner.filter((txn) => txn.zxid <= made.truncZxid);

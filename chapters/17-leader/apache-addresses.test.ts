@@ -1,4 +1,4 @@
-/** Members that are in two networks: either may fail. */
+/** Members with addresses in two networks, either of which may fail. */
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { freePort } from '#runtime/node/free-port.node.js';
@@ -18,7 +18,7 @@ import { type SwitchableProxy, startSwitchableProxy } from '#testing/processes/s
 const MULTI_ADDRESS = { 'multiAddress.enabled': 'true' };
 const SILENT = { info() {}, warn() {}, error() {} };
 
-/** A network in which each member has an address: its ports lead to the member, or refuse when the network is down. */
+/** One address per member. Its ports are proxied to the member, and refuse connections while the network is down. */
 class OneNetwork implements AsyncDisposable {
   readonly ports = new Map<number, MemberPorts>();
   private gates: SwitchableProxy[] = [];
@@ -56,24 +56,24 @@ class OneNetwork implements AsyncDisposable {
 }
 
 describeWithPeers([peers.apacheServer], 'members with two addresses each', () => {
-  test.each<{ makers: readonly Implementation[] }>([
-    { makers: ['apache', 'ours', 'apache'] },
-    { makers: ['apache', 'ours', 'ours'] },
-  ])('find each other through the network that is left: $makers', async ({ makers }) => {
+  test.each<{ implementations: readonly Implementation[] }>([
+    { implementations: ['apache', 'ours', 'apache'] },
+    { implementations: ['apache', 'ours', 'ours'] },
+  ])('form an ensemble over whichever network is up: $implementations', async ({ implementations }) => {
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], { ...GENEROUS_LIMITS, ...MULTI_ADDRESS });
     await using one = await OneNetwork.among(zoo.members.values());
     await using other = await OneNetwork.among(zoo.members.values());
     zoo.portsFor = (_, { id }) => [one, other].flatMap(({ ports }) => ports.get(id) ?? []);
     const properties = { 'zookeeper.multiAddress.enabled': 'true' };
     await Promise.all(
-      makers.map((maker, index) =>
-        maker === 'ours' ? zoo.startZoowalk(index + 1) : zoo.startApache(index + 1, { properties }),
+      implementations.map((implementation, index) =>
+        implementation === 'ours' ? zoo.startZoowalk(index + 1) : zoo.startApache(index + 1, { properties }),
       ),
     );
     await zoo.waitUntilServing();
     await Promise.all([one.down(), other.down()]);
     for (const [name, network] of Object.entries({ one, other })) {
-      await eventually('nobody leads', async () => {
+      await eventually('there is no leader', async () => {
         const modes = await Promise.all([1, 2, 3].map((id) => zoo.modeOf(id)));
         return !modes.includes('leader');
       });

@@ -1,6 +1,6 @@
 /**
- * Ensembles of our servers and Apache's, in which members are killed, lose their disks, or are exchanged while clients
- * write: whoever leads, no acknowledged write is lost, and in the end all members show the same tree.
+ * Mixed ensembles of our servers and Apache's, whose members are killed or lose their disks while clients write. No
+ * acknowledged write is lost, and all members converge on the same tree.
  */
 import { rmSync } from 'node:fs';
 import { expect, test } from 'vitest';
@@ -17,20 +17,20 @@ const LONG_ABSENCE_WRITES = 600;
 const SETTINGS = { tickTime: '200', initLimit: '50', syncLimit: '50', maxSessionTimeout: '20000' };
 
 describeWithPeers([peers.apacheServer], 'members that are killed while clients write', () => {
-  test.each<{ makers: readonly Implementation[] }>([
-    { makers: ['ours', 'ours', 'apache'] },
-    { makers: ['ours', 'apache', 'apache'] },
-    { makers: ['ours', 'apache', 'ours', 'apache', 'ours'] },
-  ])('lose nothing: $makers', async ({ makers }) => {
-    const ids = makers.map((_, index) => index + 1);
-    const start = (id: number) => zoo.start(id, makers[id - 1] as Implementation);
+  test.each<{ implementations: readonly Implementation[] }>([
+    { implementations: ['ours', 'ours', 'apache'] },
+    { implementations: ['ours', 'apache', 'apache'] },
+    { implementations: ['ours', 'apache', 'ours', 'apache', 'ours'] },
+  ])('lose no acknowledged write: $implementations', async ({ implementations }) => {
+    const ids = implementations.map((_, index) => index + 1);
+    const start = (id: number) => zoo.start(id, implementations[id - 1] as Implementation);
     await using zoo = await EnsembleUnderTest.plan(ids, [], SETTINGS);
     await Promise.all(ids.map(start));
     let leader = await zoo.waitUntilServing();
     const load = await EnsembleLoad.start(zoo.connectString, '/load');
     for (let kill = 0; kill < KILLS; kill++) {
       await load.waitForWrites(100);
-      // In turn the leader, and one of the others.
+      // Alternate between the leader and a follower.
       const victim = kill % 2 === 0 ? leader : (ids.filter((id) => id !== leader)[kill % (ids.length - 1)] as number);
       await zoo.kill(victim);
       if (kill % 3 === 2) rmSync(zoo.member(victim).dataDir, { recursive: true });
@@ -38,9 +38,9 @@ describeWithPeers([peers.apacheServer], 'members that are killed while clients w
       await load.pauseWhile(start(victim));
       leader = await zoo.waitUntilServing();
     }
-    // A snapshot that Apache's server took during writes may be a transaction ahead of its digest, which is counted once,
-    // after a start. A tree that is another one is counted with each write.
-    const apaches = ids.filter((id) => makers[id - 1] === 'apache');
+    // A snapshot that Apache's server took during writes may be one transaction ahead of its digest, which counts as
+    // one mismatch after a restart. A diverged tree would add a mismatch with every write.
+    const apaches = ids.filter((id) => implementations[id - 1] === 'apache');
     const mismatches = () => Promise.all(apaches.map((id) => digestMismatches(zoo, id)));
     await load.waitForWrites(100);
     const before = await mismatches();

@@ -1,4 +1,4 @@
-/** Sessions that one member keeps to itself, and a member that is cut off, where Apache's servers and ours are one ensemble. */
+/** Local sessions and read-only mode in mixed ensembles of our servers and Apache's. */
 import { expect, test } from 'vitest';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
@@ -16,45 +16,48 @@ import {
 const SETTINGS = { ...GENEROUS_LIMITS, localSessionsEnabled: 'true', localSessionsUpgradingEnabled: 'true' };
 const SILENT = { info() {}, warn() {}, error() {} };
 
-describeWithPeers([peers.apacheServer], 'local sessions of an ensemble of Apache’s servers and ours', () => {
-  // The one that has the greatest number leads.
-  test.each<{ makers: readonly Implementation[] }>([
-    { makers: ['ours', 'apache', 'apache'] },
-    { makers: ['apache', 'apache', 'ours'] },
-  ])('write, and become global before they have an ephemeral node: $makers', async ({ makers }) => {
-    await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], SETTINGS);
-    await Promise.all(makers.map((maker, index) => zoo.start(index + 1, maker)));
-    await zoo.waitUntilServing();
-    const globalSessions = async (id: number) =>
-      /^zk_global_sessions\t(\d+)$/m.exec(await sendFourLetterWord(zoo.member(id).clientPort, 'mntr'))?.[1];
-    const clients = [];
-    for (const { id, clientPort } of zoo.members.values()) {
-      const client = await connect(`127.0.0.1:${clientPort}`, { log: SILENT });
-      clients.push(client);
-      expect(await client.create(`/plain${id}`)).toBe(`/plain${id}`);
-      expect(await globalSessions(id)).toBe(String(id - 1));
-      expect(await client.create(`/w${id}`, '', { mode: CreateMode.ephemeral })).toBe(`/w${id}`);
-      expect(await globalSessions(id)).toBe(String(id));
-    }
-    const [one, , three] = clients;
-    await three?.sync('/');
-    expect((await three?.exists('/w1'))?.ephemeralOwner).toBe(one?.sessionId);
-    await one?.close();
-    await three?.sync('/');
-    expect(await three?.exists('/w1')).toBeNull();
-    for (const client of clients.slice(1)) await client.close();
-    proves('SE-13', 'SE-14');
-  });
+describeWithPeers([peers.apacheServer], 'local sessions in a mixed ensemble', () => {
+  // The highest server id becomes the leader.
+  test.each<{ implementations: readonly Implementation[] }>([
+    { implementations: ['ours', 'apache', 'apache'] },
+    { implementations: ['apache', 'apache', 'ours'] },
+  ])(
+    'can write, and are upgraded before they create an ephemeral node: $implementations',
+    async ({ implementations }) => {
+      await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], SETTINGS);
+      await Promise.all(implementations.map((implementation, index) => zoo.start(index + 1, implementation)));
+      await zoo.waitUntilServing();
+      const globalSessions = async (id: number) =>
+        /^zk_global_sessions\t(\d+)$/m.exec(await sendFourLetterWord(zoo.member(id).clientPort, 'mntr'))?.[1];
+      const clients = [];
+      for (const { id, clientPort } of zoo.members.values()) {
+        const client = await connect(`127.0.0.1:${clientPort}`, { log: SILENT });
+        clients.push(client);
+        expect(await client.create(`/plain${id}`)).toBe(`/plain${id}`);
+        expect(await globalSessions(id)).toBe(String(id - 1));
+        expect(await client.create(`/w${id}`, '', { mode: CreateMode.ephemeral })).toBe(`/w${id}`);
+        expect(await globalSessions(id)).toBe(String(id));
+      }
+      const [one, , three] = clients;
+      await three?.sync('/');
+      expect((await three?.exists('/w1'))?.ephemeralOwner).toBe(one?.sessionId);
+      await one?.close();
+      await three?.sync('/');
+      expect(await three?.exists('/w1')).toBeNull();
+      for (const client of clients.slice(1)) await client.close();
+      proves('SE-13', 'SE-14');
+    },
+  );
 });
 
-describeWithPeers([peers.apacheServer], 'the last member of an ensemble', () => {
+describeWithPeers([peers.apacheServer], 'a member that has lost its quorum', () => {
   test.each<Implementation>(['ours', 'apache'])(
-    'of %s is read from, and left when the others are back',
-    async (maker) => {
+    '(%s) serves reads, and its client can write again when the quorum returns',
+    async (implementation) => {
       const readOnlyMode = { 'readonlymode.enabled': 'true' };
       await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], { ...SETTINGS, ...readOnlyMode });
       const start = (id: number): Promise<unknown> => {
-        const isOurs = (maker === 'ours') === (id === 1);
+        const isOurs = (implementation === 'ours') === (id === 1);
         return isOurs ? zoo.startZoowalk(id) : zoo.startApache(id, { properties: readOnlyMode });
       };
       await Promise.all([1, 2, 3].map(start));
@@ -62,14 +65,14 @@ describeWithPeers([peers.apacheServer], 'the last member of an ensemble', () => 
       const writer = await connect(zoo.connectString, { log: SILENT });
       await writer.create('/payout', 'batch=7');
       await writer.close();
-      await eventually('server 1 has it', async () => {
+      await eventually('server 1 has the node', async () => {
         const client = await connect(`127.0.0.1:${zoo.member(1).clientPort}`, { log: SILENT });
         const stat = await client.exists('/payout');
         await client.close();
         return stat !== null;
       });
       await Promise.all([zoo.kill(2), zoo.kill(3)]);
-      await eventually('server 1 can be read from', async () => {
+      await eventually('server 1 is in read-only mode', async () => {
         const answer = await sendFourLetterWord(zoo.member(1).clientPort, 'srvr').catch(() => '');
         return answer.includes('\nMode: read-only\n');
       });

@@ -1,4 +1,4 @@
-/** Real server processes make no blocking file system call while they serve, whatever they are asked to do. */
+/** Checks that real server processes make no blocking file system call while they serve. */
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { connect as connectSocket } from 'node:net';
@@ -25,7 +25,7 @@ const SETTINGS = {
   'admin.rateLimiterIntervalInMS': '0',
   'DigestAuthenticationProvider.superDigest': generateDigest(SUPER_USER),
 };
-/** These don't wait for a local disk: the kernel answers from memory. */
+/** The kernel answers these calls from memory, without waiting for a local disk. */
 const HARMLESS = /^BLOCKING (fstatSync \d+|closeSync \d+|\w+ \/proc\/.*)$/;
 
 function blockingCallsWhileServing(server: ZoowalkProcess): string[] {
@@ -40,7 +40,7 @@ function blockingCallsWhileServing(server: ZoowalkProcess): string[] {
     });
 }
 
-/** Like `echo word | nc -N`: closes its side of the connection before the answer comes. */
+/** Like `echo word | nc -N`: half-closes the connection before the reply arrives. */
 async function askAndHalfClose(port: number, word: string): Promise<string> {
   const socket = connectSocket(port, '127.0.0.1');
   await once(socket, 'connect');

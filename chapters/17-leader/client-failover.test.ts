@@ -1,6 +1,5 @@
 /**
- * Clients that others wrote, with all members in their connect string, while one member after another is killed: each
- * finds its session, its ephemeral node and its watch on another member.
+ * Third-party clients keep their sessions, ephemeral nodes and watches while the members are killed one after another.
  */
 import { expect, test } from 'vitest';
 import type { Stat } from '#05-jute/records/data.js';
@@ -12,15 +11,15 @@ import { cClientBinary, peers, systemPython, zkCliScript } from '#testing/peers/
 import { zkCliEnvironment } from '#testing/peers/zk-cli.node.js';
 import { spawnInteractive } from '#testing/processes/interactive-process.node.js';
 
-/** The nodes of kazoo, cli_mt, zkCli.sh and node-zookeeper-client: each has made its own. */
+/** The ephemeral nodes that kazoo, cli_mt, zkCli.sh and node-zookeeper-client create. */
 const NODES = ['/kazoo', '/c', '/shell', '/node'] as const;
 
-describeWithPeers([peers.kazoo, peers.cClient, peers.zkCli], 'clients of others', () => {
-  test('go on with their sessions while every member is killed once', async () => {
+describeWithPeers([peers.kazoo, peers.cClient, peers.zkCli], 'third-party clients', () => {
+  test('keep their sessions while every member is killed once', async () => {
     await using zoo = await startEnsemble(3, { config: { tickTime: 500, maxSessionTimeout: 40_000 } });
     const us = await connect(zoo.connectString, { sessionTimeoutMs: 20_000 });
     const stats = async (): Promise<Stat[]> => {
-      await us.sync('/'); // the nodes were made on other members
+      await us.sync('/'); // the nodes were created through other members
       return Promise.all(NODES.map(async (path) => (await us.getData(path)).stat));
     };
 

@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, from the runs that it tells of. */
+/** Checks the chapter's figures against the simulated runs that they describe. */
 import { expect, test } from 'vitest';
 import { KeeperException } from '#06-network-protocol/error-codes.js';
 import { median, RecordedEnsemble } from '#testing/fixtures/recorded-ensemble.js';
@@ -6,7 +6,7 @@ import { chapterText, formatRoundedMs } from '#testing/harness/chapter-text.node
 
 const TEXT = chapterText(import.meta.dirname);
 
-test('one write, all the way', async () => {
+test('the trace of one write', async () => {
   const serving = await RecordedEnsemble.start({ observers: 1 });
   const { zoo } = serving;
   const w1 = await serving.client('w1', 1);
@@ -17,7 +17,7 @@ test('one write, all the way', async () => {
   expect(TEXT.prose).toContain(`\`w1\` has its answer after ${tookMs.toFixed(1)} ms.`);
 });
 
-test('what it costs, on which server', async () => {
+test("latency by the role of the client's server", async () => {
   const rows: string[][] = [];
   for (const [server, to] of [
     ['the leader', 3],
@@ -37,7 +37,7 @@ test('what it costs, on which server', async () => {
   expect(TEXT.table('| `w1` is connected to | a write takes | a read takes |')).toEqual(rows);
 });
 
-test('who is waited for', async () => {
+test('write latency with paused followers', async () => {
   const rows: string[][] = [];
   for (const [who, ids] of [
     ['nobody', []],
@@ -55,7 +55,7 @@ test('who is waited for', async () => {
   expect(TEXT.table(header)).toEqual(rows);
 });
 
-test('many writes at once', async () => {
+test('group commit of concurrent writes', async () => {
   const serving = await RecordedEnsemble.start();
   const { zoo } = serving;
   await serving.client('first', 1);
@@ -71,7 +71,7 @@ test('many writes at once', async () => {
   );
 });
 
-test('a leader that is cut off, and its client is not', async () => {
+test('a leader that is partitioned from its followers but not from its client', async () => {
   const serving = await RecordedEnsemble.start();
   const { zoo } = serving;
   const { network } = zoo.simulation;

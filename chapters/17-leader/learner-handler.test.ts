@@ -1,4 +1,4 @@
-/** What a leader says to a learner, packet by packet: the test is the learner, in an ensemble of two others. */
+/** Tests the leader's side of the protocol packet by packet. The test plays the third server of an ensemble. */
 import { Buffer } from 'node:buffer';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
@@ -30,7 +30,7 @@ beforeEach(async () => {
   await zoo.untilAgreed();
 });
 
-/** Why the leader has given up learners. */
+/** The leader's log lines about learners that it disconnected. */
 const warnings = (): string[] =>
   zoo
     .member(2)
@@ -54,7 +54,7 @@ class ScriptedLearner {
     return new ScriptedLearner(channel);
   }
 
-  /** One that has gone the whole way, and takes part. */
+  /** Returns a follower that has reached the broadcast phase. */
   static async join(): Promise<ScriptedLearner> {
     const learner = await ScriptedLearner.connect();
     await learner.catchUp(PacketType.followerInfo, 3n);
@@ -64,7 +64,7 @@ class ScriptedLearner {
     return learner;
   }
 
-  /** Up to where it has to say that it has made the history of the leader its own. */
+  /** Runs the handshake up to NEWLEADER, without acknowledging it. */
   async catchUp(as: number, id: bigint): Promise<void> {
     this.say(as, zxid(0n), encodeLearnerInfo(id, 0n));
     await this.hear(PacketType.leaderInfo);
@@ -80,12 +80,12 @@ class ScriptedLearner {
     return zoo.settle(this.channel.readPacket());
   }
 
-  /** Reads the tree that follows on a SNAP. */
+  /** Reads the snapshot that follows a SNAP. */
   async takeTree(last: Zxid): Promise<void> {
     await zoo.settle(receiveSnapshot(this.channel, { extendedTypes: true, digest: true }, last));
   }
 
-  /** Passes over what comes before a packet of that type; answers pings, and keeps proposals. */
+  /** Reads up to the next packet of this type, replying to pings and recording proposals on the way. */
   async hear(type: number): Promise<QuorumPacket> {
     for (;;) {
       const packet = await this.next();
@@ -95,7 +95,7 @@ class ScriptedLearner {
     }
   }
 
-  /** What a client of this learner has asked for. */
+  /** Forwards a client's request. */
   request<T>(opcode: number, body: readonly [RecordType<T>, T] | number | null, session = SESSION): void {
     const archive = new BinaryOutputArchive(64);
     archive.writeLong(session);
@@ -110,7 +110,7 @@ class ScriptedLearner {
     this.request(OpCode.create, [CreateRequest, createRequest(path)], session);
   }
 
-  /** The next transaction that is committed. */
+  /** Waits for the next committed transaction. */
   async committed(): Promise<Transaction> {
     const { zxid: number } = await this.hear(PacketType.commit);
     const proposal = this.proposed.shift();
@@ -119,7 +119,7 @@ class ScriptedLearner {
   }
 }
 
-test('a follower is told the epoch, gets what it lacks, and takes part when it has that', async () => {
+test('a follower goes through discovery and synchronization, and then receives pings', async () => {
   const learner = await ScriptedLearner.connect();
   learner.say(PacketType.followerInfo, zxid(0n), encodeLearnerInfo(3n, 0n));
   expect(await learner.next()).toEqual({
@@ -140,10 +140,10 @@ test('a follower is told the epoch, gets what it lacks, and takes part when it h
   proves('QP-03', 'QP-10', 'QP-11', 'QP-12', 'QP-13', 'QP-17', 'QP-18', 'SY-14', 'ZB-06', 'ZB-08');
 });
 
-describe('a learner that comes', () => {
-  test('hears what was committed while it got the tree before it hears of the new leader', async () => {
+describe('a connecting learner', () => {
+  test('receives the commits made during its snapshot before NEWLEADER', async () => {
     const client = await zoo.settle(zoo.connect('alice', { to: 1 }));
-    // More than fits on the way, so that the tree is not whole before the learner reads it.
+    // Larger than the connection's buffers, so the transfer cannot finish until the learner reads.
     for (let node = 1; node <= 8; node++) await zoo.settle(client.create(`/${node}`, Buffer.alloc(1_000_000)));
     const learner = await ScriptedLearner.connect();
     learner.say(PacketType.followerInfo, zxid(0n), encodeLearnerInfo(3n, 0n));
@@ -158,15 +158,15 @@ describe('a learner that comes', () => {
   });
 
   test.each([
-    ['another packet', PacketType.ackEpoch, null, 'sent ACKEPOCH instead of FOLLOWERINFO or OBSERVERINFO'],
+    ['the wrong first packet', PacketType.ackEpoch, null, 'sent ACKEPOCH instead of FOLLOWERINFO or OBSERVERINFO'],
     [
-      'an old protocol',
+      'an old protocol version',
       PacketType.followerInfo,
       encodeLearnerInfo(3n, 0n).subarray(0, 8),
       'uses protocol version 0x0,',
     ],
-    ['a later configuration', PacketType.followerInfo, encodeLearnerInfo(3n, 7n), 'a newer configuration: version 7'],
-  ])('with %s is refused', async (_what, type, data, why) => {
+    ['a newer configuration', PacketType.followerInfo, encodeLearnerInfo(3n, 7n), 'a newer configuration: version 7'],
+  ])('with %s is rejected', async (_what, type, data, why) => {
     const learner = await ScriptedLearner.connect();
     learner.say(type, zxid(0n), data);
     await expect(learner.next()).rejects.toThrow(ChannelError);
@@ -174,7 +174,7 @@ describe('a learner that comes', () => {
     proves('ZB-05');
   });
 
-  test('without a number is given one', async () => {
+  test('without a server id is assigned one', async () => {
     const learner = await ScriptedLearner.connect();
     learner.say(PacketType.observerInfo, zxid(0n));
     await learner.hear(PacketType.leaderInfo);
@@ -185,7 +185,7 @@ describe('a learner that comes', () => {
     proves('ZB-26');
   });
 
-  test('has to come again when others are being brought up to date, unless it is a follower', async () => {
+  test('is rejected at the limit of concurrent synchronizations, unless it is a follower', async () => {
     zoo = new SimulatedEnsemble({ seed: 1, peer: { maxConcurrentDiffSyncs: 1 } });
     for (const id of [1, 2]) await zoo.settle(zoo.member(id).start());
     await zoo.untilAgreed();
@@ -209,7 +209,7 @@ describe('a learner that comes', () => {
     proves('CF-59');
   });
 
-  test('has to make the history its own before it says anything else', async () => {
+  test('must acknowledge NEWLEADER before it sends anything else', async () => {
     const learner = await ScriptedLearner.connect();
     learner.say(PacketType.followerInfo, zxid(0n), encodeLearnerInfo(3n, 0n));
     await learner.hear(PacketType.leaderInfo);
@@ -223,7 +223,7 @@ describe('a learner that comes', () => {
   });
 });
 
-describe('a learner asks in the name of its clients', () => {
+describe('in the broadcast phase', () => {
   let learner: ScriptedLearner;
   beforeEach(async () => {
     learner = await ScriptedLearner.join();
@@ -231,7 +231,7 @@ describe('a learner asks in the name of its clients', () => {
     expect((await learner.committed()).body).toEqual({ type: OpCode.createSession, record: { timeOut: TIMEOUT_MS } });
   });
 
-  test('to write, and hears of it as everybody does', async () => {
+  test('a forwarded write is proposed and committed, even if it fails', async () => {
     learner.create('/a');
     learner.create('/a');
     const [made, refused] = [await learner.committed(), await learner.committed()];
@@ -240,7 +240,7 @@ describe('a learner asks in the name of its clients', () => {
     proves('QP-01', 'QP-02', 'QP-04', 'ZB-35');
   });
 
-  test('for a session that is unknown, or speaks to another server by now, in vain', async () => {
+  test('a write of an unknown or moved session becomes an error transaction', async () => {
     learner.create('/a', 99n);
     expect((await learner.committed()).body.record).toEqual({ err: ErrorCode.SessionExpired });
     const client = await zoo.settle(zoo.connect('alice', { to: 1 }));
@@ -250,7 +250,7 @@ describe('a learner asks in the name of its clients', () => {
     proves('ZB-34');
   });
 
-  test('to be told when it knows all that is committed now', async () => {
+  test('a forwarded sync is answered after the commits that precede it', async () => {
     learner.create('/a');
     learner.request(OpCode.sync, [SyncRequest, { path: '/' }]);
     await learner.committed();
@@ -263,7 +263,7 @@ describe('a learner asks in the name of its clients', () => {
     proves('QP-07');
   });
 
-  test('whether a session is open', async () => {
+  test('REVALIDATE reports whether a session is open', async () => {
     for (const [session, answer] of [
       [SESSION, 1],
       [99n, 0],
@@ -278,7 +278,7 @@ describe('a learner asks in the name of its clients', () => {
     proves('QP-06');
   });
 
-  test('to keep sessions alive, by its answers to pings; a silent one expires', async () => {
+  test('ping replies keep a session alive, and it expires when they omit it', async () => {
     const heard = Buffer.alloc(12);
     heard.writeBigInt64BE(SESSION);
     heard.writeInt32BE(TIMEOUT_MS, 8);
@@ -299,7 +299,7 @@ describe('a learner asks in the name of its clients', () => {
     proves('QP-05', 'ZB-27');
   });
 
-  test('and is dropped after syncLimit if it answers pings but acknowledges no proposal', async () => {
+  test('a follower that replies to pings but acknowledges no proposal is disconnected after syncLimit', async () => {
     for (let i = 0; i < 3; i++) learner.say(PacketType.ping, (await learner.hear(PacketType.ping)).zxid);
     learner.create('/a');
     const { zxid: proposed } = await learner.hear(PacketType.proposal);
@@ -313,7 +313,7 @@ describe('a learner asks in the name of its clients', () => {
     proves('ZB-12');
   });
 
-  test('nothing that no learner asks', async () => {
+  test('a learner that sends a PROPOSAL is disconnected', async () => {
     learner.say(PacketType.proposal);
     await expect(learner.hear(PacketType.snap)).rejects.toThrow(ChannelError);
     expect(warnings()).toEqual([expect.stringContaining('sent an unexpected PROPOSAL')]);

@@ -16,7 +16,7 @@ const SERVERS = ['participant', 'participant', 'participant', 'observer'].map(
 const verifier = parseQuorum(SERVERS.join('\n'), 'servers');
 const LEADER = serverId(1n);
 
-/** What becomes of the transactions, in their order: `followers: COMMIT 1`. */
+/** The effects on the sink, in order, such as `followers: commit 1`. */
 let done: string[];
 let proposals: Proposals<LoggedTxn>;
 beforeEach(() => {
@@ -43,7 +43,7 @@ const propose = (...counters: bigint[]): boolean[] =>
 const acknowledge = (id: bigint, counter: bigint): void => proposals.processAck(serverId(id), numbered(counter));
 const applied = (): string[] => done.filter((text) => text.startsWith('apply')).map((text) => text.slice(6));
 
-test('the followers hear of a transaction before this server logs it, the others when it is committed', () => {
+test('a proposal goes to the followers before the leader logs it, and to observers only once committed', () => {
   propose(1n);
   expect(done.splice(0)).toEqual(['followers: proposal 1 txn1', 'log 1']);
   acknowledge(1n, 1n);
@@ -53,7 +53,7 @@ test('the followers hear of a transaction before this server logs it, the others
 });
 
 describe('a proposal is committed', () => {
-  test('when a quorum has it on disk, the leader in it or not', () => {
+  test('when a quorum has logged it, with or without the leader', () => {
     propose(1n, 2n);
     acknowledge(1n, 1n);
     expect(applied()).toEqual([]);
@@ -64,7 +64,7 @@ describe('a proposal is committed', () => {
     expect(applied()).toEqual(['1', '2']);
   });
 
-  test('with all before it: who has one on disk has those, too', () => {
+  test('together with all earlier ones, because ACKs are cumulative', () => {
     propose(1n, 2n, 3n);
     acknowledge(1n, 3n);
     acknowledge(2n, 2n);
@@ -74,21 +74,21 @@ describe('a proposal is committed', () => {
     expect(applied()).toEqual(['1', '2', '3']);
   });
 
-  test('once, whatever is said again or late', () => {
+  test('only once, despite duplicate and late ACKs', () => {
     propose(1n, 2n);
     for (const id of [1n, 2n, 3n, 1n]) acknowledge(id, 2n);
     acknowledge(2n, 1n);
     expect(applied()).toEqual(['1', '2']);
   });
 
-  test('not by the word of those that have no vote, in the configuration or not', () => {
+  test('without counting the ACKs of observers and unknown servers', () => {
     propose(1n);
     for (const id of [1n, 4n, 5n]) acknowledge(id, 1n);
     expect(applied()).toEqual([]);
     proves('ZB-33');
   });
 
-  test('not by the word of one that has gone since: it may come back without its disk', () => {
+  test('without counting the ACK of a disconnected follower, which may return with an empty disk', () => {
     propose(1n);
     acknowledge(2n, 1n);
     proposals.removeLearner(serverId(2n));
@@ -99,14 +99,14 @@ describe('a proposal is committed', () => {
   });
 });
 
-test('the last number of an epoch is not given to anybody, nor what comes after it', () => {
+test("proposals are rejected once the epoch's zxid counter is exhausted", () => {
   expect(propose(0xffff_fffen, 0xffff_ffffn, 0x1_0000_0000n)).toEqual([true, false, false]);
   expect(proposals.outstandingProposals).toHaveLength(1);
 });
 
-describe('who asks whether this server knows everything', () => {
+describe('a read barrier', () => {
   let told: string[];
-  /** @returns what the followers are sent */
+  /** @returns the heartbeat id that is sent to the followers */
   const ask = (name: string): Zxid => {
     proposals.readBarrier(() => told.push(name));
     return proposals.pingZxid;
@@ -118,7 +118,7 @@ describe('who asks whether this server knows everything', () => {
     told = [];
   });
 
-  test('is told when a quorum has answered, with all who asked before', () => {
+  test('is released with all earlier ones when a quorum has replied to its heartbeat', () => {
     ask('first');
     const second = ask('second');
     expect(done.at(-1)).toBe(`followers: ping ${second}`);
@@ -129,7 +129,7 @@ describe('who asks whether this server knows everything', () => {
     expect([proposals.pendingSyncCount, proposals.pingZxid]).toEqual([0, numbered(0n)]);
   });
 
-  test('is not told because of what was said before, nor of ordinary pings', () => {
+  test('is not released by replies to earlier heartbeats or ordinary pings', () => {
     const first = ask('first');
     ask('second');
     answer(first, 2n, 3n);
@@ -137,7 +137,7 @@ describe('who asks whether this server knows everything', () => {
     expect(told).toEqual(['first']);
   });
 
-  test('waits for what is under way then', () => {
+  test('waits for the proposals that were outstanding when it was set', () => {
     propose(1n);
     answer(ask('first'), 2n, 3n);
     expect(told).toEqual([]);
@@ -146,7 +146,7 @@ describe('who asks whether this server knows everything', () => {
     expect(told).toEqual(['first']);
   });
 
-  test('is told before anything later is committed: who acknowledges that follows', () => {
+  test("is released before a later proposal commits, because that proposal's ACKs confirm the leadership", () => {
     ask('first');
     acknowledge(2n, 0n);
     expect(told).toEqual([]);

@@ -1,4 +1,4 @@
-/** A stalled disk, a paused process or a slow link costs an ensemble no healthy session and no unbounded memory. */
+/** A stalled disk, a paused process or a slow link must neither expire healthy sessions nor use unbounded memory. */
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
@@ -104,7 +104,7 @@ describe('a leader that was paused', () => {
 
 describe('a member whose disk hangs', () => {
   test.each(['leading', 'following', 'observing'] as const)(
-    'while %s leaves after syncLimit, and rejoins when the disk is back',
+    'while %s leaves after syncLimit, and rejoins when the disk recovers',
     async (state) => {
       const { zoo, clientOf } = await servingEnsemble({ observers: 1 });
       const stalled = zoo.members.find((member) => member.state === state) as SimulatedMember;

@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, from the runs that it tells of. */
+/** Checks the chapter's figures against the simulated runs that they describe. */
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.js';
 import { RecordedEnsemble } from '#testing/fixtures/recorded-ensemble.js';
@@ -7,7 +7,7 @@ import { chapterText } from '#testing/harness/chapter-text.node.js';
 const TEXT = chapterText(import.meta.dirname);
 const READS = 300;
 
-test('how old the past is', async () => {
+test("how often a follower's read is stale", async () => {
   const rows: string[][] = [];
   for (const afterMs of [0, 0.5, 1]) {
     const serving = await RecordedEnsemble.start();
@@ -30,7 +30,7 @@ test('how old the past is', async () => {
   expect(TEXT.table('| `w2` asks after | old | old, with `sync` before it |')).toEqual(rows);
 });
 
-test('a follower that does not hear its leader', async () => {
+test('a follower that is partitioned from its leader', async () => {
   const serving = await RecordedEnsemble.start();
   const { zoo } = serving;
   const [w1, w2] = [await serving.client('w1', 1), await serving.client('w2', 2)];
@@ -49,7 +49,7 @@ test('a follower that does not hear its leader', async () => {
   expect(TEXT.table('| after the write | `zoo2` says |')).toEqual(rows);
 });
 
-test('a client that has seen more than its new server', async () => {
+test('a client whose last zxid is ahead of its new server', async () => {
   const serving = await RecordedEnsemble.start();
   const { zoo, clients } = serving;
   await serving.client('w0', 1);

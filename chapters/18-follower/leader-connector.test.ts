@@ -121,7 +121,7 @@ describe('behind a proxy that stays silent', () => {
   });
 });
 
-test('a server that was turned away for minutes rejoins within seconds', async () => {
+test('a server whose connections were refused for minutes rejoins within seconds', async () => {
   proves('ED-12');
   const zoo = ensemble({ observers: 0 });
   await zoo.settle(Promise.all([zoo.member(1).start(), zoo.member(2).start()]));

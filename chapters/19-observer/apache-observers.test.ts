@@ -1,7 +1,4 @@
-/**
- * Observers of ours behind Apache's servers, and the other way round, while clients of the observers write and members are
- * killed.
- */
+/** Our observers with Apache's voters and vice versa, while the observers' clients write and members are killed. */
 import { rmSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { freePort } from '#runtime/node/free-port.node.js';
@@ -21,17 +18,17 @@ const VOTERS = [1, 2, 3];
 const OBSERVERS = [4, 5];
 
 interface Case {
-  /** Whose servers 1 to 5 are. */
-  readonly makers: readonly Implementation[];
+  /** The implementations of servers 1 to 5. */
+  readonly implementations: readonly Implementation[];
 }
 
-/** Clients of the observers write all the time, while one member after the other is killed. Server 5 loses its disk, too. */
+/** Kills the victims one after another while the observers' clients write. Server 5 also loses its disk. */
 async function survives(
   zoo: EnsembleUnderTest,
-  { makers }: Case,
+  { implementations }: Case,
   victims: readonly ('leader' | 'follower' | number)[],
 ): Promise<void> {
-  const start = (id: number) => zoo.start(id, makers[id - 1] as Implementation);
+  const start = (id: number) => zoo.start(id, implementations[id - 1] as Implementation);
   await Promise.all([...VOTERS, ...OBSERVERS].map(start));
   let leader = await zoo.waitUntilServing();
   const load = await EnsembleLoad.start(zoo.connectStringOf(...OBSERVERS), '/load');
@@ -51,20 +48,20 @@ async function survives(
   for (const id of OBSERVERS) expect(await zoo.modeOf(id, HANG_TIMEOUT_MS)).toBe('observer');
 }
 
-describeWithPeers([peers.apacheServer], 'observers of the other maker', () => {
+describeWithPeers([peers.apacheServer], 'observers in a mixed ensemble', () => {
   test.each<Case>([
-    { makers: ['apache', 'apache', 'apache', 'ours', 'ours'] },
-    { makers: ['ours', 'ours', 'ours', 'apache', 'apache'] },
-  ])('serve their clients whatever is killed: $makers', async (members) => {
+    { implementations: ['apache', 'apache', 'apache', 'ours', 'ours'] },
+    { implementations: ['ours', 'ours', 'ours', 'apache', 'apache'] },
+  ])('keep serving when the leader or an observer is killed: $implementations', async (members) => {
     await using zoo = await EnsembleUnderTest.plan(VOTERS, OBSERVERS, SETTINGS);
     await survives(zoo, members, ['leader', 4, 5]);
     proves('ZB-19');
   });
 
   test.each<Case>([
-    { makers: ['apache', 'apache', 'apache', 'ours', 'ours'] },
-    { makers: ['apache', 'ours', 'ours', 'apache', 'ours'] },
-  ])('learn from followers: $makers', async (members) => {
+    { implementations: ['apache', 'apache', 'apache', 'ours', 'ours'] },
+    { implementations: ['apache', 'ours', 'ours', 'apache', 'ours'] },
+  ])('use followers as observer masters: $implementations', async (members) => {
     const settings = { ...SETTINGS, observerMasterPort: `${await freePort()}` };
     await using zoo = await EnsembleUnderTest.plan(VOTERS, OBSERVERS, settings);
     await survives(zoo, members, ['follower', 5, 'leader']);
@@ -74,7 +71,7 @@ describeWithPeers([peers.apacheServer], 'observers of the other maker', () => {
         const report = await sendFourLetterWord(zoo.member(id).clientPort, 'mntr');
         return Number(/^zk_observer_master_id\t(-?\d+)$/m.exec(report)?.[1]);
       };
-      await eventually(`observer ${id} has a follower`, async () => VOTERS.includes(await masterOf()));
+      await eventually(`observer ${id} has an observer master`, async () => VOTERS.includes(await masterOf()));
       expect(await masterOf()).not.toBe(leader);
     }
     proves('ZB-20');

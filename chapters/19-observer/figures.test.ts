@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, from the runs that it tells of. */
+/** Checks the chapter's figures against the simulated runs that they describe. */
 import { expect, test } from 'vitest';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { median, RecordedEnsemble } from '#testing/fixtures/recorded-ensemble.js';
@@ -16,7 +16,7 @@ async function timesOf(serving: RecordedEnsemble, count: number, action: () => P
   return timesMs;
 }
 
-test('what the leader has to say for a write', async () => {
+test('the packets that the leader sends per write', async () => {
   const ensembles = [
     { name: '3 servers', participants: 3, observers: 0 },
     { name: '5 servers', participants: 5, observers: 0 },
@@ -44,9 +44,9 @@ test('what the leader has to say for a write', async () => {
   expect(TEXT.table('| ensemble | disks that a write waits for | packets that the leader sends |')).toEqual(rows);
 });
 
-// ------------------------------------------------------------------------------------- two data centres
+// ------------------------------------------------------------------------------------- two data centers
 
-/** zoo1 and up are in Frankfurt, but for those in Singapore. */
+/** The listed servers are in Singapore, and all others in Frankfurt. */
 async function twoDataCenters(singapore: readonly number[], observers: number): Promise<RecordedEnsemble> {
   const serving = await RecordedEnsemble.start({ observers });
   const { zoo } = serving;
@@ -65,7 +65,7 @@ const WAN_LATENCY_MS = [80, 82] as const;
 const FEW = 30;
 const about = (timesMs: readonly number[]): string => `${Math.round(median(timesMs))} ms`;
 
-test('a client that is far away', async () => {
+test('the latency of a remote client', async () => {
   const rows: string[][] = [];
   for (const [what, to] of [
     ['the leader, in Frankfurt', 3],
@@ -85,7 +85,7 @@ test('a client that is far away', async () => {
   expect(TEXT.table('| `w2` is connected to | it reads in | it writes in | `w1` writes in |')).toEqual(rows);
 });
 
-test('a vote that is far away', async () => {
+test('the latency of a quorum that needs a remote voter', async () => {
   const serving = await twoDataCenters([1], 0);
   const client = await serving.client('w1', 3);
   const before = about(await timesOf(serving, FEW, () => write(client, 'batch=8')));
@@ -94,9 +94,9 @@ test('a vote that is far away', async () => {
   expect(TEXT.prose).toContain(`Before, half of the writes took ${before} at most. Now they take ${after}.`);
 });
 
-// ------------------------------------------------------------------------------------ a leader that is lost
+// ------------------------------------------------------------------------------------ failover
 
-test('the leader dies', async () => {
+test('how long failover takes', async () => {
   const times = { zoo1: [] as number[], zoo4: [] as number[] };
   for (let seed = 1; seed <= 20; seed++) {
     const { zoo } = await RecordedEnsemble.start({ observers: 1, seed });
@@ -115,7 +115,7 @@ test('the leader dies', async () => {
   expect(TEXT.prose).toContain(`serves again after ${about(times.zoo1)}, the observer after ${about(times.zoo4)}`);
 });
 
-test('two of the three that vote are lost', async () => {
+test('observers stop serving when the voters lose their quorum', async () => {
   const serving = await RecordedEnsemble.start({ observers: 10 });
   const { zoo } = serving;
   for (const id of [1, 2]) zoo.member(id).crash();

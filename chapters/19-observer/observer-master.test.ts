@@ -1,4 +1,4 @@
-/** Observers that learn from followers: what their clients see, and what the leader is spared. */
+/** Tests observers that connect to a follower (an observer master) instead of the leader. */
 import { beforeEach, describe, expect, test } from 'vitest';
 import { KeeperException } from '#06-network-protocol/error-codes.js';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
@@ -23,7 +23,7 @@ beforeEach(async () => {
 const untilObserversServe = (): Promise<void> =>
   zoo.simulation.runUntil(() => OBSERVERS.every((id) => zoo.member(id).peer?.report.isServing));
 
-/** Who looks after observers, as they say themselves: the last one for each. */
+/** Returns each observer's most recent master, according to the masters' logs. */
 function mastersOf(): Map<number, SimulatedMember> {
   const masters = new Map<number, SimulatedMember & { atMs?: number }>();
   const seen = zoo.members.flatMap((member) =>
@@ -36,7 +36,7 @@ function mastersOf(): Map<number, SimulatedMember> {
   return masters;
 }
 
-/** Says things to a follower, at the port for observers, as a server 99 that nobody knows. */
+/** Connects to a follower's observer master port as the unknown server 99, and sends these packets. */
 async function callFollower(...said: readonly Uint8Array[]): Promise<QuorumChannel> {
   const { clock, network } = zoo.simulation.machine('zoo99').world;
   const channel = new QuorumChannel(clock);
@@ -48,14 +48,14 @@ async function callFollower(...said: readonly Uint8Array[]): Promise<QuorumChann
 
 const follower = (): SimulatedMember => zoo.members.find(({ state }) => state === 'following') as SimulatedMember;
 
-/** @returns why the follower has hung up */
+/** @returns the reason that the follower logged for closing the connection */
 async function disconnectReason(channel: QuorumChannel): Promise<string> {
   await zoo.simulation.runUntil(() => channel.isClosed);
   const messages = follower().machine.logEntries.map(({ message }) => message);
   return messages.findLast((message) => message.startsWith('server 99 is') || message.startsWith('a server at')) ?? '';
 }
 
-test('followers say how many observers learn from them', () => {
+test('followers report their number of synchronized observers', () => {
   const counts = zoo.members.flatMap(({ state, peer }) =>
     state === 'following' ? Number(peer?.server?.report?.metrics?.get('synced_observers')) : [],
   );
@@ -64,12 +64,12 @@ test('followers say how many observers learn from them', () => {
   proves('ME-02');
 });
 
-describe('a follower takes observers', () => {
+describe('an observer master', () => {
   const epoch = epochZxid(1n);
   const info = encodeRawPacket(PacketType.observerInfo, zxid(0n), encodeLearnerInfo(99n, 0n));
   const promise = (last: Zxid): Uint8Array => encodeRawPacket(PacketType.ackEpoch, last, encodeInt(0));
 
-  test('and nobody who wants to follow', async () => {
+  test('rejects a follower', async () => {
     const other = encodeRawPacket(PacketType.followerInfo, zxid(0n), encodeLearnerInfo(99n, 0n));
     expect(await disconnectReason(await callFollower(other))).toMatch(
       /tried to follow this server, which is not the leader$/,
@@ -77,14 +77,14 @@ describe('a follower takes observers', () => {
     proves('ZB-37');
   });
 
-  test('and no word of them about transactions', async () => {
+  test('disconnects an observer that acknowledges a transaction', async () => {
     const vote = encodeRawPacket(PacketType.ack, zxid(epoch + 1n));
     const channel = await callFollower(info, promise(epoch), encodeRawPacket(PacketType.ack, epoch), vote);
     expect(await disconnectReason(channel)).toMatch(/acknowledged a transaction although it is an observer$/);
     proves('ZB-37');
   });
 
-  test('and waits until it knows as much as they do', async () => {
+  test('waits to synchronize an observer that is ahead until it has caught up', async () => {
     const client = await zoo.settle(zoo.connect('alice'));
     await zoo.simulation.runFor(1000);
     const next = zxid((follower().peer?.database.lastLoggedZxid ?? 0n) + 1n);
@@ -96,8 +96,8 @@ describe('a follower takes observers', () => {
   });
 });
 
-describe('observers of followers', () => {
-  test('are unknown to the leader, and serve what is committed', async () => {
+describe('observers connected to followers', () => {
+  test('do not connect to the leader, and serve committed data', async () => {
     const masters = mastersOf();
     expect([...masters.keys()].sort((one, other) => one - other)).toEqual(OBSERVERS);
     expect([...masters.values()]).not.toContain(zoo.leader);
@@ -111,7 +111,7 @@ describe('observers of followers', () => {
     proves('ZB-19', 'ZB-20');
   });
 
-  test('keep the sessions of their clients alive, and let them go to other servers', async () => {
+  test("keep their clients' sessions alive, and let sessions move between servers", async () => {
     const client = await zoo.settle(zoo.connect('alice', { to: 4, sessionTimeoutMs: 6000 }));
     await zoo.settle(client.create('/alice', '', { mode: 1 }));
     await zoo.simulation.runFor(60_000);
@@ -126,7 +126,7 @@ describe('observers of followers', () => {
     }
   });
 
-  test('find another one when theirs is gone', async () => {
+  test('fail over to another follower when their master crashes', async () => {
     const before = mastersOf();
     const lost = before.get(4) as SimulatedMember;
     lost.crash();
@@ -138,7 +138,7 @@ describe('observers of followers', () => {
   });
 });
 
-test('an observer that no follower takes goes to the leader', async () => {
+test('an observer falls back to the leader if no follower accepts it', async () => {
   const { configuration, simulation, members } = new SimulatedEnsemble({ seed: 3, observers: 1 });
   const voters = members.slice(0, 3);
   await simulation.settle(Promise.all(voters.map((member) => member.start())));
@@ -151,7 +151,7 @@ test('an observer that no follower takes goes to the leader', async () => {
   );
 });
 
-test('an observer that waits before it goes to the leader can be stopped meanwhile', async () => {
+test('an observer can be stopped during its reconnect delay', async () => {
   const waiting = new SimulatedEnsemble({ seed: 3, observers: 1, peer: { observerReconnectDelayMs: 60_000 } });
   await waiting.settle(waiting.startAll());
   await waiting.untilAgreed();

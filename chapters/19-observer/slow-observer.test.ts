@@ -1,4 +1,4 @@
-/** An observer that is slow, or does not move at all: what it costs the others, and how it comes back. */
+/** Tests that a slow or paused observer does not affect the other servers, and that it can rejoin. */
 import { expect, test } from 'vitest';
 import { median, RecordedEnsemble } from '#testing/fixtures/recorded-ensemble.js';
 
@@ -15,13 +15,13 @@ async function startServing(): Promise<RecordedEnsemble> {
 
 const isServing = ({ zoo }: RecordedEnsemble): boolean => zoo.member(OBSERVER).peer?.report.isServing === true;
 
-/** What the leader has said when it gave up the observer. */
+/** The log lines about disconnecting the observer. */
 const warnings = ({ zoo }: RecordedEnsemble): string[] =>
   zoo.members
     .flatMap(({ machine }) => machine.logEntries.map(({ message }) => message))
     .filter((message) => message.startsWith(`server ${OBSERVER} is disconnected`));
 
-/** @returns how long each write took */
+/** @returns the latency of each write */
 async function write(serving: RecordedEnsemble): Promise<number[]> {
   const client = await serving.client('w1', 3);
   const timesMs: number[] = [];
@@ -31,7 +31,7 @@ async function write(serving: RecordedEnsemble): Promise<number[]> {
   return timesMs;
 }
 
-/** The observer has what the others have. */
+/** Waits until the observer's tree matches that of server 1. */
 async function expectRejoined(serving: RecordedEnsemble): Promise<void> {
   const { zoo } = serving;
   const [one, other] = [zoo.member(1), zoo.member(OBSERVER)].map(({ peer }) => peer?.database.tree);
@@ -41,7 +41,7 @@ async function expectRejoined(serving: RecordedEnsemble): Promise<void> {
   expect(other?.nodeCount).toBe(one?.nodeCount);
 }
 
-test('an observer that does not move slows nobody down, and is brought up to date when it is back', async () => {
+test('a paused observer does not delay writes, and is synchronized when it resumes', async () => {
   const serving = await startServing();
   const usual = median(await write(serving));
   const { machine } = serving.zoo.member(OBSERVER);
@@ -53,7 +53,7 @@ test('an observer that does not move slows nobody down, and is brought up to dat
   await expectRejoined(serving);
 });
 
-test('an observer on a slow line takes no more memory from the leader than it may', async () => {
+test("the leader's queue for an observer on a slow link stays within the limit", async () => {
   const serving = await startServing();
   const { network } = serving.zoo.simulation;
   for (const [from, to] of [
@@ -71,7 +71,7 @@ test('an observer on a slow line takes no more memory from the leader than it ma
   await expectRejoined(serving);
 });
 
-test('an observer with syncEnabled=false syncs its log about once a second, and has all of it', async () => {
+test('an observer with syncEnabled=false fsyncs about once per second, and loses nothing in a clean restart', async () => {
   const syncs: number[] = [];
   for (const syncEnabled of [true, false]) {
     const serving = await RecordedEnsemble.start({ observers: 1, peer: { syncEnabled } });

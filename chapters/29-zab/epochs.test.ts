@@ -28,14 +28,14 @@ const load = (machine: SimulatedMachine, lastZxid: bigint) => Epochs.load(machin
 const text = (machine: SimulatedMachine, name: string) =>
   machine.world.disk.readFile(`${DIRECTORY}/${name}`).toString();
 
-describe('the epochs of a server', () => {
-  test('are two files with a number each', () => {
+describe('the current and accepted epochs', () => {
+  test('are loaded from two files', () => {
     const epochs = load(machineWith({ currentEpoch: '4', acceptedEpoch: '6\n' }), 0x4_0000_0001n);
     expect([epochs.current, epochs.accepted]).toEqual([4n, 6n]);
     proves('ZB-01');
   });
 
-  test('are made from the last transaction where they are missing', () => {
+  test('default to the epoch of the last zxid if the files are missing', () => {
     const machine = machineWith({});
     const epochs = load(machine, 0x7_0000_0003n);
     expect([epochs.current, epochs.accepted]).toEqual([7n, 7n]);
@@ -44,7 +44,7 @@ describe('the epochs of a server', () => {
     proves('ZB-01', 'FI-1');
   });
 
-  test('are written as a number and nothing else', () => {
+  test('are stored as plain decimal numbers', () => {
     const machine = machineWith({ currentEpoch: '4', acceptedEpoch: '4' });
     const epochs = load(machine, 0n);
     epochs.setAccepted(12n);
@@ -66,13 +66,13 @@ describe('the epochs of a server', () => {
     [{ currentEpoch: '-1' }, 0n, '"-1" is not a valid epoch'],
     [{ currentEpoch: '4', acceptedEpoch: 'abc' }, 0n, `${DIRECTORY}/acceptedEpoch: "abc" is not a valid epoch`],
     [{ currentEpoch: '4', acceptedEpoch: '4', 'currentEpoch.tmp': '4' }, 0x5_0000_0001n, 'currentEpoch is 4, but'],
-  ])('%j with the last zxid %s is no data of one server', (files, lastZxid, message) => {
+  ])('%j with the last zxid %s is rejected', (files, lastZxid, message) => {
     expect(() => load(machineWith(files), lastZxid)).toThrow(EpochFileError);
     expect(() => load(machineWith(files), lastZxid)).toThrow(message);
     proves('ZB-01');
   });
 
-  test('a new one that was written and not named yet counts, if the log is ahead of the old one', () => {
+  test('are taken from currentEpoch.tmp only if the log is ahead of currentEpoch', () => {
     const files = { currentEpoch: '4', acceptedEpoch: '5', 'currentEpoch.tmp': '5' };
     const machine = machineWith(files);
     expect(load(machine, 0x5_0000_0001n).current).toBe(5n);
@@ -81,7 +81,7 @@ describe('the epochs of a server', () => {
     proves('ZB-01');
   });
 
-  test('only grow, and the current one was accepted before', () => {
+  test('never decrease, and the current epoch never exceeds the accepted one', () => {
     const epochs = load(machineWith({ currentEpoch: '4', acceptedEpoch: '5' }), 0n);
     expect(() => epochs.setCurrent(6n)).toThrow(InvariantViolation);
     expect(() => epochs.setCurrent(3n)).toThrow(InvariantViolation);
@@ -90,13 +90,13 @@ describe('the epochs of a server', () => {
   });
 });
 
-test('a power cut leaves the old epoch or the new one, and the new one if it was said to be done', () => {
+test('after a power loss the epoch is the old or the new one, and the new one if setCurrent returned', () => {
   const left = new Set<string>();
   for (let seed = 1; seed <= 60; seed++) {
     const machine = machineWith({ currentEpoch: '4', acceptedEpoch: '9' }, seed);
     let callsLeft = Number.POSITIVE_INFINITY;
     const disk = interceptDisk(machine.world.disk, () => {
-      if (callsLeft-- <= 0) throw new Error('the power is cut');
+      if (callsLeft-- <= 0) throw new Error('power loss');
     });
     const epochs = Epochs.load({ disk, log: machine.world.log }, DIRECTORY, zxid(0n));
     callsLeft = seed % 7;
@@ -105,7 +105,7 @@ test('a power cut leaves the old epoch or the new one, and the new one if it was
       epochs.setCurrent(8n);
       isDone = true;
     } catch {
-      // As if the program stood still here.
+      // The process stops here.
     }
     expect(isDone).toBe(seed % 7 === 6);
     machine.crash();
@@ -117,12 +117,12 @@ test('a power cut leaves the old epoch or the new one, and the new one if it was
   expect([...left].sort()).toEqual(['done: 8', 'not done: 4', 'not done: 8']);
 });
 
-test('a power cut never leaves a log that is ahead of both epochs', () => {
+test('a power loss never leaves the log ahead of the current epoch', () => {
   for (let seed = 1; seed <= 40; seed++) {
     const machine = machineWith({ currentEpoch: '4', acceptedEpoch: '5' }, seed);
     const epochs = load(machine, 0x4_0000_0001n);
     epochs.prepareCurrent(5n);
-    // Now there are transactions of epoch 5 in the log.
+    // From here on, the log may contain transactions of epoch 5.
     machine.disk.faults.failSyncs = 1;
     expect(() => epochs.setCurrent(5n)).toThrow('EIO');
     machine.crash();

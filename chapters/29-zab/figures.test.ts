@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, from the runs that it tells of. */
+/** Checks the chapter's figures against the simulated runs that they describe. */
 import { expect, test } from 'vitest';
 import { leaderCrash } from '#29-zab/scenarios/leader-crash.js';
 import { ENSEMBLE_DEFECTS } from '#simulator/cluster/ensemble/ensemble-defects.js';
@@ -9,10 +9,10 @@ import { reproduceDefect } from '#testing/fixtures/reproduce-defect.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
-/** As many as the page runs. */
+/** The number of runs that the page shows. */
 const SEEDS = 100;
 
-test('what a client is told, and what is there, when the leader dies', async () => {
+test("the client's result and the write's fate when the leader crashes", async () => {
   const cases = ['"done", and it is there', '"done", and it is not', 'connection lost, and it is there'];
   cases.push('connection lost, and it is not');
   const rows: string[][] = [];
@@ -30,7 +30,7 @@ test('what a client is told, and what is there, when the leader dies', async () 
   expect(Math.min(afterSix[0], afterSix[2], afterSix[3])).toBe(afterSix[3]);
 });
 
-test('a new epoch begins', async () => {
+test('the trace of a new epoch', async () => {
   const serving = await RecordedEnsemble.start();
   const { zoo } = serving;
   await serving.client('w1', 1);
@@ -44,7 +44,7 @@ test('a new epoch begins', async () => {
   expect(TEXT.table('| ms | from | to | |')).toEqual(begins.slice(first));
 });
 
-test('the beliefs of servers that are wrong', () => {
+test('the table of injected defects', () => {
   const rows = [...ENSEMBLE_DEFECTS, ...SESSION_DEFECTS].map(({ assumption, caughtBy: [first], apache }) => [
     assumption,
     `\`${first}\``,
@@ -54,7 +54,7 @@ test('the beliefs of servers that are wrong', () => {
   expect(rows[3]?.[2]).toBe('ZOOKEEPER-4643');
 });
 
-test('an epoch that is written down too early', async () => {
+test('the trace of a currentEpoch that is persisted too early', async () => {
   const { diagram, explanation } = await reproduceDefect('ZOOKEEPER-4643');
   expect(TEXT.fenceAfter('### An epoch too early')).toEqual(diagram);
   expect(TEXT.prose).toContain(explanation);

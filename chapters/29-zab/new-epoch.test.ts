@@ -10,7 +10,7 @@ import { proves } from '#testing/harness/proves.js';
 const SERVERS = ['participant', 'participant', 'participant', 'observer'].map(
   (role, index) => `server.${index + 1}=zoo${index + 1}:2888:3888:${role}`,
 );
-/** What the leader, server 1, has. */
+/** The last zxid of the leader, server 1. */
 const LAST = zxid(0x4_0000_0007n);
 
 let epochs: Epochs;
@@ -31,7 +31,7 @@ const join = (id: bigint, accepted: bigint): Promise<bigint> => newEpoch.getEpoc
 const promise = (id: bigint, known: StateSummary | null): Promise<void> =>
   newEpoch.waitForEpochAck(serverId(id), known);
 
-/** @returns whether it is settled when everything that could happen has happened */
+/** @returns whether the promise resolves without any further input */
 async function isSettled(waiting: Promise<unknown>): Promise<boolean> {
   let settled = false;
   void waiting.then(() => {
@@ -42,7 +42,7 @@ async function isSettled(waiting: Promise<unknown>): Promise<boolean> {
 }
 
 describe('the new epoch', () => {
-  test('is later than all that were promised by those who came before it was decided', async () => {
+  test('exceeds the accepted epoch of every server that connected before it was chosen', async () => {
     const leader = join(1n, 5n);
     const observer = join(4n, 9n);
     expect(await isSettled(observer)).toBe(false);
@@ -51,26 +51,26 @@ describe('the new epoch', () => {
     proves('ZB-02');
   });
 
-  test('is the same for those who come later, whatever they have promised', async () => {
+  test('is the same for servers that connect later, whatever they have accepted', async () => {
     join(1n, 5n);
     join(2n, 5n);
     expect(await join(3n, 12n)).toBe(6n);
     proves('ZB-02');
   });
 
-  test("is later than the leader's own, also when a quorum of others is there first", async () => {
+  test("exceeds the leader's own accepted epoch, even if the followers alone form a quorum", async () => {
     join(2n, 1n);
     expect(await join(3n, 1n)).toBe(6n);
   });
 });
 
-describe('a promise', () => {
+describe('ACKEPOCH', () => {
   beforeEach(() => {
     join(1n, 5n);
     join(2n, 5n);
   });
 
-  test('of a quorum makes the epoch the one of the leader', async () => {
+  test("from a quorum makes the new epoch the leader's current epoch", async () => {
     const leader = promise(1n, { epoch: 4n, zxid: LAST });
     expect(await isSettled(leader)).toBe(false);
     expect(epochs.current).toBe(4n);
@@ -80,7 +80,7 @@ describe('a promise', () => {
     proves('ZB-29');
   });
 
-  test('that was given before does not count, and is told with the others', async () => {
+  test('for an epoch that was already accepted does not count, but still waits for the quorum', async () => {
     promise(1n, { epoch: 4n, zxid: LAST });
     const again = promise(2n, null);
     expect(await isSettled(again)).toBe(false);
@@ -91,21 +91,21 @@ describe('a promise', () => {
 
   test.each([
     [
-      'a later leader',
+      'a later epoch',
       { epoch: 5n, zxid: zxid(1n) },
       'epoch 5 and zxid 0x1, the leader has epoch 4 and zxid 0x400000007',
     ],
     [
-      'more',
+      'a later zxid',
       { epoch: 4n, zxid: zxid(LAST + 1n) },
       'epoch 4 and zxid 0x400000008, the leader has epoch 4 and zxid 0x400000007',
     ],
-  ])('of one that knows %s is not taken, and the others go on', async (_what, known, message) => {
+  ])('from a server with %s is rejected, without affecting the others', async (_what, known, message) => {
     const leader = promise(1n, { epoch: 4n, zxid: LAST });
     await expect(promise(3n, known)).rejects.toThrow(`is ahead of the leader: it has ${message}`);
     expect(await isSettled(leader)).toBe(false);
     await promise(2n, { epoch: 4n, zxid: LAST });
-    // Whoever comes now gets what the quorum has.
+    // Once a quorum has acknowledged the epoch, a server that is ahead may join. It receives the quorum's history.
     await promise(3n, known);
     proves('ZB-04');
   });

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { Connection } from '#00-introduction/world.js';
 import { CHUNK_BYTES, PacketQueue } from '#29-zab/packet-queue.js';
 
-/** Holds on to the memory of a write that it can't take at once, as a socket does. */
+/** Like a socket, keeps a reference to the buffer of a write that it cannot send immediately. */
 function slowConnection() {
   const received: Buffer[] = [];
   let held: Uint8Array | null = null;

@@ -21,7 +21,7 @@ beforeEach(async () => {
 const proposal = (number: number, dataBytes = 10): Buffer =>
   encodeRawPacket(PacketType.proposal, zxid(BigInt(number)), Buffer.alloc(dataBytes, number));
 
-/** What was sent, as the learner reads it: the numbers of so many packets. */
+/** Reads `count` packets at the learner and returns their zxids. */
 async function read(count: number): Promise<number[]> {
   const numbers: number[] = [];
   const reading = learner.readPackets(
@@ -33,8 +33,8 @@ async function read(count: number): Promise<number[]> {
   return numbers;
 }
 
-describe('what is sent', () => {
-  test('arrives whole and in its turn, however it is cut up on the way', async () => {
+describe('a packet', () => {
+  test('arrives complete and in order, however the network fragments it', async () => {
     learner.setMaxPacketBytes(MEGABYTE);
     const sizes = [0, 1, 70_000, 3, 300_000, 5];
     for (const [i, size] of sizes.entries()) leader.send(proposal(i, size));
@@ -44,7 +44,7 @@ describe('what is sent', () => {
     }
   });
 
-  test('while a long stream is under way waits behind it', async () => {
+  test('that is sent during a stream is queued behind it', async () => {
     const sent = leader.sendStream(async (send) => {
       await send(proposal(1));
       leader.send(proposal(3));
@@ -55,7 +55,7 @@ describe('what is sent', () => {
     expect(await read(4)).toEqual([1, 2, 3, 4]);
   });
 
-  test('to one that reads nothing waits, and does not fill its memory', async () => {
+  test('waits at the sender while the receiver is not reading', async () => {
     const count = 80;
     learner.setMaxPacketBytes(MEGABYTE);
     for (let i = 1; i <= count; i++) leader.send(proposal(i, MEGABYTE / 8));
@@ -72,8 +72,8 @@ describe('what is sent', () => {
   });
 });
 
-describe('a channel ends', () => {
-  test('when the other side is silent for too long', async () => {
+describe('a channel', () => {
+  test('closes when nothing arrives within the read timeout', async () => {
     learner.setReadTimeoutMs(3000);
     const next = learner.readPacket();
     next.catch(() => {});
@@ -86,7 +86,7 @@ describe('a channel ends', () => {
     await expect(leader.readPacket()).rejects.toThrow(ChannelError);
   });
 
-  test('not when this side was paused and the packets are waiting in its socket', async () => {
+  test('stays open if this side was paused and packets are waiting in its socket', async () => {
     learner.setReadTimeoutMs(3000);
     simulation.machine('learner').freeze(5000);
     simulation.schedule(1000, () => leader.send(proposal(1)));
@@ -94,7 +94,7 @@ describe('a channel ends', () => {
     expect(learner.isClosed).toBe(false);
   });
 
-  test('when the other side leaves too much unread', async () => {
+  test('closes when the backlog of unsent bytes exceeds its limit', async () => {
     const { clock } = simulation.machine('leader').world;
     const stuck = {
       unsentBytes: 0x2000_0001,
@@ -109,14 +109,14 @@ describe('a channel ends', () => {
     await expect(channel.readPacket()).rejects.toThrow('is reading too slowly: 536870943 bytes');
   });
 
-  test('when one who is not known yet sends something long', async () => {
+  test('closes when an unidentified peer sends a large packet', async () => {
     leader.send(proposal(1, 5000));
     await expect(simulation.settle(learner.readPacket())).rejects.toThrow(
       'sent a malformed packet: Unreasonable length = 5000',
     );
   });
 
-  test('for both, and leaves no timer behind', async () => {
+  test('closes on both sides, and leaves no timer behind', async () => {
     learner.setReadTimeoutMs(60_000);
     learner.close('is not needed');
     learner.setReadTimeoutMs(60_000);
@@ -128,7 +128,7 @@ describe('a channel ends', () => {
   });
 });
 
-test('bytes of a stranger are packets or an error, never a hang', async () => {
+test('corrupt input yields packets or an error, and never hangs', async () => {
   const random = new SeededRandom(1);
   const endings = new Set<string>();
   for (let seed = 1; seed <= 200; seed++) {

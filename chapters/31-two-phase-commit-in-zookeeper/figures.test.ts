@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, from the runs that it tells of. */
+/** Checks the chapter's figures against the simulated runs that they describe. */
 import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
@@ -14,7 +14,7 @@ import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 
-test('where two phases block', async () => {
+test('unanimity blocks where a quorum does not', async () => {
   const rows: string[][] = [];
   for (const [who, roles] of [
     ['a quorum', createServerRoles],
@@ -46,7 +46,7 @@ test('where two phases block', async () => {
   expect(TEXT.table(header)).toEqual(rows);
 });
 
-/** Tries again as long as the connection is lost. */
+/** Retries until the write succeeds. */
 async function untilWritten({ zoo }: RecordedEnsemble, client: ZooKeeper): Promise<void> {
   const tryIt = (): Promise<boolean> =>
     client.setData('/payout', 'batch=9').then(
@@ -56,7 +56,7 @@ async function untilWritten({ zoo }: RecordedEnsemble, client: ZooKeeper): Promi
   while (!(await tryIt())) await new Promise<void>((resolve) => zoo.simulation.schedule(100, resolve));
 }
 
-test('three writes under way', () => {
+test('the table of three outstanding proposals', () => {
   const servers = [1, 2, 3].map((id) => `server.${id}=zoo${id}:2888:3888;2181`);
   const committed: string[] = [];
   const leader = { id: serverId(3n), verifier: parseQuorum(servers.join('\n'), 'the text') };

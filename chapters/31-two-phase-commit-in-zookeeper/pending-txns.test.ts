@@ -8,22 +8,22 @@ import { proves } from '#testing/harness/proves.js';
 const LAST = 0x1_0000_0005n;
 const txn = (number: bigint): LoggedTxn => ({ zxid: zxid(number), bytes: Buffer.from(`${number}`) });
 
-/** @returns what a learner holds that has applied everything up to `LAST`, and was told of these since */
+/** @returns the state of a learner that has applied up to `LAST` and has received these proposals */
 function withProposals(...proposed: bigint[]): PendingTxns {
   const txns = new PendingTxns(zxid(LAST));
   for (const number of proposed) expect(txns.propose(txn(number))).toBe(true);
   return txns;
 }
 
-describe('what a learner was told of', () => {
-  test('is committed in its order, and handed over for that', () => {
+describe('PendingTxns', () => {
+  test('returns the proposals in order as they are committed', () => {
     const txns = withProposals(LAST + 1n, LAST + 2n);
     expect(txns.commit(zxid(LAST + 1n))).toEqual(txn(LAST + 1n));
     expect(txns.uncommitted).toEqual([txn(LAST + 2n)]);
     expect(txns.commit(zxid(LAST + 2n))).toEqual(txn(LAST + 2n));
   });
 
-  test('is passed over when it is there already, with its commit: a tree may hold more than it is named after', () => {
+  test('skips the proposal and commit of a transaction that a fuzzy snapshot already contains', () => {
     const txns = withProposals();
     expect(txns.propose(txn(LAST))).toBe(false);
     expect(txns.commit(zxid(LAST))).toBeNull();
@@ -31,11 +31,11 @@ describe('what a learner was told of', () => {
     proves('SY-11');
   });
 
-  test('may begin anywhere in a later epoch', () => {
+  test('accepts a jump to a later epoch', () => {
     expect(withProposals(LAST + 1n, 0x2_0000_0001n, 0x2_0000_0002n).uncommitted).toHaveLength(3);
   });
 
-  test('has no gap within an epoch', () => {
+  test('rejects a gap within an epoch', () => {
     const txns = withProposals(LAST + 1n);
     expect(() => txns.propose(txn(LAST + 3n))).toThrow(
       new OutOfOrderError('proposed 0x100000008 right after 0x100000006'),
@@ -44,9 +44,9 @@ describe('what a learner was told of', () => {
   });
 
   test.each([
-    ['the next one', [LAST + 1n, LAST + 2n], 'committed 0x100000007, but 0x100000006 is next'],
-    ['any', [], 'committed 0x100000007, but nothing was proposed'],
-  ])('ends it all when a commit is not of %s', (_what, proposed, message) => {
+    ['is not the oldest proposal', [LAST + 1n, LAST + 2n], 'committed 0x100000007, but 0x100000006 is next'],
+    ['was never proposed', [], 'committed 0x100000007, but nothing was proposed'],
+  ])('throws if a committed zxid %s', (_what, proposed, message) => {
     expect(() => withProposals(...proposed).commit(zxid(LAST + 2n))).toThrow(new OutOfOrderError(message));
     proves('ZB-13');
   });

@@ -1,4 +1,4 @@
-/** Leaders and learners that have been through anything, and what they say to each other when they meet. */
+/** Random leader and learner histories, and the packets that synchronize them. */
 
 import type { Zxid } from '#06-network-protocol/ids.js';
 import type { SyncPlan, SyncTarget } from '#16-leader-follower-sync/synchronization.js';
@@ -20,7 +20,7 @@ const GAPS = {
   syncWithLeader: '16.5',
 } as const;
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
-/** All that can be asked of the last one comes together there; the first one takes no time. */
+/** Weighted: `syncWithLeader` exercises the most, and `planSync` is cheap. */
 const DRAWN: readonly (keyof typeof GAPS)[] = [
   ...CALLS,
   'planSync',
@@ -36,12 +36,12 @@ const LEADERS = [
   '1.1 1.2 2.1',
   '1.1 1.2 1.3 1.4 1.5',
   '1.3 1.4 2.1 3.1',
-  // No leader of ours leaves out a number, but the plan is right for that as well.
+  // Our leader never skips a zxid, but the plan must handle a gap too.
   '1.1 1.3 1.5',
 ];
 const LEARNERS = ['0.0', '1.1', '1.2', '1.3', '1.4', '1.5', '1.6', '2.0', '2.1', '2.2', '2.3', '3.0', '9.1'];
 const OWN = '1.1 1.2 1.3';
-/** How much of its history a learner keeps. A tree may have more in it than it is named after. */
+/** The leader's first packet. A snapshot is fuzzy, so it may contain transactions after its zxid. */
 const BEGINNINGS = [
   'DIFF 2.2',
   'TRUNC 1.3',
@@ -58,17 +58,17 @@ interface Step {
   readonly leader: string;
   readonly learner: string;
   readonly beginning: string;
-  /** What is proposed before NEWLEADER, and how much of it is committed by then. */
+  /** How many transactions are proposed before NEWLEADER, and how many of them are committed by then. */
   readonly proposed: number;
   readonly committed: number;
-  /** What comes after it. */
+  /** How many are proposed after NEWLEADER. */
   readonly later: number;
-  /** The leader begins with what the learner has already. */
+  /** The leader starts with a transaction that the learner already has. */
   readonly isRepeated: boolean;
-  /** The leader has nothing of the past at hand. */
+  /** The leader's history is unavailable, so it has only its tree. */
   readonly isForgotten: boolean;
   readonly isObserver: boolean;
-  /** The power fails when the leader has heard so many ACKs. */
+  /** The learner loses power when the leader has received this many ACKs; 0 for never. */
   readonly failsAfter: 0 | 1 | 2;
 }
 
@@ -109,9 +109,9 @@ const PLAY: Record<keyof typeof GAPS, (module: SyncModule, attempt: Attempt, ste
   syncFollower: async (module, attempt, { leader, learner }) => {
     const meeting = await Meeting.begin();
     const database = await meeting.open('leader', leader);
-    // It is logged, and not committed: nobody may hear of it yet.
+    // Logged but not committed, so it must not be sent as history.
     database.appendSerialized(txn('4.1'));
-    attempt.record(`a learner comes whose last one is ${learner}`);
+    attempt.record(`a learner connects with last zxid ${learner}`);
     const { sent } = attempt.function('syncFollower', module.syncFollower)(meeting.leader, database, at(learner));
     await meeting.simulation.settle(sent);
     await meeting.simulation.runFor(10);
@@ -121,11 +121,11 @@ const PLAY: Record<keyof typeof GAPS, (module: SyncModule, attempt: Attempt, ste
   beginSync: async (module, attempt, { beginning }) => {
     const meeting = await Meeting.begin();
     const learner = await meeting.openLearner(OWN);
-    attempt.record(`the leader says ${beginning}`);
+    attempt.record(`the leader sends ${beginning}`);
     void say(meeting.leader, beginning);
     const commonHistory = attempt.function('beginSync', module.beginSync);
     const history = await meeting.simulation.settle(commonHistory(meeting.learner, learner));
-    return `goes on after ${history && nameOf(history.lastZxid)}; has ${learnerText(learner)}`;
+    return `continues after ${history && nameOf(history.lastZxid)}; has ${learnerText(learner)}`;
   },
 
   receiveTxnsUntil: async (module, attempt, step) => {
@@ -133,7 +133,7 @@ const PLAY: Record<keyof typeof GAPS, (module: SyncModule, attempt: Attempt, ste
     const history = new NotedHistory();
     const proposed = new PendingTxns(history.lastZxid);
     for (const words of ['PING', ...past(step), 'NEWLEADER', 'PING']) {
-      attempt.record(`the leader says ${words}`);
+      attempt.record(`the leader sends ${words}`);
       void say(meeting.leader, words);
     }
     const followUntil = attempt.function('receiveTxnsUntil', module.receiveTxnsUntil);
@@ -149,14 +149,14 @@ const PLAY: Record<keyof typeof GAPS, (module: SyncModule, attempt: Attempt, ste
     const heard: string[] = [];
     const speak = async (...all: string[]): Promise<void> => {
       for (const words of all) {
-        attempt.record(`the leader says ${words}`);
+        attempt.record(`the leader sends ${words}`);
         await say(meeting.leader, words);
       }
     };
     const hear = async (): Promise<void> => {
       const { type, zxid } = await meeting.leader.readPacket();
       heard.push(`type ${type}, ${nameOf(zxid)}`);
-      attempt.record('the leader hears an answer');
+      attempt.record('the leader receives a reply');
     };
     const leading = (async (): Promise<void> => {
       await speak(step.beginning, ...past(step), 'NEWLEADER');
@@ -171,15 +171,15 @@ const PLAY: Record<keyof typeof GAPS, (module: SyncModule, attempt: Attempt, ste
     const ended = learning.then(() => {});
     await meeting.simulation.settle(Promise.race([leading, ended]));
     if (step.failsAfter > 0 && heard.length === step.failsAfter) {
-      attempt.record("the learner's power fails, and it starts again");
-      return { heard, 'it has': learnerText(await meeting.afterPowerCut()) };
+      attempt.record('the learner loses power and restarts');
+      return { replies: heard, state: learnerText(await meeting.afterPowerCut()) };
     }
     const pending = await meeting.simulation.settle(learning);
-    return { heard, pending, 'it has': learnerText(learner) };
+    return { replies: heard, pending, state: learnerText(learner) };
   },
 };
 
-/** What comes before NEWLEADER. */
+/** The packets before NEWLEADER. */
 function past({ proposed, committed, isRepeated, isObserver }: Step): string[] {
   const names = numbered(1, proposed);
   const done = [...(isRepeated ? ['1.3'] : []), ...names.slice(0, committed)];
@@ -188,7 +188,7 @@ function past({ proposed, committed, isRepeated, isObserver }: Step): string[] {
   return [...both, ...names.slice(committed).map((name) => `PROPOSAL ${name}`)];
 }
 
-/** And how it goes on: what was proposed is committed, and more is proposed. */
+/** The packets after NEWLEADER: commits for the pending proposals, and new proposals. */
 function present({ proposed, committed, later, isObserver }: Step): string[] {
   if (isObserver) return numbered(committed + 1, later).map((name) => `INFORM ${name}`);
   const commits = numbered(committed + 1, proposed - committed).map((name) => `COMMIT ${name}`);
@@ -198,7 +198,7 @@ function present({ proposed, committed, later, isObserver }: Step): string[] {
 
 const numbered = (from: number, count: number): string[] => Array.from({ length: count }, (_, i) => `2.${from + i}`);
 
-/** @returns what `planSync` says of a learner whose last transaction is this one: `TRUNC to 1.4, then 1.6` */
+/** @returns the plan for a learner with this last zxid, such as `TRUNC to 1.4, then 1.6` */
 export function planFor(
   attempt: Attempt,
   { planSync }: Pick<SyncModule, 'planSync'>,
@@ -212,7 +212,7 @@ export function planFor(
     return index < 0 ? null : history.slice(index);
   };
   attempt.record(
-    `planSync for a learner whose last one is ${learner}, when the leader has ${leader}${isForgotten ? ', and only its tree at hand' : ''}`,
+    `planSync(learner's last zxid ${learner}, leader's history ${leader}${isForgotten ? ', of which only the tree is left' : ''})`,
   );
   return planText(planSync(at(learner), history.at(-1)?.zxid ?? at('0.0'), historyFrom));
 }
@@ -223,7 +223,7 @@ function planText(plan: SyncPlan): string {
   return plan.missing.length === 0 ? how : `${how}, then ${namesOf(plan.missing)}`;
 }
 
-/** Notes what is added to it. */
+/** Records the transactions that are added to it. */
 export class NotedHistory implements SyncTarget {
   readonly lastZxid = at('1.3');
   readonly added: string[] = [];

@@ -1,4 +1,4 @@
-/** A learner catches up, and its power fails after any of the things that it does with its disk. */
+/** Cuts a learner's power after each disk operation of a synchronization, and checks what survives. */
 
 import { syncWithLeader } from '#16-leader-follower-sync/synchronization.js';
 import { EpochFileError } from '#20-data-files/epoch-file.js';
@@ -6,7 +6,7 @@ import { MachineCrashedError } from '#simulator/world/machine-incarnation.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 import { EPOCH, Meeting, nodesOf, say } from './grade-servers.js';
 
-/** All of them lead to the same history. */
+/** All cases end with the same history. */
 const BEGINNINGS = [
   { has: '1.1 1.2', leaderSays: 'DIFF 2.2' },
   { has: '1.1 1.2 1.3', leaderSays: 'TRUNC 1.2' },
@@ -14,9 +14,9 @@ const BEGINNINGS = [
 ] as const;
 const COMMON = '1.1 1.2';
 const LEADERS = '1.1 1.2 2.1 2.2';
-/** Our answer does no more with its disk. */
+/** An upper bound on the disk operations of the reference answer. */
 const MOST_STEPS = 24;
-/** So many seeds are every case once. */
+/** The number of seeds that covers every case once. */
 export const CASES = BEGINNINGS.length * MOST_STEPS;
 
 export async function failSomewhere(attempt: SimulatedAttempt): Promise<void> {
@@ -37,17 +37,17 @@ export async function failSomewhere(attempt: SimulatedAttempt): Promise<void> {
   })();
   leading.catch(() => {});
   const learning = syncWithLeader(meeting.learner, learner, EPOCH).catch((error: unknown) => {
-    // In the middle of a call.
+    // The power failed during a disk operation.
     if (!(error instanceof MachineCrashedError)) throw error;
   });
   await simulation.settle(Promise.race([learning, powerFails]));
-  attempt.record('its power fails, and it starts again');
+  attempt.record('it loses power and restarts');
   const { database, epochs } = await meeting.afterPowerCut().catch((error: unknown) => {
-    if (error instanceof EpochFileError) attempt.fail('the server starts again', error.message);
+    if (error instanceof EpochFileError) attempt.fail('the server restarts', error.message);
     throw error;
   });
   const left = nodesOf(database);
-  const what = `what the learner has, in epoch ${epochs.current}`;
+  const what = `the learner's history, in epoch ${epochs.current}`;
   if (epochs.current === EPOCH || isAcknowledged) attempt.equal(left, LEADERS, what);
   else attempt.assert(left.startsWith(COMMON), `${COMMON}, which may have been acknowledged`, left || 'nothing');
 }

@@ -1,4 +1,4 @@
-/** A leader and a learner that meet: two machines, their data, and what one says to the other. */
+/** A leader and a learner on two simulated machines, with their databases and the connection between them. */
 import { Buffer } from 'node:buffer';
 import { DataTree } from '#01-data-model/data-tree.js';
 import { sessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
@@ -25,7 +25,7 @@ import { encodeRawPacket } from '#testing/fixtures/raw-packets.js';
 import { OPEN_ACL } from '#testing/fixtures/sample-log.js';
 import { withDisplayName } from '../runner/report/format-value.js';
 
-/** The transaction `2.3`: the third one of epoch 2. */
+/** Parses a zxid such as `2.3`, the third transaction of epoch 2. */
 export function at(name: string): Zxid {
   const [epoch = '', counter = ''] = name.split('.');
   return zxid((BigInt(epoch) << 32n) + BigInt(counter));
@@ -33,7 +33,7 @@ export function at(name: string): Zxid {
 
 export const nameOf = (id: Zxid): string => `${id >> 32n}.${id & 0xffff_ffffn}`;
 
-/** It creates a node with its own name: `/2.3`. */
+/** A transaction that creates a node named after its zxid: `/2.3`. */
 export function txn(name: string): LoggedTxn {
   const id = at(name);
   const header = { clientId: sessionId(1n), cxid: 1, zxid: id, time: 0, type: OpCode.create };
@@ -49,9 +49,9 @@ const SETTINGS: DatabaseSettings = {
   maxElementBytes: 0x1_0000,
 };
 const FOLDER = '/data/version-2';
-/** Of the leader; the learner has promised to take part in it. */
+/** The leader's epoch, which the learner has accepted. */
 export const EPOCH = 2n;
-/** What is not written when it should be is not there yet when the leader hears of it. */
+/** Slow enough that an ACK which does not wait for the fsync reaches the leader first. */
 const SLOW_DISK_MS = [50, 60] as const;
 
 export interface Learner {
@@ -65,7 +65,7 @@ export class Meeting {
   /** Each side's end of the connection. */
   readonly leader: QuorumChannel;
   readonly learner: QuorumChannel;
-  /** What both say. */
+  /** The packets in both directions. */
   readonly transcript: QuorumTranscript;
 
   private constructor(
@@ -74,8 +74,8 @@ export class Meeting {
   ) {
     this.transcript = transcript;
     this.simulation = simulation;
-    this.leader = withDisplayName(leader, 'the connection with the learner');
-    this.learner = withDisplayName(learner, 'the connection with the leader');
+    this.leader = withDisplayName(leader, 'the connection to the learner');
+    this.learner = withDisplayName(learner, 'the connection to the leader');
     learner.setMaxPacketBytes(Number.MAX_SAFE_INTEGER);
   }
 
@@ -85,7 +85,7 @@ export class Meeting {
     return new Meeting(transcript, await connectChannelPair(simulation));
   }
 
-  /** What the leader has sent: `PROPOSAL 2.3`. */
+  /** The packets that the leader has sent, such as `PROPOSAL 2.3`. */
   get sent(): string[] {
     return this.transcript.entries.filter(({ from }) => from === 'leader').map(({ text }) => withNames(text));
   }
@@ -103,7 +103,7 @@ export class Meeting {
     return withDisplayName(database, `a database with ${history || 'nothing'}`);
   }
 
-  /** A learner that has promised to take part in epoch 2, and was in epoch 1 before. */
+  /** A learner with current epoch 1 that has accepted epoch 2. */
   async openLearner(history: string): Promise<Learner> {
     const { world, disk } = this.simulation.machine('learner');
     const database = await this.open('learner', history);
@@ -113,7 +113,7 @@ export class Meeting {
     return withDisplayName({ database, epochs, world }, `a server with ${history || 'nothing'}`);
   }
 
-  /** Settles when the learner has done so many things with its disk. Its power fails then. */
+  /** Cuts the learner's power after this many disk operations, and resolves then. */
   failAfter(steps: number): Promise<void> {
     const machine = this.simulation.machine('learner');
     let done = 0;
@@ -127,7 +127,10 @@ export class Meeting {
     });
   }
 
-  /** Cuts the learner's power, if that has not happened yet, and starts it again. @returns what it still has */
+  /**
+   * Cuts the learner's power if it is still running, and restarts it.
+   * @returns the recovered state
+   */
   async afterPowerCut(): Promise<Pick<Learner, 'database' | 'epochs'>> {
     const machine = this.simulation.machine('learner');
     if (machine.isRunning) machine.crash();
@@ -142,7 +145,7 @@ export function learnerText({ database, epochs }: Pick<Learner, 'database' | 'ep
   return `${nodesOf(database) || 'nothing'}, in epoch ${epochs.current}`;
 }
 
-/** Which transactions have taken effect. */
+/** Lists the applied transactions. */
 export const nodesOf = ({ tree }: Pick<TreeAndSessions, 'tree'>): string =>
   [...tree.require('/').children]
     .filter((name) => name.includes('.'))
@@ -152,11 +155,11 @@ export const nodesOf = ({ tree }: Pick<TreeAndSessions, 'tree'>): string =>
 const withNames = (text: string): string =>
   text.replace(/0x([0-9a-f]+)/g, (_, digits: string) => nameOf(zxid(BigInt(`0x${digits}`)))).replace(/ create .*/, '');
 
-// ------------------------------------------------------------------------------------------------ a leader's words
+// ------------------------------------------------------------------------------------------------ the leader's packets
 
 /**
- * What a leader says, in words: `DIFF`, `TRUNC 1.2`, `SNAP 1.3 with 1.1 1.2 1.3 2.1`, `PROPOSAL 2.1`, `COMMIT 2.1`,
- * `INFORM 2.1`, `NEWLEADER`, `UPTODATE`, `PING`.
+ * Sends a packet that is described as `DIFF`, `TRUNC 1.2`, `SNAP 1.3 with 1.1 1.2 1.3 2.1`, `PROPOSAL 2.1`, `COMMIT
+ * 2.1`, `INFORM 2.1`, `NEWLEADER`, `UPTODATE` or `PING`.
  */
 export async function say(channel: QuorumChannel, words: string): Promise<void> {
   const [type = '', name = '', , ...inTree] = words.split(' ');

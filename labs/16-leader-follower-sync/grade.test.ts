@@ -1,4 +1,4 @@
-/** The checks of lab 16, in the order of the text. Each unit check needs only gaps up to its own. */
+/** The checks of lab 16, in gap order. A unit check needs only its own gap and earlier ones. */
 
 import {
   beginSync,
@@ -16,101 +16,110 @@ import { NotedHistory, planFor, SYNC_GAME } from './grade-calls.js';
 import { CASES, failSomewhere } from './grade-power-cuts.js';
 import { at, learnerText, Meeting, nameOf, namesOf, say } from './grade-servers.js';
 
-const AS_PROMISED = 'Each function does what the comment above it says.';
+const AS_PROMISED = 'Each function meets the contract in its doc comment.';
 const ONE_HISTORY = 'All servers have the same transactions in the same order.';
-const NO_MORE = 'Nobody is sent what it has, as far as that can be known.';
-const COMMITTED = 'What takes effect on one server takes effect on all.';
-const ON_DISK = 'What a server says that it has is on its disk.';
+const NO_MORE = 'A learner is not sent transactions that it is known to have.';
+const COMMITTED = 'A transaction that one server applies is applied by all.';
+const ON_DISK = 'A learner acknowledges only what is durable on its disk.';
 
-// ---------------------------------------------------------------------------------- 16.1 what a learner lacks
+// ---------------------------------------------------------------------------------- 16.1 DIFF, TRUNC or SNAP
 
 const plan = (name: string, learner: string, leader: string, expected: string, invariant: string): void =>
   unit({ gap: '16.1', name, invariant }, (attempt) => {
     attempt.equal(planFor(attempt, { planSync }, learner, leader), expected);
   });
 
-plan('who lacks the end is sent the end', '1.2', '1.1 1.2 1.3 2.1', 'DIFF, then 1.3 2.1', NO_MORE);
-plan('who has too much goes back', '1.5', '1.1 1.2 1.3', 'TRUNC to 1.3', ONE_HISTORY);
-plan('who was away for too long is sent everything', '1.1', '1.8 1.9', 'SNAP', ONE_HISTORY);
+plan('a learner that is behind gets a DIFF', '1.2', '1.1 1.2 1.3 2.1', 'DIFF, then 1.3 2.1', NO_MORE);
+plan('a learner that is ahead gets a TRUNC', '1.5', '1.1 1.2 1.3', 'TRUNC to 1.3', ONE_HISTORY);
+plan('a learner that is too far behind gets a SNAP', '1.1', '1.8 1.9', 'SNAP', ONE_HISTORY);
 
-// ------------------------------------------------------------------------------------ 16.2 the leader sends it
+// ------------------------------------------------------------------------------------ 16.2 the leader's side
 
 unit(
-  { gap: '16.2', name: 'what is missing comes as if it had just been made', invariant: COMMITTED },
+  { gap: '16.2', name: 'each missing transaction is sent as a PROPOSAL and a COMMIT', invariant: COMMITTED },
   async (attempt) => {
     const meeting = await Meeting.begin();
     const database = await meeting.open('leader', '1.1 1.2 1.3');
-    attempt.record('a learner comes whose last one is 1.2');
+    attempt.record('a learner connects with last zxid 1.2');
     attempt.function('syncFollower', syncFollower)(meeting.leader, database, at('1.2'));
     await meeting.simulation.runFor(10);
-    attempt.equal(meeting.sent, ['DIFF 1.3', 'PROPOSAL 1.3', 'COMMIT 1.3'], 'what the learner is sent');
+    attempt.equal(meeting.sent, ['DIFF 1.3', 'PROPOSAL 1.3', 'COMMIT 1.3'], 'the packets sent to the learner');
   },
 );
 
-// ------------------------------------------------------------------------------- 16.3 what the learner keeps
-
-unit({ gap: '16.3', name: 'a learner goes back as far as it is told', invariant: ONE_HISTORY }, async (attempt) => {
-  const meeting = await Meeting.begin();
-  const learner = await meeting.openLearner('1.1 1.2 1.3');
-  attempt.record('the leader says TRUNC 1.2');
-  await say(meeting.leader, 'TRUNC 1.2');
-  const common = attempt.function('beginSync', beginSync);
-  const history = await meeting.simulation.settle(common(meeting.learner, learner));
-  attempt.equal(history && nameOf(history.lastZxid), '1.2', 'the last transaction that it keeps');
-  attempt.equal(learnerText(learner), '1.1 1.2, in epoch 1', 'what it has');
-});
-
-// -------------------------------------------------------------------------------- 16.4 what the leader commits
+// ------------------------------------------------------------------------------- 16.3 the common history
 
 unit(
-  { gap: '16.4', name: 'what is committed is added, and what is proposed is kept', invariant: COMMITTED },
+  { gap: '16.3', name: 'a learner truncates its log to the zxid in TRUNC', invariant: ONE_HISTORY },
+  async (attempt) => {
+    const meeting = await Meeting.begin();
+    const learner = await meeting.openLearner('1.1 1.2 1.3');
+    attempt.record('the leader sends TRUNC 1.2');
+    await say(meeting.leader, 'TRUNC 1.2');
+    const common = attempt.function('beginSync', beginSync);
+    const history = await meeting.simulation.settle(common(meeting.learner, learner));
+    attempt.equal(history && nameOf(history.lastZxid), '1.2', 'its last zxid');
+    attempt.equal(learnerText(learner), '1.1 1.2, in epoch 1', 'its state');
+  },
+);
+
+// -------------------------------------------------------------------------------- 16.4 the missing transactions
+
+unit(
+  { gap: '16.4', name: 'commits are applied, and uncommitted proposals stay pending', invariant: COMMITTED },
   async (attempt) => {
     const meeting = await Meeting.begin();
     const history = new NotedHistory();
     const proposed = new PendingTxns(history.lastZxid);
     for (const words of ['PROPOSAL 1.4', 'COMMIT 1.4', 'PROPOSAL 1.5', 'NEWLEADER']) {
-      attempt.record(`the leader says ${words}`);
+      attempt.record(`the leader sends ${words}`);
       await say(meeting.leader, words);
     }
     const follow = attempt.function('receiveTxnsUntil', receiveTxnsUntil);
     await meeting.simulation.settle(follow(meeting.learner, PacketType.newLeader, proposed, history));
-    attempt.equal(history.added, ['1.4'], 'what was added to the history');
-    attempt.equal(namesOf(proposed.uncommitted), '1.5', 'what waits for its COMMIT');
+    attempt.equal(history.added, ['1.4'], 'the applied transactions');
+    attempt.equal(namesOf(proposed.uncommitted), '1.5', 'the uncommitted proposals');
   },
 );
 
-// ------------------------------------------------------------------------------------ 16.5 it is on the disk
+// ------------------------------------------------------------------------------------ 16.5 NEWLEADER and durability
 
-unit({ gap: '16.5', name: 'a learner makes the history its own', invariant: ON_DISK }, async (attempt) => {
+unit({ gap: '16.5', name: "a learner adopts the leader's history and epoch", invariant: ON_DISK }, async (attempt) => {
   const meeting = await Meeting.begin();
   const { simulation, leader } = meeting;
   const learner = await meeting.openLearner('1.1 1.2');
   const words = ['DIFF 2.1', 'PROPOSAL 2.1', 'COMMIT 2.1', 'NEWLEADER', 'UPTODATE'];
-  attempt.record(`the leader says ${words.join(', ')}`);
+  attempt.record(`the leader sends ${words.join(', ')}`);
   for (const each of words) await say(leader, each);
   const proposed = await simulation.settle(
     attempt.function('syncWithLeader', syncWithLeader)(meeting.learner, learner, 2n),
   );
-  attempt.equal(proposed && namesOf(proposed.uncommitted), '', 'what waits for its COMMIT');
-  attempt.equal(learnerText(learner), '1.1 1.2 2.1, in epoch 2', 'what it has');
+  attempt.equal(proposed && namesOf(proposed.uncommitted), '', 'the uncommitted proposals');
+  attempt.equal(learnerText(learner), '1.1 1.2 2.1, in epoch 2', 'its state');
   const answers = [await simulation.settle(leader.readPacket()), await simulation.settle(leader.readPacket())];
   const texts = answers.map(({ type, zxid }) => (type === PacketType.ack ? `ACK ${nameOf(zxid)}` : `type ${type}`));
-  attempt.equal(texts, ['ACK 2.0', 'ACK 2.0'], 'its answers');
+  attempt.equal(texts, ['ACK 2.0', 'ACK 2.0'], 'its replies');
 });
 
-// ------------------------------------------------------------------------------------ an ensemble, simulated
+// ------------------------------------------------------------------------------------ simulated ensembles
 
 simulated(
-  { gap: '16.1', name: 'who has led alone gives up what nobody else has', invariant: ONE_HISTORY, points: 2, seeds: 3 },
+  {
+    gap: '16.1',
+    name: 'a former leader discards its uncommitted proposals',
+    invariant: ONE_HISTORY,
+    points: 2,
+    seeds: 3,
+  },
   async (attempt) => {
-    // Server 3 leads, and writes down what nobody else hears of.
+    // Leader 3 logs proposals that reach no follower.
     const script = [1, 2].map((to) => ({ kind: 'one-way partition', from: 3, to, atMs: 2000, forMs: 5000 }) as const);
     await expectGuaranteesHold(attempt, createEnsemblePlan(attempt.seed, { participants: 3, observers: 1, script }));
   },
 );
 
 simulated(
-  { gap: '16.3', name: 'who has lost its disk gets everything, and keeps it', invariant: ON_DISK, points: 2, seeds: 3 },
+  { gap: '16.3', name: 'a learner with an empty disk persists the snapshot', invariant: ON_DISK, points: 2, seeds: 3 },
   async (attempt) => {
     const script = [
       { kind: 'wiped disk', server: 1, atMs: 2000, forMs: 500 },
@@ -124,7 +133,7 @@ simulated(
 simulated(
   {
     gap: '16.5',
-    name: 'whenever the power fails, the disk tells the truth',
+    name: 'after any power loss, the epoch matches the history on disk',
     invariant: ON_DISK,
     points: 4,
     seeds: CASES,
@@ -133,11 +142,11 @@ simulated(
 );
 
 simulated(
-  { gap: '16.5', name: 'the power fails while servers come back', invariant: ON_DISK, points: 2, seeds: 4 },
+  { gap: '16.5', name: 'power fails while servers rejoin', invariant: ON_DISK, points: 2, seeds: 4 },
   async (attempt) => {
     const faults = ['interrupted start', 'crash', 'power loss'] as const;
     await expectGuaranteesHold(attempt, createEnsemblePlan(attempt.seed, { participants: 3, faults }));
   },
 );
 
-compared({ gap: '16.5', name: 'whatever both have been through', invariant: AS_PROMISED, points: 4 }, SYNC_GAME);
+compared({ gap: '16.5', name: 'any pair of histories', invariant: AS_PROMISED, points: 4 }, SYNC_GAME);

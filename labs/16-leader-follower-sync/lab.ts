@@ -1,8 +1,8 @@
 import { defineLab } from '../runner/manifest.js';
 
 export default defineLab({
-  title: 'Leader and follower synchronise',
-  goal: 'Bring a server up to date by the shortest way, whatever has happened to it, and never let it promise what its disk does not have.',
+  title: 'Leader-follower synchronization',
+  goal: 'Synchronize a learner from any state with DIFF, TRUNC or SNAP, and acknowledge only what is durable.',
   file: 'synchronization.ts',
   effortMinutes: [90, 180],
   after: ['29'],
@@ -10,49 +10,49 @@ export default defineLab({
   gaps: [
     {
       id: '16.1',
-      title: 'What a learner lacks',
+      title: 'Choose DIFF, TRUNC or SNAP',
       hints: [
-        'Draw both histories as two lines of numbers, and mark the last one that both have. What does the learner have behind that mark, and what does the leader have?',
-        'The first of the list that `historyFrom` gives is the mark; what comes after it is missing. Is the mark the learner’s last one, or one before it?',
-        'A learner’s last one that ends with a counter of 0 is no transaction, so it can’t be in the list. What does this learner have too much?',
-        'If the learner has to go back, look at the second of the list. Is it of another epoch than the learner’s last one?',
+        'Write down both histories as sequences of zxids, and mark the last one that they share. What does each side have after the mark?',
+        "The first element that `historyFrom` returns is the mark, and the rest is missing on the learner. Is the mark the learner's last zxid, or an earlier one?",
+        'A zxid with counter 0 marks the start of an epoch and belongs to no transaction, so it cannot be in the list. Does such a learner have anything to truncate?',
+        "Before you choose TRUNC, look at the first missing transaction. Is it in a different epoch than the learner's last zxid?",
       ],
     },
     {
       id: '16.2',
-      title: 'The leader sends it',
+      title: "The leader's side",
       hints: [
-        '`planSync` says what to send. `database.historyFrom` is what it asks, and what is committed here is in `database.tree`.',
+        '`planSync` decides what to send. Give it `database.historyFrom`, and take the last committed zxid from `database.tree`.',
         'Send a packet with `channel.send(encodePacket({ type, … }))`. A PROPOSAL carries a `txn`, and a COMMIT only its `zxid`; `quorum-packets.ts` lists all fields.',
-        'A transaction that is logged may not be committed yet, and then it is not in the tree either. After which one should a learner go on that gets the tree?',
+        'A logged transaction is not in the tree until it is committed. After which zxid should a learner continue when it gets a snapshot of the tree?',
       ],
     },
     {
       id: '16.3',
-      title: 'What the learner keeps',
+      title: 'The common history',
       hints: [
-        'Both kinds of history are written already, at the end of the file. What does each of them need?',
-        '`truncateTo` says whether it could be done.',
-        'The old data stay where they are when a tree comes: `SnapshotSyncTarget` replaces them when it is durable.',
+        'Both sync targets are provided at the end of the file. What does each constructor need?',
+        '`truncateTo` returns whether it succeeded.',
+        'Leave the old data in place when a snapshot arrives: `SnapshotSyncTarget` replaces it once the snapshot is durable.',
       ],
     },
     {
       id: '16.4',
-      title: 'What the leader commits',
+      title: 'The missing transactions',
       hints: [
         '`channel.readPacketsUntil(onPacket)` delivers one record after another, until `onPacket` returns true.',
-        '`pendingTxns.propose` and `pendingTxns.commit` know what this server has already. What do they return then?',
+        '`pendingTxns.propose` and `pendingTxns.commit` know which transactions this server already has. What do they return for those?',
         "`decodePacket(record, 'leader')` returns the packet. PROPOSAL and INFORM have a `txn`, whose bytes `decodeTransaction` reads.",
       ],
     },
     {
       id: '16.5',
-      title: 'It is on the disk',
+      title: 'NEWLEADER and durability',
       hints: [
-        'There are four things to do at NEWLEADER: the transactions to the disk, the current epoch, the ACK, and going on. Cut the power between each two of them, and ask the server what it knows.',
-        'What would the leader tell its clients after the ACK? What would the others believe of this server’s vote, by its current epoch?',
-        'A call that returns a promise has only begun. `await` waits until it is done.',
-        '`epochs.prepareCurrent` comes before anything of the new epoch is written. And what comes after NEWLEADER belongs to the database, whatever the history was before.',
+        'NEWLEADER requires four steps: persist the transactions, persist the current epoch, send the ACK, and continue. Imagine a power loss between each two. What does the server have after a restart?',
+        "What does the leader guarantee its clients once it has the ACK? What would the other servers conclude from the current epoch in this server's vote?",
+        'A call that returns a promise has only started the work. `await` waits for it to finish.',
+        'Call `epochs.prepareCurrent` before writing any transaction of the new epoch. Transactions after NEWLEADER go to the database, whichever target you used before.',
       ],
     },
   ],

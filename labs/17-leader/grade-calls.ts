@@ -1,4 +1,4 @@
-/** Everything that can happen to a leader, in any order. */
+/** Random sequences of calls on a leader's `Proposals`. */
 import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
 import { LeaderUnderTest, type ProposalsModule } from './grade-leader.js';
 
@@ -11,18 +11,18 @@ const GAPS = {
   readBarrier: '17.5',
   answered: '17.5',
   pinged: '17.5',
-  /** An ACK while somebody waits to be in step: it may say that a server follows. */
+  /** An ACK while a sync is pending, which may confirm the leadership. */
   overtakes: '17.5',
 } as const;
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
-/** Mostly voters; server 4 observes, and nobody knows server 5. */
+/** Mostly voters. Server 4 is an observer, and server 5 is not in the configuration. */
 const SERVERS = [1, 1, 2, 2, 2, 3, 3, 3, 4, 5];
 const NAMES = ['alice', 'bob', 'carol'];
 
 interface Step {
   readonly call: keyof typeof GAPS;
   readonly server: number;
-  /** So much earlier than the last one is the transaction, or the call. */
+  /** How far the transaction or heartbeat lies before the latest one. */
   readonly back: number;
   readonly name: string;
 }
@@ -31,7 +31,7 @@ class Table {
   readonly leader: LeaderUnderTest;
   private proposed = 0;
   private calls = 0;
-  /** The last call that each server has answered: it never goes back. */
+  /** The last heartbeat that each server has replied to. It never decreases. */
   private readonly answered = new Map<number, number>();
 
   constructor(leader: LeaderUnderTest) {
@@ -53,7 +53,7 @@ class Table {
       case 'sendOutstandingProposals':
         return leader.proposeTo();
       case 'forget':
-        // Whether who has gone is still one of those who have answered is open.
+        // The contract leaves open whether a removed learner's heartbeat reply still counts.
         return leader.proposals.pendingSyncCount === 0 ? leader.forget(server) : undefined;
       case 'readBarrier':
         this.calls++;
@@ -82,9 +82,9 @@ export const PROPOSALS_GAME: ComparisonSpec<ProposalsModule, Table, Step> = {
   gapOf: ({ call }) => GAPS[call],
   apply: (table, step) => table.play(step),
   observe: ({ leader }) => ({
-    'what the leader does': leader.take(),
-    'what is outstanding': leader.pending,
-    'what a PING says': leader.proposals.pingZxid,
+    'the effects': leader.take(),
+    'the outstanding proposals': leader.pending,
+    'the zxid of a PING': leader.proposals.pingZxid,
   }),
   simplify: (step) => [
     ...(step.back > 0 ? [{ ...step, back: 0 }] : []),

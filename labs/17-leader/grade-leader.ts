@@ -1,4 +1,4 @@
-/** A leader around the learner's proposals: what it is asked, in words, and everything that it does. */
+/** Wraps the `Proposals` under test, and records its calls and effects as text. */
 import { Buffer } from 'node:buffer';
 import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import { QuorumPacket } from '#05-jute/records/quorum.js';
@@ -12,21 +12,21 @@ import type { Attempt } from '../runner/checks/attempt.js';
 
 export type ProposalsModule = typeof import('#17-leader/proposals.js');
 
-/** Server 1 leads, in this epoch. */
+/** The epoch of the leader, server 1. */
 const EPOCH = 1n;
 const FIRST = EPOCH << 32n;
-/** The last transaction that an epoch has a number for. */
+/** The highest counter that an epoch may use. */
 export const LAST = 0xffff_fffe;
 
 const NAMES = new Map<number, string>(Object.entries(PacketType).map(([name, type]) => [type, name.toUpperCase()]));
 
-/** Transactions go by their place in the epoch: 1, 2, 3. */
+/** Transactions are identified by their counter: 1, 2, 3. */
 export class LeaderUnderTest {
   readonly proposals: Proposals<LoggedTxn>;
   private readonly attempt: Attempt;
   private done: string[] = [];
 
-  /** @param voters servers 1, 2, 3 …; the one after them is an observer */
+  /** @param voters the number of voters, with ids from 1; the next id is an observer */
   constructor(attempt: Attempt, { Proposals }: ProposalsModule, voters = 3) {
     this.attempt = attempt;
     const lines = Array.from({ length: voters + 1 }, (_, index) => {
@@ -34,11 +34,11 @@ export class LeaderUnderTest {
       return `server.${index + 1}=zoo${index + 1}:2888:3888:${role}`;
     });
     const leader = { id: serverId(1n), verifier: parseQuorum(lines.join('\n'), 'the check') };
-    attempt.record(`server 1 leads ${voters} servers that vote`);
+    attempt.record(`server 1 leads an ensemble of ${voters} voters`);
     this.proposals = new Proposals<LoggedTxn>(leader, EPOCH, {
       sendToFollowers: (packet) => this.does(`followers are sent ${textOf(packet)}`),
       sendToObservers: (packet) => this.does(`observers are sent ${textOf(packet)}`),
-      log: (txn) => this.does(`begins to log ${counterOf(txn.zxid)}`),
+      log: (txn) => this.does(`starts logging ${counterOf(txn.zxid)}`),
       apply: (txn) => this.does(`applies ${counterOf(txn.zxid)}`),
     });
   }
@@ -59,38 +59,38 @@ export class LeaderUnderTest {
   }
 
   acknowledged(server: number, counter: number): void {
-    this.attempt.record(`acknowledged(server ${server}, ${counter})`);
+    this.attempt.record(`processAck(server ${server}, ${counter})`);
     this.proposals.processAck(serverId(BigInt(server)), numbered(counter));
   }
 
   proposeTo(): void {
-    this.attempt.record('sendOutstandingProposals(a follower that has come)');
+    this.attempt.record('sendOutstandingProposals(a new follower)');
     this.proposals.sendOutstandingProposals((packet) => this.does(`it is sent ${textOf(packet)}`));
   }
 
   forget(server: number): void {
-    this.attempt.record(`forget(server ${server})`);
+    this.attempt.record(`removeLearner(server ${server})`);
     this.proposals.removeLearner(serverId(BigInt(server)));
   }
 
   whenInStep(name: string): void {
-    this.attempt.record(`readBarrier(tell ${name})`);
-    this.proposals.readBarrier(() => this.does(`${name} is told`));
+    this.attempt.record(`readBarrier(the sync of ${name})`);
+    this.proposals.readBarrier(() => this.does(`the sync of ${name} completes`));
   }
 
-  /** The PING with this call has come back. */
+  /** Delivers the reply to a heartbeat. */
   answered(server: number, call: number): void {
-    this.attempt.record(`answered(server ${server}, call ${call})`);
+    this.attempt.record(`onPingReply(server ${server}, heartbeat ${call})`);
     this.proposals.onPingReply(serverId(BigInt(server)), zxid(BigInt(call)));
   }
 
-  /** A PING with the number of a transaction has come back. */
+  /** Delivers the reply to an ordinary PING, which carries a transaction's zxid. */
   pinged(server: number, counter: number): void {
-    this.attempt.record(`answered(server ${server}, ${textOfNumber(numbered(counter))})`);
+    this.attempt.record(`onPingReply(server ${server}, ${textOfNumber(numbered(counter))})`);
     this.proposals.onPingReply(serverId(BigInt(server)), numbered(counter));
   }
 
-  /** What it has done since the last look. */
+  /** Returns and clears the recorded effects. */
   take(): string[] {
     const { done } = this;
     this.done = [];
@@ -98,14 +98,14 @@ export class LeaderUnderTest {
   }
 
   expectDone(...expected: string[]): void {
-    this.attempt.equal(this.take(), expected, 'what the leader does');
+    this.attempt.equal(this.take(), expected, 'the effects');
   }
 
   get pending(): number[] {
     return this.proposals.outstandingProposals.map(({ zxid: number }) => counterOf(number));
   }
 
-  /** Followers and observers don't hear each other: who of them is told first is open. */
+  /** The contract leaves open whether COMMIT or INFORM is sent first, so this normalizes their order. */
   private does(what: string): void {
     const last = this.done.length - 1;
     const isSwapped = what.startsWith('followers are sent COMMIT') && this.done[last]?.startsWith('observers');
@@ -113,7 +113,7 @@ export class LeaderUnderTest {
   }
 }
 
-/** What comes of a commit. */
+/** The effects of committing these transactions. */
 export const committed = (...counters: number[]): string[] =>
   counters.flatMap((counter) => [
     `followers are sent COMMIT ${counter}`,
@@ -132,5 +132,5 @@ function textOf(packet: Buffer): string {
   return `${name} with ${data.equals(bytesOf(counterOf(number))) ? 'its' : 'other'} bytes`;
 }
 
-/** A call, or the place of a transaction in its epoch. */
-const textOfNumber = (number: bigint): string => (number < FIRST ? `call ${number}` : String(counterOf(number)));
+/** Formats a heartbeat id or a transaction's counter. */
+const textOfNumber = (number: bigint): string => (number < FIRST ? `heartbeat ${number}` : String(counterOf(number)));

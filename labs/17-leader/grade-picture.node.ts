@@ -1,6 +1,5 @@
 /**
- * The last picture of lab 17: the learner's server leads two servers of Apache ZooKeeper, where they are installed, else
- * two of ours; and what it has committed outlives it.
+ * The demo of lab 17: your server leads two of Apache's (or ours, if it is not installed), and its commits survive it.
  */
 import { RealEnsemble } from '../runner/live/real-ensemble.node.js';
 
@@ -9,16 +8,16 @@ const YOURS = 3;
 await using zoo = await RealEnsemble.plan({ learnerId: YOURS });
 console.log(`\nYour file leads ${zoo.nameOf(1)} and ${zoo.nameOf(2)} …`);
 
-zoo.section('Yours and one more start. Both know the same, and yours has the greater number');
+zoo.section('Your server and server 1 start. Their logs are equal, so your higher id wins');
 await zoo.start(1, YOURS);
 zoo.section('A client of server 1 writes');
 await zoo.request(1, 'create /payout', (client) => client.create('/payout', 'batch=7'));
-zoo.section('Server 2 comes late');
+zoo.section('Server 2 joins');
 await zoo.start(2);
-zoo.section('Server 1 is killed: yours and server 2 are a quorum');
+zoo.section('Server 1 is killed. Your server and server 2 are still a quorum');
 await zoo.kill(1);
 await zoo.request(2, 'set /payout to batch=8', (client) => client.setData('/payout', 'batch=8'));
-zoo.section('Server 1 is back, and yours is killed');
+zoo.section('Server 1 restarts, and your server is killed');
 await zoo.start(1);
 await zoo.kill(YOURS);
 await zoo.waitForLeader();

@@ -1,15 +1,15 @@
-/** What it costs to commit, with many writes under way. */
+/** Measures the cost of committing with many outstanding proposals. */
 import * as learners from '#17-leader/proposals.js';
 import { SilentAttempt } from '../runner/checks/attempt.js';
 import { slope } from '../runner/checks/bench-checks.js';
 import { LeaderUnderTest } from './grade-leader.js';
 
-const CHEAP = 'An ACK costs the same, however many transactions wait for theirs.';
+const CHEAP = 'The cost of an ACK does not depend on the number of outstanding proposals.';
 
 export default [
   slope({
     gap: '17.3',
-    name: 'many writes under way are committed one by one, in proportion to their number',
+    name: 'committing many outstanding proposals takes linear time',
     invariant: CHEAP,
     unit: 'writes',
     sizes: [2000, 8000, 32_000],

@@ -1,4 +1,4 @@
-/** The checks of lab 17, in the order of the text. Each unit check needs only gaps up to its own. */
+/** The checks of lab 17, in gap order. A unit check needs only its own gap and earlier ones. */
 
 import * as learners from '#17-leader/proposals.js';
 import type { EnsembleFault } from '#simulator/cluster/ensemble/ensemble-plan.js';
@@ -8,45 +8,48 @@ import { expectGuaranteesHoldInShortRun } from '../runner/checks/ensemble-checks
 import { PROPOSALS_GAME } from './grade-calls.js';
 import { committed, LAST, LeaderUnderTest } from './grade-leader.js';
 
-const AS_PROMISED = 'Each method does what the comment above it says.';
-const ALL_HEAR = 'Whoever is to remember a transaction has been sent it.';
-const ONE_OWNER = 'A number is given once: later ones belong to the next epoch, and so to its leader.';
-const ON_DISK = 'What is committed a quorum has on disk.';
-const IN_ORDER = 'Transactions are committed in their order, without a gap.';
-const UP_TO_DATE = 'Who is told that it knows everything does know everything.';
+const AS_PROMISED = 'Each method meets the contract in its doc comment.';
+const ALL_HEAR = 'Every follower receives every outstanding proposal.';
+const ONE_OWNER = 'A zxid is assigned once: a leader never uses those of the next epoch.';
+const ON_DISK = 'A committed transaction is durable on a quorum.';
+const IN_ORDER = 'Transactions are committed in zxid order, without gaps.';
+const UP_TO_DATE = 'A sync completes only on a current leader that has committed all earlier writes.';
 
 const leaderOf = (attempt: Attempt, voters?: number) => new LeaderUnderTest(attempt, learners, voters);
 
-// ------------------------------------------------------------------------------------------ 17.1 a proposal
-
-unit({ gap: '17.1', name: 'the followers hear of it, then this server logs it', invariant: ALL_HEAR }, (attempt) => {
-  const leader = leaderOf(attempt);
-  attempt.equal(leader.propose(1), true);
-  leader.expectDone('followers are sent PROPOSAL 1 with its bytes', 'begins to log 1');
-});
-
-unit({ gap: '17.1', name: 'what is proposed is outstanding, and a PING names it', invariant: ALL_HEAR }, (attempt) => {
-  const leader = leaderOf(attempt);
-  for (const counter of [1, 2]) leader.propose(counter);
-  attempt.equal(leader.pending, [1, 2], 'what is outstanding');
-  attempt.equal(leader.proposals.pingZxid, 0x1_0000_0002n, 'what a PING says');
-});
+// ------------------------------------------------------------------------------------------ 17.1 propose
 
 unit(
-  { gap: '17.1', name: 'after the last number of an epoch nothing is proposed', invariant: ONE_OWNER },
+  { gap: '17.1', name: "a proposal goes to the followers, then to the leader's log", invariant: ALL_HEAR },
   (attempt) => {
     const leader = leaderOf(attempt);
-    attempt.equal(leader.propose(LAST), true);
-    leader.take();
-    for (const beyond of [LAST + 1, LAST + 2]) attempt.equal(leader.propose(beyond), false);
-    leader.expectDone();
-    attempt.equal(leader.pending, [LAST], 'what is outstanding');
+    attempt.equal(leader.propose(1), true);
+    leader.expectDone('followers are sent PROPOSAL 1 with its bytes', 'starts logging 1');
   },
 );
 
-// ----------------------------------------------------------------------------- 17.2 what a quorum has on disk
+unit(
+  { gap: '17.1', name: 'a proposal is outstanding, and a PING carries its zxid', invariant: ALL_HEAR },
+  (attempt) => {
+    const leader = leaderOf(attempt);
+    for (const counter of [1, 2]) leader.propose(counter);
+    attempt.equal(leader.pending, [1, 2], 'the outstanding proposals');
+    attempt.equal(leader.proposals.pingZxid, 0x1_0000_0002n, 'the zxid of a PING');
+  },
+);
 
-unit({ gap: '17.2', name: 'who has a transaction on disk has those before it', invariant: ON_DISK }, (attempt) => {
+unit({ gap: '17.1', name: 'nothing is proposed after the last zxid of the epoch', invariant: ONE_OWNER }, (attempt) => {
+  const leader = leaderOf(attempt);
+  attempt.equal(leader.propose(LAST), true);
+  leader.take();
+  for (const beyond of [LAST + 1, LAST + 2]) attempt.equal(leader.propose(beyond), false);
+  leader.expectDone();
+  attempt.equal(leader.pending, [LAST], 'the outstanding proposals');
+});
+
+// ----------------------------------------------------------------------------- 17.2 count ACKs
+
+unit({ gap: '17.2', name: 'an ACK also covers all earlier transactions', invariant: ON_DISK }, (attempt) => {
   const leader = leaderOf(attempt);
   leader.noteDurable(2, 5);
   attempt.equal(leader.isDurable(1), false);
@@ -55,14 +58,17 @@ unit({ gap: '17.2', name: 'who has a transaction on disk has those before it', i
   attempt.equal(leader.isDurable(4), false);
 });
 
-unit({ gap: '17.2', name: 'a word that comes late takes nothing back', invariant: ON_DISK }, (attempt) => {
-  const leader = leaderOf(attempt);
-  for (const counter of [5, 3]) leader.noteDurable(2, counter);
-  leader.noteDurable(1, 5);
-  attempt.equal(leader.isDurable(5), true);
-});
+unit(
+  { gap: '17.2', name: "a late ACK does not lower a follower's acknowledged zxid", invariant: ON_DISK },
+  (attempt) => {
+    const leader = leaderOf(attempt);
+    for (const counter of [5, 3]) leader.noteDurable(2, counter);
+    leader.noteDurable(1, 5);
+    attempt.equal(leader.isDurable(5), true);
+  },
+);
 
-unit({ gap: '17.2', name: 'only servers with a vote count', invariant: ON_DISK }, (attempt) => {
+unit({ gap: '17.2', name: 'only the ACKs of voters count', invariant: ON_DISK }, (attempt) => {
   const leader = leaderOf(attempt);
   for (const server of [1, 4, 5]) leader.noteDurable(server, 1);
   attempt.equal(leader.isDurable(1), false);
@@ -70,7 +76,7 @@ unit({ gap: '17.2', name: 'only servers with a vote count', invariant: ON_DISK }
 
 // ------------------------------------------------------------------------------------------------ 17.3 commit
 
-unit({ gap: '17.3', name: 'with the ACK that makes a quorum all are told', invariant: ON_DISK }, (attempt) => {
+unit({ gap: '17.3', name: 'the ACK that completes a quorum commits the proposal', invariant: ON_DISK }, (attempt) => {
   const leader = leaderOf(attempt);
   leader.propose(1);
   leader.take();
@@ -78,17 +84,17 @@ unit({ gap: '17.3', name: 'with the ACK that makes a quorum all are told', invar
   leader.expectDone();
   leader.acknowledged(3, 1);
   leader.expectDone(...committed(1));
-  attempt.equal(leader.pending, [], 'what is outstanding');
+  attempt.equal(leader.pending, [], 'the outstanding proposals');
 });
 
-unit({ gap: '17.3', name: 'one ACK may commit several', invariant: IN_ORDER }, (attempt) => {
+unit({ gap: '17.3', name: 'one ACK can commit several proposals', invariant: IN_ORDER }, (attempt) => {
   const leader = leaderOf(attempt);
   for (const counter of [1, 2, 3]) leader.propose(counter);
   leader.take();
   leader.acknowledged(1, 3);
   leader.acknowledged(2, 2);
   leader.expectDone(...committed(1, 2));
-  attempt.equal(leader.pending, [3], 'what is outstanding');
+  attempt.equal(leader.pending, [3], 'the outstanding proposals');
 });
 
 unit({ gap: '17.3', name: 'nothing is committed twice', invariant: IN_ORDER }, (attempt) => {
@@ -100,9 +106,9 @@ unit({ gap: '17.3', name: 'nothing is committed twice', invariant: IN_ORDER }, (
   leader.expectDone();
 });
 
-// ---------------------------------------------------------------------------------- 17.4 those who come and go
+// ---------------------------------------------------------------------------------- 17.4 followers join and leave
 
-unit({ gap: '17.4', name: 'who comes is sent what is outstanding', invariant: ALL_HEAR }, (attempt) => {
+unit({ gap: '17.4', name: 'a new follower receives the outstanding proposals', invariant: ALL_HEAR }, (attempt) => {
   const leader = leaderOf(attempt);
   for (const counter of [1, 2, 3]) leader.propose(counter);
   for (const server of [1, 2]) leader.acknowledged(server, 1);
@@ -111,7 +117,7 @@ unit({ gap: '17.4', name: 'who comes is sent what is outstanding', invariant: AL
   leader.expectDone('it is sent PROPOSAL 2 with its bytes', 'it is sent PROPOSAL 3 with its bytes');
 });
 
-unit({ gap: '17.4', name: 'what a server had before it went does not count', invariant: ON_DISK }, (attempt) => {
+unit({ gap: '17.4', name: 'the ACKs of a disconnected follower no longer count', invariant: ON_DISK }, (attempt) => {
   const leader = leaderOf(attempt);
   leader.propose(1);
   leader.acknowledged(2, 1);
@@ -123,29 +129,29 @@ unit({ gap: '17.4', name: 'what a server had before it went does not count', inv
   leader.expectDone(...committed(1));
 });
 
-// -------------------------------------------------------------------------------- 17.5 who knows everything?
+// -------------------------------------------------------------------------------- 17.5 the read barrier
 
-unit({ gap: '17.5', name: 'the followers are asked, and a quorum has to answer', invariant: UP_TO_DATE }, (attempt) => {
+unit({ gap: '17.5', name: 'a sync waits for a quorum to reply to its heartbeat', invariant: UP_TO_DATE }, (attempt) => {
   const leader = leaderOf(attempt, 5);
   leader.whenInStep('alice');
-  leader.expectDone('followers are sent PING call 1');
+  leader.expectDone('followers are sent PING heartbeat 1');
   leader.answered(2, 1);
   leader.expectDone();
   leader.answered(3, 1);
-  leader.expectDone('alice is told');
+  leader.expectDone('the sync of alice completes');
 });
 
-unit({ gap: '17.5', name: 'an answer to an earlier call is too old', invariant: UP_TO_DATE }, (attempt) => {
+unit({ gap: '17.5', name: 'a reply to an earlier heartbeat does not count', invariant: UP_TO_DATE }, (attempt) => {
   const leader = leaderOf(attempt);
   for (const name of ['alice', 'bob']) leader.whenInStep(name);
   leader.take();
   leader.answered(2, 1);
-  leader.expectDone('alice is told');
+  leader.expectDone('the sync of alice completes');
   leader.answered(2, 2);
-  leader.expectDone('bob is told');
+  leader.expectDone('the sync of bob completes');
 });
 
-unit({ gap: '17.5', name: 'what is under way has to be committed, too', invariant: UP_TO_DATE }, (attempt) => {
+unit({ gap: '17.5', name: 'a sync waits for the outstanding proposals', invariant: UP_TO_DATE }, (attempt) => {
   const leader = leaderOf(attempt);
   leader.propose(1);
   leader.whenInStep('alice');
@@ -153,16 +159,16 @@ unit({ gap: '17.5', name: 'what is under way has to be committed, too', invarian
   leader.answered(2, 1);
   leader.expectDone();
   for (const server of [1, 2]) leader.acknowledged(server, 1);
-  leader.expectDone(...committed(1), 'alice is told');
+  leader.expectDone(...committed(1), 'the sync of alice completes');
 });
 
-unit({ gap: '17.5', name: 'who leads nobody needs no answer', invariant: UP_TO_DATE }, (attempt) => {
+unit({ gap: '17.5', name: 'a sole voter needs no reply', invariant: UP_TO_DATE }, (attempt) => {
   const leader = leaderOf(attempt, 1);
   leader.whenInStep('alice');
-  leader.expectDone('followers are sent PING call 1', 'alice is told');
+  leader.expectDone('followers are sent PING heartbeat 1', 'the sync of alice completes');
 });
 
-unit({ gap: '17.5', name: 'a PING that only says that you live is no answer', invariant: UP_TO_DATE }, (attempt) => {
+unit({ gap: '17.5', name: 'a reply to an ordinary PING does not count', invariant: UP_TO_DATE }, (attempt) => {
   const leader = leaderOf(attempt);
   leader.whenInStep('alice');
   leader.take();
@@ -170,25 +176,25 @@ unit({ gap: '17.5', name: 'a PING that only says that you live is no answer', in
   leader.expectDone();
 });
 
-// ----------------------------------------------------------------------------------- an ensemble, simulated
+// ----------------------------------------------------------------------------------- simulated ensembles
 
 simulated(
-  { gap: '17.3', name: 'where nothing goes wrong all servers have the same', invariant: IN_ORDER, points: 2, seeds: 3 },
+  { gap: '17.3', name: 'without faults, all servers converge', invariant: IN_ORDER, points: 2, seeds: 3 },
   (attempt) => expectGuaranteesHoldInShortRun(attempt, { participants: 3, observers: 1, clients: 2, script: [] }),
 );
 
 simulated(
-  { gap: '17.2', name: 'what was acknowledged outlives its leader', invariant: ON_DISK, points: 2, seeds: 6 },
+  { gap: '17.2', name: 'an acknowledged write survives a failover', invariant: ON_DISK, points: 2, seeds: 6 },
   (attempt) =>
     expectGuaranteesHoldInShortRun(attempt, { faults: ['crash the leader', 'isolate the leader', 'power loss'] }),
 );
 
 simulated(
-  { gap: '17.4', name: 'followers come and go while clients write', invariant: ALL_HEAR, points: 2, seeds: 6 },
+  { gap: '17.4', name: 'followers leave and rejoin while clients write', invariant: ALL_HEAR, points: 2, seeds: 6 },
   (attempt) => expectGuaranteesHoldInShortRun(attempt, { faults: ['crash', 'break connections', 'slow disk'] }),
 );
 
-/** A server that finds another leader than server 5, which learns of it late. */
+/** Makes a server abandon leader 5, which notices only late. */
 function hearsNothingAndIsHeardLate(server: number): EnsembleFault[] {
   return [
     { kind: 'slow link', from: server, to: 5, latencyMs: 1100, atMs: 2000, forMs: 6000 },
@@ -199,7 +205,7 @@ function hearsNothingAndIsHeardLate(server: number): EnsembleFault[] {
 simulated(
   {
     gap: '17.5',
-    name: 'a leader that has been replaced does not say that it knows all',
+    name: 'a deposed leader does not complete a sync',
     invariant: UP_TO_DATE,
     points: 2,
     seeds: 4,
@@ -213,8 +219,9 @@ simulated(
 simulated(
   {
     gap: '17.3',
-    name: 'whatever goes wrong, no promise is broken',
-    invariant: 'Crashes, partitions, broken disks: what was acknowledged is there, in one order, on all servers.',
+    name: 'all guarantees hold under random faults',
+    invariant:
+      'Despite crashes, partitions and disk faults, all servers have every acknowledged write, in the same order.',
     points: 3,
     seeds: 10,
   },
@@ -222,6 +229,6 @@ simulated(
 );
 
 compared(
-  { gap: '17.5', name: 'whatever a leader hears, in whatever order', invariant: AS_PROMISED, points: 2 },
+  { gap: '17.5', name: 'any sequence of ACKs, syncs and pings', invariant: AS_PROMISED, points: 2 },
   PROPOSALS_GAME,
 );

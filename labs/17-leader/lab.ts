@@ -1,8 +1,8 @@
 import { defineLab } from '../runner/manifest.js';
 
 export default defineLab({
-  title: 'Proposals of a leader',
-  goal: 'Get every write onto the disks of a quorum, commit in order, and never believe that you lead without asking.',
+  title: "The leader's proposals",
+  goal: 'Replicate each write to a quorum, commit in order, and confirm the leadership before completing a sync.',
   file: 'proposals.ts',
   effortMinutes: [60, 120],
   after: ['14'],
@@ -10,47 +10,47 @@ export default defineLab({
   gaps: [
     {
       id: '17.1',
-      title: 'A proposal',
+      title: 'Propose',
       hints: [
-        'Four things have to be remembered or done, and one may keep you from all of them. Which number does the next PING say?',
-        '`maxZxid` is a number that may still be given. `outstanding` is what you will commit from.',
-        'Packets are made by `encodePacket({ type: PacketType.proposal, txn })`. `sink.log` comes last: it is the slow one, and nobody waits for it here.',
+        'There are four things to record or do, and one condition that rules out all of them. Which zxid should the next PING carry?',
+        '`maxZxid` itself may still be used. You will commit from `outstanding`.',
+        "Build the packet with `encodePacket({ type: PacketType.proposal, txn })`. Call `sink.log` last, so that the followers do not wait for the leader's disk.",
       ],
     },
     {
       id: '17.2',
-      title: 'What a quorum has on disk',
+      title: 'Count ACKs',
       hints: [
-        'Each server logs in order. What do you know of transaction 5, when a server has told you of 7?',
-        'So one number for each server is enough, the greatest that it has said. A word that comes late must not replace it.',
-        'Collect the ids of those whose number is not smaller, and ask `leader.verifier.containsQuorum`. It knows who has a vote.',
+        'Each server logs in order. What does its ACK of transaction 7 say about transaction 5?',
+        'One zxid per server is enough: the highest that it has acknowledged. A late ACK must not replace it.',
+        'Collect the ids of the servers that have acknowledged at least this zxid, and ask `leader.verifier.containsQuorum`, which ignores non-voters.',
       ],
     },
     {
       id: '17.3',
       title: 'Commit',
       hints: [
-        'One ACK may be the last that several transactions have waited for. It may also be for one that has to wait for an earlier one.',
-        'Look at the oldest that is outstanding, as long as a quorum has it on disk.',
-        'For each: `lastCommittedZxid`, COMMIT to the followers, INFORM to the observers, `apply`. `releasePendingSyncs` before the first, and after each of them.',
+        'One ACK can complete the quorum of several proposals. It can also be for a proposal that must wait for an earlier one.',
+        'Commit the oldest outstanding proposal for as long as a quorum has acknowledged it.',
+        'For each one: update `lastCommittedZxid`, send COMMIT to the followers and INFORM to the observers, and `apply`. Call `releasePendingSyncs` before the first commit and after each.',
       ],
     },
     {
       id: '17.4',
-      title: 'Those who come and go',
+      title: 'Followers join and leave',
       hints: [
-        'A follower that comes now will get the COMMIT of everything that is outstanding. What does it need for that?',
-        'A server that goes may come back with an empty disk. What do you still believe of it?',
+        'A follower that joins now will receive a COMMIT for every outstanding proposal. What does it need first?',
+        'A follower that disconnects may return with an empty disk. Can you still count its ACKs?',
       ],
     },
     {
       id: '17.5',
-      title: 'Who knows everything?',
+      title: 'The read barrier',
       hints: [
-        'Two conditions, and both can be the last to come true: the transactions that were under way are committed, and a quorum follows still.',
-        'What you had proposed last when somebody asked is part of the question. So is the number of the call: answers to earlier calls were given before it.',
-        'A set that begins with this server. Add those whose answer is this call or a later one, and those who have on disk what was proposed after the question. Is it a quorum?',
-        'The zxid of a transaction has its epoch in the upper half, and is far greater than any call. `epochOf` tells the two apart.',
+        'There are two conditions, and either can become true last: the proposals that were outstanding are committed, and a quorum still follows this leader.',
+        'A pending sync records the last proposed zxid and its own heartbeat id. Replies to earlier heartbeats may have been sent before the sync arrived.',
+        'Start a set with this server. Add those that replied to this heartbeat or a later one, and those that acknowledged a proposal made after the sync. Is it a quorum?',
+        "A transaction's zxid has the epoch in its upper half, so it is far larger than any heartbeat id. `epochOf` tells them apart.",
       ],
     },
   ],

@@ -1,4 +1,4 @@
-/** Everything that clients and a leader can do to a follower, in any order. */
+/** Random sequences of client requests and leader packets on a follower. */
 import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
 import { type FollowerModule, FollowerUnderTest, type Wish } from './grade-follower.js';
 
@@ -15,10 +15,10 @@ const GAPS = {
   drainTouchedSessions: '18.4',
 } as const;
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
-/** What often belongs together. */
+/** Groups of calls that interact, and are therefore often drawn together. */
 const REQUESTS = ['asks', 'asks', 'answers'] as const;
 const SESSIONS = ['comesBack', 'revalidates', 'touch', 'drainTouchedSessions'] as const;
-/** The last two have sessions of other servers. */
+/** The last two have sessions from other servers. */
 const NAMES = ['alice', 'bob', 'carol', 'dave'];
 const WISHES: readonly Wish[] = ['reads', 'reads', 'writes', 'writes', 'syncs', 'leaves'];
 
@@ -33,7 +33,7 @@ interface Step {
 
 class Table {
   readonly follower: FollowerUnderTest;
-  /** They ask for nothing more. */
+  /** Clients that have closed their session. */
   private readonly left = new Set<string>();
 
   constructor(follower: FollowerUnderTest) {
@@ -54,7 +54,7 @@ class Table {
       case 'othersWrite':
         return follower.othersWrite(xid);
       case 'expires':
-        // Requests of his that are under way would fail then, which is another story.
+        // Its in-flight requests would fail, which this lab does not cover.
         return isHere && !follower.isWaiting(name) ? follower.expires(name) : undefined;
       case 'writesFromBefore':
         return isHere ? follower.writesFromBefore(name) : undefined;
@@ -88,8 +88,8 @@ export const FOLLOWER_GAME: ComparisonSpec<FollowerModule, Table, Step> = {
   gapOf: ({ call }) => GAPS[call],
   apply: (table, step) => table.play(step),
   observe: ({ follower }) => ({
-    'what comes of it': follower.take(),
-    'the sessions that this server knows, with their time-outs': follower.known(),
+    'the effects': follower.take(),
+    'the sessions that this server knows, with their timeouts': follower.known(),
   }),
   simplify: (step) => [
     ...(step.name === 'alice' ? [] : [{ ...step, name: 'alice' }]),

@@ -1,6 +1,6 @@
 /**
- * A follower around the learner's chain: clients that ask, and a leader that says something to it in its time. All that
- * comes of it is told in words.
+ * Wraps the `LearnerCommitProcessor` under test with scripted clients and a scripted leader, and records its effects as
+ * text.
  */
 import { Buffer } from 'node:buffer';
 import { applyTxn } from '#01-data-model/apply-txn.js';
@@ -41,7 +41,7 @@ interface Client {
   lastXid: number;
 }
 
-/** What the leader was asked, and has said nothing to yet. */
+/** A forwarded request that the leader has not answered yet. */
 interface Asked {
   readonly session: SessionId;
   readonly xid: number;
@@ -65,7 +65,7 @@ export class FollowerUnderTest {
     this.attempt = attempt;
     const { state } = this;
     state.tree.createNode(PATH, null, null, newStat(zxid(0n), 0, NO_SESSION), -1);
-    // What a chain uses of its server, and no more.
+    // Only the parts of a member that the processor uses.
     const member = {
       id: serverId(1n),
       world: { clock: state.clock },
@@ -90,12 +90,12 @@ export class FollowerUnderTest {
 
   // ------------------------------------------------------------------------------------------- clients
 
-  /** A client begins a session here. */
+  /** Opens a session on this follower. */
   begins(name: string): void {
     this.add(name, this.chain.newSession(4000));
   }
 
-  /** @param wish what the client wants, with the next number of its own */
+  /** Submits a request with the client's next xid. */
   asks(name: string, wish: Wish): void {
     const client = this.clients.get(name);
     if (client === undefined) throw new Error(`${name} has no session here`);
@@ -106,13 +106,13 @@ export class FollowerUnderTest {
     this.chain.submit({ ...request, awaitsCommit: wish !== 'reads' });
   }
 
-  /** A client comes with a session that it has from another server, or had here before. */
+  /** A client reconnects with an existing session, from this server or another. */
   comesBack(name: string, timeoutMs: number): void {
     const session = this.chain.findSession(this.clients.get(name)?.session.id ?? strangerId(name));
     this.names.set(session.id, name);
     this.attempt.record(`resume(the session of ${name}, ${timeoutMs})`);
     this.chain.resume(session, timeoutMs, (isOpen) => {
-      this.does(`${name} ${isOpen ? 'has its session back' : 'hears that its session is over'}`);
+      this.does(`${name} ${isOpen ? 'resumes its session' : 'learns that its session has expired'}`);
       if (isOpen && !this.clients.has(name)) this.add(name, session);
     });
   }
@@ -128,44 +128,44 @@ export class FollowerUnderTest {
     return this.clients.has(name);
   }
 
-  /** The leader has to say something to a request of this client. */
+  /** Whether the leader has yet to answer a request of this client. */
   isWaiting(name: string): boolean {
     return this.asked.toArray().some(({ session }) => session === this.clients.get(name)?.session.id);
   }
 
   // -------------------------------------------------------------------------------------------- leader
 
-  /** The leader says something to what it was asked first. */
+  /** The leader answers the oldest forwarded request. */
   answers(): void {
     const first = this.asked.shift();
     if (first === undefined) return;
     const { session, xid, opcode } = first;
     if (opcode === OpCode.sync) {
-      this.attempt.record('synced()');
+      this.attempt.record('onSyncReply()');
       this.chain.onSyncReply();
     } else this.commits(session, xid, opcode === OpCode.closeSession);
   }
 
-  /** A write of somebody else's, whose client counts its requests, too. */
+  /** Commits a write from another server's client, whose xid may equal that of a local request. */
   othersWrite(xid: number): void {
-    this.commits(strangerId('somebody elsewhere'), xid, false);
+    this.commits(strangerId('a remote client'), xid, false);
   }
 
-  /** What a client had asked another server for before it came here. */
+  /** Commits a write that the client sent to another server before it moved here. */
   writesFromBefore(name: string): void {
     const client = this.clients.get(name);
     if (client) this.commits(client.session.id, 1000, false);
   }
 
-  /** Nobody has asked for it: the client was silent for too long. */
+  /** Commits the expiry of a session, which no client requested. */
   expires(name: string): void {
     const client = this.clients.get(name);
     if (client) this.commits(client.session.id, 0, true);
   }
 
-  /** The leader says something of a session for which nobody has asked, or not yet. */
+  /** Delivers a REVALIDATE reply that matches no pending revalidation. */
   revalidatesAnother(): void {
-    this.revalidated(strangerId('somebody elsewhere'), true);
+    this.revalidated(strangerId('a remote client'), true);
   }
 
   revalidates(isOpen: boolean): void {
@@ -174,14 +174,14 @@ export class FollowerUnderTest {
   }
 
   private revalidated(id: SessionId, isOpen: boolean): void {
-    this.attempt.record(`revalidated(the session of ${this.nameOf(id)}, ${isOpen})`);
+    this.attempt.record(`onRevalidateReply(the session of ${this.nameOf(id)}, ${isOpen})`);
     const archive = new BinaryOutputArchive(9);
     archive.writeLong(id);
     archive.writeBoolean(isOpen);
     this.chain.onRevalidateReply(archive.bytes());
   }
 
-  /** A session that is closed may be among them or not: the leader passes over it. */
+  /** Omits closed sessions, which the answer may report or not, because the leader ignores them. */
   takeTouched(): string[] {
     this.attempt.record('drainTouchedSessions()');
     const archive = new BinaryInputArchive(this.chain.drainTouchedSessions());
@@ -193,9 +193,9 @@ export class FollowerUnderTest {
     return heard.sort();
   }
 
-  // --------------------------------------------------------------------------------------- what comes of it
+  // --------------------------------------------------------------------------------------- effects
 
-  /** What has come of it since the last look. */
+  /** Returns and clears the recorded effects. */
   take(): string[] {
     const { done } = this;
     this.done = [];
@@ -203,17 +203,20 @@ export class FollowerUnderTest {
   }
 
   expectDone(...expected: string[]): void {
-    this.attempt.equal(this.take(), expected, 'what comes of it');
+    this.attempt.equal(this.take(), expected, 'the effects');
   }
 
-  /** The time-outs of the sessions that this server knows. Of those that the leader is asked for nothing is promised. */
+  /**
+   * The timeouts of the sessions that this server knows, except those being revalidated, which the contract leaves
+   * open.
+   */
   known(): Record<string, number> {
     const sure = [...this.names].filter(([id]) => !this.revalidating.includes(id));
     const timeouts = sure.map(([id, name]) => [name, this.chain.findSession(id).timeoutMs] as const);
     return Object.fromEntries(timeouts.filter(([, timeoutMs]) => timeoutMs > 0).sort());
   }
 
-  /** Whose session the leader is asked for first; undefined when it is asked for none. */
+  /** The client of the oldest pending revalidation, if any. */
   get nextToRevalidate(): string | undefined {
     const [first] = this.revalidating;
     return first === undefined ? undefined : this.nameOf(first);
@@ -224,8 +227,8 @@ export class FollowerUnderTest {
     const body: TxnBody = isEnd
       ? { type: OpCode.closeSession, record: { paths2Delete: [] } }
       : { type: OpCode.setData, record: { path: PATH, data: null, version: ++this.version } };
-    const what = isEnd ? 'the end of the session' : `version ${this.version}`;
-    this.attempt.record(`committed(${what}, for request ${xid} of ${this.nameOf(session)})`);
+    const what = isEnd ? 'closeSession' : `version ${this.version}`;
+    this.attempt.record(`commit(${what}, for request ${xid} of ${this.nameOf(session)})`);
     const header = { clientId: session, cxid: xid, zxid: zxid(this.lastZxid), time: 0, type: body.type };
     this.chain.commit({ zxid: header.zxid, bytes: encodeTransaction({ header, body, digest: null }) });
     if (!isEnd) return;
@@ -240,34 +243,34 @@ export class FollowerUnderTest {
   }
 
   private nameOf(id: SessionId): string {
-    return this.names.get(id) ?? 'somebody elsewhere';
+    return this.names.get(id) ?? 'a remote client';
   }
 
   private does(what: string): void {
     this.done.push(what);
   }
 
-  /** What the leader is sent. */
+  /** Records a packet for the leader. */
   private hear(packet: Buffer): void {
     const { type, data } = QuorumPacket.read(new BinaryInputArchive(packet));
     const archive = new BinaryInputArchive(data ?? Buffer.alloc(0));
     const session = sessionId(archive.readLong());
     if (type === PacketType.revalidate) {
       this.revalidating.push(session);
-      this.does(`the leader is asked whether the session of ${this.nameOf(session)} is open, ${archive.readInt()} ms`);
+      this.does(`revalidates the session of ${this.nameOf(session)}, ${archive.readInt()} ms`);
       return;
     }
     const [xid, opcode] = [archive.readInt(), archive.readInt()];
     this.asked.push({ session, xid, opcode });
-    this.does(`the leader is asked for ${opCodeName(opcode)}, request ${xid} of ${this.nameOf(session)}`);
+    this.does(`forwards ${opCodeName(opcode)}, request ${xid} of ${this.nameOf(session)}`);
   }
 }
 
-/** A session that another server has given. */
+/** The id of a session that another server created. */
 const strangerId = (name: string): SessionId =>
   sessionId(0x200_0000_0000_0000n + BigInt([...name].reduce((sum, letter) => sum + letter.charCodeAt(0), 0)));
 
-/** Tells what its client hears. */
+/** Reports the replies that its client receives. */
 class TellingRequester extends TestRequester {
   private readonly tell: (what: string) => void;
 
@@ -281,10 +284,10 @@ class TellingRequester extends TestRequester {
     const { xid, body } = this.replies.at(-1) as (typeof this.replies)[0];
     const isStat = error === 0 && body.length > 60;
     const found = isStat ? `: version ${ExistsResponse.read(new BinaryInputArchive(body)).stat.version}` : '';
-    this.tell(`has the answer to request ${xid}${found}`);
+    this.tell(`gets the reply to request ${xid}${found}`);
   }
 
   override closeAfterReplies(): void {
-    this.tell('is disconnected after its answers');
+    this.tell('is disconnected after its replies');
   }
 }

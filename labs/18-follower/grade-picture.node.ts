@@ -1,6 +1,6 @@
 /**
- * The last picture of lab 18: the learner's server follows one of Apache ZooKeeper's, where they are installed, else one of
- * ours. Its client writes, and moves to another server with its session.
+ * The demo of lab 18: your server follows one of Apache's (or ours, if it is not installed) and serves a client through
+ * a failover.
  */
 import { RealEnsemble } from '../runner/live/real-ensemble.node.js';
 
@@ -9,13 +9,13 @@ const YOURS = 1;
 await using zoo = await RealEnsemble.plan({ learnerId: YOURS });
 console.log(`\nYour file follows ${zoo.nameOf(3)} …`);
 
-zoo.section('Three servers start. Yours has the smallest number, and follows');
+zoo.section('Three servers start. Yours has the lowest id and becomes a follower');
 await zoo.start(YOURS, 3);
 await zoo.start(2);
-zoo.section('A client of yours reads, which needs nobody else, and writes, which needs the leader');
+zoo.section('Your client writes through the leader, then reads locally');
 await zoo.request(YOURS, 'create /payout', (client) => client.create('/payout', 'batch=7'));
 await zoo.request(YOURS, 'get /payout', async (client) => String((await client.getData('/payout')).data));
-zoo.section('Somebody else writes at server 2. The client of yours is told by phone, and says sync before it reads');
+zoo.section('Another client writes at server 2. Your client calls sync before it reads');
 await zoo.request(2, 'set /payout to batch=8', (client) => client.setData('/payout', 'batch=8'));
 await zoo.request(YOURS, 'sync, and get /payout', async (client) => {
   await client.sync('/payout');

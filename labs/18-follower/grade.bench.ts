@@ -1,15 +1,15 @@
-/** What it costs to answer, with many writes under way. */
+/** Measures the cost of replying with many writes in flight. */
 import * as learners from '#18-follower/learner-commit-processor.js';
 import { SilentAttempt } from '../runner/checks/attempt.js';
 import { slope } from '../runner/checks/bench-checks.js';
 import { FollowerUnderTest } from './grade-follower.js';
 
-const CHEAP = 'To find who has asked for a transaction costs the same, however many wait.';
+const CHEAP = 'The cost of matching a commit to its request does not depend on the number of writes in flight.';
 
 export default [
   slope({
     gap: '18.2',
-    name: 'many writes under way are answered in proportion to their number',
+    name: 'replying to many in-flight writes takes linear time',
     invariant: CHEAP,
     unit: 'writes',
     sizes: [1000, 4000, 16_000],

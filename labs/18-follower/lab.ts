@@ -1,8 +1,8 @@
 import { defineLab } from '../runner/manifest.js';
 
 export default defineLab({
-  title: 'The clients of a follower',
-  goal: 'Answer reads from your own tree, leave all else to the leader, and let no client notice that two servers serve it.',
+  title: "A follower's commit processor",
+  goal: "Serve reads from the local tree, forward everything else to the leader, and keep each client's replies in order.",
   file: 'learner-commit-processor.ts',
   effortMinutes: [60, 120],
   after: ['12'],
@@ -10,38 +10,38 @@ export default defineLab({
   gaps: [
     {
       id: '18.1',
-      title: 'A request',
+      title: 'Submit a request',
       hints: [
-        'There are three cases: the leader has to say something to it, it can be answered now, or it has to wait for another request of the same client.',
-        'Whoever waits is in `requester.order`, in the order in which the client has asked. Those for the leader are in a second queue besides: writes in `forwardedWrites`, syncs in `pendingSyncs`.',
-        '`requester.order.isIdle` says that nothing of this client is under way. `encodePacket(toRequestPacket(request))` makes the packet, and `finalProcessor.processRead` answers.',
+        'There are three cases: the request must go to the leader, it can be answered now, or it must wait for an earlier request of the same client.',
+        'Waiting requests go into `requester.order`, in the order in which the client sent them. Forwarded ones also go into a second queue: `forwardedWrites` or `pendingSyncs`.',
+        '`requester.order.isIdle` means that the client has nothing in flight. `encodePacket(toRequestPacket(request))` builds the packet, and `finalProcessor.processRead` answers a read.',
       ],
     },
     {
       id: '18.2',
-      title: 'What the leader has committed',
+      title: 'Apply a commit',
       hints: [
-        'Apply first, then answer: who reads after the answer has to find what was written.',
-        'Which request a transaction comes from is told by its header: `clientId` is the session, `cxid` the number of the request. Each client counts its requests by itself.',
-        'Only the oldest of `forwardedWrites` can be meant. If it is another one, somebody else has asked for this transaction.',
-        'Two things depend on whether a client of this server has asked: its answer, and whether its connection is closed here when its session ends.',
+        'Apply first, then reply: a read after the reply must see the write.',
+        "The header identifies a transaction's request: `clientId` is the session, and `cxid` is the xid. Each client has its own xid sequence.",
+        'Only the oldest entry of `forwardedWrites` can match. If it does not, the transaction came from elsewhere.',
+        'Two things depend on whether a local client sent the request: whether you reply, and whether you close the connection when the session ends.',
       ],
     },
     {
       id: '18.3',
-      title: 'A session comes from another server',
+      title: 'Revalidate a session',
       hints: [
-        'The answer comes later, in `onRevalidateReply`, and has no more in it than the id. What do you have to keep until then?',
-        '`pendingRevalidations` is for that. What you push may do more than call `callback`: a session that is open goes into `knownSessions`.',
+        'The reply arrives later, in `onRevalidateReply`, with only the session id and the verdict. What must you keep until then?',
+        'Use `pendingRevalidations`. The function that you store can do more than call `callback`: an open session goes into `knownSessions`.',
         'The packet is `encodePacket({ type: PacketType.revalidate, sessionId, timeoutMs })`.',
       ],
     },
     {
       id: '18.4',
-      title: 'Signs of life',
+      title: 'Report active sessions',
       hints: [
-        'A client may send ten thousand requests between two pings. How often does the leader need to hear of it?',
-        'What was told once is old at the next ping: after that only those count who were heard since.',
+        'A client may send ten thousand requests between two pings. How many times does the leader need to learn that it is active?',
+        'Each ping reply lists only the sessions that were active since the previous one.',
       ],
     },
   ],

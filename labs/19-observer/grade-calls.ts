@@ -1,4 +1,4 @@
-/** Everything that an observer can be told, in any order, and every ensemble that it can be in. */
+/** Random packet sequences and ensemble configurations for an observer. */
 import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
 import { type Ensemble, mastersIn, type ObserverModule, ObserverUnderTest, type PacketName } from './grade-observer.js';
 
@@ -17,7 +17,7 @@ const PACKETS: readonly PacketName[] = [
 
 interface Step {
   readonly call: keyof typeof GAPS;
-  /** The number of the transaction, seen from the next one: 0 is one that is there already, 1 leaves one out. */
+  /** The transaction's offset from the next expected one: negative for one already applied, 1 for a gap. */
   readonly ahead: number;
   readonly isLong: boolean;
   readonly packet: PacketName;
@@ -64,7 +64,7 @@ export const OBSERVER_GAME: ComparisonSpec<ObserverModule, Table, Step> = {
   sequences: 2000,
   gapOf: ({ call, packet }) => (call === 'take' && packet === 'inform' ? '19.2' : GAPS[call]),
   apply: (table, step) => table.play(step),
-  observe: ({ observer }) => ({ 'what comes of it': observer.take() }),
+  observe: ({ observer }) => ({ 'the effects': observer.take() }),
   simplify: (step) => [
     ...(step.isLong ? [{ ...step, isLong: false }] : []),
     ...(step.ahead === 0 ? [] : [{ ...step, ahead: 0 }]),

@@ -1,4 +1,4 @@
-/** An observer around the learner's code: what it is sent, and what comes of that, told in words. */
+/** Wraps the `Observer` under test, and records its input and effects as text. */
 import { Buffer } from 'node:buffer';
 import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import { QuorumPacket } from '#05-jute/records/quorum.js';
@@ -18,7 +18,7 @@ export type ObserverModule = typeof import('#19-observer/observer.js');
 export type PacketName = keyof typeof PacketType;
 
 const EPOCH = 1n << 32n;
-/** The last transaction that the observer has when it begins. */
+/** The counter of the observer's last transaction at the start. */
 const FIRST = 5;
 export const HALF_OF_WHAT_MAY_WAIT = 0x200_0000;
 const LONG = Buffer.alloc(HALF_OF_WHAT_MAY_WAIT);
@@ -40,15 +40,15 @@ export class ObserverUnderTest {
     this.attempt = attempt;
     const place = {
       chain: {
-        commit: ({ zxid: number }: { zxid: bigint }) => this.does(`${nameOf(number)} takes effect`),
+        commit: ({ zxid: number }: { zxid: bigint }) => this.does(`${nameOf(number)} is applied`),
         drainTouchedSessions: () => Buffer.from('alice and bob'),
-        onRevalidateReply: (data: Buffer) => this.does(`the chain hears of the session of ${data}`),
-        onSyncReply: () => this.does('the chain hears that it is in step'),
+        onRevalidateReply: (data: Buffer) => this.does(`the commit processor gets a revalidation for ${data}`),
+        onSyncReply: () => this.does('the commit processor gets a sync reply'),
       },
       log: {
         add: (txn: (typeof this.onTheWay)[0]) => {
           this.onTheWay.push(txn);
-          this.does(`${nameOf(txn.zxid)} goes to the log`);
+          this.does(`${nameOf(txn.zxid)} is logged`);
         },
       },
       upstream: {
@@ -57,31 +57,36 @@ export class ObserverUnderTest {
         reconfig: { onInform: () => this.does('the new configuration is activated') },
       },
     };
-    // What an observer uses of its place, and no more.
+    // Only the parts of the context that an observer uses.
     this.observer = new Observer(place as unknown as LearnerContext);
   }
 
-  /** @param count 1 is the next one; @param length of its bytes */
+  /**
+   * Delivers an INFORM.
+   * @param count 1 for the first transaction that the observer lacks
+   */
   informed(count: number, isLong = false): void {
     const txn = { zxid: numbered(count), bytes: isLong ? LONG : Buffer.from('txn') };
-    this.plays(`informed(${nameOf(txn.zxid)}${isLong ? ', which is 32 MiB long' : ''})`, () =>
+    this.plays(`processInform(${nameOf(txn.zxid)}${isLong ? ', which is 32 MiB long' : ''})`, () =>
       this.observer.processInform(txn),
     );
   }
 
-  /** The oldest of those that go to the disk is there. */
+  /** Completes the oldest pending log write. */
   reachesDisk(): void {
     const txn = this.onTheWay.shift();
-    if (txn) this.plays(`durable(${nameOf(txn.zxid)})`, () => this.observer.onLogged(txn));
+    if (txn) this.plays(`onLogged(${nameOf(txn.zxid)})`, () => this.observer.onLogged(txn));
   }
 
   hears(name: PacketName, count: number): void {
     const data = Buffer.from(PAYLOADS[name] ?? 'txn');
     const packet = { type: PacketType[name], zxid: numbered(count), data, authinfo: null };
-    this.plays(`take(${name.toUpperCase()} ${nameOf(packet.zxid)})`, () => this.observer.processPacket(packet));
+    this.plays(`processPacket(${name.toUpperCase()} ${nameOf(packet.zxid)})`, () =>
+      this.observer.processPacket(packet),
+    );
   }
 
-  /** What has come of it since the last look. */
+  /** Returns and clears the recorded effects. */
   take(): string[] {
     const { done } = this;
     this.done = [];
@@ -89,7 +94,7 @@ export class ObserverUnderTest {
   }
 
   expectDone(...expected: string[]): void {
-    this.attempt.equal(this.take(), expected, 'what comes of it');
+    this.attempt.equal(this.take(), expected, 'the effects');
   }
 
   private plays(what: string, run: () => void): void {
@@ -98,8 +103,8 @@ export class ObserverUnderTest {
     try {
       run();
     } catch (error) {
-      if (error instanceof OutOfOrderError) this.does('something is missing: OutOfOrderError');
-      else if (error instanceof ChannelError) this.does('the connection is given up: ChannelError');
+      if (error instanceof OutOfOrderError) this.does('throws OutOfOrderError');
+      else if (error instanceof ChannelError) this.does('throws ChannelError');
       else throw error;
       this.isOver = true;
     }
@@ -116,19 +121,19 @@ function textOf(bytes: Uint8Array): string {
   return `${name.toUpperCase()} ${nameOf(number)}${data?.length ? `, with ${data}` : ''}`;
 }
 
-// ------------------------------------------------------------------------------------------ where to go
+// ------------------------------------------------------------------------------------------ observer masters
 
 export interface Ensemble {
   readonly voters: number;
   readonly observers: number;
-  /** Of each server. */
+  /** The number of addresses per server. */
   readonly addresses: number;
   readonly leader: number;
   readonly port: number;
   readonly reconnectDelayMs: number;
 }
 
-/** @returns what the learner's code says to that, as `place after delay`: first the followers, in any order */
+/** @returns the masters that the answer lists, as `host:port after delay`, with the followers sorted */
 export function mastersIn(
   { observerMasterAddresses }: ObserverModule,
   ensemble: Ensemble,

@@ -1,8 +1,8 @@
 import { defineLab } from '../runner/manifest.js';
 
 export default defineLab({
-  title: 'Readers without a vote',
-  goal: 'Let a server hear of every transaction, serve its clients with them, and never keep anybody waiting.',
+  title: 'Observers',
+  goal: 'Apply every committed transaction and serve clients from the result, without ever delaying a write.',
   file: 'observer.ts',
   effortMinutes: [45, 90],
   after: ['18'],
@@ -10,29 +10,29 @@ export default defineLab({
   gaps: [
     {
       id: '19.1',
-      title: 'Where to hear it',
+      title: 'Choose an observer master',
       hints: [
-        'Begin with an ensemble without `observerMasterPort`: there is one place to go to, and perhaps a time to wait before.',
-        'The followers are those who vote (`verifier.votingMembers`), without the leader. Of each of their addresses the host stays, and the port is another one.',
-        'The leader is always the last of the list. What keeps an observer away from it for a while is its `delayMs`: `syncLimitTicks` in milliseconds, if there are followers to try, and a random time besides.',
+        'Start with an ensemble that has no `observerMasterPort`: there is one address, possibly with a delay.',
+        'The followers are `verifier.votingMembers` without the leader. For each of their addresses, keep the host and replace the port.',
+        'The leader always comes last. Its `delayMs` is `syncLimitTicks` in milliseconds if there are followers to try, plus a random delay.',
       ],
     },
     {
       id: '19.2',
-      title: 'What is committed',
+      title: 'Apply an INFORM',
       hints: [
-        'Nobody is asked, and nobody waits. So when does a transaction take effect: before or after it is on the disk of this server?',
-        '`pendingTxns.propose(txn)` says whether this server lacks the transaction, and throws when one before it is missing. After it comes `pendingTxns.commit(zxid)`, or the next one would have to wait.',
-        'Who does not wait for its disk can get ahead of it without end. Count the bytes that are on their way there: more in `processInform`, fewer in `onLogged`.',
+        'No quorum depends on this server. So should it apply a transaction before or after its own fsync?',
+        '`pendingTxns.propose(txn)` returns whether the transaction is new, and throws if there is a gap. Follow it with `pendingTxns.commit(zxid)`, or the transaction stays pending.',
+        'A server that does not wait for its disk can get arbitrarily far ahead of it. Count the unsynced bytes: add in `processInform`, subtract in `onLogged`.',
       ],
     },
     {
       id: '19.3',
-      title: 'What is heard, and what is answered',
+      title: 'Dispatch packets',
       hints: [
-        'A `switch` over `packet.type`. Only one type of packet is answered at all.',
-        'The leader counts the time of all sessions, also of those whose clients speak to an observer. How does it hear of them?',
-        'A packet that means nothing to an observer is not the same as one that nobody knows.',
+        'Use a `switch` on `packet.type`. Only one type needs a reply.',
+        "The leader tracks the expiry of all sessions, including those of an observer's clients. How does it learn that they are active?",
+        'A packet that an observer ignores is different from one that is invalid in the broadcast phase.',
       ],
     },
   ],

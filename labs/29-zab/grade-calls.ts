@@ -1,4 +1,4 @@
-/** Everything that can be said when an epoch begins, in any order, to a leader and to a learner. */
+/** Random sequences of discovery calls, on a leader and on a learner. */
 import { DiskError } from '#00-introduction/world.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import type { NewEpoch, QuorumBarrier } from '#29-zab/new-epoch.js';
@@ -30,22 +30,22 @@ const GAPS = {
 } as const;
 const CALLS = ['add', 'join', 'promise', 'admit', 'acceptEpoch'] as const;
 
-/** What the leader knows, and then more and less than that. */
+/** The leader's state, and states ahead of and behind it. */
 const OWN = knows(4, 7);
 const KNOWLEDGE = [OWN, knows(4, 0), knows(3, 99, 3), knows(4, 8), knows(5, 0, 4), knows(3, 1, 5)];
-/** The epoch that the leader has promised, and the learner, too. */
+/** The epoch that both the leader and the learner have accepted at the start. */
 const BEFORE = 5n;
-/** It seldom happens, since a server does not go on after it. */
+/** Disk faults are rare, because they end the sequence's current servers. */
 const FAULT_ONE_IN = 20;
 
 interface Step {
   readonly call: keyof typeof GAPS;
   readonly id: number;
-  /** What the other side has promised, or the epoch that it leads in. */
+  /** The other side's accepted epoch, or the epoch that it proposes. */
   readonly epoch: number;
   readonly knowledge: (typeof KNOWLEDGE)[number];
   readonly hasPromisedBefore: boolean;
-  /** The other side says something that does not belong here. */
+  /** The other side sends a packet of the wrong type. */
   readonly isConfused: boolean;
   readonly isDiskBroken: boolean;
 }
@@ -62,12 +62,12 @@ interface Table {
   learner: ServerUnderTest;
   newEpoch: NewEpoch;
   gathering: QuorumBarrier;
-  /** How often the gathering has decided. */
+  /** How often the barrier has called `onQuorum`. */
   decisions: number;
   calls: Call[];
-  /** An error that nobody has expected, to be told with its place. */
+  /** An unexpected error, which is rethrown with its stack. */
   unexpected: unknown;
-  /** A disk has failed, and nothing is promised any more. */
+  /** A disk has failed, so the contract no longer applies. */
   isOver: boolean;
 }
 
@@ -90,11 +90,11 @@ export const EPOCH_GAME: ComparisonSpec<EpochModule, Table, Step> = {
   gapOf: ({ call }) => GAPS[call],
   apply,
   observe: ({ leader, learner, gathering, decisions, calls }) => ({
-    'whether the gathering is complete': gathering.isComplete,
-    'how often the gathering has decided': decisions,
+    'whether the barrier is complete': gathering.isComplete,
+    'how often onQuorum ran': decisions,
     "the epochs on the leader's disk": leader.epochsText,
     "the epochs on the learner's disk": learner.epochsText,
-    'what has come of the calls': calls.map(({ name, outcome }) => `${name}: ${outcome}`),
+    'the results of the calls': calls.map(({ name, outcome }) => `${name}: ${outcome}`),
   }),
 };
 
@@ -104,7 +104,7 @@ function begun(module: EpochModule, attempt: Attempt): Omit<Table, 'module' | 'a
     leader,
     learner: new ServerUnderTest(Number(BEFORE), 4),
     newEpoch: leader.lead(attempt, module.NewEpoch, OWN),
-    gathering: attempt.construct('gathering', module.QuorumBarrier, ENSEMBLE),
+    gathering: attempt.construct('barrier', module.QuorumBarrier, ENSEMBLE),
     decisions: 0,
     calls: [],
     unexpected: null,
@@ -128,7 +128,7 @@ async function apply(table: Table, step: Step): Promise<void> {
 }
 
 const waitForGathering = (table: Table): void =>
-  note(table, { name: 'who waits for the gathering', answer: table.gathering.complete });
+  note(table, { name: 'barrier.complete', answer: table.gathering.complete });
 
 interface Asked {
   readonly name: string;
@@ -145,14 +145,14 @@ function ask(table: Table, step: Step): Asked | null {
     case 'begin':
       return null;
     case 'add':
-      return { name: `word of server ${id}`, answer: hear(table, id, step.isDiskBroken) };
+      return { name: `add(server ${id})`, answer: hear(table, id, step.isDiskBroken) };
     case 'join':
-      return { name: `join of server ${id}`, answer: newEpoch.getEpochToPropose(id, BigInt(epoch)) };
+      return { name: `getEpochToPropose(server ${id})`, answer: newEpoch.getEpochToPropose(id, BigInt(epoch)) };
     case 'promise': {
-      // Nobody can promise what nobody has been told.
+      // No server can acknowledge an epoch that has not been chosen yet.
       if (leader.epochs.accepted === BEFORE) return null;
       const answer = newEpoch.waitForEpochAck(id, hasPromisedBefore ? null : knowledge);
-      return { name: `promise of server ${id}`, answer };
+      return { name: `waitForEpochAck(server ${id})`, answer };
     }
     case 'admit': {
       const promise = ackEpoch(knowledge.zxid, hasPromisedBefore ? EPOCH_ALREADY_ACCEPTED : Number(knowledge.epoch));
@@ -160,14 +160,18 @@ function ask(table: Table, step: Step): Asked | null {
         const [accepted] = leader.epochsText.split(',');
         return `, while the leader's disk says ${accepted}`;
       });
-      return { name: `way of server ${id}`, answer: newEpoch.negotiateEpoch(other.channel, id, BigInt(epoch)), other };
+      return {
+        name: `negotiateEpoch(server ${id})`,
+        answer: newEpoch.negotiateEpoch(other.channel, id, BigInt(epoch)),
+        other,
+      };
     }
     case 'acceptEpoch': {
       const says = isConfused ? ackEpoch(knowledge.zxid, epoch) : leaderInfo(epoch);
       const other = new OtherSide(attempt, 'the leader', says, () => `, while this disk says ${learner.epochsText}`);
       const promiseEpoch = attempt.function('acceptEpoch', module.acceptEpoch);
       return {
-        name: 'promise to a leader',
+        name: 'acceptEpoch',
         answer: promiseEpoch(other.channel, learner.epochs, knowledge.zxid),
         other,
       };
@@ -175,7 +179,7 @@ function ask(table: Table, step: Step): Asked | null {
   }
 }
 
-/** What is decided is written down, and that may fail. The names of the functions stand in the report. */
+/** `onQuorum` writes to the disk, which may fail. The report shows the names of these functions. */
 async function hear(table: Table, id: ServerId, isDiskBroken: boolean): Promise<void> {
   const { epochs } = table.leader;
   const decide = (): void => {
@@ -186,11 +190,11 @@ async function hear(table: Table, id: ServerId, isDiskBroken: boolean): Promise<
   table.gathering.add(id, isDiskBroken ? decideAndThrow : decide);
 }
 
-/** Keeps what comes of a call, now or later. */
+/** Records the outcome of a call when it settles. */
 function note(table: Table, { name, answer, other }: Asked): void {
   const call: Call = { name, outcome: STILL_WAITS };
   table.calls.push(call);
-  const heard = (): string => (other ? `; the other side has heard ${other.heard.join(', ') || 'nothing'}` : '');
+  const heard = (): string => (other ? `; the other side has received ${other.heard.join(', ') || 'nothing'}` : '');
   answer.then(
     (result) => {
       call.outcome = `${resultText(result)}${heard()}`;

@@ -1,4 +1,4 @@
-/** Servers for the checks: their epochs on a disk, and what they say to each other. */
+/** Fixtures for the checks: a server's epoch files, and a scripted peer. */
 import type { Buffer } from 'node:buffer';
 import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import { QuorumPacket } from '#05-jute/records/quorum.js';
@@ -31,14 +31,14 @@ export const ENSEMBLE: QuorumVerifier = withDisplayName(
   ENSEMBLE_TEXT,
 );
 
-/** So many transactions of an epoch; the log of a server that has made that epoch's history its own. */
+/** The state of a server with this current epoch, whose last zxid is that many transactions into `inEpoch`. */
 export function knows(epoch: number, transactions: number, inEpoch = epoch): StateSummary {
   const last = zxid((BigInt(inEpoch) << 32n) + BigInt(transactions));
   const knowledge = { epoch: BigInt(epoch), zxid: last };
   return withDisplayName(knowledge, knowledgeText(knowledge));
 }
 
-/** What a server has on its disk. */
+/** A server's epoch files on a simulated disk. */
 export class ServerUnderTest {
   readonly epochs: Epochs;
   private readonly machine: SimulatedMachine;
@@ -50,10 +50,7 @@ export class ServerUnderTest {
     this.epochs = new Epochs(disk, FOLDER, { accepted: BigInt(accepted), current: BigInt(current) });
     this.epochs.setAccepted(BigInt(accepted));
     this.epochs.setCurrent(BigInt(current));
-    withDisplayName(
-      this.epochs,
-      `those of a server that has promised epoch ${accepted}, and has the history of ${current}`,
-    );
+    withDisplayName(this.epochs, `accepted epoch ${accepted}, current epoch ${current}`);
   }
 
   get epochsText(): string {
@@ -63,7 +60,7 @@ export class ServerUnderTest {
     return `accepted ${accepted}, current ${current}`;
   }
 
-  /** The next thing that it writes down fails. */
+  /** Makes the next fsync fail. */
   breakDisk(): void {
     this.machine.disk.faults.failSyncs = 1;
   }
@@ -76,10 +73,10 @@ export class ServerUnderTest {
     return hasFailed;
   }
 
-  /** It has been elected. */
+  /** Creates the `NewEpoch` of this server as the elected leader. */
   lead(attempt: Attempt, Class: typeof NewEpoch, own: StateSummary): NewEpoch {
     const leader = { epochs: this.epochs, database: { lastLoggedZxid: own.zxid }, verifier: ENSEMBLE };
-    const words = `server 1 of ${ENSEMBLE_TEXT}: has promised epoch ${this.epochs.accepted}, and knows ${knowledgeText(own)}`;
+    const words = `server 1 of ${ENSEMBLE_TEXT}, with accepted epoch ${this.epochs.accepted} and state ${knowledgeText(own)}`;
     return attempt.construct('newEpoch', Class, withDisplayName(leader, words));
   }
 }
@@ -87,7 +84,7 @@ export class ServerUnderTest {
 const FOLDER = '/data';
 const knowledgeText = ({ epoch, zxid: last }: StateSummary): string => `(epoch ${epoch}, zxid 0x${hex(last)})`;
 
-/** The other side of a connection: says what it is told to, and keeps what it hears. */
+/** The other end of a connection. It sends one scripted packet and records those that it receives. */
 export class OtherSide {
   readonly heard: string[] = [];
   private readonly attempt: Attempt;
@@ -95,7 +92,7 @@ export class OtherSide {
   private readonly says: Buffer;
   private readonly look: () => string;
 
-  /** @param look what is to be written down beside each packet that comes */
+  /** @param look returns a note to record with each received packet */
   constructor(attempt: Attempt, name: string, says: Buffer, look = (): string => '') {
     this.attempt = attempt;
     this.name = name;
@@ -108,24 +105,24 @@ export class OtherSide {
       {
         readPacket: () => {
           const packet = readPacket(this.says);
-          this.attempt.record(`${this.name} says ${formatQuorumPacket(packet)}${dataText(packet)}`);
+          this.attempt.record(`${this.name} sends ${formatQuorumPacket(packet)}${dataText(packet)}`);
           return Promise.resolve(packet);
         },
         send: (bytes: Uint8Array) => {
           const packet = readPacket(bytes as Buffer);
           const text = `${formatQuorumPacket(packet)}${dataText(packet)}${this.look()}`;
-          this.attempt.record(`${this.name} hears ${text}`);
+          this.attempt.record(`${this.name} receives ${text}`);
           this.heard.push(text);
         },
       },
-      `the connection with ${this.name}`,
+      `the connection to ${this.name}`,
     );
   }
 }
 
 const readPacket = (bytes: Buffer): QuorumPacket => QuorumPacket.read(new BinaryInputArchive(bytes));
 
-/** All data in this conversation are four bytes. */
+/** Every payload in the discovery phase is one integer. */
 const dataText = ({ data }: QuorumPacket): string => (data?.length === 4 ? `, data ${data.readInt32BE()}` : '');
 
 export const leaderInfo = (epoch: number): Buffer =>
@@ -134,15 +131,15 @@ export const leaderInfo = (epoch: number): Buffer =>
 export const ackEpoch = (last: Zxid, epoch: number): Buffer =>
   encodeRawPacket(PacketType.ackEpoch, last, encodeInt(epoch));
 
-export const STILL_WAITS = 'still waits';
+export const STILL_WAITS = 'pending';
 
-/** What has come of a call when everything has happened that happens by itself. */
+/** Returns the result of a call once all microtasks have run, or `STILL_WAITS`. */
 export function byNow<T>(call: Promise<T>): Promise<T | typeof STILL_WAITS> {
   const later = new Promise<typeof STILL_WAITS>((resolve) => setImmediate(resolve, STILL_WAITS));
   return Promise.race([call, later]);
 }
 
-/** Expects that a call is rejected, since the other side has not done as it should. */
+/** Expects a call to be rejected with a ChannelError. */
 export async function expectRefused(attempt: Attempt, call: Promise<unknown>): Promise<void> {
   let result: unknown;
   try {
@@ -153,6 +150,6 @@ export async function expectRefused(attempt: Attempt, call: Promise<unknown>): P
   }
   attempt.fail(
     'it is rejected with a ChannelError',
-    result === STILL_WAITS ? STILL_WAITS : `it gives ${formatValue(result)}`,
+    result === STILL_WAITS ? STILL_WAITS : `it returns ${formatValue(result)}`,
   );
 }

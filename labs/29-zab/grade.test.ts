@@ -1,4 +1,4 @@
-/** The checks of lab 29, in the order of the text. Each unit check needs only gaps up to its own. */
+/** The checks of lab 29, in gap order. A unit check needs only its own gap and earlier ones. */
 
 import { acceptEpoch, NewEpoch, QuorumBarrier } from '#29-zab/new-epoch.js';
 import { createEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
@@ -18,61 +18,61 @@ import {
   sid,
 } from './grade-epochs.js';
 
-const AS_PROMISED = 'Each function does what the comment above it says.';
-const TWO_QUORUMS = 'Two quorums have a server in common, so no two leaders can both have one.';
+const AS_PROMISED = 'Each function meets the contract in its doc comment.';
+const TWO_QUORUMS = 'Any two quorums intersect, so only one leader can have a quorum.';
 const ONE_LEADER = 'An epoch has one leader.';
-const NOTHING_LOST = 'Who begins to lead has all that was ever acknowledged.';
-const NEVER_BACK = 'Who has promised an epoch takes part in no earlier one, whatever happens to it.';
-const ALL_COME = 'Whoever can be reached takes part in the end.';
+const NOTHING_LOST = 'A new leader has every acknowledged write.';
+const NEVER_BACK = 'A server that has accepted an epoch never takes part in an earlier one, even after a crash.';
+const ALL_COME = 'Every reachable server eventually joins.';
 
-/** What the leader of the unit checks knows. It has promised epoch 5. */
+/** The leader's state in the unit checks. It has accepted epoch 5. */
 const OWN = knows(4, 7);
 
-// -------------------------------------------------------------------------- 29.1 when a quorum has done it
-
-unit({ gap: '29.1', name: 'a quorum is enough, and less is not', invariant: TWO_QUORUMS }, async (attempt) => {
-  const gathering = attempt.construct('gathering', QuorumBarrier, ENSEMBLE);
-  gathering.add(sid(1));
-  gathering.add(sid(1));
-  gathering.add(sid(4));
-  attempt.equal(gathering.isComplete, false, 'gathering.isComplete');
-  gathering.add(sid(3));
-  attempt.equal(gathering.isComplete, true, 'gathering.isComplete');
-  attempt.equal(await byNow(gathering.complete), undefined, 'gathering.complete');
-});
-
-unit({ gap: '29.1', name: 'it is decided once, and then', invariant: TWO_QUORUMS }, (attempt) => {
-  const gathering = attempt.construct('gathering', QuorumBarrier, ENSEMBLE);
-  const decided: number[] = [];
-  for (const id of [1, 2, 3]) gathering.add(sid(id), () => decided.push(id));
-  attempt.equal(decided, [2], 'the servers with which it was decided');
-});
-
-// ------------------------------------------------------------------------ 29.2 the number of the new epoch
+// -------------------------------------------------------------------------- 29.1 the quorum barrier
 
 unit(
-  { gap: '29.2', name: 'the new epoch is later than all that were promised', invariant: ONE_LEADER },
+  { gap: '29.1', name: 'the barrier completes with a quorum, and not before', invariant: TWO_QUORUMS },
   async (attempt) => {
-    const server = new ServerUnderTest(5, 4);
-    const newEpoch = server.lead(attempt, NewEpoch, OWN);
-    const leader = newEpoch.getEpochToPropose(sid(1), 5n);
-    attempt.equal(await byNow(leader), STILL_WAITS);
-    attempt.equal(await byNow(newEpoch.getEpochToPropose(sid(2), 8n)), 9n);
-    attempt.equal(await byNow(leader), 9n, 'what the leader has waited for');
-    attempt.equal(server.epochsText, 'accepted 9, current 4', 'the epochs on its disk');
+    const gathering = attempt.construct('barrier', QuorumBarrier, ENSEMBLE);
+    gathering.add(sid(1));
+    gathering.add(sid(1));
+    gathering.add(sid(4));
+    attempt.equal(gathering.isComplete, false, 'barrier.isComplete');
+    gathering.add(sid(3));
+    attempt.equal(gathering.isComplete, true, 'barrier.isComplete');
+    attempt.equal(await byNow(gathering.complete), undefined, 'barrier.complete');
   },
 );
 
-unit({ gap: '29.2', name: 'who comes later hears of the same epoch', invariant: ONE_LEADER }, async (attempt) => {
+unit({ gap: '29.1', name: 'onQuorum runs once, when the quorum forms', invariant: TWO_QUORUMS }, (attempt) => {
+  const gathering = attempt.construct('barrier', QuorumBarrier, ENSEMBLE);
+  const decided: number[] = [];
+  for (const id of [1, 2, 3]) gathering.add(sid(id), () => decided.push(id));
+  attempt.equal(decided, [2], 'the servers whose onQuorum ran');
+});
+
+// ------------------------------------------------------------------------ 29.2 choose the epoch
+
+unit({ gap: '29.2', name: 'the new epoch exceeds every accepted epoch', invariant: ONE_LEADER }, async (attempt) => {
+  const server = new ServerUnderTest(5, 4);
+  const newEpoch = server.lead(attempt, NewEpoch, OWN);
+  const leader = newEpoch.getEpochToPropose(sid(1), 5n);
+  attempt.equal(await byNow(leader), STILL_WAITS);
+  attempt.equal(await byNow(newEpoch.getEpochToPropose(sid(2), 8n)), 9n);
+  attempt.equal(await byNow(leader), 9n, "the leader's result");
+  attempt.equal(server.epochsText, 'accepted 9, current 4', 'the epochs on its disk');
+});
+
+unit({ gap: '29.2', name: 'a late learner gets the same epoch', invariant: ONE_LEADER }, async (attempt) => {
   const newEpoch = new ServerUnderTest(5, 4).lead(attempt, NewEpoch, OWN);
   await Promise.all([newEpoch.getEpochToPropose(sid(1), 5n), newEpoch.getEpochToPropose(sid(2), 5n)]);
   attempt.equal(await byNow(newEpoch.getEpochToPropose(sid(3), 8n)), 6n);
 });
 
-// --------------------------------------------------------------------------------------- 29.3 who may follow
+// --------------------------------------------------------------------------------------- 29.3 collect ACKEPOCHs
 
 unit(
-  { gap: '29.3', name: 'a quorum of promises makes the epoch the leader’s', invariant: NOTHING_LOST },
+  { gap: '29.3', name: "a quorum of ACKEPOCHs sets the leader's current epoch", invariant: NOTHING_LOST },
   async (attempt) => {
     const server = new ServerUnderTest(5, 4);
     const newEpoch = server.lead(attempt, NewEpoch, OWN);
@@ -81,60 +81,70 @@ unit(
     attempt.equal(await byNow(leader), STILL_WAITS);
     attempt.equal(server.epochsText, 'accepted 6, current 4', 'the epochs on its disk');
     attempt.equal(await byNow(newEpoch.waitForEpochAck(sid(2), knows(4, 3))), undefined);
-    attempt.equal(await byNow(leader), undefined, 'what the leader has waited for');
+    attempt.equal(await byNow(leader), undefined, "the leader's result");
     attempt.equal(server.epochsText, 'accepted 6, current 6', 'the epochs on its disk');
   },
 );
 
-unit({ gap: '29.3', name: 'who knows more does not follow', invariant: NOTHING_LOST }, async (attempt) => {
-  const newEpoch = new ServerUnderTest(5, 4).lead(attempt, NewEpoch, OWN);
-  await Promise.all([newEpoch.getEpochToPropose(sid(1), 5n), newEpoch.getEpochToPropose(sid(2), 5n)]);
-  const leader = newEpoch.waitForEpochAck(sid(1), OWN);
-  await expectRefused(attempt, newEpoch.waitForEpochAck(sid(2), knows(4, 8)));
-  attempt.equal(await byNow(leader), STILL_WAITS, 'the leader');
-});
+unit(
+  { gap: '29.3', name: 'a learner that is ahead of the leader is rejected', invariant: NOTHING_LOST },
+  async (attempt) => {
+    const newEpoch = new ServerUnderTest(5, 4).lead(attempt, NewEpoch, OWN);
+    await Promise.all([newEpoch.getEpochToPropose(sid(1), 5n), newEpoch.getEpochToPropose(sid(2), 5n)]);
+    const leader = newEpoch.waitForEpochAck(sid(1), OWN);
+    await expectRefused(attempt, newEpoch.waitForEpochAck(sid(2), knows(4, 8)));
+    attempt.equal(await byNow(leader), STILL_WAITS, 'the leader');
+  },
+);
 
-// -------------------------------------------------------------------------- 29.4 the leader asks for a promise
+// -------------------------------------------------------------------------- 29.4 the leader's side
 
 unit(
-  { gap: '29.4', name: 'a learner is told the epoch, and its promise counts', invariant: AS_PROMISED },
+  { gap: '29.4', name: 'a learner gets LEADERINFO, and its ACKEPOCH counts', invariant: AS_PROMISED },
   async (attempt) => {
     const newEpoch = new ServerUnderTest(5, 4).lead(attempt, NewEpoch, OWN);
     const learner = new OtherSide(attempt, 'server 2', ackEpoch(knows(4, 3).zxid, 4));
     const way = newEpoch.negotiateEpoch(learner.channel, sid(2), 5n);
     attempt.equal(await byNow(way), STILL_WAITS);
-    attempt.equal(learner.heard, [], 'what it has heard before a quorum has come');
+    attempt.equal(learner.heard, [], 'the packets it received before a quorum connected');
     await newEpoch.getEpochToPropose(sid(1), 5n);
-    attempt.equal(await byNow(way), STILL_WAITS, 'its way, before a quorum has promised');
-    attempt.equal(learner.heard, ['LEADERINFO epoch 6, data 65536'], 'what it has heard');
+    attempt.equal(await byNow(way), STILL_WAITS, 'the result before a quorum has accepted the epoch');
+    attempt.equal(learner.heard, ['LEADERINFO epoch 6, data 65536'], 'the packets it received');
     await newEpoch.waitForEpochAck(sid(1), OWN);
-    attempt.equal(await byNow(way), { epoch: 6n, lastZxid: knows(4, 3).zxid }, 'its way, when a quorum has promised');
+    attempt.equal(
+      await byNow(way),
+      { epoch: 6n, lastZxid: knows(4, 3).zxid },
+      'the result after a quorum has accepted the epoch',
+    );
   },
 );
 
-// ---------------------------------------------------------------------------------- 29.5 the learner promises
+// ---------------------------------------------------------------------------------- 29.5 the learner's side
 
-unit({ gap: '29.5', name: 'a learner promises, and says what it knows', invariant: NEVER_BACK }, async (attempt) => {
-  const server = new ServerUnderTest(5, 4);
-  const leader = new OtherSide(attempt, 'the leader', leaderInfo(6));
-  const promise = attempt.function('acceptEpoch', acceptEpoch);
-  attempt.equal(await byNow(promise(leader.channel, server.epochs, knows(4, 3).zxid)), 6n);
-  attempt.equal(leader.heard, ['ACKEPOCH 0x400000003, data 4'], 'what the leader has heard');
-  attempt.equal(server.epochsText.split(',')[0], 'accepted 6', 'the epoch on its disk');
-});
+unit(
+  { gap: '29.5', name: 'a learner accepts the epoch and reports its state', invariant: NEVER_BACK },
+  async (attempt) => {
+    const server = new ServerUnderTest(5, 4);
+    const leader = new OtherSide(attempt, 'the leader', leaderInfo(6));
+    const promise = attempt.function('acceptEpoch', acceptEpoch);
+    attempt.equal(await byNow(promise(leader.channel, server.epochs, knows(4, 3).zxid)), 6n);
+    attempt.equal(leader.heard, ['ACKEPOCH 0x400000003, data 4'], 'the packets that the leader received');
+    attempt.equal(server.epochsText.split(',')[0], 'accepted 6', 'the epoch on its disk');
+  },
+);
 
-unit({ gap: '29.5', name: 'a leader of an earlier epoch is refused', invariant: NEVER_BACK }, async (attempt) => {
+unit({ gap: '29.5', name: 'a leader of an earlier epoch is rejected', invariant: NEVER_BACK }, async (attempt) => {
   const { epochs } = new ServerUnderTest(5, 4);
   const leader = new OtherSide(attempt, 'the leader', leaderInfo(4));
   const promise = attempt.function('acceptEpoch', acceptEpoch);
   await expectRefused(attempt, promise(leader.channel, epochs, knows(4, 3).zxid));
-  attempt.equal(leader.heard, [], 'what the leader has heard');
+  attempt.equal(leader.heard, [], 'the packets that the leader received');
 });
 
-// ------------------------------------------------------------------------------------ an ensemble, simulated
+// ------------------------------------------------------------------------------------ simulated ensembles
 
 simulated(
-  { gap: '29.5', name: 'who was away for a moment comes back to the same leader', invariant: ALL_COME, seeds: 2 },
+  { gap: '29.5', name: 'a restarted follower rejoins the same leader', invariant: ALL_COME, seeds: 2 },
   async (attempt) => {
     const script = [{ kind: 'crash', server: 1, atMs: 3000, forMs: 300 }] as const;
     await expectGuaranteesHold(attempt, createEnsemblePlan(attempt.seed, { participants: 3, observers: 0, script }));
@@ -144,14 +154,14 @@ simulated(
 simulated(
   {
     gap: '29.3',
-    name: 'who was elected may know less than its followers',
+    name: 'an elected leader may be behind its followers',
     invariant: NOTHING_LOST,
     points: 2,
     seeds: 3,
   },
   async (attempt) => {
     const script = [
-      // The others have on their disks what the leader has not yet; and it is back before they have missed it.
+      // The followers log proposals before the leader does, and it restarts before they notice its crash.
       { kind: 'slow disk', server: 3, atMs: 1000, forMs: 18_000 } as const,
       ...[3, 6, 9, 12, 15].map((s) => ({ kind: 'crash the leader' as const, atMs: 1000 * s, forMs: 20 })),
     ];
@@ -160,15 +170,15 @@ simulated(
 );
 
 simulated(
-  { gap: '29.5', name: 'a promise is no history', invariant: NOTHING_LOST, points: 2, seeds: 3 },
+  { gap: '29.5', name: 'accepting an epoch does not make it current', invariant: NOTHING_LOST, points: 2, seeds: 3 },
   async (attempt) => {
     const script = [
       // Server 1 misses what the others commit …
       { kind: 'crash', server: 1, atMs: 1000, forMs: 8000 },
       { kind: 'crash', server: 2, atMs: 4500, forMs: 6500 },
-      // … comes into the next epoch, and not to the end of its history …
+      // … accepts the next epoch, but crashes before it has synchronized …
       { kind: 'interrupted start', server: 1, afterSteps: 13, atMs: 7500, forMs: 3500 },
-      // … and has the latest epoch of those who are left.
+      // … and then has the highest accepted epoch of the remaining servers.
       { kind: 'crash', server: 3, atMs: 9000, forMs: 15_000 },
     ] as const;
     await expectGuaranteesHold(attempt, createEnsemblePlan(attempt.seed, { participants: 3, observers: 0, script }));
@@ -178,9 +188,9 @@ simulated(
 simulated(
   {
     gap: '29.5',
-    name: 'whatever goes wrong, every promise is kept',
+    name: 'all guarantees hold under random faults',
     invariant:
-      'Power cuts, partitions, full disks: nothing that was acknowledged is lost, and all come together again.',
+      'Despite power loss, partitions and full disks, no acknowledged write is lost, and the ensemble recovers.',
     points: 4,
     seeds: 8,
   },
@@ -189,4 +199,4 @@ simulated(
   },
 );
 
-compared({ gap: '29.5', name: 'whoever comes, in whatever order', invariant: AS_PROMISED, points: 4 }, EPOCH_GAME);
+compared({ gap: '29.5', name: 'any order of learners and packets', invariant: AS_PROMISED, points: 4 }, EPOCH_GAME);

@@ -1,8 +1,8 @@
 import { defineLab } from '../runner/manifest.js';
 
 export default defineLab({
-  title: 'A new epoch',
-  goal: 'Let a new leader begin so that no earlier one can do anything any more, and nothing that was acknowledged is lost.',
+  title: "Zab's discovery phase",
+  goal: 'Establish a new epoch that fences off all earlier leaders and loses no acknowledged write.',
   file: 'new-epoch.ts',
   effortMinutes: [60, 120],
   after: ['14', '15'],
@@ -10,48 +10,48 @@ export default defineLab({
   gaps: [
     {
       id: '29.1',
-      title: 'When a quorum has done it',
+      title: 'The quorum barrier',
       hints: [
-        'How many servers there are does not help: `containsQuorum` of the verifier knows which sets of servers are enough.',
-        'There are three states: no quorum yet, a quorum just now, a quorum long ago. In which of them is something to do?',
-        'If `onQuorum` throws, the lines below it are not reached. What must stand there, so that nobody is told?',
+        "Do not count servers. The verifier's `containsQuorum` knows which sets are quorums.",
+        'There are three states: no quorum yet, a quorum formed by this call, and a quorum formed earlier. Which one requires action?',
+        'If `onQuorum` throws, the lines after it do not run. Which statements must come after it, so that no waiter is released?',
       ],
     },
     {
       id: '29.2',
-      title: 'The number of the new epoch',
+      title: 'Choose the epoch',
       hints: [
-        'Each who comes may have promised an epoch that the leader has never heard of. `maxAcceptedEpoch` is there to remember the latest.',
-        'The number is decided in the `onQuorum` of the gathering: that is the one moment at which a quorum is there, and nobody knows.',
-        'After `await this.joined.complete` the epoch is decided, whoever else has come meanwhile. Where does it stand, so that all are told the same?',
+        'Any server may have accepted an epoch that the leader has never seen. Track the highest in `maxAcceptedEpoch`.',
+        "Choose the epoch in the barrier's `onQuorum`: at that moment a quorum has connected, and no waiter has been released yet.",
+        'After `await this.learnerInfos.complete`, the epoch is fixed, even if more servers have connected since. Where is it stored, so that all get the same value?',
       ],
     },
     {
       id: '29.3',
-      title: 'Who may follow',
+      title: 'Collect ACKEPOCHs',
       hints: [
-        'First ask who need not be looked at: one whose promise does not count, and everybody once a quorum has promised.',
-        'Epochs are compared first. Only in the same epoch does the longer log know more, and who knows just as much as the leader may follow.',
-        'One that is refused must not be counted. One that does not count still waits for the others: `await` is for everybody.',
+        'First find the cases that need no comparison: an ACKEPOCH that does not count, and any that arrives after the quorum.',
+        'Compare epochs first, and zxids only if the epochs are equal. A learner that is exactly as recent as the leader may follow.',
+        'A rejected learner must not be counted. One that does not count must still wait for the quorum.',
       ],
     },
     {
       id: '29.4',
-      title: 'The leader asks for a promise',
+      title: "The leader's side",
       hints: [
-        'Two of the methods above do the thinking. What is left is to say one thing and to hear one.',
-        'The order: `getEpochToPropose`, send, `readPacket`, look at the type, `waitForEpochAck`. Each of them has to be over before the next one begins.',
+        'Two of the methods above contain the logic. What remains is to send one packet and read one.',
+        'The order is: `getEpochToPropose`, send, `readPacket`, check the type, `waitForEpochAck`. Each step must finish before the next starts.',
         "`encodePacket({ type, … })` builds a packet, `decodePacket(record, 'learner')` reads the reply, and `unexpectedPacket` makes the error for a wrong type.",
       ],
     },
     {
       id: '29.5',
-      title: 'The learner promises',
+      title: "The learner's side",
       hints: [
-        'Compare the epoch of the leader with the one that this server has accepted. Each of the three cases has another end.',
-        'Power may fail between any two lines. What would the leader believe, and what would this server remember?',
-        '`setAccepted` changes `epochs.accepted`. Whoever compares with it afterwards finds the two equal, always.',
-        'A promise says nothing about what this server has. So its current epoch stays as it is, and that is the one to tell.',
+        "Compare the leader's epoch with this server's accepted epoch. Each of the three cases has a different outcome.",
+        'The power may fail between any two lines. What would the leader assume, and what would this server remember?',
+        '`setAccepted` changes `epochs.accepted`, so a comparison after it always finds the two equal.',
+        "Accepting an epoch says nothing about this server's history. Its current epoch stays unchanged, and that is the one to report.",
       ],
     },
   ],

@@ -1,4 +1,4 @@
-/** A whole ensemble goes back to a snapshot that its leader is sent: all servers, or none. */
+/** Restoring an ensemble from a snapshot that is uploaded to its leader is atomic: all servers adopt it, or none. */
 import type { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import { NO_ZXID, type Zxid, zxid } from '#06-network-protocol/ids.js';
@@ -9,7 +9,7 @@ import {
   type SimulatedMember,
 } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 
-const peerOf = ({ id, peer }: SimulatedMember) => peer ?? expect.unreachable(`server ${id} does not run`);
+const peerOf = ({ id, peer }: SimulatedMember) => peer ?? expect.unreachable(`server ${id} is not running`);
 const leaderOf = (zoo: SimulatedEnsemble) => zoo.leader ?? expect.unreachable('there is no leader');
 
 const untilAllServe = (zoo: SimulatedEnsemble): Promise<void> =>
@@ -29,7 +29,10 @@ async function takeSnapshot(zoo: SimulatedEnsemble): Promise<Buffer> {
   return world.disk.readFile(await zoo.settle(database.takeSnapshot()));
 }
 
-/** `/before` is in the snapshot, and `/after` is not. Server 2 leads, which would lose against 3 with the same log. */
+/**
+ * `/before` is in the snapshot, and `/after` is not. Server 2 leads, although server 3 would win an election with the
+ * same log.
+ */
 async function ensemble(options: Partial<SimulatedEnsembleOptions> = {}) {
   const zoo = new SimulatedEnsemble({ seed: 7, ...options });
   await zoo.settle(Promise.all([zoo.member(1).start(), zoo.member(2).start()]));
@@ -49,7 +52,7 @@ function restore(member: SimulatedMember, snapshot: Buffer): Promise<Zxid> {
   return peerOf(member).restore({ name: 'sent', zxid: NO_ZXID, compression: 'none' });
 }
 
-/** What each server has of the nodes that the tests write. */
+/** Lists which of the test nodes each server has. */
 const contents = (zoo: SimulatedEnsemble): string[] =>
   zoo.members.map((member) =>
     ['/before', '/after', '/later'].filter((path) => peerOf(member).database.tree.get(path)).join(' '),
@@ -61,11 +64,11 @@ async function powerOffAll(zoo: SimulatedEnsemble): Promise<void> {
   await untilAllServe(zoo);
 }
 
-test('followers and observers take it over, writes go on behind it, and it outlives the power', async () => {
+test('followers and observers adopt the snapshot, writes continue, and the result survives a power loss', async () => {
   const { zoo, snapshot } = await ensemble({ observers: 1 });
   expect(await zoo.settle(restore(zoo.member(2), snapshot))).toBe(0x2_0000_0001n);
   await untilAllServe(zoo);
-  // The session of the writer is the second one.
+  // The writer's session takes the second zxid.
   expect(await write(zoo, '/later')).toBe(0x2_0000_0003n);
   expect(contents(zoo)).toEqual(Array(4).fill('/before /later'));
   await powerOffAll(zoo);
@@ -73,13 +76,13 @@ test('followers and observers take it over, writes go on behind it, and it outli
 });
 
 test.each([3, 5])(
-  'of %i servers the leader is elected again, whoever hears first that it steps down',
+  'with %i servers the leader is reelected, whichever follower first notices that it stepped down',
   async (count) => {
     for (let seed = 1; seed <= 20; seed++) {
       const zoo = new SimulatedEnsemble({ seed, participants: count });
       await zoo.settle(zoo.startAll());
       await untilAllServe(zoo);
-      // After a role that was short, servers pause before they look again.
+      // After a short-lived role, servers back off before the next election.
       await zoo.simulation.runFor(seed % 2 === 0 ? 5000 : 10);
       const snapshot = await takeSnapshot(zoo);
       expect(await zoo.settle(restore(leaderOf(zoo), snapshot)), `seed ${seed}`).toBe(0x2_0000_0001n);
@@ -87,7 +90,7 @@ test.each([3, 5])(
   },
 );
 
-test('a server that was away takes it over when it is back, from whoever leads then', async () => {
+test('a server that was down adopts the snapshot when it rejoins, from whichever server leads then', async () => {
   const { zoo, snapshot } = await ensemble();
   zoo.member(3).kill();
   await zoo.settle(restore(zoo.member(2), snapshot));
@@ -99,7 +102,7 @@ test('a server that was away takes it over when it is back, from whoever leads t
   expect(contents(zoo)).toEqual(Array(3).fill('/before'));
 });
 
-test('a new ensemble takes the snapshot of an older one, and its zxids go on behind those', async () => {
+test("a new ensemble can restore another ensemble's snapshot, and continues with higher zxids", async () => {
   const { zoo: old } = await ensemble();
   for (let elections = 0; elections < 4; elections++) await powerOffAll(old);
   const latest = await write(old, '/later');
@@ -110,7 +113,7 @@ test('a new ensemble takes the snapshot of an older one, and its zxids go on beh
   expect(contents(zoo)).toEqual(Array(3).fill('/before /after /later'));
 });
 
-test('a follower names the leader, and what is damaged or of the last epoch disturbs nobody', async () => {
+test('a restore on a follower, of a corrupt snapshot, or from the last epoch is rejected without an election', async () => {
   const { zoo, snapshot } = await ensemble();
   const { database, server } = peerOf(zoo.member(2));
   await expect(zoo.settle(restore(zoo.member(1), snapshot))).rejects.toThrow('Server 2 is the leader');
@@ -121,7 +124,7 @@ test('a follower names the leader, and what is damaged or of the last epoch dist
   expect(peerOf(zoo.member(2)).server).toBe(server);
 });
 
-test('without a quorum it is given up, and does not come back with one', async () => {
+test('a restore is aborted without a quorum, and does not resume when the quorum returns', async () => {
   const { zoo, snapshot } = await ensemble();
   const outcome = restore(zoo.member(2), snapshot);
   for (const id of [1, 3]) zoo.member(id).kill();
@@ -132,41 +135,44 @@ test('without a quorum it is given up, and does not come back with one', async (
 });
 
 const FAULTS: Record<string, (zoo: SimulatedEnsemble) => void> = {
-  'the leader loses its power': (zoo) => zoo.member(2).crash(),
+  'the leader loses power': (zoo) => zoo.member(2).crash(),
   'the leader is stopped': (zoo) => void zoo.member(2).stop(),
-  'the leader is cut off': ({ simulation }) => {
+  'the leader is partitioned': ({ simulation }) => {
     for (const other of ['zoo1', 'zoo3']) simulation.network.partition('zoo2', other);
   },
-  'all lose their power': ({ members }) => {
+  'all servers lose power': ({ members }) => {
     for (const member of members) member.crash();
   },
 };
 
-test.each(Object.entries(FAULTS))('whenever %s, all have it or none, and the answer is true', async (_, strike) => {
-  const endings = new Set<string>();
-  let answer = 'none';
-  // From the end of the election on, until it comes too late to make a difference.
-  for (let afterMs = 0; answer !== 'done'; afterMs += 0.5) {
-    const { zoo, snapshot } = await ensemble();
-    answer = 'none';
-    restore(zoo.member(2), snapshot).then(
-      () => (answer = 'done'),
-      (error: Error) => (answer = error.message),
-    );
-    await zoo.simulation.runUntil(() => zoo.member(2).state === 'looking');
-    await zoo.simulation.runUntil(() => zoo.member(2).state === 'leading');
-    await zoo.simulation.runFor(afterMs);
-    strike(zoo);
-    await zoo.simulation.runFor(30_000);
-    zoo.simulation.network.heal();
-    await zoo.settle(zoo.startAll());
-    await untilAllServe(zoo);
-    await write(zoo, '/later');
-    const [has, ...others] = contents(zoo);
-    expect(others).toEqual([has, has]);
-    if (answer === 'done') expect(has).toBe('/before /later');
-    if (answer.endsWith('nothing has changed')) expect(has).toBe('/before /after /later');
-    endings.add(has as string);
-  }
-  expect([...endings].sort()).toEqual(['/before /after /later', '/before /later']);
-});
+test.each(Object.entries(FAULTS))(
+  'whenever %s, all servers or none adopt the snapshot, and the result says which',
+  async (_, strike) => {
+    const endings = new Set<string>();
+    let answer = 'none';
+    // Inject the fault later and later after the election, until the restore completes first.
+    for (let afterMs = 0; answer !== 'done'; afterMs += 0.5) {
+      const { zoo, snapshot } = await ensemble();
+      answer = 'none';
+      restore(zoo.member(2), snapshot).then(
+        () => (answer = 'done'),
+        (error: Error) => (answer = error.message),
+      );
+      await zoo.simulation.runUntil(() => zoo.member(2).state === 'looking');
+      await zoo.simulation.runUntil(() => zoo.member(2).state === 'leading');
+      await zoo.simulation.runFor(afterMs);
+      strike(zoo);
+      await zoo.simulation.runFor(30_000);
+      zoo.simulation.network.heal();
+      await zoo.settle(zoo.startAll());
+      await untilAllServe(zoo);
+      await write(zoo, '/later');
+      const [has, ...others] = contents(zoo);
+      expect(others).toEqual([has, has]);
+      if (answer === 'done') expect(has).toBe('/before /later');
+      if (answer.endsWith('nothing has changed')) expect(has).toBe('/before /after /later');
+      endings.add(has as string);
+    }
+    expect([...endings].sort()).toEqual(['/before /after /later', '/before /later']);
+  },
+);

@@ -14,7 +14,7 @@ const exchanges = extractExchanges(entries);
 const violationWith = (changed: readonly TranscriptEntry[]): string | undefined =>
   checkSessions(changed, checker.history)?.invariant;
 
-/** The run as it would have been had one reply told something else. */
+/** Returns the transcript with one reply altered. */
 function withReply({ entry }: Exchange, header: Partial<ReplyHeader>, record: object = {}): TranscriptEntry[] {
   const { packet } = entry;
   const details = { header: { ...packet.details.header, ...header }, record: { ...packet.details.record, ...record } };
@@ -22,45 +22,45 @@ function withReply({ entry }: Exchange, header: Partial<ReplyHeader>, record: ob
   return entries.map((other) => (other === entry ? changed : other));
 }
 
-/** The last one of a kind, when everything has happened that it could contradict. */
+/** Finds the last matching exchange, so that as much of the run as possible can contradict it. */
 const last = (isIt: (exchange: Exchange) => boolean): Exchange =>
   exchanges.findLast((exchange) => exchange.error === 0 && isIt(exchange)) as Exchange;
 const isOf = (opcode: OpCode) => (exchange: Exchange) => exchange.opcode === opcode;
 
-test('nothing is wrong with what was really said', () => {
+test('an unaltered run has no violation', () => {
   expect(violation).toBeNull();
   expect(exchanges.length).toBeGreaterThan(200);
   expect(violationWith(entries)).toBeUndefined();
 });
 
-test('a write that is not what its answer tells was lost', () => {
+test('detects an acknowledged write that is not in the history', () => {
   const write = last(isOf(OpCode.setData));
   expect(violationWith(withReply(write, { zxid: (checker.history.lastZxid + 1n) as Exchange['zxid'] }))).toBe(
     'no-acknowledged-write-is-lost',
   );
 });
 
-test('a write is not committed before one that was answered when it was sent', () => {
+test('detects a write that is ordered before one that completed earlier', () => {
   const write = last(isOf(OpCode.setData));
   expect(violationWith(withReply(write, { zxid: exchanges[0]?.zxid as Exchange['zxid'] }))).toBe(
     'writes-are-linearizable',
   );
 });
 
-test('a read tells what was there, at that moment', () => {
+test('detects a read of data that was never committed', () => {
   const read = last(isOf(OpCode.getData));
   expect(violationWith(withReply(read, {}, { data: Buffer.from('something else') }))).toBe(
     'reads-return-committed-data',
   );
 });
 
-test('a sync is not answered by somebody who lacks what was acknowledged before', () => {
+test('detects a sync that misses an acknowledged write', () => {
   const sync = last(isOf(OpCode.sync));
   const before = (sync.zxid - 1n) as Exchange['zxid'];
   expect(violationWith(withReply(sync, { zxid: before }))).toBe('reads-after-sync-are-up-to-date');
 });
 
-/** A read of a server that has come to a transaction, and tells rightly what was there. */
+/** Replaces a read's reply with the correct one for a server that has applied up to `zxid`. */
 function asOf(read: Exchange, zxid: Exchange['zxid']): TranscriptEntry[] {
   const { path } = read.request as { path: string };
   const state = checker.history.nodeAt(path, zxid);
@@ -68,7 +68,7 @@ function asOf(read: Exchange, zxid: Exchange['zxid']): TranscriptEntry[] {
   return withReply(read, { zxid }, { data: state?.data, stat: { ...stat, mzxid: state?.zxid } });
 }
 
-test('a session sees what it has written, and nothing older than what it has seen', () => {
+test('detects violations of read-your-writes and monotonic reads', () => {
   const index = exchanges.findIndex(
     (exchange, i) =>
       i > 100 &&
@@ -93,7 +93,7 @@ const lastWriteOf = ({ session }: Exchange, before: number): Exchange['zxid'] =>
   exchanges.slice(0, before).findLast((exchange) => exchange.isWrite && exchange.session === session)?.zxid ??
   (0n as Exchange['zxid']);
 
-test('who watches a node hears that it has changed', () => {
+test('detects a lost watch event', () => {
   const event = entries.find((entry) => entry.kind === 'packet' && entry.packet.kind === 'event');
   expect(violationWith(entries.filter((entry) => entry !== event))).toBe('no-watch-is-lost');
 });

@@ -29,7 +29,7 @@ const delivers = (server: ZabEvent['server'], id: Zxid, previous: Zxid): ZabEven
   return { kind: 'delivers', server, zxid: id, previous };
 };
 
-/** Server 1 leads, and two transactions are committed, the second one on server 2 alone so far. */
+/** Server 1 leads, and two transactions are committed. So far only server 2 has delivered the second. */
 const BEFORE: readonly ZabEvent[] = [
   leads(one, 1, NOTHING),
   proposes(one, at(1, 1), NOTHING),
@@ -47,7 +47,7 @@ function violationOf(...events: ZabEvent[]): string | undefined {
   return checker.violation?.invariant;
 }
 
-test('nothing is wrong with a leader that commits what the one before it had proposed', () => {
+test("a new leader may commit its predecessor's proposal", () => {
   const next = at(2, 1);
   const followed: ZabEvent = { kind: 'follows', server: three, epoch: 2n, last: at(1, 3) };
   expect(
@@ -59,25 +59,25 @@ test('nothing is wrong with a leader that commits what the one before it had pro
 });
 
 test.each<[string, string, ZabEvent[]]>([
-  ['integrity', 'another transaction than was proposed', [logs(three, at(1, 1), NOTHING, 1)]],
-  ['integrity', 'one that nobody proposed', [logs(three, at(1, 7), NOTHING)]],
-  ['integrity', 'a number that is used again', [proposes(one, at(1, 2), at(1, 1))]],
+  ['integrity', 'a transaction that differs from its proposal', [logs(three, at(1, 1), NOTHING, 1)]],
+  ['integrity', 'a transaction that was never proposed', [logs(three, at(1, 7), NOTHING)]],
+  ['integrity', 'a reused zxid', [proposes(one, at(1, 2), at(1, 1))]],
   ['primary-order', 'a gap', [proposes(one, at(1, 4), at(1, 2))]],
-  ['primary-order', 'somebody who does not lead', [proposes(two, at(1, 3), at(1, 2))]],
-  ['total-order', 'one that is left out in a log', [logs(three, at(1, 2), NOTHING)]],
-  ['total-order', 'one that is left out for clients', [delivers(three, at(1, 2), NOTHING)]],
+  ['primary-order', 'a proposal from a server that is not the leader', [proposes(two, at(1, 3), at(1, 2))]],
+  ['total-order', 'a gap in a log', [logs(three, at(1, 2), NOTHING)]],
+  ['total-order', 'a skipped delivery', [delivers(three, at(1, 2), NOTHING)]],
   [
     'agreement',
-    'something else than elsewhere',
+    'a delivery that differs between servers',
     [proposes(one, at(1, 3), at(1, 2)), delivers(one, at(1, 3), at(1, 1))],
   ],
   [
     'agreement',
-    'a server with what was never committed',
+    'a server that serves an uncommitted transaction',
     [{ kind: 'follows', server: three, epoch: 1n, last: at(1, 3) }],
   ],
-  ['one-leader-per-epoch', 'two of them', [leads(two, 1, at(1, 2))]],
-  ['nothing-committed-is-lost', 'a leader that lacks something', [leads(three, 2, at(1, 1))]],
-])('%s is broken by %s', (promise, _, events) => {
+  ['one-leader-per-epoch', 'two leaders', [leads(two, 1, at(1, 2))]],
+  ['nothing-committed-is-lost', 'a leader that lacks a committed transaction', [leads(three, 2, at(1, 1))]],
+])('%s is violated by %s', (promise, _, events) => {
   expect(violationOf(...events)).toBe(promise);
 });
