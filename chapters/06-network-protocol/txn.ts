@@ -185,9 +185,14 @@ const recordTypes: ReadonlyMap<number, RecordType<unknown>> = new Map<number, Re
   [OpCode.error, ErrorTxn],
 ]);
 
-/** The header starts with the session id, the cxid and the zxid. The time and the type follow. */
+/** The header starts with the session id and the cxid. The zxid, the time and the type follow. */
+const ZXID_OFFSET = 12;
 const TIME_OFFSET = 20;
 const TYPE_OFFSET = 28;
+
+/** The zxid of an encoded transaction, read without decoding the rest; null if the header is cut short. */
+export const peekTxnZxid = (bytes: Buffer): bigint | null =>
+  bytes.length >= TIME_OFFSET ? bytes.readBigInt64BE(ZXID_OFFSET) : null;
 
 /** The wall-clock time of an encoded transaction, read without decoding the rest. */
 export const peekTxnTimeMs = (bytes: Buffer): number => Number(bytes.readBigInt64BE(TIME_OFFSET));

@@ -3,7 +3,7 @@
  *
  *     PROPOSAL of a reconfig      proposes the new configuration, which is persisted before the transaction is logged
  *     COMMIT, COMMITANDACTIVATE   activates it; the second also names the next leader
- *     INFORM, INFORMANDACTIVATE   the same for an observer, in one step
+ *     INFORMANDACTIVATE           both steps at once for an observer; during synchronization, also a plain INFORM
  *     NEWLEADER                   proposes the leader's latest configuration, which is persisted before the ACK
  *     UPTODATE                    activates that one, unless it is a reconfig that is still waiting for its commit
  *

@@ -25,7 +25,10 @@ const bytes = (minLength: number): fc.Arbitrary<Buffer> =>
 const anyZxid = long.map(zxid);
 const anySession = long.map(sessionId);
 const anyServer = long.map(serverId);
-const txn = fc.record({ zxid: anyZxid, bytes: bytes(1) });
+const txn = fc.record({ zxid: anyZxid, bytes: bytes(20) }).map((each) => {
+  each.bytes.writeBigInt64BE(each.zxid, 12);
+  return each;
+});
 const identities = fc.option(fc.array(fc.record({ scheme: fc.string(), id: fc.string() }), { maxLength: 2 }));
 const typeOf = fc.constantFrom;
 const { diff, trunc, snap, commit, ping, revalidate } = PacketType;
@@ -122,6 +125,9 @@ test('garbage either decodes or throws a ChannelError', () => {
 test.each([
   ['leader', PacketType.proposal, 0, 'sent a malformed PROPOSAL: 0 bytes of data, expected at least 1'],
   ['leader', PacketType.commitAndActivate, 7, 'malformed COMMITANDACTIVATE: 7 bytes of data, expected at least 8'],
+  ['leader', PacketType.proposal, 32, 'malformed PROPOSAL: its zxid is 0x1, but its transaction has 0x0'],
+  ['leader', PacketType.inform, 32, 'malformed INFORM: its zxid is 0x1, but its transaction has 0x0'],
+  ['leader', PacketType.informAndActivate, 40, 'malformed INFORMANDACTIVATE: its zxid is 0x1, but its transaction'],
   ['learner', PacketType.request, 15, 'sent a malformed REQUEST: 15 bytes of data, expected at least 16'],
   ['learner', PacketType.commit, 0, 'sent an unexpected COMMIT'],
   ['leader', 20, 0, 'sent an unexpected packet type 20'],

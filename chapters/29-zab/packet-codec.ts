@@ -10,7 +10,8 @@ import { Buffer } from 'node:buffer';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import type { Id } from '#05-jute/records/data.js';
 import { LearnerInfo, QuorumPacket } from '#05-jute/records/quorum.js';
-import { NO_ZXID, type SessionId, sessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
+import { hex, NO_ZXID, type SessionId, sessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
+import { peekTxnZxid } from '#06-network-protocol/txn.js';
 import type { Request } from '#12-request-processors/request.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import { epochOf } from '#29-zab/epochs.js';
@@ -28,6 +29,7 @@ import {
   type RequestPacket,
   type ZabPacket,
 } from '#29-zab/quorum-packets.js';
+import type { LoggedTxn } from '#32-storage/committed-log.js';
 
 /** The type, the zxid and the length of the payload. */
 const HEADER_BYTES = 16;
@@ -183,12 +185,12 @@ function decodeFromLeader(record: QuorumPacket): LeaderPacket {
       return { type };
     case PacketType.proposal:
     case PacketType.inform:
-      return { type, txn: { zxid: packetZxid, bytes: requirePayload(record, 1) } };
+      return { type, txn: toLoggedTxn(record, requirePayload(record, 1)) };
     case PacketType.commitAndActivate:
       return { type, zxid: packetZxid, designatedLeaderId: decodeServerId(requirePayload(record, SERVER_ID_BYTES)) };
     case PacketType.informAndActivate: {
       const payload = requirePayload(record, SERVER_ID_BYTES + 1);
-      const txn = { zxid: packetZxid, bytes: payload.subarray(SERVER_ID_BYTES) };
+      const txn = toLoggedTxn(record, payload.subarray(SERVER_ID_BYTES));
       return { type, txn, designatedLeaderId: decodeServerId(payload) };
     }
     case PacketType.revalidate:
@@ -230,6 +232,13 @@ function decodeFromLearner(record: QuorumPacket): LearnerPacket {
     default:
       throw unexpectedPacket(record);
   }
+}
+
+/** A learner orders transactions by the packet's zxid, and applies them with the header's, so the two must agree. */
+function toLoggedTxn({ type, zxid: packetZxid }: QuorumPacket, bytes: Buffer): LoggedTxn {
+  const headerZxid = peekTxnZxid(bytes);
+  if (headerZxid === null || headerZxid === packetZxid) return { zxid: packetZxid, bytes };
+  throw malformedPacket(type, `its zxid is 0x${hex(packetZxid)}, but its transaction has 0x${hex(zxid(headerZxid))}`);
 }
 
 /** Each version of the protocol has appended a field. A field that an older server omits is 0. */
