@@ -8,7 +8,7 @@ import { spawnCurator } from '#testing/peers/curator.node.js';
 import { spawnKazoo } from '#testing/peers/kazoo.node.js';
 import { peers } from '#testing/peers/peers.node.js';
 
-test('holds up who comes, until it is removed, for a moment or without a connection', async () => {
+test('blocks waiters until it is removed, even if only briefly or while they are disconnected', async () => {
   const zoo = new SimulatedServer({ seed: 1 });
   await zoo.settle(zoo.start());
   const client = await zoo.settle(zoo.connect('alice'));

@@ -1,5 +1,6 @@
 /**
- * A node that holds programs up as long as it is there. Programs with Curator and kazoo share it.
+ * The barrier recipe: clients block for as long as a znode exists. Interoperates with the barriers of Curator and
+ * kazoo.
  *
  * @apache curator.DistributedBarrier
  */
@@ -10,12 +11,12 @@ import { guaranteedDelete, withRetry } from '#13-curator/retry-loop.js';
 import { runWithLimits } from '#21-distributed-lock/support/run-with-limits.js';
 
 /**
- * Holds programs up until somebody lets them go on.
+ * A distributed barrier. While it is set, `Barrier.wait` blocks in every process that uses the same path.
  * @example
  * ```ts
  * const barrier = new Barrier(client, '/migration');
  * await barrier.set();
- * // in other programs: await new Barrier(client, '/migration').wait();
+ * // in other processes: await new Barrier(client, '/migration').wait();
  * await barrier.remove();
  * ```
  */
@@ -23,26 +24,34 @@ export class Barrier {
   private readonly client: ZooKeeper;
   private readonly path: string;
 
-  /** @throws {InvalidArgumentError} */
+  /**
+   * @param path the znode whose existence represents the barrier
+   * @throws {InvalidArgumentError} if `path` is not a valid znode path
+   */
   constructor(client: ZooKeeper, path: string) {
     this.client = client;
     this.path = checkedPath(path);
   }
 
-  /** From now on, who comes has to wait. It stays when this program ends. Harmless when it is set already. */
+  /**
+   * Sets the barrier, creating missing parents. The node is persistent, so it outlives this client's session.
+   * Idempotent.
+   */
   async set(): Promise<void> {
     await withRetry(this.client, () => this.client.ensurePath(this.path));
   }
 
-  /** Lets all go on. Harmless when there is none. */
+  /** Removes the barrier, which unblocks all waiters. Does nothing if the barrier is not set. */
   async remove(): Promise<void> {
     await guaranteedDelete(this.client, this.path);
   }
 
   /**
-   * Waits until there is no barrier, or it was removed for a moment.
-   * @throws {OperationError} RequestTimeout; SessionExpired
-   * @throws {AbortError}
+   * Waits until the barrier is removed, or resolves at once if it is not set. A connected waiter is released even if
+   * the barrier is set again immediately afterward.
+   * @throws {OperationError} RequestTimeout if `timeoutMs` elapses; SessionExpired if the session expires or the client
+   * is closed
+   * @throws {AbortError} if `signal` is aborted
    */
   async wait(limits: CallOptions = {}): Promise<void> {
     checkOptions('the options of wait', limits, CALL_OPTIONS);
@@ -52,7 +61,7 @@ export class Barrier {
       for await (const { type } of client.changes(path, { signal })) {
         if (type === 'NodeDeleted' || !(await barrierExists())) return;
       }
-      // The client was closed, and says so.
+      // The stream ended because the client was closed. This call throws the matching error.
       await barrierExists();
     });
   }

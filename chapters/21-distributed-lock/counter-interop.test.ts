@@ -1,4 +1,4 @@
-/** Programs with Curator, with kazoo and with ours count together, on Apache's server and ours. */
+/** Interoperability tests: Curator, kazoo and Zoowalk clients share a counter, on Apache's server and on ours. */
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { Counter, type CounterFormat } from '#21-distributed-lock/counter.js';
@@ -10,7 +10,7 @@ import { peers } from '#testing/peers/peers.node.js';
 
 const TIMES = 50;
 
-/** Each adds 1 so many times, and then says what it reads when it is asked. */
+/** Each peer program increments the counter TIMES times, waits for a line on stdin, and prints the value. */
 const curatorProgram = (kind: string): string => `
     var counter = new ${kind}(client, "/count", new RetryForever(1));
     for (int i = 0; i < ${TIMES}; i++) if (!counter.increment().succeeded()) throw new Exception("not added");
@@ -43,7 +43,7 @@ say('reads', counter.value)
 sys.stdin.readline()
 `;
 
-describeWithPeers([peers.curator, peers.kazoo], 'a counter for programs of all kinds', () => {
+describeWithPeers([peers.curator, peers.kazoo], 'a counter shared with Curator and kazoo', () => {
   describeServers('on', (server) => {
     const running = useSharedServer(server);
 
@@ -57,7 +57,7 @@ describeWithPeers([peers.curator, peers.kazoo], 'a counter for programs of all k
     ])('as %s', async (format, { curator, kazoo }) => {
       await using client = await connect(`127.0.0.1:${running.port}`);
       const counter = new Counter(client, '/count', { format });
-      // The others take what is empty for 0, all but SharedCount.
+      // SharedCount is the only peer that does not read an empty node as 0.
       await counter.set(0);
       const others = [
         ...curator.map((program) => spawnCurator(running.port, program)),

@@ -1,6 +1,6 @@
 /**
- * A number that many programs change, and of which no change is lost. Who changes it says which version of the node it has
- * read, and begins again when there is another one by then.
+ * The counter recipe: an integer in a znode, updated with optimistic concurrency. Each write is conditional on the
+ * version that was read and is retried on a conflict, so no update is lost.
  *
  * @apache curator.DistributedAtomicLong, curator.SharedCount
  */
@@ -19,11 +19,12 @@ import { integerInRange, type OptionSchema, type OptionValidator } from '#runtim
 
 export interface CounterOptions {
   /**
-   * How the number stands in the node; all programs must say the same. Default: `int64`.
+   * How the value is encoded in the znode. All clients of a counter must use the same format. Default: `int64`.
    *
-   * - `int64`: 8 bytes, as Curator's `DistributedAtomicLong` has it
-   * - `int32`: 4 bytes, as its `SharedCount` and `DistributedAtomicInteger`, and kazoo's `Counter` with `support_curator=True`
-   * - `text`: digits, as kazoo's `Counter` has it
+   * - `int64`: 8 bytes, big-endian, as in Curator's `DistributedAtomicLong`
+   * - `int32`: 4 bytes, big-endian, as in Curator's `SharedCount` and `DistributedAtomicInteger`, and in kazoo's
+   *   `Counter` with `support_curator=True`
+   * - `text`: decimal digits, as in kazoo's `Counter`
    */
   readonly format?: CounterFormat;
 }
@@ -33,7 +34,7 @@ export type CounterFormat = 'int64' | 'int32' | 'text';
 interface CounterCodec {
   readonly max: number;
   write(value: number): Buffer;
-  /** @returns what is no whole number when there is none */
+  /** @returns a value that is not a safe integer if `data` is not in this format */
   read(data: Buffer): number;
 }
 
@@ -69,21 +70,22 @@ const FORMAT_OPTION: OptionValidator = {
 };
 const COUNTER_OPTIONS: OptionSchema<CounterOptions> = { format: FORMAT_OPTION };
 
-/** Somebody else was quicker. */
+/** Errors that mean another client changed the node between our read and our write. */
 const CONFLICT_CODES = [ErrorCode.BadVersion, ErrorCode.NodeExists, ErrorCode.NoNode];
 
 interface CounterState {
   readonly value: number;
-  /** Null when there is no node yet. */
+  /** Null if the node does not exist yet. */
   readonly stat: Stat | null;
 }
 
 /**
- * A number that many programs change. It counts each change once, also when the connection breaks before the answer.
+ * A distributed atomic counter. Each update is applied exactly once, even if the connection is lost before the reply
+ * arrives.
  * @example
  * ```ts
  * const orders = new Counter(client, '/orders/count');
- * const number = await orders.add(1); // 1, when nobody has counted before
+ * const number = await orders.add(1); // 1 for a new counter
  * ```
  */
 export class Counter {
@@ -91,12 +93,13 @@ export class Counter {
   private readonly path: string;
   private readonly format: CounterCodec;
   private readonly formatName: CounterFormat;
-  /** Ends when all changes so far are made, or given up. */
+  /** Resolves when all updates started so far have finished or been aborted. */
   private updateChain: Promise<void> = Promise.resolve();
 
   /**
-   * @param path its node; it is created when it is needed, and has a child for a moment with each change
-   * @throws {InvalidArgumentError}
+   * @param path the counter's znode, created by the first update. Each update briefly adds a child to it, which is used
+   * to detect whether the update was applied.
+   * @throws {InvalidArgumentError} if `path` or an option is invalid
    */
   constructor(client: ZooKeeper, path: string, options: CounterOptions = {}) {
     checkOptions('the options of Counter', options, COUNTER_OPTIONS);
@@ -107,9 +110,10 @@ export class Counter {
   }
 
   /**
-   * What it stands at, as this client's server knows it; 0 when nobody has counted yet.
-   * @throws {OperationError} RequestTimeout; SessionExpired
-   * @throws {InvalidArgumentError} (as a rejection) when the node holds something else
+   * Returns the current value, or 0 if the counter has never been written. The read is served by the client's server
+   * and may be stale.
+   * @throws {OperationError} RequestTimeout or SessionExpired
+   * @throws {InvalidArgumentError} (as a rejection) if the node's data is not in the configured format
    */
   async value(limits: CallOptions = {}): Promise<number> {
     checkOptions('the options of value', limits, CALL_OPTIONS);
@@ -119,21 +123,22 @@ export class Counter {
   }
 
   /**
-   * Adds to it; with less than 0, it takes away.
-   * @returns what it stands at then
-   * @throws {OperationError} RequestTimeout; SessionExpired. The `outcome` says whether it may have been added
-   * @throws {AbortError}
-   * @throws {InvalidArgumentError} (as a rejection) when the result would be too large
+   * Atomically adds `delta`, which may be negative.
+   * @returns the new value
+   * @throws {OperationError} RequestTimeout or SessionExpired. The error's `outcome` says whether the update may have
+   * been applied.
+   * @throws {AbortError} if `signal` is aborted
+   * @throws {InvalidArgumentError} (as a rejection) if the result is out of range for the format
    */
   async add(delta: number, limits: CallOptions = {}): Promise<number> {
-    this.checkValue('difference', delta);
+    this.checkValue('delta', delta);
     return (await this.update('add', limits, (value) => value + delta)) as number;
   }
 
   /**
-   * Sets it, whatever it stands at.
-   * @throws {OperationError} as `add`
-   * @throws {AbortError}
+   * Sets the value unconditionally.
+   * @throws {OperationError} see `Counter.add`
+   * @throws {AbortError} if `signal` is aborted
    */
   async set(value: number, limits: CallOptions = {}): Promise<void> {
     this.checkValue('value', value);
@@ -141,10 +146,10 @@ export class Counter {
   }
 
   /**
-   * Sets it if it stands at what is expected.
-   * @returns whether it did
-   * @throws {OperationError} as `add`
-   * @throws {AbortError}
+   * Atomically sets the value to `value` if it currently equals `expected`.
+   * @returns whether the value was set
+   * @throws {OperationError} see `Counter.add`
+   * @throws {AbortError} if `signal` is aborted
    */
   async compareAndSet(expected: number, value: number, limits: CallOptions = {}): Promise<boolean> {
     this.checkValue('expected', expected);
@@ -157,7 +162,7 @@ export class Counter {
     checkArgument(name, value, integerInRange(-this.format.max, this.format.max));
   }
 
-  /** @param computeNext gives what is to be written; null when nothing is */
+  /** @param computeNext returns the value to write, or null to leave the counter unchanged */
   private async update(
     operation: string,
     limits: CallOptions,
@@ -186,7 +191,10 @@ export class Counter {
     });
   }
 
-  /** Changes that one program makes at the same time would only get in each other's way. @returns what ends the turn */
+  /**
+   * Serializes the updates made through this object, which would otherwise only conflict with each other.
+   * @returns a function that releases the local lock
+   */
   private async acquireLocalLock(signal: AbortSignal): Promise<() => void> {
     const previous = this.updateChain;
     let unlock = (): void => {};
@@ -210,7 +218,7 @@ export class Counter {
       const value = data?.length ? format.read(data) : 0;
       if (Number.isSafeInteger(value)) return { value, stat };
       const expected = `${this.formatName} up to ${format.max}`;
-      throw new InvalidArgumentError(`what ${path} holds is no ${expected}: has it another format?`);
+      throw new InvalidArgumentError(`the data of ${path} is not a valid ${expected}; check the format option`);
     } catch (error) {
       if (hasErrorCode(error, ErrorCode.NoNode)) return { value: 0, stat: null };
       throw error;
@@ -220,7 +228,7 @@ export class Counter {
   private async buildWriteStep({ stat }: CounterState, value: number, signal: AbortSignal): Promise<Step> {
     const { client, path, format } = this;
     if (Math.abs(value) > format.max) {
-      throw new InvalidArgumentError(`${path} can't be ${value}: that is too large for ${this.formatName}`);
+      throw new InvalidArgumentError(`cannot set ${path} to ${value}: out of range for ${this.formatName}`);
     }
     const data = format.write(value);
     if (stat) return { op: 'setData', path, data, version: stat.version };

@@ -1,4 +1,6 @@
-/** Programs with Curator, with kazoo and with ours begin and end something together, on Apache's server and ours. */
+/**
+ * Interoperability tests: Curator, kazoo and Zoowalk clients share a double barrier, on Apache's server and on ours.
+ */
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { DoubleBarrier } from '#21-distributed-lock/double-barrier.js';
@@ -27,11 +29,11 @@ say('outside')
 sys.stdin.readline()
 `;
 
-describeWithPeers([peers.curator, peers.kazoo], 'a double barrier for programs of all kinds', () => {
+describeWithPeers([peers.curator, peers.kazoo], 'a double barrier shared with Curator and kazoo', () => {
   describeServers('on', (server) => {
     const running = useSharedServer(server);
 
-    test('lets them in when all have come, and out when all want to go', async () => {
+    test('admits members once all have entered, and releases them once all are leaving', async () => {
       await using client = await connect(`127.0.0.1:${running.port}`);
       const barrier = new DoubleBarrier(client, '/migration', 3);
       const haveCome = async (count: number): Promise<void> => {

@@ -1,11 +1,13 @@
 /**
- * A barrier before something that several programs do together, and one behind it. Programs with Curator and kazoo share it:
+ * The double barrier recipe: a group of processes starts and finishes a computation together. Interoperates with
+ * Curator and kazoo.
  *
- *     /migration/<a name of its own>   ephemeral, one for each that has come and not left yet
- *     /migration/ready                 is created when enough have come
+ *     /migration/<unique name>   ephemeral, one per member that has entered and not yet left
+ *     /migration/ready           created once enough members have entered
  *
- * All wait for the one node `ready`, so nobody is woken who can't go on. Who leaves deletes its node and waits for the first
- * one, whose owner waits for the last one, and so is the last to go.
+ * To enter, all members watch `ready`, so they are notified only when they can proceed. To leave, each member deletes
+ * its node and waits for the lowest node to be deleted. The owner of the lowest node waits for the highest one instead,
+ * and leaves last.
  *
  * @apache curator.DistributedDoubleBarrier
  */
@@ -23,14 +25,15 @@ import { aString, integerInRange } from '#runtime/option-validation.js';
 const READY_NODE = 'ready';
 
 /**
- * Lets several programs begin something together, and end it together.
+ * A distributed double barrier. No member starts until `count` members have entered, and none finishes until all are
+ * ready to leave. The barrier can be reused for any number of rounds.
  * @example
  * ```ts
  * const barrier = new DoubleBarrier(client, '/migration', 3);
  * for (const step of steps) {
- *   const together = await barrier.enter(); // until three have come
- *   await run(step, together.signal);
- *   await together.leave(); // until all have done it
+ *   const participation = await barrier.enter(); // waits for three members
+ *   await run(step, participation.signal);
+ *   await participation.leave(); // waits until all have finished the step
  * }
  * ```
  */
@@ -40,25 +43,26 @@ export class DoubleBarrier {
   private readonly lockSpec: LockSpec;
 
   /**
-   * @param path the directory of those who have come; it is created when it is needed
-   * @param count how many have to come; all programs must say the same
-   * @param name what stands in the node of this one, for people who look
-   * @throws {InvalidArgumentError}
+   * @param path the parent of the member nodes, created on demand
+   * @param count the number of members to wait for. All members must use the same value.
+   * @param name stored in this member's node, for diagnostics
+   * @throws {InvalidArgumentError} if an argument is invalid
    */
   constructor(client: ZooKeeper, path: string, count: number, name = '') {
     checkArgument('count', count, integerInRange(1, Number.MAX_SAFE_INTEGER));
     checkArgument('name', name, aString);
     this.client = client;
     this.count = count;
-    // Its places are those of a line in which nobody waits for another one.
+    // Member nodes are lock contenders that never block each other.
     this.lockSpec = { directory: checkedPath(path), name: 'member-', data: name, blocker: () => null };
   }
 
   /**
-   * Waits until so many have come.
-   * @returns the part that this one has in it. Who never leaves holds up all who want to
-   * @throws {OperationError} RequestTimeout; SessionExpired. It has not come then, though others may have gone on with it
-   * @throws {AbortError}
+   * Registers this member and waits until `count` members have entered.
+   * @returns this member's participation. Call `leave()` on it, or the other members block until this session ends.
+   * @throws {OperationError} RequestTimeout or SessionExpired. The member is then withdrawn, but the others may already
+   * have counted it and proceeded.
+   * @throws {AbortError} if `signal` is aborted
    */
   async enter(limits: CallOptions = {}): Promise<Participation> {
     checkOptions('the options of enter', limits, CALL_OPTIONS);
@@ -69,7 +73,7 @@ export class DoubleBarrier {
         try {
           await this.waitUntilReady(lockNode, signal);
           if (await lockNode.waitUntilAcquired(signal)) return new Participation(client, lockSpec.directory, lockNode);
-          // Somebody has deleted the node: it comes once more.
+          // Another client deleted our node, so enter again.
           await lockNode.release();
         } catch (error) {
           lockNode.releaseInBackground();
@@ -89,17 +93,17 @@ export class DoubleBarrier {
         () => Promise.all([client.exists(path, { signal }), client.getChildren(lockSpec.directory, { signal })]),
         signal,
       );
-      // One that is older was left by others, who have ended without leaving.
+      // A `ready` node older than ours is left over from members that terminated without leaving.
       if (ready && ready.mzxid > token) return;
       if (children.filter((name) => name !== READY_NODE).length < count) continue;
       await withRetry(client, () => this.signalReady(path, signal), signal);
       return;
     }
-    // The client was closed, and says so.
+    // The stream ended because the client was closed. This call throws the matching error.
     await client.exists(path, { signal });
   }
 
-  /** Whether it is there already or not, all who wait hear of it. */
+  /** Creates `ready`, or writes to it if it already exists. Either way, the watches of all waiters fire. */
   private async signalReady(path: string, signal: AbortSignal): Promise<void> {
     const { client } = this;
     try {
@@ -111,12 +115,14 @@ export class DoubleBarrier {
   }
 }
 
-/** What somebody has who has come through a double barrier, until it leaves. */
+/** A member's participation in one round of a `DoubleBarrier`, from `enter()` to `leave()`. */
 export class Participation {
   private readonly client: ZooKeeper;
   private readonly directory: string;
   private readonly lockNode: LockNode;
-  /** Who has to leave, too; known from the first look on. Others who come later belong to the next round. */
+  /**
+   * The other members of this round, fixed by the first listing in `leave()`. Later arrivals belong to the next round.
+   */
   private otherMembers: readonly string[] | null = null;
   private removal: Promise<void> | null = null;
 
@@ -126,15 +132,16 @@ export class Participation {
     this.lockNode = lockNode;
   }
 
-  /** Is aborted as soon as the others may go on without this one, since its connection is lost; and when it leaves. */
+  /** Aborted as soon as the others may proceed without this member: when its connection is lost, or when it leaves. */
   get signal(): AbortSignal {
     return this.lockNode.signal;
   }
 
   /**
-   * Waits until all others want to leave, too, or have ended. May be called again when it was given up.
-   * @throws {OperationError} RequestTimeout; SessionExpired
-   * @throws {AbortError}
+   * Waits until every other member has called `leave()` or lost its session. May be called again after a timeout or an
+   * abort.
+   * @throws {OperationError} RequestTimeout or SessionExpired
+   * @throws {AbortError} if `signal` is aborted
    */
   async leave(limits: CallOptions = {}): Promise<void> {
     checkOptions('the options of leave', limits, CALL_OPTIONS);
@@ -168,11 +175,11 @@ export class Participation {
     return this.removal;
   }
 
-  /** @returns who of the others is still there, in their order */
+  /** @returns the sorted node names of the other members of this round that have not left yet */
   private async listRemainingMembers(ownName: string, signal: AbortSignal): Promise<string[]> {
     const { client, directory } = this;
     const listChildren = () => withRetry(client, () => client.getChildren(directory, { signal }), signal);
-    // The directory goes by itself when nobody is in it any more.
+    // The parent is a container node, so the server may have deleted it once it became empty.
     const children = (await listChildren().catch(ignoreNoNode))?.children ?? [];
     this.otherMembers ??= children.filter((name) => name !== READY_NODE && name !== ownName);
     return this.otherMembers.filter((name) => children.includes(name)).sort();

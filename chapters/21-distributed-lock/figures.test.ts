@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, from the runs that it tells of. */
+/** Checks the figures in this chapter's text against the runs that it describes. */
 import { expect, test } from 'vitest';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { Mutex } from '#21-distributed-lock/mutex.js';
@@ -38,12 +38,15 @@ class Workers {
   }
 }
 
-/** The play of the page, with as many as one likes. @returns how many were woken, and the messages */
+/**
+ * Runs the page's scenario with any number of waiters. @returns the number of waiters notified and the number of
+ * messages
+ */
 async function wakeUp(watched: string, waiting: string): Promise<string[]> {
   const workers = await Workers.of(Number(waiting) + 1);
   const { zoo } = workers;
   const stage: Omit<EnsembleScenarioContext, 'zoo' | 'untilAgreed'> = {
-    choice: (name) => (name === 'they watch' ? watched : waiting),
+    choice: (name) => (name === 'waiters watch' ? watched : waiting),
     client: (name) => workers.client(name),
     packets: () => workers.packets(),
     wait: (durationMs) => new Promise((resolve) => void zoo.simulation.schedule(durationMs, resolve)),
@@ -53,13 +56,13 @@ async function wakeUp(watched: string, waiting: string): Promise<string[]> {
   return outcome.match(/\d+/g) ?? [];
 }
 
-test('how many are woken', async () => {
+test('the herd effect table', async () => {
   const rows = TEXT.table(
     '| so many wait | woken, if they watch the lock | messages | woken, if each watches the one before it | messages |',
   );
   const measured: string[][] = [];
   for (const [waiting = ''] of rows) {
-    const figures = [...(await wakeUp('the lock', waiting)), ...(await wakeUp('the one before them', waiting))];
+    const figures = [...(await wakeUp('the lock', waiting)), ...(await wakeUp('their predecessor', waiting))];
     measured.push([
       waiting,
       ...figures.map((figure) => (figure.length > 4 ? formatThousands(Number(figure)) : figure)),
@@ -69,11 +72,11 @@ test('how many are woken', async () => {
   expect(TEXT.answerTo('A hundred workers wait for this lock')).toBe('About 13 000');
 });
 
-const splitLock = (w1: string, bank = 'takes every order'): Promise<EnsembleRun> =>
+const splitLock = (w1: string, bank = 'accepts every order'): Promise<EnsembleRun> =>
   EnsembleRun.of(pausedLockHolder, { seed: 7, choices: { w1, 'the bank': bank } });
 
-test('how the lock splits', async () => {
-  const { entries, outcome } = await splitLock('does not look');
+test('the timeline of the paused lock holder', async () => {
+  const { entries, outcome } = await splitLock('does not check');
   const rows = TEXT.table('| ms | who | |');
   const happened = entries.flatMap((entry) => {
     if (!('machine' in entry)) return [];
@@ -91,21 +94,21 @@ test('how the lock splits', async () => {
   expect(outcome).toBe('batch 8 is paid 2 times');
 });
 
-test('what saves the night', async () => {
-  expect((await splitLock('looks before it pays')).outcome).toBe('batch 8 is paid once');
-  expect((await splitLock('looks, and is stopped just then')).outcome).toBe('batch 8 is paid 2 times');
+test('checking the signal does not prevent a double payment, but a fencing token does', async () => {
+  expect((await splitLock('checks before paying')).outcome).toBe('batch 8 is paid once');
+  expect((await splitLock('checks, then pauses')).outcome).toBe('batch 8 is paid 2 times');
   expect(TEXT.answerTo('w1 looks at lock.signal right before it pays')).toBe('Yes: it can stand still just then');
   const { w1: ways = [] } = pausedLockHolder.choices ?? {};
-  for (const w1 of ways) expect((await splitLock(w1, 'refuses an old token')).outcome).toBe('batch 8 is paid once');
+  for (const w1 of ways) expect((await splitLock(w1, 'rejects stale tokens')).outcome).toBe('batch 8 is paid once');
 });
 
-test('what a fence does not stop', () => {
+test('a fence accepts an old token until it has seen a newer one', () => {
   const fence = new Fence();
   expect([fence.accept(8n), fence.accept(9n), fence.accept(8n)]).toEqual([true, true, false]);
   expect(TEXT.answerTo('This time w1 wakes up earlier')).toBe('The bank pays for both');
 });
 
-test('who has the lock when somebody dies, or has lost its connection', async () => {
+test('who holds the lock after a waiter crashes or the holder disconnects', async () => {
   const workers = await Workers.of(3);
   const { zoo } = workers;
   const has: string[] = [];
@@ -133,12 +136,12 @@ test('who has the lock when somebody dies, or has lost its connection', async ()
   await zoo.settle(others[1] ?? Promise.reject());
 });
 
-test('what a lock costs', async () => {
+test('an uncontended acquire and release costs four requests', async () => {
   const workers = await Workers.of(1);
   const { zoo } = workers;
   const mutex = new Mutex(workers.client('w1'), '/payout/lock');
   const use = async (): Promise<void> => (await mutex.acquire()).release();
-  // The first one creates the directory.
+  // The first acquisition also creates the parent node.
   await zoo.settle(use());
   const earlier = workers.packets().length;
   await zoo.settle(use());

@@ -1,4 +1,4 @@
-/** What somebody has who has a lock. */
+/** The handle that represents a held lock, shared by all lock recipes and leader election. */
 
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
@@ -7,8 +7,8 @@ import { acquireLock, type LockNode, type LockSpec } from '#21-distributed-lock/
 import { runWithLimits } from '#21-distributed-lock/support/run-with-limits.js';
 
 /**
- * Waits in line until it is the turn of this one.
- * @param operation what the errors call it
+ * Joins the lock's queue and waits until the lock is acquired.
+ * @param operation the operation name to report in errors
  */
 export async function acquireHeldLock(
   client: ZooKeeper,
@@ -21,67 +21,76 @@ export async function acquireHeldLock(
 }
 
 /**
- * @param within what a caller says that it has
- * @returns null when it has nothing, or has released it
- * @throws {InvalidArgumentError} when it is another lock than that of `path`
+ * Validates the `within` option of a reentrant acquisition.
+ * @returns `within`, or null if it is undefined or already released
+ * @throws {InvalidArgumentError} if `within` is not a lock on `path`
  */
 export function resolveOuterLock(path: string, within: HeldLock | undefined): HeldLock | null {
   if (within === undefined) return null;
-  if (!within?.path?.startsWith(`${path}/`)) throw new InvalidArgumentError(`within is no lock of ${path}`);
+  if (!within?.path?.startsWith(`${path}/`))
+    throw new InvalidArgumentError(`the within option must be a lock held on ${path}`);
   return within.isReleased ? null : within;
 }
 
 /**
- * A lock that is held, until it is released or may be lost.
+ * A handle to an acquired lock. It is valid until it is released or its `signal` is aborted. With `await using`, it is
+ * released at the end of the scope.
  *
- * No lock can promise that nobody else has it: a program may be stopped for longer than its session lasts, and go on as if
- * nothing had happened. So what the lock protects should take the `token` along with each change, and refuse one that is lower
- * than the highest it has seen.
+ * A distributed lock alone cannot guarantee mutual exclusion: the holder may pause for longer than its session timeout
+ * and then resume, unaware that it has lost the lock. To be safe, send `token` with every write, and have the protected
+ * resource reject any token lower than the highest it has seen.
  */
 export class HeldLock implements AsyncDisposable {
   private readonly lockNode: LockNode;
   private readonly holdCount: { count: number };
   private wasReleased = false;
 
-  /** @param outer one that has the same place */
+  /** @param outer for a reentrant acquisition, the handle that already holds `lockNode` */
   constructor(lockNode: LockNode, outer?: HeldLock) {
     this.lockNode = lockNode;
     this.holdCount = outer?.holdCount ?? { count: 0 };
     this.holdCount.count++;
   }
 
-  /** The fencing token: whoever gets the lock later has a higher one. It is the zxid at which the node was created. */
+  /** The fencing token: every later holder of the lock gets a higher one. It is the zxid that created the lock node. */
   get token(): bigint {
     return this.lockNode.token;
   }
 
   /**
-   * Is aborted as soon as somebody else may have the lock: for all that is only done with the lock. Who looks at
-   * `lock.signal.aborted` is told how it is now, also right after a long pause of the program.
+   * Aborted as soon as another client may hold the lock: on connection loss, session expiration, deletion of the lock
+   * node, or the final release. It stays aborted after a reconnect. Pass it to any work that requires the lock.
+   *
+   * Reading this property rechecks the session, so `lock.signal.aborted` is up to date even right after a long process
+   * pause.
    */
   get signal(): AbortSignal {
     return this.lockNode.signal;
   }
 
-  /** The node that stands for it. */
+  /** The path of the ephemeral node that represents this lock. */
   get path(): string {
     return this.lockNode.path;
   }
 
+  /** Whether `release()` has been called on this handle. */
   get isReleased(): boolean {
     return this.wasReleased;
   }
 
   /**
-   * Has the same lock once more, to be released on its own.
-   * @throws {KeeperException} the signal's reason: it may be lost
+   * Acquires the same lock reentrantly. The lock is held until every handle has been released.
+   * @throws {KeeperException} the reason of `signal`, if the lock may have been lost
    */
   again(): HeldLock {
     this.signal.throwIfAborted();
     return new HeldLock(this.lockNode, this);
   }
 
-  /** Lets the next one have it. @returns when its node is gone. Harmless when it was released before */
+  /**
+   * Releases this handle. Releasing the last handle deletes the lock node, retrying across connection loss, and
+   * resolves once the node is gone. Idempotent.
+   */
   async release(): Promise<void> {
     if (this.wasReleased) return;
     this.wasReleased = true;

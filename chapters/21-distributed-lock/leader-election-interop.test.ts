@@ -1,4 +1,4 @@
-/** Programs with Curator, with kazoo and with ours elect one leader, on Apache's server and ours. */
+/** Interoperability tests: Curator, kazoo and Zoowalk clients elect one leader, on Apache's server and on ours. */
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { LeaderElection } from '#21-distributed-lock/leader-election.js';
@@ -8,7 +8,7 @@ import { spawnCurator } from '#testing/peers/curator.node.js';
 import { spawnKazoo } from '#testing/peers/kazoo.node.js';
 import { peers } from '#testing/peers/peers.node.js';
 
-/** Takes part, tells who leads, and goes when it is told to. */
+/** Joins the election, prints the current leader, and resigns on command. */
 const latchProgram = `
     var latch = new LeaderLatch(client, "/scheduler", "curator");
     latch.start();
@@ -21,7 +21,7 @@ const latchProgram = `
     System.out.println("gone");
     in.readLine();
 `;
-/** An election of kazoo's is a lock, which gets the names of Curator's latch here. */
+/** kazoo's Election is built on a lock. This subclass gives the lock the node names of Curator's latch. */
 const electionProgram = `
 from kazoo.recipe.lock import Lock
 class Latch(Lock):
@@ -41,7 +41,7 @@ describeWithPeers([peers.curator, peers.kazoo], "an election with Curator's Lead
   describeServers('on', (server) => {
     const running = useSharedServer(server);
 
-    test('has one leader, of any kind', async () => {
+    test('passes leadership between clients of all three libraries', async () => {
       await using client = await connect(`127.0.0.1:${running.port}`);
       const election = new LeaderElection(client, '/scheduler', 'ours');
       const untilThere = async (count: number): Promise<void> => {

@@ -1,6 +1,6 @@
 /**
- * One of several programs leads, and when it is gone, the next one does: a lock that is meant to be kept. Programs with
- * Curator's LeaderLatch take part in the same election.
+ * The leader election recipe: a lock that the leader holds for as long as it can. When the leader resigns or fails, the
+ * next candidate takes over. Interoperates with Curator's LeaderLatch.
  *
  * @apache curator.LeaderLatch
  */
@@ -23,13 +23,14 @@ import { aString } from '#runtime/option-validation.js';
 const LOCK_NAME = 'latch-';
 
 /**
- * An election in which several programs take part, so that one of them leads.
+ * Elects one leader among the processes that use the same path. Candidates become leader in the order in which they
+ * joined.
  * @example
  * ```ts
  * const election = new LeaderElection(client, '/scheduler', 'host-7');
  * for (;;) {
  *   await using leadership = await election.lead();
- *   await schedule(leadership.signal); // until it is aborted: then somebody else may lead
+ *   await schedule(leadership.signal); // aborted when another candidate may be the leader
  * }
  * ```
  */
@@ -38,9 +39,9 @@ export class LeaderElection {
   private readonly lockSpec: LockSpec;
 
   /**
-   * @param path the directory of the candidates; it is created when it is needed
-   * @param name what the others call this one
-   * @throws {InvalidArgumentError}
+   * @param path the parent of the candidate nodes, created on demand
+   * @param name identifies this candidate in `LeaderElection.candidates`
+   * @throws {InvalidArgumentError} if an argument is invalid
    */
   constructor(client: ZooKeeper, path: string, name = '') {
     checkArgument('name', name, aString);
@@ -54,29 +55,29 @@ export class LeaderElection {
   }
 
   /**
-   * Stands as a candidate, and waits until it leads.
-   * @returns the leadership, which ends when it is released, or may be lost
-   * @throws {OperationError} RequestTimeout; SessionExpired
-   * @throws {AbortError}
+   * Joins the election and waits until this candidate is the leader. If the call fails, the candidate is withdrawn.
+   * @returns the leadership as a lock. Release it to resign. Stop acting as the leader once its `signal` is aborted.
+   * @throws {OperationError} RequestTimeout or SessionExpired
+   * @throws {AbortError} if `signal` is aborted
    */
   async lead(limits: CallOptions = {}): Promise<HeldLock> {
     checkOptions('the options of lead', limits, CALL_OPTIONS);
     return acquireHeldLock(this.client, this.lockSpec, 'lead', limits);
   }
 
-  /** The names of all candidates. The first one leads, or is about to; each of the others follows the one before it. */
+  /** Returns the names of all candidates in order of succession. The first is the leader, or is about to become it. */
   async candidates(limits?: CallOptions): Promise<string[]> {
     const { client, lockSpec } = this;
     const { children } = await client.getChildren(lockSpec.directory, limits).catch(defaultIfNoNode({ children: [] }));
     const reads = sortBySequence(children, [LOCK_NAME]).map((child) =>
       client.getData(makePath(lockSpec.directory, child), limits).catch(defaultIfNoNode(null)),
     );
-    // Who has gone meanwhile is left out.
+    // Skip candidates that left after the listing.
     return (await Promise.all(reads)).flatMap((read) => (read ? [String(read.data ?? '')] : []));
   }
 }
 
-/** What stands for a node that is not there. */
+/** Returns a rejection handler that turns NoNode into `fallback`. */
 const defaultIfNoNode =
   <T>(fallback: T) =>
   (error: unknown): T => {

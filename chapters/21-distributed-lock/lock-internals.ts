@@ -1,13 +1,13 @@
 /**
- * A line of those who wait for the same, first come, first served. Each has an ephemeral sequential node below one directory,
- * so that who dies leaves the line:
+ * The FIFO queue of contenders that underlies every lock recipe. Each contender creates an ephemeral sequential node
+ * under the lock's directory, so a contender that crashes leaves the queue when its session expires:
  *
- *     /locks/orders/_c_<UUID>-lock-0000000007   has it
+ *     /locks/orders/_c_<UUID>-lock-0000000007   holds the lock
  *                   _c_<UUID>-lock-0000000008   watches 7
  *                   _c_<UUID>-lock-0000000009   watches 8
  *
- * Each watches only the one that it waits for. If all watched the first, each release would wake the whole herd, for one of
- * them to get it.
+ * Each contender watches only its predecessor. If all of them watched the holder, every release would wake them all
+ * although only one can acquire the lock: the herd effect.
  *
  * @apache curator.LockInternals
  */
@@ -22,29 +22,33 @@ import { type CreatedNode, protectedCreate } from '#13-curator/protected-create.
 import { guaranteedDelete, hasErrorCode, withRetry } from '#13-curator/retry-loop.js';
 
 export interface LockSpec {
-  /** Is created when it is not there. */
+  /** The parent of the contender nodes, created on demand. */
   readonly directory: string;
-  /** How the nodes are called, behind the id and before the number: `lock-`. */
+  /** The part of a node's name between the UUID and the sequence number, such as `lock-`. */
   readonly name: string;
-  /** What stands in the node, for people who look. */
+  /** The data of the contender's node, for diagnostics. */
   readonly data: Data;
-  /** Whether any other's end may give it the turn, too. Only for lines in which few wait. Default: only that of the blocker. */
+  /**
+   * Whether a change to any sibling wakes the contender. Suitable only for short queues. By default, only the blocker
+   * does.
+   */
   readonly watchesAllChildren?: boolean;
   /**
-   * Who has to go first.
-   * @param names of all nodes in the directory, in no order
-   * @returns the one to wait for; null when it is the turn of `ownName`
+   * Decides which node the contender `ownName` must wait for.
+   * @param names all children of the directory, unsorted
+   * @returns the name of the node to wait for, or null if `ownName` may take the lock
    */
   blocker(names: readonly string[], ownName: string): string | null;
 }
 
 /**
- * @param name of a node: `_c_<UUID>-lock-0000000007`
- * @param lockName what stands before the number: `lock-`
- * @returns null when the node is of another kind
+ * Parses the sequence number from the name of a contender node.
+ * @param name a node name such as `_c_<UUID>-lock-0000000007`
+ * @param lockName the text that precedes the sequence number, such as `lock-`
+ * @returns null if the name does not end in `lockName` and a sequence number
  */
 export function sequenceNumberOf(name: string, lockName: string): number | null {
-  // A server gives it ten digits, and a minus before them when it has grown beyond 31 bits.
+  // The suffix has ten digits, preceded by a minus sign once the server's signed 32-bit counter has overflowed.
   const digits = name.startsWith(lockName, name.length - lockName.length - 10) ? 10 : 11;
   if (digits === 11 && !name.startsWith(`${lockName}-`, name.length - lockName.length - 11)) return null;
   const number = Number(name.slice(-digits));
@@ -52,9 +56,10 @@ export function sequenceNumberOf(name: string, lockName: string): number | null 
 }
 
 /**
- * Who stands in line, the first one first. Each name begins with an id, which says nothing about the order.
- * @param names all that is in a directory, in no order
- * @param lockNames of those that count; others are left out
+ * Returns the contenders in queue order, earliest first. Each name starts with a random ID that is unrelated to that
+ * order.
+ * @param names all children of a directory, unsorted
+ * @param lockNames the lock names that identify contenders. Any other node is omitted.
  * @lab 21.1
  */
 export function sortBySequence(names: readonly string[], lockNames: readonly string[]): string[] {
@@ -62,10 +67,11 @@ export function sortBySequence(names: readonly string[], lockNames: readonly str
 }
 
 /**
- * Whom to wait for, and no one else: who comes last among those that came before `number`.
- * @param number of the one that waits; null when it has none
- * @param lockNames of those that it has to let go first; it may be of another kind itself
- * @returns null when there is none
+ * Returns the one node to wait for: the last contender that joined the queue before sequence number `number`.
+ * @param number the waiter's sequence number, or null if it has none
+ * @param lockNames the lock names of the contenders that can block the waiter. The waiter's own node may have another
+ * lock name.
+ * @returns null if there is no such contender
  * @lab 21.1
  */
 export function findPredecessor(
@@ -88,7 +94,7 @@ function parseContenders(names: readonly string[], lockNames: readonly string[])
   return contenders.sort((a, b) => a.number - b.number);
 }
 
-/** One's own place: it waits there for its turn, has it, and leaves. */
+/** One contender's node in the queue, through its whole life cycle: waiting, holding the lock, and releasing it. */
 export class LockNode {
   readonly path: string;
   private readonly client: ZooKeeper;
@@ -96,9 +102,9 @@ export class LockNode {
   private readonly stat: Stat;
   private readonly controller = new AbortController();
   private readonly unsubscribe: () => void;
-  /** It has the turn, as far as it knows. */
+  /** Whether this contender has acquired the lock. It may have lost it since. */
   private isHeld = false;
-  /** Is called when whoever waits should look again. */
+  /** Called whenever a waiting contender should check the queue again. */
   private wake = (): void => {};
 
   constructor(client: ZooKeeper, lockSpec: LockSpec, { path, stat }: CreatedNode) {
@@ -110,11 +116,13 @@ export class LockNode {
   }
 
   /**
-   * Waits for the turn: looks who is there, waits for the one that has to go first, and looks again, since that one may have
-   * given up in the middle of the line. Nobody else's end wakes it. While the connection is broken it stays in line. The turn is
-   * only had by who is `connected`: a server that can only be read from answers, too.
-   * @returns false when somebody has deleted the node, so that the place is gone
-   * @throws the reason of the signal, as soon as that is aborted; {OperationError} SessionExpired
+   * Waits until this contender holds the lock. Lists the contenders, waits for the one that blocks it, and then lists
+   * them again, because the blocker may have left the queue without ever holding the lock. The departure of any other
+   * contender must not wake it. The contender keeps its position across a connection loss. It acquires the lock only
+   * while the client's status is `connected`, because a read-only server also answers reads.
+   * @returns true once the lock is held, or false if another client has deleted this contender's node
+   * @throws the reason of `signal`, as soon as it is aborted
+   * @throws {OperationError} SessionExpired
    * @lab 21.2
    */
   async waitUntilAcquired(signal: AbortSignal): Promise<boolean> {
@@ -125,7 +133,7 @@ export class LockNode {
     try {
       for (;;) {
         signal.throwIfAborted();
-        // What happens from here on is not missed.
+        // Set up the wakeup before reading, so that no later event is missed.
         const wakeup = new Promise<void>((resolve) => {
           this.wake = resolve;
         });
@@ -148,22 +156,22 @@ export class LockNode {
   private async waitForPredecessor(name: string, wakeup: Promise<void>, signal: AbortSignal): Promise<void> {
     const { client, lockSpec } = this;
     const path = makePath(lockSpec.directory, name);
-    // Of this wait only: a watch is told of its own end, too.
+    // Capture the current resolver. Removing a watch also invokes it, and that must not wake a later wait.
     const { wake } = this;
     const watch = (): void => wake();
     try {
-      // Not `exists`: of a node that is gone already, it would leave a watch for ever.
+      // Use `getData`, not `exists`, which would leak a watch if the node has already been deleted.
       await withRetry(client, () => client.getData(path, { watch, signal }), signal);
       await wakeup;
     } catch (error) {
       if (!hasErrorCode(error, ErrorCode.NoNode)) throw error;
     } finally {
-      // There is none when it has fired.
+      // This fails harmlessly if the watch has already fired.
       client.removeWatches(path, { watch, local: true }).catch(() => {});
     }
   }
 
-  /** Who is there? Also sets the watch on the own node, with no time lost. */
+  /** Lists the directory's children. Also sets a watch on this contender's node, pipelined in the same round trip. */
   private async listContenders(signal: AbortSignal): Promise<string[]> {
     const [, { children }] = await Promise.all([
       this.client.exists(this.path, { watch: this.onOwnNodeEvent, signal }),
@@ -178,28 +186,29 @@ export class LockNode {
   private readonly onChildrenChanged = (): void => this.wake();
 
   private readonly onOwnNodeEvent = ({ type }: WatchedEvent): void => {
-    if (type === 'NodeDeleted') this.invalidate(ErrorCode.NoNode, 'somebody has deleted the node');
+    if (type === 'NodeDeleted') this.invalidate(ErrorCode.NoNode, 'the lock node was deleted');
     if (type === 'NodeDataChanged') this.rewatchOwnNode();
   };
 
-  /** Who writes into the node, as Curator's Revoker does, uses the watch up. */
+  /** A write to the node, such as one by Curator's Revoker, consumes the one-time watch, so set it again. */
   private rewatchOwnNode(): void {
     const { client, path, onOwnNodeEvent: watch } = this;
     withRetry(client, () => client.getData(path, { watch })).catch(() =>
-      this.invalidate(ErrorCode.NoNode, 'the node is not to be found any more'),
+      this.invalidate(ErrorCode.NoNode, 'the lock node no longer exists'),
     );
   }
 
-  /** Somebody else may have the turn now, or soon. */
+  /** Reports that another client may hold the lock, now or soon. */
   private invalidate(code: ErrorCode, reason: string): void {
-    // Who still waits has nothing to lose, and looks again.
+    // A contender that is still waiting has no lock to lose, and only checks the queue again.
     if (this.isHeld) this.controller.abort(new KeeperException(code, this.path, reason));
     this.wake();
   }
 
   /**
-   * The fencing token: a number that is higher for whoever has the turn later, also when the directory was deleted in between,
-   * and created anew.
+   * The fencing token: a number that is higher for every later holder of the lock, even if the directory has been
+   * deleted and recreated in between.
+   *
    * @lab 21.3
    */
   get token(): bigint {
@@ -207,8 +216,10 @@ export class LockNode {
   }
 
   /**
-   * Is aborted as soon as somebody else may have the turn: the connection is lost, the node is deleted, the place left. Who
-   * asks is told how it is now: a program that was stopped for a while may ask before the client has noticed anything.
+   * Aborted as soon as another client may hold the lock: when the connection is lost, the node is deleted, or the lock
+   * is released. The getter must reflect the client's status at the time of the call, because a process that resumes
+   * from a pause may read it before any status listener has run.
+   *
    * @lab 21.3
    */
   get signal(): AbortSignal {
@@ -217,22 +228,26 @@ export class LockNode {
   }
 
   /**
-   * The client has another status, or may have: `invalidate`, if the turn may not last.
+   * Called when the client's status has changed, or may have. Calls `invalidate` if the lock could be lost in this
+   * status.
+   *
    * @lab 21.3
    */
   private onStatusChange(status: SessionStatus): void {
-    if (status === 'suspended') this.invalidate(ErrorCode.ConnectionLoss, 'the session may end');
-    if (status === 'lost') this.invalidate(ErrorCode.SessionExpired, 'the session is lost');
+    if (status === 'suspended')
+      this.invalidate(ErrorCode.ConnectionLoss, 'the connection was lost and the session may expire');
+    if (status === 'lost') this.invalidate(ErrorCode.SessionExpired, 'the session has ended');
   }
 
   /**
-   * Lets the next one go, whatever becomes of the connection.
-   * @returns when the node is gone, by itself or with the session
+   * Releases the lock or leaves the queue, so that the next contender can proceed. Must succeed despite connection
+   * loss.
+   * @returns a promise that resolves once the node is gone, either deleted or removed with its session
    * @lab 21.4
    */
   async release(): Promise<void> {
     this.unsubscribe();
-    this.invalidate(ErrorCode.NoNode, 'the place is left');
+    this.invalidate(ErrorCode.NoNode, 'the lock was released');
     try {
       await guaranteedDelete(this.client, this.path);
     } catch (error) {
@@ -240,17 +255,18 @@ export class LockNode {
     }
   }
 
-  /** The same, for whoever has no time to wait for it. */
+  /** Starts `release` without waiting for it. A failure is logged. */
   releaseInBackground(): void {
     const { log } = this.client.world;
-    this.release().catch((error: unknown) => log.warn(`${this.path} could not be deleted`, error));
+    this.release().catch((error: unknown) => log.warn(`cannot delete the lock node ${this.path}`, error));
   }
 }
 
 /**
- * Stands in line until it is its turn. When somebody deletes the node before, it begins anew, at the end.
- * @returns the place, which is to be left
- * @throws what `waitUntilAcquired` throws; then nothing remains in line
+ * Joins the queue and waits until the lock is acquired. If another client deletes the contender's node before then,
+ * rejoins at the back of the queue.
+ * @returns the node that holds the lock, which the caller must release
+ * @throws whatever `waitUntilAcquired` throws, in which case the contender's node must not remain in the queue
  * @lab 21.4
  */
 export async function acquireLock(client: ZooKeeper, lockSpec: LockSpec, signal: AbortSignal): Promise<LockNode> {
@@ -267,8 +283,9 @@ export async function acquireLock(client: ZooKeeper, lockSpec: LockSpec, signal:
 }
 
 /**
- * Creates a node in the line, and only one, also when the answer is lost. Where there is no directory it is created, too, as a
- * container: it goes by itself when nobody has been in it for a while.
+ * Creates exactly one contender node, even if the reply to the create is lost. If the directory does not exist, creates
+ * it as a container node, which the server deletes some time after it becomes empty.
+ *
  * @lab 21.4
  */
 export async function createContenderNode(

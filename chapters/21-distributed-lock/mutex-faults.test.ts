@@ -1,4 +1,4 @@
-/** Programs that take a lock in turns while servers and connections fail. */
+/** Fault injection tests: clients contend for a mutex while servers and connections fail. */
 import { expect, test } from 'vitest';
 import { LockWorkload } from '#21-distributed-lock/simulation/lock-workload.js';
 import { EnsembleFaultInjector } from '#simulator/cluster/ensemble/ensemble-fault-injector.js';
@@ -25,14 +25,14 @@ async function play(seed: number, withFreezes: boolean): Promise<LockWorkload> {
   const work = Promise.all(CLIENTS.map((name) => users.runClient(name)));
   await simulation.runFor(plan.durationMs);
   faults.healAll();
-  // All is well again: everybody gets the lock once more.
+  // With all faults healed, give every client time to acquire the lock again.
   await simulation.runFor(plan.disks === 'slow' ? 60_000 : 20_000);
   users.stop();
   await zoo.settle(work);
   return users;
 }
 
-test('one has the lock at a time, whatever becomes of servers and connections', async () => {
+test('preserves mutual exclusion under server and network faults', async () => {
   for (const seed of SEEDS) {
     const { writerSequence, overlaps, rejectedWrites } = await play(seed, false);
     expect({ seed, overlaps, refused: rejectedWrites }).toEqual({ seed, overlaps: 0, refused: 0 });
@@ -40,13 +40,13 @@ test('one has the lock at a time, whatever becomes of servers and connections', 
   }
 });
 
-test('no two act with valid tokens, even when one was stopped for longer than its session lasts', async () => {
+test('fencing tokens reject writes from a holder that paused for longer than its session timeout', async () => {
   let refused = 0;
   for (const seed of SEEDS) {
     const users = await play(seed, true);
     refused += users.rejectedWrites;
     expect(users.staleHolderCount).toBe(0);
-    // Whoever was followed by somebody else has changed nothing any more.
+    // Once a later holder has written, no write from an earlier holder is accepted.
     expect(users.writerSequence).toHaveLength(new Set(users.acceptedWrites).size);
     expect(users.writerSequence.length).toBeGreaterThan(20);
   }

@@ -1,4 +1,4 @@
-/** Programs with Curator, with kazoo and with ours share one lock, on Apache's server and ours. */
+/** Interoperability tests: Curator, kazoo and Zoowalk clients share a mutex, on Apache's server and on ours. */
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
@@ -11,7 +11,9 @@ import type { InteractiveProcess } from '#testing/processes/interactive-process.
 
 const ROUNDS = 20;
 
-/** Each program takes the lock, says so, gives it back when it is told to, and then takes it again and again. */
+/**
+ * Each peer program acquires the lock, reports it, releases it on command, and then contends for it ROUNDS more times.
+ */
 const curatorProgram = `
     var lock = new InterProcessMutex(client, "/lock");
     lock.acquire();
@@ -43,7 +45,7 @@ say('done')
 sys.stdin.readline()
 `;
 const KAZOO_LOCK = "lock = Lock(client, '/lock', extra_lock_patterns=['-lock-'])";
-/** Curator takes no notice of nodes that are called otherwise than its own. */
+/** Curator ignores nodes with other lock names, so kazoo has to use Curator's. */
 const KAZOO_LOCK_FOR_CURATOR = `
 class SharedLock(Lock):
     _NODE_NAME = '-lock-'
@@ -53,21 +55,21 @@ lock = SharedLock(client, '/lock')`;
 async function takeTurns(client: ZooKeeper, mutex: Mutex): Promise<void> {
   for (let round = 0; round < ROUNDS; round++) {
     const lock = await mutex.acquire();
-    // NodeExists when somebody else is inside.
+    // Fails with NodeExists if another client is in the critical section.
     await client.create('/inside');
     await client.delete('/inside');
     await lock.release();
   }
 }
 
-/** Waits until so many stand in line. */
+/** Waits until the lock has `count` contenders. */
 async function untilInLine(client: ZooKeeper, count: number): Promise<void> {
   for await (const _ of client.changes('/lock', { recursive: true })) {
     if ((await client.getChildren('/lock')).children.length === count) return;
   }
 }
 
-describeWithPeers([peers.kazoo, peers.curator], 'one lock for programs of all kinds', () => {
+describeWithPeers([peers.kazoo, peers.curator], 'a mutex shared with Curator and kazoo', () => {
   describeServers('with', (server) => {
     const running = useSharedServer(server);
 
@@ -84,7 +86,7 @@ describeWithPeers([peers.kazoo, peers.curator], 'one lock for programs of all ki
         const again = mutex.acquire();
         await untilInLine(client, others.length + 2);
         await ours.release();
-        // In the order in which they came, each when the one before it lets it go.
+        // The peers acquire the lock in FIFO order, each after its predecessor releases it.
         for (const other of others) {
           expect(await other.waitFor(/has it\n/)).toBe('has it\n');
           other.sendLine('let it go');
@@ -96,11 +98,11 @@ describeWithPeers([peers.kazoo, peers.curator], 'one lock for programs of all ki
       }
     };
 
-    test("kazoo's Lock, that is told of ours", async () => {
+    test("kazoo's Lock, configured with our lock name", async () => {
       await share([() => spawnKazoo(running.port, kazooProgram(KAZOO_LOCK))]);
     });
 
-    test("Curator's InterProcessMutex, and kazoo's Lock with its names", async () => {
+    test("Curator's InterProcessMutex, and kazoo's Lock with Curator's node names", async () => {
       await share([
         () => spawnCurator(running.port, curatorProgram),
         () => spawnKazoo(running.port, kazooProgram(KAZOO_LOCK_FOR_CURATOR)),

@@ -1,6 +1,6 @@
 /**
- * A lock that one has at a time, among all programs that use the same path. Its nodes are those of Curator's lock, so programs
- * with Curator share it; so do those with kazoo that are told to respect them: `Lock(path, extra_lock_patterns=['-lock-'])`.
+ * The exclusive lock recipe. It uses the same node names as Curator's lock, so the two exclude each other. So does
+ * kazoo's lock when it is created as `Lock(path, extra_lock_patterns=['-lock-'])`.
  *
  * @apache curator.InterProcessMutex
  */
@@ -13,18 +13,23 @@ import { findPredecessor, type LockSpec, sequenceNumberOf } from '#21-distribute
 import { anything, aString, type OptionSchema } from '#runtime/option-validation.js';
 
 export interface AcquireOptions extends CallOptions {
-  /** A lock that the caller may have already. Unless it was released, it is taken once more, without waiting. */
+  /**
+   * A handle that the caller may already hold on this lock. Unless it has been released, the lock is acquired
+   * reentrantly, without waiting.
+   */
   readonly within?: HeldLock | undefined;
 }
 
 export const ACQUIRE_OPTIONS: OptionSchema<AcquireOptions> = { within: anything, ...CALL_OPTIONS };
 
 const LOCK_NAME = 'lock-';
-/** Ours and Curator's, and kazoo's. */
+/** The lock names used by Zoowalk and Curator, and by kazoo. */
 const CONTENDER_LOCK_NAMES = [LOCK_NAME, '__lock__'];
 
 /**
- * A lock that one has at a time.
+ * A fair distributed lock: among all processes that use the same path, one holds it at a time, in the order of their
+ * requests. It is reentrant only through the `within` option. See `HeldLock` for how to stay safe when the lock
+ * is lost.
  * @example
  * ```ts
  * const mutex = new Mutex(client, '/locks/orders');
@@ -38,9 +43,9 @@ export class Mutex {
   private readonly lockSpec: LockSpec;
 
   /**
-   * @param path the directory of those who wait; it is created when it is needed
-   * @param holder what stands in the node of this one, for people who look
-   * @throws {InvalidArgumentError}
+   * @param path the parent of the contender nodes, created on demand
+   * @param holder stored in this contender's node, for diagnostics
+   * @throws {InvalidArgumentError} if an argument is invalid
    */
   constructor(client: ZooKeeper, path: string, holder = '') {
     checkArgument('holder', holder, aString);
@@ -55,17 +60,20 @@ export class Mutex {
   }
 
   /**
-   * Waits until nobody else has the lock. Those who wait get it in the order in which they came.
-   * @param options how long to wait. With `within`, a function that may be called with the lock or without it has it in any case:
+   * Waits until the lock is acquired. A waiter keeps its position across a connection loss, and leaves the queue if the
+   * call fails.
+   * @param options `timeoutMs` and `signal` limit the wait. With `within`, a function can acquire the lock whether or
+   * not its caller already holds it.
    * @example
    * ```ts
    * async function pay(order: Order, outer?: HeldLock) {
    *   await using lock = await mutex.acquire({ within: outer });
-   *   await book(order, lock); // takes the lock again, in the same way
+   *   await book(order, lock); // acquires the lock reentrantly in the same way
    * }
    * ```
-   * @throws {OperationError} RequestTimeout; SessionExpired, with which every lock of the client is lost
-   * @throws {AbortError}
+   * @throws {OperationError} RequestTimeout if `timeoutMs` elapses; SessionExpired, in which case all of the client's
+   * locks are lost
+   * @throws {AbortError} if `signal` is aborted
    */
   async acquire(options: AcquireOptions = {}): Promise<HeldLock> {
     checkOptions('the options of acquire', options, ACQUIRE_OPTIONS);

@@ -1,4 +1,4 @@
-/** Programs with Curator, with kazoo and with ours put into one queue and take from it, on Apache's server and ours. */
+/** Interoperability tests: Curator, kazoo and Zoowalk clients share a queue, on Apache's server and on ours. */
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { Queue } from '#21-distributed-lock/queue.js';
@@ -10,7 +10,10 @@ import { peers } from '#testing/peers/peers.node.js';
 
 const ITEMS = 30;
 
-/** Puts its items, and says each that it takes. One that it is told to keep it works on until it is told to go on. */
+/**
+ * Each peer program puts its items and prints every item it takes. It holds the item `keep` until it reads a line on
+ * stdin.
+ */
 const curatorProgram = `
     var serializer = new QueueSerializer<String>() {
       public byte[] serialize(String item) { return item.getBytes(); }
@@ -44,7 +47,7 @@ while True:
     queue.consume()
 `;
 
-/** Takes items until each is done, those of others, too. */
+/** Takes items until the queue is empty, which includes waiting for the items that others have claimed. */
 async function untilEmpty(queue: Queue, take: () => Promise<void>): Promise<void> {
   while ((await queue.size()) > 0) await take();
 }
@@ -56,13 +59,13 @@ describeWithPeers([peers.curator, peers.kazoo], 'a queue shared with', () => {
     test.each([
       ['curator', (port: number) => spawnCurator(port, curatorProgram)],
       ['kazoo', (port: number) => spawnKazoo(port, kazooProgram)],
-    ] as const)('%s: each item is taken by one, and what one keeps nobody else gets', async (format, start) => {
+    ] as const)('%s: each item goes to one consumer, and a claimed item to no other', async (format, start) => {
       await using client = await connect(`127.0.0.1:${running.port}`);
       const queue = new Queue(client, '/jobs', { format });
       await queue.put('keep');
       await using other = start(running.port);
       let said = await other.waitFor(/took keep;\n/);
-      // It holds this one, and so the rest is for us, with what it has put itself.
+      // The peer is blocked on that item, so we get the next ones, including those that the peer put.
       const ours: string[] = [];
       const takeOne = async (): Promise<void> => {
         const item = await queue.take({ timeoutMs: 200 }).catch(() => null);

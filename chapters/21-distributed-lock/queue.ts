@@ -1,11 +1,11 @@
 /**
- * A queue from which each item is taken by one program, and stays until that one is done with it:
+ * The queue recipe: each item is claimed by one consumer and stays in the queue until that consumer completes it.
  *
- *     /jobs/entries/entry-100-0000000007   what somebody has put
- *     /jobs/taken/entry-100-0000000007     ephemeral: somebody works on it
+ *     /jobs/entries/entry-100-0000000007   the item
+ *     /jobs/taken/entry-100-0000000007     ephemeral: a consumer has claimed the item
  *
- * Who dies loses its ephemeral nodes, and so what it has not finished is there for others. Programs with kazoo's LockingQueue
- * share it, and those with Curator's DistributedQueue that are given both directories.
+ * When a consumer crashes, its ephemeral nodes are deleted, so its unfinished items become available again.
+ * Interoperates with kazoo's LockingQueue, and with Curator's DistributedQueue if that is given both paths.
  *
  * @apache curator.DistributedQueue
  */
@@ -35,19 +35,19 @@ import { integerInRange, type OptionSchema } from '#runtime/option-validation.js
 
 export interface QueueOptions {
   /**
-   * For whom items are put: `kazoo` writes them as they are, `curator` as its DistributedQueue does. Taken are both. Default:
-   * `kazoo`.
+   * The encoding used by `put`: `kazoo` stores the data as is, and `curator` wraps it as DistributedQueue does. `take`
+   * reads both. Default: `kazoo`.
    */
   readonly format?: 'kazoo' | 'curator';
   /**
-   * As long as there are so many, those who put something wait. A program reads the names of all of them at once, and an
-   * answer has a limit. Default: 10 000.
+   * `put` waits while the queue holds at least this many items. The limit exists because consumers list all items in
+   * one request, and the size of a reply is limited. Default: 10,000.
    */
   readonly maxItems?: number;
 }
 
 export interface PutOptions extends CallOptions {
-  /** From 0 to 999; items with a lower one are taken first. Default: 100. */
+  /** From 0 to 999. Items with a lower number are taken first. Not supported by the `curator` format. Default: 100. */
   readonly priority?: number;
 }
 
@@ -61,19 +61,22 @@ const DEFAULT_PRIORITY = 100;
 const CURATOR_PREFIX = 'queue-';
 const kazooPrefix = (priority: number): string => `entry-${String(priority).padStart(3, '0')}-`;
 
-/** A new list of names costs as much as it is long. So of a long one more is used: this part. */
+/**
+ * The cost of a listing grows with the queue's length, so this fraction of each listing is consumed before listing
+ * again.
+ */
 const LISTING_REUSE_FRACTION = 1 / 100;
 
 /**
- * A queue from which each item is taken by one program, in the order in which they were put; where several take at the same time,
- * about in that order.
+ * A distributed work queue with at-least-once delivery. Items are ordered by priority, and then by insertion. With
+ * concurrent consumers, the order is approximate.
  * @example
  * ```ts
  * const jobs = new Queue(client, '/jobs');
  * await jobs.put('resize 17');
  * for (;;) {
- *   await using job = await jobs.take(); // waits for one
- *   await work(job.data, job.signal); // if it fails, or the program dies, the next one takes the job
+ *   await using job = await jobs.take(); // waits for an item
+ *   await work(job.data, job.signal); // if this throws or the process crashes, the job is redelivered
  *   await job.done();
  * }
  * ```
@@ -85,14 +88,14 @@ export class Queue {
   private readonly taken: string;
   private readonly usesCuratorFormat: boolean;
   private readonly maxItems: number;
-  /** Names of items that were free a moment ago; the first one is next. */
+  /** The items that were unclaimed in the last listing, in queue order. */
   private available: string[] = [];
-  /** So many were taken then: about as many others want the next ones. */
+  /** The number of claimed items in the last listing, which estimates the number of competing consumers. */
   private claimedCount = 0;
 
   /**
-   * @param path the directory of it all; it is created when it is needed
-   * @throws {InvalidArgumentError}
+   * @param path the root of the queue's nodes, created on demand
+   * @throws {InvalidArgumentError} if `path` or an option is invalid
    */
   constructor(client: ZooKeeper, path: string, options: QueueOptions = {}) {
     checkOptions('the options of Queue', options, QUEUE_OPTIONS);
@@ -105,9 +108,11 @@ export class Queue {
   }
 
   /**
-   * Puts an item at the end, once, also when the connection breaks before the answer. Waits as long as the queue is full.
-   * @throws {OperationError} RequestTimeout; SessionExpired. The `outcome` says whether it may be in the queue
-   * @throws {AbortError}
+   * Appends an item exactly once, even if the connection is lost before the reply arrives. Waits while the queue is
+   * full.
+   * @throws {OperationError} RequestTimeout or SessionExpired. The error's `outcome` says whether the item may have
+   * been added.
+   * @throws {AbortError} if `signal` is aborted
    */
   async put(data: Data, options: PutOptions = {}): Promise<void> {
     checkOptions('the options of put', options, PUT_OPTIONS);
@@ -129,9 +134,10 @@ export class Queue {
   }
 
   /**
-   * Waits until there is an item that nobody has, and takes it.
-   * @throws {OperationError} RequestTimeout; SessionExpired
-   * @throws {AbortError}
+   * Waits for an unclaimed item and claims it.
+   * @returns the item. Call `done()` to remove it from the queue, or `release()` to make it available again.
+   * @throws {OperationError} RequestTimeout or SessionExpired
+   * @throws {AbortError} if `signal` is aborted
    */
   async take(limits: CallOptions = {}): Promise<QueueItem> {
     checkOptions('the options of take', limits, CALL_OPTIONS);
@@ -144,12 +150,12 @@ export class Queue {
           const item = this.mayMakeItemAvailable(event) ? await this.claimNext(signal) : null;
           if (item) return item;
         }
-        // The client was closed, and says so when it is asked again.
+        // The stream ended because the client was closed. The next request throws the matching error.
       }
     });
   }
 
-  /** How many items there are, with those that somebody works on. */
+  /** Returns the number of items, including those that are claimed but not yet done. */
   async size(limits?: CallOptions): Promise<number> {
     return (await this.client.exists(this.entries, limits))?.numChildren ?? 0;
   }
@@ -165,7 +171,8 @@ export class Queue {
         mode,
       };
     }
-    if (priority !== undefined) throw new InvalidArgumentError("Curator's DistributedQueue has no priorities");
+    if (priority !== undefined)
+      throw new InvalidArgumentError('the priority option is not supported by the curator format');
     const item = serializeCuratorItem(bytes ?? Buffer.alloc(0));
     return { op: 'create', path: makePath(this.entries, CURATOR_PREFIX), data: item, mode };
   }
@@ -182,7 +189,7 @@ export class Queue {
     await withRetry(client, ensure, signal);
   }
 
-  /** Whether somebody has put something, or left it, or something may have been missed. */
+  /** Whether an item was added or a claim released, or events may have been missed. */
   private mayMakeItemAvailable({ type, path }: WatchedEvent): boolean {
     if (type === 'NodeCreated') return path?.startsWith(`${this.entries}/`) ?? false;
     if (type === 'NodeDeleted') return path?.startsWith(`${this.taken}/`) ?? false;
@@ -193,7 +200,7 @@ export class Queue {
     const { random } = this.client.world;
     for (let lostRace = false; ; lostRace = true) {
       if (this.available.length === 0) this.available = await this.listAvailable(signal);
-      // Who was too late for the first one takes any of the next, or all would go on to want the same.
+      // After losing a race, pick at random among the next few items. Otherwise all consumers would keep colliding.
       const windowSize = lostRace ? Math.min(this.available.length, this.claimedCount + 1) : 1;
       const [name] = this.available.splice(random.integer(Math.max(windowSize, 1)), 1);
       if (name === undefined) return null;
@@ -221,7 +228,7 @@ export class Queue {
     return available.slice(0, Math.max(Math.ceil(available.length * LISTING_REUSE_FRACTION), this.claimedCount + 1));
   }
 
-  /** Others have taken from the list meanwhile. To look costs little; to lock in vain costs every server a write. */
+  /** The cached listing may be stale. A read is cheap, whereas a failed claim costs a write on every server. */
   private async isAvailable(name: string, signal: AbortSignal): Promise<boolean> {
     const { client } = this;
     const statIn = (directory: string) => client.exists(makePath(directory, name), { signal });
@@ -229,9 +236,10 @@ export class Queue {
     return Boolean(entry) && !lock;
   }
 
-  /** @returns null when somebody else was quicker */
+  /** @returns null if another consumer claimed the item first */
   private async lock(name: string, signal: AbortSignal): Promise<CreatedNode | null> {
-    // It is not given up half-way: a lock of which its own program knows nothing would keep the item from everybody.
+    // Let the create finish even after an abort, then undo it. An orphaned claim would hide the item from all
+    // consumers.
     const locking = this.createLock(makePath(this.taken, name));
     try {
       return await abortable(locking, signal);
@@ -256,16 +264,16 @@ export class Queue {
         if (hasErrorCode(error, ErrorCode.NodeExists)) return null;
         if (!hasErrorCode(error, ErrorCode.NoNode)) throw error;
       }
-      // Curator's directories go by themselves when nothing is in them.
+      // Curator creates the parent as a container node, which the server deletes when it is empty.
       await withRetry(client, () => client.ensurePath(this.taken));
     }
   }
 
-  /** @returns null when somebody had finished it before it was locked */
+  /** @returns null if another consumer completed the item before we claimed it */
   private async readClaimedItem(name: string, lock: CreatedNode, signal: AbortSignal): Promise<QueueItem | null> {
     const { client } = this;
     const path = makePath(this.entries, name);
-    // Only one can have the lock, so nobody has to wait.
+    // Only one client can create the claim node, so there is never a blocker.
     const lockSpec = { directory: this.taken, name, data: null, blocker: () => null };
     const lockNode = new LockNode(client, lockSpec, lock);
     try {
@@ -282,11 +290,14 @@ export class Queue {
   }
 }
 
-/** An item that was taken. Whoever releases it without being done gives it back, to be taken by the next one. */
+/**
+ * An item claimed with `Queue.take`. The claim is a lock: releasing it without calling `done()` returns the item to the
+ * queue, in its original position.
+ */
 export class QueueItem extends HeldLock {
-  /** What was put. */
+  /** The data that was passed to `put`. */
   readonly data: Buffer | null;
-  /** Mostly that alone. Curator's `putMulti` puts several into one item, which are done together. */
+  /** Normally just `[data]`. Curator's `putMulti` stores several parts in one item, and they are completed together. */
   readonly parts: readonly (Buffer | null)[];
   private readonly client: ZooKeeper;
   private readonly entry: string;
@@ -300,16 +311,18 @@ export class QueueItem extends HeldLock {
   }
 
   /**
-   * Takes it out of the queue for good.
-   * @throws {OperationError} (as a rejection) SessionExpired: somebody else takes it, or has it already. With the `outcome`
-   *                          "unknown" it may be out of the queue
+   * Removes the item from the queue permanently and releases the claim.
+   * @throws {OperationError} (as a rejection) SessionExpired: the claim is lost, and another consumer may get the item.
+   * If the error's `outcome` is `unknown`, the item may have been removed.
+   * @throws {InvalidArgumentError} (as a rejection) if the item has already been released
    */
   async done(): Promise<void> {
-    if (this.isReleased) throw new InvalidArgumentError(`${this.entry} was given back: it is no longer yours`);
+    if (this.isReleased)
+      throw new InvalidArgumentError(`cannot complete ${this.entry}: the item has already been released`);
     const { client, entry } = this;
     const find = async () => ((await client.exists(entry)) ? null : { result: undefined });
     await retry(client, () => client.delete(entry), { find, maxPauseMs: MAX_BACKOFF_MS });
-    // Nobody waits for it: without the item, the lock keeps nothing from anybody.
+    // No need to wait: with the item gone, the claim blocks no other consumer.
     this.release().catch(() => {});
   }
 }
@@ -318,7 +331,7 @@ function deserializeParts(name: string, data: Buffer | null): readonly (Buffer |
   return (name.startsWith(CURATOR_PREFIX) && data && deserializeCuratorItems(data)) || [data];
 }
 
-/** @returns those that are items, the next one first */
+/** @returns the names that are queue items, sorted by priority and then by sequence number */
 function sortByPriority(names: readonly string[]): string[] {
   const items = names.flatMap((name) => {
     const priority = /^entry-(\d{3})-/.exec(name)?.[1];

@@ -1,4 +1,6 @@
-/** Programs with Curator, with kazoo and with ours read at the same time and write alone, on Apache's server and ours. */
+/**
+ * Interoperability tests: Curator, kazoo and Zoowalk clients share a read-write lock, on Apache's server and on ours.
+ */
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
@@ -9,7 +11,7 @@ import { spawnKazoo } from '#testing/peers/kazoo.node.js';
 import { peers } from '#testing/peers/peers.node.js';
 import type { InteractiveProcess } from '#testing/processes/interactive-process.node.js';
 
-/** Each reads, and then writes; it goes on when it is told to. */
+/** Each peer program acquires the read lock and then the write lock, advancing one step per line on stdin. */
 const curatorProgram = `
     var lock = new InterProcessReadWriteLock(client, "/lock");
     for (var one : new InterProcessMutex[] { lock.readLock(), lock.writeLock() }) {
@@ -38,19 +40,19 @@ async function untilInLine(client: ZooKeeper, count: number): Promise<void> {
   }
 }
 
-describeWithPeers([peers.kazoo, peers.curator], 'one read-write lock for programs of all kinds', () => {
+describeWithPeers([peers.kazoo, peers.curator], 'a read-write lock shared with Curator and kazoo', () => {
   describeServers('with', (server) => {
     const running = useSharedServer(server);
 
     test.each<[string, (port: number) => InteractiveProcess]>([
       ["Curator's InterProcessReadWriteLock", (port) => spawnCurator(port, curatorProgram)],
-      ["kazoo's ReadLock and WriteLock, that are told of ours", (port) => spawnKazoo(port, kazooProgram)],
+      ["kazoo's ReadLock and WriteLock, configured with our lock names", (port) => spawnKazoo(port, kazooProgram)],
     ])('%s', async (_, start) => {
       await using client = await connect(`127.0.0.1:${running.port}`);
       const lock = new ReadWriteLock(client, '/lock');
       const reading = await lock.read();
       await using other = start(running.port);
-      // Both read.
+      // Both clients hold the read lock.
       await other.waitFor(/has it\n/);
       await reading.release();
       const writing = lock.write();
@@ -58,7 +60,7 @@ describeWithPeers([peers.kazoo, peers.curator], 'one read-write lock for program
       other.sendLine('release it');
       await other.waitFor(/released\n/);
       const written = await writing;
-      // It wants to write, and waits for ours.
+      // The peer requests the write lock and waits for ours.
       other.sendLine('go on');
       await untilInLine(client, 2);
       const readingAgain = lock.read();

@@ -1,6 +1,6 @@
 /**
- * A lock that many may have to read, or one to write. Who wants to read waits for those who came before to write; who wants
- * to write waits for all who came before. Programs with Curator share it.
+ * The read-write lock recipe. A reader waits for all earlier writers, and a writer waits for all earlier contenders.
+ * Interoperates with Curator.
  *
  * @apache curator.InterProcessReadWriteLock
  */
@@ -27,15 +27,16 @@ import { aString } from '#runtime/option-validation.js';
 
 const READ_LOCK_NAME = '__READ__';
 const WRITE_LOCK_NAME = '__WRIT__';
-/** Curator's and ours, and kazoo's. */
+/** The lock names used by Curator and Zoowalk, and by kazoo. */
 const WRITER_LOCK_NAMES = [WRITE_LOCK_NAME, '__lock__'];
 const ALL_LOCK_NAMES = [...WRITER_LOCK_NAMES, READ_LOCK_NAME, '__rlock__'];
 
 /**
- * A lock that many have at a time to read, or one to write.
+ * A fair distributed read-write lock, held by any number of readers or by one writer. Requests are granted in FIFO
+ * order, so writers do not starve. A write lock can be downgraded, but a read lock cannot be upgraded.
  * @example
  * ```ts
- * const lock = new ReadWriteLock(client, '/locks/catalogue');
+ * const lock = new ReadWriteLock(client, '/locks/catalog');
  * {
  *   await using reading = await lock.read();
  *   await show(reading.signal);
@@ -50,9 +51,9 @@ export class ReadWriteLock {
   private readonly holder: string;
 
   /**
-   * @param path the directory of those who wait; it is created when it is needed
-   * @param holder what stands in the nodes of this one, for people who look
-   * @throws {InvalidArgumentError}
+   * @param path the parent of the contender nodes, created on demand
+   * @param holder stored in this contender's nodes, for diagnostics
+   * @throws {InvalidArgumentError} if an argument is invalid
    */
   constructor(client: ZooKeeper, path: string, holder = '') {
     checkArgument('holder', holder, aString);
@@ -62,18 +63,19 @@ export class ReadWriteLock {
   }
 
   /**
-   * Waits until nobody writes who came before.
-   * @param options how long to wait. Whoever has the lock already, to read or to write, says so with `within` and has it once
-   *                more, without waiting. A writer that releases the outer one goes on reading, and lets others read
+   * Acquires the read lock, waiting for all earlier writers.
+   * @param options `timeoutMs` and `signal` limit the wait. A caller that already holds the read or write lock passes
+   * it as `within` and does not wait in the queue. Releasing the write lock afterward downgrades it, which admits other
+   * readers.
    * @example
    * ```ts
    * const writing = await lock.write();
    * await change();
    * const reading = await lock.read({ within: writing });
-   * await writing.release(); // nobody has written in between
+   * await writing.release(); // no other writer can get in between
    * ```
-   * @throws {OperationError} RequestTimeout; SessionExpired
-   * @throws {AbortError}
+   * @throws {OperationError} RequestTimeout or SessionExpired
+   * @throws {AbortError} if `signal` is aborted
    */
   async read(options: AcquireOptions = {}): Promise<HeldLock> {
     checkOptions('the options of read', options, ACQUIRE_OPTIONS);
@@ -85,11 +87,13 @@ export class ReadWriteLock {
   }
 
   /**
-   * Waits until nobody reads or writes who came before.
-   * @param options how long to wait. Whoever has the lock to write already says so with `within`, and has it once more. Whoever
-   *                has it to read has to release it first: two that both read would wait for each other
-   * @throws {OperationError} RequestTimeout; SessionExpired
-   * @throws {AbortError}
+   * Acquires the write lock, waiting for all earlier readers and writers.
+   * @param options `timeoutMs` and `signal` limit the wait. A caller that already holds the write lock passes it as
+   * `within` to acquire it reentrantly.
+   * @throws {OperationError} RequestTimeout or SessionExpired
+   * @throws {AbortError} if `signal` is aborted
+   * @throws {InvalidArgumentError} (as a rejection) if `within` is a read lock. Release it first: two readers that both
+   * upgraded would deadlock.
    */
   async write(options: AcquireOptions = {}): Promise<HeldLock> {
     checkOptions('the options of write', options, ACQUIRE_OPTIONS);
@@ -97,17 +101,21 @@ export class ReadWriteLock {
     const outer = resolveOuterLock(this.path, within);
     if (outer === null)
       return acquireHeldLock(this.client, this.lockSpec(WRITE_LOCK_NAME, ALL_LOCK_NAMES), 'write', limits);
-    if (!isWriteLock(outer)) throw new InvalidArgumentError('within is a lock to read: release it before you write');
+    if (!isWriteLock(outer))
+      throw new InvalidArgumentError('cannot upgrade a read lock: release it before acquiring the write lock');
     return outer.again();
   }
 
-  /** The new place has the number of the writer's, and so comes before all that wait, also when the writer has gone. */
+  /**
+   * The read node reuses the write node's sequence number, so it stays ahead of all waiters after the write lock is
+   * released.
+   */
   private async acquireReadUnderWriteLock(writeLock: HeldLock, limits: CallOptions): Promise<HeldLock> {
     const { client, path, holder } = this;
     const lockSpec = this.lockSpec(READ_LOCK_NAME, WRITER_LOCK_NAMES);
     const name =
       READ_LOCK_NAME + writeLock.path.slice(writeLock.path.lastIndexOf(WRITE_LOCK_NAME) + WRITE_LOCK_NAME.length);
-    // As long as the new place is not there, the writer's has to stay.
+    // Keep the write lock until the read node exists.
     const held = writeLock.again();
     try {
       return await runWithLimits(client, { operation: 'read', path }, limits, async (signal) => {
@@ -115,11 +123,11 @@ export class ReadWriteLock {
           mode: CreateMode.ephemeral,
           signal,
         });
-        // It has the writer's token, too: its own would be higher than those of all that wait.
+        // Reuse the writer's token too. The new node's own czxid would be higher than the tokens of all waiters.
         const lockNode = new LockNode(client, lockSpec, { ...node, stat: { ...node.stat, czxid: zxid(held.token) } });
         try {
           if (!(await lockNode.waitUntilAcquired(signal))) {
-            throw new KeeperException(ErrorCode.NoNode, node.path, 'somebody has deleted the node');
+            throw new KeeperException(ErrorCode.NoNode, node.path, 'the lock node was deleted');
           }
           held.signal.throwIfAborted();
           return new HeldLock(lockNode);
@@ -133,7 +141,7 @@ export class ReadWriteLock {
     }
   }
 
-  /** @param blockers the kinds of those that have to go first */
+  /** @param blockers the lock names of the contenders that can block this one */
   private lockSpec(name: string, blockers: readonly string[]): LockSpec {
     return {
       directory: this.path,

@@ -1,4 +1,7 @@
-/** What a queue, a counter and a double barrier promise, while servers fail and answers are lost. */
+/**
+ * Fault injection tests: the guarantees of the queue, counter and double barrier while servers fail and replies are
+ * lost.
+ */
 import { expect, test } from 'vitest';
 import { OperationError } from '#10-client-cnxn/client-errors.js';
 import { Counter } from '#21-distributed-lock/counter.js';
@@ -10,7 +13,7 @@ const names = ['alice', 'bob', 'carol'];
 const SEEDS = [1, 2, 3];
 const TIMEOUT = { timeoutMs: 2000 };
 
-/** What became of it, as far as the program was told. */
+/** The outcome of an operation as reported to the caller. */
 async function outcomeOf(done: Promise<unknown>): Promise<'done' | 'notDone' | 'unknown'> {
   try {
     await done;
@@ -21,7 +24,7 @@ async function outcomeOf(done: Promise<unknown>): Promise<'done' | 'notDone' | '
   }
 }
 
-test('no item of a queue is lost, and none is finished twice', async () => {
+test('a queue loses no item and completes none twice', async () => {
   let unknown = 0;
   for (const seed of SEEDS) {
     const put = { done: new Set<string>(), notDone: new Set<string>(), unknown: new Set<string>() };
@@ -51,11 +54,11 @@ test('no item of a queue is lost, and none is finished twice', async () => {
     expect(finished.done.length).toBeGreaterThan(20);
     unknown += put.unknown.size + finished.unknown.length;
   }
-  // It was not too easy.
+  // Confirm that the faults caused some ambiguous outcomes.
   expect(unknown).toBeGreaterThan(0);
 });
 
-test('a counter counts each addition once that it has confirmed', async () => {
+test('a counter applies each acknowledged addition exactly once', async () => {
   let unknown = 0;
   for (const seed of SEEDS) {
     const confirmed: number[] = [];
@@ -84,16 +87,17 @@ test('a counter counts each addition once that it has confirmed', async () => {
   expect(unknown).toBeGreaterThan(0);
 });
 
-test('a double barrier lets nobody through before all have come, nor out before all want to leave', async () => {
+test('no member passes a double barrier before all have entered, or exits before all are leaving', async () => {
   for (const seed of SEEDS) {
-    /** The last round that each has asked to enter, and to leave. */
+    /** The last round for which each member has called `enter` and `leave`. */
     const entered = new Map(names.map((name) => [name, 0]));
     const left = new Map(names.map((name) => [name, 0]));
     const least = (rounds: Map<string, number>) => Math.min(...rounds.values());
     const early: string[] = [];
     await runUnderFaults(seed, {
       names,
-      // Nobody's session is lost: for those who have come anew, the dead would count as present until then.
+      // Long enough that no session is lost. A member with a new session would be counted twice until its old one
+      // expired.
       sessionTimeoutMs: 60_000,
       work: async (client, name) => {
         const round = (entered.get(name) ?? 0) + 1;

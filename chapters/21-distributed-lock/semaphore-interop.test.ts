@@ -1,4 +1,4 @@
-/** Programs with Curator, with kazoo and with ours share the leases of one semaphore, on Apache's server and ours. */
+/** Interoperability tests: Curator, kazoo and Zoowalk clients share a semaphore, on Apache's server and on ours. */
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { Semaphore } from '#21-distributed-lock/semaphore.js';
@@ -7,7 +7,7 @@ import { spawnCurator } from '#testing/peers/curator.node.js';
 import { spawnKazoo } from '#testing/peers/kazoo.node.js';
 import { peers } from '#testing/peers/peers.node.js';
 
-/** Takes one lease, and then another; gives both back when it is told to. */
+/** Acquires one lease. Then, on command, acquires a second and returns the first. */
 const curatorProgram = `
     var semaphore = new InterProcessSemaphoreV2(client, "/printers", 2);
     var first = semaphore.acquire();
@@ -20,7 +20,7 @@ const curatorProgram = `
     in.readLine();
 `;
 
-/** kazoo's Semaphore, which gets the nodes of Curator's: those who want a lease stand in line elsewhere. */
+/** kazoo's Semaphore, patched to use Curator's node layout. By default its mutex lives at another path. */
 const kazooProgram = `
 import uuid
 from kazoo.recipe.lock import Lock
@@ -39,11 +39,11 @@ say('gave it back')
 sys.stdin.readline()
 `;
 
-describeWithPeers([peers.curator, peers.kazoo], 'a semaphore for programs of all kinds', () => {
+describeWithPeers([peers.curator, peers.kazoo], 'a semaphore shared with Curator and kazoo', () => {
   describeServers('on', (server) => {
     const running = useSharedServer(server);
 
-    test('each has a lease, and there are no more', async () => {
+    test('each library gets one of three leases, and a fourth request waits', async () => {
       await using client = await connect(`127.0.0.1:${running.port}`);
       const semaphore = new Semaphore(client, '/plotters', 3);
       await using curator = spawnCurator(running.port, curatorProgram.replace('"/printers", 2', '"/plotters", 3'));
@@ -66,7 +66,7 @@ describeWithPeers([peers.curator], "a semaphore shared with Curator's InterProce
   describeServers('on', (server) => {
     const running = useSharedServer(server);
 
-    test('each waits for a lease of the other', async () => {
+    test('each client waits for a lease that the other holds', async () => {
       await using client = await connect(`127.0.0.1:${running.port}`);
       const semaphore = new Semaphore(client, '/printers', 2);
       const ours = await semaphore.acquire();

@@ -1,10 +1,10 @@
 /**
- * A lock that a certain number may have at a time. Programs with Curator share it:
+ * The semaphore recipe: a lock with a fixed number of leases. Interoperates with Curator.
  *
- *     /printers/locks    who has the first place here may look for a free lease
- *     /printers/leases   one node for each that is taken, and one for who waits for the next
+ *     /printers/locks    a mutex; only its holder may request a lease
+ *     /printers/leases   one node per granted lease, plus one for the next waiter
  *
- * So only one waits for the leases, and one that is returned wakes nobody else.
+ * The mutex ensures that only one client watches the leases, so returning a lease causes no herd effect.
  *
  * @apache curator.InterProcessSemaphoreV2
  */
@@ -28,7 +28,7 @@ const LOCK_NAME = 'lock-';
 const LEASE_NAME = 'lease-';
 
 /**
- * A lock that a certain number may have at a time.
+ * A fair distributed counting semaphore: at most `count` leases are held at a time. A lease is a `HeldLock`.
  * @example
  * ```ts
  * const printers = new Semaphore(client, '/printers', 3);
@@ -43,10 +43,10 @@ export class Semaphore {
   private readonly leases: LockSpec;
 
   /**
-   * @param path the directory of it all; it is created when it is needed
-   * @param count how many may have it; all programs must say the same
-   * @param holder what stands in the nodes of this one, for people who look
-   * @throws {InvalidArgumentError}
+   * @param path the root of the semaphore's nodes, created on demand
+   * @param count the number of leases. All clients must use the same value.
+   * @param holder stored in this contender's nodes, for diagnostics
+   * @throws {InvalidArgumentError} if an argument is invalid
    */
   constructor(client: ZooKeeper, path: string, count: number, holder = '') {
     checkArgument('count', count, integerInRange(1, Number.MAX_SAFE_INTEGER));
@@ -72,9 +72,9 @@ export class Semaphore {
   }
 
   /**
-   * Waits until there is a free lease. Those who wait get one in the order in which they came.
-   * @throws {OperationError} RequestTimeout; SessionExpired
-   * @throws {AbortError}
+   * Waits for a free lease and acquires it. Leases are granted in FIFO order.
+   * @throws {OperationError} RequestTimeout or SessionExpired
+   * @throws {AbortError} if `signal` is aborted
    */
   async acquire(limits: CallOptions = {}): Promise<HeldLock> {
     checkOptions('the options of acquire', limits, CALL_OPTIONS);

@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, from the runs that it tells of. */
+/** Checks the figures in this chapter's text against the runs that it describes. */
 import { expect, test } from 'vitest';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { IdBlockAllocator } from '#22-distributed-id/id-block-allocator.js';
@@ -14,7 +14,7 @@ import { chapterText, formatRoundedMs } from '#testing/harness/chapter-text.node
 
 const TEXT = chapterText(import.meta.dirname);
 
-test('what a thousand ids cost', async () => {
+test('the cost of a thousand IDs', async () => {
   const ways: Readonly<Record<string, (client: ZooKeeper) => () => Promise<unknown>>> = {
     'a node for each': (client) => () => nextSequentialNodeId(client, '/payout'),
     'blocks of 100': (client) => nextOf(new Sequence(client, '/payout/orders')),
@@ -38,16 +38,16 @@ test('what a thousand ids cost', async () => {
 
 const nextOf = (ids: { next(): Promise<unknown> }) => (): Promise<unknown> => ids.next();
 
-test('payments after a clock was set back', async () => {
+test('duplicate IDs after the clock is set back', async () => {
   const { outcome } = await EnsembleRun.of(clockSetBack, { seed: 7 });
   const [count] = (outcome ?? '').split(' ');
   expect(TEXT.answerTo('How many of the next four payments')).toBe({ 0: 'None', 1: 'One', 3: 'Three' }[count ?? '']);
-  const choices = { 'w1 takes': 'time that it has reserved' };
+  const choices = { 'w1 uses': 'reserved timestamps' };
   const mended = await EnsembleRun.of(clockSetBack, { seed: 7, choices });
-  expect(mended.outcome).toBe('each payment has an id of its own');
+  expect(mended.outcome).toBe('every payment has a unique ID');
 });
 
-test('a worker that sleeps, and another one with its number', async () => {
+test('a paused worker and the successor that reuses its worker ID', async () => {
   const { zoo } = await RecordedEnsemble.start();
   const { simulation } = zoo;
   const admin = await zoo.settle(zoo.connect('admin'));
@@ -79,9 +79,9 @@ test('a worker that sleeps, and another one with its number', async () => {
   expect(TEXT.table('| after | makes an id | the time in it | its worker |')).toEqual(rows);
 });
 
-test('how long a worker goes on without a server', async () => {
+test('how long a worker can generate IDs without a server', async () => {
   const lasts: number[] = [];
-  // Before the second block is reserved, and after it.
+  // Partition just before and just after the second block is reserved.
   for (const cutAfterMs of [15_000, 15_300]) {
     const zoo = new SimulatedServer({ seed: 7 });
     await zoo.settle(zoo.start());
@@ -103,7 +103,7 @@ test('how long a worker goes on without a server', async () => {
   expect(TEXT.answerTo('All servers are gone.')).toBe(`For ${lasts.join(' to ')} s`);
 });
 
-test('how many numbers are lost', async () => {
+test('how many IDs are wasted by restarts', async () => {
   const zoo = new SimulatedServer({ seed: 7 });
   await zoo.settle(zoo.start());
   const numbers = new IdBlockAllocator(await zoo.settle(zoo.connect('w1')), '/payout/orders', 100);
@@ -115,7 +115,7 @@ test('how many numbers are lost', async () => {
   expect(TEXT.answerTo('starts and stops twenty times a day')).toBe(`${inAYear}`.replace(/\B(?=(\d{3})+$)/g, ' '));
 });
 
-test('what a stranger reads', () => {
+test('what an ID reveals to an outsider', () => {
   const [id = '', parts] = TEXT.fenceAfter('What does it tell?');
   const { madeAt, worker, count } = snowflakeParts(BigInt(id));
   expect(parts).toBe(`${madeAt.toISOString()}, worker ${worker}, ${count}`);

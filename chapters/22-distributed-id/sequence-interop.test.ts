@@ -1,4 +1,6 @@
-/** Programs with Curator and with ours take their numbers from one node, on Apache's server and ours. */
+/**
+ * Interoperability test: Curator and Zoowalk clients allocate numbers from one node, on Apache's server and on ours.
+ */
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { Sequence } from '#22-distributed-id/sequence.js';
@@ -7,7 +9,7 @@ import { proves } from '#testing/harness/proves.js';
 import { spawnCurator } from '#testing/peers/curator.node.js';
 import { peers } from '#testing/peers/peers.node.js';
 
-/** Says its next number each time it is asked. */
+/** Prints its next number for each `next` on stdin. */
 const curatorProgram = `
     var numbers = new DistributedAtomicLong(client, "/orders", new RetryNTimes(3, 100));
     var orders = new CachedAtomicLong(numbers, 10);
@@ -18,7 +20,7 @@ describeWithPeers([peers.curator], "a sequence shared with Curator's CachedAtomi
   describeServers('on', (server) => {
     const running = useSharedServer(server);
 
-    test('each gives out what the other has not reserved', async () => {
+    test('neither client allocates a number that the other has reserved', async () => {
       await using client = await connect(`127.0.0.1:${running.port}`);
       await using curator = spawnCurator(running.port, curatorProgram);
       curator.sendLine('next');
@@ -30,7 +32,7 @@ describeWithPeers([peers.curator], "a sequence shared with Curator's CachedAtomi
         curator.sendLine('next');
         await curator.waitFor(new RegExp(`order ${order}\\.`));
       }
-      // With the last one of these given out, it reserves 15 and 16.
+      // Allocating 14 prefetches 15 and 16. Wait for that reservation.
       for await (const _ of client.changes('/orders')) {
         if ((await client.getData('/orders')).data?.readBigInt64BE() === 16n) break;
       }

@@ -1,6 +1,6 @@
 /**
- * Numbers for orders, invoices and the like: short, and each only once. Programs with Curator's CachedAtomicLong take theirs
- * from the same node.
+ * The sequence recipe: short unique integers, such as order or invoice numbers. Can share its node with Curator's
+ * CachedAtomicLong.
  *
  * @apache curator.CachedAtomicLong
  */
@@ -13,7 +13,7 @@ import { integerInRange, type OptionSchema } from '#runtime/option-validation.js
 
 export interface SequenceOptions {
   /**
-   * So many numbers are reserved at a time. With 1, hardly any is lost, and each costs two requests. Default: 100.
+   * How many numbers to reserve at a time. With 1, almost none are wasted, but each costs two requests. Default: 100.
    */
   readonly blockSize?: number;
 }
@@ -21,8 +21,9 @@ export interface SequenceOptions {
 const SEQUENCE_OPTIONS: OptionSchema<SequenceOptions> = { blockSize: integerInRange(1, 2 ** 31 - 1) };
 
 /**
- * Numbers from 1 on, of which no two programs get the same. Each program has a block of its own, so they don't come in the
- * order of time, and those that a program has left when it ends are never used.
+ * Generates integers, starting at 1, that are unique across all processes using the same path. Each process allocates
+ * from its own block, so numbers are not globally ordered by time. The sequence has gaps: numbers still unused when a
+ * process exits are never allocated.
  * @example
  * ```ts
  * const orders = new Sequence(client, '/payout/orders');
@@ -33,8 +34,8 @@ export class Sequence {
   private readonly prefetcher: Prefetcher<number>;
 
   /**
-   * @param path the node that holds the highest number which is reserved; it is created when it is needed
-   * @throws {InvalidArgumentError}
+   * @param path the znode that stores the highest reserved number, created on demand
+   * @throws {InvalidArgumentError} if `path` or an option is invalid
    */
   constructor(client: ZooKeeper, path: string, options: SequenceOptions = {}) {
     checkOptions('the options of a sequence', options, SEQUENCE_OPTIONS);
@@ -48,9 +49,9 @@ export class Sequence {
   }
 
   /**
-   * The next number, from memory if there is one. It waits for a server when there is none.
-   * @throws {OperationError} RequestTimeout; SessionExpired, when all that was reserved is used up
-   * @throws {AbortError}
+   * Returns the next number. Waits for the server only if no reserved number is left.
+   * @throws {OperationError} RequestTimeout; SessionExpired, but only after all reserved numbers have been used
+   * @throws {AbortError} if `signal` is aborted
    */
   next(limits: CallOptions = {}): Promise<number> {
     return this.prefetcher.next(limits);

@@ -1,13 +1,13 @@
 /**
- * Ids that a worker makes by itself, out of the time, its number and a counter. ZooKeeper sees to it that no id is made twice,
- * without being asked for each:
+ * The Snowflake ID generator. A worker builds IDs locally from a timestamp, its worker ID and a counter. ZooKeeper
+ * guarantees their uniqueness without a request per ID:
  *
- *     /payout/ids/workers/17   ephemeral: who has number 17
- *     /payout/ids/times/17     up to when the number is used up
+ *     /payout/ids/workers/17   ephemeral: the current owner of worker ID 17
+ *     /payout/ids/times/17     the high-water mark of the timestamps reserved for worker ID 17
  *
- * A worker reserves half a minute of its number's time before it makes ids in it. Whoever has the number next begins behind
- * that, whatever the clocks say; and a worker that was stopped, and does not know that its number is somebody else's, can only
- * use what it had reserved.
+ * A worker reserves 30 seconds of timestamps before it uses them. The next owner of the worker ID starts after that
+ * range, regardless of its clock. A paused worker that has lost its worker ID without noticing can use only what it had
+ * reserved.
  */
 
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
@@ -20,24 +20,24 @@ import { composeSnowflake, IDS_PER_MS, MAX_WORKERS, tickAt } from '#22-distribut
 import { acquireWorkerId, type WorkerIdLease } from '#22-distributed-id/worker-id.js';
 import { aString } from '#runtime/option-validation.js';
 
-/** So much time is reserved at once. Without a server, a worker can make ids for at least half of it. */
+/** The span of timestamps reserved at a time. A busy worker can keep going for at least half of it without a server. */
 const BLOCK_MS = 30_000;
-/** So far an id may be ahead of the clock: further than anybody reserves whose clock is right. */
+/** How far a timestamp may be ahead of the clock. This is more than a worker with a correct clock ever reserves. */
 const MAX_AHEAD_MS = 2 * BLOCK_MS;
 
-/** A number, and the time that is reserved for it. */
+/** A worker ID and the timestamps reserved for it. */
 interface Worker extends WorkerIdLease {
   readonly ticks: IdBlockAllocator;
 }
 
 /**
- * Ids that sort by time, from up to 1024 workers, each of which makes up to 4096 in a millisecond, with no request for any of
- * them.
+ * Generates unique 64-bit IDs that sort by time, without a request per ID. Supports up to 1,024 concurrent workers and
+ * 4,096 IDs per worker per millisecond. IDs stay unique even if clocks jump or processes pause.
  * @example
  * ```ts
  * const ids = new SnowflakeIds(client, '/payout/ids');
  * const id = await ids.next(); // 261787484160069632n
- * snowflakeText(id); // '03a20e5470011000', which sorts in the same way
+ * snowflakeText(id); // '03a20e5470011000', which sorts in the same order
  * ```
  */
 export class SnowflakeIds implements AsyncDisposable {
@@ -46,13 +46,13 @@ export class SnowflakeIds implements AsyncDisposable {
   private readonly holder: string;
   private readonly prefetcher: Prefetcher<bigint>;
   private worker: Worker | null = null;
-  /** Numbers whose time was too far ahead. */
+  /** Worker IDs whose high-water mark was too far ahead of the clock. */
   private readonly avoidedWorkerIds = new Set<number>();
 
   /**
-   * @param path the directory of it all; it is created when it is needed. Whoever deletes it lets ids come again
-   * @param holder what stands in the node of its number, for people who look
-   * @throws {InvalidArgumentError}
+   * @param path the root of the generator's nodes, created on demand. Never delete it: that allows duplicate IDs.
+   * @param holder stored in the worker ID's node, for diagnostics
+   * @throws {InvalidArgumentError} if an argument is invalid
    */
   constructor(client: ZooKeeper, path: string, holder = '') {
     checkArgument('holder', holder, aString);
@@ -67,16 +67,17 @@ export class SnowflakeIds implements AsyncDisposable {
   }
 
   /**
-   * A new id: higher than all that this object has made since `release`, unless the clock was set back by more than a minute.
-   * It waits for a server only for the first one, after a pause, and when there was none for long.
-   * @throws {OperationError} RequestTimeout; SessionExpired, when all time that was reserved is used up
-   * @throws {AbortError}
+   * Returns a new ID. It is higher than every ID that this object has returned since the last `release`, unless the
+   * clock was set back by more than a minute. Waits for the server only on the first call, after an idle period, or
+   * during a long outage.
+   * @throws {OperationError} RequestTimeout; SessionExpired, but only after the reserved timestamps have run out
+   * @throws {AbortError} if `signal` is aborted
    */
   next(limits: CallOptions = {}): Promise<bigint> {
     return this.prefetcher.next(limits);
   }
 
-  /** Lets another worker have the number. The next id takes a new one. */
+  /** Releases the worker ID for other processes to use. A later call to `next` acquires a new one. */
   async release(): Promise<void> {
     await this.prefetcher.waitForRefill();
     await this.releaseWorkerId();
@@ -97,7 +98,9 @@ export class SnowflakeIds implements AsyncDisposable {
       const worker = this.worker ?? (await this.acquireWorker());
       this.worker = worker;
       if (await worker.ticks.reserve(...this.tickRange(worker))) return;
-      this.client.world.log.warn(`${worker.path} has made ids in times to come: this one takes another number`);
+      this.client.world.log.warn(
+        `${worker.path} has reserved timestamps too far ahead of the clock; switching to another worker ID`,
+      );
       this.avoidedWorkerIds.add(worker.number);
       await this.releaseWorkerId();
     }
@@ -120,11 +123,11 @@ export class SnowflakeIds implements AsyncDisposable {
     return { ...number, ticks: new IdBlockAllocator(client, highWaterMarkPath, BLOCK_MS * IDS_PER_MS) };
   }
 
-  /** The lowest and the highest tick that an id may have now. */
+  /** The lowest and highest tick that a new ID may have at the current time. */
   private tickRange({ number }: Worker): [number, number] {
     const { clock } = this.client.world;
     const minTick = tickAt(clock.wallMs());
-    // Better an id with a wrong time than none.
+    // An avoided worker ID is used only if no other is free. An inaccurate timestamp is then better than no ID.
     return [
       minTick,
       this.avoidedWorkerIds.has(number) ? Number.POSITIVE_INFINITY : minTick + MAX_AHEAD_MS * IDS_PER_MS,

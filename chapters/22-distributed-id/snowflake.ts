@@ -1,38 +1,39 @@
 /**
- * How an id is made of a time, a worker and a counter, so that it fits into a signed 64-bit integer of any database:
+ * The layout of a Snowflake ID, which packs a timestamp, a worker ID and a counter into a signed 64-bit integer:
  *
  *     0 | milliseconds since 2025: 41 bits | worker: 10 bits | counter: 12 bits
  *
- * The time comes first, so ids sort by it. Twitter's Snowflake has the same bits, and another first year.
+ * The timestamp occupies the high bits, so IDs sort by time. Twitter's Snowflake has the same layout with a different
+ * epoch.
  */
 import { checkArgument } from '#10-client-cnxn/requests/request-arguments.js';
 
-/** 2025-01-01. 41 bits last for 69 years from there. */
+/** 2025-01-01T00:00:00Z. A 41-bit timestamp lasts 69 years. */
 const EPOCH_MS = 1_735_689_600_000;
 const END_MS = EPOCH_MS + 2 ** 41;
-/** So many can have a number of their own. */
+/** The number of distinct worker IDs. */
 export const MAX_WORKERS = 2 ** 10;
-/** So many ids a worker can make in a millisecond. */
+/** The number of IDs that one worker can generate per millisecond. */
 export const IDS_PER_MS = 2 ** 12;
 
 export interface SnowflakeParts {
-  /** When it was made, as its worker's clock had it. */
+  /** The ID's timestamp, taken from the clock of the worker that generated it. */
   readonly madeAt: Date;
-  /** The number that its worker had at that time. */
+  /** The worker ID that the generator held at the time. */
   readonly worker: number;
-  /** So many ids of that worker and that millisecond came before. */
+  /** The counter, which distinguishes a worker's IDs within one millisecond. Starts at 0. */
   readonly count: number;
 }
 
 /**
- * Time and counter as one number, which goes on by one for each id. When a millisecond has no more ids, the next one follows
- * by itself.
- * @throws {RangeError} no id can have the time
+ * Returns the first tick of a millisecond. A tick combines the timestamp and the counter in one number that increases
+ * by one per ID, so a counter overflow carries into the next millisecond.
+ * @throws {RangeError} if the time does not fit in the timestamp field
  */
 export function tickAt(wallMs: number): number {
   if (wallMs < END_MS) return Math.max(0, wallMs - EPOCH_MS) * IDS_PER_MS;
   throw new RangeError(
-    `the clock says ${new Date(wallMs).toISOString()}; ids end with ${new Date(END_MS).toISOString()}`,
+    `the clock reads ${new Date(wallMs).toISOString()}, but Snowflake timestamps end at ${new Date(END_MS).toISOString()}`,
   );
 }
 
@@ -42,12 +43,12 @@ export function composeSnowflake(tick: number, worker: number): bigint {
 }
 
 /**
- * What anybody can read in an id.
+ * Decodes a Snowflake ID. These fields are visible to anyone who has the ID.
  * @example
  * ```ts
  * snowflakeParts(261787484160069632n); // { madeAt: 2026-12-24T09:30:00.000Z, worker: 17, count: 0 }
  * ```
- * @throws {InvalidArgumentError}
+ * @throws {InvalidArgumentError} if `id` is not a bigint from 0 to 2^63 - 1
  */
 export function snowflakeParts(id: bigint): SnowflakeParts {
   checkArgument('id', id, SNOWFLAKE_ARGUMENT);
@@ -60,8 +61,9 @@ export function snowflakeParts(id: bigint): SnowflakeParts {
 }
 
 /**
- * An id as a text of 16 characters that sorts as the ids do; `BigInt('0x' + text)` is the id again.
- * @throws {InvalidArgumentError}
+ * Formats a Snowflake ID as 16 hexadecimal digits. The strings sort in the same order as the IDs, and `BigInt('0x' +
+ * text)` converts one back.
+ * @throws {InvalidArgumentError} if `id` is not a bigint from 0 to 2^63 - 1
  */
 export function snowflakeText(id: bigint): string {
   checkArgument('id', id, SNOWFLAKE_ARGUMENT);

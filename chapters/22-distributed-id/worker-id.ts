@@ -1,9 +1,9 @@
 /**
- * Numbers for workers, each for one at a time: an ephemeral node with the number as its name. When its worker is gone, somebody
- * else can have it.
+ * Assigns worker IDs. A worker claims an ID by creating an ephemeral node named after it, so the ID becomes free again
+ * when the worker's session ends.
  *
- * A worker that was stopped may go on with a number that is no longer its own, and no node can prevent that. So whatever must
- * not happen twice under a number has to be reserved by somebody else than this.
+ * A paused worker may keep using an ID that it has lost, and an ephemeral node cannot prevent that. Anything that must
+ * be unique per worker ID therefore needs its own reservation.
  */
 import type { Random } from '#00-introduction/world.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
@@ -15,20 +15,20 @@ import { makePath } from '#21-distributed-lock/lock-internals.js';
 
 export interface WorkerIdLease {
   readonly number: number;
-  /** The node that stands for it. */
+  /** The ephemeral node that claims the ID. */
   readonly path: string;
 }
 
-/** Then it is tried again when all are taken. */
+/** The delay before retrying when all worker IDs are taken. */
 const RETRY_DELAY_MS = 1000;
 
 /**
- * Takes a free number; when there is none, it waits.
- * @param directory of the nodes; it is created when it is needed
- * @param count the numbers are from 0 up to, not including, this one
- * @param holder what stands in the node, for people who look
- * @param avoided is only taken when no other is free
- * @throws {OperationError} SessionExpired, NoAuth and the like
+ * Claims a free worker ID, waiting for one if necessary.
+ * @param directory the parent of the ID nodes, created on demand
+ * @param count the number of IDs, which range from 0 to `count - 1`
+ * @param holder stored in the node, for diagnostics
+ * @param avoided IDs to claim only if no other is free
+ * @throws {OperationError} for errors such as SessionExpired or NoAuth
  */
 export async function acquireWorkerId(
   client: ZooKeeper,
@@ -44,13 +44,13 @@ export async function acquireWorkerId(
     const taken = new Set(children.map(Number));
     const free = Array.from({ length: count }, (_, number) => number).filter((number) => !taken.has(number));
     const preferred = free.filter((number) => !avoided.has(number));
-    // At random, lest all who start together want the same.
+    // Pick at random, so that workers that start together do not all race for the same ID.
     const number = pickRandom(preferred.length > 0 ? preferred : free, random);
     if (number !== null) {
       const path = makePath(directory, String(number));
       if (await tryCreateEphemeral(client, path, holder)) return { number, path };
     } else {
-      log.warn(`all ${count} numbers in ${directory} are taken: it waits for one`);
+      log.warn(`all ${count} worker IDs in ${directory} are taken; waiting for a free one`);
       await new Promise<void>((resolve) => {
         clock.schedule(RETRY_DELAY_MS, resolve);
       });
@@ -61,7 +61,7 @@ export async function acquireWorkerId(
 const pickRandom = (numbers: readonly number[], random: Random): number | null =>
   numbers.length > 0 ? (numbers[random.integer(numbers.length)] as number) : null;
 
-/** @returns false when somebody else has it */
+/** @returns false if another session owns the node */
 async function tryCreateEphemeral(client: ZooKeeper, path: string, holder: string): Promise<boolean> {
   const find = async () => {
     const stat = await client.exists(path);

@@ -29,7 +29,7 @@ class Calls {
     this.balancer.update(['w1', 'w2', 'w3'].map((id) => instance(id)));
   }
 
-  /** Makes some calls, one after the other. @returns who was asked, each once */
+  /** Makes `count` calls in sequence. @returns the distinct instances that were called */
   async make(count: number, tries = 1): Promise<string> {
     this.asked.length = 0;
     for (let made = 0; made < count; made++) {
@@ -44,7 +44,7 @@ class Calls {
   };
 }
 
-test('who fails is left out for a while, and then tried by one call', async () => {
+test('a failed instance is skipped during its cooldown and then probed with one call', async () => {
   const calls = new Calls({ strategy: 'roundRobin' });
   calls.broken.add('w2');
   expect(await calls.make(3)).toBe('w1 w2 w3');
@@ -58,7 +58,7 @@ test('who fails is left out for a while, and then tried by one call', async () =
   expect(calls.asked.filter((id) => id === 'w2').length).toBeGreaterThan(5);
 });
 
-test('while a call tries one that has rested, the others go elsewhere', async () => {
+test('while a probe is in flight, other calls go to other instances', async () => {
   const calls = new Calls({ strategy: 'roundRobin' });
   calls.broken.add('w2');
   await calls.make(3);
@@ -68,7 +68,7 @@ test('while a call tries one that has rested, the others go elsewhere', async ()
   expect(asked.filter((id) => id === 'w2')).toHaveLength(1);
 });
 
-test('when all fail, all are asked', async () => {
+test('when all instances are in cooldown, all remain eligible', async () => {
   const calls = new Calls();
   for (const id of ['w1', 'w2', 'w3']) calls.broken.add(id);
   await calls.make(20);
@@ -77,7 +77,7 @@ test('when all fail, all are asked', async () => {
   await expect(calls.balancer.call(async () => 'yes')).resolves.toBe('yes');
 });
 
-test('asks another one when it may', async () => {
+test('retries on another instance when tries allows it', async () => {
   const calls = new Calls();
   calls.broken.add('w1').add('w2');
   await expect(
@@ -91,9 +91,9 @@ test('asks another one when it may', async () => {
   ).resolves.toBe('w3');
 });
 
-test('an error that is not the fault of the member is told at once, and counts for nothing', async () => {
+test('an error that is not an instance failure is thrown at once and starts no cooldown', async () => {
   const calls = new Calls({ strategy: 'roundRobin' });
-  const aborted = new DOMException('the caller has no time', 'AbortError');
+  const aborted = new DOMException('the caller aborted', 'AbortError');
   let asked = 0;
   const call = () =>
     calls.balancer.call(
@@ -108,7 +108,7 @@ test('an error that is not the fault of the member is told at once, and counts f
   expect(await calls.make(9)).toBe('w1 w2 w3');
 });
 
-test('an empty list is not believed, until calls fail', async () => {
+test('after an empty list, instances are kept until calls to them fail', async () => {
   const calls = new Calls();
   calls.balancer.update([]);
   expect(await calls.make(20)).toBe('w1 w2 w3');
@@ -117,16 +117,16 @@ test('an empty list is not believed, until calls fail', async () => {
   await expect(calls.balancer.call(async () => {})).rejects.toThrow(NoInstanceError);
   calls.balancer.update([instance('w1')]);
   calls.balancer.update([instance('w1', { enabled: false })]);
-  await expect(calls.balancer.call(async () => {})).rejects.toThrow('nobody offers the service');
+  await expect(calls.balancer.call(async () => {})).rejects.toThrow('the service has no available instances');
 });
 
-test('the error of a call is not lost when nobody is left to try', async () => {
+test("a call's error is preserved when no instance is left to retry on", async () => {
   const { balancer } = new Calls();
   balancer.update([]);
   await expect(balancer.call(() => Promise.reject(new Error('refused')), { tries: 9 })).rejects.toThrow('refused');
 });
 
-test('who stays in the list keeps its rest; who was started again does not', async () => {
+test("a list update preserves an instance's cooldown unless the instance has restarted", async () => {
   const calls = new Calls({ strategy: 'roundRobin' });
   calls.broken.add('w1').add('w2');
   await calls.make(3);
@@ -134,9 +134,9 @@ test('who stays in the list keeps its rest; who was started again does not', asy
   expect(await calls.make(9)).toBe('w2 w3');
 });
 
-test('says what is wrong with its options', async () => {
+test('rejects invalid arguments', async () => {
   expect(() => new Calls({ restMs: -1 })).toThrow('restMs must be an integer number of milliseconds, at least 0');
   const { balancer } = new Calls();
-  await expect(balancer.call(null as never)).rejects.toThrow('what makes the call must be a function');
+  await expect(balancer.call(null as never)).rejects.toThrow('run must be a function');
   await expect(balancer.call(async () => {}, { tries: 0 })).rejects.toThrow('tries must be');
 });

@@ -1,5 +1,5 @@
 /**
- * Divides the calls of one program among those who offer a service.
+ * A client-side load balancer that distributes a process's calls among the instances of a service.
  *
  * @apache curator.ServiceProvider
  */
@@ -13,18 +13,24 @@ import { type Strategy, type StrategyName, strategies } from '#23-load-balancing
 import { aFunction, aString, integerInRange, type OptionSchema } from '#runtime/option-validation.js';
 
 export interface BalancerOptions {
-  /** Who is asked next: one of ours by its name, or your own. Default: `twoChoices`. */
+  /** How to pick an instance for each call: the name of a built-in strategy, or a function. Default: `twoChoices`. */
   readonly strategy?: StrategyName | Strategy;
-  /** So long a member is left out after a call to it has failed. Default: 5000. */
+  /** The cooldown: how long an instance is skipped after a call to it has failed. Default: 5000. */
   readonly restMs?: number;
-  /** Whether an error is the fault of the member. Default: all are but an `AbortError`, which is the caller's own. */
+  /**
+   * Whether an error counts as a failure of the instance. By default, every error does except an `AbortError`, which
+   * the caller caused.
+   */
   readonly isFailure?: (error: unknown) => boolean;
 }
 
 export interface BalancedCallOptions {
-  /** What the call is about: with `consistentHash`, calls with the same key go to the same member. */
+  /** The routing key. With `consistentHash`, calls with the same key go to the same instance. */
   readonly key?: string;
-  /** So many members are asked, one after the other, until one answers. Only for what may be done twice. Default: 1. */
+  /**
+   * The maximum number of attempts, each with a newly picked instance. Use more than 1 only for idempotent calls.
+   * Default: 1.
+   */
   readonly tries?: number;
 }
 
@@ -41,11 +47,12 @@ const CALL_OPTIONS: OptionSchema<BalancedCallOptions> = {
   tries: integerInRange(1, Number.MAX_SAFE_INTEGER),
 };
 
+/** Distributes calls among the instances of a service, and temporarily skips instances that fail. Returned by `ServiceDiscovery.find`. */
 export class Balancer {
   private readonly pool: InstancePool;
   private readonly isFailure: (error: unknown) => boolean;
 
-  /** @throws {InvalidArgumentError} */
+  /** @throws {InvalidArgumentError} if an option is invalid */
   constructor({ clock, random }: Pick<World, 'clock' | 'random'>, options: BalancerOptions = {}) {
     checkOptions('the options of a balancer', options, BALANCER_OPTIONS);
     const { strategy = 'twoChoices', restMs = 5000, isFailure = isNotAbortError } = options;
@@ -54,32 +61,35 @@ export class Balancer {
     this.isFailure = isFailure;
   }
 
-  /** Those who may be asked. */
+  /** The enabled instances, including those in cooldown. */
   get instances(): ServiceInstance[] {
     return this.pool.all.map(({ instance }) => instance);
   }
 
-  /** Takes a new list, if it is not empty. What `find` gives does that by itself. */
+  /**
+   * Replaces the list of instances. After an empty list, each known instance is kept until a call to it fails. A
+   * balancer returned by `find` is updated automatically.
+   */
   update(instances: readonly ServiceInstance[]): void {
     this.pool.update(instances);
   }
 
   /**
-   * Calls one of the members.
-   * @param run makes the call; the member has answered when its promise fulfils
-   * @returns what `run` gives
+   * Picks an instance and calls it.
+   * @param run performs the call. A rejection counts as a failure of the instance, subject to `isFailure`.
+   * @returns the result of `run`
    * @example
    * ```ts
    * const balance = await payout.call(async ({ address, port }) => {
    *   const response = await fetch(`http://${address}:${port}/balance`, { signal: AbortSignal.timeout(1000) });
    *   return response.json();
-   * }, { tries: 3 }); // it only reads
+   * }, { tries: 3 }); // a read is safe to retry
    * ```
-   * @throws what the last `run` is rejected with
-   * @throws {NoInstanceError}
+   * @throws the error from the last attempt
+   * @throws {NoInstanceError} if the service has no instances
    */
   async call<T>(run: (instance: ServiceInstance) => Promise<T>, options: BalancedCallOptions = {}): Promise<T> {
-    checkArgument('what makes the call', run, aFunction);
+    checkArgument('run', run, aFunction);
     checkOptions('the options of call', options, CALL_OPTIONS);
     const { key, tries = 1 } = options;
     for (let attempt = 1; ; attempt++) {

@@ -1,4 +1,7 @@
-/** Programs that offer a service and one that looks for them, while servers, connections and the programs themselves fail. */
+/**
+ * Fault injection test: instances register and a caller discovers them while servers, connections and the instances
+ * fail.
+ */
 import { expect, test } from 'vitest';
 import type { Balancer } from '#23-load-balancing/balancer.js';
 import { openDiscovery, type ServiceDiscovery } from '#23-load-balancing/service-discovery.js';
@@ -9,15 +12,15 @@ import { ConnectError, SimulatedEnsemble } from '#simulator/cluster/ensemble/sim
 const WORKERS = ['w1', 'w2', 'w3', 'w4'];
 const CALLER = 'alice';
 const SESSION_TIMEOUT_MS = 3000;
-/** Long enough for sessions to expire and for everybody to be connected again. */
+/** Long enough for sessions to expire and for all clients to reconnect. */
 const QUIET_MS = 30_000;
 
 class Run {
-  /** Lists in which somebody was twice. */
+  /** How many observed lists contained an instance twice. */
   doubles = 0;
-  /** How often the list had one less. */
+  /** How often the list shrank. */
   departures = 0;
-  /** Who is there in the end, and who should be. */
+  /** The instances listed at the end, which should equal `alive`. */
   found = '';
   readonly alive = new Set(WORKERS);
   private readonly zoo: SimulatedEnsemble;
@@ -61,7 +64,7 @@ class Run {
     return (await this.open(CALLER)).find('payout');
   }
 
-  /** One crashes, is started again, or stands still for longer than its session lasts. */
+  /** Restarts a random worker, crashes it, or pauses it for longer than its session timeout. */
   private strikeWorker(): void {
     const { simulation } = this.zoo;
     const name = WORKERS[simulation.random.integer(WORKERS.length)] as string;
@@ -88,7 +91,7 @@ class Run {
 
 const namesIn = (balancer: Balancer): string[] => balancer.instances.map(({ address }) => address).sort();
 
-test('in the end the list has all who live, each once, and nobody else', async () => {
+test('the list converges to exactly the live instances and never contains a duplicate', async () => {
   let departures = 0;
   for (let seed = 1; seed <= 12; seed++) {
     const run = await Run.of(seed);
@@ -99,6 +102,6 @@ test('in the end the list has all who live, each once, and nobody else', async (
     });
     departures += run.departures;
   }
-  // They did leave, and come back.
+  // Confirm that the faults made instances leave and return.
   expect(departures).toBeGreaterThan(20);
 });

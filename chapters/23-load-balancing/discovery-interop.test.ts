@@ -1,4 +1,4 @@
-/** Programs with Curator, with kazoo and with ours find each other, on Apache's server and ours. */
+/** Interoperability test: Curator, kazoo and Zoowalk clients discover each other, on Apache's server and on ours. */
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import type { Balancer } from '#23-load-balancing/balancer.js';
@@ -10,7 +10,7 @@ import { spawnKazoo } from '#testing/peers/kazoo.node.js';
 import { peers } from '#testing/peers/peers.node.js';
 import { HANG_TIMEOUT_MS } from '#testing/processes/child-process.node.js';
 
-/** Registers, and tells whom it sees each time that it is asked. */
+/** Registers an instance, then prints all instances for each line on stdin. */
 const curatorProgram = `
     var discovery = org.apache.curator.x.discovery.ServiceDiscoveryBuilder.builder(Object.class)
         .client(client).basePath("/services").build();
@@ -23,7 +23,7 @@ const curatorProgram = `
         System.out.println("that is all");
     }
 `;
-/** Makes the same node by hand, and tells what is in the others. */
+/** Creates an instance node manually and prints the contents of all instance nodes. */
 const kazooProgram = `
 import json
 client.create('/services/payout/p', json.dumps({
@@ -40,7 +40,7 @@ describeWithPeers([peers.curatorDiscovery, peers.kazoo], 'services shared with C
   describeServers('on', (server) => {
     const running = useSharedServer(server);
 
-    test('each sees all of them', async () => {
+    test('each client sees the instances of all three', async () => {
       await using discovery = await openDiscovery(() => connect(`127.0.0.1:${running.port}`), '/services');
       const registration = await discovery.register({
         name: 'payout',

@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, from the runs that it tells of. */
+/** Checks the figures in this chapter's text against the runs that it describes. */
 import { expect, test } from 'vitest';
 import type { Balancer, BalancerOptions } from '#23-load-balancing/balancer.js';
 import { HashRing } from '#23-load-balancing/hash-ring.js';
@@ -27,7 +27,7 @@ async function begin(): Promise<SimulatedServer> {
 }
 
 function ask(zoo: SimulatedServer, load: Load): Promise<RequestStats> {
-  const { trouble: fault = 'is well', options = {}, shops = 2, lastsMs = LASTS_MS, begun } = load;
+  const { trouble: fault = 'is healthy', options = {}, shops = 2, lastsMs = LASTS_MS, begun } = load;
   const { simulation } = zoo;
   const connect = (name: string) => zoo.connect(name, { sessionTimeoutMs: SESSION_TIMEOUT_MS });
   const names = Array.from({ length: shops }, (_, index) => `shop${index + 1}`);
@@ -37,12 +37,12 @@ function ask(zoo: SimulatedServer, load: Load): Promise<RequestStats> {
 const inShort = ({ failed, p99LatencyMs }: RequestStats): string =>
   `${p99LatencyMs.toFixed(0)} ms${failed > 0 ? `, ${failed} without an answer` : ''}`;
 
-test('the same questions, by strategy', async () => {
+test('latency and failures by strategy', async () => {
   const rows: string[][] = [];
   let asked = 0;
   for (const strategy of Object.keys(strategies) as StrategyName[]) {
     const row = [`\`${strategy}\``];
-    for (const trouble of ['is well', 'is five times as slow', 'crashes'] as const) {
+    for (const trouble of ['is healthy', 'is five times as slow', 'crashes'] as const) {
       const answers = await ask(await begin(), { trouble, options: { strategy } });
       row.push(inShort(answers));
       asked = answers.total;
@@ -55,7 +55,7 @@ test('the same questions, by strategy', async () => {
   expect(TEXT.prose).toContain(`${asked} questions in 20 seconds`);
 });
 
-test('what is known of a worker that has crashed, and when', async () => {
+test('when each component learns that a worker has crashed', async () => {
   const zoo = await begin();
   const { simulation, transcript } = zoo;
   let startMs = 0;
@@ -84,7 +84,7 @@ test('what is known of a worker that has crashed, and when', async () => {
   expect(TEXT.table('| seconds | who | |').map(([seconds, who]) => [seconds, who])).toEqual(rows);
 });
 
-test('while ZooKeeper is away', async () => {
+test('calls succeed during a ZooKeeper outage', async () => {
   const zoo = await begin();
   const { simulation } = zoo;
   const lists = new Set<number | undefined>();
@@ -102,18 +102,18 @@ test('while ZooKeeper is away', async () => {
   expect(failed).toBe(0);
   expect(TEXT.answerTo('ZooKeeper is down for 15 seconds')).toBe('All three, all the time');
   expect(TEXT.prose).toContain(`${total} questions in 40 seconds, and each got its answer`);
-  // They did lose their sessions.
+  // Confirm that the clients lost their sessions and reconnected.
   const ids = zoo.transcript.entries.filter(({ text }) => text.startsWith('connected timeout'));
   expect(ids).toHaveLength(10);
 });
 
-test('without a rest for who has failed', async () => {
+test('failures without a cooldown', async () => {
   const options = { strategy: 'random', restMs: 0 } as const;
   const { failed } = await ask(await begin(), { trouble: 'crashes', options });
   expect(TEXT.prose).toContain(`${failed} questions had no answer`);
 });
 
-test('by what workers have published', async () => {
+test('balancing on load figures that the workers publish', async () => {
   const askBy = async (name: 'leastLoaded' | 'twoChoices', everyMs: number): Promise<string> => {
     const zoo = await begin();
     const choose = strategies[name](zoo.simulation.random.fork('choices'));
@@ -141,14 +141,14 @@ test('by what workers have published', async () => {
   expect(TEXT.table('| published every | the least loaded | the better of two |')).toEqual(rows);
 });
 
-test('when each shop asks little', async () => {
+test('many callers with little traffic each', async () => {
   const lost = async (strategy: StrategyName): Promise<number> =>
     (await ask(await begin(), { trouble: 'is five times as slow', options: { strategy }, shops: 50 })).failed;
   const [random, twoChoices] = [await lost('random'), await lost('twoChoices')];
   expect(TEXT.prose).toContain(`${twoChoices} questions without an answer, where \`random\` has ${random}`);
 });
 
-test('points on the ring', () => {
+test('load imbalance by number of virtual nodes', () => {
   const keys = Array.from({ length: 10_000 }, (_, index) => `seller ${index}`);
   const groups = Array.from({ length: 20 }, (_, group) =>
     Array.from({ length: 10 }, (_, index) => `10.0.${group}.${index}:8080`),

@@ -1,25 +1,28 @@
 /**
- * Consistent hashing: each key has its member, and when members come and go, few keys change theirs.
+ * Consistent hashing: maps each key to a member so that few keys move when members join or leave.
  *
- * Members and keys have places on a ring of 2^32 places, by the hashes of their names. A key belongs to the first member that
- * comes behind it. A member has many points on the ring, since one for each would cut it into very unequal pieces.
+ * Members and keys are hashed onto a ring of 2^32 positions, and a key belongs to the first member at or after its
+ * position. Each member has many points (virtual nodes), because a single point each would divide the ring very
+ * unevenly.
  *
- * Invariant: a key moves only away from a member that has left, or to one that has come.
+ * Invariant: a key moves only from a member that has left or to one that has joined.
  */
 
-/** The busiest of ten members has a tenth more than its part then. With ten times as many points it would be a twentieth. */
+/** With 160 points, the busiest of ten members gets about 10% more than its share. With 1,600, it would be about 5%. */
 const POINTS_PER_MEMBER = 160;
 
-/** More members than that are not told apart. */
+/** The limit imposed by packing a member index into each point. */
 const MAX_MEMBERS = 2 ** 20;
 
 export class HashRing {
   private readonly ids: readonly string[];
   private readonly idSet: ReadonlySet<string>;
-  /** Place and member in one number, in the order of the places: numbers are sorted much faster than objects. */
+  /**
+   * Sorted points, each packing a position and a member index into one number. Numbers sort much faster than objects.
+   */
   private readonly points: Float64Array;
 
-  /** @param ids of the members */
+  /** @param ids the member IDs */
   constructor(ids: readonly string[], pointsPerMember = POINTS_PER_MEMBER) {
     this.ids = ids;
     this.idSet = new Set(ids);
@@ -42,14 +45,14 @@ export class HashRing {
   }
 
   /**
-   * @param isAvailable whether a member can be asked; one that can't is passed over, as if it had no points
-   * @returns the id of the key's member; undefined when nobody can be asked
+   * @param isAvailable whether a member can be used. An unavailable member is skipped as if it had no points.
+   * @returns the ID of the member that owns `key`, or undefined if none is available
    */
   find(key: string, isAvailable: (id: string) => boolean = () => true): string | undefined {
     const { points, ids } = this;
     const first = this.lowerBound(hash(key) * MAX_MEMBERS);
     for (let skipped = 0; skipped < points.length; skipped++) {
-      // Behind the last one comes the first.
+      // Wrap around at the end of the ring.
       const id = ids[(points[(first + skipped) % points.length] as number) % MAX_MEMBERS] as string;
       if (isAvailable(id)) return id;
     }
@@ -67,7 +70,10 @@ export class HashRing {
   }
 }
 
-/** FNV-1a, with the last steps of MurmurHash3, without which names that differ in their last letter stay neighbours. */
+/**
+ * FNV-1a followed by MurmurHash3's finalizer. Without the finalizer, names that differ only in their last character
+ * cluster.
+ */
 function hash(text: string): number {
   let value = 0x811c9dc5;
   for (let index = 0; index < text.length; index++) value = Math.imul(value ^ text.charCodeAt(index), 0x01000193);

@@ -1,10 +1,11 @@
 /**
- * Those who offer a service, as one caller knows them.
+ * One caller's view of the instances of a service.
  *
- * Two things are known, and both are old. The list says who was there a moment ago; the calls say who has answered. The list
- * decides who may be asked, and the calls who of these is left out for a while.
+ * There are two sources of information, and both can be stale: the registry's list and the results of recent calls. The
+ * list determines which instances are members of the pool. Failed calls put a member into a cooldown, during which it
+ * is skipped.
  *
- * Invariant: as long as somebody may be there, somebody is asked.
+ * Invariant: as long as some instance may be alive, a call is attempted.
  *
  * @apache curator.DownInstancePolicy
  */
@@ -12,33 +13,33 @@ import type { Clock } from '#00-introduction/world.js';
 import type { ServiceInstance } from '#23-load-balancing/service-instance.js';
 import type { Candidate, Strategy } from '#23-load-balancing/strategies.js';
 
-/** Nobody offers the service. */
+/** Thrown by `Balancer.call` when the service has no available instances. */
 export class NoInstanceError extends Error {
   override readonly name = 'NoInstanceError';
 }
 
 export interface PoolMember extends Candidate {
   instance: ServiceInstance;
-  /** So many calls have not ended yet. */
+  /** The number of calls in flight. */
   underWay: number;
-  /** A call has failed, and the member is left out until then; 0 when all is well. */
+  /** The end of the cooldown that followed a failed call, or 0 if the member is healthy. */
   downUntilMs: number;
 }
 
 export interface InstancePoolOptions {
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly choose: Strategy;
-  /** So long a member is left out after a call to it has failed. */
+  /** The cooldown: how long a member is skipped after a call to it has failed. */
   readonly restMs: number;
-  /** Whether an error is the fault of the member. */
+  /** Whether an error counts as a failure of the member. */
   readonly isFailure: (error: unknown) => boolean;
 }
 
 export class InstancePool {
   private readonly options: InstancePoolOptions;
-  /** By the ids of their instances. */
+  /** Keyed by instance ID. */
   private members = new Map<string, PoolMember>();
-  /** The last list was empty, and these are from the one before. */
+  /** Whether the latest list was empty, in which case `members` comes from an earlier list. */
   private isListEmpty = false;
 
   constructor(options: InstancePoolOptions) {
@@ -50,14 +51,14 @@ export class InstancePool {
   }
 
   /**
-   * Takes a new list. Whoever is not in it, or is not `enabled`, is no member any more.
+   * Applies a new list of instances. A member whose instance is missing from the list, or is not `enabled`, is removed.
    *
-   * Whoever is a member already stays the same one, with its calls and its rest, even if something about the instance is new.
-   * But another `registeredMs` means that the program was started again: then it is a new member, as is everybody else, and
-   * nothing is known of it.
+   * An existing member remains the same object and keeps its in-flight count and cooldown, but gets the updated
+   * instance. The exception is a different `registeredMs`, which means that the process has restarted. Like any
+   * instance not seen before, it then becomes a new member with no history.
    *
-   * An empty list is not believed. More often than a service loses all its members, a registry loses its data. So all stay,
-   * each until a call to it fails.
+   * An empty list is not trusted, because a registry loses its data more often than a service loses all its instances.
+   * In that case every member is kept until a call to it fails.
    *
    * @lab 23.1
    */
@@ -77,32 +78,32 @@ export class InstancePool {
   }
 
   /**
-   * Who is asked next: `choose` has the choice among those that don't rest. When all of them rest, it has the choice among
-   * all: perhaps it is this program's own network that fails.
-   * @param key what the call is about, for `choose`
-   * @throws {NoInstanceError} there is no member
+   * Picks the member for the next call by passing the members that are not in cooldown to `choose`. If all are in
+   * cooldown, passes all of them, because the fault may be in the caller's own network.
+   * @param key the routing key, passed on to `choose`
+   * @throws {NoInstanceError} if the pool has no members
    * @lab 23.2
    */
   next(key?: string): PoolMember {
     const nowMs = this.options.clock.monotonicMs();
     const { all } = this;
-    if (all.length === 0) throw new NoInstanceError('nobody offers the service');
+    if (all.length === 0) throw new NoInstanceError('the service has no available instances');
     const healthy = all.filter(({ downUntilMs }) => downUntilMs <= nowMs);
     return this.options.choose(healthy.length > 0 ? healthy : all, key);
   }
 
   /**
-   * Makes a call to a member. It is `underWay` until it has ended, in whatever way.
+   * Calls a member. The call counts toward the member's `underWay` until it settles, whether it succeeds or fails.
    *
-   * If it fails by the member's fault, the member rests for `restMs` from then on. If the last list was empty, it also leaves;
-   * a younger member with the same id stays.
+   * If it fails with an error for which `isFailure` is true, the member's cooldown runs for `restMs` from the time of
+   * the failure. If the latest list was empty, the member is also removed, but a newer member with the same ID is not.
    *
-   * A member that has failed is on trial when it is asked again: it rests anew from the beginning of the call, lest others
-   * follow before it has answered. If it answers, its rest is over. Only that ends it: not the answer to a call from before the
-   * failure, nor an error that is not the member's fault.
+   * A call to a member that has failed is a probe. The cooldown restarts when the probe begins, so that no other calls
+   * follow before the result is known. A successful probe ends the cooldown. Nothing else ends it early: neither the
+   * success of a call that began before the failure, nor an error for which `isFailure` is false.
    *
-   * @returns what `run` gives
-   * @throws what `run` is rejected with
+   * @returns the result of `run`
+   * @throws the error from `run`
    * @lab 23.3
    */
   async call<T>(member: PoolMember, run: (instance: ServiceInstance) => Promise<T>): Promise<T> {

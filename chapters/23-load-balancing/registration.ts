@@ -1,8 +1,8 @@
 /**
- * An entry in the list of those who offer a service: an ephemeral node, so that it goes when the program does.
+ * A service instance's entry in the registry. It is an ephemeral node, so it disappears when the process dies.
  *
- * Invariant: as long as the program lives and reaches ZooKeeper, the node is there, with what the program last said. A session
- * that was lost takes its node along, or leaves it there for a while; in both cases the next session puts its own there.
+ * Invariant: while the process is alive and can reach ZooKeeper, the node exists and holds the latest data. When a
+ * session is lost, its node is either deleted or lingers for a while. In both cases the next session creates its own.
  */
 
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
@@ -14,29 +14,32 @@ import type { RenewingSession } from '#23-load-balancing/renewing-session.js';
 import { type ServiceInstance, serializeInstance } from '#23-load-balancing/service-instance.js';
 import { aBoolean, type OptionSchema } from '#runtime/option-validation.js';
 
-/** What may change while a program is registered. */
+/** The fields of an instance that can change while it is registered. */
 export interface InstanceChanges {
-  /** Whatever else callers should know, as JSON; no array, which Curator could not read. */
+  /** Application metadata for callers, stored as JSON. Must not be an array, which Curator cannot read. */
   readonly payload?: unknown;
-  /** Whether it wants to be called. */
+  /** Whether the instance accepts new calls. */
   readonly enabled?: boolean;
 }
 
 export const INSTANCE_CHANGES: OptionSchema<InstanceChanges> = {
-  payload: { expected: 'a text, a number or an object, not an array', matches: (value) => !Array.isArray(value) },
+  payload: { expected: 'a string, a number or an object, not an array', matches: (value) => !Array.isArray(value) },
   enabled: aBoolean,
 };
 
-/** What `register` gives: the entry of this program, until it is closed. */
+/**
+ * The handle returned by `ServiceDiscovery.register`. It keeps the instance registered, across session loss, until it
+ * is closed.
+ */
 export class Registration implements AsyncDisposable {
-  /** The node. */
+  /** The path of the instance's ephemeral node. */
   readonly path: string;
   private readonly session: RenewingSession;
   private readonly closeController = new AbortController();
   private desired: ServiceInstance;
-  /** In its session the node may be there. */
+  /** The client whose session may own the node. */
   private owner: ZooKeeper | null = null;
-  /** What the node has for certain, of this program. */
+  /** The data that this registration is known to have written, or null if that is uncertain. */
   private lastWrittenJson: string | null = null;
   private publishChain: Promise<void> = Promise.resolve();
 
@@ -47,7 +50,7 @@ export class Registration implements AsyncDisposable {
     this.desired = instance;
   }
 
-  /** What callers read, or will in a moment. */
+  /** The instance as it is published, including an update that is still being written. */
   get instance(): ServiceInstance {
     return this.desired;
   }
@@ -58,27 +61,30 @@ export class Registration implements AsyncDisposable {
     this.maintainNode().catch((error: unknown) => {
       const { session, closeController, path } = this;
       if (!closeController.signal.aborted && !session.isClosed)
-        session.world.log.error(`${path} is not kept up any more`, error);
+        session.world.log.error(`stopped maintaining the registration ${path}`, error);
     });
   }
 
   /**
-   * Tells callers something else from now on.
-   * @returns when the node has it
+   * Publishes changes to the instance. Omitted fields keep their values.
+   * @returns a promise that resolves once the node has been updated
    * @example
    * ```ts
-   * await registration.update({ enabled: false }); // no new calls; what is under way comes to its end
+   * await registration.update({ enabled: false }); // drain: no new calls, while those in flight finish
    * ```
-   * @throws {InvalidArgumentError}
+   * @throws {InvalidArgumentError} if a field is invalid
    */
   async update(changes: InstanceChanges): Promise<void> {
-    checkOptions('the changes of an instance', changes, INSTANCE_CHANGES);
+    checkOptions('the instance changes', changes, INSTANCE_CHANGES);
     const { payload = this.desired.payload, enabled = this.desired.enabled } = changes;
     this.desired = { ...this.desired, payload, enabled };
     await this.publish();
   }
 
-  /** Leaves the list. Callers hear of it a moment later: so go on answering for a while. @returns when the node is gone */
+  /**
+   * Deregisters the instance and resolves once its node is gone. Callers are notified slightly later, so keep serving
+   * requests for a while. Idempotent.
+   */
   async close(): Promise<void> {
     if (this.closeController.signal.aborted) return;
     this.closeController.abort();
@@ -94,13 +100,13 @@ export class Registration implements AsyncDisposable {
     return this.close();
   }
 
-  /** The node may be that of a successor by now, which has the same address. */
+  /** Deletes the node only if this session owns it. A successor at the same address may have taken it over. */
   private async unregister(client: ZooKeeper): Promise<void> {
     const stat = await client.exists(this.path);
     if (stat?.ephemeralOwner === client.sessionId) await client.delete(this.path).catch(ignoreNoNode);
   }
 
-  /** Looks after the node whenever something happens to it, in each session anew. */
+  /** Republishes the node whenever it changes, and again in each new session. */
   private async maintainNode(): Promise<void> {
     const { signal } = this.closeController;
     await this.session.runWithRetry(async (client) => {
@@ -108,7 +114,7 @@ export class Registration implements AsyncDisposable {
     });
   }
 
-  /** One after the other, since each looks before it writes. */
+  /** Publishes are serialized because each reads the node before it writes. */
   private publish(): Promise<void> {
     this.publishChain = this.publishChain
       .catch(() => {})
@@ -119,15 +125,15 @@ export class Registration implements AsyncDisposable {
   private async writeNode(client: ZooKeeper): Promise<void> {
     const { path } = this;
     const stat = await client.exists(path);
-    // From here to the request nobody else has a turn: what `close` deletes is not created afterwards.
+    // There is no await between this check and the write, so the node cannot be recreated after `close` deletes it.
     if (this.closeController.signal.aborted) return;
     const json = serializeInstance(this.desired);
     const mode = CreateMode.ephemeral;
     const isOwnedBySession = stat?.ephemeralOwner === client.sessionId;
     if (isOwnedBySession && this.lastWrittenJson === json) return;
     if (stat && !isOwnedBySession && this.owner === client) {
-      // Two that take it from each other would never come to an end.
-      client.world.log.warn(`${path}: another program has registered with the same id, and keeps it`);
+      // If we took the node back, the two processes would keep replacing each other's node forever.
+      client.world.log.warn(`${path}: another process has registered the same instance ID; leaving its node in place`);
       return;
     }
     const { owner } = this;
@@ -143,7 +149,7 @@ export class Registration implements AsyncDisposable {
         ]);
       this.lastWrittenJson = json;
     } catch (error) {
-      // Somebody was quicker, or it is the first instance of the service.
+      // Either we lost a race, or this is the service's first instance and the parent is missing.
       if (!hasErrorCode(error, ErrorCode.NodeExists) && !hasErrorCode(error, ErrorCode.NoNode)) throw error;
       await client.ensurePath(path.slice(0, path.lastIndexOf('/')), { mode: CreateMode.container });
       this.owner = owner;

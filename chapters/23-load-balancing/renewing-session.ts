@@ -1,6 +1,6 @@
 /**
- * One session after the other. A client ends with its session, and what a program has to keep up for years, such as its entry
- * in a list, needs the next one then.
+ * Replaces a client whenever its session is lost. A `ZooKeeper` object is tied to one session, but long-lived state
+ * such as a service registration has to outlast it.
  *
  * @apache curator.ConnectionState
  */
@@ -10,7 +10,9 @@ import { withRetry } from '#13-curator/retry-loop.js';
 
 export type Connect = () => Promise<ZooKeeper>;
 
-/** The longest pause between two attempts: not all who have lost the same servers should come back in the same moment. */
+/**
+ * The maximum random delay before each attempt. The jitter keeps clients from reconnecting all at once after an outage.
+ */
 const MAX_RECONNECT_DELAY_MS = 1000;
 
 export class RenewingSession {
@@ -24,7 +26,7 @@ export class RenewingSession {
     this.client = client;
   }
 
-  /** @throws what `connect` is rejected with, the first time. Later it is called again until it succeeds */
+  /** @throws any error from the first call to `connect`. Later failures are retried until one succeeds. */
   static async open(connect: Connect): Promise<RenewingSession> {
     return new RenewingSession(connect, await connect());
   }
@@ -37,14 +39,14 @@ export class RenewingSession {
     return this.wasClosed;
   }
 
-  /** The client of the latest session, which may be lost. */
+  /** The client of the latest session, which may already be lost. */
   get currentClient(): ZooKeeper {
     return this.client;
   }
 
   /**
-   * Does something, and does it anew when the connection breaks meanwhile, or the session is lost.
-   * @throws what `run` is rejected with for other reasons, or when this is closed
+   * Runs an operation, and reruns it after a connection loss or in a new session after a session loss.
+   * @throws any other error from `run`, or any error after `close`
    */
   async runWithRetry<T>(run: (client: ZooKeeper) => Promise<T>): Promise<T> {
     for (;;) {
@@ -52,13 +54,13 @@ export class RenewingSession {
       try {
         return await withRetry(client, () => run(client));
       } catch (error) {
-        // Who was refused for who it is would be refused in the next session, too.
+        // An authentication failure would recur in the next session.
         if (this.wasClosed || client.status !== 'lost' || client.state === 'AuthFailed') throw error;
       }
     }
   }
 
-  /** Ends the session: its ephemeral nodes go. */
+  /** Closes the session, which deletes its ephemeral nodes. */
   async close(): Promise<void> {
     this.wasClosed = true;
     await this.client.close();
@@ -81,7 +83,7 @@ export class RenewingSession {
       try {
         this.client = await this.connect();
       } catch (error) {
-        world.log.warn('no new session yet', error);
+        world.log.warn('cannot open a new session; retrying', error);
       }
       if (this.client.status !== 'lost') break;
     }

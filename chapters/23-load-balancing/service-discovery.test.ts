@@ -21,7 +21,7 @@ class Services {
     return this.zoo.settle(openDiscovery(connect, '/services'));
   }
 
-  /** A worker that pays out. */
+  /** Registers an instance of the payout service. */
   async offer(machine: string) {
     const discovery = await this.open(machine);
     return this.zoo.settle(discovery.register({ name: 'payout', address: machine, port: 8080 }));
@@ -35,7 +35,7 @@ class Services {
 
 const addresses = (balancer: Balancer): string => balancer.instances.map(({ address }) => address).join(' ');
 
-test('who registers is found, with what it says last, until it leaves', async () => {
+test('an instance is listed with its latest data until it deregisters', async () => {
   const services = await Services.start();
   const { zoo } = services;
   const w1 = await services.offer('w1');
@@ -56,7 +56,7 @@ test('who registers is found, with what it says last, until it leaves', async ()
   expect(addresses(payout)).toBe('w1');
 });
 
-test('who has crashed leaves the list, and who was only stopped comes back', async () => {
+test('a crashed instance leaves the list, and a paused one returns', async () => {
   const services = await Services.start();
   const { simulation } = services.zoo;
   for (const name of ['w1', 'w2', 'w3']) await services.offer(name);
@@ -69,7 +69,7 @@ test('who has crashed leaves the list, and who was only stopped comes back', asy
   expect(addresses(payout)).toBe('w2 w3');
 });
 
-test('a program that was started again takes the place of its old entry', async () => {
+test('a restarted process replaces its old registration', async () => {
   const services = await Services.start();
   const { simulation } = services.zoo;
   await services.offer('w1');
@@ -81,12 +81,12 @@ test('a program that was started again takes the place of its old entry', async 
   await simulation.runFor(100);
   expect(addresses(payout)).toBe('w1');
   expect(payout.instances[0]?.registeredMs).toBeGreaterThan(before?.registeredMs ?? 0);
-  // When the old session expires, it takes nothing along.
+  // The expiration of the old session does not delete the new node.
   await simulation.runFor(3 * SESSION_TIMEOUT_MS);
   expect(addresses(payout)).toBe('w1');
 });
 
-test('a program with another id at the same place is there once', async () => {
+test('two IDs at the same endpoint are listed as one instance', async () => {
   const services = await Services.start();
   const { zoo } = services;
   for (const id of ['b', 'a']) {
@@ -97,7 +97,7 @@ test('a program with another id at the same place is there once', async () => {
   expect(payout.instances.map(({ id }) => id)).toEqual(['a']);
 });
 
-test('the list outlives the registry, and nobody is missed when it comes back', async () => {
+test('the list stays complete during and after a ZooKeeper outage', async () => {
   const services = await Services.start();
   const { zoo } = services;
   for (const name of ['w1', 'w2', 'w3']) await services.offer(name);
@@ -105,18 +105,18 @@ test('the list outlives the registry, and nobody is missed when it comes back', 
   const seen = new Set<string>();
   zoo.simulation.onEvent(() => seen.add(addresses(payout)));
   zoo.crash();
-  // All sessions are lost by then, as far as their clients know.
+  // By then, every client considers its session lost.
   await zoo.simulation.runFor(10 * SESSION_TIMEOUT_MS);
   await zoo.settle(zoo.restart());
   await zoo.simulation.runFor(10 * SESSION_TIMEOUT_MS);
   expect([...seen]).toEqual(['w1 w2 w3']);
-  // It is followed again.
+  // The list is being watched again.
   await services.offer('w4');
   await zoo.simulation.runFor(100);
   expect(addresses(payout)).toBe('w1 w2 w3 w4');
 });
 
-test('an entry that somebody deletes comes back; one that another program has taken does not', async () => {
+test('a deleted registration is recreated, but one taken over by another process is not', async () => {
   const services = await Services.start();
   const { zoo } = services;
   const w1 = await services.offer('w1');
@@ -138,14 +138,14 @@ test('an entry that somebody deletes comes back; one that another program has ta
   expect(zoo.nodes().map(({ path }) => path)).toContain(w1.path);
 });
 
-test('a program that is refused for who it is hears of it: the next session would be refused, too', async () => {
+test('an authentication failure is reported instead of being retried in a new session', async () => {
   const { zoo } = await Services.start();
   const connect = () => zoo.connect('w1', { auth: [{ scheme: 'digets', auth: 'w1:secret' }] });
   const discovery = await zoo.settle(openDiscovery(connect, '/services'));
   await expect(zoo.settle(discovery.register({ name: 'payout', address: 'w1' }))).rejects.toThrow('AuthFailed');
 });
 
-test('a program can end while ZooKeeper is away, and registers even if its client has no patience', async () => {
+test('close completes during an outage, and register survives a short request timeout', async () => {
   const services = await Services.start();
   const { zoo } = services;
   const w1 = await services.offer('w1');
@@ -156,7 +156,7 @@ test('a program can end while ZooKeeper is away, and registers even if its clien
   const discovery = await zoo.settle(openDiscovery(connect, '/services'));
   zoo.machine.freeze(1000);
   await zoo.settle(discovery.register({ name: 'payout', address: 'w2', port: 8080 }));
-  // What w1 has left there is gone by then.
+  // By then, w1's leftover node has expired.
   await zoo.simulation.runFor(3 * SESSION_TIMEOUT_MS);
   expect(addresses(await services.find())).toBe('w2');
   await zoo.settle(discovery.close());
@@ -164,7 +164,7 @@ test('a program can end while ZooKeeper is away, and registers even if its clien
   await expect(tooLate).rejects.toThrow('SessionExpired');
 });
 
-test('what is no instance is passed over', async () => {
+test('nodes with invalid data are ignored', async () => {
   const services = await Services.start();
   const { zoo } = services;
   await services.offer('w1');
@@ -174,7 +174,7 @@ test('what is no instance is passed over', async () => {
   expect(addresses(await services.find())).toBe('w1');
 });
 
-test('says what is wrong with a call', async () => {
+test('invalid arguments are rejected', async () => {
   const services = await Services.start();
   const discovery = await services.open('w1');
   await expect(discovery.register({ name: 'pay/out', address: 'w1' })).rejects.toThrow(InvalidArgumentError);

@@ -1,10 +1,11 @@
 /**
- * Who offers a service, and where. Programs register, others have the list, and both go on when ZooKeeper does not.
+ * The service discovery recipe. Instances register themselves, callers watch the list of instances, and both keep
+ * working while ZooKeeper is unavailable.
  *
- *     /services/payout/10.0.0.7:8080    an ephemeral node with JSON in it
+ *     /services/payout/10.0.0.7:8080    an ephemeral node that holds JSON
  *                      10.0.0.8:8080
  *
- * Programs with Curator's service discovery see the same services.
+ * Interoperates with Curator's service discovery.
  *
  * @apache curator.ServiceDiscovery
  */
@@ -19,25 +20,25 @@ import { type Connect, RenewingSession } from '#23-load-balancing/renewing-sessi
 import { deserializeInstance, endpointOf, type ServiceInstance } from '#23-load-balancing/service-instance.js';
 import { aFunction, aString, integerInRange, type OptionSchema, required } from '#runtime/option-validation.js';
 
-/** A program that offers a service. */
+/** Describes the instance to register. */
 export interface NewInstance extends InstanceChanges {
-  /** Of the service. */
+  /** The name of the service. Must not be empty or contain a slash. */
   readonly name: string;
-  /** Where callers reach it. */
+  /** The host name or IP address that callers connect to. */
   readonly address: string;
   readonly port?: number;
-  /** For connections with TLS. */
+  /** The port for TLS connections. */
   readonly sslPort?: number;
   /**
-   * What no other instance of the service is called. Default: address and port, so that a program that was started again takes
-   * the place of its old entry.
+   * Identifies the instance within the service. Default: `address:port`, so that a restarted process replaces its old
+   * registration.
    */
   readonly id?: string;
 }
 
 const PORT_OPTION = integerInRange(1, 0xffff);
 const NAME_OPTION = {
-  expected: 'a text without a slash, which is not empty',
+  expected: 'a non-empty string without a slash',
   matches: (value: unknown) => typeof value === 'string' && /^[^/]+$/.test(value),
 };
 const NEW_INSTANCE_FIELDS: OptionSchema<NewInstance> = {
@@ -50,19 +51,20 @@ const NEW_INSTANCE_FIELDS: OptionSchema<NewInstance> = {
 };
 
 /**
- * Opens the list of all services.
- * @param connect makes a client. It is called again whenever the session is lost, so that this program comes back to the list
- * @param path below which the services are
+ * Opens a service registry, with which a process can register instances and find services.
+ * @param connect creates a client. It is called again whenever the session is lost, so that registrations and watches
+ * are restored.
+ * @param path the parent of all service nodes
  * @example
  * ```ts
  * await using discovery = await openDiscovery(() => connect('zk1,zk2,zk3'), '/services');
  * await discovery.register({ name: 'payout', address: '10.0.0.7', port: 8080 });
- * // in other programs:
+ * // in other processes:
  * const payout = await discovery.find('payout');
- * const answer = await payout.call(({ address, port }) => fetch(`http://${address}:${port}/balance`));
+ * const response = await payout.call(({ address, port }) => fetch(`http://${address}:${port}/balance`));
  * ```
- * @throws what `connect` is rejected with, the first time
- * @throws {InvalidArgumentError} (as a rejection)
+ * @throws any error from the first call to `connect`
+ * @throws {InvalidArgumentError} (as a rejection) if an argument is invalid
  */
 export async function openDiscovery(connect: Connect, path: string): Promise<ServiceDiscovery> {
   checkArgument('connect', connect, aFunction);
@@ -70,7 +72,10 @@ export async function openDiscovery(connect: Connect, path: string): Promise<Ser
   return new ServiceDiscovery(await RenewingSession.open(connect), path);
 }
 
-/** What `openDiscovery` gives. */
+/**
+ * A connection to the service registry, returned by `openDiscovery`. It owns its client and renews the session as
+ * needed.
+ */
 export class ServiceDiscovery implements AsyncDisposable {
   private readonly session: RenewingSession;
   private readonly path: string;
@@ -82,11 +87,11 @@ export class ServiceDiscovery implements AsyncDisposable {
   }
 
   /**
-   * Puts this program into the list of those who offer a service. It stays there as long as it lives; after it has lost its
-   * session, it comes back by itself.
-   * @returns when others can see it
-   * @throws {InvalidArgumentError}
-   * @throws {OperationError} NoAuth
+   * Registers an instance of a service. It stays registered until the registration is closed or the process dies, and
+   * is registered again automatically after a session loss.
+   * @returns the registration, once the instance's node exists
+   * @throws {InvalidArgumentError} if a field is invalid
+   * @throws {OperationError} NoAuth if an ACL forbids creating the node
    */
   async register(instance: NewInstance): Promise<Registration> {
     checkOptions('the instance', instance, NEW_INSTANCE_FIELDS);
@@ -100,26 +105,29 @@ export class ServiceDiscovery implements AsyncDisposable {
   }
 
   /**
-   * Follows the list of those who offer a service. To be called once, and kept: the list stays up to date.
-   * @returns what divides calls among them. When ZooKeeper can't be reached, it goes on with the last list
-   * @throws {InvalidArgumentError}
+   * Loads the instances of a service and keeps watching them. Call it once per service and reuse the result, which
+   * stays up to date.
+   * @returns a load balancer over the instances. While ZooKeeper is unreachable, it uses the last known list.
+   * @throws {InvalidArgumentError} if `name` or an option is invalid
    */
   async find(name: string, options: BalancerOptions = {}): Promise<Balancer> {
-    checkArgument('the name of the service', name, NAME_OPTION);
+    checkArgument('the service name', name, NAME_OPTION);
     const { session } = this;
     const balancer = new Balancer(session.world, options);
     await new Promise<void>((resolve, reject) => {
       session
         .runWithRetry((client) => watchInstances(client, `${this.path}/${name}`, balancer, resolve))
         .catch((error: unknown) => {
-          if (!session.isClosed) session.world.log.error(`the list of ${name} is not followed any more`, error);
+          if (!session.isClosed) session.world.log.error(`stopped watching the instances of ${name}`, error);
           reject(error);
         });
     });
     return balancer;
   }
 
-  /** Ends the session: this program leaves all lists, and what it has found stays as it is. */
+  /**
+   * Closes the session, which deregisters all of its instances. Balancers keep their last list but get no more updates.
+   */
   close(): Promise<void> {
     return this.session.close();
   }
@@ -129,7 +137,7 @@ export class ServiceDiscovery implements AsyncDisposable {
   }
 }
 
-/** @returns when the client is closed */
+/** Keeps `balancer` up to date until the client is closed. */
 async function watchInstances(
   client: ZooKeeper,
   directory: string,
@@ -139,7 +147,7 @@ async function watchInstances(
   const cache = await openCache(client, directory);
   let isInitialized = false;
   for await (const { type } of cache.changes()) {
-    // What was there at the beginning is told one by one, and looked at once.
+    // The initial nodes arrive as one event each. Wait for all of them and update once.
     isInitialized ||= type === 'initialized';
     if (!isInitialized) continue;
     balancer.update(listInstances(cache, directory));
@@ -147,11 +155,11 @@ async function watchInstances(
   }
 }
 
-/** In the order of their ids, so that all callers have the same list. */
+/** Sorted by ID, so that all callers have the same list. */
 function listInstances(cache: TreeCache, directory: string): ServiceInstance[] {
   const nodes = cache.children(directory).flatMap((name) => cache.get(`${directory}/${name}`) ?? []);
   const byEndpoint = new Map<string, ServiceInstance>();
-  // Whoever has registered last is the one that listens there.
+  // If two instances share an endpoint, the later registration is the one listening there.
   for (const node of nodes.sort((a, b) => (a.stat.czxid < b.stat.czxid ? -1 : 1))) {
     const instance = cachedInstanceOf(node);
     if (instance) byEndpoint.set(endpointOf(instance), instance);
@@ -159,7 +167,7 @@ function listInstances(cache: TreeCache, directory: string): ServiceInstance[] {
   return [...byEndpoint.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
-/** One change does not make it parse the whole list again. */
+/** Avoids parsing every instance again on each change. */
 const parsedInstances = new WeakMap<CachedNode, ServiceInstance | null>();
 
 function cachedInstanceOf(node: CachedNode): ServiceInstance | null {

@@ -1,38 +1,38 @@
 /**
- * One program that offers a service, as it stands in its node: the JSON of Curator's service discovery, so that programs of
- * both kinds find each other.
+ * The description of a service instance, and its encoding in a znode. The JSON format is that of Curator's service
+ * discovery, so clients of both libraries can find each other.
  *
  * @apache curator.ServiceInstance, curator.JsonInstanceSerializer
  */
 import type { Buffer } from 'node:buffer';
 
 export interface ServiceInstance {
-  /** Of the service. */
+  /** The name of the service. */
   readonly name: string;
-  /** Only one instance of the service has it: the last part of the node's path. */
+  /** Unique within the service. It is also the name of the instance's node. */
   readonly id: string;
   readonly address: string;
   readonly port: number | null;
-  /** For connections with TLS. */
+  /** The port for TLS connections. */
   readonly sslPort: number | null;
-  /** Whatever else callers should know, as JSON. */
+  /** Application metadata, stored as JSON. */
   readonly payload: unknown;
-  /** When the program has registered, in milliseconds since 1970, by its own clock. */
+  /** The time of registration in milliseconds since the Unix epoch, by the instance's own clock. */
   readonly registeredMs: number;
-  /** Whether it wants to be called. */
+  /** Whether the instance accepts new calls. */
   readonly enabled: boolean;
 }
 
 export function serializeInstance({ registeredMs, enabled, ...fields }: ServiceInstance): string {
   const { name, id, address, port, sslPort, payload } = fields;
   const common = { name, id, address, port, sslPort, payload, registrationTimeUTC: registeredMs };
-  // Old versions of Curator read no node with a field that they don't know, and this one is new.
+  // Older versions of Curator reject unknown fields, so write the newer `enabled` only when it is false.
   return JSON.stringify({ ...common, serviceType: 'DYNAMIC', uriSpec: null, ...(enabled ? {} : { enabled }) });
 }
 
 /**
- * @param data of the node; what is unknown in it is passed over, as Curator does
- * @returns null when that is no instance that could be called
+ * @param data the node's data. Unknown fields are ignored, as in Curator.
+ * @returns null if the data does not describe a callable instance
  */
 export function deserializeInstance(data: Buffer | null): ServiceInstance | null {
   const fields = parseJsonObject(data);
@@ -51,7 +51,10 @@ export function deserializeInstance(data: Buffer | null): ServiceInstance | null
   };
 }
 
-/** Two instances at the same place are one program, of which the older entry has not gone yet. */
+/**
+ * A deduplication key. Two instances with the same endpoint are one process whose older registration has not expired
+ * yet.
+ */
 export function endpointOf({ id, address, port, sslPort }: ServiceInstance): string {
   return port === null && sslPort === null ? id : `${address} ${port} ${sslPort}`;
 }

@@ -5,7 +5,7 @@ import { SeededRandom } from '#simulator/world/seeded-random.js';
 
 const candidate = (id: string, underWay = 0): Candidate => ({ instance: { id } as Candidate['instance'], underWay });
 
-/** How often each is chosen. */
+/** Counts how often each candidate is picked. */
 function chosen(name: StrategyName, candidates: readonly Candidate[], times: number): Record<string, number> {
   const strategy = strategies[name](new SeededRandom(7));
   const counts: Record<string, number> = {};
@@ -16,7 +16,7 @@ function chosen(name: StrategyName, candidates: readonly Candidate[], times: num
   return counts;
 }
 
-test('without a difference between the members, all have their part', () => {
+test('every strategy spreads calls evenly over equal instances', () => {
   const members = ['a', 'b', 'c', 'd'].map((id) => candidate(id));
   for (const name of Object.keys(strategies) as StrategyName[]) {
     const counts = Object.values(chosen(name, members, 4000));
@@ -26,14 +26,14 @@ test('without a difference between the members, all have their part', () => {
   expect(chosen('roundRobin', members, 400)).toEqual({ a: 100, b: 100, c: 100, d: 100 });
 });
 
-test('by load, the busiest is never chosen, and of two choices the better one', () => {
+test('leastLoaded picks the least busy instance, and twoChoices never picks the busiest', () => {
   const members = [candidate('a', 5), candidate('b', 1), candidate('c', 3)];
   expect(chosen('leastLoaded', members, 100)).toEqual({ b: 100 });
   expect(Object.keys(chosen('twoChoices', members, 100)).sort()).toEqual(['b', 'c']);
   expect(chosen('twoChoices', members.slice(0, 1), 3)).toEqual({ a: 3 });
 });
 
-test('with consistent hashing a key moves only from who has left, or to who has come', () => {
+test('consistent hashing moves only the keys of a member that leaves or joins', () => {
   const keys = Array.from({ length: 10_000 }, (_, index) => `/payout/order-${index}`);
   const members = Array.from({ length: 10 }, (_, index) => `10.0.0.${index}:8080`);
   const ownersOf = (ids: readonly string[]) => {
@@ -45,11 +45,11 @@ test('with consistent hashing a key moves only from who has left, or to who has 
   for (const [index, owner] of ten.entries()) {
     if (owner !== '10.0.0.3:8080') expect(nine[index]).toBe(owner);
   }
-  // Whoever looks at the list in another order finds the same.
+  // The mapping does not depend on the order of the members.
   expect(ownersOf([...members].reverse())).toEqual(ten);
 });
 
-test('a key comes back to its member when that has rested', () => {
+test("a key returns to its member after that member's cooldown", () => {
   const members = ['a', 'b', 'c', 'd'].map((id) => candidate(id));
   const strategy = strategies.consistentHash();
   const ownersAmong = (some: readonly Candidate[]) =>
@@ -59,13 +59,13 @@ test('a key comes back to its member when that has rested', () => {
   expect(without).not.toContain('a');
   expect(without.filter((id, key) => id !== all[key])).toHaveLength(all.filter((id) => id === 'a').length);
   expect(ownersAmong(members)).toEqual(all);
-  // A whole new list.
+  // Replace the whole list.
   const others = ['x', 'y'].map((id) => candidate(id));
   expect(new Set(ownersAmong(others))).toEqual(new Set(['x', 'y']));
   expect(ownersAmong(members)).toEqual(all);
 });
 
-test('consistent hashing needs a key', () => {
+test('consistent hashing requires a key', () => {
   const strategy = strategies.consistentHash();
-  expect(() => strategy([candidate('a')], undefined)).toThrow('needs to know the key');
+  expect(() => strategy([candidate('a')], undefined)).toThrow('requires the key option');
 });

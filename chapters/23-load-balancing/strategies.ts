@@ -1,31 +1,32 @@
 /**
- * Which of those that can be asked is asked. Each caller decides for itself, by what it knows itself.
+ * Load balancing strategies, which pick the instance for each call. Each caller decides independently, from local
+ * information.
  */
 import type { Random } from '#00-introduction/world.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import { HashRing } from '#23-load-balancing/hash-ring.js';
 import type { ServiceInstance } from '#23-load-balancing/service-instance.js';
 
-/** A member of the list that can be asked. */
+/** An instance that is eligible for a call. */
 export interface Candidate {
   readonly instance: ServiceInstance;
-  /** So many calls of this program it has not answered yet. */
+  /** The number of this balancer's calls to the instance that are in flight. */
   readonly underWay: number;
 }
 
 /**
- * Chooses one.
- * @param candidates at least one
- * @param key what the call is about, if the caller has said it
+ * Picks one of the candidates for a call.
+ * @param candidates never empty
+ * @param key the routing key, if the caller passed one
  */
 export type Strategy = <C extends Candidate>(candidates: readonly C[], key: string | undefined) => C;
 
-/** Each of them makes a strategy for one list. */
+/** Factories for the built-in strategies. A strategy may keep state, so each balancer creates its own. */
 export const strategies = {
   random: (random) => (candidates) => pickRandom(candidates, random),
 
   roundRobin: (random) => {
-    // Not all programs should begin with the same one.
+    // Start at a random index, so that callers do not all begin with the same instance.
     let nextIndex = random.integer(2 ** 16);
     return (candidates) => candidateAt(candidates, nextIndex++ % candidates.length);
   },
@@ -38,7 +39,7 @@ export const strategies = {
     );
   },
 
-  /** The better one of two. */
+  /** The power of two choices: the less loaded of two random candidates. */
   twoChoices: (random) => (candidates) => {
     const first = random.integer(candidates.length);
     if (candidates.length === 1) return candidateAt(candidates, 0);
@@ -47,13 +48,14 @@ export const strategies = {
     return secondChoice.underWay < firstChoice.underWay ? secondChoice : firstChoice;
   },
 
-  /** The same one for the same key, as long as it is there. */
+  /** Routes a key to the same instance for as long as that instance is available. */
   consistentHash: () => {
     let ring = new HashRing([]);
     return (candidates, key) => {
-      if (key === undefined) throw new InvalidArgumentError('consistentHash needs to know the key of each call');
+      if (key === undefined)
+        throw new InvalidArgumentError('the consistentHash strategy requires the key option on every call');
       const byId = new Map(candidates.map((candidate) => [candidate.instance.id, candidate]));
-      // Who only rests, or has left, is passed over: a new ring is much work.
+      // Rebuilding the ring is expensive, so reuse it and skip members that are in cooldown or have left.
       const isRingReusable = ring.size <= 2 * byId.size && candidates.every(({ instance }) => ring.has(instance.id));
       if (!isRingReusable) ring = new HashRing([...byId.keys()]);
       return byId.get(ring.find(key, (id) => byId.has(id)) ?? '') ?? candidateAt(candidates, 0);
@@ -68,6 +70,6 @@ const pickRandom = <C>(candidates: readonly C[], random: Random): C =>
 
 function candidateAt<C>(candidates: readonly C[], index: number): C {
   const candidate = candidates[index];
-  if (candidate === undefined) throw new RangeError('a strategy needs somebody to choose from');
+  if (candidate === undefined) throw new RangeError('a strategy requires at least one candidate');
   return candidate;
 }

@@ -1,4 +1,6 @@
-/** Brokers that elect controllers and leaders of partitions, while servers, connections and brokers fail. */
+/**
+ * Fault injection test: brokers elect controllers and partition leaders while servers, connections and brokers fail.
+ */
 import { expect, test } from 'vitest';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction, TxnBody } from '#06-network-protocol/txn.js';
@@ -34,7 +36,7 @@ class Run {
   readonly checker = new ZabChecker();
   readonly zoo: SimulatedEnsemble;
   readonly brokers = new Map<number, Broker>();
-  /** Who has given orders in which term. */
+  /** For each controller epoch, the brokers that sent requests in it. */
   readonly ordersOf = new Map<number, Set<number>>();
   refused = 0;
 
@@ -54,7 +56,7 @@ class Run {
     await run.zoo.settle(admin.create(topicPath('payout'), encodeTopic(REPLICAS)));
     for (const fault of plan.faults) simulation.schedule(fault.atMs, () => faults.inject(fault));
     for (let atMs = 500; atMs < plan.durationMs; atMs += 1500) simulation.schedule(atMs, () => run.disturb());
-    // Somebody wants another controller.
+    // An administrator periodically forces a controller election.
     for (let atMs = 2000; atMs < plan.durationMs; atMs += 5000) {
       simulation.schedule(atMs, () => void admin.delete(CONTROLLER_PATH).catch(() => {}));
     }
@@ -82,7 +84,7 @@ class Run {
     }
   }
 
-  /** Brokers stop; or followers fall behind, and perhaps the controller stands still when it hears of it. */
+  /** Stops brokers, or changes an ISR and sometimes pauses the controller just as it is notified. */
   private disturb(): void {
     const { simulation } = this.zoo;
     const { random } = simulation;
@@ -92,7 +94,7 @@ class Run {
       return;
     }
     if (random.integer(4) === 0) {
-      // Who is about to be made the leader in its place, leaves in the same moment.
+      // Stop the broker and its likely successor as leader at almost the same time.
       const leaving = [id, 1 + (id % IDS.length)].map((one) => [one, this.brokers.get(one)] as const);
       for (const [one, broker] of leaving) {
         simulation.schedule(random.integer(5), () => this.stop(one, () => void broker?.close()));
@@ -109,7 +111,7 @@ class Run {
     }
   }
 
-  /** Stops a broker, which comes back later. */
+  /** Stops a broker and restarts it later. */
   private stop(id: number, how: () => void): void {
     const { simulation } = this.zoo;
     if (!this.brokers.delete(id)) return;
@@ -127,7 +129,7 @@ const SEEDS = [1, 2, 3, 4];
 const stepsOf = ({ body }: Transaction): readonly TxnBody[] =>
   body.type === OpCode.multi ? body.record.steps : [body];
 
-test('one controller acts in a term, and leaders are alive and were in sync', async () => {
+test('each epoch has one controller, and every elected leader is alive and was in sync', async () => {
   let refused = 0;
   let elected = 0;
   for (const seed of SEEDS) {
@@ -156,7 +158,7 @@ test('one controller acts in a term, and leaders are alive and were in sync', as
         if (state.leader !== -1) expect(history.nodeAt(brokerPath(state.leader), zxid)?.data).toBeDefined();
       }
     }
-    // In the end, all is well, and everybody knows it.
+    // After the faults end, there is one controller and all replicas agree on each leader.
     const controllers = [...brokers.values()].filter(({ controllerEpoch }) => controllerEpoch !== null);
     expect(controllers).toHaveLength(1);
     for (const partition of REPLICAS.keys()) {

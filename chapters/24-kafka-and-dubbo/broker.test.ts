@@ -12,13 +12,13 @@ import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simul
 
 const SESSION_TIMEOUT_MS = 4000;
 
-/** Brokers on the machines w1, w2 and w3, with one topic. */
+/** A cluster with brokers on the machines w1, w2 and w3, and one topic. */
 class Payout {
   readonly zoo = new SimulatedServer({ seed: 7, config: { tickTimeMs: 1000 } });
   readonly brokers = new Map<number, Broker>();
-  /** Orders that were refused, with the broker that did. */
+  /** The rejected controller requests, each with the ID of the broker that rejected it. */
   readonly refused: [number, LeaderAndIsrRequest][] = [];
-  /** Whether the controller's machine stands still when it is about to send an order. */
+  /** Whether the controller's machine pauses just before it sends a request. */
   freezesWhenItTells = false;
   admin!: ZooKeeper;
 
@@ -58,7 +58,7 @@ class Payout {
     return JSON.parse(String(data));
   }
 
-  /** Who believes to be the controller, with the number of the term. */
+  /** The brokers that believe they are the controller, each with its controller epoch. */
   get controllers(): [number, number | null][] {
     const terms = Array.from(
       this.brokers,
@@ -68,7 +68,7 @@ class Payout {
   }
 }
 
-test('each partition has a leader, and another one when that has gone', async () => {
+test('each partition gets a leader, and a new one when that broker crashes', async () => {
   const payout = await Payout.start([
     [1, 2, 3],
     [2, 3, 1],
@@ -84,7 +84,7 @@ test('each partition has a leader, and another one when that has gone', async ()
   expect(payout.controllers).toEqual([[1, 1]]);
 });
 
-test('only who was in sync leads, and nobody while none of them is alive', async () => {
+test('only an in-sync replica becomes leader, and there is none while all of them are down', async () => {
   const payout = await Payout.start([[1, 2, 3]]);
   const { zoo, brokers } = payout;
   await zoo.settle((brokers.get(1) as Broker).alterIsr('payout', 0, [1, 3]));
@@ -102,7 +102,7 @@ test('only who was in sync leads, and nobody while none of them is alive', async
   expect(await payout.stateOf(0)).toMatchObject({ leader: 3, isr: [3] });
 });
 
-test('who was frozen finds another controller, and its late orders are refused', async () => {
+test('a paused controller is replaced, and its stale requests are rejected', async () => {
   const payout = await Payout.start([[1, 2, 3]]);
   const { zoo, refused } = payout;
   payout.freezesWhenItTells = true;
@@ -118,14 +118,14 @@ test('who was frozen finds another controller, and its late orders are refused',
   expect(await payout.stateOf(0)).toMatchObject({ leader: 2, isr: [2] });
 });
 
-test('an administrator can have another controller elected', async () => {
+test('an administrator can force a controller election', async () => {
   const payout = await Payout.start([[1, 2, 3]]);
   const { zoo, admin } = payout;
   await zoo.settle(admin.delete(CONTROLLER_PATH));
   await zoo.simulation.runFor(100);
   expect(payout.controllers).toHaveLength(1);
   expect(payout.controllers[0]?.[1]).toBe(2);
-  // Whoever counts by hand takes the right to write from the controller: it stands again.
+  // Changing the epoch manually fences the controller's writes, which triggers a new election.
   await zoo.settle(admin.setData(CONTROLLER_EPOCH_PATH, '40'));
   payout.crash(payout.controllers[0]?.[0] === 3 ? 2 : 3);
   await zoo.simulation.runFor(2 * SESSION_TIMEOUT_MS);

@@ -1,8 +1,8 @@
 /**
- * A broker, as far as ZooKeeper knows it: it says that it is alive, stands for controller, and does what the controller says.
- * In each new session it does all of it anew.
+ * The ZooKeeper side of a Kafka broker: it registers itself, runs for controller, and applies the controller's
+ * requests. It repeats the registration and the election in every new session.
  *
- * Invariant: once it has heard of a controller, it obeys none that was elected before.
+ * Invariant: after a request from one controller epoch, it rejects all requests from earlier epochs.
  *
  * @apache kafka.server.KafkaServer, kafka.server.ReplicaManager
  */
@@ -25,14 +25,14 @@ import {
 import { maintainEphemeralNode } from '#24-kafka-and-dubbo/persistent-node.js';
 
 export interface BrokerOptions extends BrokerAddress {
-  /** No other broker has it. */
+  /** Unique within the cluster. */
   readonly id: number;
-  /** How it reaches the others when it is the controller. */
+  /** Sends requests to the brokers while this broker is the controller. */
   readonly sendRequest: RequestSender;
 }
 
 export class Broker {
-  /** What it was told last of each partition, by topic and number: `payout-0`. */
+  /** The latest request for each partition, keyed by topic and partition number, such as `payout-0`. */
   readonly partitions = new Map<string, LeaderAndIsrRequest>();
   private readonly session: RenewingSession;
   private readonly options: BrokerOptions;
@@ -44,40 +44,40 @@ export class Broker {
     this.options = options;
   }
 
-  /** @param connect makes a client, whenever the last session is lost */
+  /** @param connect creates a client, initially and after each session loss */
   static async start(connect: () => Promise<ZooKeeper>, options: BrokerOptions): Promise<Broker> {
     const broker = new Broker(await RenewingSession.open(connect), options);
     const { session } = broker;
     session
       .runWithRetry((client) => broker.runSession(client))
       .catch((error: unknown) => {
-        if (!session.isClosed) session.world.log.error(`broker ${options.id} has left`, error);
+        if (!session.isClosed) session.world.log.error(`broker ${options.id} has stopped`, error);
       });
     return broker;
   }
 
-  /** The number of its term while it believes to be the controller; null otherwise. */
+  /** The controller epoch while this broker believes that it is the controller, and null otherwise. */
   get controllerEpoch(): number | null {
     return this.activeControllerEpoch;
   }
 
   /**
-   * Takes an order.
-   * @returns false when it is refused, since there is a newer controller
+   * Applies a request from the controller.
+   * @returns false if the request is rejected because its controller epoch is stale
    */
   handleLeaderAndIsr(request: LeaderAndIsrRequest): boolean {
     if (request.controllerEpoch < this.lastControllerEpoch) return false;
     this.lastControllerEpoch = request.controllerEpoch;
     const name = `${request.topic}-${request.partition}`;
     const current = this.partitions.get(name);
-    // Orders may overtake each other.
+    // Requests can arrive out of order.
     if (!current || current.version <= request.version) this.partitions.set(name, request);
     return true;
   }
 
   /**
-   * As the leader of a partition, says who has all that was written, since somebody has fallen behind or caught up. The new
-   * state comes as an order. When it is not the leader any more, nothing happens.
+   * Called on a partition's leader to update the in-sync replica set (ISR) after a follower falls behind or catches up.
+   * The new state comes back in a request from the controller. Does nothing if this broker is not the current leader.
    */
   async alterIsr(topic: string, partition: number, inSync: readonly number[]): Promise<void> {
     const request = this.partitions.get(`${topic}-${partition}`);
@@ -90,7 +90,7 @@ export class Broker {
     }
   }
 
-  /** Leaves at once: who only dies is missed after its session has timed out. */
+  /** Leaves the cluster immediately, whereas a crash is detected only when the session times out. */
   close(): Promise<void> {
     return this.session.close();
   }

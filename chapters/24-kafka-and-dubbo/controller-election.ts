@@ -1,9 +1,9 @@
 /**
- * The election of a controller, and the number that goes with it.
+ * Controller election and the controller epoch.
  *
- * Whoever creates `/controller` is elected. In the same transaction it counts `/controller_epoch` up, so that no two
- * controllers ever have the same number; and who knows the version that this node has since then can ask ZooKeeper, with each
- * write, whether it is still the last one.
+ * The broker that creates `/controller` wins. The same transaction increments `/controller_epoch`, so no two
+ * controllers share an epoch. The controller then makes every write conditional on that node's version, so ZooKeeper
+ * rejects its writes once a successor is elected.
  *
  * @apache kafka.zk.KafkaZkClient.registerControllerAndIncrementControllerEpoch
  */
@@ -19,17 +19,17 @@ import {
   encodeController,
 } from '#24-kafka-and-dubbo/kafka-layout.js';
 
-/** The time in which one broker is the controller. */
+/** One broker's tenure as the controller. */
 export interface ControllerTerm {
-  /** Each later one has a higher number. */
+  /** The controller epoch, which increases with every election. */
   readonly epoch: number;
-  /** Of `/controller_epoch`, until somebody else is elected. */
+  /** The version of `/controller_epoch`, which stays the same until the next election. */
   readonly version: number;
 }
 
 /**
- * Waits until a broker is the controller.
- * @returns null when the client is closed before
+ * Waits until this broker is elected controller.
+ * @returns null if the client is closed first
  */
 export async function becomeController(client: ZooKeeper, brokerId: number): Promise<ControllerTerm | null> {
   for await (const _ of client.changes(CONTROLLER_PATH)) {
@@ -39,14 +39,14 @@ export async function becomeController(client: ZooKeeper, brokerId: number): Pro
   return null;
 }
 
-/** @returns null when there is another one, of whom the next event tells */
+/** @returns null if this broker was not elected. The next event on `/controller` triggers another attempt. */
 async function tryElect(client: ZooKeeper, brokerId: number): Promise<ControllerTerm | null> {
   const { data, stat } = await client.getData(CONTROLLER_EPOCH_PATH);
   const lastEpoch = decodeEpoch(data);
   const controller = await client.exists(CONTROLLER_PATH);
   if (controller) {
     if (controller.ephemeralOwner !== client.sessionId) return null;
-    // It was elected, and the answer was lost with the connection. The number is its own if it is from the same transaction.
+    // We won earlier, but the reply was lost. The epoch is ours only if the same transaction wrote both nodes.
     if (controller.czxid === stat.mzxid) return { epoch: lastEpoch, version: stat.version };
     await client.delete(CONTROLLER_PATH);
     return null;
@@ -62,7 +62,7 @@ async function tryElect(client: ZooKeeper, brokerId: number): Promise<Controller
   } catch (error) {
     if (hasErrorCode(error, ErrorCode.NodeExists)) return null;
     if (!hasErrorCode(error, ErrorCode.BadVersion)) throw error;
-    // Nobody is the controller, but what was read is old.
+    // There is no controller, but our read of the epoch was stale.
     await client.sync(CONTROLLER_EPOCH_PATH);
     return tryElect(client, brokerId);
   }

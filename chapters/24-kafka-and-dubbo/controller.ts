@@ -1,10 +1,11 @@
 /**
- * What the controller does: it sees to it that each partition has a leader who is alive, and tells the brokers who leads.
+ * The Kafka controller: it keeps a live leader assigned to every partition and announces the leaders to the brokers.
  *
- * It may have been replaced without knowing it, for instance while its program was stopped. So each of its writes asks whether
- * its term still is the last one, and each of its orders has the number of the term, by which brokers refuse old ones.
+ * A controller can be replaced without noticing, for example during a process pause. Each of its writes is therefore
+ * conditional on its epoch still being current, and each request carries the epoch so that brokers can reject stale
+ * ones.
  *
- * Invariant: an order is about what stands in ZooKeeper. So the next controller can give it again.
+ * Invariant: a request only reports state that is stored in ZooKeeper, so the next controller can resend it.
  *
  * @apache kafka.controller.KafkaController
  */
@@ -34,21 +35,21 @@ import {
 } from '#24-kafka-and-dubbo/kafka-layout.js';
 import { nextPartitionState } from '#24-kafka-and-dubbo/partition-leader.js';
 
-/** What a broker is told of a partition of which it has a copy. */
+/** Tells a broker the state of a partition for which it holds a replica. */
 export interface LeaderAndIsrRequest {
-  /** Of the controller that gives the order. */
+  /** The epoch of the controller that sent the request. */
   readonly controllerEpoch: number;
   readonly topic: string;
   readonly partition: number;
   readonly state: PartitionState;
-  /** Of the node that has the state. */
+  /** The version of the partition's state node. */
   readonly version: number;
 }
 
-/** Sends an order to a broker. It may arrive late, or never. */
+/** Sends a request to a broker. It may be delayed or lost. */
 export type RequestSender = (brokerId: number, request: LeaderAndIsrRequest) => void;
 
-/** These say that somebody was quicker. The cache will have it in a moment, and the partition its turn again. */
+/** Errors that mean the cache is behind. The missing update will arrive and trigger another reconciliation. */
 const STALE_CACHE_CODES: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.NoNode,
   ErrorCode.NodeExists,
@@ -72,8 +73,9 @@ export class Controller {
   }
 
   /**
-   * Is the controller for one term.
-   * @returns when it may be over: somebody else was elected, or may soon be, since the connection is lost
+   * Acts as the controller for one term.
+   * @returns a promise that resolves when the term may be over: another controller was elected, or the connection was
+   * lost
    */
   static async runTerm(client: ZooKeeper, term: ControllerTerm, sendRequest: RequestSender): Promise<void> {
     const controller = new Controller(client, term, sendRequest, await openCache(client, BROKERS_PATH));
@@ -83,7 +85,7 @@ export class Controller {
   private async run(): Promise<void> {
     const { client, cache } = this;
     try {
-      // The watch is also told of what befalls the connection.
+      // The watch also fires on connection state changes.
       const node = await client.exists(CONTROLLER_PATH, { watch: this.stepDown });
       if (node?.ephemeralOwner !== client.sessionId) return;
       for await (const change of cache.changes()) {
@@ -115,12 +117,12 @@ export class Controller {
       await Promise.all(this.cache.children(TOPICS_PATH).map((topic) => this.reconcileTopic(topic)));
   }
 
-  /** @param partitionFilter one of its partitions, by its name; by default, all */
+  /** @param partitionFilter the node name of the one partition to reconcile. By default, all are reconciled. */
   private async reconcileTopic(topic: string, partitionFilter?: string): Promise<void> {
     const { cache } = this;
     const partitions = [...decodeReplicas(cache.get(topicPath(topic))?.data ?? null)];
     const directory = partitionsPath(topic);
-    // When that has come, it is the topic's turn again.
+    // The topic is reconciled again when the new node reaches the cache.
     if (partitions.length > 0 && !cache.has(directory)) await this.fencedWrite([{ op: 'create', path: directory }]);
     else {
       const affected = partitions.filter(
@@ -130,13 +132,13 @@ export class Controller {
     }
   }
 
-  /** Gives a partition another state if it needs one; otherwise tells all who have a copy what it is. */
+  /** Writes a new state for the partition if it needs one. Otherwise sends the current state to its live replicas. */
   private async reconcilePartition(topic: string, partition: number, replicas: readonly number[]): Promise<void> {
     const { cache, term, liveBrokers } = this;
     const path = statePath(topic, partition);
     const node = cache.get(path);
     const state = node ? decodePartitionState(node.data) : null;
-    if (node && !state) return this.client.world.log.warn(`${path} is not as Kafka writes it, and is left alone`);
+    if (node && !state) return this.client.world.log.warn(`${path} is not a valid Kafka partition state; ignoring it`);
     const next = nextPartitionState(state, replicas, liveBrokers, term.epoch);
     if (next) {
       const directory = partitionPath(topic, partition);
@@ -154,7 +156,7 @@ export class Controller {
     }
   }
 
-  /** Does it all, if this still is the last term. */
+  /** Applies `steps` atomically, provided that this controller's epoch is still current. */
   private async fencedWrite(steps: readonly Step[]): Promise<void> {
     try {
       await this.client.multi([{ op: 'check', path: CONTROLLER_EPOCH_PATH, version: this.term.version }, ...steps]);

@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, from the runs that it tells of. */
+/** Checks the figures in this chapter's text against the runs that it describes. */
 import { expect, test } from 'vitest';
 import { Broker } from '#24-kafka-and-dubbo/broker.js';
 import { encodeTopic, topicPath } from '#24-kafka-and-dubbo/kafka-layout.js';
@@ -14,7 +14,7 @@ import { chapterText, formatRoundedMs, formatThousands } from '#testing/harness/
 const TEXT = chapterText(import.meta.dirname);
 const SESSION_TIMEOUT_MS = 6000;
 
-/** A server with programs that have a session each, and what they ask of it. */
+/** A server whose clients have one session each, with counters for their requests. */
 class Installation {
   readonly zoo = new SimulatedServer({
     seed: 7,
@@ -34,7 +34,7 @@ class Installation {
     return () => this.zoo.connect(name, { sessionTimeoutMs: SESSION_TIMEOUT_MS });
   }
 
-  /** Counts from now on. */
+  /** Resets the counters. */
   begin(): void {
     this.entriesBefore = this.zoo.transcript.entries.length;
     this.zxidBefore = this.zoo.server?.tree.lastProcessedZxid ?? 0n;
@@ -77,7 +77,7 @@ class Installation {
   }
 }
 
-test('the tree of a Kafka', async () => {
+test("Kafka's znode layout", async () => {
   const installation = await Installation.start();
   await installation.startKafka(1);
   const nodes = new Map(installation.zoo.nodes().map(({ path, data }) => [path, data && String(Buffer.from(data))]));
@@ -91,32 +91,32 @@ test('the tree of a Kafka', async () => {
   }
 });
 
-test('the names of a Dubbo', () => {
+test("Dubbo's node names", () => {
   const [name = ''] = TEXT.fenceAfter('what you see in the shell is this:');
   const [first = ''] = TEXT.fenceAfter('and a program that wants to call it reads the list:');
   expect(urlDecode(name)).toBe(first.split(/ +/)[1]);
   expect(urlEncode(urlDecode(name) ?? '')).toBe(name);
 });
 
-test('a controller that stands still', async () => {
+test('the timeline of a paused controller', async () => {
   const storyOf = async (choices: Record<string, string>): Promise<string[][]> => {
     const { entries } = await EnsembleRun.of(zombieController, { seed: 7, choices });
     const said = entries.flatMap((entry) =>
       entry.kind === 'program' ? [[formatRoundedMs(entry.atMs), `\`${entry.machine}\``, entry.text]] : [],
     );
-    return said.slice(said.findIndex(([, , text]) => text?.startsWith('stands still')));
+    return said.slice(said.findIndex(([, , text]) => text?.startsWith('pauses')));
   };
   const story = await storyOf({});
   expect(TEXT.table('| ms | who | |')).toEqual(story);
-  const credulous = await storyOf({ 'an old order': 'is obeyed' });
-  const [wrongMs, rightMs] = ['obeys an order of term 1', 'obeys an order of term 2'].map((words) =>
+  const credulous = await storyOf({ 'a stale request': 'is accepted' });
+  const [wrongMs, rightMs] = ['accepts a request from epoch 1', 'accepts a request from epoch 2'].map((words) =>
     Number(credulous.findLast(([, who, text]) => who === '`w2`' && text?.startsWith(words))?.[0]?.replace(' ', '')),
   );
   expect(((rightMs ?? 0) - (wrongMs ?? 0)) / 50).toBeCloseTo(1, 0);
   expect(TEXT.prose).toContain('some fifty milliseconds here');
 });
 
-test('what the death of a broker costs', async () => {
+test('the cost of a broker crash', async () => {
   const rows: string[][] = [];
   for (const partitions of [3, 30, 300]) {
     const installation = await Installation.start();
@@ -136,7 +136,7 @@ test('what the death of a broker costs', async () => {
   expect(TEXT.prose).toContain('When `w1` comes back, it costs two writes');
 });
 
-test('what a new version of a service costs', async () => {
+test('the cost of a rolling restart of a service', async () => {
   const rows: string[][] = [];
   for (const [providers, consumers] of [
     [3, 10],
@@ -170,7 +170,7 @@ test('what a new version of a service costs', async () => {
   expect(TEXT.table('| providers | consumers | lists that are read | URLs in them |')).toEqual(rows);
 });
 
-test('what an expired session costs a consumer', async () => {
+test('the cost of a session expiration for a consumer', async () => {
   const costs: number[] = [];
   for (const services of [1, 30]) {
     const installation = await Installation.start();

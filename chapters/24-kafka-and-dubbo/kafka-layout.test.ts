@@ -1,4 +1,4 @@
-/** What three brokers of Kafka 2.8.2 have left in ZooKeeper, and what is written here. */
+/** Compares our encodings with the data that a three-broker Kafka 2.8.2 cluster stored in ZooKeeper. */
 import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import {
@@ -19,7 +19,7 @@ const TOPIC =
   '{"partitions":{"0":[3,1,2],"1":[1,2,3],"2":[2,3,1]},"topic_id":"ltge3IQnRCK71X43Mmf_Vg","adding_replicas":{},"removing_replicas":{},"version":3}';
 const STATE = '{"controller_epoch":2,"leader":3,"version":1,"leader_epoch":1,"isr":[3,2]}';
 
-test('the nodes of a Kafka are written as it writes them', () => {
+test("broker, controller and partition state nodes match Kafka's encoding", () => {
   proves('KD-01');
   expect(JSON.parse(encodeBroker({ host: '127.0.0.1', port: 9092 }, 1797977600321))).toEqual(JSON.parse(BROKER));
   expect(JSON.parse(encodeController(1, 1797977601862))).toEqual(JSON.parse(CONTROLLER));
@@ -29,7 +29,7 @@ test('the nodes of a Kafka are written as it writes them', () => {
   expect(decodePartitionState(Buffer.from(STATE))).toEqual(state);
 });
 
-test('the replicas of a topic are read, whatever version wrote them', () => {
+test('the replica assignment is decoded from every version of the topic node', () => {
   proves('KD-02');
   const replicas = [
     [3, 1, 2],
@@ -45,7 +45,7 @@ test('the replicas of a topic are read, whatever version wrote them', () => {
   }
 });
 
-test('what Kafka would not write is not taken for something else', () => {
+test('malformed data is rejected', () => {
   for (const text of [
     '',
     '{',
@@ -62,6 +62,6 @@ test('what Kafka would not write is not taken for something else', () => {
   expect(decodePartitionState(null)).toBeNull();
   expect(decodeReplicas(Buffer.from('{"partitions":{"x":[1],"0":["1"],"1":[2]}}'))).toEqual(new Map([[1, [2]]]));
   for (const text of ['', 'x', '-1', '1.5'])
-    expect(() => decodeEpoch(Buffer.from(text))).toThrow('has no number in it');
+    expect(() => decodeEpoch(Buffer.from(text))).toThrow('does not contain a number');
   expect(decodeEpoch(Buffer.from('7'))).toBe(7);
 });

@@ -1,11 +1,11 @@
 /**
- * What Kafka keeps in ZooKeeper, as far as it takes to elect a controller and the leaders of partitions:
+ * The subset of Kafka's znode layout that is needed to elect a controller and partition leaders:
  *
- *     /controller_epoch                           7                            so many controllers there were
- *     /controller                                 {"brokerid":1,…}             who it is (ephemeral)
- *     /brokers/ids/1                              {"host":"w1","port":9092,…}  who is alive (ephemeral)
- *     /brokers/topics/payout                      {"partitions":{"0":[1,2,3]}} who has copies
- *     /brokers/topics/payout/partitions/0/state   {"leader":1,"isr":[1,2],…}   who leads, and who has all of it
+ *     /controller_epoch                           7                            the number of elections so far
+ *     /controller                                 {"brokerid":1,…}             the controller (ephemeral)
+ *     /brokers/ids/1                              {"host":"w1","port":9092,…}  a live broker (ephemeral)
+ *     /brokers/topics/payout                      {"partitions":{"0":[1,2,3]}} the replica assignment
+ *     /brokers/topics/payout/partitions/0/state   {"leader":1,"isr":[1,2],…}   the leader and in-sync replicas
  *
  * @apache kafka.zk.ZkData
  */
@@ -29,21 +29,21 @@ export interface BrokerAddress {
   readonly port: number;
 }
 
-/** Who leads a partition. */
+/** The leader and the in-sync replicas of a partition. */
 export interface PartitionState {
-  /** The id of a broker, or `NO_LEADER`. */
+  /** A broker ID, or `NO_LEADER`. */
   readonly leader: number;
-  /** Grows whenever a controller changes the state. */
+  /** Incremented whenever a controller changes the state. */
   readonly leaderEpoch: number;
-  /** Those who have all that the partition has: the in-sync replicas. */
+  /** The in-sync replicas (ISR): the brokers that have all of the partition's committed messages. */
   readonly inSync: readonly number[];
-  /** Of the controller that changed it last. */
+  /** The epoch of the controller that last changed the state. */
   readonly controllerEpoch: number;
 }
 
 export const NO_LEADER = -1;
 
-// ---------------------------------------------------------------------------------------------- to write
+// ---------------------------------------------------------------------------------------------- encoding
 
 export function encodeBroker({ host, port }: BrokerAddress, nowMs: number): string {
   const common = {
@@ -60,32 +60,32 @@ export function encodeBroker({ host, port }: BrokerAddress, nowMs: number): stri
 export const encodeController = (brokerid: number, nowMs: number): string =>
   JSON.stringify({ version: 1, brokerid, timestamp: String(nowMs) });
 
-/** @param replicas for each partition, the brokers that have a copy; the first one leads when it can */
+/** @param replicas the broker IDs assigned to each partition, with the preferred leader first */
 export const encodeTopic = (replicas: readonly (readonly number[])[]): string =>
   JSON.stringify({ version: 2, partitions: { ...replicas }, adding_replicas: {}, removing_replicas: {} });
 
 export const encodePartitionState = ({ leader, leaderEpoch, inSync, controllerEpoch }: PartitionState): string =>
   JSON.stringify({ controller_epoch: controllerEpoch, leader, version: 1, leader_epoch: leaderEpoch, isr: inSync });
 
-// ----------------------------------------------------------------------------------------------- to read
+// ---------------------------------------------------------------------------------------------- decoding
 
-/** @throws {Error} it is no number: then nobody can tell an old controller from a new one */
+/** @throws {Error} if the data is not a number, because a stale controller could then not be fenced */
 export function decodeEpoch(data: Buffer | null): number {
   const text = String(data);
   if (/^\d{1,15}$/.test(text)) return Number(text);
   throw new Error(
-    `${CONTROLLER_EPOCH_PATH} has no number in it, so no controller can be elected: set it to the last one, or 0`,
+    `cannot elect a controller: ${CONTROLLER_EPOCH_PATH} does not contain a number; set it to the last epoch, or to 0`,
   );
 }
 
-/** @returns the brokers that have a copy of each partition; nothing when the node is not as Kafka writes it */
+/** @returns the replicas of each partition. Data that is not in Kafka's format is ignored. */
 export function decodeReplicas(data: Buffer | null): Map<number, readonly number[]> {
   const partitions = fieldsOf(fieldsOf(parseJsonOrNull(data)).partitions);
   const entries = Object.entries(partitions).map(([partition, brokers]) => [Number(partition), brokers] as const);
   return new Map(entries.filter((entry): entry is [number, number[]] => ID.matches(entry[0]) && isIdArray(entry[1])));
 }
 
-/** @returns null when the node is not as Kafka writes it */
+/** @returns null if the data is not in Kafka's format */
 export function decodePartitionState(data: Buffer | null): PartitionState | null {
   const {
     leader,

@@ -1,4 +1,4 @@
-/** An ephemeral node that is there as long as its program is, as far as one session can see to that. */
+/** Keeps an ephemeral node in place for the lifetime of one session, recreating it if it is deleted. */
 
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
@@ -6,19 +6,19 @@ import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { hasErrorCode } from '#13-curator/retry-loop.js';
 
 export interface PersistentNodeOptions {
-  /** Its parent is there. */
+  /** The parent must already exist. */
   readonly path: string;
   readonly data: string;
-  /** Ends the care for it, and leaves it where it is. */
+  /** Stops maintaining the node, without deleting it. */
   readonly signal?: AbortSignal;
-  /** Is called when it is there. */
+  /** Called each time the node is confirmed to exist in this session. */
   onCreated(): void;
 }
 
 /**
- * Keeps a node. What another session has at its path is left alone until that session ends: it may be this program's last one,
- * or another program with the same name.
- * @throws {OperationError} SessionExpired, in the end. It returns when the client is closed
+ * Creates the node and keeps it in place until the client is closed. If another session owns the path, waits for that
+ * node to disappear: it may belong to this process's previous session, or to another process with the same name.
+ * @throws {OperationError} SessionExpired when the session expires
  */
 export async function maintainEphemeralNode(
   client: ZooKeeper,
@@ -31,7 +31,7 @@ export async function maintainEphemeralNode(
       if (!stat) await client.create(path, data, { mode: CreateMode.ephemeral });
       onCreated();
     } catch (error) {
-      // The next event tells of whoever was quicker.
+      // Another client won the race, and its create triggers the next event.
       if (!hasErrorCode(error, ErrorCode.NodeExists)) throw error;
     }
   }

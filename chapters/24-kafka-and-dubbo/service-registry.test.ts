@@ -31,7 +31,7 @@ class Shop {
     return registry;
   }
 
-  /** @returns the lists of a consumer, as they were told last */
+  /** @returns a live map of the consumer's latest list in each category */
   async consume(machine = 'alice'): Promise<Map<Category, readonly string[]>> {
     const lists = new Map<Category, readonly string[]>();
     const registry = await this.open(machine);
@@ -41,7 +41,7 @@ class Shop {
   }
 }
 
-test('a consumer finds the providers, and hears of those that come and go', async () => {
+test('a consumer finds the providers and is notified when they join or leave', async () => {
   const shop = await Shop.start();
   await shop.provide('w1');
   const lists = await shop.consume();
@@ -54,7 +54,7 @@ test('a consumer finds the providers, and hears of those that come and go', asyn
   expect(lists.get('providers')).toEqual([providerAt('w1')]);
 });
 
-test('the nodes are those of Dubbo', async () => {
+test("the znode layout matches Dubbo's", async () => {
   const shop = await Shop.start();
   await shop.provide('w1');
   await shop.consume();
@@ -73,7 +73,7 @@ test('the nodes are those of Dubbo', async () => {
   ]);
 });
 
-test('who has crashed leaves the list, and who was only frozen comes back', async () => {
+test('a crashed provider leaves the list, and a paused one returns', async () => {
   const shop = await Shop.start();
   const { simulation } = shop.zoo;
   for (const name of ['w1', 'w2', 'w3']) await shop.provide(name);
@@ -86,7 +86,7 @@ test('who has crashed leaves the list, and who was only frozen comes back', asyn
   expect(lists.get('providers')).toEqual([providerAt('w2'), providerAt('w3')]);
 });
 
-test('a consumer that has lost its session goes on with the list it has, and then follows the new one', async () => {
+test('a consumer that loses its session keeps its list and then resubscribes', async () => {
   const shop = await Shop.start();
   const { simulation } = shop.zoo;
   await shop.provide('w1');
@@ -99,7 +99,7 @@ test('a consumer that has lost its session goes on with the list it has, and the
   expect(lists.get('providers')).toEqual([providerAt('w1'), providerAt('w2')]);
 });
 
-test('names are encoded as Java does it, and what is no such name is passed over', async () => {
+test("node names use Java's URL encoding, and undecodable names are ignored", async () => {
   proves('KD-07');
   const text = "empty://a b/shop.Payout?note=(it's!)~*-_.é+%";
   expect(urlEncode(text)).toBe('empty%3A%2F%2Fa+b%2Fshop.Payout%3Fnote%3D%28it%27s%21%29%7E*-_.%C3%A9%2B%25');
@@ -111,7 +111,7 @@ test('names are encoded as Java does it, and what is no such name is passed over
   expect((await shop.consume()).get('providers')).toEqual([providerAt('w1')]);
 });
 
-test('says what is wrong with a URL', async () => {
+test('an invalid service URL is rejected', async () => {
   const registry = await (await Shop.start()).open('w1');
   await expect(registry.provide('w1:20880')).rejects.toThrow(InvalidArgumentError);
   await expect(registry.provide('dubbo://w1:20880')).rejects.toThrow('such as dubbo://host:20880/shop.Payout');

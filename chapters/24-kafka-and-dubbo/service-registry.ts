@@ -1,13 +1,14 @@
 /**
- * The registry that programs with Dubbo share. Each of them lists itself below the service, as long as it lives, and a consumer
- * follows three lists:
+ * Dubbo's service registry. Each process registers an ephemeral node under the service, and a consumer subscribes to
+ * three of the four categories:
  *
- *     /dubbo/shop.Payout/providers      who offers it
- *                       /consumers      who calls it: nobody but people reads this one
- *                       /configurators  what administrators have set, such as weights and time-outs
- *                       /routers        who may call whom
+ *     /dubbo/shop.Payout/providers      the processes that offer the service
+ *                       /consumers      the processes that call it; read only by operators
+ *                       /configurators  administrators' overrides, such as weights and timeouts
+ *                       /routers        rules for which consumers may call which providers
  *
- * Invariant: whatever happened to sessions and connections, the lists are told again as they are, and who lives is in them.
+ * Invariant: after any connection or session loss, live processes are registered again and subscribers receive the
+ * current lists.
  *
  * @apache dubbo.registry.zookeeper.ZookeeperRegistry
  */
@@ -16,7 +17,7 @@ import { RenewingSession } from '#23-load-balancing/renewing-session.js';
 import { maintainEphemeralNode } from '#24-kafka-and-dubbo/persistent-node.js';
 import { type Category, categoryPath, urlDecode, urlEncode } from '#24-kafka-and-dubbo/service-url.js';
 
-/** Is called with each list when it has changed: URLs, in no order. */
+/** Called with the full, unordered list of URLs in a category whenever it changes. */
 export type NotifyListener = (category: Category, urls: readonly string[]) => void;
 
 const SUBSCRIBED_CATEGORIES: readonly Category[] = ['providers', 'configurators', 'routers'];
@@ -31,27 +32,27 @@ export class ServiceRegistry implements AsyncDisposable {
   }
 
   /**
-   * @param connect makes a client, whenever the last session is lost
-   * @param root which programs see each other
+   * @param connect creates a client, initially and after each session loss
+   * @param root the registry's root path. Only processes with the same root see each other.
    */
   static async open(connect: () => Promise<ZooKeeper>, root = '/dubbo'): Promise<ServiceRegistry> {
     return new ServiceRegistry(await RenewingSession.open(connect), root);
   }
 
   /**
-   * Lists a program among the providers of a service.
-   * @param url where and how it is called: `dubbo://w1:20880/shop.Payout?application=payout`
-   * @returns when others can see it
-   * @throws {InvalidArgumentError} (as a rejection)
+   * Registers this process as a provider of a service.
+   * @param url its address and protocol, such as `dubbo://w1:20880/shop.Payout?application=payout`
+   * @returns a promise that resolves once its node exists
+   * @throws {InvalidArgumentError} (as a rejection) if `url` is not a service URL
    */
   async provide(url: string): Promise<void> {
     await this.register(url, 'providers');
   }
 
   /**
-   * Lists a program among the consumers of a service, and follows what consumers have to know.
-   * @param url who it is: `consumer://alice/shop.Payout?application=shop`
-   * @returns when each list was told once
+   * Registers this process as a consumer of a service, and subscribes to its providers, configurators and routers.
+   * @param url identifies the consumer, such as `consumer://alice/shop.Payout?application=shop`
+   * @returns a promise that resolves once `notify` has been called for each category
    */
   async consume(url: string, notify: NotifyListener): Promise<void> {
     await this.register(url, 'consumers');
@@ -60,7 +61,7 @@ export class ServiceRegistry implements AsyncDisposable {
     );
   }
 
-  /** Ends the session: the program leaves all lists at once. */
+  /** Closes the session, which removes all of its registrations at once. */
   close(): Promise<void> {
     return this.session.close();
   }
@@ -93,8 +94,8 @@ export class ServiceRegistry implements AsyncDisposable {
   }
 
   /**
-   * Does something that lasts, in each session anew.
-   * @returns when it has called `onStarted` first
+   * Runs a long-lived task, and restarts it in each new session.
+   * @returns a promise that resolves when the task first calls `onStarted`
    */
   private runInEverySession(
     path: string,
@@ -105,7 +106,7 @@ export class ServiceRegistry implements AsyncDisposable {
       session
         .runWithRetry((client) => run(client, onStarted))
         .catch((error: unknown) => {
-          if (!session.isClosed) session.world.log.error(`${path} is not looked after any more`, error);
+          if (!session.isClosed) session.world.log.error(`stopped maintaining ${path}`, error);
           reject(error);
         });
     });

@@ -1,19 +1,20 @@
 /**
- * The one who asks all others whether they can, and decides. Its decision to commit is made in the moment when it is on its disk.
+ * The coordinator of two-phase commit, which collects the votes and decides. A transaction is committed at the moment
+ * when the commit record reaches the coordinator's disk.
  *
- *     PREPARE → yes, yes, yes → commit on disk → COMMIT → done, done, done
- *     PREPARE → yes, no                        → ABORT
+ *     PREPARE → yes, yes, yes → log commit → COMMIT → done, done, done
+ *     PREPARE → yes, no                    → ABORT
  *
- * An abort is not kept. Who asks about something that this one has never heard of is told `abort`: a coordinator that had decided to
- * commit would know it.
+ * Aborts are not logged (presumed abort). A query about an unknown transaction is answered with `abort`, because a
+ * commit would be in the log.
  */
 import type { Timer } from '#00-introduction/world.js';
 import type { CommitMessage, CoordinatorEntry, Decision } from '#28-two-and-three-phase-commit/commit-messages.js';
 import type { NodeDependencies, ProtocolNode } from '#28-two-and-three-phase-commit/protocol-node.js';
 
-/** Who has not answered by then has said no. */
+/** A participant that has not voted by then counts as voting no. */
 export const VOTE_TIMEOUT_MS = 300;
-/** Who has not said that it is done is told again. */
+/** How often COMMIT is resent to participants that have not acknowledged it. */
 const RESEND_INTERVAL_MS = 500;
 
 interface VoteRound {
@@ -25,10 +26,10 @@ interface VoteRound {
 export class Coordinator implements ProtocolNode<CommitMessage> {
   private readonly deps: NodeDependencies<CommitMessage, CoordinatorEntry>;
   private readonly rounds = new Map<string, VoteRound>();
-  /** Committed, and who has not said yet that it is done. */
+  /** For each committed transaction, the participants that have not acknowledged it yet. */
   private readonly unacknowledged = new Map<string, Set<string>>();
   private readonly committed = new Set<string>();
-  private lastStatus = 'asks nobody';
+  private lastStatus = 'idle';
 
   constructor(deps: NodeDependencies<CommitMessage, CoordinatorEntry>) {
     this.deps = deps;
@@ -45,12 +46,12 @@ export class Coordinator implements ProtocolNode<CommitMessage> {
     return this.lastStatus;
   }
 
-  /** @param participants those who have to do the same or nothing */
+  /** @param participants the nodes that must all commit or all abort */
   begin(transaction: string, participants: readonly string[]): void {
     const members = [this.deps.name, ...participants];
     const timer = this.deps.clock.schedule(VOTE_TIMEOUT_MS, () => this.abort(transaction));
     this.rounds.set(transaction, { members, yesVotes: new Set(), timer });
-    this.lastStatus = `asks about ${transaction}`;
+    this.lastStatus = `collecting votes on ${transaction}`;
     this.broadcast(members, { kind: 'prepare', transaction, members });
   }
 
@@ -86,7 +87,7 @@ export class Coordinator implements ProtocolNode<CommitMessage> {
     this.broadcast(round.members, { kind: 'abort', transaction });
   }
 
-  /** Again and again, until each has said that it is done. */
+  /** Sends COMMIT repeatedly until every participant has acknowledged it. */
   private sendCommit(transaction: string, members: readonly string[]): void {
     const unacknowledged =
       this.unacknowledged.get(transaction) ?? new Set(members.filter((name) => name !== this.deps.name));
@@ -105,7 +106,7 @@ export class Coordinator implements ProtocolNode<CommitMessage> {
   }
 
   private onDecisionRequest(from: string, transaction: string): void {
-    // As long as it asks itself, it does not know.
+    // There is no decision while the round is still open.
     if (this.rounds.has(transaction)) return;
     const decision: Decision = this.committed.has(transaction) ? 'commit' : 'abort';
     this.deps.send(from, { kind: decision, transaction });

@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, from the runs that it tells of. */
+/** Checks the figures in this chapter's text against the runs that it describes. */
 import { expect, test } from 'vitest';
 import {
   COORDINATOR,
@@ -11,7 +11,7 @@ import { chapterText } from '#testing/harness/chapter-text.node.js';
 const TEXT = chapterText(import.meta.dirname);
 const LONG_MS = 20_000;
 
-/** What becomes of a payout when its coordinator dies after so many steps, and when it has come back. */
+/** The participants' outcomes after the coordinator crashes at the given step, and again after it restarts. */
 async function deathAfter(protocol: Protocol, steps: number): Promise<{ alone: Outcome[]; back: Outcome[] }> {
   const trial = new CommitCluster(protocol);
   const { nodes } = trial;
@@ -34,24 +34,24 @@ async function rowsOf(protocol: Protocol, deaths: Readonly<Record<string, number
   return rows;
 }
 
-test('the steps of one payout', async () => {
+test('the message trace of one transaction', async () => {
   const trial = new CommitCluster('two phases');
   await trial.begin();
   await trial.nodes.simulation.runFor(1000);
   const told = trial.nodes.entries.map((entry) =>
-    entry.kind === 'letter' ? `${entry.from} → ${entry.to}: ${entry.text}` : `${entry.machine} ${entry.text}`,
+    entry.kind === 'protocolMessage' ? `${entry.from} → ${entry.to}: ${entry.text}` : `${entry.machine} ${entry.text}`,
   );
   expect(TEXT.fenceAfter('This is the whole of it')).toEqual(told);
 });
 
-test('where two phases block', async () => {
+test('two-phase commit blocks when the coordinator crashes', async () => {
   const deaths = { 'it has asked all': 3, 'its decision is on its disk': 4, 'it has told `bank1`': 5 };
   expect(TEXT.table('| `w1` dies when | `bank1` | `bank2` | `ledger` | when `w1` is back |')).toEqual(
     await rowsOf('two phases', deaths),
   );
 });
 
-test('where three phases do not', async () => {
+test('three-phase commit does not block when the coordinator crashes', async () => {
   const deaths = {
     'it has asked all': 3,
     'it has told `bank1` that all are ready': 4,
@@ -63,7 +63,7 @@ test('where three phases do not', async () => {
   );
 });
 
-test('a cut at any moment', async () => {
+test('the outcomes of a network partition at any moment', async () => {
   const counts: string[][] = [];
   for (const protocol of ['two phases', 'three phases'] as const) {
     const ends = { same: 0, waits: 0, split: 0 };
@@ -74,7 +74,7 @@ test('a cut at any moment', async () => {
       trial.nodes.partition(COORDINATOR, 'bank1');
       await trial.nodes.simulation.runFor(LONG_MS);
       const outcomes = new Set(trial.outcomes());
-      // Who has never been asked has nothing to wait for.
+      // A participant that never received PREPARE has effectively aborted.
       if (outcomes.delete('nothing')) outcomes.add('abort');
       ends[outcomes.has('waits') ? 'waits' : outcomes.size > 1 ? 'split' : 'same']++;
     }

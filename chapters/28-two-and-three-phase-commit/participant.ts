@@ -1,28 +1,29 @@
 /**
- * One of those who have to do the same or nothing, in two-phase commit. It says whether it can, and does what is decided.
+ * A participant in two-phase commit. It votes on each transaction and then carries out the decision.
  *
- *     nothing  →  promised  →  commit
+ *     unknown  →  promised  →  commit
  *                           →  abort
  *
- * Whoever has promised is bound. It can't do it yet, since another may have said no; and it can't forget it, since all others may
- * have done it. Until it hears what was decided it waits, however long that takes.
+ * A participant that has voted yes is in doubt (`promised`). It cannot commit, because another participant may have
+ * voted no, and it cannot abort, because all the others may have committed. It blocks until it learns the decision,
+ * however long that takes.
  */
 import type { CommitMessage, Decision, ParticipantEntry } from '#28-two-and-three-phase-commit/commit-messages.js';
 import type { NodeDependencies, ProtocolNode } from '#28-two-and-three-phase-commit/protocol-node.js';
 
-/** What it does when all have agreed. */
+/** The local resource that transactions are applied to. */
 export interface Resource {
   canCommit(transaction: string): boolean;
   apply(transaction: string): void;
 }
 
-/** Who has promised asks the others as often as this. */
+/** How often an in-doubt participant asks the other members for the decision. */
 export const DECISION_REQUEST_INTERVAL_MS = 500;
 
 export class Participant implements ProtocolNode<CommitMessage> {
   private readonly deps: NodeDependencies<CommitMessage, ParticipantEntry>;
   private readonly resource: Resource;
-  /** What became of each transaction that it has heard of, as it is on the disk. */
+  /** The state of each known transaction. A state is set only after it has been persisted. */
   private readonly states = new Map<string, 'promised' | Decision>();
 
   constructor(deps: NodeDependencies<CommitMessage, ParticipantEntry>, resource: Resource) {
@@ -34,7 +35,7 @@ export class Participant implements ProtocolNode<CommitMessage> {
     const last = [...this.states].at(-1);
     if (last === undefined) return 'has heard nothing';
     const [transaction, state] = last;
-    return state === 'promised' ? `has promised ${transaction}, and waits` : `${transaction}: ${state}`;
+    return state === 'promised' ? `in doubt about ${transaction}` : `${transaction}: ${state}`;
   }
 
   receive(from: string, message: CommitMessage): void {
@@ -46,8 +47,10 @@ export class Participant implements ProtocolNode<CommitMessage> {
   }
 
   /**
-   * It is decided. It keeps the decision, and only then does its part, if it is a commit. Then it says `done`, to whoever has told it.
-   * It may be told several times, and by several others, also while it still writes: the work is done once.
+   * Handles a decision. Persists it and only then, if it is a commit, applies the transaction. Then replies `done` to
+   * the sender. The same decision may arrive several times and from several senders, even while it is being persisted,
+   * but the transaction is applied only once.
+   *
    * @lab 28.1
    */
   async onDecision(from: string, transaction: string, decision: Decision): Promise<void> {
@@ -61,16 +64,17 @@ export class Participant implements ProtocolNode<CommitMessage> {
     this.deps.send(from, { kind: 'done', transaction });
   }
 
-  /** Whether it knows what was decided. */
+  /** Whether this participant knows the decision. */
   private isDecided(transaction: string): boolean {
     const state = this.states.get(transaction);
     return state === 'commit' || state === 'abort';
   }
 
   /**
-   * It has promised. As long as it does not know what was decided, it asks everybody else, each time when `DECISION_REQUEST_INTERVAL_MS` have passed:
-   * the coordinator may be gone, and have told one of them before.
-   * @param members everybody who has a part in it: the coordinator, and those who are asked
+   * Waits for the decision after a yes vote. Each time `DECISION_REQUEST_INTERVAL_MS` has elapsed and the decision is
+   * still unknown, sends `ask` to all other members. The coordinator may have crashed after informing only some of
+   * them.
+   * @param members the coordinator and all participants
    * @lab 28.2
    */
   awaitDecision(transaction: string, members: readonly string[]): void {
@@ -82,17 +86,17 @@ export class Participant implements ProtocolNode<CommitMessage> {
   }
 
   /**
-   * Somebody asks whether it can do its part. If it can, it keeps a `promise`, and says yes as soon as that can't be lost any
-   * more. From then on it is bound: it waits for the decision (`awaitDecision`). If it can't, it keeps an `abort`, and says no. Asked again
-   * about what it knows already, it says what it has said: no after an abort, else yes.
-   * @param members everybody who has a part in it: the coordinator, and those who are asked
+   * Handles a request to vote. If the resource can commit, persists a `promise`, votes `yes` as soon as that entry is
+   * durable, and waits for the decision (`awaitDecision`). Otherwise persists an `abort` and then votes `no`. For a
+   * transaction that it already knows, replies according to its state: `no` after an abort, and `yes` otherwise.
+   * @param members the coordinator and all participants
    * @lab 28.3
    */
   async onPrepare(from: string, transaction: string, members: readonly string[]): Promise<void> {
     if (!this.states.has(transaction)) {
       const canCommit = this.resource.canCommit(transaction);
       await this.deps.persist(canCommit ? { kind: 'promise', transaction, members } : { kind: 'abort', transaction });
-      // Meanwhile another may have asked, and have been told that there is no promise.
+      // While we were persisting, a peer's `ask` may have made us abort.
       if (!this.states.has(transaction)) {
         this.states.set(transaction, canCommit ? 'promised' : 'abort');
         if (canCommit) this.awaitDecision(transaction, members);
@@ -102,9 +106,10 @@ export class Participant implements ProtocolNode<CommitMessage> {
   }
 
   /**
-   * Another one has promised, and asks. If it knows what was decided, it says so. If it has promised itself, it knows no more than
-   * the other, and says nothing. If it has never been asked to promise, nobody can have decided to commit. It sees to it that
-   * nobody will: it keeps an `abort`, and then says so.
+   * Handles an `ask` from a participant that is in doubt. If the decision is known, replies with it. If this
+   * participant is in doubt too, does not reply. If it has never been asked to vote, the transaction cannot have
+   * committed. It then makes sure that it never will: it persists an `abort`, and then replies with that decision.
+   *
    * @lab 28.4
    */
   async onDecisionRequest(from: string, transaction: string): Promise<void> {
@@ -117,8 +122,10 @@ export class Participant implements ProtocolNode<CommitMessage> {
   }
 
   /**
-   * It begins anew after a crash, with what it has kept (`deps.recoveredEntries`). What was decided counts, whatever stands behind it. What was
-   * committed is done again, in its order: the work was in memory. For a promise without a decision it goes on waiting.
+   * Restores the state from `deps.recoveredEntries` after a crash. A decision is final, regardless of any later entries
+   * for that transaction. Committed transactions are applied again in log order, because the resource's state was in
+   * memory. For a `promise` without a decision, resumes waiting for the decision.
+   *
    * @lab 28.5
    */
   recover(): void {

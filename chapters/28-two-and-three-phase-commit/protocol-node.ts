@@ -1,11 +1,11 @@
 /**
- * One of a few machines that speak a small protocol with each other. What the protocol needs of its machine is a clock, a way to
- * the others, and a place where something lasts. Nothing else is left of it, so that a protocol is what one can read on a page.
+ * The interface between a small message-passing protocol and its machine. A node gets only a clock, a network and
+ * stable storage, which keeps each protocol short enough to read on one page.
  */
 import type { Clock } from '#00-introduction/world.js';
 
 export interface ProtocolNode<Message> {
-  /** What it is about, for people who look on: `has promised, and waits`. */
+  /** A short description of the node's state for display, such as `in doubt about batch=7`. */
   readonly status: string;
   receive(from: string, message: Message): void;
 }
@@ -13,10 +13,10 @@ export interface ProtocolNode<Message> {
 export interface NodeDependencies<Message, Entry> {
   readonly name: string;
   readonly clock: Clock;
-  /** It arrives later, or never; nobody is told of that. What is sent to one machine arrives in its order. */
+  /** Sends a message. It may be delayed, or lost without notice. Messages to the same node arrive in order. */
   send(to: string, message: Message): void;
-  /** Settles when a power cut can't take the entry away any more. */
+  /** Appends an entry to the node's log, and resolves once it is durable. */
   persist(entry: Entry): Promise<void>;
-  /** What it has kept in earlier lives, oldest first. */
+  /** The entries persisted before this start, oldest first. */
   readonly recoveredEntries: readonly Entry[];
 }

@@ -1,9 +1,11 @@
 /**
- * The coordinator of three-phase commit. Between the votes and the decision it lets everybody know that all have said yes:
+ * The coordinator of three-phase commit. Between the votes and the decision, a pre-commit phase (READY) announces that
+ * all participants voted yes:
  *
  *     PREPARE → yes, yes, yes → READY → heard, heard, heard → COMMIT
  *
- * So nobody commits before everybody knows that it will come to that, and whoever is left alone knows what the others will do.
+ * No participant commits before all of them know the result of the vote, so the survivors of a coordinator crash can
+ * work out the decision.
  */
 import type { Timer } from '#00-introduction/world.js';
 import type { CommitMessage, Decision } from '#28-two-and-three-phase-commit/commit-messages.js';
@@ -12,7 +14,7 @@ import type { NodeDependencies, ProtocolNode } from '#28-two-and-three-phase-com
 
 interface VoteRound {
   readonly participants: readonly string[];
-  /** Who has answered in this phase. */
+  /** The participants that have replied in the current phase. */
   responded: Set<string>;
   phase: 'votes' | 'ready';
   timer: Timer;
@@ -27,7 +29,7 @@ export class ThreePhaseCoordinator implements ProtocolNode<CommitMessage> {
   private readonly deps: NodeDependencies<CommitMessage, DecisionEntry>;
   private readonly rounds = new Map<string, VoteRound>();
   private readonly decisions = new Map<string, Decision>();
-  private lastStatus = 'asks nobody';
+  private lastStatus = 'idle';
 
   constructor(deps: NodeDependencies<CommitMessage, DecisionEntry>) {
     this.deps = deps;
@@ -41,7 +43,7 @@ export class ThreePhaseCoordinator implements ProtocolNode<CommitMessage> {
   begin(transaction: string, participants: readonly string[]): void {
     const timer = this.deps.clock.schedule(VOTE_TIMEOUT_MS, () => void this.decide(transaction, 'abort'));
     this.rounds.set(transaction, { participants, responded: new Set(), phase: 'votes', timer });
-    this.lastStatus = `asks about ${transaction}`;
+    this.lastStatus = `collecting votes on ${transaction}`;
     const members = [this.deps.name, ...participants];
     for (const name of participants) this.deps.send(name, { kind: 'prepare', transaction, members });
   }
@@ -64,8 +66,8 @@ export class ThreePhaseCoordinator implements ProtocolNode<CommitMessage> {
     round.timer.cancel();
     round.phase = 'ready';
     round.responded = new Set();
-    this.lastStatus = `all can do ${transaction}`;
-    // Who does not answer any more has said yes, and will do it.
+    this.lastStatus = `pre-committing ${transaction}`;
+    // A participant that stops replying now has already voted yes, so a timeout means commit.
     round.timer = this.deps.clock.schedule(VOTE_TIMEOUT_MS, () => void this.decide(transaction, 'commit'));
     for (const name of round.participants) this.deps.send(name, { kind: 'ready', transaction });
   }

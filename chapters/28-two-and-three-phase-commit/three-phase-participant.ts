@@ -1,32 +1,34 @@
 /**
- * One of those who have to do the same or nothing, in three-phase commit. It never waits for ever: when the coordinator is silent,
- * one of the others takes its place, asks how far each has come, and brings it to an end.
+ * A participant in three-phase commit. It does not block: if the coordinator is silent, a participant takes over,
+ * collects the states of the others, and decides (the termination protocol).
  *
- *     nothing → promised → ready → commit        somebody is ready: all have said yes, so it becomes a commit
- *                        → abort                 nobody is ready: nobody can have committed, so it becomes an abort
+ *     unknown → promised → ready → commit        some participant is ready: all voted yes, so commit
+ *                        → abort                 none is ready: none can have committed, so abort
  *
- * This is right as long as who does not answer is dead. If the network is cut, each half takes the other one for dead, and the two may
- * have come to different places.
+ * This is safe only if a silent node has really crashed. In a network partition each side presumes the other dead, and
+ * the two sides may reach different decisions.
  */
 import type { CommitMessage, Decision, ParticipantEntry } from '#28-two-and-three-phase-commit/commit-messages.js';
 import { VOTE_TIMEOUT_MS } from '#28-two-and-three-phase-commit/coordinator.js';
 import type { Resource } from '#28-two-and-three-phase-commit/participant.js';
 import type { NodeDependencies, ProtocolNode } from '#28-two-and-three-phase-commit/protocol-node.js';
 
-/** After so much silence the first participant takes over; the second one after twice as much, if nothing has come of it. */
+/**
+ * The first participant takes over after this timeout, the second after twice as long if still undecided, and so on.
+ */
 const COORDINATOR_TIMEOUT_MS = 1000;
 
 type State = 'promised' | 'ready' | Decision;
 type ThreePhaseEntry = ParticipantEntry | { readonly kind: 'ready'; readonly transaction: string };
 
-/** How each state is told to who asks for it. */
+/** The reply to `ask` in each state. */
 const STATE_REPLIES = { promised: 'yes', ready: 'heard', commit: 'commit', abort: 'abort' } as const;
 
 export class ThreePhaseParticipant implements ProtocolNode<CommitMessage> {
   private readonly deps: NodeDependencies<CommitMessage, ThreePhaseEntry>;
   private readonly resource: Resource;
   private readonly states = new Map<string, State>();
-  /** Of those that it brings to an end itself: who has answered, and what. */
+  /** The states reported by the other participants, for each transaction that this one is terminating. */
   private readonly replies = new Map<string, Map<string, 'yes' | 'heard'>>();
 
   constructor(deps: NodeDependencies<CommitMessage, ThreePhaseEntry>, resource: Resource) {
@@ -38,7 +40,7 @@ export class ThreePhaseParticipant implements ProtocolNode<CommitMessage> {
       this.states.set(entry.transaction, entry.kind === 'promise' ? 'promised' : entry.kind);
       if (entry.kind === 'commit') resource.apply(entry.transaction);
     }
-    // The others have gone on without it, so it can't know by itself.
+    // The others may have decided while this node was down, so it must not decide on its own.
     for (const [transaction, members] of inDoubt) this.pollForDecision(transaction, members);
   }
 
@@ -46,7 +48,7 @@ export class ThreePhaseParticipant implements ProtocolNode<CommitMessage> {
     const last = [...this.states].at(-1);
     if (last === undefined) return 'has heard nothing';
     const [transaction, state] = last;
-    return state === 'promised' ? `has promised ${transaction}` : `${transaction}: ${state}`;
+    return state === 'promised' ? `in doubt about ${transaction}` : `${transaction}: ${state}`;
   }
 
   receive(from: string, message: CommitMessage): void {
@@ -93,7 +95,7 @@ export class ThreePhaseParticipant implements ProtocolNode<CommitMessage> {
     if (decision === 'commit') this.resource.apply(transaction);
   }
 
-  /** The coordinator is silent. */
+  /** Takes over from a coordinator that has timed out. */
   private async runTerminationProtocol(transaction: string, members: readonly string[]): Promise<void> {
     if (this.isDecided(transaction)) return;
     const replies = new Map<string, 'yes' | 'heard'>();
@@ -103,7 +105,7 @@ export class ThreePhaseParticipant implements ProtocolNode<CommitMessage> {
     if (this.isDecided(transaction)) return;
     const isReady = this.states.get(transaction) === 'ready' || [...replies.values()].includes('heard');
     if (isReady) {
-      // Nobody commits before all who live know that it will come to that: this one, too, may die on the way.
+      // Pre-commit all live participants before committing, because this node may also crash partway through.
       await this.onPreCommit(this.deps.name, transaction);
       for (const [other, reply] of replies) if (reply === 'yes') this.deps.send(other, { kind: 'ready', transaction });
       await this.awaitReplies();

@@ -8,18 +8,18 @@ import {
 } from '#28-two-and-three-phase-commit/simulation/commit-cluster.js';
 import { CommitFaultRun } from '#28-two-and-three-phase-commit/simulation/commit-fault-run.js';
 
-test('whatever dies and whatever is cut, all of them do the same in the end', async () => {
+test('two-phase commit stays atomic under crashes and partitions', async () => {
   let committed = 0;
   for (let seed = 0; seed < 60; seed++) {
     const night = new CommitFaultRun(seed);
     expect(await night.run(), `seed ${seed}`).toBeNull();
     committed += night.cluster.appliedBy('ledger').length;
   }
-  // Else the nights would be too unlucky to show anything.
+  // Confirm that enough transactions committed for the check to be meaningful.
   expect(committed).toBeGreaterThan(100);
 });
 
-test('one that forgets its promises is found', async () => {
+test('the fault run detects a participant that skips recovery', async () => {
   const { recover } = Participant.prototype;
   Participant.prototype.recover = () => {};
   try {
@@ -31,14 +31,17 @@ test('one that forgets its promises is found', async () => {
   }
 });
 
-test.each<Protocol>(['two phases', 'three phases'])('in %s, one no is enough', async (protocol) => {
-  const trial = new CommitCluster(protocol, { canCommit: (name) => name !== 'bank2' });
-  await trial.begin();
-  await trial.nodes.simulation.runFor(5000);
-  expect(trial.outcomes()).toEqual(['abort', 'abort', 'abort']);
-});
+test.each<Protocol>(['two phases', 'three phases'])(
+  'in %s, a single no vote aborts the transaction',
+  async (protocol) => {
+    const trial = new CommitCluster(protocol, { canCommit: (name) => name !== 'bank2' });
+    await trial.begin();
+    await trial.nodes.simulation.runFor(5000);
+    expect(trial.outcomes()).toEqual(['abort', 'abort', 'abort']);
+  },
+);
 
-test('three phases end without a coordinator, wherever it dies', async () => {
+test('three-phase commit terminates wherever the coordinator crashes', async () => {
   const whole = new CommitCluster('three phases');
   await whole.begin();
   await whole.nodes.simulation.runFor(5000);

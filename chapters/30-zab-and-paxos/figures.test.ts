@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, from the runs that it tells of. */
+/** Checks the figures in this chapter's text against the runs that it describes. */
 import { expect, test } from 'vitest';
 import { MultiPaxosCluster } from '#30-zab-and-paxos/simulation/multi-paxos-cluster.js';
 import { PaxosCluster } from '#30-zab-and-paxos/simulation/paxos-cluster.js';
@@ -12,10 +12,12 @@ const told = (trial: PaxosCluster | MultiPaxosCluster, from = 0): string[] =>
   trial.nodes.entries
     .slice(from)
     .map((entry) =>
-      entry.kind === 'letter' ? `${entry.from} → ${entry.to}: ${entry.text}` : `${entry.machine} ${entry.text}`,
+      entry.kind === 'protocolMessage'
+        ? `${entry.from} → ${entry.to}: ${entry.text}`
+        : `${entry.machine} ${entry.text}`,
     );
 
-test('one decision', async () => {
+test('the message trace of one decision', async () => {
   const trial = new PaxosCluster();
   await trial.nodes.start();
   trial.server('zoo1')?.propose('w1 leads');
@@ -23,11 +25,11 @@ test('one decision', async () => {
   expect(TEXT.fenceAfter('Nobody else wants anything')).toEqual(told(trial));
 });
 
-test('a value that may have been chosen', async () => {
+test('a new proposer adopts a value that may have been chosen', async () => {
   const trial = new PaxosCluster();
   const { nodes } = trial;
   await nodes.start();
-  // It dies when it has asked the others to accept, and has accepted itself.
+  // zoo1 crashes after it has sent its ACCEPT messages and accepted the value itself.
   trial.server('zoo1')?.propose('w1 leads');
   nodes.crashAfter('zoo1', 7);
   await nodes.simulation.runFor(200);
@@ -37,7 +39,7 @@ test('a value that may have been chosen', async () => {
   expect(TEXT.fenceAfter('`zoo3` begins with its own wish')).toEqual(told(trial, from));
 });
 
-test('who disturbs whom', async () => {
+test('the cost of dueling proposers', async () => {
   const rows: string[][] = [];
   for (const count of [1, 2, 3, 5]) {
     let attempts = 0;
@@ -62,7 +64,7 @@ test('who disturbs whom', async () => {
   ).toEqual(rows);
 });
 
-/** What the servers send each other for one write, by name. */
+/** Counts the messages between servers for one write, by type. */
 async function sentByZab(participants: number): Promise<Map<string, number>> {
   const zoo = new SimulatedEnsemble({ seed: 1, participants });
   const transcript = new QuorumTranscript(zoo.simulation, QUORUM_PORT);
@@ -87,7 +89,7 @@ async function sentByPaxos(servers: number): Promise<Map<string, number>> {
   return counted(
     trial.nodes.entries
       .slice(from)
-      .filter(({ kind }) => kind === 'letter')
+      .filter(({ kind }) => kind === 'protocolMessage')
       .map(({ text }) => text),
   );
 }
@@ -100,7 +102,7 @@ function counted(texts: readonly string[]): Map<string, number> {
   return counts;
 }
 
-test('what one write costs', async () => {
+test('the messages per write in ZAB and Multi-Paxos', async () => {
   const rows: string[][] = [];
   for (const servers of [3, 5]) {
     for (const [name, sent] of [
@@ -118,7 +120,7 @@ test('what one write costs', async () => {
   expect(TEXT.table('| | for one write | together |')).toEqual(rows);
 });
 
-test('a gap', async () => {
+test('a gap in the Multi-Paxos log violates primary order', async () => {
   const trial = new MultiPaxosCluster();
   const { nodes } = trial;
   await nodes.start();

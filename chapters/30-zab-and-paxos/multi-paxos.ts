@@ -1,16 +1,17 @@
 /**
- * Paxos for a row of decisions: a log. Each place in it, a *slot*, is decided by itself, as in `single-decree.ts`. One server leads: it
- * asks for promises once, for all slots from some point on, and then needs one way to a majority and back for each value.
+ * Multi-Paxos: consensus on a log. Each position in the log, a *slot*, is a separate instance of the protocol in
+ * `single-decree.ts`. The leader runs phase 1 once for all slots, and then needs one round trip to a majority per
+ * value.
  *
- * Several slots are decided at the same time, in any order. What takes effect is what stands in the log without a gap. Where a new leader
- * finds a gap, it may put there whatever it likes, as nobody can have chosen anything: it puts `NO_OP`.
+ * Slots are decided concurrently and in any order, and only the gap-free prefix of the log is applied. If a new leader
+ * finds a slot with no accepted value, nothing can have been chosen there, so it fills the gap with `NO_OP`.
  */
 import type { NodeDependencies, ProtocolNode } from '#28-two-and-three-phase-commit/protocol-node.js';
 import type { AcceptedProposal } from '#30-zab-and-paxos/paxos-messages.js';
 
 export type MultiPaxosMessage =
   | { readonly kind: 'prepare'; readonly ballot: number }
-  /** What was accepted in each slot. */
+  /** `accepted` holds the latest accepted proposal in each slot. */
   | {
       readonly kind: 'promise';
       readonly ballot: number;
@@ -24,7 +25,7 @@ export type MultiPaxosEntry =
   | { readonly kind: 'promise'; readonly ballot: number }
   | { readonly kind: 'accept'; readonly ballot: number; readonly slot: number; readonly value: string };
 
-/** In a slot that has to be filled. */
+/** The value that fills a gap. */
 export const NO_OP = 'nothing';
 
 export class MultiPaxos implements ProtocolNode<MultiPaxosMessage> {
@@ -33,14 +34,14 @@ export class MultiPaxos implements ProtocolNode<MultiPaxosMessage> {
   private promised = 0;
   private readonly accepted = new Map<number, AcceptedProposal>();
   private readonly chosen = new Map<number, string>();
-  /** Its own ballot; 0 when it does not lead. */
+  /** This server's latest ballot, or 0 if it has never campaigned. */
   private ballot = 0;
   private promises = new Map<string, readonly (readonly [number, AcceptedProposal])[]>();
   private isLeading = false;
   private nextSlot = 1;
   private readonly votes = new Map<number, Set<string>>();
 
-  /** @param servers the names of all, this one included */
+  /** @param servers the names of all servers, including this one */
   constructor(deps: NodeDependencies<MultiPaxosMessage, MultiPaxosEntry>, servers: readonly string[]) {
     this.deps = deps;
     this.servers = servers;
@@ -51,10 +52,10 @@ export class MultiPaxos implements ProtocolNode<MultiPaxosMessage> {
   }
 
   get status(): string {
-    return `${this.isLeading ? 'leads, and has' : 'has'} ${this.log.length} in its log`;
+    return `${this.isLeading ? 'leader, ' : ''}log length ${this.log.length}`;
   }
 
-  /** What takes effect here: all up to the first gap. */
+  /** The chosen values that can be applied: the log up to the first gap. */
   get log(): readonly string[] {
     const log: string[] = [];
     for (let slot = 1; this.chosen.has(slot); slot++) log.push(this.chosen.get(slot) as string);
@@ -69,7 +70,7 @@ export class MultiPaxos implements ProtocolNode<MultiPaxosMessage> {
     else this.chosen.set(message.slot, message.value);
   }
 
-  /** Wants to lead, with a ballot that is later than all others. */
+  /** Starts phase 1 to become the leader. `ballot` must be higher than all earlier ballots. */
   campaign(ballot: number): void {
     this.ballot = ballot;
     this.isLeading = false;
@@ -77,9 +78,9 @@ export class MultiPaxos implements ProtocolNode<MultiPaxosMessage> {
     this.broadcast({ kind: 'prepare', ballot });
   }
 
-  /** A client wants this in the log. It does not wait for what was proposed before. */
+  /** Proposes a client's value in the next slot, without waiting for earlier slots to be decided. */
   propose(value: string): void {
-    if (!this.isLeading) throw new Error(`${this.deps.name} does not lead`);
+    if (!this.isLeading) throw new Error(`${this.deps.name} is not the leader`);
     this.proposeInSlot(this.nextSlot++, value);
   }
 

@@ -1,4 +1,7 @@
-/** What is said in Paxos. A *ballot* is the number of an attempt; no two servers use the same one. */
+/**
+ * The messages and log entries of Paxos. A *ballot* is the number of one attempt, and no two servers use the same
+ * ballot.
+ */
 
 export interface AcceptedProposal {
   readonly ballot: number;
@@ -6,19 +9,19 @@ export interface AcceptedProposal {
 }
 
 export type PaxosMessage =
-  /** Will you listen to me, and to nobody who has begun before me? */
+  /** Phase 1a: asks an acceptor to reject all lower ballots. */
   | { readonly kind: 'prepare'; readonly ballot: number }
-  /** I will. This is what I have accepted last, if anything. */
+  /** Phase 1b: the acceptor agrees, and reports the latest proposal that it has accepted, if any. */
   | { readonly kind: 'promise'; readonly ballot: number; readonly accepted: AcceptedProposal | null }
-  /** Then accept this. */
+  /** Phase 2a: asks an acceptor to accept a value. */
   | { readonly kind: 'accept'; readonly ballot: number; readonly value: string }
   | { readonly kind: 'accepted'; readonly ballot: number }
-  /** No: I listen to a later one. */
+  /** A rejection: the acceptor has already promised the ballot `promised`. */
   | { readonly kind: 'refuse'; readonly ballot: number; readonly promised: number }
-  /** A majority has accepted it, and nothing else will ever be chosen. */
+  /** A majority has accepted the value, so no other value can ever be chosen. */
   | { readonly kind: 'chosen'; readonly value: string };
 
-/** What an acceptor keeps on its disk. */
+/** An entry in an acceptor's log. */
 export type PaxosEntry =
   | { readonly kind: 'promise'; readonly ballot: number }
   | { readonly kind: 'accept'; readonly ballot: number; readonly value: string };

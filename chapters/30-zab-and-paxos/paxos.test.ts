@@ -3,11 +3,11 @@ import { PaxosCluster } from '#30-zab-and-paxos/simulation/paxos-cluster.js';
 import { PaxosFaultRun } from '#30-zab-and-paxos/simulation/paxos-fault-run.js';
 import { SingleDecreePaxos } from '#30-zab-and-paxos/single-decree.js';
 
-test('one value is chosen, whoever dies and whatever is cut', async () => {
+test('exactly one value is chosen under crashes and partitions', async () => {
   for (let seed = 0; seed < 80; seed++) expect(await new PaxosFaultRun(seed).run(), `seed ${seed}`).toBeNull();
 });
 
-test('proposers that don’t look at what was accepted before are found', async () => {
+test('the fault run detects proposers that ignore previously accepted values', async () => {
   const { onPromise } = SingleDecreePaxos.prototype;
   SingleDecreePaxos.prototype.onPromise = function (from, ballot) {
     onPromise.call(this, from, ballot, null);
@@ -15,13 +15,13 @@ test('proposers that don’t look at what was accepted before are found', async 
   try {
     const breaches: (string | null)[] = [];
     for (let seed = 0; seed < 40; seed++) breaches.push(await new PaxosFaultRun(seed).run());
-    expect(breaches.filter((breach) => breach?.startsWith('both were chosen')).length).toBeGreaterThan(0);
+    expect(breaches.filter((breach) => breach?.startsWith('two values were chosen')).length).toBeGreaterThan(0);
   } finally {
     SingleDecreePaxos.prototype.onPromise = onPromise;
   }
 });
 
-test('without a majority nothing is chosen', async () => {
+test('no value is chosen without a majority', async () => {
   const trial = new PaxosCluster();
   await trial.nodes.start();
   trial.nodes.partition('zoo1');

@@ -1,4 +1,4 @@
-/** What this chapter's text shows of ZooKeeper and of etcd, from the programs themselves. */
+/** Checks the figures in this chapter's text against the Raft simulation and real ZooKeeper and etcd servers. */
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import type { CommitRule, RaftPersistentRecord } from '#33-outlook/raft-server.js';
@@ -11,7 +11,7 @@ import { startSwitchableProxy } from '#testing/processes/switchable-proxy.node.j
 
 const TEXT = chapterText(import.meta.dirname);
 
-test('who has which write of which term', async () => {
+test('the Raft logs after each leader change', async () => {
   const { nodes, start } = earlierTerm.run(() => 'as soon as a majority has it' satisfies CommitRule, 1);
   await start();
   const { simulation } = nodes;
@@ -34,8 +34,8 @@ function logText(kept: readonly RaftPersistentRecord[]): string {
   return log.map(({ term, value }) => `${value} (${term})`).join(', ') || 'nothing';
 }
 
-describeServers('a watch that was away', (server) => {
-  test('is told that something has changed', async () => {
+describeServers('a ZooKeeper watch after a disconnect', (server) => {
+  test('reports that something changed, but not each change', async () => {
     await using running = await server.start();
     await using gate = await startSwitchableProxy(running.port);
     const operator = await connect(`127.0.0.1:${running.port}`);
@@ -54,7 +54,7 @@ describeServers('a watch that was away', (server) => {
       bothTold = resolve;
     });
     const watch = ({ type, path }: { type: string; path: string | null }): void => {
-      // That the connection is lost is told as well.
+      // The watch also receives connection events, which have no path.
       if (path !== null && told.push(`${type} ${path}`) === 2) bothTold();
     };
     await w1.getData('/payout/currency', { watch });
@@ -73,7 +73,7 @@ describeServers('a watch that was away', (server) => {
   });
 });
 
-describeWithPeers([peers.etcd, peers.etcdctl], 'a watch of etcd that was away', () => {
+describeWithPeers([peers.etcd, peers.etcdctl], 'an etcd watch after a disconnect', () => {
   const commandsAfter = (words: string): string[][] =>
     TEXT.fenceAfter(words, 'bash').map((line) =>
       line
@@ -82,7 +82,7 @@ describeWithPeers([peers.etcd, peers.etcdctl], 'a watch of etcd that was away', 
         .slice(1),
     );
 
-  test('is told everything, as long as etcd remembers it', async () => {
+  test('replays every change that has not been compacted', async () => {
     await using etcd = await EtcdUnderTest.start();
     const commands = commandsAfter('The same in etcd');
     const watch = commands.pop() ?? [];

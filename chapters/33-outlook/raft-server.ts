@@ -1,11 +1,12 @@
 /**
- * A server that keeps a log by Raft, as far as a new leader is concerned: who may be elected, what becomes of the others' logs, and from when
- * on an entry counts. Left out are the heartbeats, by which the others notice that a leader is gone, and everything that only saves letters:
- * a leader sends its whole log each time.
+ * A minimal Raft server that covers leader changes: which server can be elected, how the followers' logs are repaired,
+ * and when an entry is committed. It omits heartbeats, which detect a failed leader, and all optimizations: the leader
+ * always sends its entire log.
  *
- *     REQUEST VOTE term 3 → VOTE → APPEND → APPENDED → a majority has it: committed
+ *     REQUEST VOTE term 3 → VOTE → APPEND → APPENDED → stored on a majority: committed
  *
- * An entry remembers the term in which it was made, for ever. Logs are compared by the term of their last entry, and then by their length.
+ * An entry permanently keeps the term in which it was created. Logs are compared by the term of their last entry, and
+ * then by length.
  */
 import type { NodeDependencies, ProtocolNode } from '#28-two-and-three-phase-commit/protocol-node.js';
 
@@ -25,22 +26,22 @@ export type RaftMessage =
     }
   | { readonly kind: 'appended'; readonly term: number; readonly length: number };
 
-/** What it keeps on its disk. */
+/** The persistent state, as records in the server's journal. */
 export type RaftPersistentRecord =
   | { readonly kind: 'term'; readonly term: number; readonly vote: string | null }
   | { readonly kind: 'log'; readonly log: readonly RaftLogEntry[] };
 
 /**
- * When an entry of an earlier term counts: when one of the leader's own term behind it does, as Raft has it; or as soon as a majority has
- * it, which sounds right and loses data.
+ * When an entry from an earlier term is committed. Raft's rule is together with a later entry from the leader's own
+ * term. The alternative, as soon as a majority stores it, looks safe but loses acknowledged writes.
  */
-export type CommitRule = 'with one of the new term' | 'as soon as a majority has it';
+export type CommitRule = 'with an entry of the current term' | 'as soon as a majority has it';
 
 export interface RaftOptions {
-  /** The names of all, this one included. */
+  /** The names of all servers, including this one. */
   readonly servers: readonly string[];
   readonly commitRule: CommitRule;
-  /** Is told what a client is told: that this is done. */
+  /** Called with each value that this server commits as the leader. It stands in for the reply to the client. */
   readonly onCommit: (value: string) => void;
 }
 
@@ -48,17 +49,17 @@ export class RaftServer implements ProtocolNode<RaftMessage> {
   private readonly deps: NodeDependencies<RaftMessage, RaftPersistentRecord>;
   private readonly options: RaftOptions;
   private term = 0;
-  /** For whom it has voted in this term. */
+  /** The candidate that this server voted for in the current term. */
   private vote: string | null = null;
-  /** What it has on its disk. */
+  /** The replicated log, which is persisted on every change. */
   log: readonly RaftLogEntry[] = [];
-  /** So many of them are certain to stay. */
+  /** The length of the log's committed prefix. */
   private committedLength = 0;
   private isLeading = false;
   private readonly votes = new Set<string>();
-  /** How much of the leader's log each server has. */
+  /** How many entries of the leader's log each server has stored. */
   private readonly matchLengths = new Map<string, number>();
-  /** Settles when it has done everything so far. One thing comes after the other: what it is writing is not on its disk yet. */
+  /** Serializes the handlers, so that none of them acts on state that is still being persisted. */
   private taskQueue: Promise<void> = Promise.resolve();
 
   constructor(deps: NodeDependencies<RaftMessage, RaftPersistentRecord>, options: RaftOptions) {
@@ -71,11 +72,11 @@ export class RaftServer implements ProtocolNode<RaftMessage> {
   }
 
   get status(): string {
-    const log = this.log.map(({ term, value }) => `${value} (${term})`).join(', ') || 'nothing';
-    return `${this.isLeading ? `leads in term ${this.term}` : `is in term ${this.term}`}, has ${log}`;
+    const log = this.log.map(({ term, value }) => `${value} (${term})`).join(', ') || 'empty';
+    return `${this.isLeading ? `leader in term ${this.term}` : `term ${this.term}`}, log: ${log}`;
   }
 
-  /** The term in which it leads; null: it does not. */
+  /** The current term if this server is the leader, and null otherwise. */
   get leaderTerm(): number | null {
     return this.isLeading ? this.term : null;
   }
@@ -89,7 +90,7 @@ export class RaftServer implements ProtocolNode<RaftMessage> {
     });
   }
 
-  /** It has heard of no leader for a while, and wants to be one. */
+  /** Becomes a candidate, as a real server would after its election timeout. */
   startElection(): void {
     this.enqueue(async () => {
       await this.persistTermAndVote(this.term + 1, this.deps.name);
@@ -99,7 +100,7 @@ export class RaftServer implements ProtocolNode<RaftMessage> {
     });
   }
 
-  /** A client wants this in the log. Who does not lead does not hear it. */
+  /** Appends a client's value to the log. Ignored unless this server is the leader. */
   propose(value: string): void {
     this.enqueue(() => this.appendAsLeader(value));
   }
@@ -108,7 +109,10 @@ export class RaftServer implements ProtocolNode<RaftMessage> {
     this.taskQueue = this.taskQueue.then(task);
   }
 
-  /** Who has less than this server is not elected by it: what was committed is in the log of a majority, and so it is in the winner's. */
+  /**
+   * Votes only for a candidate whose log is at least as up to date. A majority stores each committed entry, so the
+   * winner does too.
+   */
   private async onRequestVote(from: string, candidate: RaftMessage & { kind: 'request vote' }): Promise<void> {
     if (candidate.term < this.term) return;
     const { lastTerm, length } = this.logPosition;
@@ -123,7 +127,8 @@ export class RaftServer implements ProtocolNode<RaftMessage> {
     if (this.isLeading || !this.isMajority(this.votes.size)) return;
     this.isLeading = true;
     this.matchLengths.clear();
-    if (this.options.commitRule === 'with one of the new term') await this.appendAsLeader(`term ${this.term} begins`);
+    if (this.options.commitRule === 'with an entry of the current term')
+      await this.appendAsLeader(`term ${this.term} begins`);
     else this.replicate();
   }
 
@@ -133,7 +138,7 @@ export class RaftServer implements ProtocolNode<RaftMessage> {
     this.replicate();
   }
 
-  /** What this server has and the leader has not, it has to forget. */
+  /** Replaces this server's log with the leader's, discarding any entries that the leader does not have. */
   private async onAppendEntries(
     from: string,
     { term, log, committed }: RaftMessage & { kind: 'append' },
@@ -151,7 +156,7 @@ export class RaftServer implements ProtocolNode<RaftMessage> {
     this.advanceCommitIndex();
   }
 
-  /** The last entry that counts takes all before it along. */
+  /** Committing an entry also commits all entries before it. */
   private advanceCommitIndex(): void {
     const commitsOlderTerms = this.options.commitRule === 'as soon as a majority has it';
     const last = this.log.findLastIndex(({ term }, index) => {

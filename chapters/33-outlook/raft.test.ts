@@ -7,7 +7,10 @@ const NIGHTS = 150;
 const ROUNDS = 30;
 const MOST_PAUSE_MS = 10;
 
-/** Leaders come and go, machines die and the network is cut; then all are there again. @returns what was confirmed and is gone */
+/**
+ * Runs random elections, crashes and partitions, and then heals all faults. @returns the acknowledged values that were
+ * lost
+ */
 async function unluckyNight(seed: number): Promise<readonly string[]> {
   const trial = new RaftCluster({ seed, servers: seed % 2 === 0 ? 3 : 5 });
   const { nodes, servers } = trial;
@@ -38,15 +41,15 @@ async function unluckyNight(seed: number): Promise<readonly string[]> {
   return trial.lost;
 }
 
-test('what was confirmed stays, whoever leads next', async () => {
+test('acknowledged entries survive any sequence of leader changes', async () => {
   for (let seed = 0; seed < NIGHTS; seed++) expect(await unluckyNight(seed), `seed ${seed}`).toEqual([]);
 });
 
 test.each([
-  ['with one of the new term', 'batch=7 is paid, and stays so'],
-  ['as soon as a majority has it', 'w1 was told that batch=7 is paid, and it is gone'],
-])('when an older write counts %s: %s', async (choice, outcome) => {
+  ['with an entry of the current term', 'batch=7 was acknowledged and is still in the log'],
+  ['as soon as a majority has it', 'batch=7 was acknowledged to w1 and then lost'],
+])('when an older entry commits %s: %s', async (choice, outcome) => {
   const scenario = protocolScenarios['earlier-term'] as ProtocolScenario;
-  const run = await ProtocolRun.of(scenario, { seed: 1, choices: { 'an older write counts': choice } });
+  const run = await ProtocolRun.of(scenario, { seed: 1, choices: { 'an older entry commits': choice } });
   expect(run.outcome).toBe(outcome);
 });

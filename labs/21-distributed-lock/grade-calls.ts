@@ -1,28 +1,30 @@
-/** Workers that come, leave, lose their patience, their nodes and their connections, in any order. */
+/**
+ * The differential check of lab 21: workers join, release, abort, and lose their nodes and connections in random order.
+ */
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
 import { idOf, type LineModule, LineUnderTest, type Way } from './grade-line.js';
 
 const WHAT = [
-  'asks who is before',
-  'gets in line',
-  'gives up',
-  'leaves',
+  'finds the predecessor',
+  'joins the queue',
+  'stops waiting',
+  'releases the lock',
   'loses its node',
   'loses its connection while it waits',
   'loses its connection',
 ] as const;
 const WORKERS = ['w1', 'w2', 'w3'];
 const KINDS = ['lock-', '__WRIT__', '__READ__'];
-/** Each takes a while: a whole server is started. */
+/** Kept low because each sequence starts a server. */
 const SEQUENCES = 40;
 
 interface Step {
   readonly what: (typeof WHAT)[number];
   readonly worker: string;
-  /** How it gets in line. What comes later is for those who got there in this way. */
+  /** How the worker joins the queue. Other actions apply only to a worker that joined in this way. */
   readonly way: Way;
-  /** What is in a directory, for the question who is before. */
+  /** The directory listing for `finds the predecessor`. */
   readonly names: readonly string[];
   readonly kinds: readonly string[];
   readonly number: number;
@@ -47,13 +49,13 @@ export const LINE_GAME: ComparisonSpec<LineModule, Table, Step> = {
   gapOf,
   apply: async (table, step) => {
     const line = await table.line;
-    if (step.what === 'asks who is before') return whoIsBefore(table.module, step);
+    if (step.what === 'finds the predecessor') return whoIsBefore(table.module, step);
     const result = await play(line, step);
     const told = WORKERS.filter((name) => line.isTold(name));
     table.seen = {
-      'who does what': line.states(),
-      'who was told that the turn may be lost': told,
-      'who is in line': line.inLine(),
+      'the worker states': line.states(),
+      'the holders whose signal is aborted': told,
+      'the workers in the queue': line.inLine(),
     };
     return result;
   },
@@ -62,18 +64,18 @@ export const LINE_GAME: ComparisonSpec<LineModule, Table, Step> = {
   sequences: SEQUENCES,
 };
 
-/** The first of them by which the mistake can show. */
+/** The earliest gap that can cause a difference in this step. */
 function gapOf({ what, way }: Step): string {
-  if (what === 'asks who is before') return '21.1';
-  if (what === 'leaves' || way === 'acquireLock') return '21.4';
+  if (what === 'finds the predecessor') return '21.1';
+  if (what === 'releases the lock' || way === 'acquireLock') return '21.4';
   return what === 'loses its connection' ? '21.3' : '21.2';
 }
 
 async function play(line: LineUnderTest, { what, worker, way }: Step): Promise<unknown> {
-  if (what === 'gets in line') return way === 'acquireLock' ? line.takesTurn(worker) : line.waits(worker);
-  if (what === 'leaves') return { 'its signal is aborted': await line.leaves(worker) };
+  if (what === 'joins the queue') return way === 'acquireLock' ? line.takesTurn(worker) : line.waits(worker);
+  if (what === 'releases the lock') return { 'its signal is aborted': await line.leaves(worker) };
   if (line.wayOf(worker) !== way) return undefined;
-  if (what === 'gives up') return line.givesUp(worker);
+  if (what === 'stops waiting') return line.givesUp(worker);
   if (what === 'loses its node') return line.nodeGoes(worker);
   return what === 'loses its connection' || line.isWaiting(worker) ? line.losesConnection(worker) : undefined;
 }
@@ -83,7 +85,7 @@ const whoIsBefore = ({ sortBySequence, findPredecessor }: LineModule, { names, k
   findPredecessor: findPredecessor(number, names, kinds),
 });
 
-/** A node of some kind; some have no number, and some so great a one that a server writes it with a minus. */
+/** A random node name. Some have no sequence number, and some have an overflowed, negative one. */
 function anyName(random: SeededRandom): string {
   const number = random.integer(8);
   const digits = random.withProbability(0.3) ? -2_147_483_648 + number : number;

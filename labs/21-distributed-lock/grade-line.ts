@@ -1,4 +1,7 @@
-/** Workers in the learner's line, before a simulated server. Who has the turn, and who waits, is told in words. */
+/**
+ * A test harness that runs workers on the learner's lock code against a simulated server, and reports their states as
+ * text.
+ */
 
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
@@ -11,11 +14,11 @@ export type LineModule = typeof import('#21-distributed-lock/lock-internals.js')
 
 export const DIRECTORY = '/payout/lock';
 const KIND = 'lock-';
-/** Long enough for all to hear of everything, and to be connected again. */
+/** Long enough for all notifications to arrive and all clients to reconnect. */
 const REST_MS = 300;
 const RETRY_DELAY_MS = 20;
 
-/** How somebody gets in line: with a node that was made for it, or all by the learner's code. */
+/** How a worker joins the queue: with a node that the harness creates, or entirely through the learner's code. */
 export type Way = 'waitUntilAcquired' | 'acquireLock';
 
 interface Worker {
@@ -26,17 +29,17 @@ interface Worker {
   controller: AbortController;
 }
 
-const OUTSIDE = 'is not in line';
+const OUTSIDE = 'is not in the queue';
 const WAITS = 'waits';
-const HAS_IT = 'has the turn';
-const GONE = 'is told that its node is gone';
+const HAS_IT = 'holds the lock';
+const GONE = 'found its node deleted';
 
 export class LineUnderTest {
   readonly zoo = new SimulatedServer({ seed: 1, network: IDEAL_NETWORK });
   private readonly attempt: Attempt;
   private readonly module: LineModule;
   private readonly workers = new Map<string, Worker>();
-  /** What went wrong in the learner's code while nobody was looking. */
+  /** The first error that the learner's code threw in the background. */
   private failure: { readonly error: unknown } | null = null;
 
   private constructor(attempt: Attempt, module: LineModule) {
@@ -61,9 +64,9 @@ export class LineUnderTest {
     return line;
   }
 
-  // ------------------------------------------------------------------------------------ what workers do
+  // -------------------------------------------------------------------------------------- worker actions
 
-  /** A node is made for it, and it waits for its turn. */
+  /** Creates a node for the worker and calls `waitUntilAcquired`. */
   async waits(name: string): Promise<void> {
     const worker = this.worker(name);
     if (worker.state === WAITS || worker.state === HAS_IT) return;
@@ -73,7 +76,7 @@ export class LineUnderTest {
     const path = `${DIRECTORY}/_c_${idOf(name)}-${KIND}`;
     const mode = CreateMode.ephemeralSequential;
     const created = await this.zoo.settle(client.createWithStat(path, name, { mode }));
-    this.attempt.record(`${name} gets in line as ${created.path.slice(-15)}: waitUntilAcquired(signal)`);
+    this.attempt.record(`${name} joins the queue as ${created.path.slice(-15)}: waitUntilAcquired(signal)`);
     const place = new this.module.LockNode(client, this.line(name), created);
     worker.place = place;
     this.follow(worker, async (signal) => ((await place.waitUntilAcquired(signal)) ? place : null));
@@ -84,17 +87,17 @@ export class LineUnderTest {
     const worker = this.worker(name);
     if (worker.state === WAITS || worker.state === HAS_IT) return;
     worker.way = 'acquireLock';
-    this.attempt.record(`${name} gets in line: acquireLock(client, line, signal)`);
+    this.attempt.record(`${name} joins the queue: acquireLock(client, lockSpec, signal)`);
     this.follow(worker, (signal) => this.module.acquireLock(worker.client, this.line(name), signal));
     await this.rest();
   }
 
-  /** Who has the turn, or had it, lets the next one go. @returns whether its signal says so */
+  /** Releases the lock if the worker has acquired it. @returns whether its signal is aborted afterward */
   async leaves(name: string): Promise<boolean> {
     const worker = this.worker(name);
     if (worker.place === null || worker.state !== HAS_IT) return true;
     const { signal } = worker.place;
-    this.attempt.record(`${name} leaves: leave()`);
+    this.attempt.record(`${name} releases the lock: release()`);
     await this.zoo.settle(worker.place.release());
     worker.place = null;
     worker.state = OUTSIDE;
@@ -105,52 +108,55 @@ export class LineUnderTest {
   async givesUp(name: string): Promise<void> {
     const worker = this.worker(name);
     if (worker.state !== WAITS) return;
-    this.attempt.record(`${name} has no patience any more: its signal is aborted`);
-    worker.controller.abort(new Error('no patience any more'));
+    this.attempt.record(`${name} stops waiting: the signal passed to it is aborted`);
+    worker.controller.abort(new Error('aborted by the caller'));
     await this.rest();
     const { place, way, client } = worker;
-    // Who uses nothing but `waitUntilAcquired` is taken out by the check, if it has stopped waiting.
+    // `waitUntilAcquired` does not delete the node, so the harness does once the worker has stopped waiting.
     if (way === 'waitUntilAcquired' && place && !this.isWaiting(name)) await this.zoo.settle(client.delete(place.path));
   }
 
-  // ------------------------------------------------------------------------------------ what befalls them
+  // ------------------------------------------------------------------------------------------------ faults
 
-  /** Somebody deletes the node with a shell. */
+  /** Deletes the worker's node, as an operator might. */
   async nodeGoes(name: string): Promise<void> {
     const path = this.zoo.nodes().find(({ data }) => String(data) === name)?.path;
     if (path === undefined) return;
-    this.attempt.record(`somebody deletes the node of ${name}`);
+    this.attempt.record(`an operator deletes the node of ${name}`);
     await this.zoo.settle(this.worker(name).client.delete(path));
     await this.rest();
   }
 
-  /** Nobody was in it for a while, and the server has removed it. */
+  /** Deletes the empty directory, as the server eventually does with a container. */
   async directoryGoes(): Promise<void> {
-    this.attempt.record(`${DIRECTORY} is removed, since it is empty`);
+    this.attempt.record(`${DIRECTORY} is deleted because it is empty`);
     const [worker] = this.workers.values();
     await this.zoo.settle(worker?.client.delete(DIRECTORY) ?? Promise.reject());
   }
 
   async losesConnection(name: string): Promise<void> {
-    this.attempt.record(`${name} loses its connection, and has another one soon`);
+    this.attempt.record(`${name} loses its connection and soon reconnects`);
     this.zoo.simulation.network.breakConnections(name, 'server');
     await this.rest();
   }
 
-  /** Its program ends in good order. */
+  /** Closes the worker's client gracefully. */
   async closes(name: string): Promise<void> {
     this.attempt.record(`the client of ${name} is closed`);
     await this.zoo.settle(this.worker(name).client.close());
     await this.rest();
   }
 
-  /** @throws what went wrong in the learner's code */
+  /**
+   * Lets the simulation settle.
+   * @throws any error that the learner's code threw in the background
+   */
   async rest(): Promise<void> {
     await this.zoo.simulation.runFor(REST_MS);
     if (this.failure) throw this.failure.error;
   }
 
-  // ----------------------------------------------------------------------------------------- what is seen
+  // ----------------------------------------------------------------------------------------- observations
 
   wayOf(name: string): Way {
     return this.worker(name).way;
@@ -161,32 +167,32 @@ export class LineUnderTest {
   }
 
   expectStates(expected: Record<string, string>): void {
-    this.attempt.equal(this.states(), expected, 'who does what');
+    this.attempt.equal(this.states(), expected, 'the worker states');
   }
 
   states(): Record<string, string> {
     return Object.fromEntries([...this.workers].map(([name, { state }]) => [name, state]));
   }
 
-  /** Whether somebody who has the turn, or had it, was told that it may be lost. */
+  /** Whether the worker has acquired the lock and its signal is aborted. */
   isTold(name: string): boolean {
     const { place, state } = this.worker(name);
     return state === HAS_IT && (place?.signal.aborted ?? false);
   }
 
-  /** The fencing token of somebody who has the turn. */
+  /** The fencing token of a worker that holds the lock. */
   tokenOf(name: string): bigint {
     return (this.worker(name).place as LockNode).token;
   }
 
-  /** Whether the server removes the directory when it was empty for a while. */
+  /** Whether the directory is a container node. */
   get isContainer(): boolean {
     const tree = this.zoo.server?.tree;
     const directory = tree?.get(DIRECTORY);
     return !!directory && tree?.kind(directory.ephemeralOwner) === 'container';
   }
 
-  /** Whose nodes are in the directory, in the order in which they came. */
+  /** The owners of the nodes in the directory, in order of creation. */
   inLine(): string[] {
     return this.zoo
       .nodes()
@@ -197,7 +203,7 @@ export class LineUnderTest {
 
   // ---------------------------------------------------------------------------------------------- helpers
 
-  /** @param run gives the place with the turn, or null when the node is gone */
+  /** @param run resolves to the acquired lock node, or to null if the node was deleted */
   private follow(worker: Worker, run: (signal: AbortSignal) => Promise<LockNode | null>): void {
     const controller = new AbortController();
     Object.assign(worker, { controller, state: WAITS });
@@ -225,11 +231,11 @@ export class LineUnderTest {
 
   private worker(name: string): Worker {
     const worker = this.workers.get(name);
-    if (worker === undefined) throw new Error(`there is no worker ${name}`);
+    if (worker === undefined) throw new Error(`unknown worker: ${name}`);
     return worker;
   }
 }
 
-/** The later in the alphabet, the earlier the id: who sorts by whole names has them the wrong way round. */
+/** IDs decrease as worker numbers increase, so sorting by the whole name reverses the queue. */
 export const idOf = (name: string): string =>
   `${String(99 - Number(name.slice(1))).padStart(8, 'f')}-0000-4000-8000-000000000000`;

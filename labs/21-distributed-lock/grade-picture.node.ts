@@ -1,6 +1,6 @@
 /**
- * The last picture of lab 21: a lock goes to and fro between a client with the learner's file in it and kazoo, where that is
- * installed, else another client like it. The server is Apache's, where it is installed, else ours.
+ * The final diagram of lab 21: a lock passes between a client that runs the learner's file and a second client. It uses
+ * kazoo and Apache's server if they are installed, and Zoowalk's client and server otherwise.
  */
 import { setTimeout } from 'node:timers/promises';
 import { connect } from '#10-client-cnxn/connect.js';
@@ -20,11 +20,11 @@ const PATH = '/payout/lock';
 const isApaches = peers.apacheServer.isInstalled();
 const SERVER = isApaches ? "Apache's server" : 'our server';
 const YOURS = 'your client';
-const OTHER = peers.kazoo.isInstalled() ? 'kazoo' : 'another one';
-/** A connection breaks here, and nobody needs to be warned of it. */
+const OTHER = peers.kazoo.isInstalled() ? 'kazoo' : 'another client';
+/** The demo breaks a connection on purpose, so suppress the warnings. */
 const QUIET_WORLD = realWorld({ log: new RealLog({ write: () => {} }) });
 
-/** Takes the lock, says so, and gives it back when it is told to. */
+/** Acquires the lock, reports it, and releases it on command. */
 const KAZOO_PROGRAM = `
 from kazoo.recipe.lock import Lock
 lock = Lock(client, '${PATH}', extra_lock_patterns=['-lock-'])
@@ -34,7 +34,7 @@ sys.stdin.readline()
 lock.release()
 `;
 
-console.log(`\nYour lock between your client and ${OTHER}, on ${SERVER} …`);
+console.log(`\nPassing your lock between your client and ${OTHER}, on ${SERVER} …`);
 const picture = new LiveDiagram();
 await using server = isApaches ? await startApacheServer() : await startZoowalkProcess();
 await using overheard = new RecordingProxy();
@@ -52,33 +52,33 @@ const client = await connect(QUIET_WORLD, `127.0.0.1:${port}`, { retryDelayMs: 1
 const somebody = await connect(QUIET_WORLD, `127.0.0.1:${server.port}`);
 const mutex = new Mutex(client, PATH, YOURS);
 
-picture.section('You take the lock');
+picture.section('You acquire the lock');
 const lock = await mutex.acquire();
-picture.event(YOURS, `has the lock, token ${lock.token}`);
+picture.event(YOURS, `acquires the lock, token ${lock.token}`);
 
-picture.section(`${OTHER} waits for it, and you give it back`);
+picture.section(`${OTHER} waits for the lock, and you release it`);
 const other = await startOther();
 await untilInLine(2);
 await lock.release();
 await other.hasIt;
-picture.event(OTHER, 'has the lock');
+picture.event(OTHER, 'acquires the lock');
 
 picture.section(`Now you wait for ${OTHER}`);
 const waiting = mutex.acquire();
 await untilInLine(2);
-// Long enough for you to be seen waiting.
+// Long enough for your client's wait to show up in the diagram.
 await setTimeout(500);
-picture.event(OTHER, 'gives it back');
+picture.event(OTHER, 'releases the lock');
 other.release();
 const again = await waiting;
-picture.event(YOURS, `has the lock, token ${again.token}`);
+picture.event(YOURS, `acquires the lock, token ${again.token}`);
 
 picture.section('Your connection breaks');
 const { signal } = again;
 const told = new Promise((resolve) => signal.addEventListener('abort', resolve));
 overheard.closeConnections();
 await told;
-picture.event(YOURS, 'is told that the lock may be lost');
+picture.event(YOURS, 'is notified that the lock may be lost');
 await again.release();
 console.log(['', ...picture.lines(), ''].join('\n'));
 process.exit(0);
@@ -92,14 +92,14 @@ async function startOther(): Promise<{ readonly hasIt: Promise<unknown>; release
   return { hasIt: held, release: () => void held.then((one) => one.release()) };
 }
 
-/** Waits until so many stand in line. */
+/** Waits until the lock has `count` contenders. */
 async function untilInLine(count: number): Promise<void> {
   for await (const _ of somebody.changes(PATH, { recursive: true })) {
     if ((await somebody.getChildren(PATH)).children.length === count) return;
   }
 }
 
-/** Those of ours, and those of kazoo. */
+/** Abbreviates the random IDs in Zoowalk's and kazoo's node names. */
 function withoutIds(text: string): string {
   return abbreviateProtectedNames(text).replaceAll(/[0-9a-f]{32}/g, '…');
 }

@@ -1,4 +1,7 @@
-/** Programs whose locks are places in the learner's line, and a network that fails. */
+/**
+ * The simulated checks of lab 21: clients use a `Mutex` built on the learner's code while the network and machines
+ * fail.
+ */
 
 import { Mutex } from '#21-distributed-lock/mutex.js';
 import { LockWorkload } from '#21-distributed-lock/simulation/lock-workload.js';
@@ -8,11 +11,11 @@ import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 const PATH = '/payout/lock';
 const WORKERS = ['w1', 'w2', 'w3'];
 const SESSION_TIMEOUT_MS = 4000;
-/** All have a new session by then if they need one, and each has had the lock more than once. */
+/** Long enough for every client to renew its session and to acquire the lock more than once. */
 const CALM_MS = 20_000;
 const REST_MS = 100;
 
-/** Many wait, some lose their connection, and all are quiet. Each release is heard by one of them. */
+/** Checks that waiters send no requests while idle, even after a reconnect, and that each release wakes exactly one. */
 export async function oneIsWoken(attempt: SimulatedAttempt): Promise<void> {
   const zoo = attempt.server();
   await zoo.settle(zoo.start());
@@ -23,25 +26,21 @@ export async function oneIsWoken(attempt: SimulatedAttempt): Promise<void> {
     locks.push(new Mutex(client, PATH, name).acquire());
     await zoo.simulation.runFor(REST_MS);
   }
-  attempt.record(`${names.at(-1)}, who waits, loses its connection, and has another one soon`);
+  attempt.record(`the waiter ${names.at(-1)} loses its connection and soon reconnects`);
   zoo.simulation.network.breakConnections(names.at(-1) as string, 'server');
   await zoo.simulation.runFor(REST_MS);
   for (const [index, name] of names.entries()) {
     const lock = await zoo.settle(locks[index] ?? Promise.reject());
     await zoo.simulation.runFor(REST_MS);
-    attempt.equal(await whoSpeaks(zoo, REST_MS), [], 'who asks for anything while nothing happens');
-    attempt.record(`${name} gives the lock back, and ${names.length - index - 1} wait`);
+    attempt.equal(await whoSpeaks(zoo, REST_MS), [], 'the workers that send requests while idle');
+    attempt.record(`${name} releases the lock; waiters: ${names.length - index - 1}`);
     void lock.release();
     const woken = (await whoSpeaks(zoo, REST_MS)).filter((other) => other !== name);
-    attempt.equal(
-      woken,
-      names.slice(index + 1, index + 2),
-      `who of those who wait is woken when ${name} gives it back`,
-    );
+    attempt.equal(woken, names.slice(index + 1, index + 2), `the waiters that wake up when ${name} releases the lock`);
   }
 }
 
-/** Whose messages, or messages to whom, there are in the next time. */
+/** The clients that send or receive any packet but a ping in the next `durationMs`. */
 async function whoSpeaks(zoo: SimulatedAttempt['zoo'], durationMs: number): Promise<string[]> {
   const { entries } = zoo.transcript;
   const earlier = entries.length;
@@ -52,25 +51,32 @@ async function whoSpeaks(zoo: SimulatedAttempt['zoo'], durationMs: number): Prom
   return [...new Set(speakers)].filter((name) => name !== 'server').sort();
 }
 
-/** A connection breaks while somebody gets in line: before the server has heard of it, after, or when all is done. */
+/**
+ * Breaks a connection while a client joins the queue: before the server receives the create, after that, or after the
+ * reply.
+ */
 export async function oneNodeEach(attempt: SimulatedAttempt): Promise<void> {
   const zoo = attempt.server();
   await zoo.settle(zoo.start());
   const [w1, w2] = [await zoo.settle(zoo.connect('w1')), await zoo.settle(zoo.connect('w2', { retryDelayMs: 20 }))];
   for (let round = 0; round < 8; round++) {
     const first = await zoo.settle(new Mutex(w1, PATH, 'w1').acquire());
-    attempt.record('w2 gets in line, and its connection breaks');
+    attempt.record('w2 joins the queue, and its connection breaks');
     const second = new Mutex(w2, PATH, 'w2').acquire();
     await zoo.simulation.runFor(attempt.random.integer(8));
     zoo.simulation.network.breakConnections('w2', 'server');
     await zoo.simulation.runFor(10 * REST_MS);
-    attempt.equal(zoo.nodes().filter(({ data }) => String(data) === 'w2').length, 1, 'how often w2 stands in line');
+    attempt.equal(
+      zoo.nodes().filter(({ data }) => String(data) === 'w2').length,
+      1,
+      'the number of nodes that w2 has in the queue',
+    );
     await zoo.settle(first.release());
     await zoo.settle(second.then((lock) => lock.release()));
   }
 }
 
-/** Connections break at any moment, and some are away for longer than a session lasts. */
+/** Breaks connections at random times, and partitions some clients for longer than their session timeout. */
 export async function oneHasIt(attempt: SimulatedAttempt): Promise<void> {
   const run = await begin(attempt);
   const { simulation } = run.zoo;
@@ -85,11 +91,11 @@ export async function oneHasIt(attempt: SimulatedAttempt): Promise<void> {
   simulation.network.heal();
   await calm(attempt, run);
   const { users } = run;
-  attempt.equal(users.overlaps, 0, 'how often two had the lock, as far as their signals told them');
-  attempt.equal(users.rejectedWrites, 0, 'how often somebody wrote with a lock that another one had had since');
+  attempt.equal(users.overlaps, 0, 'how often two clients held the lock with neither signal aborted');
+  attempt.equal(users.rejectedWrites, 0, 'the number of writes with a stale fencing token');
 }
 
-/** Machines stand still for longer than a session lasts, and go on as if nothing had happened. */
+/** Pauses machines for longer than their session timeout, after which they resume where they left off. */
 export async function whoSleptIsStopped(attempt: SimulatedAttempt): Promise<void> {
   const run = await begin(attempt);
   const { zoo, users } = run;
@@ -101,13 +107,13 @@ export async function whoSleptIsStopped(attempt: SimulatedAttempt): Promise<void
   attempt.equal(
     users.staleHolderCount,
     0,
-    'how often lock.signal told somebody that he has the lock, and another one had had it since',
+    'how often lock.signal was not aborted although another client had since acquired the lock',
   );
   const { writerSequence, acceptedWrites } = users;
   attempt.equal(
     writerSequence.length - new Set(acceptedWrites).size,
     0,
-    'how often a change came through behind that of a later holder',
+    'how often a write was accepted after a write by a later holder',
   );
 }
 
@@ -117,7 +123,7 @@ interface Run {
   readonly zoo: SimulatedAttempt['zoo'];
   readonly users: LockWorkload;
   readonly work: Promise<unknown>;
-  /** What the learner's code has thrown, and should not. */
+  /** Unexpected errors from the learner's code. */
   readonly errors: readonly unknown[];
 }
 
@@ -132,15 +138,19 @@ async function begin(attempt: SimulatedAttempt): Promise<Run> {
   return { zoo, users, work, errors };
 }
 
-/** All is well again: everybody gets the lock. */
+/** Checks liveness: once the faults stop, every worker acquires the lock. */
 async function calm(attempt: SimulatedAttempt, { zoo, users, work, errors }: Run): Promise<void> {
   await zoo.simulation.runFor(CALM_MS / 2);
   if (errors.length > 0) throw errors[0];
   const earlier = users.holders.length;
-  attempt.record('all is well for a while');
+  attempt.record('the faults have stopped');
   await zoo.simulation.runFor(CALM_MS / 2);
   const holders = new Set(users.holders.slice(earlier));
-  attempt.equal([...holders].sort(), WORKERS, `who gets the lock within ${CALM_MS / 2000} s in which all is well`);
+  attempt.equal(
+    [...holders].sort(),
+    WORKERS,
+    `the workers that acquire the lock within ${CALM_MS / 2000} s without faults`,
+  );
   users.stop();
   await zoo.settle(work);
 }

@@ -1,8 +1,8 @@
 import { defineLab } from '../runner/manifest.js';
 
 export default defineLab({
-  title: 'A lock without a herd',
-  goal: 'One has it at a time, a release wakes one who waits, and who may have lost it is told.',
+  title: 'A distributed lock without the herd effect',
+  goal: 'One client holds the lock at a time, a release wakes one waiter, and a holder that may have lost the lock is notified.',
   file: 'lock-internals.ts',
   effortMinutes: [60, 120],
   after: [],
@@ -11,39 +11,39 @@ export default defineLab({
   gaps: [
     {
       id: '21.1',
-      title: 'Whom to wait for',
+      title: 'Finding the predecessor',
       hints: [
-        'The names begin with ids, so sorting them as texts mixes the line up. `sequenceNumberOf(name, lockName)` gives the number, and null for a node of another kind.',
-        '`findPredecessor` is not asked for the first one in line. If all waited for that one, all would wake up when it leaves.',
-        'The one who waits may be of a kind that is not in `lockNames`: who wants to read waits only for those who write. So look for numbers that are lower than its own, not for its place in the list.',
+        'The names start with random IDs, so sorting them as strings gives the wrong order. `sequenceNumberOf(name, lockName)` returns the sequence number, or null for a node with another lock name.',
+        '`findPredecessor` should not return the head of the queue. If every contender watched that node, all of them would wake up when it is deleted.',
+        'The lock name of the waiter may not be in `lockNames`: a reader waits only for writers. So look for sequence numbers lower than its own, not for its index in the list.',
       ],
     },
     {
       id: '21.2',
-      title: 'Waiting',
+      title: 'Waiting for the lock',
       hints: [
-        'A loop: `this.listContenders(signal)` tells who is there, `lockSpec.blocker(names, ownName)` who has to go first. When that one is gone, begin again: it may have given up in the middle of the line.',
-        'Whoever calls `this.wake()` wants you to look again: put the `resolve` of a promise there before you look. What happens between the look and the wait is not missed then. A watch should wake only the wait that it was set for.',
-        '`withRetry(client, run, signal)` asks again after a lost connection. The signal may be aborted while you wait for nothing but a watch: somebody has to wake you then, too.',
-        'Only when you see that it is your turn set `isHeld`. And only when `client.status` is `connected`: else the session may be ending while you look.',
+        'Use a loop. `this.listContenders(signal)` lists the queue, and `lockSpec.blocker(names, ownName)` returns the node to wait for. When that node is deleted, start over: its owner may have left without ever holding the lock.',
+        'A call to `this.wake()` means that you should check again. Assign the `resolve` function of a promise to it before you list the queue, so that no event between the read and the wait is missed. A watch should wake only the wait that it was set for.',
+        '`withRetry(client, run, signal)` retries after a connection loss. The signal may be aborted while you are waiting only for a watch, and that must wake you too.',
+        'Set `isHeld` only when there is no blocker and `client.status` is `connected`. In any other status, the session may be about to expire.',
       ],
     },
     {
       id: '21.3',
-      title: 'It may be lost',
+      title: 'Losing the lock',
       hints: [
-        'When can somebody else have the turn at the earliest: when the client is `suspended`, or when it is `lost`?',
-        'The number in the name begins at 0 again when the directory was created anew. What does ZooKeeper have that never does? `this.stat` is what it knows of the node.',
-        'A program that slept reads `signal` before any timer of the client has fired. `client.status` looks at the clock.',
+        'What is the earliest point at which another client can hold the lock: when this client is `suspended`, or when it is `lost`?',
+        'Sequence numbers restart at 0 when the directory is recreated. Which number in ZooKeeper never restarts? `this.stat` holds the metadata of the node.',
+        'After a pause, a process can read `signal` before any of the client timers has fired. `client.status` checks the clock.',
       ],
     },
     {
       id: '21.4',
-      title: 'Coming and leaving',
+      title: 'Acquiring and releasing',
       hints: [
-        'When the answer to a create is lost there may be a node of yours whose name you do not know. `protectedCreate` looks for it before it creates another one.',
-        'A node that stays behind stops everybody, for as long as your session lives. `guaranteedDelete` goes on until it is gone.',
-        'In `acquireLock`, whatever `waitUntilAcquired` throws: the place has to be left. Its caller does not want to wait for that: `releaseInBackground`.',
+        'If the reply to a create is lost, you may own a node whose name you do not know. `protectedCreate` searches for it before creating another.',
+        'A leftover node blocks all other contenders for as long as your session lasts. `guaranteedDelete` retries until the node is gone.',
+        'In `acquireLock`, the node must be released whatever `waitUntilAcquired` throws. The caller should not have to wait for that, so use `releaseInBackground`.',
       ],
     },
   ],

@@ -1,4 +1,7 @@
-/** Blocks that are reserved by several, a clock that gives the lowest number, and programs that wait, in any order. */
+/**
+ * The differential check of lab 22: competing reservations, allocations with a moving `min`, and waiting callers, in
+ * random order.
+ */
 import type { IdBlockAllocator } from '#22-distributed-id/id-block-allocator.js';
 import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
 import { type Mishap, type NumbersModule, OneNode, PATH } from './grade-node.js';
@@ -28,17 +31,17 @@ const WHAT = [
 ] as const;
 const MISHAPS: readonly (Mishap | null)[] = [
   ...[null, null, null],
-  'somebody else reserves 5',
-  'the connection breaks before it is done',
-  'the connection breaks after it is done',
-  'the server refuses it',
+  'another client reserves 5',
+  'the connection breaks before the write is applied',
+  'the connection breaks after the write is applied',
+  'the server rejects the write',
 ];
 const BLOCK_SIZE = 10;
 
 interface Step {
   readonly what: keyof typeof GAPS;
   readonly lowest: number;
-  /** How far the highest number may be above the lowest; null: as far as it likes. */
+  /** How far `max` is above `min`, or null for no limit. */
   readonly reach: number | null;
   readonly mishap: Mishap | null;
 }
@@ -53,7 +56,7 @@ interface Table {
 export const NUMBERS_GAME: ComparisonSpec<NumbersModule, Table, Step> = {
   setup: (module, attempt) => {
     const node = new OneNode(null);
-    const numbers = attempt.construct('numbers', module.IdBlockAllocator, node.client, PATH, BLOCK_SIZE);
+    const numbers = attempt.construct('allocator', module.IdBlockAllocator, node.client, PATH, BLOCK_SIZE);
     return { node, numbers, stock: new StockUnderTest(attempt, module), did: (what) => attempt.record(what) };
   },
   generate: (random) => ({
@@ -69,13 +72,13 @@ export const NUMBERS_GAME: ComparisonSpec<NumbersModule, Table, Step> = {
     switch (what) {
       case 'reserve':
         node.mishap = mishap;
-        if (mishap !== null) did(`while the next write is on its way, ${mishap}`);
+        if (mishap !== null) did(`during the next write, ${mishap}`);
         return numbers.reserve(...range).finally(() => {
           node.mishap = null;
         });
       case 'othersReserve':
         node.moveOn(lowest);
-        did(`somebody else reserves ${lowest}: the node holds ${node.reserved}`);
+        did(`another client reserves ${lowest}: the high-water mark is ${node.reserved}`);
         return;
       case 'take':
         return numbers.allocate(...range);
@@ -92,9 +95,9 @@ export const NUMBERS_GAME: ComparisonSpec<NumbersModule, Table, Step> = {
     }
   },
   observe: ({ node, stock }) => ({
-    'what the node holds': node.reserved,
-    'what the programs were told': stock.takeTold(),
-    'how many refills have begun': stock.refills,
+    'the high-water mark': node.reserved,
+    'the results of next()': stock.takeTold(),
+    'the number of refills started': stock.refills,
   }),
   simplify: simplifyToward<Step>({ lowest: 1, reach: null, mishap: null }),
 };

@@ -1,4 +1,4 @@
-/** One node, as a client sees it, and what happens to it and to the connection at the worst moment. */
+/** A fake client with a single znode, which can inject a conflict or a failure into the next write. */
 import { Buffer } from 'node:buffer';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { OperationError } from '#10-client-cnxn/client-errors.js';
@@ -10,15 +10,15 @@ export type NumbersModule = typeof learners;
 
 export const PATH = '/payout/numbers';
 
-/** What happens when the next write is on its way. */
+/** A fault to inject into the next write. */
 export type Mishap =
-  | 'somebody else reserves 5'
-  | 'the connection breaks before it is done'
-  | 'the connection breaks after it is done'
-  | 'the server refuses it';
+  | 'another client reserves 5'
+  | 'the connection breaks before the write is applied'
+  | 'the connection breaks after the write is applied'
+  | 'the server rejects the write';
 
 export class OneNode {
-  /** The highest number that is reserved; null when there is no node. */
+  /** The high-water mark, or null if the node does not exist. */
   reserved: number | null;
   mishap: Mishap | null = null;
   private version = 0;
@@ -27,12 +27,12 @@ export class OneNode {
     this.reserved = reserved;
   }
 
-  /** Somebody else reserves numbers. */
+  /** Simulates a reservation by another client. */
   moveOn(count: number): void {
     this.set((this.reserved ?? 0) + count);
   }
 
-  /** As much of a client as it takes to keep a number in a node. */
+  /** The subset of the client API that is needed to keep a counter in a node. */
   get client(): ZooKeeper {
     const client = {
       status: 'connected',
@@ -66,12 +66,14 @@ export class OneNode {
     this.check(operation, path);
     const { mishap } = this;
     this.mishap = null;
-    if (mishap === 'somebody else reserves 5') this.moveOn(5);
-    if (mishap === 'the connection breaks before it is done') throw failed(ErrorCode.ConnectionLoss, operation);
-    if (mishap === 'the server refuses it') throw failed(ErrorCode.NoAuth, operation);
+    if (mishap === 'another client reserves 5') this.moveOn(5);
+    if (mishap === 'the connection breaks before the write is applied')
+      throw failed(ErrorCode.ConnectionLoss, operation);
+    if (mishap === 'the server rejects the write') throw failed(ErrorCode.NoAuth, operation);
     if (version !== -1 && version !== this.version) throw failed(ErrorCode.BadVersion, operation);
     this.set(data.length === 0 ? 0 : Number(Buffer.from(data).readBigInt64BE()));
-    if (mishap === 'the connection breaks after it is done') throw failed(ErrorCode.ConnectionLoss, operation);
+    if (mishap === 'the connection breaks after the write is applied')
+      throw failed(ErrorCode.ConnectionLoss, operation);
     return this.stat;
   }
 
@@ -96,7 +98,7 @@ function bytesOf(number: number): Buffer {
   return bytes;
 }
 
-/** For who pauses before it asks again. */
+/** A world whose timers fire at once, for solutions that back off before retrying. */
 const QUICK_WORLD = {
   clock: {
     monotonicMs: () => 0,

@@ -1,6 +1,6 @@
 /**
- * The last picture of lab 22: three workers with the learner's file in them, and a server of Apache ZooKeeper, where it is
- * installed, else one of ours.
+ * The final demo of lab 22: three workers generate IDs with the learner's file. It uses Apache's server if that is
+ * installed, and Zoowalk's otherwise.
  */
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { Sequence } from '#22-distributed-id/sequence.js';
@@ -14,7 +14,7 @@ const WORKERS = ['w1', 'w2', 'w3'];
 const IDS = 100_000;
 
 const isApaches = peers.apacheServer.isInstalled();
-console.log(`\nThree workers with your file in them, and ${isApaches ? "Apache's server" : 'our server'} …\n`);
+console.log(`\nRunning three workers with your file against ${isApaches ? "Apache's server" : 'our server'} …\n`);
 await using server = isApaches ? await startApacheServer() : await startZoowalkProcess();
 const address = `127.0.0.1:${server.port}`;
 const clients = await Promise.all(WORKERS.map(() => connect(address)));
@@ -24,7 +24,7 @@ for (const [index, client] of clients.entries()) {
   const id = await new SnowflakeIds(client, '/payout/ids').next();
   const { madeAt, worker } = snowflakeParts(id);
   console.log(
-    `  ${WORKERS[index]}  order ${String(order).padEnd(4)} payment ${id}, of worker ${worker} at ${madeAt.toISOString()}`,
+    `  ${WORKERS[index]}  order ${String(order).padEnd(4)} payment ${id}, from worker ${worker} at ${madeAt.toISOString()}`,
   );
 }
 
@@ -37,11 +37,11 @@ const made = await Promise.all(
   }),
 );
 const different = new Set(made.flat()).size;
-console.log(`\n  Then each of them makes ${IDS} payments: ${different} different ids.`);
-// Each write has the next number.
+console.log(`\n  Each worker then generated ${IDS} payment IDs: ${different} distinct IDs in total.`);
+// Every write takes the next zxid, so the difference counts the writes.
 const [w1] = clients as [(typeof clients)[number]];
 const { stat: first } = await w1.getData('/payout');
 const { stat: last } = await w1.createWithStat('/payout/last');
-console.log(`  The server has written ${last.czxid - first.czxid} times for all of it.\n`);
+console.log(`  The whole run cost ${last.czxid - first.czxid} writes.\n`);
 await Promise.all(clients.map((client) => client.close()));
 process.exit(0);

@@ -1,4 +1,4 @@
-/** Programs that ask a supply for one number after the other, and a stock that is refilled when the check says so. */
+/** A test harness for `Prefetcher`, with a source whose refills complete or fail only when the check says so. */
 import { ErrorCode, errorCodeName } from '#06-network-protocol/error-codes.js';
 import { AbortError, OperationError } from '#10-client-cnxn/client-errors.js';
 import type { Prefetcher, PrefetchSource } from '#22-distributed-id/id-block-allocator.js';
@@ -8,13 +8,13 @@ import { type NumbersModule, OneNode, PATH } from './grade-node.js';
 const LOW = 2;
 
 export class StockUnderTest {
-  /** How many refills have begun. */
+  /** The number of refills started. */
   refills = 0;
   private left = 0;
   private last = 0;
   private asked = 0;
   private told: string[] = [];
-  /** What no program should be told. */
+  /** The first unexpected error that a caller received. */
   private mistake: Error | null = null;
   private underWay: { resolve: () => void; reject: (error: Error) => void }[] = [];
   private readonly patience: AbortController[] = [];
@@ -28,7 +28,7 @@ export class StockUnderTest {
       isLow: () => this.left < LOW,
       refill: () => {
         this.refills++;
-        attempt.record(`refill ${this.refills} begins`);
+        attempt.record(`refill ${this.refills} starts`);
         return new Promise<void>((resolve, reject) => {
           this.underWay.push({ resolve, reject });
         });
@@ -37,13 +37,13 @@ export class StockUnderTest {
     this.supply = new Prefetcher(new OneNode(0).client, PATH, stock);
   }
 
-  /** So many programs ask for a number at once. */
+  /** Makes `count` concurrent calls to `next`. */
   async ask(count: number): Promise<void> {
     for (let index = 0; index < count; index++) {
-      const name = `program ${++this.asked}`;
+      const name = `caller ${++this.asked}`;
       const controller = new AbortController();
       this.patience.push(controller);
-      this.attempt.record(`${name} asks`);
+      this.attempt.record(`${name} calls next()`);
       this.supply.next({ signal: controller.signal }).then(
         (number) => this.tell(`${name}: ${number}`),
         (error: Error) => {
@@ -56,16 +56,16 @@ export class StockUnderTest {
     await this.promisesRunOn();
   }
 
-  /** All refills that are under way are done. */
+  /** Completes all refills in flight, adding `count` values in total. */
   async arrive(count: number): Promise<void> {
     if (this.underWay.length === 0) return;
-    this.attempt.record(`${count} numbers arrive`);
+    this.attempt.record(`the refill completes with ${count} values`);
     this.left += count;
     for (const { resolve } of this.underWay.splice(0)) resolve();
     await this.promisesRunOn();
   }
 
-  /** All refills that are under way fail. */
+  /** Fails all refills in flight. */
   async fail(): Promise<void> {
     if (this.underWay.length === 0) return;
     this.attempt.record('the refill fails');
@@ -74,16 +74,16 @@ export class StockUnderTest {
     await this.promisesRunOn();
   }
 
-  /** One of the latest has waited for long enough. */
+  /** Aborts a recent call, counting back from the latest. */
   async giveUp(fromLast: number): Promise<void> {
     const controller = this.patience.at(-fromLast);
     if (!controller) return;
-    this.attempt.record(`program ${this.patience.length - fromLast + 1} gives up`);
+    this.attempt.record(`caller ${this.patience.length - fromLast + 1} aborts`);
     controller.abort();
     await this.promisesRunOn();
   }
 
-  /** What the programs were told since the last time. */
+  /** Returns and clears the results that callers have received. */
   takeTold(): string[] {
     const { told } = this;
     this.told = [];

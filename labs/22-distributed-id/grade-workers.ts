@@ -1,4 +1,7 @@
-/** Workers that make ids with the learner's file, a server, and all that can happen to clocks, machines and connections. */
+/**
+ * The simulated checks of lab 22: workers generate IDs with the learner's file while clocks jump and machines and
+ * connections fail.
+ */
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { ConnectError } from '#10-client-cnxn/client-errors.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
@@ -9,15 +12,15 @@ import { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
 const PATH = '/payout/orders';
-const GIVEN_UP = 'given up';
+const GIVEN_UP = 'timed out';
 const MACHINES = ['w1', 'w2', 'w3'];
-/** Each number goes from hand to hand. */
+/** So few that worker IDs are reused often. */
 const FREE_NUMBERS = 4;
 const SESSION_TIMEOUT_MS = 4000;
 const OPTIONS = { sessionTimeoutMs: SESSION_TIMEOUT_MS, retryDelayMs: 20 };
 const LONGEST_JUMP_MS = 10_000;
 
-/** Three programs number orders, and their connections break. */
+/** Three clients allocate order numbers while their connections break. */
 export async function ordersHaveTheirNumbers(attempt: SimulatedAttempt): Promise<void> {
   const zoo = attempt.server();
   await zoo.settle(zoo.start());
@@ -36,7 +39,7 @@ export async function ordersHaveTheirNumbers(attempt: SimulatedAttempt): Promise
   }
 }
 
-/** A program gets many orders in the same moment, and has no patience with some. */
+/** One client makes bursts of concurrent calls, some with a very short timeout. */
 export async function manyAtOnce(attempt: SimulatedAttempt): Promise<void> {
   const zoo = attempt.server();
   await zoo.settle(zoo.start());
@@ -53,20 +56,20 @@ export async function manyAtOnce(attempt: SimulatedAttempt): Promise<void> {
         return GIVEN_UP;
       });
     });
-    attempt.record(`w1 needs ${calls.length} numbers at once`);
+    attempt.record(`w1 requests ${calls.length} numbers at once`);
     for (const order of await zoo.settle(Promise.all(calls))) {
       if (order === GIVEN_UP) continue;
-      if (typeof order !== 'number') attempt.fail('a number', String(order), 'what next() gives');
+      if (typeof order !== 'number') attempt.fail('a number', String(order), 'the result of next()');
       noteNew(attempt, told, order, 'w1');
     }
   }
   const { stat } = await zoo.settle(client.getData(PATH));
   const most = Math.ceil(count / 5) + 2;
   if (stat.version > most)
-    attempt.fail(`${most} at most`, `${stat.version}`, `how often 5 were reserved, for ${count} orders`);
+    attempt.fail(`at most ${most}`, `${stat.version}`, `the number of blocks of 5 reserved for ${count} orders`);
 }
 
-/** A worker whose clock is corrected again and again. */
+/** One worker generates IDs while its clock repeatedly jumps in both directions. */
 export async function clocksJump(attempt: SimulatedAttempt): Promise<void> {
   const zoo = attempt.server();
   await zoo.settle(zoo.start());
@@ -82,13 +85,13 @@ export async function clocksJump(attempt: SimulatedAttempt): Promise<void> {
     }
     const id = await zoo.settle(ids.next());
     noteNew(attempt, made, id, 'w1');
-    if (id < last) attempt.fail(`an id above ${inWords(last)}`, inWords(id), 'the next id');
+    if (id < last) attempt.fail(`an ID above ${inWords(last)}`, inWords(id), 'the next ID');
     last = id;
     await zoo.simulation.runFor(attempt.random.integer(4));
   }
 }
 
-/** Three workers, of which one after the other stands still, or loses its power and comes back with another clock. */
+/** Three workers generate IDs. In each round, one of them pauses, or crashes and restarts with a skewed clock. */
 export async function workersVanish(attempt: SimulatedAttempt): Promise<void> {
   const zoo = attempt.server({ config: { tickTimeMs: 500 } });
   await zoo.settle(zoo.start());
@@ -120,10 +123,10 @@ export async function workersVanish(attempt: SimulatedAttempt): Promise<void> {
     const machine = zoo.simulation.machine(name);
     const byMs = attempt.random.integer(2 * LONGEST_JUMP_MS) - LONGEST_JUMP_MS;
     if (attempt.random.integer(2) === 0) {
-      attempt.record(`${name} stands still for ${2 * SESSION_TIMEOUT_MS} ms`);
+      attempt.record(`${name} pauses for ${2 * SESSION_TIMEOUT_MS} ms`);
       machine.freeze(2 * SESSION_TIMEOUT_MS);
     } else {
-      attempt.record(`${name} loses its power; its clock is ${byMs} ms off when it is back`);
+      attempt.record(`${name} loses power and restarts with its clock shifted by ${byMs} ms`);
       machine.crash();
       machine.jumpWallClock(byMs);
       machine.restart();
@@ -134,7 +137,7 @@ export async function workersVanish(attempt: SimulatedAttempt): Promise<void> {
   }
 }
 
-/** A worker with a quick server makes an id now and then. */
+/** One worker generates an ID every few seconds against a healthy server. */
 export async function nobodyWaits(attempt: SimulatedAttempt): Promise<void> {
   const zoo = attempt.server();
   await zoo.settle(zoo.start());
@@ -149,18 +152,18 @@ export async function nobodyWaits(attempt: SimulatedAttempt): Promise<void> {
     const waitedMs = Math.round(zoo.simulation.nowMs - nowMs);
     if (waitedMs > 0)
       attempt.fail(
-        'no time',
+        'no wait',
         `${waitedMs} ms`,
-        `what an id takes, ${Math.round((nowMs - startMs) / 1000)} s after the first`,
+        `the latency of next() ${Math.round((nowMs - startMs) / 1000)} s after the first ID`,
       );
   }
   const { stat } = await zoo.settle(client.getData(`/payout/ids/times/${worker}`));
-  if (stat.version > 10) attempt.fail('10 at most', `${stat.version}`, 'how often time was reserved in two minutes');
+  if (stat.version > 10) attempt.fail('at most 10', `${stat.version}`, 'the number of reservations in two minutes');
 }
 
 // ---------------------------------------------------------------------------------------------------- helpers
 
-/** Makes ids until the session is over. */
+/** Generates IDs until the session expires or a call times out. */
 async function makeIds(client: ZooKeeper, note: (id: bigint) => void): Promise<void> {
   const ids = new SnowflakeIds(client, '/payout/ids');
   for (;;) {
@@ -175,7 +178,8 @@ async function makeIds(client: ZooKeeper, note: (id: bigint) => void): Promise<v
 
 function noteNew<T extends bigint | number>(attempt: SimulatedAttempt, made: Map<T, string>, id: T, who: string): void {
   const other = made.get(id);
-  if (other !== undefined) attempt.fail('a new one', `one that ${other} had before`, `the id ${inWords(id)} of ${who}`);
+  if (other !== undefined)
+    attempt.fail('a unique ID', `a duplicate of an ID from ${other}`, `the ID ${inWords(id)} from ${who}`);
   made.set(id, who);
 }
 

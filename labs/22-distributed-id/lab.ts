@@ -1,8 +1,8 @@
 import { defineLab } from '../runner/manifest.js';
 
 export default defineLab({
-  title: 'Ids that nobody else gets',
-  goal: 'Make ids without asking for each, while clocks jump, connections break, and workers vanish.',
+  title: 'Unique IDs from reserved blocks',
+  goal: 'Generate unique IDs without a request per ID, while clocks jump, connections break and workers crash.',
   file: 'id-block-allocator.ts',
   effortMinutes: [40, 80],
   after: [],
@@ -11,39 +11,39 @@ export default defineLab({
   gaps: [
     {
       id: '22.1',
-      title: 'A block is reserved',
+      title: 'Reserving a block',
       hints: [
-        'Read the node, find out which numbers come next, write the last of them, and only then put the block into `this.blocks`.',
-        'Between your read and your write somebody else may have done the same. `stat.version`, given to `setData`, turns that into a `BadVersion`. Then begin anew.',
-        '`withRetry(client, run)` runs it again after each lost connection. What must `run` do first, so that it does not matter whether the last write was done?',
-        '`ensurePath` creates a node without bytes, and `decodeHighWaterMark` reads them as 0. So a node that is not there needs no code of its own: create it, and begin anew.',
+        'Read the node, compute the next block, write its last ID, and only then add the block to `this.blocks`.',
+        'Another client may reserve a block between your read and your write. Passing `stat.version` to `setData` turns that into a `BadVersion` error, after which you start over.',
+        '`withRetry(client, run)` calls `run` again after each connection loss. What must `run` do first, so that it does not matter whether the previous write was applied?',
+        '`ensurePath` creates an empty node, which `decodeHighWaterMark` reads as 0. So a missing node needs no special logic: create it and start over.',
       ],
     },
     {
       id: '22.2',
-      title: 'A number is given out',
+      title: 'Allocating an ID',
       hints: [
-        'In each block there is one candidate: the number behind `last`, or `min`, whichever is higher.',
-        'When the clock goes back, `min` is below what was given out. Which of the two counts then?',
-        'A block that ends below `min` is no use now. The clock may go back before anything is given out behind it.',
+        'Each block has one candidate: the ID after `last`, or `min`, whichever is higher.',
+        'When the clock goes back, `min` is below IDs that have already been allocated. Which of the two bounds applies then?',
+        'A block that ends below `min` is of no use for this call. But the clock may go back before any higher ID has been allocated.',
       ],
     },
     {
       id: '22.3',
-      title: 'More is reserved in time',
+      title: 'Reserving ahead',
       hints: [
-        'Only the last block matters: as long as there is one behind it that is untouched, there is enough.',
-        'What counts is what can still be given out. When `min` has moved on, the numbers below it are lost.',
+        'Only the last block matters: as long as it is untouched, there are enough IDs.',
+        'Count only the IDs that can still be allocated. Once `min` has advanced, the IDs below it do not count.',
       ],
     },
     {
       id: '22.4',
-      title: 'One request for all who wait',
+      title: 'Sharing one refill',
       hints: [
-        '`pendingRefill` holds the promise of the refill that is under way. Who comes later waits for the same one.',
-        'It has to be null again when the refill has ended, and also when that has failed: `finally`.',
-        'A promise that is rejected, and for which nobody waits, ends the program. Whose is that here?',
-        '`abortable(promise, signal)` waits for a promise, until somebody gives up. The promise does not hear of it.',
+        '`pendingRefill` holds the promise of the refill in flight. Later callers wait for the same promise.',
+        'It must be reset to null when the refill settles, including when it fails. Use `finally`.',
+        'An unhandled promise rejection terminates the process. Which promise here might not be awaited by any caller?',
+        '`abortable(promise, signal)` waits for a promise until the signal is aborted. The underlying operation keeps running.',
       ],
     },
   ],

@@ -1,4 +1,4 @@
-/** The learner's members, with calls that end when the check wants them to. */
+/** A test harness for the learner's `InstancePool`, with calls that end only when the check says so. */
 import type { InstancePool, PoolMember } from '#23-load-balancing/instance-pool.js';
 import type { ServiceInstance } from '#23-load-balancing/service-instance.js';
 import type { Attempt } from '../runner/checks/attempt.js';
@@ -7,8 +7,8 @@ export type MembersModule = typeof import('#23-load-balancing/instance-pool.js')
 
 export const REST_MS = 1000;
 
-/** What ends a call without an answer. */
-export type Ending = 'answers' | 'fails' | 'is given up';
+/** How a call ends. */
+export type Ending = 'succeeds' | 'fails' | 'is aborted';
 
 interface Call {
   readonly id: string;
@@ -35,9 +35,9 @@ export class MembersUnderTest {
   private readonly attempt: Attempt;
   private readonly calls: Call[] = [];
   private nowMs = 10_000;
-  /** Whom `choose` takes, if it has the choice. */
+  /** The member that `choose` picks if it is a candidate. */
   private wanted = '';
-  /** Among whom it had the choice last, and with which key. */
+  /** The candidates and the key most recently passed to `choose`. */
   private offered: string[] = [];
 
   constructor(attempt: Attempt, { InstancePool }: MembersModule) {
@@ -51,7 +51,7 @@ export class MembersUnderTest {
         if (key !== undefined) this.offered.push(`for ${key}`);
         const sorted = [...candidates].sort((one, other) => (one.instance.id < other.instance.id ? -1 : 1));
         const candidate = sorted.find(({ instance: { id } }) => id === this.wanted) ?? sorted[0];
-        if (!candidate) return attempt.fail('somebody to choose from', 'nobody', 'the candidates of choose');
+        if (!candidate) return attempt.fail('at least one candidate', 'none', 'the arguments of choose');
         return candidate;
       },
     });
@@ -62,7 +62,7 @@ export class MembersUnderTest {
       [
         id,
         enabled ? '' : ' (not enabled)',
-        registeredMs === 1 ? '' : ' (started again)',
+        registeredMs === 1 ? '' : ' (restarted)',
         payload ? ' (new data)' : '',
       ].join(''),
     );
@@ -75,40 +75,43 @@ export class MembersUnderTest {
     this.nowMs += ms;
   }
 
-  /** @returns among whom `choose` had the choice, with their calls under way */
+  /** Calls `next`. @returns the candidates passed to `choose`, each with its number of calls in flight */
   candidates(key?: string): string {
     this.attempt.record(`next(${key === undefined ? '' : `'${key}'`})`);
     this.members.next(key);
     return this.offered.join(', ');
   }
 
-  /** Asks one, if it may be asked, else the first of those that may. @returns who it is */
+  /**
+   * Starts a call to `id` if it is a candidate, and otherwise to the first candidate. @returns the ID that was called
+   */
   async ask(id: string): Promise<string> {
     this.wanted = id;
     const member = this.members.next();
     const asked = member.instance.id;
-    this.attempt.record(`ask(${asked}, …)`);
+    this.attempt.record(`call(${asked}, …)`);
     let end = (_how: Ending): void => {};
     const answer = new Promise<string>((resolve, reject) => {
       end = (how) => {
-        if (how === 'answers') resolve(`the answer of ${asked}`);
-        else reject(how === 'fails' ? new Error(`${asked} does not answer`) : new GivenUp('the caller has no time'));
+        if (how === 'succeeds') resolve(`the reply from ${asked}`);
+        else reject(how === 'fails' ? new Error(`${asked} timed out`) : new GivenUp('the caller aborted'));
       };
     });
     const ended = this.members.call(member, (its) => {
-      if (its !== member.instance) this.attempt.fail('the instance of the member', 'another one', 'what run is given');
+      if (its !== member.instance)
+        this.attempt.fail('the instance of the member', 'a different instance', 'the argument of run');
       return answer;
     });
     this.calls.push({ id: asked, end: (how) => end(how), ended });
-    // Nothing has ended yet: what goes wrong now is the learner's.
+    // The call has not ended yet, so any rejection at this point comes from the learner's code.
     await Promise.race([ended, aMomentLater()]);
     return asked;
   }
 
   /**
-   * Ends a call that is under way.
-   * @param which counted from the oldest
-   * @returns what the caller is told; null when there is no such call
+   * Ends a call that is in flight.
+   * @param which the index of the call, oldest first
+   * @returns the caller's result or error message, or null if there is no such call
    */
   async end(how: Ending, which = 0): Promise<string | null> {
     const [call] = this.calls.splice(which, 1);
@@ -118,16 +121,16 @@ export class MembersUnderTest {
     return call.ended.catch((error: Error) => error.message);
   }
 
-  /** All members, as they are now. */
+  /** A description of each member's current state. */
   get states(): string[] {
     const stateOf = ({ downUntilMs }: PoolMember): string => {
-      if (downUntilMs === 0) return 'is well';
-      return downUntilMs > this.nowMs ? 'rests' : 'has rested';
+      if (downUntilMs === 0) return 'is healthy';
+      return downUntilMs > this.nowMs ? 'is in cooldown' : 'is due for a probe';
     };
     return this.members.all
       .map((member) => {
         const { instance, underWay } = member;
-        return `${instance.id} ${stateOf(member)}, ${underWay} under way${instance.payload ? ', new data' : ''}`;
+        return `${instance.id} ${stateOf(member)}, ${underWay} in flight${instance.payload ? ', new data' : ''}`;
       })
       .sort();
   }

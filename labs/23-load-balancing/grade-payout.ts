@@ -1,4 +1,4 @@
-/** Shops with the learner's file in them, workers that answer, and what can go wrong with both and with ZooKeeper. */
+/** The simulated checks of lab 23: shops balance calls with the learner's file while workers and ZooKeeper fail. */
 import type { Balancer } from '#23-load-balancing/balancer.js';
 import { NoInstanceError } from '#23-load-balancing/instance-pool.js';
 import { openDiscovery } from '#23-load-balancing/service-discovery.js';
@@ -12,18 +12,18 @@ const PAUSE_MS = 2500;
 const LASTS_MS = 15_000;
 const SESSION_TIMEOUT_MS = 4000;
 
-/** One worker crashes, another one stands still for a while, and two are always well. */
+/** One worker crashes, another pauses briefly, and two stay healthy. */
 export async function whoHasFailedIsLeftAlone(attempt: SimulatedAttempt): Promise<void> {
   const { shops, workers } = await begin(attempt);
   const { simulation } = attempt.zoo;
   const [crashes = '', pauses = ''] = attempt.random.integer(2) === 0 ? ['w1', 'w2'] : ['w3', 'w4'];
   simulation.schedule(attempt.random.integer(2000), () => {
-    attempt.record(`${crashes} loses its power`);
+    attempt.record(`${crashes} loses power`);
     simulation.machine(crashes).crash();
   });
   simulation.schedule(attempt.random.integer(2000), () => {
-    // Not for so long that it leaves the list: who comes back is a new member.
-    attempt.record(`${pauses} stands still for ${PAUSE_MS} ms`);
+    // Keep the pause shorter than the session timeout. A worker that left the list would return as a new member.
+    attempt.record(`${pauses} pauses for ${PAUSE_MS} ms`);
     simulation.machine(pauses).freeze(PAUSE_MS);
   });
   const watched = shops.map((shop, index) => new WatchedShop(attempt, SHOPS[index] as string, shop));
@@ -31,12 +31,12 @@ export async function whoHasFailedIsLeftAlone(attempt: SimulatedAttempt): Promis
   for (const { wrong } of watched) if (wrong) attempt.fail(...wrong);
 }
 
-/** ZooKeeper comes back without its data, and the workers have to register again. */
+/** ZooKeeper restarts without its data, so the workers have to register again. */
 export async function anEmptyListIsNoReason(attempt: SimulatedAttempt): Promise<void> {
   const { shops, workers } = await begin(attempt);
   const { zoo } = attempt;
   zoo.simulation.schedule(1000, () => {
-    attempt.record('ZooKeeper loses its disk, and begins with an empty one');
+    attempt.record('ZooKeeper loses its disk and restarts with an empty one');
     zoo.crash();
     zoo.machine.disk.replace();
     void zoo.restart();
@@ -46,14 +46,14 @@ export async function anEmptyListIsNoReason(attempt: SimulatedAttempt): Promise<
     (shop, index): Shop => ({
       call: (run, options) =>
         shop.call(run, options).catch((error: unknown) => {
-          if (error instanceof NoInstanceError) refused ??= `${SHOPS[index]} has nobody to ask: ${error.message}`;
+          if (error instanceof NoInstanceError) refused ??= `${SHOPS[index]} has no worker to call: ${error.message}`;
           throw error;
         }),
     }),
   );
   const { failed } = await zoo.settle(runWorkload(zoo.simulation, watched, workers, LASTS_MS));
-  if (refused !== null) attempt.fail('the workers, which are all well, are asked as before', refused, 'an empty list');
-  attempt.equal(failed, 0, 'questions without an answer, while all workers are well');
+  if (refused !== null) attempt.fail('the healthy workers are still called', refused, 'an empty list');
+  attempt.equal(failed, 0, 'the number of failed requests while all workers are healthy');
 }
 
 async function begin(attempt: SimulatedAttempt) {
@@ -75,13 +75,13 @@ async function begin(attempt: SimulatedAttempt) {
   return { shops, workers };
 }
 
-/** Notes whom a shop asks, and what it could have known. */
+/** Wraps a shop and detects calls to a worker that the shop should know to be in cooldown. */
 class WatchedShop implements Shop {
   wrong: [expected: string, got: string, what: string] | null = null;
   private readonly attempt: SimulatedAttempt;
   private readonly name: string;
   private readonly shop: Shop;
-  /** When the last call to each worker has failed that has not answered a later one. */
+  /** The time of each worker's last failure, unless a later call to it has succeeded. */
   private readonly failedMs = new Map<string, number>();
   private readonly triedMs = new Map<string, number>();
 
@@ -104,7 +104,7 @@ class WatchedShop implements Shop {
         }
         return answer;
       } catch (error) {
-        if (!this.failedMs.has(address)) this.attempt.record(`${this.name} has waited for ${address} in vain`);
+        if (!this.failedMs.has(address)) this.attempt.record(`the call from ${this.name} to ${address} fails`);
         this.failedMs.set(address, this.nowMs);
         throw error;
       }
@@ -116,16 +116,16 @@ class WatchedShop implements Shop {
     const sinceFailureMs = this.nowMs - failedMs;
     const sinceTrialMs = this.nowMs - (this.triedMs.get(address) ?? Number.NEGATIVE_INFINITY);
     this.triedMs.set(address, this.nowMs);
-    const expected = `${REST_MS} ms of rest for ${address}; others are well`;
+    const expected = `a cooldown of ${REST_MS} ms for ${address} while other workers are healthy`;
     if (sinceFailureMs < REST_MS) {
       this.wrong ??= [
         expected,
-        `${this.name} asks it ${sinceFailureMs.toFixed(0)} ms after a failure`,
-        'whom a shop asks',
+        `${this.name} calls it ${sinceFailureMs.toFixed(0)} ms after a failure`,
+        'the worker that a shop calls',
       ];
     } else if (sinceTrialMs < REST_MS) {
-      const got = `${this.name} asks it again ${sinceTrialMs.toFixed(0)} ms after a trial that has no answer yet`;
-      this.wrong ??= [expected, got, 'whom a shop asks'];
+      const got = `${this.name} calls it again ${sinceTrialMs.toFixed(0)} ms after a probe that has not completed`;
+      this.wrong ??= [expected, got, 'the worker that a shop calls'];
     }
   }
 

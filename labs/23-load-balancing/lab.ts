@@ -1,8 +1,8 @@
 import { defineLab } from '../runner/manifest.js';
 
 export default defineLab({
-  title: 'Whom to ask',
-  goal: 'Divide calls among workers that come and go, with a list that is old and answers that are missing.',
+  title: 'Client-side load balancing',
+  goal: 'Distribute calls among workers that join and leave, even though the list is stale and calls fail.',
   file: 'instance-pool.ts',
   effortMinutes: [45, 75],
   after: [],
@@ -11,28 +11,28 @@ export default defineLab({
   gaps: [
     {
       id: '23.1',
-      title: 'A new list',
+      title: 'Updating the list',
       hints: [
-        'Make a new map from the new list, and look in the old one for each of them. Who is not in the new list is gone by itself.',
-        'An empty list, and a list in which nobody is `enabled`, are two things. Only the first is not believed.',
-        'The member object stays the same one, since calls that are under way hold on to it. What changes is its `instance`.',
+        'Build a new map from the new list, and look up each instance in the old map. Members that are not in the new list then drop out automatically.',
+        'An empty list is different from a list in which no instance is `enabled`. Only the first is not trusted.',
+        'Keep the same member object, because calls in flight hold a reference to it. Only its `instance` changes.',
       ],
     },
     {
       id: '23.2',
-      title: 'Who is next',
+      title: 'Picking a member',
       hints: [
-        'Two groups: all members, and those whose `downUntilMs` is over. `choose` gets one of them, and the key.',
-        'At the very millisecond at which the rest ends, it has ended.',
+        'There are two sets: all members, and those whose `downUntilMs` has passed. `choose` gets one of the sets, and the key.',
+        'A cooldown is already over at the exact millisecond of `downUntilMs`.',
       ],
     },
     {
       id: '23.3',
-      title: 'A call, and what it says',
+      title: 'Tracking calls and failures',
       hints: [
-        '`underWay` has to be right again whether `run` fulfils or rejects: `try`, `catch` and `finally`.',
-        'Whether this call is a trial is decided when it begins. When it ends, the member may look different.',
-        'Two things begin a rest: a failure, and the beginning of a trial. One thing ends it early: the answer to a trial.',
+        '`underWay` must be restored whether `run` resolves or rejects. Use `try`, `catch` and `finally`.',
+        'Decide whether a call is a probe when it starts. By the time it ends, the state of the member may have changed.',
+        'Two events start a cooldown: a failure, and the start of a probe. One event ends it early: a successful probe.',
       ],
     },
   ],

@@ -1,4 +1,4 @@
-/** Everything that a participant can hear, in any order, with a slow disk and with crashes. */
+/** The differential check of lab 28: a participant receives messages in random order, with a slow disk and crashes. */
 import type { Decision } from '#28-two-and-three-phase-commit/commit-messages.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
@@ -23,7 +23,7 @@ interface Step {
   readonly isAble: boolean;
 }
 
-/** Of a transaction only one thing is ever decided. */
+/** Each transaction has one fixed decision. */
 const DECISIONS: Readonly<Record<string, Decision>> = { 'batch=7': 'commit', 'batch=8': 'abort' };
 
 export const PARTICIPANT_GAME: ComparisonSpec<ParticipantModule, Desk, Step> = {
@@ -38,9 +38,9 @@ export const PARTICIPANT_GAME: ComparisonSpec<ParticipantModule, Desk, Step> = {
   async apply(desk, { call, transaction, from, isAble }) {
     const participant = desk.participant;
     const decision = DECISIONS[transaction] as Decision;
-    // Nobody commits what one of them has refused.
+    // A correct coordinator never commits a transaction that a participant voted against.
     desk.isAble = isAble || decision === 'commit';
-    if (call === 'answer' && decision === 'commit' && !desk.hasKept(transaction)) return 'nobody asks';
+    if (call === 'answer' && decision === 'commit' && !desk.hasKept(transaction)) return 'skipped';
     if (call === 'decided') desk.track(participant.onDecision(from, transaction, decision));
     else if (call === 'prepare') desk.track(participant.onPrepare(from, transaction, ALL));
     else if (call === 'answer') desk.track(participant.onDecisionRequest(from, transaction));
@@ -51,10 +51,10 @@ export const PARTICIPANT_GAME: ComparisonSpec<ParticipantModule, Desk, Step> = {
       desk.advanceTime(500);
     }
     await desk.settle();
-    // How often something is written is nobody's business but its own; nor is the order of what has nothing to do with each other.
+    // Ignore log writes, whose number is up to the implementation, and the order of independent events.
     return desk
       .drainEvents()
-      .filter((event) => !event.startsWith('keeps'))
+      .filter((event) => !event.startsWith('logs'))
       .sort();
   },
   simplify: (step) => (step.isAble ? [] : [{ ...step, isAble: true }]),

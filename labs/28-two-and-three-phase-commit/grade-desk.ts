@@ -1,4 +1,4 @@
-/** A participant by itself. */
+/** A test harness that runs one participant in isolation. */
 import type { CommitMessage, ParticipantEntry } from '#28-two-and-three-phase-commit/commit-messages.js';
 import { Participant, type Resource } from '#28-two-and-three-phase-commit/participant.js';
 import type { NodeDependencies } from '#28-two-and-three-phase-commit/protocol-node.js';
@@ -9,7 +9,7 @@ import { withDisplayName } from '../runner/report/format-value.js';
 export const ALL = ['w1', 'bank1', 'bank2', 'ledger'];
 
 export class Desk extends ProtocolHarness<Participant, CommitMessage, ParticipantEntry> {
-  /** Whether it can do its part. */
+  /** The resource's answer to `canCommit`. */
   isAble = true;
   private readonly type: typeof Participant;
 
@@ -30,8 +30,8 @@ export class Desk extends ProtocolHarness<Participant, CommitMessage, Participan
   protected createParticipant(place: NodeDependencies<CommitMessage, ParticipantEntry>): Participant {
     const work: Resource = {
       canCommit: () => this.isAble,
-      apply: (transaction) => this.record(`does ${transaction}`),
+      apply: (transaction) => this.record(`applies ${transaction}`),
     };
-    return this.attempt.construct('bank1', this.type, place, withDisplayName(work, 'its work'));
+    return this.attempt.construct('bank1', this.type, place, withDisplayName(work, 'resource'));
   }
 }

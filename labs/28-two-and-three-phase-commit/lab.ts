@@ -1,8 +1,8 @@
 import { defineLab } from '../runner/manifest.js';
 
 export default defineLab({
-  title: 'One who has promised',
-  goal: 'Do the same as all others or nothing, though you, they, and the one who decides may die at any moment.',
+  title: 'A two-phase commit participant',
+  goal: 'Commit or abort together with all other participants, even though any of them or the coordinator may crash at any moment.',
   file: 'participant.ts',
   effortMinutes: [45, 90],
   after: [],
@@ -10,45 +10,45 @@ export default defineLab({
   gaps: [
     {
       id: '28.1',
-      title: 'It is decided',
+      title: 'Handling the decision',
       hints: [
-        'Three things: keep it, do it, say it. If the power fails between two of them, what do you know when you are back?',
-        'Writing takes a while, and meanwhile the same decision may come again. Look a second time, when it is on the disk.',
-        'Who asks again has not heard your answer. Say `done` again, though there is nothing left to do.',
+        'There are three steps: persist, apply and acknowledge. If the power fails between two of them, what do you know after the restart?',
+        'Persisting takes time, and the same decision may arrive again in the meantime. Check the state again once the write is durable.',
+        'A sender that repeats the decision has not received your acknowledgment. Send `done` again, even though there is nothing left to do.',
       ],
     },
     {
       id: '28.2',
-      title: 'Waiting',
+      title: 'Waiting for the decision',
       hints: [
-        '`this.deps.clock.schedule(DECISION_REQUEST_INTERVAL_MS, …)` does something once. To do it again, schedule it again.',
-        'How long may it go on? Whoever ends it by himself decides, and he has promised not to.',
+        '`this.deps.clock.schedule(DECISION_REQUEST_INTERVAL_MS, …)` fires once. To repeat, schedule it again.',
+        'How long may the wait last? Giving up would be a unilateral decision, which a yes vote rules out.',
       ],
     },
     {
       id: '28.3',
-      title: 'A promise',
+      title: 'Voting',
       hints: [
-        'When you have said yes, you can’t go back. What if you have said it, and your disk does not know of it?',
-        'While you write, another one may ask what became of the transaction, and be told that you have promised nothing. Look again before you say yes.',
+        'A yes vote cannot be withdrawn. What happens if you crash after sending it but before it is on disk?',
+        'While you are persisting, another participant may ask for the decision and be told that you have not voted. Check the state again before you vote yes.',
       ],
     },
     {
       id: '28.4',
-      title: 'Another one asks',
+      title: 'Answering a decision request',
       hints: [
-        'There are four cases: commit, abort, promised, and never heard of it.',
-        'Both of you have promised. Does it help that there are two of you?',
-        'You have never heard of it, so you have not said yes, and nobody can have decided to commit. But the question whether you can may still be on its way to you.',
+        'There are four cases: committed, aborted, in doubt and unknown.',
+        'Suppose that both of you are in doubt. Do the two of you together know enough to decide?',
+        'If the transaction is unknown, you have not voted yes, so it cannot have committed. But its PREPARE may still be on its way to you.',
       ],
     },
     {
       id: '28.5',
-      title: 'After a crash',
+      title: 'Recovering from a crash',
       hints: [
-        'Go through `this.deps.recoveredEntries` from the oldest on. What was done was only in memory.',
-        'A promise may stand behind an abort, if both were written at the same time. Which of them counts?',
-        'In the end some promises are left for which nothing was decided. You are as bound as before.',
+        'Replay `this.deps.recoveredEntries` from oldest to newest. The effects of applied transactions were only in memory.',
+        'A promise can follow an abort in the log if the two were written concurrently. Which one takes precedence?',
+        'At the end, some promises may have no decision. Those transactions are still in doubt, just as before the crash.',
       ],
     },
   ],

@@ -1,4 +1,4 @@
-/** Everything that a server can hear, in any order, with a slow disk and with crashes. */
+/** The differential check of lab 30: a server receives messages in random order, with a slow disk and crashes. */
 import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
 import { Desk } from './grade-desk.js';
 
@@ -9,7 +9,7 @@ const GAPS = {
   crash: '30.1',
   accept: '30.2',
   begin: '30.3',
-  'hears what was chosen': '30.3',
+  'learns the chosen value': '30.3',
   onPromise: '30.4',
   onAccepted: '30.5',
 } as const;
@@ -20,9 +20,9 @@ interface Step {
   readonly call: keyof typeof GAPS;
   readonly from: string;
   readonly ballot: number;
-  /** Whether an answer is to its last attempt, and not to the one before. */
+  /** Whether a reply is for the server's latest attempt or for the one before. */
   readonly isToLast: boolean;
-  /** In this ballot the other one has accepted something; 0: nothing. */
+  /** The ballot in which the sender has accepted a value, or 0 if it has accepted none. */
   readonly accepted: number;
 }
 
@@ -43,12 +43,12 @@ export const PAXOS_GAME: ComparisonSpec<PaxosModule, Desk, Step> = {
     else if (call === 'prepare') desk.track(server.onPrepare(from, ballot));
     else if (call === 'accept') desk.track(server.onAccept(from, ballot, `value of ${ballot}`));
     else if (call === 'begin') server.propose('a wish');
-    else if (call === 'hears what was chosen') server.receive(from, { kind: 'chosen', value: 'a value' });
+    else if (call === 'learns the chosen value') server.receive(from, { kind: 'chosen', value: 'a value' });
     else if (call === 'onAccepted') server.onAccepted(from, own);
     else server.onPromise(from, own, accepted === 0 ? null : { ballot: accepted, value: `value of ${accepted}` });
     await desk.flushDisk();
-    const said = desk.drainEvents().filter((event) => !event.startsWith('keeps'));
-    for (const event of said) desk.ballot = Number(/^says PREPARE (\d+) /.exec(event)?.[1] ?? desk.ballot);
+    const said = desk.drainEvents().filter((event) => !event.startsWith('logs'));
+    for (const event of said) desk.ballot = Number(/^sends PREPARE (\d+) /.exec(event)?.[1] ?? desk.ballot);
     return said.sort();
   },
 };

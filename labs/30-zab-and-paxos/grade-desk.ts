@@ -1,4 +1,4 @@
-/** One of three servers, by itself. */
+/** A test harness that runs one of three Paxos servers in isolation. */
 import type { NodeDependencies } from '#28-two-and-three-phase-commit/protocol-node.js';
 import type { PaxosEntry, PaxosMessage } from '#30-zab-and-paxos/paxos-messages.js';
 import { SingleDecreePaxos } from '#30-zab-and-paxos/single-decree.js';
@@ -9,7 +9,7 @@ import { withDisplayName } from '../runner/report/format-value.js';
 const SERVERS = ['zoo1', 'zoo2', 'zoo3'];
 
 export class Desk extends ProtocolHarness<SingleDecreePaxos, PaxosMessage, PaxosEntry> {
-  /** That of the last attempt which it has begun. */
+  /** The ballot of the server's latest attempt. */
   ballot = 102;
   private readonly type: typeof SingleDecreePaxos;
 
@@ -19,12 +19,12 @@ export class Desk extends ProtocolHarness<SingleDecreePaxos, PaxosMessage, Paxos
   }
 
   protected createParticipant(place: NodeDependencies<PaxosMessage, PaxosEntry>): SingleDecreePaxos {
-    const random = withDisplayName({ integer: () => 7 }, 'chance');
+    const random = withDisplayName({ integer: () => 7 }, 'random');
     return this.attempt.construct('zoo2', this.type, place, SERVERS, random);
   }
 }
 
-/** Everything that is in it. */
+/** Formats a message with all of its fields. */
 function textOf({ kind, ...rest }: PaxosMessage): string {
   const parts = Object.entries(rest).map(([name, value]) => {
     if (name !== 'accepted') return String(value);

@@ -1,8 +1,8 @@
 import { defineLab } from '../runner/manifest.js';
 
 export default defineLab({
-  title: 'One value, for ever',
-  goal: 'Let several servers that want different things choose one of them, though any of them may die or be cut off.',
+  title: 'Single-decree Paxos',
+  goal: 'Make servers with different proposals agree on one value, even though any of them may crash or be partitioned.',
   file: 'single-decree.ts',
   effortMinutes: [45, 90],
   after: [],
@@ -10,43 +10,46 @@ export default defineLab({
   gaps: [
     {
       id: '30.1',
-      title: 'A promise',
+      title: 'Promising',
       hints: [
-        'An acceptor compares two numbers: this ballot, and the latest one that it has promised anything to.',
-        'What you have said has to be true after a crash. What has to be on the disk before you say it?',
-        'Who begins a ballot has to learn what may have been chosen. You can’t know whether it was. What do you know?',
+        'An acceptor compares two numbers: the incoming ballot, and the highest ballot that it has promised.',
+        'A reply must still be true after a crash. What has to be on disk before you send it?',
+        'The proposer has to learn of any value that may have been chosen. An acceptor cannot know whether one was. What does it know?',
       ],
     },
     {
       id: '30.2',
       title: 'Accepting',
       hints: [
-        'The ballot to which you have promised is the one that now comes back with a value. So it is not only later ones that are taken.',
-        'You may be asked to accept in a ballot of which you have never heard. Nothing speaks against it. From then on, which ballots are too early?',
+        'The ballot that you promised is the one that now comes back with a value, so higher ballots are not the only ones to accept.',
+        'You may be asked to accept in a ballot whose PREPARE you never saw, and that is allowed. Which ballots must you refuse from then on?',
       ],
     },
     {
       id: '30.3',
-      title: 'Beginning',
+      title: 'Starting a ballot',
       hints: [
-        'The first server uses 101, 201, 301 and so on, the second one 102, 202 … Which is the first of yours that is later than all that you have heard of?',
-        'Answers to an earlier attempt may still come. A new object for each attempt keeps them apart.',
-        'Two who begin at the same time disturb each other. If both try again after the same time, they do it for ever.',
+        'The first server uses 101, 201, 301 and so on, and the second uses 102, 202, 302. Which of your ballots is the first that is higher than all that you have seen?',
+        'Replies to an earlier attempt may still arrive. A new object for each attempt keeps them apart.',
+        'Two proposers that start at the same time preempt each other. If both retry after the same delay, they can livelock.',
       ],
     },
     {
       id: '30.4',
-      title: 'What may be proposed',
+      title: 'Selecting the value',
       hints: [
-        'A majority has promised. If a value was chosen earlier, at least one of these has accepted it.',
-        'Several may have accepted different values. Look at the ballots, not at how many have the same.',
-        'More promises will come, after you have asked all to accept. They must not change anything any more.',
+        'A majority has promised. If a value was chosen earlier, at least one server in that majority has accepted it.',
+        'The servers may have accepted different values. Compare their ballots, not how many servers report each value.',
+        'More promises will arrive after you have sent ACCEPT. They must not change anything.',
       ],
     },
     {
       id: '30.5',
-      title: 'Chosen',
-      hints: ['Count servers, not letters.', 'They have to have accepted in the same ballot, which is this one.'],
+      title: 'Learning that a value is chosen',
+      hints: [
+        'Count distinct servers, not messages.',
+        'They must all have accepted in the same ballot: the current one.',
+      ],
     },
   ],
 });

@@ -1,4 +1,4 @@
-/** Several wait for one lock, and each release wakes one of them, or all. */
+/** Scenario: several clients wait for a lock, and each release wakes either one of them or all of them. */
 
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { Mutex } from '#21-distributed-lock/mutex.js';
@@ -10,25 +10,25 @@ const PATH = '/payout/lock';
 const SETTLE_MS = 20;
 
 export const herdEffect: EnsembleScenario = {
-  title: 'Who wakes up?',
+  title: 'The herd effect',
   description:
-    'w1 has the lock, and others wait for it. Whoever gets it gives it back at once. Choose what those who wait are watching.',
+    'w1 holds the lock while other workers wait for it. Each worker releases the lock as soon as it acquires it. Choose which node the waiters watch.',
   servers: 1,
   clients: { w1: 1, w2: 1, w3: 1, w4: 1, w5: 1, w6: 1 },
-  choices: { 'they watch': ['the lock', 'the one before them'], 'so many wait': ['3', '5', '1'] },
+  choices: { 'waiters watch': ['the lock', 'their predecessor'], waiters: ['3', '5', '1'] },
   async run({ choice, client, wait, narrate, packets }) {
-    const acquire = choice('they watch') === 'the lock' ? acquireHerdLock : acquireMutex;
+    const acquire = choice('waiters watch') === 'the lock' ? acquireHerdLock : acquireMutex;
     const first = await acquire(client('w1'));
-    narrate('w1', 'has the lock');
-    const waiters = Array.from({ length: Number(choice('so many wait')) }, async (_, index) => {
+    narrate('w1', 'acquires the lock');
+    const waiters = Array.from({ length: Number(choice('waiters')) }, async (_, index) => {
       const name = `w${index + 2}`;
       const lock = await acquire(client(name));
-      narrate(name, 'has the lock');
+      narrate(name, 'acquires the lock');
       await lock.release();
     });
     await wait(SETTLE_MS);
     const packetsBefore = packets().length;
-    narrate('w1', 'gives it back');
+    narrate('w1', 'releases the lock');
     await first.release();
     await Promise.all(waiters);
     const packetsAfter = packets().slice(packetsBefore);
@@ -44,7 +44,7 @@ async function acquireHerdLock(client: ZooKeeper): Promise<HerdLock> {
   return lock;
 }
 
-/** How often one of those who waited was told that a node is gone. Who has released the lock waits no more. */
+/** Counts the watch notifications delivered to waiters. A client that has released the lock is not a waiter. */
 function countWakeups(packets: readonly PacketEntry[]): number {
   const released = new Set<string>();
   let count = 0;

@@ -1,8 +1,8 @@
-/** What protects a store from those who believe to have a lock that they have lost. */
+/** The resource's side of fencing: rejects requests from clients that have lost the lock without knowing it. */
 export class Fence {
   private highestToken = 0n;
 
-  /** @returns false when somebody with a later token was here before */
+  /** @returns false if a higher token has already been seen */
   accept(token: bigint): boolean {
     if (token < this.highestToken) return false;
     this.highestToken = token;

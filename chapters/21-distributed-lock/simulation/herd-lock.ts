@@ -1,6 +1,6 @@
 /**
- * The obvious lock: who can create the node has it. It works, and each release wakes everybody who waits, for one of them to
- * get it. `Mutex` is what programs use.
+ * A naive lock that demonstrates the herd effect: the client that creates the node holds the lock. It is correct, but
+ * every release wakes all waiters although only one can win. Applications should use `Mutex`.
  */
 
 import { ErrorCode } from '#06-network-protocol/error-codes.js';

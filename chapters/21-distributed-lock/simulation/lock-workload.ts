@@ -1,7 +1,4 @@
-/**
- * Programs that take a lock in turns, and what the lock protects: an account with a fence. Whatever becomes of connections,
- * servers and machines meanwhile, is up to whoever starts them.
- */
+/** A workload in which clients contend for a mutex and write to a fenced resource. The caller injects the faults. */
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { ConnectError } from '#10-client-cnxn/client-errors.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
@@ -16,22 +13,22 @@ const WRITES_PER_HOLD = 5;
 const ACQUIRE_TIMEOUT_MS = 10_000;
 
 export interface LockWorkloadOptions {
-  /** The lock's. */
+  /** The path of the lock. */
   readonly path: string;
   readonly connect: (name: string) => Promise<ZooKeeper>;
-  /** Is told what they do. */
+  /** Receives a message for each acquisition and release. */
   readonly onProgress?: (message: string) => void;
 }
 
 export class LockWorkload {
-  /** Who had the lock, in this order. */
+  /** The clients that acquired the lock, in order. */
   readonly holders: string[] = [];
-  /** With which lock each change of the account was made that was taken, in their order. */
+  /** For each write that the fence accepted, in order, the lock under which it was made. */
   readonly acceptedWrites: HeldLock[] = [];
   rejectedWrites = 0;
-  /** How often two had the lock at the same time, as far as they were told. */
+  /** How often two clients held the lock at the same time with neither signal aborted. */
   overlaps = 0;
-  /** How often somebody looked, was told that the lock is still his, and another one had had it since. */
+  /** How often a client found its signal not aborted although another client had since acquired the lock. */
   staleHolderCount = 0;
   private readonly options: LockWorkloadOptions;
   private readonly fence = new Fence();
@@ -43,17 +40,17 @@ export class LockWorkload {
     this.options = options;
   }
 
-  /** Each time that somebody else was the last to change the account. */
+  /** `acceptedWrites` with consecutive duplicates removed: one entry per change of writer. */
   get writerSequence(): HeldLock[] {
     return this.acceptedWrites.filter((lock, index) => lock !== this.acceptedWrites[index - 1]);
   }
 
-  /** Lets them end when they have released what they have. */
+  /** Makes each client exit after its current acquisition. */
   stop(): void {
     this.isStopped = true;
   }
 
-  /** @returns when it was stopped, and has ended */
+  /** Runs one client until `stop` is called, with a new session whenever it loses one. */
   async runClient(name: string): Promise<void> {
     while (!this.isStopped) {
       const client = await this.options.connect(name).catch(ignoreSessionLoss);
@@ -69,7 +66,7 @@ export class LockWorkload {
 
   private async runCriticalSection(name: string, client: ZooKeeper, lock: HeldLock): Promise<void> {
     const { onProgress = () => {} } = this.options;
-    onProgress(`${name} has the lock`);
+    onProgress(`${name} acquires the lock`);
     this.holders.push(name);
     if (lock.token > this.highestToken) this.highestToken = lock.token;
     const { signal } = lock;
@@ -77,18 +74,18 @@ export class LockWorkload {
     for (let writes = 0; writes < WRITES_PER_HOLD && !lock.signal.aborted; writes++) {
       if (lock.token < this.highestToken) this.staleHolderCount++;
       if ([...this.signals].filter(({ aborted }) => !aborted).length > 1) this.overlaps++;
-      // Between the look and the change there is time.
+      // The lock can be lost between the check and the write.
       await sleepOnClientClock(client, client.world.random.integer(MAX_WRITE_DELAY_MS));
       if (this.fence.accept(lock.token)) this.acceptedWrites.push(lock);
       else this.rejectedWrites++;
     }
-    onProgress(`${name} gives the lock back${signal.aborted ? ', since it may be lost' : ''}`);
+    onProgress(`${name} releases the lock${signal.aborted ? ', which it may have lost' : ''}`);
     await lock.release();
     this.signals.delete(signal);
   }
 }
 
-/** For `catch`, where somebody begins anew with the next client. */
+/** A rejection handler for callers that retry after a failed connect, an expired session or a timeout. */
 export function ignoreSessionLoss(error: unknown): null {
   if (error instanceof ConnectError || hasErrorCode(error, ErrorCode.SessionExpired)) return null;
   if (hasErrorCode(error, ErrorCode.RequestTimeout)) return null;

@@ -1,6 +1,6 @@
 /**
- * How Curator's DistributedQueue writes what is put into it: a version, then each item behind a 1 and its length, and a 2 at
- * the end. Mostly it is one item; `putMulti` puts several into one node.
+ * The item encoding of Curator's DistributedQueue: a version number, then an opcode, a length and the bytes for each
+ * item, and finally an EOF opcode. A node usually holds one item; `putMulti` stores several.
  *
  * @apache curator.ItemSerializer
  */
@@ -10,7 +10,7 @@ const VERSION = 0x0001_0001;
 const ITEM_OPCODE = 1;
 const EOF_OPCODE = 2;
 
-/** What stands before an item: a 1, and its length. */
+/** A one-byte opcode and a four-byte length. */
 const ITEM_HEADER_BYTES = 5;
 
 export function serializeCuratorItem(item: Uint8Array): Buffer {
@@ -21,7 +21,7 @@ export function serializeCuratorItem(item: Uint8Array): Buffer {
   return Buffer.concat([header, item, Buffer.from([EOF_OPCODE])]);
 }
 
-/** @returns null when it is something else */
+/** @returns null if `data` is not in Curator's format */
 export function deserializeCuratorItems(data: Buffer): Buffer[] | null {
   if (data.length < 5 || data.readInt32BE() !== VERSION) return null;
   const items: Buffer[] = [];

@@ -1,20 +1,20 @@
-/** What takes many requests, within the limits that a caller has for one. */
+/** Applies a caller's timeout and abort signal to an operation that consists of many requests. */
 
 import { type FailedOperation, OperationError, type Outcome } from '#10-client-cnxn/client-errors.js';
 import type { CallOptions, CancelableCall } from '#10-client-cnxn/requests/call-limits.js';
 import { applyCallLimits } from '#10-client-cnxn/requests/call-limits.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 
-/** What is known of the whole, as long as it is not done. Whoever sends a write that may not be repeated says so here. */
+/** What is known so far about the outcome of the whole operation. Code that sends a non-idempotent write updates it. */
 export interface WriteStatus {
   isSent: boolean;
   outcome: Outcome;
 }
 
 /**
- * @param operation what the errors call it
- * @param run is to end soon when the signal is aborted
- * @throws {AbortError | OperationError} (as a rejection) the caller's signal, or RequestTimeout
+ * @param operation the operation name to report in errors
+ * @param run must settle promptly once its signal is aborted
+ * @throws {AbortError | OperationError} (as a rejection) if the caller's signal is aborted, or RequestTimeout
  */
 export async function runWithLimits<T>(
   client: ZooKeeper,
@@ -30,7 +30,7 @@ export async function runWithLimits<T>(
     return await run(controller.signal, status);
   } catch (error) {
     if (controller.signal.aborted) throw controller.signal.reason;
-    // One of its requests has failed; what counts is what became of the whole.
+    // Report the outcome of the whole operation, not that of the one request that failed.
     const hasUnknownOutcome = status.outcome === 'unknown' && error instanceof OperationError;
     throw hasUnknownOutcome ? new OperationError(error.code, status) : error;
   } finally {
@@ -39,8 +39,8 @@ export async function runWithLimits<T>(
 }
 
 /**
- * Waits for something that has no limits of its own.
- * @throws the signal's reason
+ * Waits for a promise that cannot be canceled, but stops waiting when `signal` is aborted.
+ * @throws the reason of `signal`
  */
 export function abortable<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise((resolve, reject) => {

@@ -1,9 +1,9 @@
 /**
- * Writes that are not made twice. When the connection breaks before the answer, the write may have been made or not, and of
- * some writes nothing tells it afterwards: a counter that stands at 8 may have been set to 8 by somebody else.
+ * Exactly-once writes. If the connection is lost before the reply arrives, a write may or may not have been applied,
+ * and the data alone does not always tell which: a counter that reads 8 may have been set to 8 by another client.
  *
- * So the same transaction leaves a receipt, an ephemeral node with a name that nobody else has. Who has no answer looks for
- * the receipt: it is there if all the rest was done, too. Then it is deleted.
+ * The same transaction therefore also creates a marker: an ephemeral node with a unique name. After a connection loss,
+ * the marker exists if and only if the write was applied. The marker is deleted afterward.
  */
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { OperationError } from '#10-client-cnxn/client-errors.js';
@@ -15,14 +15,15 @@ import { guaranteedDelete } from '#13-curator/retry-loop.js';
 import { makePath } from '#21-distributed-lock/lock-internals.js';
 import type { WriteStatus } from '#21-distributed-lock/support/run-with-limits.js';
 
-/** The longest pause after a lost connection. */
+/** The maximum delay between retries after a connection loss. */
 export const MAX_BACKOFF_MS = 1000;
 
 /**
- * Does several things, all or none, and once, however often the connection breaks meanwhile.
- * @param directory where the receipt is for a moment
- * @param writeStatus is told what is known of it
- * @throws {OperationError} (as a rejection) what `multi` is rejected with. Only when the session is lost, the outcome is unknown
+ * Applies `steps` atomically and exactly once, retrying across any number of connection losses.
+ * @param directory the parent of the temporary marker node
+ * @param writeStatus updated with what is known about the outcome
+ * @throws {OperationError} (as a rejection) any error from `multi`. Its outcome is unknown only if the session was
+ * lost.
  */
 export async function writeOnce(
   client: ZooKeeper,
@@ -45,7 +46,7 @@ export async function writeOnce(
     throw error;
   } finally {
     if (writeStatus.outcome === 'unknown') {
-      // Nobody waits for it: it goes with the session at the latest.
+      // No need to wait: at the latest, the marker is deleted with the session.
       guaranteedDelete(client, path).catch(() => {});
     }
   }

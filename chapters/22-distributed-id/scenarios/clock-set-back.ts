@@ -1,4 +1,4 @@
-/** A worker makes ids out of the time, and its clock is set back. */
+/** Scenario: a worker generates time-based IDs, and its clock is set back. */
 import type { Clock } from '#00-introduction/world.js';
 import { composeSnowflake, snowflakeParts, tickAt } from '#22-distributed-id/snowflake.js';
 import { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
@@ -10,17 +10,17 @@ const PAYMENT_INTERVAL_MS = 2;
 export const clockSetBack: EnsembleScenario = {
   title: 'The clock is set back',
   description:
-    'w1 pays eight times, and gives each payment an id that has the time in it. After the fourth, its clock is corrected. Choose which time it takes.',
+    'w1 makes eight payments and gives each a time-based ID. After the fourth, its clock is corrected. Choose where w1 gets its timestamps.',
   clients: { w1: 1 },
   servers: 1,
   choices: {
-    'w1 takes': ['the time of its clock', 'time that it has reserved'],
-    'its clock': ['is set back by 6 ms', 'stays as it is'],
+    'w1 uses': ['its clock alone', 'reserved timestamps'],
+    'its clock': ['is set back by 6 ms', 'is not changed'],
   },
   async run({ zoo, choice, client, wait, narrate }) {
     const { clock } = client('w1').world;
     const ids =
-      choice('w1 takes') === 'the time of its clock'
+      choice('w1 uses') === 'its clock alone'
         ? new NaiveSnowflakeIds(clock)
         : new SnowflakeIds(client('w1'), '/payout/ids');
     const isSetBack = choice('its clock') === 'is set back by 6 ms';
@@ -33,16 +33,16 @@ export const clockSetBack: EnsembleScenario = {
       if (earlierPayment !== undefined) duplicates++;
       narrate(
         'w1',
-        `payment ${payment}: ${describeId(id)}${earlierPayment === undefined ? '' : `, as payment ${earlierPayment}`}`,
+        `payment ${payment}: ${describeId(id)}${earlierPayment === undefined ? '' : `, same as payment ${earlierPayment}`}`,
       );
       payments.set(id, payment);
       await wait(PAYMENT_INTERVAL_MS);
     }
-    return duplicates === 0 ? 'each payment has an id of its own' : `${duplicates} payments have the id of another`;
+    return duplicates === 0 ? 'every payment has a unique ID' : `${duplicates} payments have a duplicate ID`;
   },
 };
 
-/** As one writes it first. */
+/** The obvious implementation, which trusts the clock. */
 class NaiveSnowflakeIds {
   private readonly clock: Clock;
   private lastMs = 0;

@@ -1,4 +1,4 @@
-/** Three workers offer a service, and shops find it: what pages show, and what figures are taken from. */
+/** A simulated service with three workers and the shops that call it, used by the chapter's scenario and figures. */
 
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import type { Balancer, BalancerOptions } from '#23-load-balancing/balancer.js';
@@ -8,12 +8,12 @@ import type { Simulation } from '#simulator/world/simulation.js';
 
 export const WORKERS = ['w1', 'w2', 'w3'];
 
-/** What may be the matter with w3. */
-export type WorkerFault = 'is well' | 'is five times as slow' | 'crashes';
+/** The fault to inject into w3. */
+export type WorkerFault = 'is healthy' | 'is five times as slow' | 'crashes';
 
 export interface PayoutServiceOptions {
   readonly simulation: Simulation;
-  /** A client on the machine of that name. */
+  /** Creates a client on the named machine. */
   readonly connect: (name: string) => Promise<ZooKeeper>;
   readonly shops: readonly string[];
   readonly options: BalancerOptions;
@@ -21,8 +21,8 @@ export interface PayoutServiceOptions {
 }
 
 /**
- * Registers the workers, and lets the shops ask for a while; the trouble begins with the questions.
- * @param onStart is called when the first question comes
+ * Registers the workers and runs the shops' workload for `durationMs`. The fault starts together with the workload.
+ * @param onStart called just before the first request
  */
 export async function runPayoutService(
   { simulation, connect, shops: names, options, fault }: PayoutServiceOptions,

@@ -1,6 +1,6 @@
 /**
- * Sellers want to know their balance, and each of the workers can tell. Shops pass the questions on, each by a balancer of its
- * own: the same load for every strategy.
+ * A request workload: shops forward sellers' balance queries to the workers, each shop through its own balancer. The
+ * load is identical for every strategy.
  */
 
 import type { Balancer } from '#23-load-balancing/balancer.js';
@@ -8,28 +8,28 @@ import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import type { Simulation } from '#simulator/world/simulation.js';
 
-/** A question takes 5 to 15 ms, so a worker manages about a hundred a second. */
+/** A request takes 5 to 15 ms, so a worker handles about 100 per second. */
 const SERVICE_TIME_MS = [5, 15] as const;
-/** The way to a worker, and the way back. */
+/** The one-way latency between a shop and a worker. */
 const NETWORK_LATENCY_MS = 1;
-/** A shop has waited long enough then. */
+/** A shop's request timeout. */
 export const TIMEOUT_MS = 1000;
-/** All shops together ask 150 times a second. */
+/** The shops send 150 requests per second in total. */
 const MEAN_INTERARRIVAL_MS = 1000 / 150;
 const SELLERS = 1000;
 
 export type Shop = Pick<Balancer, 'call'>;
 
-/** Answers one question after the other. */
+/** A server that handles one request at a time, in FIFO order. */
 export class Worker {
-  /** Questions that it has not answered yet. */
+  /** The number of unanswered requests. */
   queueLength = 0;
   private readonly machine: SimulatedMachine;
   private readonly random: SeededRandom;
   private readonly slowdown: number;
   private freeAtMs = 0;
 
-  /** @param slowdown how many times as long it takes as the others */
+  /** @param slowdown the factor by which its service time is multiplied */
   constructor(machine: SimulatedMachine, random: SeededRandom, slowdown = 1) {
     this.machine = machine;
     this.random = random;
@@ -42,7 +42,7 @@ export class Worker {
     const nowMs = clock.monotonicMs();
     this.freeAtMs = Math.max(nowMs, this.freeAtMs) + this.slowdown * this.random.betweenMs(SERVICE_TIME_MS);
     return new Promise((resolve) => {
-      // By the worker's own clock: when the machine has crashed, nobody answers.
+      // Use the worker's own clock, so that a crashed worker never replies.
       clock.schedule(this.freeAtMs - nowMs, () => {
         this.queueLength--;
         resolve();
@@ -51,9 +51,9 @@ export class Worker {
   }
 }
 
-/** What became of the questions. */
+/** The results of a workload run. */
 export class RequestStats {
-  /** How long each took that was answered. */
+  /** The latency of each successful request. */
   readonly latenciesMs: number[] = [];
   failed = 0;
 
@@ -61,7 +61,7 @@ export class RequestStats {
     return this.latenciesMs.length + this.failed;
   }
 
-  /** The slowest of a hundred takes longer than this; a question without an answer is slower than all others. */
+  /** The 99th percentile latency. A failed request counts as slower than any successful one. */
   get p99LatencyMs(): number {
     const sorted = [...this.latenciesMs].sort((a, b) => a - b);
     return sorted[Math.floor(0.99 * this.total)] ?? TIMEOUT_MS;
@@ -69,9 +69,9 @@ export class RequestStats {
 }
 
 /**
- * Lets shops ask for a while.
- * @param workers by their addresses
- * @returns once each question has its answer, or none will come
+ * Sends requests from the shops for `durationMs`.
+ * @param workers keyed by address
+ * @returns the results, once every request has succeeded or failed
  */
 export async function runWorkload(
   simulation: Simulation,
@@ -94,7 +94,7 @@ export async function runWorkload(
 
   function callWorker(address: string): Promise<true> {
     return new Promise((resolve, reject) => {
-      const timer = simulation.schedule(TIMEOUT_MS, () => reject(new Error(`no answer from ${address}`)));
+      const timer = simulation.schedule(TIMEOUT_MS, () => reject(new Error(`the request to ${address} timed out`)));
       void sleep(NETWORK_LATENCY_MS)
         .then(() => workers.get(address)?.handleRequest())
         .then(() => sleep(NETWORK_LATENCY_MS))

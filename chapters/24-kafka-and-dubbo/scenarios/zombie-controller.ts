@@ -1,4 +1,4 @@
-/** A controller stands still with orders in its hand, another one is elected, and the first wakes up. */
+/** Scenario: a controller pauses just before sending its requests, is replaced, and then resumes as a zombie. */
 
 import { Broker } from '#24-kafka-and-dubbo/broker.js';
 import type { LeaderAndIsrRequest } from '#24-kafka-and-dubbo/controller.js';
@@ -6,17 +6,17 @@ import { encodeTopic, topicPath } from '#24-kafka-and-dubbo/kafka-layout.js';
 import type { EnsembleScenario, EnsembleScenarioContext } from '#simulator/player/ensemble-scenario.js';
 
 const SESSION_TIMEOUT_MS = 4000;
-/** From one broker to another. */
+/** The one-way latency between brokers. */
 const NETWORK_LATENCY_MS = 2;
 
 export const zombieController: EnsembleScenario = {
-  title: 'The controller wakes up',
+  title: 'A zombie controller',
   description:
-    'Three brokers have a copy of the topic payments. w1 leads it, and is the controller. It finds that w3 has fallen behind, and stands still before it has told the others.',
+    'Three brokers replicate the topic payments. w1 is both its leader and the controller. It finds that w3 has fallen behind, and pauses before it has notified the other brokers.',
   servers: 1,
   clients: { w1: 1, w2: 1, w3: 1 },
   sessionTimeoutMs: SESSION_TIMEOUT_MS,
-  choices: { 'w1 stands still for': ['10 s', '1 s'], 'an old order': ['is refused', 'is obeyed'] },
+  choices: { 'w1 pauses for': ['10 s', '1 s'], 'a stale request': ['is rejected', 'is accepted'] },
   tailMs: 100,
   async run(stage) {
     const { choice, client, narrate, wait, zoo } = stage;
@@ -27,15 +27,15 @@ export const zombieController: EnsembleScenario = {
     }
     await client('w1').create(topicPath('payments'), encodeTopic([[1, 2, 3]]));
     await wait(50);
-    const pauseMs = 1000 * Number.parseInt(choice('w1 stands still for'), 10);
+    const pauseMs = 1000 * Number.parseInt(choice('w1 pauses for'), 10);
     cluster.beforeSend = () => {
       cluster.beforeSend = () => {};
-      narrate('w1', 'stands still, with its orders on the way out');
+      narrate('w1', 'pauses just before sending its requests');
       zoo.simulation.machine('w1').freeze(pauseMs);
     };
     await cluster.brokers.get(1)?.alterIsr('payments', 0, [1, 2]);
     await wait(pauseMs + 1000);
-    return cluster.acceptedStaleRequest ? 'brokers went back to w1' : 'no broker went back';
+    return cluster.acceptedStaleRequest ? 'brokers reverted to w1 as the leader' : 'no broker accepted a stale request';
   },
 };
 
@@ -43,7 +43,7 @@ class KafkaCluster {
   readonly brokers = new Map<number, Broker>();
   beforeSend = (): void => {};
   private readonly stage: EnsembleScenarioContext;
-  /** A broker has obeyed an order that was older than the last one. */
+  /** Whether any broker has applied a request from a stale controller epoch. */
   acceptedStaleRequest = false;
   private readonly lastMessage = new Map<number, string>();
 
@@ -71,8 +71,8 @@ class KafkaCluster {
   private deliver(to: number, request: LeaderAndIsrRequest): void {
     const { controllerEpoch, state } = request;
     const isCurrent = this.brokers.get(to)?.handleLeaderAndIsr(request) ?? false;
-    const isApplied = isCurrent || this.stage.choice('an old order') === 'is obeyed';
-    const message = `${isApplied ? 'obeys' : 'refuses'} an order of term ${controllerEpoch}: w${state.leader} leads`;
+    const isApplied = isCurrent || this.stage.choice('a stale request') === 'is accepted';
+    const message = `${isApplied ? 'accepts' : 'rejects'} a request from epoch ${controllerEpoch}: w${state.leader} leads`;
     if (this.lastMessage.get(to) !== message) this.stage.narrate(`w${to}`, message);
     this.lastMessage.set(to, message);
     this.acceptedStaleRequest ||= isApplied && !isCurrent;

@@ -1,6 +1,6 @@
 /**
- * One transaction of three who have to do the same or nothing, under a coordinator, and something that goes wrong on the way. `w1` pays
- * out `batch=7`: `bank1` takes the money from the account, `bank2` gives it to the people, `ledger` writes it down.
+ * A simulated cluster with a coordinator and three participants. In the example, `w1` coordinates the payout `batch=7`:
+ * `bank1` debits the account, `bank2` credits the recipients, and `ledger` records the payout.
  */
 
 import type { CommitMessage } from '#28-two-and-three-phase-commit/commit-messages.js';
@@ -21,11 +21,11 @@ export type Protocol = 'two phases' | 'three phases';
 export interface CommitClusterOptions {
   readonly seed?: number;
   readonly network?: Partial<NetworkConditions>;
-  /** Whether a participant can do its part. Default: all can. */
+  /** Decides each participant's vote. By default, all vote yes. */
   readonly canCommit?: (participant: string, transaction: string) => boolean;
 }
 
-/** What a participant has done. */
+/** The state of the transaction at one participant. */
 export type Outcome = 'commit' | 'abort' | 'waits' | 'nothing';
 
 type CoordinatorNode = ProtocolNode<CommitMessage> & {
@@ -34,7 +34,7 @@ type CoordinatorNode = ProtocolNode<CommitMessage> & {
 
 export class CommitCluster {
   readonly nodes: SimulatedNodes<CommitMessage>;
-  /** What each participant has done, in its present life. */
+  /** The transactions that each participant has applied since it last started. */
   private readonly work = new Map<string, string[]>();
 
   constructor(protocol: Protocol, { seed = 1, network = {}, canCommit = () => true }: CommitClusterOptions = {}) {
@@ -69,12 +69,12 @@ export class CommitCluster {
     (this.nodes.node(COORDINATOR) as CoordinatorNode | null)?.begin(transaction, PARTICIPANTS);
   }
 
-  /** What was done on a machine, in its order. */
+  /** The transactions that a participant has applied, in order. */
   appliedBy(name: string): readonly string[] {
     return this.work.get(name) ?? [];
   }
 
-  /** What became of the transaction at each participant, by what they say of themselves. */
+  /** The outcome at each participant, derived from its `status`. */
   outcomes(): Outcome[] {
     return PARTICIPANTS.map((name) => {
       const { status = '' } = this.nodes.node(name) ?? {};

@@ -1,6 +1,6 @@
 /**
- * A night of payouts in which everything goes wrong: machines die and come back, the network is cut and healed. In the end all are
- * there again, and it is looked at whether each payout was made by all, once, or by none.
+ * A randomized run of two-phase commit with crashes, restarts and network partitions. After all faults are healed, it
+ * checks atomicity: each transaction was applied exactly once by every participant, or by none.
  */
 
 import { COORDINATOR, CommitCluster, PARTICIPANTS } from '#28-two-and-three-phase-commit/simulation/commit-cluster.js';
@@ -8,11 +8,11 @@ import type { SeededRandom } from '#simulator/world/seeded-random.js';
 
 const PAYOUTS = 10;
 const MAX_PAUSE_MS = 900;
-/** When all are there again, nobody has to wait for longer. */
+/** The time allowed for all transactions to be resolved after the faults are healed. */
 const RECOVERY_TIME_MS = 5000;
 
 export interface Violation {
-  /** What should be so. */
+  /** The invariant that was violated. */
   readonly invariant: string;
   readonly details: string;
 }
@@ -24,7 +24,7 @@ export class CommitFaultRun {
   private readonly noVotes = new Set<string>();
   private readonly onFault: (description: string) => void;
 
-  /** @param onFault is told what goes wrong */
+  /** @param onFault receives a description of each injected fault */
   constructor(seed: number, onFault: (description: string) => void = () => {}) {
     this.cluster = new CommitCluster('two phases', {
       seed,
@@ -38,7 +38,7 @@ export class CommitFaultRun {
     }
   }
 
-  /** @returns what should not have happened; null when all is well */
+  /** @returns the first violation, or null if there is none */
   async run(): Promise<Violation | null> {
     const { nodes } = this.cluster;
     await nodes.start();
@@ -55,31 +55,31 @@ export class CommitFaultRun {
     return this.findViolation();
   }
 
-  /** Something goes wrong, maybe in the middle of the payout. */
+  /** Injects a random fault after a short delay, possibly in the middle of a transaction. */
   private async injectFault(): Promise<void> {
     const { nodes } = this.cluster;
     await nodes.simulation.runFor(this.random.integer(80));
     const name = this.pick(nodes.names);
     const roll = this.random.integer(5);
     if (roll <= 1 && nodes.isRunning(name)) {
-      this.onFault(`${name} loses its power`);
+      this.onFault(`${name} loses power`);
       nodes.crash(name);
     } else if (roll === 2) {
-      this.onFault(`${name} is cut off`);
+      this.onFault(`${name} is partitioned`);
       nodes.partition(name);
     } else if (roll === 3) {
-      this.onFault('the network is whole again');
+      this.onFault('the network heals');
       nodes.heal();
     }
   }
 
-  /** Some of the dead come back. */
+  /** Restarts each crashed node with probability 0.5. */
   private async restartSome(): Promise<void> {
     const { nodes } = this.cluster;
     await nodes.simulation.runFor(this.random.integer(MAX_PAUSE_MS));
     for (const name of nodes.names) {
       if (nodes.isRunning(name) || this.random.withProbability(0.5)) continue;
-      this.onFault(`${name} starts again`);
+      this.onFault(`${name} restarts`);
       await nodes.simulation.settle(nodes.restart(name));
     }
   }
@@ -94,15 +94,15 @@ export class CommitFaultRun {
         const times = this.cluster.appliedBy(name).filter((done) => done === transaction).length;
         if (isCommitted && this.noVotes.has(`${name} ${transaction}`)) {
           return {
-            invariant: 'nothing is done that one of them can’t do',
-            details: `${transaction} is done, and ${name} can’t`,
+            invariant: 'a transaction commits only if every participant can commit it',
+            details: `${transaction} was committed although ${name} cannot commit it`,
           };
         }
         if (times === (isCommitted ? 1 : 0)) continue;
-        const decision = isCommitted ? 'was decided to be done' : 'was never decided to be done';
+        const decision = isCommitted ? 'was committed' : 'was not committed';
         return {
-          invariant: 'all of them do the same, once, or nothing',
-          details: `${transaction} ${decision}, and ${name} has done it ${times} times`,
+          invariant: 'a transaction is applied exactly once by every participant, or by none',
+          details: `${transaction} ${decision}, but ${name} applied it ${times} times`,
         };
       }
     }

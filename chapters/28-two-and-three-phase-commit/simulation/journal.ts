@@ -1,11 +1,11 @@
-/** What a party keeps: a file with a line for each entry. */
+/** A protocol node's write-ahead log: a file with one line of JSON per entry. */
 import { Buffer } from 'node:buffer';
 import type { Disk, DiskFile } from '#00-introduction/world.js';
 
 const PATH = '/journal';
 
 export class Journal<Entry> {
-  /** Those that no power cut can take away, oldest first. */
+  /** The durable entries, oldest first. */
   readonly entries: readonly Entry[];
   private readonly file: DiskFile;
   private sizeBytes: number;
@@ -31,7 +31,10 @@ export class Journal<Entry> {
   }
 }
 
-/** Up to the first line that the power has cut: it was never kept, and neither was what stands behind it. Any part of it may be missing. */
+/**
+ * Parses up to the first torn line. Any part of that line may be missing, and neither it nor any later line was
+ * fsynced.
+ */
 function parseCompleteLines<Entry>(text: string): { readonly entries: Entry[]; readonly sizeBytes: number } {
   const entries: Entry[] = [];
   let sizeBytes = 0;

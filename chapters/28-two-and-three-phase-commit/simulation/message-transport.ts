@@ -1,6 +1,6 @@
 /**
- * Letters between machines that know each other by name, as lines of JSON. Each machine has a connection of its own to each other one
- * for what it says. A letter may be lost with that connection; the next one opens another.
+ * Sends messages between named machines as lines of JSON. Each machine opens its own outgoing connection to each peer.
+ * Messages can be lost when a connection closes, and the next send opens a new one.
  */
 import { Buffer } from 'node:buffer';
 import type { Connection, ConnectionHandler, Network } from '#00-introduction/world.js';
@@ -22,7 +22,7 @@ export class MessageTransport<Message> {
     this.name = name;
   }
 
-  /** @param receive is called when a letter has arrived */
+  /** @param receive called for each incoming message */
   static async open<Message>(
     network: Network,
     name: string,
@@ -39,7 +39,7 @@ export class MessageTransport<Message> {
     return new MessageTransport(network, name);
   }
 
-  /** Makes the connections, so that the first letter does not take longer than others. */
+  /** Connects in advance, so that the first message has the same latency as later ones. */
   connect(names: readonly string[]): void {
     for (const name of names) this.connectionTo(name);
   }
@@ -60,7 +60,7 @@ export class MessageTransport<Message> {
   }
 }
 
-/** Cuts what arrives into lines. */
+/** Splits the incoming byte stream into lines. */
 class LineReader implements ConnectionHandler {
   private readonly onLine: (line: string) => void;
   private partialLine = '';

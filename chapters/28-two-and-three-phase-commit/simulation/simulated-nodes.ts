@@ -1,10 +1,10 @@
 /**
- * A few machines that speak a small protocol, in a simulation: each with a disk of its own, and letters between them. Any of them can
- * die at any moment of what it does, be cut off, and come back with what it has kept.
+ * Runs protocol nodes on simulated machines, each with its own disk. Any node can be crashed after any action,
+ * partitioned from the others, or restarted from its log.
  *
- *     const parties = new SimulatedNodes({ seed: 7, cast: { w1: (place) => new Coordinator(place), … }, formatMessage });
- *     await parties.start();
- *     parties.crashAfter('w1', 3);
+ *     const nodes = new SimulatedNodes({ seed: 7, factories: { w1: (deps) => new Coordinator(deps), … }, formatMessage });
+ *     await nodes.start();
+ *     nodes.crashAfter('w1', 3);
  */
 
 import type { NodeDependencies, ProtocolNode } from '#28-two-and-three-phase-commit/protocol-node.js';
@@ -13,26 +13,26 @@ import { MessageTransport } from '#28-two-and-three-phase-commit/simulation/mess
 import { IDEAL_NETWORK, type NetworkConditions } from '#simulator/world/network/network-conditions.js';
 import { Simulation } from '#simulator/world/simulation.js';
 
-/** Makes who lives on a machine, at its start and after each crash. */
+/** Creates a machine's protocol node, at startup and after each crash. */
 export type NodeFactory<Message, P extends ProtocolNode<Message> = ProtocolNode<Message>> = (
   deps: NodeDependencies<Message, never>,
 ) => P;
 
 export interface SimulatedNodesOptions<Message> {
   readonly seed: number;
-  /** By the names of their machines. */
+  /** Keyed by machine name. */
   readonly factories: Readonly<Record<string, NodeFactory<Message>>>;
-  /** A letter, as people read it: `PREPARE batch=7`. */
+  /** Formats a message for display, such as `PREPARE batch=7`. */
   readonly formatMessage: (message: Message) => string;
-  /** Default: a calm one. */
+  /** Overrides for the default, `IDEAL_NETWORK`. */
   readonly network?: Partial<NetworkConditions>;
 }
 
 export type ProtocolEntry =
   | {
-      readonly kind: 'letter';
+      readonly kind: 'protocolMessage';
       readonly atMs: number;
-      /** Null: not yet, or never. */
+      /** Null if the message is still in flight or was lost. */
       readonly arrivedMs: number | null;
       readonly from: string;
       readonly to: string;
@@ -45,7 +45,7 @@ export type ProtocolEntry =
       readonly text: string;
     };
 
-type MessageEntry = Extract<ProtocolEntry, { kind: 'letter' }>;
+type MessageEntry = Extract<ProtocolEntry, { kind: 'protocolMessage' }>;
 
 interface Sequenced<Message> {
   readonly sequence: number;
@@ -59,7 +59,7 @@ export class SimulatedNodes<Message> {
   readonly entries: readonly ProtocolEntry[] = [];
   private readonly options: SimulatedNodesOptions<Message>;
   private readonly nodes = new Map<string, ProtocolNode<Message>>();
-  /** What was done on each machine: letters sent, and entries kept. */
+  /** Each machine's actions: messages sent and entries persisted. */
   private readonly actions = new Map<string, string[]>();
   private readonly crashPoints = new Map<string, number>();
   private readonly partitioned = new Set<string>();
@@ -73,7 +73,7 @@ export class SimulatedNodes<Message> {
     Object.assign(this.simulation.network.conditions, IDEAL_NETWORK, options.network);
   }
 
-  /** Is told of everything from now on. */
+  /** Sets the listener that receives all future entries. */
   listen(listener: (entry: ProtocolEntry) => void): void {
     this.onEntry = listener;
   }
@@ -82,7 +82,7 @@ export class SimulatedNodes<Message> {
     return Object.keys(this.options.factories);
   }
 
-  /** Null while its machine is dead. */
+  /** Returns null while the machine is down. */
   node(name: string): ProtocolNode<Message> | null {
     return this.isRunning(name) ? (this.nodes.get(name) ?? null) : null;
   }
@@ -91,7 +91,7 @@ export class SimulatedNodes<Message> {
     return this.simulation.machine(name).isRunning;
   }
 
-  /** All of them. */
+  /** Starts and connects all nodes. */
   async start(): Promise<void> {
     const transports: MessageTransport<Sequenced<Message>>[] = [];
     for (const name of this.names) transports.push(await this.simulation.settle(this.startNode(name)));
@@ -102,20 +102,20 @@ export class SimulatedNodes<Message> {
   crash(name: string): void {
     if (!this.isRunning(name)) return;
     this.simulation.machine(name).crash();
-    this.recordEvent(name, 'crash', 'loses its power');
+    this.recordEvent(name, 'crash', 'loses power');
   }
 
-  /** Its machine dies as soon as it has done so many things, from its start on. */
+  /** Crashes the machine as soon as it has performed `actionCount` actions in total. */
   crashAfter(name: string, actionCount: number): void {
     this.crashPoints.set(name, actionCount);
   }
 
-  /** All that a machine has on its disk by now, oldest first. */
+  /** The entries that a machine has persisted so far, oldest first. */
   persistedBy(name: string): readonly { readonly kind: string; readonly transaction: string }[] {
     return this.journals.get(name)?.entries ?? [];
   }
 
-  /** What a machine has done, in its order: `sends PREPARE batch=7 to bank1`, `keeps commit`. */
+  /** A machine's actions in order, such as `sends PREPARE batch=7 to bank1` or `logs commit`. */
   actionsOf(name: string): readonly string[] {
     return this.actions.get(name) ?? [];
   }
@@ -123,7 +123,7 @@ export class SimulatedNodes<Message> {
   async restart(name: string): Promise<void> {
     this.crashPoints.delete(name);
     this.simulation.machine(name).restart();
-    this.recordEvent(name, 'restart', 'starts again');
+    this.recordEvent(name, 'restart', 'restarts');
     await this.startNode(name);
   }
 
@@ -131,27 +131,27 @@ export class SimulatedNodes<Message> {
     return this.partitioned.has(name);
   }
 
-  /** These reach each other, and nobody else. */
+  /** Partitions the named machines from the rest. They can still reach each other. */
   partition(...names: readonly string[]): void {
     const { network } = this.simulation;
     for (const name of names) {
       this.partitioned.add(name);
       for (const other of this.names) if (!names.includes(other)) network.partition(name, other);
-      this.recordEvent(name, 'partition', 'is cut off');
+      this.recordEvent(name, 'partition', 'is partitioned');
     }
   }
 
   heal(): void {
     this.simulation.network.heal();
-    for (const name of this.partitioned) this.recordEvent(name, 'heal', 'can be reached again');
+    for (const name of this.partitioned) this.recordEvent(name, 'heal', 'is reachable again');
     this.partitioned.clear();
   }
 
-  // ------------------------------------------------------------------------------------------ a machine
+  // --------------------------------------------------------------------------------------- node startup
 
   private async startNode(name: string): Promise<MessageTransport<Sequenced<Message>>> {
     const createNode = this.options.factories[name];
-    if (createNode === undefined) throw new Error(`nobody is called ${name}`);
+    if (createNode === undefined) throw new Error(`unknown node: ${name}`);
     const { network, disk, clock } = this.simulation.machine(name).world;
     const journal = new Journal<never>(disk);
     this.journals.set(name, journal);
@@ -165,12 +165,12 @@ export class SimulatedNodes<Message> {
       recoveredEntries: [...journal.entries],
       send: (to, message) => {
         if (!this.isRunning(name)) return;
-        // What one says to itself needs no post, and nobody sees it.
+        // A message to itself bypasses the network and is not recorded.
         if (to === name) return void clock.schedule(0, () => this.nodes.get(name)?.receive(name, message));
         const { formatMessage } = this.options;
         const { nowMs: atMs } = this.simulation;
         const entry: MessageEntry = {
-          kind: 'letter',
+          kind: 'protocolMessage',
           atMs,
           arrivedMs: null,
           from: name,
@@ -184,8 +184,8 @@ export class SimulatedNodes<Message> {
       persist: async (entry) => {
         await journal.append(entry);
         const { kind } = entry as { readonly kind: string };
-        this.recordEvent(name, 'disk', `keeps ${kind}`);
-        this.recordAction(name, `keeps ${kind}`);
+        this.recordEvent(name, 'disk', `logs ${kind}`);
+        this.recordAction(name, `logs ${kind}`);
       },
     };
     this.nodes.set(name, createNode(deps));

@@ -1,4 +1,4 @@
-/** Servers that want different things, and choose one: a play for the page. */
+/** Scenario: servers propose different values, and Paxos chooses one. */
 
 import { PaxosCluster } from '#30-zab-and-paxos/simulation/paxos-cluster.js';
 import type { ProtocolScenario } from '#simulator/player/protocol-run.js';
@@ -6,14 +6,14 @@ import type { ProtocolScenario } from '#simulator/player/protocol-run.js';
 const PROPOSALS = ['w1 leads', 'w2 leads', 'w3 leads'];
 
 export const oneValue: ProtocolScenario = {
-  title: 'One value, for ever',
+  title: 'Paxos chooses one value',
   description:
-    'zoo1 wants w1 to lead tonight, zoo2 wants w2, zoo3 wants w3. Kill them, cut them off, start them again, and try to get two answers.',
-  choices: { 'who wants something': ['all three', 'zoo1 and zoo3', 'zoo1'] },
+    'zoo1 proposes w1 as the leader, zoo2 proposes w2, and zoo3 proposes w3. Crash, partition and restart the servers, and try to get two different values chosen.',
+  choices: { proposers: ['all three', 'zoo1 and zoo3', 'zoo1'] },
   run(choice, seed) {
     const cluster = new PaxosCluster({ seed, network: { latencyMs: [0.5, 3] } });
     const { nodes, servers } = cluster;
-    const proposers = choice('who wants something');
+    const proposers = choice('proposers');
     return {
       nodes,
       async start() {
@@ -24,7 +24,8 @@ export const oneValue: ProtocolScenario = {
         }
       },
       isFinished: () => servers.every((name) => (cluster.server(name)?.chosen ?? null) !== null),
-      outcome: () => (cluster.chosen.size === 0 ? 'nothing is known to be chosen' : [...cluster.chosen].join(' and ')),
+      outcome: () =>
+        cluster.chosen.size === 0 ? 'no server has learned a chosen value' : [...cluster.chosen].join(' and '),
     };
   },
 };

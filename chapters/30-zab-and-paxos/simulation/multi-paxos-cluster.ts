@@ -1,4 +1,4 @@
-/** Servers that keep one log by Multi-Paxos, and what the checker of chapter 29 has to say about the order in it. */
+/** A simulated Multi-Paxos cluster whose log can be checked against ZAB's ordering guarantees from chapter 29. */
 import { Buffer } from 'node:buffer';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { SimulatedNodes } from '#28-two-and-three-phase-commit/simulation/simulated-nodes.js';
@@ -12,7 +12,7 @@ const SETTLE_MS = 20;
 export class MultiPaxosCluster {
   readonly nodes: SimulatedNodes<MultiPaxosMessage>;
   readonly servers: readonly string[];
-  /** Who has led, and what each has proposed, in its order. */
+  /** Each leader so far, with the values that it proposed, in order. */
   private readonly terms: { readonly leader: string; readonly values: string[] }[] = [];
 
   constructor(servers = 3) {
@@ -43,7 +43,7 @@ export class MultiPaxosCluster {
     this.server(name).propose(value);
   }
 
-  /** Whether the log of a server has what ZAB promises about one; null: it has. */
+  /** Checks a server's log against ZAB's guarantees. Returns null if they hold. */
   findViolation(name: string): Violation | null {
     const checker = new ZabChecker();
     const zxids = new Map<string, Zxid>();

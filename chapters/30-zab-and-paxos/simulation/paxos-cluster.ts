@@ -1,4 +1,4 @@
-/** Servers that have to choose one value, each of which wants another one. */
+/** A simulated cluster of single-decree Paxos servers. */
 
 import { type NodeFactory, SimulatedNodes } from '#28-two-and-three-phase-commit/simulation/simulated-nodes.js';
 import type { PaxosMessage } from '#30-zab-and-paxos/paxos-messages.js';
@@ -27,12 +27,12 @@ export class PaxosCluster {
     });
   }
 
-  /** Null while it is dead. */
+  /** Returns null while the server is down. */
   server(name: string): SingleDecreePaxos | null {
     return this.nodes.node(name) as SingleDecreePaxos | null;
   }
 
-  /** What they know to be chosen; more than one value is a breach. */
+  /** The values that running servers have learned. More than one is a safety violation. */
   get chosen(): ReadonlySet<string> {
     const values = this.servers.map((name) => this.server(name)?.chosen ?? null);
     return new Set(values.filter((value) => value !== null));
@@ -44,7 +44,7 @@ function formatMessage(message: PaxosMessage): string {
   if (message.kind === 'chosen') return `${name} ${message.value}`;
   if (message.kind === 'accept') return `${name} ${message.ballot} ${message.value}`;
   if (message.kind === 'promise' && message.accepted !== null) {
-    return `${name} ${message.ballot}, has ${message.accepted.value} of ${message.accepted.ballot}`;
+    return `${name} ${message.ballot}, accepted ${message.accepted.value} in ${message.accepted.ballot}`;
   }
   return `${name} ${message.ballot}`;
 }

@@ -1,6 +1,6 @@
 /**
- * Servers that all want to decide, while machines die and the network is cut. Whatever happens, only one value may ever be known as
- * chosen, and it is one that somebody has proposed.
+ * A randomized run of Paxos with competing proposers, crashes and network partitions. It checks that only one value is
+ * ever learned (agreement), that it was proposed (validity), and that all servers learn it once the faults are healed.
  */
 
 import { PaxosCluster } from '#30-zab-and-paxos/simulation/paxos-cluster.js';
@@ -17,14 +17,14 @@ export class PaxosFaultRun {
   private readonly chosenValues = new Set<string>();
   private proposalCount = 0;
 
-  /** @param onAction is told what happens */
+  /** @param onAction receives a description of each proposal and fault */
   constructor(seed: number, onAction: (description: string) => void = () => {}) {
     this.cluster = new PaxosCluster({ seed, servers: seed % 2 === 0 ? 3 : 5, network: { latencyMs: [0.1, 15] } });
     this.random = this.cluster.nodes.simulation.random;
     this.onAction = onAction;
   }
 
-  /** @returns what should not have happened; null when all is well */
+  /** @returns a description of the first violation, or null if there is none */
   async run(): Promise<string | null> {
     const { nodes, servers } = this.cluster;
     await nodes.start();
@@ -36,37 +36,38 @@ export class PaxosFaultRun {
     }
     nodes.heal();
     for (const name of servers) if (!nodes.isRunning(name)) await nodes.simulation.settle(nodes.restart(name));
-    // Who has forgotten what was chosen finds it out by asking for something else.
+    // The chosen value is not persisted, so a restarted server relearns it by making a proposal.
     for (const name of servers) if (this.cluster.server(name)?.chosen === null) this.propose(name);
     await nodes.simulation.runFor(RECOVERY_TIME_MS);
     for (const value of this.cluster.chosen) this.chosenValues.add(value);
     if (this.chosenValues.size > 1) return this.formatConflict();
     const undecided = servers.filter((name) => this.cluster.server(name)?.chosen === null);
-    if (undecided.length > 0) return `all are there, and ${undecided.join(' and ')} can’t find out what was chosen`;
+    if (undecided.length > 0)
+      return `all servers are up, but ${undecided.join(' and ')} did not learn the chosen value`;
     const [value = ''] = this.chosenValues;
-    return /^wish \d+$/.test(value) ? null : `"${value}" was chosen, which nobody has proposed`;
+    return /^wish \d+$/.test(value) ? null : `"${value}" was chosen but never proposed`;
   }
 
   private formatConflict(): string {
-    return `both were chosen: ${[...this.chosenValues].join(' and ')}`;
+    return `two values were chosen: ${[...this.chosenValues].join(' and ')}`;
   }
 
   private async randomAction(name: string): Promise<void> {
     const { nodes } = this.cluster;
     const roll = this.random.integer(6);
     if (!nodes.isRunning(name)) {
-      this.onAction(`${name} starts again`);
+      this.onAction(`${name} restarts`);
       await nodes.simulation.settle(nodes.restart(name));
     } else if (roll <= 2) this.propose(name);
     else if (roll === 3) {
-      this.onAction(`${name} loses its power`);
+      this.onAction(`${name} loses power`);
       nodes.crash(name);
     } else if (roll === 4) {
       const side = this.cluster.servers.filter((other) => other === name || this.random.withProbability(0.4));
-      this.onAction(`${side.join(' and ')} are cut off from the others`);
+      this.onAction(`a partition isolates ${side.join(' and ')}`);
       nodes.partition(...side);
     } else {
-      this.onAction('the network is whole again');
+      this.onAction('the network heals');
       nodes.heal();
     }
   }

@@ -1,41 +1,43 @@
-/** A night in which each new leader dies early: when does a write of an earlier one count? */
+/** Scenario: successive Raft leaders crash early, which shows when an entry from an earlier term may be committed. */
 
 import type { CommitRule } from '#33-outlook/raft-server.js';
 import { RaftCluster } from '#33-outlook/simulation/raft-cluster.js';
 import type { ProtocolScenario } from '#simulator/player/protocol-run.js';
 
-type Action = 'stand' | 'start' | 'kill' | 'pay batch=7' | 'pay batch=8';
+type Action = 'campaign' | 'start' | 'kill' | 'pay batch=7' | 'pay batch=8';
 
-/** Who does what, in milliseconds from the beginning. Who is not elected the first time tries again. */
+/** The timeline, in milliseconds from the start. A candidate that loses its first election tries again. */
 const SCRIPT: readonly (readonly [atMs: number, name: string, action: Action])[] = [
-  [0, 'zoo1', 'stand'],
+  [0, 'zoo1', 'campaign'],
   [20, 'zoo1', 'pay batch=7'],
-  [40, 'zoo3', 'stand'],
+  [40, 'zoo3', 'campaign'],
   [60, 'zoo3', 'pay batch=8'],
   [80, 'zoo1', 'start'],
-  [100, 'zoo1', 'stand'],
-  [120, 'zoo1', 'stand'],
+  [100, 'zoo1', 'campaign'],
+  [120, 'zoo1', 'campaign'],
   [140, 'zoo1', 'kill'],
   [160, 'zoo3', 'start'],
-  [180, 'zoo3', 'stand'],
-  [200, 'zoo3', 'stand'],
-  [220, 'zoo2', 'stand'],
+  [180, 'zoo3', 'campaign'],
+  [200, 'zoo3', 'campaign'],
+  [220, 'zoo2', 'campaign'],
 ];
 const DURATION_MS = 240;
 
-/** When the first two leaders die: with an entry on their own disks that nobody else has. By what each has done until then. */
+/**
+ * After how many actions the first two leaders crash: just after each has persisted an entry that no other server has.
+ */
 const CRASH_POINTS: Readonly<Record<CommitRule, Readonly<Record<string, number>>>> = {
-  'with one of the new term': { zoo1: 7, zoo3: 8 },
+  'with an entry of the current term': { zoo1: 7, zoo3: 8 },
   'as soon as a majority has it': { zoo1: 6, zoo3: 10 },
 };
 
 export const earlierTerm: ProtocolScenario = {
-  title: 'A write of an earlier leader',
+  title: 'Committing an entry from an earlier term',
   description:
-    'zoo1 leads and is asked to pay batch=7, zoo3 leads after it and is asked to pay batch=8, and both die before anybody else has heard of it. Then zoo1 is back. What counts, and who may lead next?',
-  choices: { 'an older write counts': ['with one of the new term', 'as soon as a majority has it'] },
+    'zoo1 is the leader and logs batch=7. Then zoo3 becomes the leader and logs batch=8. Each crashes before replicating its entry, and then zoo1 returns. Which entry is committed, and which server can be elected next?',
+  choices: { 'an older entry commits': ['with an entry of the current term', 'as soon as a majority has it'] },
   run(choice, seed) {
-    const commitRule = choice('an older write counts') as CommitRule;
+    const commitRule = choice('an older entry commits') as CommitRule;
     const cluster = new RaftCluster({ commitRule, seed });
     const { nodes } = cluster;
     let startMs = 0;
@@ -59,12 +61,14 @@ function applyAction(cluster: RaftCluster, name: string, action: Action): void {
   if (action === 'start') {
     if (server === null) void cluster.nodes.restart(name);
   } else if (action === 'kill') cluster.nodes.crash(name);
-  else if (action === 'stand') server?.startElection();
+  else if (action === 'campaign') server?.startElection();
   else if (server?.leaderTerm) server.propose(action.replace('pay ', ''));
 }
 
 function formatOutcome({ confirmed, lost }: RaftCluster): string {
   const payments = [...confirmed].filter((value) => value.startsWith('batch='));
-  if (lost.length > 0) return `w1 was told that ${lost.join(' and ')} is paid, and it is gone`;
-  return payments.length > 0 ? `${payments.join(' and ')} is paid, and stays so` : 'w1 was told nothing';
+  if (lost.length > 0) return `${lost.join(' and ')} was acknowledged to w1 and then lost`;
+  return payments.length > 0
+    ? `${payments.join(' and ')} was acknowledged and is still in the log`
+    : 'no write was acknowledged';
 }

@@ -1,4 +1,4 @@
-/** Servers that keep a log by Raft, and what their clients were told. */
+/** A simulated Raft cluster that tracks which values were acknowledged to clients. */
 
 import { SimulatedNodes } from '#28-two-and-three-phase-commit/simulation/simulated-nodes.js';
 import { type CommitRule, type RaftMessage, RaftServer } from '#33-outlook/raft-server.js';
@@ -14,11 +14,11 @@ export interface RaftClusterOptions {
 export class RaftCluster {
   readonly nodes: SimulatedNodes<RaftMessage>;
   readonly servers: readonly string[];
-  /** What clients were told is done. */
+  /** The values acknowledged to clients. */
   readonly confirmed: ReadonlySet<string> = new Set();
 
   constructor({
-    commitRule = 'with one of the new term',
+    commitRule = 'with an entry of the current term',
     seed = 1,
     servers = 3,
     network = {},
@@ -38,12 +38,12 @@ export class RaftCluster {
     });
   }
 
-  /** Null while it is dead. */
+  /** Returns null while the server is down. */
   server(name: string): RaftServer | null {
     return this.nodes.node(name) as RaftServer | null;
   }
 
-  /** What was confirmed, and is not in the log of the server that leads in the latest term. */
+  /** The acknowledged values that are missing from the log of the leader with the highest term. */
   get lost(): readonly string[] {
     const running = this.servers.map((name) => this.server(name)).filter((server) => server !== null);
     const leader = running

@@ -72,7 +72,7 @@ export class ProtocolRun extends SteppedRun<ProtocolEntry, ProtocolFrame, Protoc
   text(): string {
     return this.entries
       .map((entry) => {
-        const source = entry.kind === 'letter' ? `${entry.from} -> ${entry.to}` : entry.machine;
+        const source = entry.kind === 'protocolMessage' ? `${entry.from} -> ${entry.to}` : entry.machine;
         return `${entry.atMs.toFixed(3).padStart(10)} ms  ${source.padEnd(16)}  ${entry.text}\n`;
       })
       .join('');

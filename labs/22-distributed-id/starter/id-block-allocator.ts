@@ -1,11 +1,11 @@
 /**
- * Numbers that nobody else gets, without a request for each. A node holds the highest number that somebody has reserved. Who
- * needs some moves it on by a whole block, and gives them out from memory:
+ * Block allocation of unique IDs, which avoids a request per ID. A znode stores the high-water mark: the highest ID
+ * reserved so far. A client advances it by a whole block and then allocates from that block in memory:
  *
- *     /payout/numbers  300      w1 has 1 to 100, w2 has 101 to 200, w3 had 201 to 300, and is gone
+ *     /payout/numbers  300      w1 owns 1-100, w2 owns 101-200, and w3 owned 201-300 before it crashed
  *
- * Invariant: the number in the node only grows, and a number is given out only by the one who moved the node past it. So it
- * does not matter who is still alive, who was stopped for a while, or what a clock says.
+ * Invariant: the high-water mark only increases, and an ID is allocated only by the client that advanced the mark past
+ * it. Uniqueness therefore does not depend on failure detection, process pauses or clocks.
  *
  * @apache curator.CachedAtomicLong
  */
@@ -18,9 +18,9 @@ import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { hasErrorCode, withRetry } from '#13-curator/retry-loop.js';
 import { abortable, runWithLimits } from '#21-distributed-lock/support/run-with-limits.js';
 
-/** Numbers that are reserved: those behind `last`, up to `end`. */
+/** A reserved range of IDs, from `last` (exclusive) to `end` (inclusive). */
 interface IdBlock {
-  /** Was given out last; before that, the one in front of the block. */
+  /** The ID allocated most recently. Initially, the ID just before the block. */
   last: number;
   readonly end: number;
 }
@@ -29,7 +29,7 @@ export class IdBlockAllocator {
   private readonly client: ZooKeeper;
   private readonly path: string;
   private readonly blockSize: number;
-  /** In the order in which they were reserved. */
+  /** In order of reservation. */
   private readonly blocks: IdBlock[] = [];
 
   constructor(client: ZooKeeper, path: string, blockSize: number) {
@@ -39,12 +39,13 @@ export class IdBlockAllocator {
   }
 
   /**
-   * Reserves `blockSize` numbers more: those that follow the number in the node, or `min` and those after it, whichever is
-   * higher. The node holds the last of them then. Others may do the same at any moment. What may have been reserved when a
-   * connection broke is left alone. The node is created when it is not there.
-   * @returns false when the first one would be above `max`: nothing is reserved then
-   * @throws {OperationError} SessionExpired, NoAuth and the like
-   * @throws {InvalidArgumentError} the node holds something else
+   * Reserves a block of `blockSize` IDs. The block starts right after the high-water mark in the node, or at `min` if
+   * that is higher. Afterward the node holds the block's last ID. Other clients may be reserving concurrently. A block
+   * whose reservation is in doubt after a connection loss is abandoned, and another is reserved. Creates the node if it
+   * does not exist.
+   * @returns false, without reserving anything, if the block would start above `max`
+   * @throws {OperationError} for errors such as SessionExpired or NoAuth
+   * @throws {InvalidArgumentError} if the node's data is not a high-water mark
    * @lab 22.1
    */
   async reserve(min: number, max = Number.POSITIVE_INFINITY): Promise<boolean> {
@@ -52,9 +53,9 @@ export class IdBlockAllocator {
   }
 
   /**
-   * Gives out a number that is reserved: the lowest one that is higher than all that were given out, and not below `min`. A
-   * clock gives `min`, so it may be far above the last one, or below it.
-   * @returns null when there is none, or it would be above `max`: nothing is given out then
+   * Allocates the lowest reserved ID that is at least `min` and higher than every ID allocated before. `min` may come
+   * from a clock, so it can be far above the previous ID, or below it.
+   * @returns null, without allocating anything, if there is no such ID or it is above `max`
    * @lab 22.2
    */
   allocate(min: number, max = Number.POSITIVE_INFINITY): number | null {
@@ -62,7 +63,9 @@ export class IdBlockAllocator {
   }
 
   /**
-   * Whether it is time to reserve more, so that nobody has to wait: less than half a block is left from `min` on.
+   * Whether to reserve the next block now, so that no caller has to wait: true if less than half a block of IDs at or
+   * above `min` remains.
+   *
    * @lab 22.3
    */
   isLow(min: number): boolean {
@@ -70,45 +73,50 @@ export class IdBlockAllocator {
   }
 }
 
-/** What a `Prefetcher` gives out, and where it gets more. */
+/** The supply of values behind a `Prefetcher`. */
 export interface PrefetchSource<T> {
-  /** @returns null when there is nothing left */
+  /** @returns null if the supply is exhausted */
   tryNext(): T | null;
-  /** Whether `refill` should begin, although something is left. */
+  /** Whether `refill` should start, even if some values remain. */
   isLow(): boolean;
   refill(): Promise<unknown>;
 }
 
-/** Gives out what is there at once, and gets more before it is needed. Who comes too early for that waits. */
+/** Returns values from memory and refills the supply before it runs out. A caller waits only if the supply is empty. */
 export class Prefetcher<T> {
   private readonly client: ZooKeeper;
   private readonly path: string;
   private readonly source: PrefetchSource<T>;
-  /** Is under way; null when none is. */
+  /** The refill in flight, or null. */
   private pendingRefill: Promise<unknown> | null = null;
 
-  /** @param path for the errors */
+  /** @param path the path to report in errors */
   constructor(client: ZooKeeper, path: string, source: PrefetchSource<T>) {
     this.client = client;
     this.path = path;
     this.source = source;
   }
 
-  /** @throws what `refill` is rejected with; {OperationError} RequestTimeout; {AbortError} */
+  /**
+   * @throws any error from `refill`
+   * @throws {OperationError} RequestTimeout
+   * @throws {AbortError} if `signal` is aborted
+   */
   async next(limits: CallOptions): Promise<T> {
     checkOptions('the options of next', limits, CALL_OPTIONS);
     const call = { operation: 'next', path: this.path };
     return this.tryNext() ?? runWithLimits(this.client, call, limits, (signal) => this.waitForNext(signal));
   }
 
-  /** @returns when no refill is under way */
+  /** Resolves once the refill in flight, if any, has settled. */
   async waitForRefill(): Promise<void> {
     await this.pendingRefill?.catch(() => {});
   }
 
   /**
-   * Takes one, if there is one. When little is left then, a refill begins, and nobody waits for it. If it fails, that is no harm
-   * yet: who has to wait begins another one.
+   * Returns the next value, or null if there is none. If the supply is low afterward, starts a refill in the
+   * background. A failure of that refill is ignored, because a caller that has to wait starts another.
+   *
    * @lab 22.4
    */
   private tryNext(): T | null {
@@ -116,9 +124,10 @@ export class Prefetcher<T> {
   }
 
   /**
-   * Waits until there is one to take. It may be that others have taken all when a refill is done.
-   * @param signal who waits has given up. The refill goes on for the others
-   * @throws the signal's reason, or what the refill is rejected with
+   * Waits until a value is available and returns it. Other callers may have consumed all new values by the time a
+   * refill completes.
+   * @param signal aborts this caller's wait. The refill continues for the other callers.
+   * @throws the reason of `signal`, or the error from the refill
    * @lab 22.4
    */
   private async waitForNext(signal: AbortSignal): Promise<T> {
@@ -126,8 +135,8 @@ export class Prefetcher<T> {
   }
 
   /**
-   * Begins a refill, unless one is under way: there is one for all who wait.
-   * @returns it
+   * Starts a refill unless one is already in flight. All waiting callers share the same refill.
+   * @returns the refill in flight
    * @lab 22.4
    */
   private refill(): Promise<unknown> {
@@ -136,18 +145,20 @@ export class Prefetcher<T> {
 }
 
 /**
- * What a node holds: 8 bytes, as Curator has it, or none for 0.
- * @throws {InvalidArgumentError} it is something else
+ * Decodes a high-water mark: 8 big-endian bytes, as in Curator. An empty node means 0.
+ * @throws {InvalidArgumentError} if the data is anything else
  */
 function decodeHighWaterMark(data: Buffer | null, path: string): number {
   if (data === null || data.length === 0) return 0;
   const number = data.length === 8 ? Number(data.readBigInt64BE()) : Number.NaN;
   if (Number.isSafeInteger(number) && number >= 0) return number;
-  throw new InvalidArgumentError(`${path} holds ${data.length} bytes that are no count of numbers: take another path`);
+  throw new InvalidArgumentError(
+    `${path} holds ${data.length} bytes that are not a non-negative 64-bit counter; use another path`,
+  );
 }
 
 function encodeHighWaterMark(number: number, path: string): Buffer {
-  if (!Number.isSafeInteger(number)) throw new InvalidArgumentError(`${path} has no numbers left below 2^53`);
+  if (!Number.isSafeInteger(number)) throw new InvalidArgumentError(`${path} has no IDs left below 2^53`);
   const bytes = Buffer.alloc(8);
   bytes.writeBigInt64BE(BigInt(number));
   return bytes;

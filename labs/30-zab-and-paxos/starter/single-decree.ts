@@ -1,26 +1,30 @@
 /**
- * Paxos for one decision: several servers want something else each, and one of these is chosen, for ever. Every server is two things.
- * As an *acceptor* it is the memory: it promises, and accepts. As a *proposer* it asks a majority of them, itself included.
+ * Single-decree Paxos: servers propose different values, and exactly one of them is chosen, permanently. Every server
+ * plays two roles. As an *acceptor* it persists promises and accepted values. As a *proposer* it needs replies from a
+ * majority of the acceptors, which may include itself.
  *
- *     PREPARE 12 → PROMISE 12, and what was accepted → ACCEPT 12 "w2 leads" → ACCEPTED 12 → it is chosen
+ *     PREPARE 12 → PROMISE 12, with any accepted value → ACCEPT 12 "w2 leads" → ACCEPTED 12 → chosen
  *
- * Two majorities have a server in common. So whoever asks a majority hears of everything that may have been chosen, and then has to
- * propose just that.
+ * Any two majorities overlap. A proposer that hears from a majority therefore learns of any value that may have been
+ * chosen, and must propose that value.
  */
 import type { Timer } from '#00-introduction/world.js';
 import type { NodeDependencies, ProtocolNode } from '#28-two-and-three-phase-commit/protocol-node.js';
 import type { AcceptedProposal, PaxosEntry, PaxosMessage } from '#30-zab-and-paxos/paxos-messages.js';
 
-/** Of several servers in a ballot: more than any ensemble has. */
+/** The number of ballots per round, one for each server. It exceeds the size of any ensemble. */
 const BALLOT_STRIDE = 100;
-/** Who has chosen nothing by then begins again, a random time of up to as much later. */
+/**
+ * If no value is chosen within this delay, plus random jitter of up to the same amount, the proposer starts a new
+ * ballot.
+ */
 const RETRY_DELAY_MS = 50;
 
 interface Attempt {
   readonly ballot: number;
   readonly promises: Map<string, AcceptedProposal | null>;
   readonly accepted: Set<string>;
-  /** What it asks everybody to accept; null before it knows. */
+  /** The value sent in ACCEPT, or null while the attempt is in phase 1. */
   value: string | null;
 }
 
@@ -28,20 +32,20 @@ export class SingleDecreePaxos implements ProtocolNode<PaxosMessage> {
   private readonly deps: NodeDependencies<PaxosMessage, PaxosEntry>;
   private readonly servers: readonly string[];
   private readonly random: { integer(below: number): number };
-  /** As an acceptor: it listens to no ballot before this one. */
+  /** Acceptor state: the highest ballot promised. Lower ballots are refused. */
   private promised = 0;
-  /** As an acceptor: what it has accepted last. */
+  /** Acceptor state: the proposal accepted most recently. */
   private accepted: AcceptedProposal | null = null;
-  /** The latest ballot that it has heard of. */
+  /** The highest ballot that this server has started or seen in a refusal. */
   private highestBallot = 0;
-  /** As a proposer: what it would like to be chosen. */
+  /** Proposer state: the value to propose if it is free to choose. */
   private preferredValue: string | null = null;
   private attempt: Attempt | null = null;
   private timer: Timer | null = null;
-  /** What was chosen; null while it does not know. */
+  /** The chosen value, or null until this server has learned it. */
   chosen: string | null = null;
 
-  /** @param servers the names of all, this one included */
+  /** @param servers the names of all servers, including this one */
   constructor(
     deps: NodeDependencies<PaxosMessage, PaxosEntry>,
     servers: readonly string[],
@@ -57,9 +61,9 @@ export class SingleDecreePaxos implements ProtocolNode<PaxosMessage> {
   }
 
   get status(): string {
-    if (this.chosen !== null) return `knows: ${this.chosen}`;
-    if (this.accepted !== null) return `has accepted ${this.accepted.value}`;
-    return this.promised === 0 ? 'has heard nothing' : `listens to ${this.promised}`;
+    if (this.chosen !== null) return `learned: ${this.chosen}`;
+    if (this.accepted !== null) return `accepted ${this.accepted.value}`;
+    return this.promised === 0 ? 'idle' : `promised ballot ${this.promised}`;
   }
 
   receive(from: string, message: PaxosMessage): void {
@@ -71,11 +75,13 @@ export class SingleDecreePaxos implements ProtocolNode<PaxosMessage> {
     else this.learn(message.value);
   }
 
-  // ------------------------------------------------------------------------------------- as an acceptor
+  // ------------------------------------------------------------------------------------------- acceptor
 
   /**
-   * Somebody begins a ballot. If it is later than all to which this server has promised anything, it keeps the promise, and then
-   * sends it, with what it has accepted last. Otherwise it refuses, and says to which ballot it listens.
+   * Phase 1, as an acceptor. If `ballot` is higher than every ballot promised so far, persists a promise and then
+   * replies `promise`, including the proposal that it accepted most recently. Otherwise replies `refuse`, including the
+   * ballot that it has promised.
+   *
    * @lab 30.1
    */
   async onPrepare(from: string, ballot: number): Promise<void> {
@@ -83,25 +89,29 @@ export class SingleDecreePaxos implements ProtocolNode<PaxosMessage> {
   }
 
   /**
-   * Somebody wants a value to be accepted. If this server has promised to listen to a later ballot, it refuses, and says to which.
-   * Otherwise it keeps the value, and then says so. From then on it listens to no earlier ballot than this.
+   * Phase 2, as an acceptor. If this server has promised a higher ballot, replies `refuse`, including that ballot.
+   * Otherwise persists the accepted value and then replies `accepted`. Accepting also counts as a promise: from then
+   * on, it refuses all ballots lower than this one.
+   *
    * @lab 30.2
    */
   async onAccept(from: string, ballot: number, value: string): Promise<void> {
     throw new Error('lab 30.2 is not written yet: SingleDecreePaxos.onAccept');
   }
 
-  // -------------------------------------------------------------------------------------- as a proposer
+  // -------------------------------------------------------------------------------------------- proposer
 
-  /** Would like this to be chosen, and goes on until something is. */
+  /** Proposes `value`, and keeps retrying until some value is chosen. */
   propose(value: string): void {
     this.preferredValue = value;
     this.startBallot();
   }
 
   /**
-   * Begins an attempt, with a ballot that is later than all that it has heard of, and that no other server uses: the number behind
-   * the hundreds is the place of this server in the list. Asks all servers for a promise, itself included.
+   * Starts a new attempt. Its ballot must be higher than every ballot that this server has seen, and unique to this
+   * server: the ballot's last two digits are the server's position in `servers`. Sends `prepare` to all servers,
+   * including itself.
+   *
    * @lab 30.3
    */
   startBallot(): void {
@@ -109,9 +119,11 @@ export class SingleDecreePaxos implements ProtocolNode<PaxosMessage> {
   }
 
   /**
-   * A server has promised. When a majority has, this one knows what it may propose. If any of them has accepted something, that may
-   * have been chosen: of these, the one with the latest ballot. If none has, it is free, and proposes what it wishes. It asks all to
-   * accept that, once in each attempt. Promises for an earlier attempt mean nothing.
+   * Handles a promise. Once a majority of the servers has promised, selects the value to propose. If any of them has
+   * accepted a proposal, it may have been chosen, so the value is that of the proposal with the highest ballot.
+   * Otherwise it is this server's preferred value. Sends `accept` to all servers, once per attempt. Promises for an
+   * earlier attempt are ignored.
+   *
    * @lab 30.4
    */
   onPromise(from: string, ballot: number, accepted: AcceptedProposal | null): void {
@@ -119,7 +131,9 @@ export class SingleDecreePaxos implements ProtocolNode<PaxosMessage> {
   }
 
   /**
-   * A server has accepted. When a majority has, in this attempt, the value is chosen, and everybody is told.
+   * Handles an `accepted` reply. Once a majority of the servers has accepted in the current attempt, the value is
+   * chosen, and this server announces it to all servers.
+   *
    * @lab 30.5
    */
   onAccepted(from: string, ballot: number): void {

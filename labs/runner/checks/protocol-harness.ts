@@ -1,6 +1,6 @@
 /**
- * Somebody who speaks a small protocol, by itself: its disk is as slow as the check wants it, and what it says and does is written
- * down.
+ * Drives one participant of a small protocol in isolation. The check decides when disk writes complete, and the
+ * participant's messages and writes are recorded.
  */
 
 import type { NodeDependencies } from '#28-two-and-three-phase-commit/protocol-node.js';
@@ -16,7 +16,7 @@ export abstract class ProtocolHarness<Participant, Message, Entry extends { read
   private readonly formatMessage: (message: Message) => string;
   private readonly failures: unknown[] = [];
   private clock = new ManualClock();
-  /** What was done and said since it was looked at last. */
+  /** Events since the last `drainEvents`. */
   private events: string[] = [];
   private pendingWrites: { readonly entry: Entry; readonly onWritten: () => void }[] = [];
   private current: Participant | null = null;
@@ -27,7 +27,7 @@ export abstract class ProtocolHarness<Participant, Message, Entry extends { read
     this.formatMessage = formatMessage;
   }
 
-  /** Makes who sits there. */
+  /** Creates the participant under test, at the start and after each crash. */
   protected abstract createParticipant(dependencies: NodeDependencies<Message, Entry>): Participant;
 
   get participant(): Participant {
@@ -35,24 +35,24 @@ export abstract class ProtocolHarness<Participant, Message, Entry extends { read
     return this.current;
   }
 
-  /** It was asked for something that takes a while. What goes wrong with that is told by the next step. */
+  /** Tracks an asynchronous operation. If it fails, the next step throws its error. */
   track(task: Promise<void>): void {
     task.catch((error: unknown) => this.failures.push(error));
   }
 
-  /** What needs no disk happens. */
+  /** Runs everything that is not waiting for the disk. */
   async settle(): Promise<void> {
     await new Promise<void>(queueMacrotask);
     if (this.failures.length > 0) throw this.failures[0];
   }
 
-  /** What is on its way to the disk arrives there, and what follows from it happens. */
+  /** Completes all pending writes, and any that they trigger. */
   async flushDisk(): Promise<void> {
-    this.attempt.record(`the disk of ${this.name} writes what it was given`);
+    this.attempt.record(`the disk of ${this.name} completes its pending writes`);
     for (let hasMore = true; hasMore; ) {
       for (const { entry, onWritten } of this.pendingWrites.splice(0)) {
         this.kept.push(entry);
-        this.record(`keeps ${entry.kind}`);
+        this.record(`logs ${entry.kind}`);
         onWritten();
       }
       await this.settle();
@@ -65,14 +65,14 @@ export abstract class ProtocolHarness<Participant, Message, Entry extends { read
     this.clock.advance(ms);
   }
 
-  /** It loses its power, and what was not on the disk yet. */
+  /** Simulates a power loss, which discards the pending writes. */
   crashAndRestart(): void {
-    this.attempt.record(`${this.name} loses its power, and starts again`);
+    this.attempt.record(`${this.name} loses power and restarts`);
     this.pendingWrites = [];
     this.current = this.createParticipant(this.createDependencies());
   }
 
-  /** @returns what was done and said since the last time */
+  /** @returns the events since the last call */
   drainEvents(): string[] {
     return this.events.splice(0);
   }
@@ -82,7 +82,7 @@ export abstract class ProtocolHarness<Participant, Message, Entry extends { read
   }
 
   private createDependencies(): NodeDependencies<Message, Entry> {
-    // What an earlier life still says is heard by nobody.
+    // A new array, so that late events from before the crash are dropped.
     const events: string[] = [];
     const clock = new ManualClock();
     this.events = events;
@@ -91,9 +91,9 @@ export abstract class ProtocolHarness<Participant, Message, Entry extends { read
       name: this.name,
       clock,
       recoveredEntries: [...this.kept],
-      send: (to, message) => void events.push(`says ${this.formatMessage(message)} to ${to}`),
+      send: (to, message) => void events.push(`sends ${this.formatMessage(message)} to ${to}`),
       persist: (entry) => new Promise((onWritten) => this.pendingWrites.push({ entry, onWritten })),
     };
-    return withDisplayName(dependencies, 'its place');
+    return withDisplayName(dependencies, 'dependencies');
   }
 }

@@ -1,4 +1,4 @@
-/** An attempt with servers in a simulation. What was done is in the diagram, between the packets, at its time. */
+/** An attempt that runs servers in a simulation. Recorded steps appear in the sequence diagram, between the packets. */
 
 import type { ProtocolEntry } from '#28-two-and-three-phase-commit/simulation/simulated-nodes.js';
 import type { ElectionEntry } from '#simulator/cluster/election/election-transcript.js';
@@ -12,11 +12,11 @@ import { Attempt, Mismatch } from './attempt.js';
 
 export type ObservedEntry = TranscriptEntry | ElectionEntry | QuorumEntry | ProtocolEntry;
 
-/** What can be watched in an attempt. */
+/** A simulation that an attempt can observe. */
 export interface ObservableRun {
   readonly simulation: Simulation;
   readonly transcript: { readonly entries: readonly ObservedEntry[] };
-  /** Why a server has given up; null when none has. */
+  /** The error that stopped a server; null if none stopped. */
   readonly failure?: Error | null;
 }
 
@@ -26,29 +26,26 @@ export class SimulatedAttempt extends Attempt {
   private observed: ObservableRun | null = null;
   private readonly notes: { readonly afterEntries: number; readonly entry: DiagramEntry }[] = [];
 
-  /** @param withPings whether signs of life are part of the diagram */
+  /** @param withPings whether the diagram includes pings */
   constructor(seed: number, withPings: boolean) {
     super();
     this.seed = seed;
     this.withPings = withPings;
   }
 
-  /** A server, with the seed of this attempt. */
+  /** Creates a server with this attempt's seed. */
   server(options: Omit<SimulatedServerOptions, 'seed'> = {}): SimulatedServer {
     return this.observe(new SimulatedServer({ ...options, seed: this.seed }));
   }
 
-  /**
-   * Another simulation than that of one server; it should have the seed of the attempt. The diagram is drawn from it. An
-   * attempt has one.
-   */
+  /** Draws the diagram from a custom simulation, which should use the attempt's seed. An attempt observes only one. */
   observe<T extends ObservableRun>(run: T): T {
-    if (this.observed !== null) throw new Error('an attempt has one simulation');
+    if (this.observed !== null) throw new Error('an attempt can observe only one simulation');
     this.observed = run;
     return run;
   }
 
-  /** For the choices of the check. */
+  /** The source of randomness for the check's own choices. */
   get random(): SeededRandom {
     return this.simulated.simulation.random;
   }
@@ -63,14 +60,14 @@ export class SimulatedAttempt extends Attempt {
 
   override fail(expected: string, got: string, subject?: string): never {
     const { lastCall } = this;
-    this.record('here the check fails');
+    this.record('the check fails here');
     throw new Mismatch(subject ?? null, lastCall, expected, got);
   }
 
-  /** @throws {Mismatch} a server has given up */
+  /** @throws {Mismatch} if a server has stopped with an error */
   checkServers(): void {
     const failure = this.observed?.failure;
-    if (failure) this.fail('the server goes on', `it has stopped itself: ${failure.message}`);
+    if (failure) this.fail('the server keeps running', `it stopped with an error: ${failure.message}`);
   }
 
   override trace(): Omit<Trace, 'printed'> {
@@ -93,35 +90,35 @@ export class SimulatedAttempt extends Attempt {
     return diagram;
   }
 
-  /** The server. @throws {Error} the check watches something else */
+  /** The simulated server. @throws {Error} if the check observes another kind of simulation */
   get zoo(): SimulatedServer {
     if (this.observed instanceof SimulatedServer) return this.observed;
-    throw new Error('the check has not asked for a server');
+    throw new Error('the check has not called attempt.server()');
   }
 
   private get simulated(): ObservableRun {
-    if (this.observed === null) throw new Error('the check has not asked for a server');
+    if (this.observed === null) throw new Error('the check has not started a simulation');
     return this.observed;
   }
 }
 
-/** What is left out unless it is asked for: signs of life, and of a client what its program or the check says anyway. */
+/** Entries hidden by default: pings, and client events that the client's program or the check reports anyway. */
 function isNoise(entry: ObservedEntry): boolean {
   if (entry.kind === 'packet') return isPing(entry);
   if (entry.kind === 'quorum') return entry.text.startsWith('PING');
-  if (entry.kind === 'message' || entry.kind === 'letter' || entry.kind === 'disk') return false;
+  if (entry.kind === 'message' || entry.kind === 'protocolMessage' || entry.kind === 'disk') return false;
   if (entry.kind === 'server' || SERVER_NAME.test(entry.machine)) return false;
   return entry.kind === 'log' ? entry.text.startsWith(INFO_PREFIX) : ['crash', 'kill', 'restart'].includes(entry.kind);
 }
 
-/** What simulated servers call their machines. */
+/** The machine names of simulated servers. */
 const SERVER_NAME = /^(server|zoo\d+|zk\d+)$/;
 
 const INFO_PREFIX = 'log info: ';
 
-/** A client has no disk: what becomes of that is nobody's question. */
+/** A client has no disk, so its crash omits the details about lost writes. */
 function formatEntry(entry: ObservedEntry): string {
-  if (entry.kind === 'crash' && !SERVER_NAME.test(entry.machine)) return 'loses its power';
+  if (entry.kind === 'crash' && !SERVER_NAME.test(entry.machine)) return 'loses power';
   if (entry.kind === 'kill' && !SERVER_NAME.test(entry.machine)) return 'is killed';
   return entry.text.replace(INFO_PREFIX, '');
 }
@@ -136,7 +133,7 @@ function toDiagramEntry(entry: ObservedEntry, names: SessionNames): DiagramEntry
   return { atMs, kind: 'event', from: entry.machine, to, text, isLost: false };
 }
 
-/** A session is easier to follow by its client than by its number. */
+/** Replaces session IDs with client names, which are easier to follow. */
 class SessionNames {
   private readonly names = new Map<string, string>();
 
