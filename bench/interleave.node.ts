@@ -1,6 +1,7 @@
 /**
- * Puts the same loads on several servers in turn: A B A B A B. All of them are up the whole time, but only one has
- * work at any moment. What else the machine does changes slowly, so it touches both halves of a round alike.
+ * Runs the same loads against several servers in interleaved order: A B A B A B. All servers stay up, but only one is
+ * under load at a time. Background activity on the machine changes slowly, so it affects every server in a round
+ * equally.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cpuSecondsOf, rssBytesOf } from '#testing/processes/process-stat.node.js';
@@ -12,31 +13,31 @@ import { measureFailover, startEnsemble } from './servers/ensemble.node.js';
 import { createTlsSetup, type TlsSetup } from './servers/tls.node.js';
 import { type Role, rolesOf, type Topology } from './servers/topology.js';
 
-/** What a server that has just been started runs first, at a load that heats every path of it. */
+/** The initial warm-up of a newly started server, at a load high enough to exercise all of its hot paths. */
 const FIRST_WARM_UP_MS = 5_000;
 const FIRST_WARM_UP_LOAD: Load = { sessions: 10, outstanding: 16 };
 
-/** A server counts as idle when it used less than this share of a core for this long. */
+/** A server is idle when it uses less than this fraction of a core over one polling interval. */
 const IDLE_CORES = 0.05;
 const IDLE_POLL_INTERVAL_MS = 200;
 const IDLE_TIMEOUT_MS = 5_000;
 
-/** Fewer can't lose one. */
+/** The smallest ensemble that tolerates the loss of a member. */
 const MIN_FAILOVER_MEMBERS = 3;
 
 export type Progress = (text: string) => void;
 
-/** A workload, and the servers that have it. */
+/** A workload and the topology to run it on. */
 export interface WorkloadSetup {
   readonly workload: string;
   readonly topology: Topology;
 }
 
 /**
- * Measures one workload at several loads. The servers are started for it, with no data, and stopped afterwards.
- * @param name how the results are called, before the load
- * @param onResult called when all rounds of a load are done
- * @throws {Error} (as a rejection) when a server does not answer, or answers a request with an error
+ * Measures one workload at several loads. Starts the servers with empty data directories and stops them afterward.
+ * @param name the prefix of each result's name; the load is appended
+ * @param onResult called after the last round of each load
+ * @throws {Error} (as a rejection) if a server does not reply, or replies with an error
  */
 export async function interleaveLoads(
   name: string,
@@ -50,7 +51,7 @@ export async function interleaveLoads(
   const tls = settings.isTls ? createTlsSetup() : undefined;
   const servers: BenchServer[] = [];
   for (const kind of kinds) {
-    progress(`${name}: start and warm up ${kind}`);
+    progress(`${name}: starting and warming up ${kind}`);
     const server = await startServers(kind, topology, tls);
     servers.push(server);
     await loadServer(server, workload, FIRST_WARM_UP_LOAD, FIRST_WARM_UP_MS, 100);
@@ -74,7 +75,7 @@ export async function interleaveLoads(
   for (const server of servers) await server.stop();
 }
 
-/** Starts and stops each server `settings.startUpRounds` times, in turn. */
+/** Measures startup time: starts and stops each server `settings.startUpRounds` times, interleaved. */
 export async function interleaveStartUps(
   kinds: readonly ServerKind[],
   settings: Settings,
@@ -94,7 +95,7 @@ export async function interleaveStartUps(
   return { name: 'startup', rounds };
 }
 
-/** Starts ensembles of each kind, and kills their leaders, in turn. */
+/** Measures failover time: starts an ensemble of each kind and kills its leader, interleaved. */
 export async function interleaveFailovers(
   kinds: readonly ServerKind[],
   settings: Settings,
@@ -105,7 +106,7 @@ export async function interleaveFailovers(
     progress(`failover: round ${round} of ${settings.startUpRounds}`);
     const results: FailoverResult[] = [];
     for (const kind of kinds) {
-      if (kind === 'echo') throw new Error('the echo server has no ensembles');
+      if (kind === 'echo') throw new Error('the echo server cannot run as an ensemble');
       results.push({ failoverMs: await measureFailover(kind, Math.max(settings.members, MIN_FAILOVER_MEMBERS)) });
     }
     rounds.push(results);
@@ -117,11 +118,11 @@ const pidsOf = ({ members }: BenchServer): number[] => members.map(({ pid }) => 
 
 function startServers(kind: ServerKind, topology: Topology, tls?: TlsSetup): Promise<BenchServer> {
   if (topology.voters === 1 && topology.observers === 0) return startServer(kind, { tls });
-  if (kind === 'echo') throw new Error('the echo server has no ensembles');
+  if (kind === 'echo') throw new Error('the echo server cannot run as an ensemble');
   return startEnsemble(kind, topology, tls);
 }
 
-/** @param role connects all sessions to one member with this role. Default: they are spread over all members */
+/** @param role connects all sessions to one member with this role. By default they are spread over all members. */
 export async function loadServer(
   server: BenchServer,
   workload: string,
@@ -143,12 +144,13 @@ export async function loadServer(
   const result = await runLoad(plan).catch((error: Error) => {
     throw new Error(`${label}: ${error.message}\n${server.lastOutput()}`);
   });
-  const errors = Object.entries(result.errors).map(([name, count]) => `${count} times ${name}`);
-  if (errors.length > 0) throw new Error(`${label}: the server answered ${errors.join(', ')}\n${server.lastOutput()}`);
+  const errors = Object.entries(result.errors).map(([name, count]) => `${count} × ${name}`);
+  if (errors.length > 0)
+    throw new Error(`${label}: the server returned errors: ${errors.join(', ')}\n${server.lastOutput()}`);
   return result;
 }
 
-/** A snapshot or a garbage collection that one server still has to do is not to be paid for by the next run. */
+/** Waits for leftover work, such as a snapshot or garbage collection, so that it does not slow down the next run. */
 export async function waitUntilIdle(servers: readonly BenchServer[]): Promise<void> {
   const endMs = performance.now() + IDLE_TIMEOUT_MS;
   const totalCpuSeconds = () => servers.reduce((sum, server) => sum + (cpuSecondsOf(pidsOf(server)) ?? 0), 0);

@@ -1,7 +1,7 @@
 /**
- * `npm run bench [name…] -- [options]`: measures servers under load. See README.md for how to read the figures.
+ * The benchmark command: `npm run bench [name…] -- [options]`. README.md explains how to read the results.
  *
- * Exit codes: 0 all went well, 1 a run failed, 2 wrong usage.
+ * Exit codes: 0 success, 1 a run failed, 2 usage error.
  */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
@@ -44,13 +44,13 @@ const CLIENTS = 'clients';
 const LOCK = 'lock';
 const STORAGE = 'storage';
 const SUCCESSORS = 'successors';
-/** What is no workload. */
+/** Benchmarks that are not in the workload table. */
 const NON_LOAD_BENCHMARKS: readonly string[] = [STARTUP, FAILOVER, MEMORY, MICRO, CLIENTS, LOCK, STORAGE, SUCCESSORS];
 const DEFAULT_NAMES = ['get', 'set', 'create', STARTUP];
 const DEFAULT_LOADS = '1:1,10:1,10:16,50:64';
 const DEFAULT_STARTUP_ROUNDS = 7;
 
-/** What a run takes beside its warm-up and its measured time: generator, waiting, undoing. For the estimate only. */
+/** Time per run for starting the generator, waiting for idle and cleaning up. Used only for the time estimate. */
 const RUN_OVERHEAD_SECONDS = 2;
 const WORKLOAD_OVERHEAD_SECONDS = 8;
 const STARTUP_SECONDS = 3;
@@ -79,39 +79,44 @@ interface Options {
 }
 
 const command = new Command('bench')
-  .description('Measures servers under load.')
-  .argument('[name...]', `workloads, see --list (default: ${DEFAULT_NAMES.join(' ')})`)
-  .addOption(new Option('--vs <server>', 'compares with another server, in turn').choices(['apache']))
+  .description('Benchmarks servers under load.')
+  .argument('[name...]', `benchmarks to run; see --list (default: ${DEFAULT_NAMES.join(' ')})`)
+  .addOption(new Option('--vs <server>', 'compare with another server, in interleaved runs').choices(['apache']))
   .addOption(
-    new Option('--only <server>', 'measures this server alone; echo shows the limit of the load generator')
+    new Option('--only <server>', 'measure only this server; echo measures the limit of the load generator')
       .choices(serverKinds)
       .default('ours')
       .conflicts('vs'),
   )
   .addOption(
-    new Option('--load <list>', 'sessions:outstanding requests of each, several with commas')
+    new Option('--load <list>', 'comma-separated loads, each as sessions:outstanding requests per session')
       .argParser(toArgParser(parseLoads))
       .default(parseLoads(DEFAULT_LOADS), DEFAULT_LOADS),
   )
   .addOption(
-    new Option('--members <list>', 'ensembles of so many servers, in place of one alone; 3+10: ten more observe')
+    new Option('--members <list>', 'comma-separated ensemble sizes; 1 is standalone, 3+10 is 3 voters and 10 observers')
       .argParser(toArgParser(parseTopologies))
       .default(parseTopologies('1'), '1'),
   )
-  .option('--per-role', 'runs each load on the leader, on a follower and on an observer, in turn; needs --members')
-  .option('--tls', 'loads come over TLS')
-  .option('--waiters <number>', `how many want the same ${LOCK}`, parseNumber(1, 10_000, true), 1000)
-  .option('--nodes <number>', `how many the tree has for ${STORAGE}`, parseNumber(1000, 100_000_000, true), 1_000_000)
+  .option('--per-role', 'run each load separately on the leader, a follower and an observer; requires --members')
+  .option('--tls', 'connect to the servers over TLS')
+  .option('--waiters <number>', `number of waiters in the ${LOCK} benchmark`, parseNumber(1, 10_000, true), 1000)
+  .option(
+    '--nodes <number>',
+    `number of znodes in the ${STORAGE} benchmark`,
+    parseNumber(1000, 100_000_000, true),
+    1_000_000,
+  )
   .option(
     '--rounds <number>',
-    `default: 3, and ${DEFAULT_STARTUP_ROUNDS} for ${STARTUP} and ${FAILOVER}`,
+    `number of rounds (default: 3, or ${DEFAULT_STARTUP_ROUNDS} for ${STARTUP} and ${FAILOVER})`,
     parseNumber(1, 1000, true),
   )
-  .option('--seconds <number>', 'measured time of each run', parseNumber(0.1, 3600), 3)
-  .option('--warm-up <seconds>', 'the same load before each run', parseNumber(0, 3600), 1)
-  .option('--save', 'writes bench/results/<date>-<names>.json')
-  .option('--json', 'prints JSON instead of the table')
-  .option('--list', 'lists the workloads')
+  .option('--seconds <number>', 'measured duration of each run', parseNumber(0.1, 3600), 3)
+  .option('--warm-up <seconds>', 'unmeasured warm-up before each run, at the same load', parseNumber(0, 3600), 1)
+  .option('--save', 'save the results to bench/results/<date>-<names>.json')
+  .option('--json', 'print JSON instead of tables')
+  .option('--list', 'list the benchmarks')
   .exitOverride((error) => process.exit(error.exitCode === 0 ? 0 : 2))
   .action(run);
 
@@ -123,7 +128,7 @@ async function run(names: string[], options: Options): Promise<void> {
   const selected = [...new Set(names.length > 0 ? names : DEFAULT_NAMES)];
   for (const name of selected) {
     if (!NON_LOAD_BENCHMARKS.includes(name) && !workloads.has(name)) {
-      command.error(`there is no workload "${name}"; --list shows them`);
+      command.error(`unknown benchmark "${name}"; use --list to see the available ones`);
     }
   }
   if (options.perRole && options.members.some((topology) => rolesOf(topology).length === 0)) {
@@ -164,7 +169,7 @@ async function measure(names: readonly string[], servers: readonly ServerKind[],
   let storage: MeasurementSeries<StorageResult> | null = null;
   let successors: SuccessorsResult | null = null;
   let failure: Error | null = null;
-  progress(`about ${Math.ceil(estimateSeconds(names, servers, settings, options.load) / 60)} min in all`);
+  progress(`estimated time: ${Math.ceil(estimateSeconds(names, servers, settings, options.load) / 60)} min`);
   try {
     for (const name of names) {
       if (name === MICRO) micro = runMicro(progress);
@@ -205,7 +210,7 @@ async function measure(names: readonly string[], servers: readonly ServerKind[],
   };
   process.stdout.write(options.json ? `${JSON.stringify(results, null, 2)}\n` : formatReport(results));
   if (failure !== null) {
-    progress(`failed; what is above was measured before. ${failure.message}`);
+    progress(`failed; the results above are partial. ${failure.message}`);
     return 1;
   }
   if (options.save) save(results, [...names, ...servers.slice(1).map((server) => `vs-${server}`)].join('-'));
@@ -219,7 +224,7 @@ function save(results: BenchResults, name: string): void {
   let path = `${base}.json`;
   for (let i = 2; existsSync(path); i++) path = `${base}-${i}.json`;
   writeFileSync(path, `${JSON.stringify(results, null, 2)}\n`);
-  progress(`saved in ${relative(repositoryRoot, path)}`);
+  progress(`saved to ${relative(repositoryRoot, path)}`);
 }
 
 function estimateSeconds(
@@ -250,14 +255,17 @@ function estimateSeconds(
 
 function listWorkloads(): void {
   const rows = [...workloads.values()].map(({ name, summary }) => [name, summary]);
-  rows.push([STARTUP, 'from the start of the process to the first session, and memory then']);
-  rows.push([FAILOVER, 'from the death of the leader of an ensemble to the next acknowledged write']);
-  rows.push([MEMORY, '10 000 idle sessions, and 1 000 000 watches: memory for each']);
-  rows.push([CLIENTS, 'clients for Node and Python beside each other, with our server']);
-  rows.push([LOCK, 'many who wait for one lock, with the recipes of several clients: time and requests']);
-  rows.push([STORAGE, 'a server with a million nodes: start, memory, writes during a snapshot, tools for its files']);
-  rows.push([SUCCESSORS, 'ZooKeeper beside etcd, three servers of each: loads, memory, the loss of a leader']);
-  rows.push([MICRO, 'single functions of the wire, in this process: no server']);
+  rows.push([STARTUP, 'time from process start to the first session, and memory use at that point']);
+  rows.push([FAILOVER, 'time from killing the leader to the next acknowledged write']);
+  rows.push([MEMORY, 'memory per session with 10,000 idle sessions, and per watch with 1,000,000 watches']);
+  rows.push([CLIENTS, 'compares Node.js and Python clients against our server']);
+  rows.push([LOCK, 'lock handover time and request count under contention, with the recipes of several clients']);
+  rows.push([STORAGE, 'a million znodes: startup, memory, writes during a snapshot, and the data file tools']);
+  rows.push([
+    SUCCESSORS,
+    'compares three-server ZooKeeper and etcd clusters: throughput, latency, memory and failover',
+  ]);
+  rows.push([MICRO, 'in-process microbenchmarks of individual functions, without a server']);
   for (const [name, summary] of rows) console.log(`${name?.padEnd(12)}${summary}`);
 }
 
@@ -265,7 +273,7 @@ function parseLoads(text: string): Load[] {
   return text.split(',').map(parseLoad);
 }
 
-/** What is wrong with a value is told as the command tells it. */
+/** Wraps a parser so that commander reports its errors as usage errors. */
 function toArgParser<T>(parse: (text: string) => T): (text: string) => T {
   return (text) => {
     try {
@@ -280,17 +288,17 @@ function parseNumber(min: number, max: number, isInteger = false): (text: string
   return (text) => {
     const value = text.trim() === '' ? Number.NaN : Number(text);
     if (value >= min && value <= max && (!isInteger || Number.isInteger(value))) return value;
-    throw new InvalidArgumentError(`A ${isInteger ? 'whole ' : ''}number from ${min} to ${max} is needed.`);
+    throw new InvalidArgumentError(`Expected ${isInteger ? 'an integer' : 'a number'} from ${min} to ${max}.`);
   };
 }
 
-/** `npm run bench --save` gives `--save` to npm, which leaves nothing of it but a variable. */
+/** In `npm run bench --save`, npm consumes `--save` and passes on only an environment variable. */
 function rejectOptionsConsumedByNpm(): void {
   if (process.env.npm_lifecycle_event !== 'bench') return;
   for (const { long } of command.options) {
     const variable = `npm_config_${long?.slice(2).replaceAll('-', '_')}`;
     if (process.argv.includes(long ?? '') || process.env[variable] === undefined) continue;
-    command.error(`npm took ${long} for itself: write options behind two dashes: npm run bench -- ${long}`);
+    command.error(`npm consumed ${long}; put options after two dashes: npm run bench -- ${long}`);
   }
 }
 

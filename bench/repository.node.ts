@@ -1,8 +1,8 @@
-/** Where this checkout is, and how a child process runs its TypeScript. */
+/** The repository's location, and the arguments for running its TypeScript in a child process. */
 import { fileURLToPath } from 'node:url';
 
-/** The root folder, with package.json. */
+/** The directory that contains package.json. */
 export const repositoryRoot = fileURLToPath(new URL('..', import.meta.url));
 
-/** Arguments of `node` that let it run a .ts file, when it is started in `repositoryRoot`. */
+/** Arguments that let `node` run a .ts file. The working directory must be `repositoryRoot`. */
 export const TSX_ARGS = ['--import', 'tsx'] as const;

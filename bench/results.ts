@@ -1,4 +1,4 @@
-/** What a run of the benchmark found: what `--json` prints and `--save` keeps. */
+/** The types of benchmark results, as printed by `--json` and stored by `--save`. */
 
 import type { LoadResult } from './load/load-plan.js';
 import type { Topology } from './servers/topology.js';
@@ -9,34 +9,34 @@ export type ServerKind = (typeof serverKinds)[number];
 export interface BenchResults {
   /** ISO 8601. */
   readonly startedAt: string;
-  /** The commit of this checkout; null when git does not tell. */
+  /** The current commit, or null if git cannot report it. */
   readonly commit: string | null;
   readonly machine: Machine;
   readonly settings: Settings;
-  /** In the order of the columns and of the runs in a round: the first one is compared with the second. */
+  /** In column order, which is also the run order within a round. The first is compared with the second. */
   readonly servers: readonly ServerKind[];
   readonly loads: readonly MeasurementSeries<LoadResult>[];
   readonly startUp: MeasurementSeries<StartUpResult> | null;
   readonly failover: MeasurementSeries<FailoverResult> | null;
-  /** One for each server, in the order of `servers`; empty when it was not measured. */
+  /** One result per server, in the order of `servers`. Empty if memory was not measured. */
   readonly memory: readonly MemoryResult[];
   readonly micro: readonly MicroResult[];
-  /** Empty when clients were not measured. */
+  /** Empty if clients were not measured. */
   readonly clients: readonly MeasurementSeries<ClientResult>[];
-  /** Not in results that are older than this measurement. */
+  /** Absent in older results. */
   readonly lock?: MeasurementSeries<LockResult> | null;
-  /** The same. */
+  /** Absent in older results. */
   readonly storage?: MeasurementSeries<StorageResult> | null;
-  /** The same. */
+  /** Absent in older results. */
   readonly successors?: SuccessorsResult | null;
 }
 
 export interface Settings {
-  /** How many servers are one ZooKeeper; with several layouts, of the first. */
+  /** The number of voters. With several topologies, that of the first. */
   readonly members: number;
-  /** On which ensembles loads were put, one after the other. Not in results that are older than this. */
+  /** The topologies that the loads ran on, in order. Absent in older results. */
   readonly layouts?: readonly Topology[];
-  /** Whether the loads came over TLS. Not in results that are older than this. */
+  /** Whether clients connected over TLS. Absent in older results. */
   readonly isTls?: boolean;
   /** Whether each load ran once per role, with all its sessions on one member. Absent in older results. */
   readonly isPerRole?: boolean;
@@ -46,26 +46,26 @@ export interface Settings {
   readonly measuredSeconds: number;
 }
 
-/** All rounds of one thing. Each round has one result per server, in the order of `servers`, or per client. */
+/** All rounds of one measurement. Each round has one result per server, in the order of `servers`, or per client. */
 export interface MeasurementSeries<Result> {
-  /** Such as `get 10:16`. */
+  /** For example, `get 10:16`. */
   readonly name: string;
   readonly rounds: readonly (readonly Result[])[];
 }
 
 export interface StartUpResult {
-  /** From the start of the process to the first session that it answered. */
+  /** Time from process start to the first established session. */
   readonly startUpMs: number;
-  /** Resident memory then; null where /proc does not tell. */
+  /** Resident set size at that point, or null if /proc is unavailable. */
   readonly rssBytes: number | null;
 }
 
 export interface FailoverResult {
-  /** From the death of the leader to the next acknowledged write. */
+  /** Time from killing the leader to the next acknowledged write. */
   readonly failoverMs: number;
 }
 
-/** What a server needs for things that do nothing. */
+/** The memory footprint of idle sessions and watches. */
 export interface MemoryResult {
   readonly sessions: FootprintResult;
   readonly watches: FootprintResult;
@@ -73,45 +73,45 @@ export interface MemoryResult {
 
 export interface FootprintResult {
   readonly count: number;
-  /** How long it took until all of them were there. */
+  /** Time to create all `count` items. */
   readonly seconds: number;
-  /** Resident memory that came with all of them together. */
+  /** Total growth of the resident set size. */
   readonly rssBytes: number;
-  /** The same of the heap after a collection; null where nobody tells. */
+  /** Total growth of the heap, measured after garbage collection. Null if the server does not report it. */
   readonly heapBytes: number | null;
 }
 
 export interface ClientResult {
   readonly client: string;
   readonly operationsPerSecond: number;
-  /** Resident memory for each watch that is held; null where operations were measured. */
+  /** Resident memory per registered watch. Null in throughput measurements. */
   readonly bytesPerWatch: number | null;
 }
 
-/** Many who wait for one lock, until each has had it for a moment. */
+/** The result of `count` waiters each acquiring and releasing the same lock once. */
 export interface LockResult {
   readonly client: string;
   readonly count: number;
-  /** From the moment when the first one lets it go. */
+  /** Measured from the first release. */
   readonly seconds: number;
   readonly requestsPerHandover: number;
-  /** Watches that fire. */
+  /** Watch notifications per handover. */
   readonly eventsPerHandover: number;
 }
 
-/** A server with a large tree. */
+/** Measurements of a server with a large data tree. */
 export interface StorageResult {
-  /** From the start of the process to the first session that it answered, with a snapshot and a log. */
+  /** Time from process start to the first established session, including recovery from a snapshot and a log. */
   readonly startSeconds: number;
-  /** CPU time until then, of all threads. */
+  /** CPU time of all threads during startup. */
   readonly startCpuSeconds: number;
-  /** Resident memory then, and after a load of writes. */
+  /** Resident set size after startup, and after a write load. */
   readonly startRssBytes: number;
   readonly loadedRssBytes: number;
-  /** Writes while no snapshot is written, and while there is always one. */
+  /** Write performance without snapshots, and with back-to-back snapshots. */
   readonly quiet: LoadResult;
   readonly duringSnapshots: LoadResult;
-  /** The tools for the files, by their names: how long they took, and their CPU time. */
+  /** Wall-clock and CPU time of each data file tool, by name. */
   readonly tools: Readonly<Record<string, ToolResult>>;
 }
 
@@ -120,18 +120,18 @@ export interface ToolResult {
   readonly cpuSeconds: number;
 }
 
-/** ZooKeeper beside what came after it. */
+/** A comparison of ZooKeeper with later coordination services. */
 export interface SuccessorsResult {
-  /** Each program with its version. */
+  /** The name and version of each system. */
   readonly titles: readonly string[];
-  /** One number for each program in each round. */
+  /** One value per system in each round. */
   readonly figures: readonly MeasurementSeries<number>[];
 }
 
 export interface MicroResult {
   readonly name: string;
   readonly callsPerSecond: number;
-  /** The mean lies this close to the true one with 95 % certainty. */
+  /** The margin of error of the mean, at 95% confidence. */
   readonly marginPercent: number;
 }
 
@@ -140,10 +140,10 @@ export interface Machine {
   readonly cores: number;
   readonly memoryBytes: number;
   readonly kernel: string;
-  /** fdatasync calls per second, one after the other, of 512 B in a file that is full of zeros already. */
+  /** Sequential 512-byte writes per second, each followed by fdatasync, to a file preallocated with zeros. */
   readonly fsyncsPerSecond: number;
   readonly node: string;
-  /** null when Apache's server takes no part. */
+  /** Null if Apache's server is not part of the run. */
   readonly java: string | null;
   readonly apacheVersion: string | null;
 }

@@ -1,9 +1,8 @@
 /**
- * The data of the servers, which must be gone when the benchmark ends, however it ends. (`spawnManaged` sees to the
- * processes, and before this.)
+ * Temporary data directories for benchmark servers, removed however the benchmark exits. `spawnManaged` kills the
+ * server processes first.
  *
- * All of it lies in one temporary folder below the repository's `.scratch/`, so that every server writes to the same
- * disk.
+ * They all live in one directory under the repository's `.scratch/`, so every server writes to the same disk.
  */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +10,7 @@ import { repositoryRoot } from './repository.node.js';
 
 let root: string | null = null;
 
-/** A new, empty folder. */
+/** Creates an empty directory. */
 export function createScratchDir(name: string): string {
   if (root === null) {
     const parent = join(repositoryRoot, '.scratch');
@@ -24,7 +23,7 @@ export function createScratchDir(name: string): string {
 }
 
 function cleanUp(): void {
-  // A server that was killed a moment ago may still make a file; then this is tried again.
+  // Retry, because a server that was just killed may still create a file.
   if (root !== null) rmSync(root, { recursive: true, force: true, maxRetries: 10, retryDelay: 50 });
 }
 

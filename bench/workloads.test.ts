@@ -1,4 +1,4 @@
-/** What the prebuilt frames of each workload say, read back with the records of chapter 05. */
+/** Tests of the workloads: decodes their prebuilt frames with the Jute records of chapter 5. */
 import type { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
@@ -17,7 +17,7 @@ import { OpCode, opCodeName } from '#06-network-protocol/opcodes.js';
 import { RequestRing, type RequestTemplate } from './load/request-ring.js';
 import { type Workload, workloads } from './workloads.js';
 
-/** Reads the record of a request; each gives some of the fields of `AnyRequest`. */
+/** Request decoders by opcode. Each returns a subset of the fields of `AnyRequest`. */
 const readers: ReadonlyMap<number, (archive: BinaryInputArchive) => AnyRequest> = new Map([
   [OpCode.create, CreateRequest.read],
   [OpCode.delete, DeleteRequest.read],
@@ -40,14 +40,14 @@ interface AnyRequest {
 interface DecodedRequest {
   readonly xid: number;
   readonly name: string;
-  /** null for a request that is only a header. */
+  /** Null for a header-only request. */
   readonly record: AnyRequest | null;
 }
 
 const openToAll = [{ perms: 31, id: { scheme: 'world', id: 'anyone' } }];
 
 describe('workloads', () => {
-  test.each(['get', 'exists'])('%s reads 100 nodes that are there, without a watch', (name) => {
+  test.each(['get', 'exists'])('%s reads 100 existing nodes without setting a watch', (name) => {
     const requests = requestsOf(name, 3, 250);
     const paths = new Set(requests.map(({ record }) => record?.path));
     expect(new Set(requests.map((request) => request.name))).toEqual(new Set([name === 'get' ? 'getData' : name]));
@@ -56,7 +56,7 @@ describe('workloads', () => {
     for (const path of paths) expect(nodesOf(name).get(path as string)?.data).toHaveLength(100);
   });
 
-  test('set writes 100 B, whatever the version, to 100 nodes that are there', () => {
+  test('set unconditionally writes 100 B to 100 existing nodes', () => {
     const requests = requestsOf('set', 0, 250);
     const paths = new Set(requests.map(({ record }) => record?.path));
     expect(paths.size).toBe(100);
@@ -68,7 +68,7 @@ describe('workloads', () => {
     }
   });
 
-  test('latest syncs before each read, of the same node', () => {
+  test('latest sends a sync for the same node before each read', () => {
     const requests = requestsOf('latest', 0, 4).map(({ name, record }) => `${name} ${record?.path}`);
     expect(requests).toEqual([
       'sync /bench/data/00',
@@ -78,11 +78,11 @@ describe('workloads', () => {
     ]);
   });
 
-  test('two sessions begin at different nodes', () => {
+  test('different sessions start at different nodes', () => {
     expect(requestsOf('get', 0, 1)).not.toEqual(requestsOf('get', 1, 1));
   });
 
-  test('create makes distinct open persistent nodes of 100 B, in turn below 100 parents that are there', () => {
+  test('create creates distinct persistent nodes of 100 B with an open ACL, round-robin under 100 existing parents', () => {
     const requests = [0, 1, 11].flatMap((session) => requestsOf('create', session, 1500));
     const paths = requests.map(({ record }) => record?.path as string);
     const parents = paths.map((path) => path.slice(0, path.lastIndexOf('/')));
@@ -97,14 +97,14 @@ describe('workloads', () => {
     }
   });
 
-  test('what create made is deleted by the request of the same number', () => {
+  test('undoing create deletes the node with the same sequence number', () => {
     const created = requestsOf('create', 12, 1500).map(({ record }) => record?.path);
     const undone = decode(workload('create').undo?.(12) ?? [], 1500);
     expect(undone.map(({ record }) => record)).toEqual(created.map((path) => ({ path, version: -1 })));
     expect(new Set(undone.map(({ name }) => name))).toEqual(new Set(['delete']));
   });
 
-  test('delete takes away what was made by the request of the same number, and that alone', () => {
+  test('delete removes exactly the node that was seeded with the same sequence number', () => {
     const fed = decode(workload('delete').seed?.(12) ?? [], 1500).map(({ record }) => record?.path);
     const deleted = requestsOf('delete', 12, 1500);
     expect(new Set(fed).size).toBe(1500);
@@ -112,7 +112,7 @@ describe('workloads', () => {
     expect(new Set(deleted.map(({ name }) => name))).toEqual(new Set(['delete']));
   });
 
-  test('multi makes ten distinct nodes with each request, and takes back the same ten', () => {
+  test('multi creates ten distinct nodes per request, and its undo deletes the same ten', () => {
     const created = [0, 1, 11].flatMap((session) => stepsOf(workload('multi').requests(session), 300));
     const paths = created.flatMap((steps) => steps.map(({ record }) => record.path as string));
     expect(created.map((steps) => steps.length)).toEqual(Array(900).fill(10));
@@ -126,24 +126,24 @@ describe('workloads', () => {
     expect(new Set(undone.flat().map(({ type }) => type))).toEqual(new Set([OpCode.delete]));
   });
 
-  test('ping is a header with the xid of pings', () => {
+  test('ping is a header-only request with the reserved ping xid', () => {
     const ping = { xid: -2, name: 'ping', record: null };
     expect(requestsOf('ping', 0, 3)).toEqual([ping, ping, ping]);
   });
 
-  test('children lists a node that has ten', () => {
+  test('children lists a node with ten children', () => {
     const path = requestsOf('children', 0, 1)[0]?.record?.path;
     const children = [...nodesOf('children').keys()].filter((node) => node.startsWith(`${path}/`));
     expect(children).toHaveLength(10);
   });
 
-  test('mixed sets one time in ten', () => {
+  test('mixed sends one setData in every ten requests', () => {
     const names = requestsOf('mixed', 4, 1000).map(({ name }) => name);
     expect(names.filter((name) => name === 'setData')).toHaveLength(100);
     expect(names.filter((name) => name === 'getData')).toHaveLength(900);
   });
 
-  test.each([...workloads.keys()])('the nodes of %s are made parents first', (name) => {
+  test.each([...workloads.keys()])('%s creates parents before their children', (name) => {
     const made = new Set(['']);
     for (const path of nodesOf(name).keys()) {
       expect(made.has(path.slice(0, path.lastIndexOf('/'))), path).toBe(true);
@@ -154,7 +154,7 @@ describe('workloads', () => {
 
 function workload(name: string): Workload {
   const found = workloads.get(name);
-  if (!found) throw new Error(`no workload ${name}`);
+  if (!found) throw new Error(`unknown workload ${name}`);
   return found;
 }
 
@@ -162,7 +162,7 @@ function requestsOf(name: string, session: number, count: number): DecodedReques
   return decode(workload(name).requests(session), count);
 }
 
-/** The create requests that prepare a workload, by path, in their order. */
+/** The create requests that set up a workload, in order and keyed by path. */
 function nodesOf(name: string): Map<string, AnyRequest> {
   const templates = workload(name).nodes();
   const requests = templates.length === 0 ? [] : decode(templates, templates.length);

@@ -1,8 +1,8 @@
 /**
- * The table of workloads: which nodes must be there, what each session asks for, and what must be undone afterwards.
+ * The table of workloads. Each defines the znodes it needs, the requests that each session sends, and its cleanup.
  *
- * To add one, add an entry. `requests` returns what one session repeats in order; a path may hold `#` signs, which
- * become digits of the request's number, so that paths are distinct. Sessions are numbered from 0.
+ * To add a workload, add an entry to the table. `#` characters in a path are replaced with digits of the request's
+ * sequence number, which makes paths distinct. Sessions are numbered from 0.
  */
 import { Buffer } from 'node:buffer';
 import type { ACL } from '#05-jute/records/data.js';
@@ -23,21 +23,21 @@ import { headerOnlyTemplate, multiTemplate, type RequestTemplate, requestTemplat
 export interface Workload {
   readonly name: string;
   readonly summary: string;
-  /** Nodes that must be there before, parents first. Those that are there already stay as they are. */
+  /** Create requests for the znodes that the workload needs, parents first. Existing znodes are left unchanged. */
   nodes(): RequestTemplate[];
-  /** What one session repeats, in this order. */
+  /** The requests that one session repeats, in order. */
   requests(session: number): RequestTemplate[];
   /**
-   * What takes back the request of the same number, run afterwards and not measured: without it, each round would
-   * meet a larger tree than the one before.
+   * Requests that revert those with the same sequence number. They run afterward and are not measured. Without them,
+   * each round would start with a larger tree than the previous one.
    */
   undo?(session: number): RequestTemplate[];
   /**
-   * What makes the thing that the request of the same number uses up, run before and not measured. Such a workload is
-   * measured from its first request to its last, not for a time.
+   * Requests that create what those with the same sequence number consume. They run beforehand and are not measured. A
+   * seeded workload runs for a fixed number of requests instead of a fixed duration.
    */
   seed?(session: number): RequestTemplate[];
-  /** Clients that come and go: each opens a session only to close it, and then the next one. */
+  /** Session churn: each client repeatedly opens a session and closes it. */
   readonly isChurn?: true;
 }
 
@@ -52,32 +52,32 @@ const ANY_VERSION = -1;
 const list: readonly Workload[] = [
   {
     name: 'ping',
-    summary: 'a ping: the least that a server can do',
+    summary: 'ping, the cheapest request',
     nodes: () => [],
     requests: () => [headerOnlyTemplate(OpCode.ping, Xid.ping)],
   },
   {
     name: 'exists',
-    summary: 'exists of 100 nodes in turn',
+    summary: 'exists, round-robin over 100 nodes',
     nodes: dataNodes,
     requests: (session) =>
       dataPaths(session).map((path) => requestTemplate(OpCode.exists, ExistsRequest, { path, watch: false })),
   },
   {
     name: 'get',
-    summary: 'getData of 100 nodes of 100 B in turn',
+    summary: 'getData, round-robin over 100 nodes of 100 B',
     nodes: dataNodes,
     requests: (session) => dataPaths(session).map(getData),
   },
   {
     name: 'latest',
-    summary: 'a sync, then getData of the same node, as one reads what must not be old; 100 nodes of 100 B in turn',
+    summary: 'sync followed by getData, to avoid a stale read; round-robin over 100 nodes of 100 B',
     nodes: dataNodes,
     requests: (session) => dataPaths(session).flatMap((path) => [sync(path), getData(path)]),
   },
   {
     name: 'children',
-    summary: 'getChildren of a node with 10 children',
+    summary: 'getChildren on a node with 10 children',
     nodes: () => [
       create('/bench'),
       create('/bench/parent'),
@@ -87,27 +87,27 @@ const list: readonly Workload[] = [
   },
   {
     name: 'set',
-    summary: 'setData of 100 nodes in turn, 100 B, any version',
+    summary: 'unconditional setData of 100 B, round-robin over 100 nodes',
     nodes: dataNodes,
     requests: (session) => dataPaths(session).map(setData),
   },
   {
     name: 'create',
-    summary: 'create of persistent nodes of 100 B below 100 parents',
+    summary: 'create persistent nodes of 100 B under 100 parents',
     nodes: createParents,
     requests: (session) => [create(newNodePath(session), DATA)],
     undo: (session) => [remove(newNodePath(session))],
   },
   {
     name: 'delete',
-    summary: 'delete of persistent nodes of 100 B below 100 parents, made before',
+    summary: 'delete pre-created persistent nodes of 100 B under 100 parents',
     nodes: createParents,
     seed: (session) => [create(newNodePath(session), DATA)],
     requests: (session) => [remove(newNodePath(session))],
   },
   {
     name: 'multi',
-    summary: `a multi of ${MULTI_STEPS} creates, of persistent nodes of 100 B below 100 parents`,
+    summary: `multi with ${MULTI_STEPS} creates of persistent nodes of 100 B under 100 parents`,
     nodes: createParents,
     requests: (session) => [
       multiTemplate(multiPaths(session).map((path) => ({ type: OpCode.create, record: createRecord(path, DATA) }))),
@@ -120,13 +120,13 @@ const list: readonly Workload[] = [
   },
   {
     name: 'mixed',
-    summary: 'nine getData, then one setData, 100 nodes of 100 B in turn',
+    summary: '90% getData and 10% setData, round-robin over 100 nodes of 100 B',
     nodes: dataNodes,
     requests: (session) => dataPaths(session).map((path, i) => (i % 10 === 9 ? setData(path) : getData(path))),
   },
   {
     name: 'churn',
-    summary: 'clients that connect, open a session, close it, and begin again',
+    summary: 'repeatedly connect, open a session and close it',
     nodes: () => [],
     requests: () => [],
     isChurn: true,
@@ -151,17 +151,17 @@ function createParents(): RequestTemplate[] {
   ];
 }
 
-/** Every session begins at another node. */
+/** Each session starts at a different node. */
 function dataPaths(session: number): string[] {
   return paddedNumbers(DATA_NODES).map((_, i, all) => `/bench/data/${all[(i + 7 * session) % DATA_NODES]}`);
 }
 
-/** The parent is the last two digits of the child's number, so that the parents are used in turn. */
+/** The parent's name is the last two digits of the child's sequence number, so parents are used round-robin. */
 function newNodePath(session: number): string {
   return `/bench/create/##/${session}-########`;
 }
 
-/** Beside those of `create`, if a session has both. */
+/** The suffix keeps these paths distinct from those of the `create` workload. */
 function multiPaths(session: number): string[] {
   return Array.from({ length: MULTI_STEPS }, (_, step) => `/bench/create/##/${session}-########-${step}`);
 }
@@ -193,7 +193,7 @@ function setData(path: string): RequestTemplate {
   return requestTemplate(OpCode.setData, SetDataRequest, { path, data: DATA, version: ANY_VERSION });
 }
 
-/** `00`, `01` … */
+/** Returns `00`, `01`, and so on. */
 function paddedNumbers(count: number): string[] {
   return Array.from({ length: count }, (_, i) => String(i).padStart(2, '0'));
 }

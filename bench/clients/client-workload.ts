@@ -1,13 +1,13 @@
-/** What each client does while it is measured: so many operations at once, the next one when one is done. */
+/** The closed-loop workload of the client benchmark: keeps a fixed number of operations in flight. */
 
 import type { ClientResult } from '../results.js';
 
-/** What is needed of a client, whoever wrote it. */
+/** The common interface of the client libraries under test. */
 export interface BenchClient {
   get(path: string): Promise<unknown>;
   set(path: string, data: Buffer): Promise<unknown>;
   create(path: string, data: Buffer): Promise<unknown>;
-  /** Watches a node that there is not. */
+  /** Sets a watch on a nonexistent node. */
   watch(path: string): Promise<unknown>;
 }
 
@@ -21,7 +21,7 @@ export interface ClientWorkload {
   readonly seconds: number;
 }
 
-/** What a client's program prints, as JSON. */
+/** The JSON output of a client driver. */
 export type ClientMetrics = Omit<ClientResult, 'client'>;
 
 export const WATCHES = 100_000;
@@ -44,7 +44,7 @@ export async function work(client: BenchClient, { operation, ...work }: ClientWo
   };
 }
 
-/** @returns how many were done in that time */
+/** @returns the number of completed operations */
 async function runClosedLoop(operation: () => Promise<unknown>, outstanding: number, seconds: number): Promise<number> {
   const endMs = performance.now() + 1000 * seconds;
   let completed = 0;
@@ -70,7 +70,7 @@ async function measureWatches(client: BenchClient, outstanding: number): Promise
   return { operationsPerSecond: WATCHES / seconds, bytesPerWatch: (rssAfterGcBytes() - beforeBytes) / WATCHES };
 }
 
-/** After a collection: what is held, and not what was needed to make it. */
+/** Collects garbage first, so that temporary allocations are not counted. */
 function rssAfterGcBytes(): number {
   globalThis.gc?.();
   return process.memoryUsage().rss;

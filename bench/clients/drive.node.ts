@@ -1,13 +1,13 @@
-/** One client of this process at work: `drive.node.ts <client> <port> <work as JSON>`; prints its figures as JSON. */
+/** The driver for Node.js clients: `drive.node.ts <client> <port> <workload as JSON>`. Prints its metrics as JSON. */
 import { createRequire } from 'node:module';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { type BenchClient, type ClientWorkload, work } from './client-workload.js';
 
 const require = createRequire(import.meta.url);
-/** Has to be compiled, so it is no dependency: it takes part where somebody has installed it. */
+/** A native addon that must be compiled, so it is not a dependency. It is measured only if it is installed. */
 const NATIVE_CLIENT = 'zookeeper';
 
-/** Those of others are used as their examples have it. */
+/** Third-party clients are used as shown in their own examples. */
 const clients: Readonly<Record<string, (port: number) => Promise<BenchClient>>> = {
   async ours(port) {
     const client = await connect(`127.0.0.1:${port}`);
@@ -47,7 +47,7 @@ const clients: Readonly<Record<string, (port: number) => Promise<BenchClient>>> 
       get: (path) => client.get(path, false),
       set: (path, data) => client.set(path, data, -1),
       create: (path, data) => client.create(path, data, 0),
-      // That there is no such node is an error for it.
+      // This client reports a nonexistent node as an error.
       watch: (path) => client.w_exists(path, () => {}).catch(() => {}),
     };
   },
@@ -73,7 +73,7 @@ interface NativeClient {
 
 const [name = '', port, workloadJson = ''] = process.argv.slice(2);
 const client = await clients[name]?.(Number(port));
-if (client === undefined) throw new Error(`there is no client ${name}`);
+if (client === undefined) throw new Error(`unknown client ${name}`);
 process.stdout.write(`${JSON.stringify(await work(client, JSON.parse(workloadJson) as ClientWorkload))}\n`);
-// Some of them keep a process alive whatever one does.
+// Some clients keep the event loop alive indefinitely.
 process.exit(0);

@@ -1,4 +1,4 @@
-"""kazoo at work, as drive.node.ts has it: `drive.py kazoo <port> <work as JSON>`; prints its figures as JSON."""
+"""The driver for kazoo, like drive.node.ts: `drive.py kazoo <port> <workload as JSON>`. Prints its metrics as JSON."""
 import gc
 import json
 import os
@@ -20,14 +20,14 @@ client.ensure_path(PATH)
 client.set(PATH, DATA)
 
 
-def held_bytes():
+def rss_after_gc_bytes():
     gc.collect()
     with open("/proc/self/statm") as statm:
         return int(statm.read().split()[1]) * os.sysconf("SC_PAGE_SIZE")
 
 
-def repeat(begin, is_over):
-    """The next one begins when one is done, on kazoo's own thread, as a program would do it that wants many at once."""
+def repeat(start_operation, should_stop):
+    """Runs a closed loop. Each completion starts the next operation on kazoo's own thread, as a pipelining client would."""
     done = 0
     left = work["outstanding"]
     finished = threading.Event()
@@ -37,12 +37,12 @@ def repeat(begin, is_over):
         if result is not None:
             result.get()
             done += 1
-        if is_over():
+        if should_stop():
             left -= 1
             if left == 0:
                 finished.set()
         else:
-            begin().rawlink(next_one)
+            start_operation().rawlink(next_one)
 
     for _ in range(work["outstanding"]):
         next_one(None)
@@ -72,11 +72,11 @@ operations = {
 }
 
 if work["operation"] == "watches":
-    before = held_bytes()
+    before = rss_after_gc_bytes()
     start = time.monotonic()
     repeat(watch, lambda: made >= WATCHES)
     figures = {"operationsPerSecond": WATCHES / (time.monotonic() - start)}
-    figures["bytesPerWatch"] = (held_bytes() - before) / WATCHES
+    figures["bytesPerWatch"] = (rss_after_gc_bytes() - before) / WATCHES
 else:
     for seconds in (work["warmUpSeconds"], work["seconds"]):
         end = time.monotonic() + seconds

@@ -1,6 +1,6 @@
 /**
- * Clients beside each other, with the same server: each in a process of its own, one after the other, round by round. What a
- * client can do is limited by its own processor long before the server is.
+ * The client benchmark: compares client libraries against the same server. In each round, the clients run one at a
+ * time, each in its own process. A client becomes CPU-bound long before the server does.
  */
 import { execFile } from 'node:child_process';
 import { createRequire } from 'node:module';
@@ -16,7 +16,7 @@ import { type ClientMetrics, type ClientWorkload, clientOperations } from './cli
 const OUTSTANDING = [1, 100];
 const THIRD_PARTY_CLIENTS = ['node-zookeeper-client', 'zookeeper'];
 
-/** Those that are installed here, ours first. */
+/** Returns the installed clients, ours first. */
 export function installedClients(): string[] {
   const require = createRequire(import.meta.url);
   const isInstalled = (name: string): boolean => {
@@ -29,14 +29,14 @@ export function installedClients(): string[] {
   return ['ours', ...THIRD_PARTY_CLIENTS.filter(isInstalled), ...(peers.kazoo.isInstalled() ? ['kazoo'] : [])];
 }
 
-/** @throws {Error} (as a rejection) when a client fails: the message has what it printed */
+/** @throws {Error} (as a rejection) if a client fails; the message includes its output */
 export async function measureClients(
   settings: Settings,
   progress: Progress,
 ): Promise<MeasurementSeries<ClientResult>[]> {
   const clients = installedClients();
   for (const missing of THIRD_PARTY_CLIENTS.filter((name) => !clients.includes(name))) {
-    progress(`${missing} is not installed, and left out; get it with: npm install --no-save ${missing}`);
+    progress(`skipping ${missing}, which is not installed; install it with: npm install --no-save ${missing}`);
   }
   const server = await startServer('ours');
   const port = server.members[0]?.port ?? 0;
@@ -67,6 +67,6 @@ async function runDriver(client: string, port: number, work: ClientWorkload): Pr
       ? [systemPython, program('drive.py')]
       : [process.execPath, '--expose-gc', ...TSX_ARGS, program('drive.node.ts')];
   const { stdout } = await promisify(execFile)(command, [...args, client, `${port}`, JSON.stringify(work)]);
-  // Some of them print other things first.
+  // Some clients print log lines before the result.
   return JSON.parse(stdout.trim().split('\n').at(-1) ?? '') as ClientMetrics;
 }

@@ -1,14 +1,14 @@
-/** How the load generator reaches a server: plainly, or over TLS. */
+/** The load generator's connection to a server, over plain TCP or TLS. */
 import { connect, type OnReadOpts, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 
 export interface Target {
   readonly port: number;
-  /** Who has signed the server's certificate, as PEM. Default: no TLS. */
+  /** The CA certificate that signed the server's certificate, in PEM format. If absent, TLS is not used. */
   readonly caCert?: string | undefined;
 }
 
-/** @param onread gets all that comes, in memory which the caller shares between connections */
+/** @param onread receives incoming data in a buffer that the caller shares between connections */
 export function connectTo({ port, caCert }: Target, onread: OnReadOpts): Socket {
   const socketOptions = { port, host: '127.0.0.1', onread };
   if (caCert === undefined) return connect({ ...socketOptions, noDelay: true });

@@ -1,14 +1,14 @@
-/** The two frames that open a session. */
+/** The session handshake of the load generator: ConnectRequest and ConnectResponse. */
 import type { Buffer } from 'node:buffer';
 import { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { ConnectRequest, ConnectResponse } from '#05-jute/records/proto.js';
 import type { FrameParser } from '#06-network-protocol/framing.js';
 import { NO_SESSION, NO_ZXID } from '#06-network-protocol/ids.js';
 
-/** Longer than any run, since the load sends no pings. Servers allow 20 ticks unless told otherwise: 40 s. */
+/** Longer than any run, because the generator sends no pings. This is the default maximum of 20 ticks. */
 const SESSION_TIMEOUT_MS = 40_000;
 
-/** The frame, its length included, that asks for a new session. */
+/** Returns a length-prefixed ConnectRequest for a new session. */
 export function connectFrame(): Buffer {
   const archive = new BinaryOutputArchive(64);
   archive.writeInt(0);
@@ -24,8 +24,8 @@ export function connectFrame(): Buffer {
   return archive.bytes();
 }
 
-/** @throws {Error} when the server has refused the session */
+/** @throws {Error} if the server rejected the session */
 export function assertSessionOpened(frame: FrameParser): void {
   const response = ConnectResponse.read(new BinaryInputArchive(frame.buffer, frame.start, frame.end));
-  if (response.timeOut <= 0) throw new Error('the server refused the session');
+  if (response.timeOut <= 0) throw new Error('the server rejected the session');
 }

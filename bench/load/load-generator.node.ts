@@ -1,11 +1,12 @@
 /**
- * The load generator: a process of its own, started with `fork`. It is sent one `LoadPlan`, puts that load on a server,
- * and answers with one `LoadResult`.
+ * The load generator, a child process started with `fork`. It receives one `LoadPlan`, runs that load against a server,
+ * and replies with one `LoadResult`.
  *
- *     prepare nodes → open sessions → warm up → measure → let the last replies come → undo → close the sessions
+ *     open sessions → create nodes → warm up → measure → drain replies → undo → close sessions
  *
- * The load never pauses between warming up and measuring: only the counting is switched on and off. A load that uses
- * something up is fed first, and measured from begin to end. Every phase has a limit in time, so a server that stops answering is an error and not a hang.
+ * The load does not pause between warm-up and measurement; only recording is switched on and off. A workload that
+ * consumes nodes is seeded first and measured from its first request to its last. Every phase has a timeout, so an
+ * unresponsive server causes an error instead of a hang.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
@@ -17,13 +18,13 @@ import type { GeneratorMessage, LoadPlan, LoadResult } from './load-plan.js';
 import { type LoadCounters, type LoadSession, openLoadSession } from './load-session.node.js';
 import { SessionChurn } from './session-churn.node.js';
 
-/** Ten servers on two cores take their time. */
+/** Generous, because ten servers on two cores are slow. */
 const OPEN_TIMEOUT_MS = 60_000;
 const PREPARE_TIMEOUT_MS = 60_000;
 const DRAIN_TIMEOUT_MS = 10_000;
 const UNDO_TIMEOUT_MS = 120_000;
 
-/** Undoing is not measured: enough on the way to be quick. */
+/** Undoing is not measured, so it uses a deep pipeline to finish quickly. */
 const UNDO_OUTSTANDING = 64;
 
 process.once('message', (plan: LoadPlan) => {
@@ -34,10 +35,10 @@ process.once('message', (plan: LoadPlan) => {
 });
 process.once('disconnect', () => process.exit());
 
-/** @throws {Error} (as a rejection) when the server does not play its part */
+/** @throws {Error} (as a rejection) if the server times out, closes the connection or violates the protocol */
 async function runLoad(plan: LoadPlan): Promise<LoadResult> {
   const workload = workloads.get(plan.workload);
-  if (!workload) throw new Error(`there is no workload "${plan.workload}"`);
+  if (!workload) throw new Error(`unknown workload "${plan.workload}"`);
   const counts: LoadCounters = {
     recording: false,
     operations: 0,
@@ -46,7 +47,7 @@ async function runLoad(plan: LoadPlan): Promise<LoadResult> {
   };
   if (workload.isChurn) return { ...(await runChurn(plan, counts)), errors: Object.fromEntries(counts.errors) };
   const sessions = await withTimeout(OPEN_TIMEOUT_MS, 'sessions to open', openSessions(plan, counts));
-  await withTimeout(PREPARE_TIMEOUT_MS, 'nodes to be made', prepare(workload, sessions));
+  await withTimeout(PREPARE_TIMEOUT_MS, 'nodes to be created', prepare(workload, sessions));
   const result = await (workload.seed
     ? runFixedCount(plan, workload, sessions, counts)
     : runClosedLoop(plan, workload, sessions, counts));
@@ -57,13 +58,13 @@ async function runLoad(plan: LoadPlan): Promise<LoadResult> {
 
 type Measurement = Omit<LoadResult, 'errors'>;
 
-/** Clients that come and go. */
+/** Opens and closes sessions for the planned duration. */
 function runChurn(plan: LoadPlan, counts: LoadCounters): Promise<Measurement> {
   const clients = Array.from({ length: plan.sessions }, (_, i) => new SessionChurn(targetOf(plan, i), counts));
   return runForDuration(plan, counts, clients, (client) => client.loop());
 }
 
-/** The same requests over and over. */
+/** Repeats the workload's requests for the planned duration. */
 function runClosedLoop(
   plan: LoadPlan,
   workload: Workload,
@@ -73,7 +74,7 @@ function runClosedLoop(
   return runForDuration(plan, counts, sessions, (session, i) => session.loop(workload.requests(i), plan.outstanding));
 }
 
-/** A load that would never end, for as long as the plan says. */
+/** Warms up, measures and then stops loops that would otherwise run forever. */
 async function runForDuration<T extends { stop(): void }>(
   plan: LoadPlan,
   counts: LoadCounters,
@@ -88,7 +89,7 @@ async function runForDuration<T extends { stop(): void }>(
   return result;
 }
 
-/** As many requests as there is something for. */
+/** Seeds the workload, then sends one request per seeded item. */
 async function runFixedCount(
   plan: LoadPlan,
   workload: Workload,
@@ -97,13 +98,15 @@ async function runFixedCount(
 ): Promise<Measurement> {
   const requests = Math.ceil(fixedRequestCount(plan) / sessions.length);
   const seeding = sessions.map((session, i) => session.loop(workload.seed?.(i) ?? [], UNDO_OUTSTANDING, requests));
-  await withTimeout(UNDO_TIMEOUT_MS, 'what the load uses up', Promise.all(seeding));
+  await withTimeout(UNDO_TIMEOUT_MS, 'the workload to be seeded', Promise.all(seeding));
   await sleep(plan.warmUpMs);
   const startLoops = () => sessions.map((session, i) => session.loop(workload.requests(i), plan.outstanding, requests));
-  return measure(plan, counts, () => withTimeout(FIXED_COUNT_TIMEOUT_MS, 'the load to end', Promise.all(startLoops())));
+  return measure(plan, counts, () =>
+    withTimeout(FIXED_COUNT_TIMEOUT_MS, 'the load to finish', Promise.all(startLoops())),
+  );
 }
 
-/** Enough for a second or so. */
+/** Enough requests for about one second. */
 function fixedRequestCount({ sessions, outstanding }: LoadPlan): number {
   return Math.min(MAX_FIXED_REQUESTS, Math.max(MIN_FIXED_REQUESTS, 1000 * sessions * outstanding));
 }
@@ -132,7 +135,7 @@ async function undo(workload: Workload, sessions: readonly LoadSession[]): Promi
   await Promise.all(sessions.map((session, i) => session.loop(undo(i), UNDO_OUTSTANDING, session.sent)));
 }
 
-/** @param load runs while it is measured */
+/** @param load the measurement lasts until its promise resolves */
 async function measure(plan: LoadPlan, counts: LoadCounters, load: () => Promise<unknown>): Promise<Measurement> {
   const startMs = performance.now();
   const generatorStart = process.cpuUsage();
@@ -166,7 +169,7 @@ function throwEndedEarly(): never {
 async function withTimeout<T>(timeoutMs: number, description: string, promise: Promise<T>): Promise<T> {
   const controller = new AbortController();
   const timeout = sleep(timeoutMs, undefined, { signal: controller.signal }).then(() => {
-    throw new Error(`waited ${timeoutMs / 1000} s for ${description}`);
+    throw new Error(`timed out after ${timeoutMs / 1000} s waiting for ${description}`);
   });
   try {
     return await Promise.race([promise, timeout]);

@@ -1,4 +1,4 @@
-/** The load generator as the process that it is, against the server that answers anything. */
+/** Tests of the load generator as a child process, against the echo server. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type BenchServer, startServer } from '../servers/bench-server.node.js';
 import type { LoadPlan } from './load-plan.js';
@@ -23,7 +23,7 @@ beforeAll(async () => {
 afterAll(() => server.stop());
 
 describe('the load generator', () => {
-  test('prepares, loads, undoes and closes, and tells what it saw', async () => {
+  test('runs every phase and reports throughput and latency', async () => {
     const result = await runLoad(plan);
     expect(result.errors).toEqual({});
     expect(result.operations).toBeGreaterThan(0);
@@ -34,11 +34,11 @@ describe('the load generator', () => {
     expect(result.maxUs).toBeGreaterThanOrEqual(result.p999Us);
   });
 
-  test('a plan that it does not understand is an error', async () => {
-    await expect(runLoad({ ...plan, workload: 'nonsense' })).rejects.toThrow('there is no workload "nonsense"');
+  test('fails on an unknown workload', async () => {
+    await expect(runLoad({ ...plan, workload: 'nonsense' })).rejects.toThrow('unknown workload "nonsense"');
   });
 
-  test('so is a server that is not there', async () => {
+  test('fails if the connection is refused', async () => {
     await expect(runLoad({ ...plan, ports: [1] })).rejects.toThrow('ECONNREFUSED');
   });
 });

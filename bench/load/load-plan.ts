@@ -1,20 +1,20 @@
-/** What the benchmark asks of a load generator, and what it gets back: the messages between the two processes. */
+/** The messages between the benchmark and its load generator process: the load plan and its result. */
 
 export interface Load {
   readonly sessions: number;
-  /** Requests that each session has on the way at any moment. */
+  /** The number of requests that each session keeps in flight. */
   readonly outstanding: number;
 }
 
 export interface LoadPlan extends Load {
   readonly workload: string;
-  /** Sessions are spread over them. */
+  /** Sessions are distributed round-robin over these ports. */
   readonly ports: readonly number[];
-  /** Who has signed the servers' certificates, as PEM. Default: no TLS. */
+  /** The CA certificate that signed the servers' certificates, in PEM format. If absent, TLS is not used. */
   readonly caCert?: string | undefined;
-  /** Whose CPU time and memory to read. */
+  /** The processes whose CPU time and memory are measured. */
   readonly serverPids: readonly number[];
-  /** The same load, before anything is counted. */
+  /** How long the load runs before recording starts. */
   readonly warmUpMs: number;
   readonly measuredMs: number;
 }
@@ -27,11 +27,11 @@ export interface LoadResult {
   readonly p99Us: number;
   readonly p999Us: number;
   readonly maxUs: number;
-  /** Replies with an error, by the name of the code, over the whole run. Any makes the run a failure. */
+  /** Error replies over the whole run, counted by error name. Any error fails the run. */
   readonly errors: Readonly<Record<string, number>>;
-  /** CPU seconds per second; 1 is one core busy all the time. */
+  /** CPU seconds per second; 1 means one fully busy core. */
   readonly generatorCores: number;
-  /** null where /proc does not tell. */
+  /** Null if /proc is unavailable. */
   readonly serverCores: number | null;
   readonly serverRssBytes: number | null;
 }
@@ -43,13 +43,15 @@ export type GeneratorMessage =
 /** `10:16` is ten sessions with 16 outstanding requests each. */
 export const formatLoad = (load: Load): string => `${load.sessions}:${load.outstanding}`;
 
-/** @throws {RangeError} when the text is not of the form `sessions:outstanding`, both from 1 to 10 000 */
+/** @throws {RangeError} unless `text` has the form `sessions:outstanding`, with both from 1 to 10,000 */
 export function parseLoad(text: string): Load {
   const [, sessions, outstanding] = /^(\d{1,5}):(\d{1,5})$/.exec(text) ?? [];
   const load = { sessions: Number(sessions), outstanding: Number(outstanding) };
   for (const value of [load.sessions, load.outstanding]) {
     if (!(value >= 1 && value <= 10_000)) {
-      throw new RangeError(`"${text}" is no load: write sessions:outstanding, such as 10:16, each from 1 to 10000`);
+      throw new RangeError(
+        `invalid load "${text}": expected sessions:outstanding, such as 10:16, each from 1 to 10000`,
+      );
     }
   }
   return load;

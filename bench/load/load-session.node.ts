@@ -1,11 +1,10 @@
 /**
- * One session of the load: a closed loop that keeps K requests on the way.
+ * One session of the load generator: a closed loop that keeps K requests in flight.
  *
- * The generator shares the machine with the server, so it must be cheap. It looks at nothing of a reply but length, xid
- * and error code; for the n replies of a chunk it sends the next n requests with one write; n requests that were
- * sent together share one time stamp.
+ * The generator shares the machine with the server, so it must be cheap. It parses only the length, xid and error code
+ * of a reply. For a chunk with n replies, it sends the next n requests in one write, and they share one timestamp.
  *
- * Invariant: replies come in the order of the requests, so the oldest group of requests is the one that is answered.
+ * Invariant: replies arrive in request order, so each reply belongs to the oldest outstanding group of requests.
  */
 import { Buffer } from 'node:buffer';
 import type { Socket } from 'node:net';
@@ -20,23 +19,23 @@ import { headerOnlyTemplate, RequestRing, type RequestTemplate } from './request
 const MAX_REPLY_BYTES = 1 << 20;
 const READ_BUFFER_BYTES = 256 * 1024;
 
-/** Offsets in a reply, behind its length: `int xid, long zxid, int err`. */
+/** Offsets in a reply after its length prefix: `int xid, long zxid, int err`. */
 const XID_OFFSET = 0;
 export const ERR_OFFSET = 12;
 
-/** All sessions read into the same memory: each chunk is finished with when its callback returns. */
+/** Shared by all sessions, which is safe because each chunk is fully processed before its callback returns. */
 const readBuffer = Buffer.allocUnsafeSlow(READ_BUFFER_BYTES);
 
-/** What all sessions of a load count together. */
+/** Counters shared by all sessions of a load. */
 export interface LoadCounters {
-  /** Whether latencies and replies are counted now. */
+  /** Whether replies and latencies are being recorded. */
   recording: boolean;
   operations: number;
   readonly latencies: LatencyHistogram;
   readonly errors: Map<string, number>;
 }
 
-/** @throws {Error} (as a rejection) when the server does not open a session */
+/** @throws {Error} (as a rejection) if the session cannot be established */
 export async function openLoadSession(target: Target, counts: LoadCounters): Promise<LoadSession> {
   const session = new LoadSession(target, counts);
   await session.opened;
@@ -57,12 +56,12 @@ export class LoadSession {
 
   private ring: RequestRing | null = null;
   private replies = 0;
-  /** The session sends no more than this many requests. */
+  /** The maximum number of requests that the current loop sends. */
   private requestLimit = 0;
-  /** Errors that are no failure of this loop. */
+  /** An error code that the current loop treats as success. */
   private allowedErrorCode: number = ErrorCode.OK;
 
-  /** Requests that were written together: when, and how many of them wait for their reply. A ring of K groups. */
+  /** A ring of K groups of requests written together: the send time of each, and its number of pending replies. */
   private groupTimesMs = new Float64Array(1);
   private groupSizes = new Int32Array(1);
   private oldestGroup = 0;
@@ -78,10 +77,10 @@ export class LoadSession {
   }
 
   /**
-   * Repeats requests until `stop` is called, or `limit` were sent, and all are answered.
-   * @param outstanding requests on the way at any moment
+   * Repeats the requests until `stop` is called or `limit` have been sent, and resolves when all replies have arrived.
+   * @param outstanding the number of requests to keep in flight
    * @param allowedError an error code that counts as success
-   * @throws {Error} (as a rejection) when the connection breaks or a reply does not fit its request
+   * @throws {Error} (as a rejection) if the connection is lost or a reply does not match its request
    */
   loop(
     templates: readonly RequestTemplate[],
@@ -105,17 +104,17 @@ export class LoadSession {
     return done;
   }
 
-  /** Sends no more; `loop` resolves when the replies that are missing have come. */
+  /** Stops sending. `loop` resolves once the outstanding replies have arrived. */
   stop(): void {
     this.requestLimit = this.sent;
   }
 
-  /** Requests that the last loop sent. */
+  /** The number of requests sent by the most recent loop. */
   get sent(): number {
     return this.ring?.count ?? 0;
   }
 
-  /** Closes the session as a client should, so that the server has not to expire it during a later run. */
+  /** Closes the session cleanly, so that the server does not have to expire it during a later run. */
   async close(): Promise<void> {
     await this.loop([headerOnlyTemplate(OpCode.closeSession)], 1, 1);
     this.closing = true;
@@ -174,11 +173,11 @@ export class LoadSession {
   private handleReply(): void {
     const ring = this.ring as RequestRing;
     const { buffer, start, end } = this.parser;
-    if (end - start <= ERR_OFFSET) throw new Error(`a reply of ${end - start} bytes`);
+    if (end - start <= ERR_OFFSET) throw new Error(`reply too short: ${end - start} bytes`);
     const xid = buffer.readInt32BE(start + XID_OFFSET);
-    if (this.replies === ring.count) throw new Error(`a reply to no request, xid ${xid}`);
+    if (this.replies === ring.count) throw new Error(`unexpected reply with xid ${xid}: no request is outstanding`);
     if (xid !== ring.xidOf(this.replies)) {
-      throw new Error(`a reply with xid ${xid}, expected was ${ring.xidOf(this.replies)}`);
+      throw new Error(`reply has xid ${xid}, expected ${ring.xidOf(this.replies)}`);
     }
     this.replies++;
     const code = buffer.readInt32BE(start + ERR_OFFSET);

@@ -1,4 +1,4 @@
-/** A session of the load against a server that misbehaves on purpose. */
+/** Tests of `LoadSession` against a scripted server, which can violate the protocol on purpose. */
 import { Buffer } from 'node:buffer';
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
@@ -23,7 +23,7 @@ afterEach(() => {
 });
 
 describe('LoadSession', () => {
-  test('sends as many requests as it may, and counts every reply', async () => {
+  test('sends requests up to the limit and counts every reply', async () => {
     const { session, counts, received } = await openTo(({ socket, xids }) => reply(socket, xids));
     await session.loop(get, 16, 1000);
     expect(received).toEqual(Array.from({ length: 1000 }, (_, i) => i + 1));
@@ -33,7 +33,7 @@ describe('LoadSession', () => {
     session.destroy();
   });
 
-  test('does the same over TLS, with a server whose certificate it can check', async () => {
+  test('works over TLS and rejects a certificate from an unknown CA', async () => {
     const authority = new CertificateAuthority();
     const tls = { ...authority.issue('CN=zoo1'), authority: authority.cert };
     const { session, counts } = await openTo(({ socket, xids }) => reply(socket, xids), { tls });
@@ -44,13 +44,13 @@ describe('LoadSession', () => {
     await expect(openTo(() => {}, { tls: stranger })).rejects.toThrow('certificate');
   });
 
-  test('never has more than K requests on the way', async () => {
+  test('never has more than K requests in flight', async () => {
     const waiting: number[] = [];
     let most = 0;
     const { session } = await openTo(({ socket, xids }) => {
       waiting.push(...xids);
       most = Math.max(most, waiting.length);
-      // Only some of those that wait, so that the next requests come in groups of other sizes.
+      // Reply to only some requests, so that the next ones are sent in groups of varying size.
       const answerSome = () => {
         reply(socket, waiting.splice(0, 1 + (waiting.length >> 1)));
         if (waiting.length > 0) setImmediate(answerSome);
@@ -62,8 +62,8 @@ describe('LoadSession', () => {
     session.destroy();
   });
 
-  test('finds the replies in whatever pieces they come', async () => {
-    // One after the other: requests come while earlier ones are still being answered.
+  test('parses replies that are split across chunks', async () => {
+    // Serialize the writes, because new requests arrive while earlier replies are still being sent.
     let written = Promise.resolve();
     const { session, counts } = await openTo(({ socket, xids }) => {
       written = written.then(async () => {
@@ -79,7 +79,7 @@ describe('LoadSession', () => {
     session.destroy();
   });
 
-  test('counts nothing but errors while it is told not to record', async () => {
+  test('counts only errors while recording is off', async () => {
     const { session, counts } = await openTo(({ socket, xids }) => reply(socket, xids, ErrorCode.NoNode));
     counts.recording = false;
     await session.loop(get, 2, 10);
@@ -89,14 +89,14 @@ describe('LoadSession', () => {
     session.destroy();
   });
 
-  test('one error can be allowed', async () => {
+  test('does not count the allowed error code as an error', async () => {
     const { session, counts } = await openTo(({ socket, xids }) => reply(socket, xids, ErrorCode.NodeExists));
     await session.loop(get, 2, 10, ErrorCode.NodeExists);
     expect(counts.errors).toEqual(new Map());
     session.destroy();
   });
 
-  test('stop lets the requests on the way be answered, and sends no more', async () => {
+  test('stop drains outstanding requests and sends no new ones', async () => {
     let stop = () => {};
     const { session, received } = await openTo(({ socket, xids }) => {
       if (xids.includes(50)) stop();
@@ -110,24 +110,24 @@ describe('LoadSession', () => {
   });
 
   test.each<[string, Misbehaviour, string]>([
-    ['a reply to another request', ({ socket }) => reply(socket, [2]), 'a reply with xid 2, expected was 1'],
-    ['a reply too many', ({ socket }) => reply(socket, [1, 2]), 'a reply to no request, xid 2'],
-    ['a reply that is too short', ({ socket }) => socket.write(framed(() => {})), 'a reply of 0 bytes'],
-    ['an end of the connection', ({ socket }) => socket.end(), 'the server closed the connection'],
-  ])('%s ends the load', async (_, misbehave, message) => {
+    ['a reply with the wrong xid', ({ socket }) => reply(socket, [2]), 'reply has xid 2, expected 1'],
+    ['an extra reply', ({ socket }) => reply(socket, [1, 2]), 'unexpected reply with xid 2'],
+    ['a reply that is too short', ({ socket }) => socket.write(framed(() => {})), 'reply too short: 0 bytes'],
+    ['a closed connection', ({ socket }) => socket.end(), 'the server closed the connection'],
+  ])('%s fails the loop', async (_, misbehave, message) => {
     const { session } = await openTo(misbehave);
     await expect(session.loop(get, 1)).rejects.toThrow(message);
-    await expect(session.loop(get, 1), 'and stays an error').rejects.toThrow(message);
+    await expect(session.loop(get, 1), 'later loops fail too').rejects.toThrow(message);
   });
 
-  test('a refused session is an error', async () => {
-    await expect(openTo(() => {}, { sessionTimeoutMs: 0 })).rejects.toThrow('the server refused the session');
+  test('fails if the server rejects the session', async () => {
+    await expect(openTo(() => {}, { sessionTimeoutMs: 0 })).rejects.toThrow('the server rejected the session');
   });
 });
 
 type Misbehaviour = (at: { socket: Socket; xids: readonly number[] }) => unknown;
 
-/** @param answer called with the xids of the requests of each chunk */
+/** @param answer called once per chunk with the xids of its requests */
 async function openTo(
   answer: Misbehaviour,
   { sessionTimeoutMs = 40_000, tls }: { sessionTimeoutMs?: number; tls?: KeyAndCert & { authority: string } } = {},

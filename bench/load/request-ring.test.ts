@@ -8,7 +8,7 @@ import { RequestRing, requestTemplate } from './request-ring.js';
 const get = (path: string) => requestTemplate(OpCode.getData, GetDataRequest, { path, watch: false });
 
 describe('RequestRing', () => {
-  test('requests come in the order of the templates, numbered from 1, through many rounds of the ring', () => {
+  test('repeats the templates in order, with xids from 1, across many wraparounds', () => {
     const ring = new RequestRing([get('/a'), get('/longer'), get('/b')], 1);
     const requests = takeInPieces(ring, 1000, 7);
     expect(requests.map(({ xid }) => xid)).toEqual(Array.from({ length: 1000 }, (_, i) => i + 1));
@@ -18,13 +18,13 @@ describe('RequestRing', () => {
     expect(ring.count).toBe(1000);
   });
 
-  test('the xid of a reply can be told from its number', () => {
+  test('xidOf returns the xid of the request with a given sequence number', () => {
     const ring = new RequestRing([get('/a'), get('/b')], 4);
     const requests = takeInPieces(ring, 500, 3);
     expect(requests.every(({ xid }, number) => xid === ring.xidOf(number))).toBe(true);
   });
 
-  test('each run of # becomes the last digits of the number', () => {
+  test('replaces each run of # with the last digits of the sequence number', () => {
     const ring = new RequestRing([get('/p/##/x-####')], 1);
     const paths = takeInPieces(ring, 1235, 10).map(({ path }) => path);
     expect(paths[0]).toBe('/p/00/x-0000');
@@ -32,7 +32,7 @@ describe('RequestRing', () => {
     expect(paths[1234]).toBe('/p/34/x-1234');
   });
 
-  test('a # outside the path stays', () => {
+  test('leaves a # outside the path unchanged', () => {
     const value = { path: '/p/#', data: Buffer.from('##'), version: 35 };
     const template = requestTemplate(OpCode.setData, SetDataRequest, value);
     const ring = new RequestRing([template], 1);
@@ -41,12 +41,12 @@ describe('RequestRing', () => {
     expect(SetDataRequest.read(archive)).toEqual({ ...value, path: '/p/8' });
   });
 
-  test('no request is touched while it may still wait in the socket', () => {
+  test('does not modify a request that may still be queued in the socket', () => {
     const outstanding = 200;
     const ring = new RequestRing([get('/p/########')], outstanding);
     const waiting: { slice: Buffer; copy: Buffer }[] = [];
     for (let i = 0; i < 1000; i++) {
-      // The n oldest are answered, and n new ones sent, n from 1 to all.
+      // Complete the n oldest requests and send n new ones, for n from 1 to `outstanding`.
       const count = 1 + (i % outstanding);
       waiting.splice(0, Math.max(0, waiting.length - outstanding + count));
       for (let one = 0; one < count; one++) {

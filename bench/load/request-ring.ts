@@ -1,11 +1,11 @@
 /**
- * The requests of one session, built before the load starts. While it runs, only numbers are written into them.
+ * A ring buffer of prebuilt request frames for one session. During the load, only xids and path digits are written.
  *
- * The frames lie one behind the other in one piece of memory, so that n requests that follow each other are one slice
- * and go out with one write. The memory is a ring: a slot is used again after `slots` requests.
+ * The frames are contiguous in one buffer, so n consecutive requests form one slice and are sent with one write. A slot
+ * is reused after `slots` requests.
  *
- * Invariant: a slot is not touched while its request may still wait in the socket. A session has at most K requests
- * without a reply, and the ring has more slots than that, so the request that had the slot before has had its reply.
+ * Invariant: a slot is not modified while its request may still be queued in the socket. A session has at most K
+ * outstanding requests and the ring has more than K slots, so a slot's previous request has already been answered.
  */
 import { Buffer } from 'node:buffer';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
@@ -18,14 +18,14 @@ const LENGTH_BYTES = 4;
 const MIN_SLOTS = 128;
 const ASCII_ZERO = 0x30;
 
-/** In the path of a template, each run of `#` is replaced by as many last digits of the request's number. */
+/** Each run of n `#` characters in a path is replaced with the last n digits of the request's sequence number. */
 const PLACEHOLDER_PATTERN = /#+/g;
 
-/** A request as a workload describes it: a frame, and where the number of the request goes. */
+/** A prebuilt frame, and the positions in it that receive the request's sequence number. */
 export interface RequestTemplate {
-  /** The whole frame, its length included. The xid in it is 0, or the fixed one. */
+  /** The frame with its length prefix. Its xid is `fixedXid`, or 0 as a placeholder. */
   readonly frame: Buffer;
-  /** For packets that are not numbered, such as a ping; null for all others. */
+  /** The reserved xid of a request such as a ping, or null for ordinary requests. */
   readonly fixedXid: number | null;
   readonly numberFields: readonly NumberField[];
 }
@@ -35,7 +35,7 @@ interface NumberField {
   readonly digits: number;
 }
 
-/** Builds a template from an opcode and its record, whose path may hold runs of `#`. */
+/** Builds a template from an opcode and its record, whose path may contain runs of `#`. */
 export function requestTemplate<T extends { readonly path: string | null }>(
   type: OpCode,
   record: RecordType<T>,
@@ -47,7 +47,7 @@ export function requestTemplate<T extends { readonly path: string | null }>(
   return { frame, fixedXid: null, numberFields: findNumberFields(frame, value.path ?? '') };
 }
 
-/** Builds a template of a multi. The paths of its steps may hold runs of `#` too; no two may be the same. */
+/** Builds a multi template. The paths of its operations may contain runs of `#` and must be distinct. */
 export function multiTemplate(steps: readonly MultiStep[]): RequestTemplate {
   const archive = beginFrame(0, OpCode.multi);
   writeMultiRequest(archive, steps);
@@ -56,26 +56,26 @@ export function multiTemplate(steps: readonly MultiStep[]): RequestTemplate {
   return { frame, fixedXid: null, numberFields };
 }
 
-/** Builds a template of a request that is nothing but its header. */
+/** Builds a template for a request without a body. */
 export function headerOnlyTemplate(type: OpCode, fixedXid: number | null = null): RequestTemplate {
   return { frame: endFrame(beginFrame(fixedXid ?? 0, type)), fixedXid, numberFields: [] };
 }
 
 export class RequestRing {
-  /** What `prepare` prepared: one slice of the ring, and a second one when the first reached the ring's end. */
+  /** The output of `prepare`: one slice of the ring, and a second one if the requests wrap around. */
   first: Buffer;
   second: Buffer | null = null;
 
   private readonly templates: readonly RequestTemplate[];
   private readonly slots: number;
   private readonly buffer: Buffer;
-  /** Where each slot begins; one more entry for the end of the last. */
+  /** The start offset of each slot, followed by the end offset of the last. */
   private readonly offsets: Int32Array;
   private preparedCount = 0;
 
   /**
-   * @param templates sent in this order, over and over
-   * @param maxOutstanding requests that the session may have without a reply
+   * @param templates the requests to repeat, in order
+   * @param maxOutstanding the maximum number of requests in flight
    */
   constructor(templates: readonly RequestTemplate[], maxOutstanding: number) {
     const period = templates.length;
@@ -90,12 +90,12 @@ export class RequestRing {
     }
   }
 
-  /** Requests that were taken so far; also the number of the next one. */
+  /** The number of requests prepared so far, which is also the next sequence number. */
   get count(): number {
     return this.preparedCount;
   }
 
-  /** The xid of a request, by its number. */
+  /** Returns the xid of the request with this sequence number. */
   xidOf(number: number): number {
     return this.templateOf(number % this.slots).fixedXid ?? number + 1;
   }

@@ -1,4 +1,4 @@
-/** Puts one load on one server: starts a generator process, hands it the plan, waits for the result. */
+/** Runs one load: forks a load generator, sends it the plan and waits for the result. */
 import { fork } from 'node:child_process';
 import { join } from 'node:path';
 import { repositoryRoot, TSX_ARGS } from '../repository.node.js';
@@ -6,10 +6,10 @@ import type { GeneratorMessage, LoadPlan, LoadResult } from './load-plan.js';
 
 const GENERATOR = join(repositoryRoot, 'bench/load/load-generator.node.ts');
 
-/** The generator has limits of its own for every phase. This one is for a generator that hangs itself. */
+/** The generator has its own timeout for each phase. The watchdog covers a hang in the generator itself. */
 const WATCHDOG_GRACE_MS = 180_000;
 
-/** @throws {Error} (as a rejection) when the load could not be put on the server as planned */
+/** @throws {Error} (as a rejection) if the load fails or the generator exits without a result */
 export function runLoad(plan: LoadPlan): Promise<LoadResult> {
   const child = fork(GENERATOR, [], { cwd: repositoryRoot, execArgv: [...TSX_ARGS] });
   const promise = new Promise<LoadResult>((resolve, reject) => {
@@ -18,7 +18,9 @@ export function runLoad(plan: LoadPlan): Promise<LoadResult> {
       else reject(new Error(message.message));
     });
     child.once('error', reject);
-    child.once('exit', (code, signal) => reject(new Error(`the load generator ended too early (${signal ?? code})`)));
+    child.once('exit', (code, signal) =>
+      reject(new Error(`the load generator exited without a result (${signal ?? code})`)),
+    );
   });
   child.send(plan);
   const watchdog = setTimeout(() => child.kill('SIGKILL'), plan.warmUpMs + plan.measuredMs + WATCHDOG_GRACE_MS);

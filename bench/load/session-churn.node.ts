@@ -1,8 +1,8 @@
 /**
- * A client that comes and goes: it connects, opens a session, closes it, and begins again. One operation is all of that,
- * up to the reply to closeSession.
+ * The client of the session churn workload: it repeatedly connects, opens a session and closes it. One operation covers
+ * the whole cycle, up to the reply to closeSession.
  *
- * Like a load session it must be cheap, since it shares the machine with the server.
+ * Like `LoadSession`, it must be cheap because it shares the machine with the server.
  */
 import { Buffer } from 'node:buffer';
 import type { Socket } from 'node:net';
@@ -19,7 +19,7 @@ const MAX_REPLY_BYTES = 1024;
 const CONNECT = connectFrame();
 const CLOSE_SESSION = headerOnlyTemplate(OpCode.closeSession).frame;
 
-/** All connections read into the same memory: each chunk is finished with when its callback returns. */
+/** Shared by all connections, which is safe because each chunk is fully processed before its callback returns. */
 const readBuffer = Buffer.allocUnsafeSlow(MAX_REPLY_BYTES);
 
 export class SessionChurn {
@@ -34,7 +34,7 @@ export class SessionChurn {
 
   /**
    * Opens and closes sessions until `stop` is called.
-   * @throws {Error} (as a rejection) when a connection breaks before its session is closed, or is refused one
+   * @throws {Error} (as a rejection) if a session is rejected, or a connection is lost before its session is closed
    */
   loop(): Promise<void> {
     return new Promise((resolve, reject) => {
@@ -46,7 +46,7 @@ export class SessionChurn {
     });
   }
 
-  /** The session that is open is closed still. */
+  /** The current cycle still runs to completion. */
   stop(): void {
     this.isStopped = true;
   }

@@ -1,6 +1,7 @@
 /**
- * Many who wait for one lock, with the recipes of several clients. All stand in line behind one that has it; then that one lets
- * it go, and each holds it for a moment. The server counts what that takes.
+ * The lock contention benchmark, run with the lock recipes of several clients. All waiters queue behind one holder. The
+ * holder releases the lock, and each waiter acquires and releases it in turn. The server's packet counters give the
+ * cost of a handover.
  */
 import { setTimeout } from 'node:timers/promises';
 import { connect } from '#10-client-cnxn/connect.node.js';
@@ -40,22 +41,22 @@ const curatorProgram = ({ path, count }: Waiters): string => `
     System.out.println("done");
 `;
 
-/** It has to be told to wait for the one that has the lock. */
+/** kazoo needs `extra_lock_patterns` to recognize the lock node of the initial holder, which is our `Mutex`. */
 const kazooProgram = ({ path, count }: Waiters): string => `
 import threading
-had = []
-def wait_for_it():
+acquired = []
+def acquire_and_release():
     with client.Lock('${path}', extra_lock_patterns=['-lock-']):
-        had.append(1)
+        acquired.append(1)
 threading.stack_size(256 * 1024)
-threads = [threading.Thread(target=wait_for_it) for i in range(${count})]
+threads = [threading.Thread(target=acquire_and_release) for i in range(${count})]
 for thread in threads: thread.start()
 for thread in threads: thread.join()
-assert len(had) == ${count}
+assert len(acquired) == ${count}
 say('done')
 `;
 
-/** Each is a program with one session. */
+/** Each program runs all of its waiters in one session. */
 const programs: Readonly<Record<string, (waiters: Waiters) => InteractiveProcess>> = {
   ours: ({ port, path, count }) =>
     spawnInteractive(process.execPath, [
@@ -73,10 +74,10 @@ const programs: Readonly<Record<string, (waiters: Waiters) => InteractiveProcess
   }),
 };
 
-/** Those that are installed here, ours first. */
+/** The installed clients, ours first. */
 export const lockClients: readonly string[] = Object.keys(programs);
 
-/** @throws {Error} (as a rejection) when a program fails: the message has what it printed */
+/** @throws {Error} (as a rejection) if a program fails; the message includes its output */
 export async function measureLock(
   count: number,
   { rounds }: Settings,
@@ -103,7 +104,7 @@ async function measureHandovers(name: string, waiters: Waiters): Promise<LockRes
   const first = await new Mutex(client, path).acquire();
   await using program = programs[name]?.(waiters) as InteractiveProcess;
   const finished = program.waitFor(/done\n/);
-  // That one has failed is told when it is waited for.
+  // Avoids an unhandled rejection. A failure is reported when `finished` is awaited.
   finished.catch(() => {});
   for await (const _ of client.changes(path)) {
     if (((await client.exists(path))?.numChildren ?? 0) > count) break;
@@ -121,7 +122,7 @@ async function measureHandovers(name: string, waiters: Waiters): Promise<LockRes
     count,
     seconds,
     requestsPerHandover: received / count,
-    // All that is sent beside the answers.
+    // Every sent packet that is not a reply is a watch notification.
     eventsPerHandover: (after.sent - before.sent - received) / count,
   };
 }
@@ -138,8 +139,8 @@ async function fetchPacketCounts(port: number): Promise<PacketCounts> {
 }
 
 /**
- * Those who stand in line still look who is before them, and watch that one.
- * @returns what was counted when all of them did nothing but wait
+ * Waits until every waiter has found its predecessor and set a watch on it.
+ * @returns the packet counts once all waiters are idle
  */
 async function waitUntilAllWatching(port: number, count: number): Promise<PacketCounts> {
   let last = await fetchPacketCounts(port);

@@ -1,4 +1,6 @@
-/** So many who want one lock at the same time: `wait.node.ts <port> <path> <count>`; says `done` when each has had it. */
+/**
+ * The waiters of the lock benchmark: `wait.node.ts <port> <path> <count>`. Prints `done` after each has held the lock.
+ */
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { Mutex } from '#21-distributed-lock/mutex.js';
 

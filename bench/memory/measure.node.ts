@@ -1,9 +1,10 @@
 /**
- * What it costs a server to hold what does nothing: sessions that are idle, and watches that wait. Each server is started
- * anew, and its memory is looked at before and after.
+ * The memory benchmark: measures the footprint of idle sessions and of watches. Each measurement starts a fresh server
+ * and samples its memory before and after.
  *
- * Resident memory is what counts for a machine. It also holds what the server has not given back yet, so the heap is asked
- * for as well where it can be: of Apache's server, by `jcmd`, after a collection.
+ * The resident set size is what matters for sizing a machine, but it includes memory that the server has not yet
+ * returned to the operating system. For Apache's server, `jcmd` therefore also reports the live heap after garbage
+ * collection.
  */
 import { execFile } from 'node:child_process';
 import { connect, type Socket } from 'node:net';
@@ -24,18 +25,18 @@ const SESSIONS = 10_000;
 const WATCHES = 1_000_000;
 const WATCHING_SESSIONS = 100;
 
-/** So many sessions are opened at a time. */
+/** The number of sessions opened concurrently. */
 const OPEN_BATCH_SIZE = 100;
-/** So many requests of a session are on the way. */
+/** The number of requests in flight per session. */
 const OUTSTANDING = 500;
-/** Far less than the time-out of the sessions. */
+/** Well below the session timeout. */
 const PING_INTERVAL_MS = 10_000;
-/** Resident memory counts as steady when it has changed by less than this in this time. */
+/** The resident set size is steady once it changes by less than this fraction in one polling interval. */
 const STEADY_TOLERANCE = 0.01;
 const STEADY_POLL_INTERVAL_MS = 2_000;
 const STEADY_TIMEOUT_MS = 30_000;
 
-/** @throws {Error} (as a rejection) when the server does not play its part */
+/** @throws {Error} (as a rejection) if the server fails to start, rejects a session or closes a connection */
 export async function measureMemory(kind: ServerKind, progress: Progress): Promise<MemoryResult> {
   const sessions = await measureFootprint(kind, 'idle sessions', SESSIONS, progress, (port, idle) =>
     openSessions(port, SESSIONS, idle),
@@ -48,7 +49,7 @@ export async function measureMemory(kind: ServerKind, progress: Progress): Promi
   return { sessions, watches };
 }
 
-/** One server alone. */
+/** The server is standalone, so it has exactly one member. */
 const memberOf = ({ members }: BenchServer): BenchMember => members[0] as BenchMember;
 
 async function measureFootprint(
@@ -58,7 +59,7 @@ async function measureFootprint(
   progress: Progress,
   populate: (port: number, sessions: IdleSession[]) => Promise<void>,
 ): Promise<FootprintResult> {
-  progress(`memory: start ${kind} for ${count} ${description}`);
+  progress(`memory: starting ${kind} for ${count} ${description}`);
   const server = await startServer(kind);
   const before = await sampleMemory(server);
   const sessions: IdleSession[] = [];
@@ -78,7 +79,7 @@ async function measureFootprint(
   return { count, seconds, rssBytes: after.rssBytes - before.rssBytes, heapBytes };
 }
 
-/** After a collection, where one can be asked for. */
+/** Forces a garbage collection first if the server supports it. */
 export async function sampleMemory(server: BenchServer): Promise<{ rssBytes: number; heapBytes: number | null }> {
   const { pid } = memberOf(server);
   const heapBytes = server.kind === 'apache' ? await javaHeapBytes(pid) : null;
@@ -97,7 +98,7 @@ export async function steadyRssBytes(pid: number): Promise<number> {
   return rssBytes;
 }
 
-/** What is alive after a collection; null without the tools of the JDK. */
+/** Returns the size of the live heap after garbage collection, or null if `jcmd` is unavailable. */
 async function javaHeapBytes(pid: number): Promise<number | null> {
   try {
     const { stdout } = await promisify(execFile)('jcmd', [String(pid), 'GC.class_histogram'], { maxBuffer: 1 << 26 });
@@ -145,7 +146,7 @@ class IdleSession {
     this.socket.write(connectFrame());
   }
 
-  /** Watches paths where there is no node. */
+  /** Sets watches on `count` nonexistent nodes. */
   watch(firstIndex: number, count: number): Promise<void> {
     return new Promise((resolve, reject) => {
       let sent = 0;

@@ -1,6 +1,6 @@
 /**
- * What is written for speed, each beside the plain way to do the same. One that is not clearly ahead has no reason to be
- * there.
+ * Microbenchmarks that compare each optimization with its straightforward equivalent. An optimization that is not
+ * clearly faster should be removed.
  */
 import { Buffer } from 'node:buffer';
 import { PathMap } from '#01-data-model/path-map.js';
@@ -20,12 +20,14 @@ const CREATE: CreateRequest = {
 
 export const optimizations: readonly MicroBenchmark[] = [
   insertDeleteBenchmark('PathMap', new PathMap<object>()),
-  insertDeleteBenchmark('a Map', new Map<string, object>()),
+  insertDeleteBenchmark('Map', new Map<string, object>()),
   readBenchmark('readCreateRequest', readCreateRequest),
   readBenchmark('CreateRequest.read', CreateRequest.read),
 ];
 
-/** A lock that is taken and given back, again and again: a `Map` keeps a gap for each time, and looks through all of them. */
+/**
+ * Repeatedly inserts and deletes one path, like a lock node. A `Map` keeps a tombstone per deletion and scans them all.
+ */
 function insertDeleteBenchmark(label: string, nodes: PathMap<object> | Map<string, object>): MicroBenchmark {
   const node = {};
   for (let number = 0; number < NODES; number++) nodes.set(`/services/orders/instance-${number}`, node);
@@ -34,7 +36,7 @@ function insertDeleteBenchmark(label: string, nodes: PathMap<object> | Map<strin
     if (!nodes.has(path)) nodes.set(path, node);
     return nodes.delete(path);
   };
-  return { name: `a lock, among ${NODES} nodes: ${label}`, run };
+  return { name: `insert/delete, ${NODES} nodes: ${label}`, run };
 }
 
 function readBenchmark(label: string, read: (archive: BinaryInputArchive) => unknown): MicroBenchmark {
@@ -46,5 +48,5 @@ function readBenchmark(label: string, read: (archive: BinaryInputArchive) => unk
     archive.reset(bytes, 0, bytes.length);
     return read(archive);
   };
-  return { name: `a create: ${label}`, run };
+  return { name: `decode create: ${label}`, run };
 }

@@ -1,18 +1,18 @@
-/** Runs the micro benchmarks with benchmark.js: many samples of each, and how far they lie apart. */
+/** Runs the microbenchmarks with benchmark.js, which reports a mean and a margin of error for each. */
 import Benchmark from 'benchmark';
 import type { MicroResult } from '../results.js';
 import { optimizations } from './optimizations.js';
 import { type MicroBenchmark, serialization } from './serialization.js';
 
-/** Per benchmark. benchmark.js takes samples until then, after it has found out how many calls make one. */
+/** The sampling time per benchmark, after benchmark.js has calibrated the number of calls per sample. */
 const MAX_SECONDS = 1;
 
 export const microBenchmarks: readonly MicroBenchmark[] = [...serialization, ...optimizations];
 
-/** Keeps what a benchmark returns, so that the compiler can't leave out the work. */
+/** Holds each benchmark's result, so that the JIT compiler cannot eliminate the work. */
 export let lastValue: unknown;
 
-/** @throws {Error} when a benchmark throws */
+/** @throws {Error} if a benchmark throws */
 export function runMicro(progress: (text: string) => void): MicroResult[] {
   return microBenchmarks.map(({ name, run }) => {
     progress(`micro: ${name}`);

@@ -1,4 +1,4 @@
-/** Single pieces of the wire's hot path: what it costs to write and read a record, and to find frames in a chunk. */
+/** Microbenchmarks of the wire protocol's hot path: serializing and deserializing records, and parsing frames. */
 import { Buffer } from 'node:buffer';
 import { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { Stat } from '#05-jute/records/data.js';
@@ -6,7 +6,7 @@ import { GetDataRequest } from '#05-jute/records/proto.js';
 import { FrameParser } from '#06-network-protocol/framing.js';
 import { NO_SESSION, zxid } from '#06-network-protocol/ids.js';
 
-/** What is measured: one call of `run` is one operation. */
+/** One call of `run` is one operation. */
 export interface MicroBenchmark {
   readonly name: string;
   run(): unknown;
@@ -65,7 +65,7 @@ function readBenchmark(
 function framesInOneChunk(): MicroBenchmark {
   const parser = new FrameParser(1024);
   const chunk = chunkOfFrames();
-  return { name: `find ${FRAMES_PER_CHUNK} frames in a chunk`, run: () => countFrames(parser, chunk) };
+  return { name: `parse ${FRAMES_PER_CHUNK} frames in one chunk`, run: () => countFrames(parser, chunk) };
 }
 
 function framesInTwoHalves(): MicroBenchmark {
@@ -74,7 +74,7 @@ function framesInTwoHalves(): MicroBenchmark {
   const splitAt = (chunk.length >> 1) + 1;
   const [head, tail] = [chunk.subarray(0, splitAt), chunk.subarray(splitAt)];
   const run = () => countFrames(parser, head) + countFrames(parser, tail);
-  return { name: `find ${FRAMES_PER_CHUNK} frames in two chunks`, run };
+  return { name: `parse ${FRAMES_PER_CHUNK} frames in two chunks`, run };
 }
 
 function countFrames(parser: FrameParser, chunk: Buffer): number {

@@ -1,4 +1,4 @@
-/** Describes the machine: a figure means nothing without it. */
+/** Describes the hardware and software that a benchmark ran on. */
 import { execFileSync, type StdioOptions, spawnSync } from 'node:child_process';
 import { closeSync, fdatasyncSync, openSync, rmSync, writeSync } from 'node:fs';
 import { cpus, release, totalmem, type } from 'node:os';
@@ -12,7 +12,7 @@ const FSYNC_FILE_BYTES = 4 << 20;
 const FSYNC_WRITE_BYTES = 512;
 const FSYNC_MEASURED_MS = 500;
 
-/** Takes half a second, since it measures the disk. */
+/** Blocks for half a second to measure the fsync rate. */
 export function describeMachine(withApache: boolean): Machine {
   const processors = cpus();
   return {
@@ -27,7 +27,7 @@ export function describeMachine(withApache: boolean): Machine {
   };
 }
 
-/** @returns null when this is no checkout, or git is not there */
+/** @returns null if this is not a git checkout or git is not installed */
 export function currentCommit(): string | null {
   try {
     const stdio: StdioOptions = ['ignore', 'pipe', 'ignore'];
@@ -42,7 +42,7 @@ function javaVersion(): string | null {
   return /"(.+?)"/.exec(stderr ?? '')?.[1] ?? null;
 }
 
-/** On the disk where the servers have their data. */
+/** Measures the disk that holds the servers' data directories. */
 function measureFsyncs(): number {
   const dir = createScratchDir('fsync');
   const file = openSync(join(dir, 'zeros'), 'w');

@@ -4,21 +4,21 @@ import type { BenchResults } from '../results.js';
 import { formatCount, formatReport } from './report.js';
 
 describe('formatReport', () => {
-  test('shows medians, and the ratio round by round', () => {
+  test('shows medians and per-round ratios', () => {
     expect(formatReport(results).split('\n')).toEqual([
       'Some CPU, 2 cores, 8.0 GiB, Linux 6.1',
       '9.50k fdatasync/s; Node v20.20.2, Java 17.0.15, Apache ZooKeeper 3.8.0',
       '',
-      'Medians of 3 rounds of 3 s, each after 1 s of the same load.',
+      'Medians of 3 rounds of 3 s, each after a warm-up of 1 s.',
       '',
       '                         ops/s  p50 µs  p99 µs p99.9 µs  server    load         ours / apache',
       '                                                          cores   cores',
       'get 10:16      ours      1.20M    91.5     259      800    1.00   !0.90     12.0 (6.00..13.0)',
       '               apache     100k    1425    2621    45000    1.50    0.30',
       '',
-      '! The load generator was near its own limit: the server may be faster.',
+      '! The load generator was close to saturation, so the server may be faster than shown.',
       '',
-      'From the start of the process to the first session, and resident memory then.',
+      'Time from process start to the first session, and resident memory at that point.',
       '',
       '                            ms        min..max    RSS MB                 ours / apache',
       'startup        ours         80          70..95        43             0.25 (0.23..0.29)',
@@ -32,9 +32,9 @@ describe('formatReport', () => {
     const settings = { ...results.settings, members: 3, isPerRole: true };
     const lines = formatReport({ ...results, settings, loads, startUp: null }).split('\n');
     expect(lines.slice(3, 11)).toEqual([
-      'Each is an ensemble of 3 servers.',
-      'All sessions connect to one member with the named role. Cores are those of all members.',
-      'Medians of 3 rounds of 3 s, each after 1 s of the same load.',
+      'Each ensemble has 3 servers.',
+      'All sessions connect to one member with the named role. Cores are summed over all members.',
+      'Medians of 3 rounds of 3 s, each after a warm-up of 1 s.',
       '',
       '                           ops/s  p50 µs  p99 µs p99.9 µs  server    load         ours / apache',
       '                                                            cores   cores',
@@ -43,7 +43,7 @@ describe('formatReport', () => {
     ]);
   });
 
-  test('shows how many times ours does what other clients do', () => {
+  test('shows the throughput of our client relative to each other client', () => {
     const round = (ours: number, kazoo: number) => [
       { client: 'ours', operationsPerSecond: ours, bytesPerWatch: null },
       { client: 'kazoo', operationsPerSecond: kazoo, bytesPerWatch: null },
@@ -56,7 +56,7 @@ describe('formatReport', () => {
     ]);
   });
 
-  test('shows how long many wait for one lock, and what that takes', () => {
+  test('shows the duration of the lock benchmark and the cost per handover', () => {
     const result = (client: string, seconds: number) => ({
       client,
       count: 1000,
@@ -68,28 +68,28 @@ describe('formatReport', () => {
     const text = formatReport({ ...results, loads: [], startUp: null, lock: { name: '1000 for one lock', rounds } });
     expect(text.split('\n').slice(-5, -1)).toEqual([
       '                                           requests     watches',
-      '                                seconds  a handover  a handover               this one / ours',
+      '                                seconds   /handover   /handover            this client / ours',
       '1000 for one lock   ours           0.50         3.0         1.0',
       '                    curator        1.00         3.0         1.0             2.00 (1.67..2.50)',
     ]);
   });
 
-  test('shows ZooKeeper beside others as a table for a text', () => {
+  test('formats the successor comparison as a Markdown table', () => {
     const figures = [
-      { name: 'writes a second', rounds: [1, 2, 3].map((round) => [13_512 * round, 4321 * round]) },
-      { name: 'to the next write, s', rounds: [[0.523_4, 1]] },
+      { name: 'writes/s', rounds: [1, 2, 3].map((round) => [13_512 * round, 4321 * round]) },
+      { name: 'failover, s', rounds: [[0.523_4, 1]] },
     ];
     const successors = { titles: ['Apache ZooKeeper 3.8.0', 'etcd 3.4.23'], figures };
     const text = formatReport({ ...results, loads: [], startUp: null, successors });
     expect(text.split('\n').slice(-5, -1)).toEqual([
       '| | Apache ZooKeeper 3.8.0 | etcd 3.4.23 |',
       '| --- | --- | --- |',
-      '| writes a second | 27 000 | 8640 |',
-      '| to the next write, s | 0.523 | 1 |',
+      '| writes/s | 27 000 | 8640 |',
+      '| failover, s | 0.523 | 1 |',
     ]);
   });
 
-  test('shows what a server with a large tree needs, and what only one has', () => {
+  test('shows storage results and leaves a cell empty if a server lacks that tool', () => {
     const tool = (seconds: number) => ({ seconds, cpuSeconds: seconds / 2 });
     const oursThen = (startSeconds: number) => ({
       startSeconds,
@@ -112,17 +112,17 @@ describe('formatReport', () => {
     const rounds = [2, 2.5, 3].map((seconds) => [oursThen(seconds), theirs]);
     const text = formatReport({ ...results, loads: [], startUp: null, storage: { name: '1000000 nodes', rounds } });
     expect(text.split('\n').slice(3, -1)).toEqual([
-      'A server with 1000000 nodes. Medians of the rounds.',
+      'A server with 1000000 nodes. Medians of all rounds.',
       '',
       '                                                  ours    apache                 ours / apache',
-      'start, s                                          2.50      5.00             0.50 (0.40..0.60)',
-      'start, CPU s                                      3.00      10.0             0.30 (0.30..0.30)',
-      'RSS then, MB                                       480      1030             0.47 (0.47..0.47)',
+      'startup, s                                        2.50      5.00             0.50 (0.40..0.60)',
+      'startup, CPU s                                    3.00      10.0             0.30 (0.30..0.30)',
+      'RSS after startup, MB                              480      1030             0.47 (0.47..0.47)',
       'RSS after writes, MB                               500      1200             0.42 (0.42..0.42)',
       'set 10:16, 1000 ops/s                             1200       100             12.0 (12.0..12.0)',
-      'the same while snapshots are written              1100       100             11.0 (11.0..11.0)',
-      'longest wait for an answer, ms                    9.00      4.00             2.25 (2.25..2.25)',
-      'the same while snapshots are written              12.0      4.00             3.00 (3.00..3.00)',
+      'set 10:16 during snapshots, 1000 ops/s            1100       100             11.0 (11.0..11.0)',
+      'max latency, ms                                   9.00      4.00             2.25 (2.25..2.25)',
+      'max latency during snapshots, ms                  12.0      4.00             3.00 (3.00..3.00)',
       'files log, s                                      1.00      2.00             0.50 (0.50..0.50)',
       'files log, CPU s                                  0.50      1.00             0.50 (0.50..0.50)',
       'files check, s                                    4.00',
@@ -153,7 +153,7 @@ describe('formatReport', () => {
     expect(widest).toBeLessThanOrEqual(100);
   });
 
-  test('one server alone has no ratio', () => {
+  test('omits the ratio for a single server', () => {
     const alone: BenchResults = {
       ...results,
       machine: { ...results.machine, java: null, apacheVersion: null },
@@ -176,20 +176,20 @@ test.each([
   [842_400, '842k'],
   [999_600, '1.00M'],
   [1_350_000, '1.35M'],
-])('%d is written %s', (value, text) => {
+])('formatCount formats %d as %s', (value, text) => {
   expect(formatCount(value)).toBe(text);
 });
 
 describe('parseLoad', () => {
-  test('reads what loadName writes', () => {
+  test('round-trips with formatLoad', () => {
     expect(parseLoad('10:16')).toEqual({ sessions: 10, outstanding: 16 });
     expect(formatLoad(parseLoad('50:64'))).toBe('50:64');
   });
 
   test.each(['', '10', '10:', ':1', '0:1', '1:0', '1:2:3', '10 : 16', '-1:1', '10001:1', '1.5:1'])(
-    'refuses "%s"',
+    'rejects "%s"',
     (text) => {
-      expect(() => parseLoad(text)).toThrow('write sessions:outstanding');
+      expect(() => parseLoad(text)).toThrow('expected sessions:outstanding');
     },
   );
 });

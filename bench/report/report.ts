@@ -1,4 +1,4 @@
-/** The results as text, at most 100 columns wide. Of the rounds it shows the median, and the ends of the ratios. */
+/** Formats benchmark results as text tables, at most 100 columns wide, with medians and the range of each ratio. */
 
 import { median } from '#runtime/median.js';
 import { formatThousands } from '#testing/harness/chapter-text.node.js';
@@ -19,7 +19,7 @@ import type {
 import { formatTopology } from '../servers/topology.js';
 import { ratioSpread, type Spread } from './statistics.js';
 
-/** A generator that uses more of its core than this may be what limits the figure. */
+/** A load generator that uses more than this fraction of a core may be the bottleneck. */
 const BUSY_GENERATOR_CORES = 0.85;
 
 const MIN_NAME_WIDTH = 15;
@@ -41,8 +41,8 @@ export function formatReport(results: BenchResults): string {
     lines.push(
       '',
       ...ensembleLines(settings),
-      ...(settings.isTls ? ['All clients come over TLS.'] : []),
-      `Medians of ${rounds} rounds of ${measuredSeconds} s, each after ${warmUpSeconds} s of the same load.`,
+      ...(settings.isTls ? ['All clients connect over TLS.'] : []),
+      `Medians of ${rounds} rounds of ${measuredSeconds} s, each after a warm-up of ${warmUpSeconds} s.`,
       '',
     );
     lines.push(
@@ -51,44 +51,44 @@ export function formatReport(results: BenchResults): string {
     lines.push(formatRow(['', '', '', '', '', '', 'cores', 'cores', ''], loadColumns));
     for (const load of loads) lines.push(...loadRows(servers, load, loadColumns));
     if (loads.some(hasBusyGenerator))
-      lines.push('', '! The load generator was near its own limit: the server may be faster.');
+      lines.push('', '! The load generator was close to saturation, so the server may be faster than shown.');
   }
   if (startUp) {
-    lines.push('', 'From the start of the process to the first session, and resident memory then.', '');
+    lines.push('', 'Time from process start to the first session, and resident memory at that point.', '');
     lines.push(formatRow(['', '', 'ms', 'min..max', 'RSS MB', ratioTitle(servers)], startUpColumns));
     const rssBytes = servers.map((_, i) => median(startUp.rounds.map((round) => round[i]?.rssBytes ?? Number.NaN)));
     lines.push(...timeRows(servers, startUp, ({ startUpMs }) => startUpMs, rssBytes));
   }
   if (failover) {
-    lines.push('', 'From the death of the leader to the next acknowledged write.', '');
+    lines.push('', 'Time from killing the leader to the next acknowledged write.', '');
     lines.push(formatRow(['', '', 'ms', 'min..max', '', ratioTitle(servers)], startUpColumns));
     lines.push(...timeRows(servers, failover, ({ failoverMs }) => failoverMs));
   }
   if (memory.length > 0) {
-    lines.push('', 'What is held and does nothing: memory for each, resident and (Java) on the heap.', '');
+    lines.push('', 'Memory per idle session and per watch: resident set size and, for Java, live heap.', '');
     lines.push(formatRow(['', '', 'count', 'seconds', 'RSS B', 'heap B'], memoryColumns));
     for (const resource of ['sessions', 'watches'] as const) {
       lines.push(...servers.map((server, i) => memoryRow(i === 0 ? resource : '', server, memory[i]?.[resource])));
     }
   }
   if (clients.length > 0) {
-    lines.push('', 'Clients with the same server; so many operations under way. Medians of the rounds.', '');
-    lines.push(formatRow(['', '', 'ops/s', 'RSS B/watch', 'ours / this one'], clientColumns));
+    lines.push('', 'Clients against the same server, by operation and requests in flight. Medians of all rounds.', '');
+    lines.push(formatRow(['', '', 'ops/s', 'RSS B/watch', 'ours / this client'], clientColumns));
     for (const load of clients) lines.push(...clientRows(load));
   }
   if (lock) {
-    lines.push('', 'From the moment when it is let go until each of them has had it. Medians of the rounds.', '');
+    lines.push('', 'Time from the first release until every waiter has held the lock. Medians of all rounds.', '');
     lines.push(formatRow(['', '', '', 'requests', 'watches', ''], lockColumns));
-    lines.push(formatRow(['', '', 'seconds', 'a handover', 'a handover', 'this one / ours'], lockColumns));
+    lines.push(formatRow(['', '', 'seconds', '/handover', '/handover', 'this client / ours'], lockColumns));
     lines.push(...lockRows(lock));
   }
   if (storage) {
-    lines.push('', `A server with ${storage.name}. Medians of the rounds.`, '');
+    lines.push('', `A server with ${storage.name}. Medians of all rounds.`, '');
     lines.push(formatRow(['', ...servers, ...(servers.length === 1 ? [''] : []), ratioTitle(servers)], storageColumns));
     lines.push(...storageRows(servers, storage));
   }
   if (successors) {
-    lines.push('', 'ZooKeeper and what came after it. Medians of the rounds.', '', ...successorLines(successors));
+    lines.push('', 'ZooKeeper and its successors. Medians of all rounds.', '', ...successorLines(successors));
   }
   if (micro.length > 0) {
     lines.push('', formatRow(['', 'calls/s', '±', 'ns'], microColumns), ...micro.map(microRow));
@@ -101,11 +101,11 @@ function ensembleLines({ members, layouts = [{ voters: members, observers: 0 }],
   if (only && others.length === 0 && only.voters === 1 && only.observers === 0) return [];
   const description =
     others.length > 0
-      ? 'Ensembles of so many servers as stand behind the name; 3+10: three vote, and ten observe.'
-      : `Each is an ensemble of ${only && formatTopology(only)} servers.`;
+      ? 'The ensemble size follows the workload name; 3+10 means 3 voters and 10 observers.'
+      : `Each ensemble has ${only && formatTopology(only)} servers.`;
   if (isPerRole)
-    return [description, 'All sessions connect to one member with the named role. Cores are those of all members.'];
-  return [description, 'Sessions are spread over all of them, and cores are those of all.'];
+    return [description, 'All sessions connect to one member with the named role. Cores are summed over all members.'];
+  return [description, 'Sessions are spread over all members. Cores are summed over all members.'];
 }
 
 function machineLines(machine: Machine): string[] {
@@ -201,7 +201,7 @@ function lockRows({ name, rounds }: MeasurementSeries<LockResult>): string[] {
   });
 }
 
-/** A line for each quantity, a column for each server. */
+/** One row per metric and one column per server. */
 function storageRows(servers: readonly ServerKind[], { rounds }: MeasurementSeries<StorageResult>): string[] {
   const metricRow = (name: string, value: (result: StorageResult) => number | undefined): string => {
     const values = servers.map((_, i) => rounds.map((round) => value(round[i] as StorageResult) ?? Number.NaN));
@@ -211,14 +211,14 @@ function storageRows(servers: readonly ServerKind[], { rounds }: MeasurementSeri
   };
   const tools = Object.keys(rounds[0]?.[0]?.tools ?? {});
   return [
-    metricRow('start, s', ({ startSeconds }) => startSeconds),
-    metricRow('start, CPU s', ({ startCpuSeconds }) => startCpuSeconds),
-    metricRow('RSS then, MB', ({ startRssBytes }) => startRssBytes / 1e6),
+    metricRow('startup, s', ({ startSeconds }) => startSeconds),
+    metricRow('startup, CPU s', ({ startCpuSeconds }) => startCpuSeconds),
+    metricRow('RSS after startup, MB', ({ startRssBytes }) => startRssBytes / 1e6),
     metricRow('RSS after writes, MB', ({ loadedRssBytes }) => loadedRssBytes / 1e6),
     metricRow('set 10:16, 1000 ops/s', ({ quiet }) => quiet.opsPerSecond / 1000),
-    metricRow('the same while snapshots are written', ({ duringSnapshots }) => duringSnapshots.opsPerSecond / 1000),
-    metricRow('longest wait for an answer, ms', ({ quiet }) => quiet.maxUs / 1000),
-    metricRow('the same while snapshots are written', ({ duringSnapshots }) => duringSnapshots.maxUs / 1000),
+    metricRow('set 10:16 during snapshots, 1000 ops/s', ({ duringSnapshots }) => duringSnapshots.opsPerSecond / 1000),
+    metricRow('max latency, ms', ({ quiet }) => quiet.maxUs / 1000),
+    metricRow('max latency during snapshots, ms', ({ duringSnapshots }) => duringSnapshots.maxUs / 1000),
     ...tools.flatMap((tool) => [
       metricRow(`${tool}, s`, (result) => result.tools[tool]?.seconds),
       metricRow(`${tool}, CPU s`, (result) => result.tools[tool]?.cpuSeconds),
@@ -226,7 +226,7 @@ function storageRows(servers: readonly ServerKind[], { rounds }: MeasurementSeri
   ];
 }
 
-/** As the table stands in the last chapter. */
+/** Formats a Markdown table, as shown in chapter 33. */
 function successorLines({ titles, figures }: SuccessorsResult): string[] {
   const tableRow = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
   const rows = figures.map(({ name, rounds }) => {
@@ -236,7 +236,7 @@ function successorLines({ titles, figures }: SuccessorsResult): string[] {
   return [tableRow(['', ...titles]).replace('|  |', '| |'), tableRow(['---', ...titles.map(() => '---')]), ...rows];
 }
 
-/** Three digits, in groups from five on: `0.52`, `4540`, `57 400`. */
+/** Three significant digits, with a thousands separator from five digits on: `0.52`, `4540`, `57 400`. */
 function formatValue(value: number): string {
   const rounded = Number(value.toPrecision(3));
   return rounded < 10_000 ? String(rounded) : formatThousands(rounded);
@@ -274,7 +274,7 @@ function hasBusyGenerator({ rounds }: MeasurementSeries<LoadResult>): boolean {
   return perServer.some((cores) => cores > BUSY_GENERATOR_CORES);
 }
 
-/** Three digits: `842`, `8.42k`, `84.2k`, `842k`, `1.35M`. */
+/** Three significant digits: `842`, `8.42k`, `84.2k`, `842k`, `1.35M`. */
 export function formatCount(value: number): string {
   if (value < 999.5) return value.toFixed(0);
   if (value < 999_500) return `${formatThreeDigits(value / 1e3)}k`;
@@ -287,7 +287,7 @@ function formatThreeDigits(value: number): string {
 
 const formatMicroseconds = (us: number): string => us.toFixed(us < 99.95 ? 1 : 0);
 
-/** @param widths negative for a column that is aligned to the left */
+/** @param widths a negative width left-aligns the column */
 function formatRow(cells: readonly string[], widths: readonly number[]): string {
   const padded = cells.map((cell, i) => {
     const width = widths[i] as number;

@@ -1,4 +1,4 @@
-/** The few numbers that a handful of rounds can honestly give: a middle and the two ends. */
+/** Summary statistics for a small number of rounds: the median, minimum and maximum. */
 import { median } from '#runtime/median.js';
 
 export interface Spread {
@@ -12,11 +12,11 @@ export function spreadOf(values: readonly number[]): Spread {
 }
 
 /**
- * How many times `ours` is of `theirs`, round by round: the two numbers of a pair were measured one right after the
- * other, so what the machine did meanwhile touched both.
- * @throws {RangeError} when the rounds don't pair up
+ * Returns the spread of the per-round ratios `ours / theirs`. The two values of a round are measured back to back, so
+ * background load affects both.
+ * @throws {RangeError} if the numbers of rounds differ
  */
 export function ratioSpread(ours: readonly number[], theirs: readonly number[]): Spread {
-  if (ours.length !== theirs.length) throw new RangeError(`${ours.length} rounds against ${theirs.length}`);
+  if (ours.length !== theirs.length) throw new RangeError(`cannot compare ${ours.length} rounds with ${theirs.length}`);
   return spreadOf(ours.map((value, round) => value / (theirs[round] as number)));
 }

@@ -1,6 +1,6 @@
 /**
- * Starts the servers that are compared, each as a child process on a free port of 127.0.0.1 with an empty data
- * directory, and waits until it has answered a session.
+ * Starts a server under test as a child process, on a free port of 127.0.0.1 and with its own data directory, and waits
+ * until it accepts a session.
  */
 
 import { spawnSync } from 'node:child_process';
@@ -19,19 +19,19 @@ import type { Role } from './topology.js';
 
 export interface BenchServer {
   readonly kind: ServerKind;
-  /** One server alone, or all of an ensemble. */
+  /** The standalone server, or all members of the ensemble. */
   readonly members: readonly BenchMember[];
-  /** Where its data are; null: it is an ensemble. */
+  /** Null for an ensemble. */
   readonly dataDir: string | null;
-  /** Who has signed its certificate, as PEM, when it is to be loaded over TLS. */
+  /** The CA certificate in PEM format, if clients connect over TLS. */
   readonly caCert?: string | undefined;
-  /** From the start of the process to the first session that it answered. */
+  /** Time from process start to the first established session. */
   readonly startUpMs: number;
-  /** The client port of a member that has this role now. Absent for a standalone server. */
+  /** The client port of a member that currently has this role. Absent for a standalone server. */
   portOf?(role: Role): Promise<number>;
-  /** The end of what it has printed. */
+  /** The last lines of the server's output. */
   lastOutput(): string;
-  /** Kills it and removes its data. */
+  /** Kills the server and deletes its data. */
   stop(): Promise<void>;
 }
 
@@ -40,13 +40,13 @@ export interface BenchMember {
   readonly port: number;
 }
 
-/** With a million nodes, on a machine that has other work, too. */
+/** Long enough to load a million nodes on a busy machine. */
 const START_TIMEOUT_MS = 120_000;
 const APACHE_HEAP_MB = 4096;
 const BUNDLE = join(repositoryRoot, 'dist/zoowalk.js');
 const ECHO_SERVER = join(repositoryRoot, 'bench/servers/echo-server.node.ts');
 
-/** Everything at its default but what would get in the way of a load. The same for both servers. */
+/** The configuration of both servers: defaults, except for settings that would interfere with the benchmark. */
 const commonConfig = {
   tickTime: '2000',
   clientPortAddress: '127.0.0.1',
@@ -55,26 +55,26 @@ const commonConfig = {
   '4lw.commands.whitelist': 'srvr, wchs',
 };
 
-/** Says what is missing and how to mend it; null when the server can be started. */
+/** Returns a message that says what is missing and how to get it, or null if the server can be started. */
 export function findMissingPrerequisite(kind: ServerKind): string | null {
-  if (kind === 'ours' && !existsSync(BUNDLE)) return `${BUNDLE} is not there; build it with: npm run prepare`;
+  if (kind === 'ours' && !existsSync(BUNDLE)) return `${BUNDLE} does not exist; build it with: npm run prepare`;
   if (kind === 'apache' && !isApacheServerInstalled()) {
-    return 'Apache ZooKeeper is not installed; get it with: npm run setup:peers (Debian, as root)';
+    return 'Apache ZooKeeper is not installed; install it with: npm run setup:peers (Debian, as root)';
   }
   return null;
 }
 
 export interface BenchServerOptions {
-  /** A folder as `dataDir` names it: the server gets a copy. Default: nothing is there. */
+  /** A data directory to copy for the server. By default the server starts empty. */
   readonly initialDataDir?: string;
-  /** More lines of zoo.cfg. */
+  /** Additional zoo.cfg entries. */
   readonly config?: Readonly<Record<string, string>>;
   readonly tls?: TlsSetup | undefined;
 }
 
 /**
- * @throws {Error} (as a rejection) when it does not answer within two minutes or ends before: the message has the end of what
- *   it printed. Meant to end the whole run: the process that failed is ended with this one.
+ * @throws {Error} (as a rejection) if the server exits or accepts no session within two minutes. The message includes
+ * its last output. Treat this as fatal: the failed server is killed only when this process exits.
  */
 export async function startServer(
   kind: ServerKind,
@@ -85,7 +85,7 @@ export async function startServer(
   mkdirSync(dataDir);
   if (initialDataDir !== undefined) {
     cpSync(initialDataDir, dataDir, { recursive: true });
-    // Else the first sync of the server would wait for all of it.
+    // Flush the copy, or the server's first fsync would have to wait for it.
     spawnSync('sync', ['-f', dataDir]);
   }
   const zooCfg = { ...commonConfig, ...config, ...tls?.config };
@@ -111,7 +111,7 @@ export async function startServer(
 
 interface StartedProcess {
   readonly pid: number;
-  /** All that it has printed so far. */
+  /** All output so far. */
   output(): string;
   kill(): Promise<void>;
 }
@@ -124,7 +124,7 @@ async function startApache(dataDir: string, port: number, config: ZooCfg): Promi
   return { pid: server.pid, output: () => server.logText(), kill: async () => server[Symbol.asyncDispose]() };
 }
 
-/** Ours, or the echo server. */
+/** Starts our server or the echo server. */
 async function startNode(
   kind: 'ours' | 'echo',
   dir: string,
@@ -144,10 +144,10 @@ async function startNode(
   closeSync(outputFile);
   const exited = new Promise<string>((resolve) => {
     child.once('error', (error) => resolve(error.message));
-    child.once('exit', (code, signal) => resolve(code === null ? `it was ended by ${signal}` : `exit code ${code}`));
+    child.once('exit', (code, signal) => resolve(code === null ? `killed by ${signal}` : `exit code ${code}`));
   });
   const died = exited.then((reason) => {
-    throw new Error(`the server (${kind}) ended before it answered: ${reason}\n${lastLinesOf(output())}`);
+    throw new Error(`the server (${kind}) exited during startup: ${reason}\n${lastLinesOf(output())}`);
   });
   await Promise.race([ready, died]);
   died.catch(() => {});

@@ -1,6 +1,6 @@
 /**
- * A server that knows nothing: it opens every session and answers every request at once with a prebuilt reply, as if
- * each were a getData of 100 B. What the load generator reaches here is its own ceiling.
+ * The echo server, which measures the maximum throughput of the load generator. It has no state: it accepts every
+ * session and immediately answers each request with a prebuilt reply the size of a 100 B getData response.
  *
  *     node --import tsx echo-server.node.ts PORT
  */
@@ -12,10 +12,10 @@ import { FrameParser } from '#06-network-protocol/framing.js';
 import { sessionId, zxid } from '#06-network-protocol/ids.js';
 
 const MAX_FRAME_BYTES = 1 << 20;
-/** A length and a header. */
+/** A length prefix and a request header. */
 const MIN_REQUEST_BYTES = 12;
 const XID_OFFSET = 4;
-/** `buffer data` of 100 bytes, and a Stat. */
+/** A length-prefixed buffer of 100 bytes, and a Stat. */
 const BODY_BYTES = 4 + 100 + 68;
 
 const connectResponse = encodeFrame((archive) =>

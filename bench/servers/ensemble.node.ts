@@ -1,4 +1,4 @@
-/** Several servers of one kind that are one ZooKeeper: started to be measured like one, or to lose their leader. */
+/** Starts an ensemble of Zoowalk or Apache servers, either to run loads against it or to measure its failover time. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { KeeperException } from '#06-network-protocol/error-codes.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
@@ -9,17 +9,17 @@ import type { Role, Topology } from './topology.js';
 
 export type EnsembleKind = 'ours' | 'apache';
 
-/** As many as a server alone gets would not fit for all of them. */
+/** Smaller than a standalone server's heap, so that all members fit in memory. */
 const APACHE_HEAP_MB = 2048;
-/** Of all members together. */
+/** The limit for all members combined. */
 const APACHE_TOTAL_HEAP_MB = 8192;
 const CONFIG = { standaloneEnabled: 'false', tickTime: '2000', initLimit: '10', syncLimit: '5', maxClientCnxns: '0' };
 /** Longer than a tick. */
 const MIN_LEADER_UPTIME_MS = 2500;
-/** A client that takes its time would be measured, too. */
+/** Short, because the client's retry delay counts toward the measured failover time. */
 const RETRY_DELAY_MS = 5;
 
-/** @throws {Error} (as a rejection) when they don't serve within a minute: with their logs */
+/** @throws {Error} (as a rejection) if the ensemble is not serving within a minute; the message includes the logs */
 export async function startEnsemble(kind: EnsembleKind, topology: Topology, tls?: TlsSetup): Promise<BenchServer> {
   const startMs = performance.now();
   const { ensemble } = await startMembers(kind, topology, tls?.config);
@@ -41,7 +41,7 @@ export async function startEnsemble(kind: EnsembleKind, topology: Topology, tls?
   };
 }
 
-/** @throws {Error} (as a rejection) when no member has this role */
+/** @throws {Error} (as a rejection) if no member has this role */
 async function portOf(ensemble: EnsembleUnderTest, role: Role): Promise<number> {
   await ensemble.waitUntilServing();
   for (const { id, clientPort } of ensemble.members.values()) {
@@ -50,11 +50,15 @@ async function portOf(ensemble: EnsembleUnderTest, role: Role): Promise<number> 
   throw new Error(`no member of the ensemble reports "Mode: ${role}"\n${ensemble.logText()}`);
 }
 
-/** What becomes of a leader: its process is killed, and its connections with it; or it says nothing more, and they stay. */
-export type LeaderFault = 'dies' | 'falls silent';
+/** A crash kills the leader's process, which closes its connections. A pause stops the process and leaves them open. */
+export type LeaderFault = 'crash' | 'pause';
 
-/** @returns milliseconds from the end of the leader to the next write that a client sees acknowledged */
-export async function measureFailover(kind: EnsembleKind, count: number, fault: LeaderFault = 'dies'): Promise<number> {
+/** @returns milliseconds from the leader's failure to the next acknowledged write */
+export async function measureFailover(
+  kind: EnsembleKind,
+  count: number,
+  fault: LeaderFault = 'crash',
+): Promise<number> {
   const { ensemble, leader } = await startMembers(kind, { voters: count, observers: 0 });
   const survivors = [...ensemble.members.values()].filter(({ id }) => id !== leader);
   const connectString = survivors.map(({ clientPort }) => `127.0.0.1:${clientPort}`).join();
@@ -62,10 +66,10 @@ export async function measureFailover(kind: EnsembleKind, count: number, fault: 
   const client = await connect(connectString, { sessionTimeoutMs: 30_000, retryDelayMs: RETRY_DELAY_MS, log });
   try {
     await client.create('/bench');
-    // Servers that lose a leader whom they have only just elected take their time for the next one.
+    // Servers delay the next election if they lose a leader that they have only just elected.
     await sleep(MIN_LEADER_UPTIME_MS);
     const startMs = performance.now();
-    const killed = fault === 'dies' ? ensemble.kill(leader) : ensemble.pause(leader);
+    const killed = fault === 'crash' ? ensemble.kill(leader) : ensemble.pause(leader);
     while (!(await isAcknowledged(client.setData('/bench', '')))) {}
     const failoverMs = performance.now() - startMs;
     await killed;

@@ -1,8 +1,8 @@
 /**
- * Waits for a server that is starting, until it has opened a session: to accept a connection is not enough.
+ * Waits until a starting server establishes a session. Accepting a TCP connection is not enough.
  *
- * Apache's server loses some connections that come while it starts: they stay open and are never answered. So an
- * attempt without an answer is not waited for; another one is begun beside it, and the first answer counts.
+ * Apache's server never answers some connections that arrive during startup, and leaves them open. Attempts are
+ * therefore hedged: if one has no reply yet, another starts in parallel, and the first reply wins.
  */
 import { connect, type Socket } from 'node:net';
 import { FrameParser } from '#06-network-protocol/framing.js';
@@ -10,13 +10,13 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import { assertSessionOpened, connectFrame } from '../load/handshake.js';
 import { headerOnlyTemplate } from '../load/request-ring.js';
 
-/** When the next attempt begins: after one that failed, and beside one that has no answer yet. */
+/** The delay before the next attempt: after a failed one, and after one that has no reply yet. */
 const RETRY_DELAY_MS = 2;
 const HEDGE_DELAY_MS = 10;
 
 /**
- * @returns when a session was opened, in the time of `performance.now()`
- * @throws {Error} (as a rejection) when none was within `timeoutMs`
+ * @returns the `performance.now()` time at which the first session was established
+ * @throws {Error} (as a rejection) if no session is established within `timeoutMs`
  */
 export async function waitForFirstSession(port: number, timeoutMs: number): Promise<number> {
   const sockets = new Set<Socket>();
@@ -37,7 +37,7 @@ export async function waitForFirstSession(port: number, timeoutMs: number): Prom
         });
       };
       timeoutTimer = setTimeout(
-        () => reject(new Error(`the server opened no session in ${timeoutMs / 1000} s`)),
+        () => reject(new Error(`timed out after ${timeoutMs / 1000} s waiting for the server to accept a session`)),
         timeoutMs,
       );
       attempt();
@@ -49,7 +49,7 @@ export async function waitForFirstSession(port: number, timeoutMs: number): Prom
   }
 }
 
-/** Opens a session and closes it. A connection that fails is just closed. */
+/** Opens a session and closes it. On any error, closes the connection silently. */
 function openSession(port: number, onOpened: () => void): Socket {
   const socket = connect({ port, host: '127.0.0.1', noDelay: true });
   const parser = new FrameParser(1024);

@@ -1,13 +1,13 @@
-/** With `--tls`: one key for all servers that are measured, and what their zoo.cfg and the load generator have to know. */
+/** TLS setup for `--tls`: one key shared by all servers, their zoo.cfg entries, and the CA for the load generator. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CertificateAuthority } from '#testing/fixtures/certificates.node.js';
 import { createScratchDir } from '../scratch-dir.node.js';
 
 export interface TlsSetup {
-  /** Lines of zoo.cfg: the client port takes both, so that whoever only waits for a server needs no keys. */
+  /** Entries for zoo.cfg. The client port accepts both TLS and plaintext, so readiness probes need no keys. */
   readonly config: Readonly<Record<string, string>>;
-  /** Who has signed the servers' certificate, as PEM. */
+  /** The CA certificate that signed the servers' certificate, in PEM format. */
   readonly caCert: string;
 }
 
@@ -25,7 +25,7 @@ export function createTlsSetup(): TlsSetup {
     'ssl.clientAuth': 'none',
     'ssl.keyStore.location': write('server.pem', key + cert),
     'ssl.trustStore.location': write('authority.pem', authority.cert),
-    // Apache's other part for connections has no TLS.
+    // Apache's default NIO connection factory does not support TLS.
     serverCnxnFactory: 'org.apache.zookeeper.server.NettyServerCnxnFactory',
   };
   return { config, caCert: authority.cert };

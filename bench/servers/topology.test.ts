@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { formatTopology, parseTopologies, rolesOf } from './topology.js';
 
-test('a list of ensembles is read, and each is called as it was written', () => {
+test('parseTopologies parses a list, and formatTopology round-trips each entry', () => {
   const layouts = parseTopologies('1,3, 3+10');
   expect(layouts).toEqual([
     { voters: 1, observers: 0 },
@@ -11,7 +11,7 @@ test('a list of ensembles is read, and each is called as it was written', () => 
   expect(layouts.map(formatTopology)).toEqual(['1', '3', '3+10']);
 });
 
-test('a layout offers only the roles that its servers have', () => {
+test('rolesOf returns only the roles that exist in a topology', () => {
   expect(parseTopologies('1,3,3+1,1+1').map(rolesOf)).toEqual([
     [],
     ['leader', 'follower'],
@@ -20,6 +20,6 @@ test('a layout offers only the roles that its servers have', () => {
   ]);
 });
 
-test.each(['', '0', '10', '3+', '+3', '3+21', '3-1', '3,,5', '3.5'])('"%s" is none', (text) => {
-  expect(() => parseTopologies(text)).toThrow(/write how many servers vote, up to 9/);
+test.each(['', '0', '10', '3+', '+3', '3+21', '3-1', '3,,5', '3.5'])('parseTopologies rejects "%s"', (text) => {
+  expect(() => parseTopologies(text)).toThrow(/expected voters \(1 to 9\)/);
 });

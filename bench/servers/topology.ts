@@ -1,4 +1,4 @@
-/** How many servers are one ZooKeeper: a load is put on several of these, one after the other, to see what more servers do. */
+/** Ensemble topologies for `--members`. Running one load on several topologies shows how it scales. */
 
 export interface Topology {
   readonly voters: number;
@@ -10,11 +10,11 @@ export type Role = 'leader' | 'follower' | 'observer';
 const MAX_VOTERS = 9;
 const MAX_OBSERVERS = 20;
 
-/** `3`, or `3+10`: three that vote and ten that don't. */
+/** Returns `3` for 3 voters, or `3+10` for 3 voters and 10 observers. */
 export const formatTopology = ({ voters, observers }: Topology): string =>
   observers === 0 ? String(voters) : `${voters}+${observers}`;
 
-/** The roles that a client can connect to in this layout. A standalone server has none. */
+/** The roles that a client can connect to in this topology. A standalone server has none. */
 export function rolesOf({ voters, observers }: Topology): Role[] {
   const learners: Role[] = [];
   if (voters > 1) learners.push('follower');
@@ -22,15 +22,15 @@ export function rolesOf({ voters, observers }: Topology): Role[] {
   return learners.length === 0 ? [] : ['leader', ...learners];
 }
 
-/** @throws {RangeError} when the text is not a list of such names */
+/** @throws {RangeError} unless `text` is a comma-separated list of topologies such as `3` or `3+10` */
 export function parseTopologies(text: string): Topology[] {
   return text.split(',').map((name) => {
     const [, voters, observers = '0'] = /^(\d{1,2})(?:\+(\d{1,2}))?$/.exec(name.trim()) ?? [];
     const topology = { voters: Number(voters), observers: Number(observers) };
     if (topology.voters >= 1 && topology.voters <= MAX_VOTERS && topology.observers <= MAX_OBSERVERS) return topology;
     throw new RangeError(
-      `"${name}" is no ensemble: write how many servers vote, up to ${MAX_VOTERS}, and with a + how many observe, up to ` +
-        `${MAX_OBSERVERS}, such as 3 or 3+10`,
+      `invalid ensemble "${name}": expected voters (1 to ${MAX_VOTERS}), optionally followed by + and observers (up to ` +
+        `${MAX_OBSERVERS}), such as 3 or 3+10`,
     );
   });
 }

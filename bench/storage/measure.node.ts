@@ -1,9 +1,9 @@
 /**
- * A server with a large tree: how soon it serves, what it needs, and whether its clients notice that a snapshot is written.
- * Then the tools that read its files.
+ * The storage benchmark: for a large tree, measures startup time, memory use, the impact of snapshots on writes, and
+ * the speed of the data file tools.
  *
- * Each round starts each server twice with the same folder. The first one never writes a snapshot while it serves; the second
- * one always does, because its log is never long enough.
+ * Each round starts each server twice from the same data. The first run never takes a snapshot while serving. The
+ * second takes snapshots back to back, because its log size threshold is tiny.
  */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,24 +18,26 @@ import { type BenchServer, startServer } from '../servers/bench-server.node.js';
 import { writeSampleDataDir } from './sample-data-dir.node.js';
 import { measureTools } from './tools.node.js';
 
-/** Transactions behind the snapshot, for each node in it: as many as `snapCount` says, with a million. */
+/** Logged transactions after the snapshot, per node. For a million nodes this equals the default `snapCount`. */
 const LOGGED_TXNS_PER_NODE = 0.1;
 const LOAD: Load = { sessions: 10, outstanding: 16 };
 const FIRST_WARM_UP_MS = 5000;
-/** Before the name of a snapshot of ours that is being written. One that a start has begun is not to be measured. */
+/**
+ * The file name prefix of a snapshot that our server is still writing. A snapshot begun at startup must finish first.
+ */
 const UNFINISHED_PREFIX = 'unfinished.';
 
 const NEVER_SNAPSHOT = { snapCount: '1000000000', snapSizeLimitInKb: '-1' };
 const ALWAYS_SNAPSHOT = { snapCount: '1000000000', snapSizeLimitInKb: '1024' };
 
-/** @throws {Error} (as a rejection) when a server or a tool fails */
+/** @throws {Error} (as a rejection) if a server or a tool fails */
 export async function measureStorage(
   nodes: number,
   kinds: readonly ServerKind[],
   settings: Settings,
   progress: Progress,
 ): Promise<MeasurementSeries<StorageResult>> {
-  progress(`storage: write a folder with ${nodes} nodes`);
+  progress(`storage: writing a data directory with ${nodes} nodes`);
   const storedData = createScratchDir('stored');
   await writeSampleDataDir(storedData, { nodes, loggedTxns: Math.round(nodes * LOGGED_TXNS_PER_NODE) });
   const rounds: StorageResult[][] = [];
@@ -63,7 +65,7 @@ async function measureServer(kind: ServerKind, initialDataDir: string, settings:
   const busy = await startServer(kind, { initialDataDir, config: ALWAYS_SNAPSHOT });
   const before = newestSnapshot(busy);
   const duringSnapshots = await runWriteLoad(busy, settings);
-  if (newestSnapshot(busy) === before) throw new Error(`${kind} has written no snapshot while it was measured`);
+  if (newestSnapshot(busy) === before) throw new Error(`${kind} took no snapshot during the measurement`);
   await busy.stop();
 
   const tools = await measureTools(kind, join(initialDataDir, VERSION_DIR));
@@ -80,7 +82,7 @@ async function runWriteLoad(server: BenchServer, { warmUpSeconds, measuredSecond
 
 const listDataFiles = ({ dataDir }: BenchServer): string[] => readdirSync(join(dataDir ?? '', VERSION_DIR));
 
-/** Also one that is not finished. */
+/** Includes unfinished snapshots. */
 function newestSnapshot(server: BenchServer): string | undefined {
   const names = listDataFiles(server).map((name) => name.replace(UNFINISHED_PREFIX, ''));
   return sortSnapshotNames(names.filter((name) => parseSnapshotName(name) !== null))[0]?.name;

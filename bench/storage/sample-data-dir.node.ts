@@ -1,6 +1,6 @@
 /**
- * A data folder as a server leaves it behind that was killed: a snapshot of a large tree, and a log of what came after it.
- * Written with the parts of our server; Apache's reads the same files.
+ * Generates a data directory like that of a killed server: a snapshot of a large tree, and a log of later transactions.
+ * It is written with our server's storage code, and Apache's server can read it too.
  */
 import { Buffer } from 'node:buffer';
 import { join } from 'node:path';
@@ -17,9 +17,9 @@ import { TxnLog } from '#32-storage/txn-log.js';
 import { absolutePath, RealDisk } from '#runtime/node/real-disk.node.js';
 
 export interface SampleDataOptions {
-  /** How many nodes the snapshot has, but for their parents. */
+  /** The number of nodes in the snapshot, not counting their parents. */
   readonly nodes: number;
-  /** How many transactions the log has: changes of data, creates and deletes in turn. */
+  /** The number of transactions in the log: a rotation of setData, create and delete. */
   readonly loggedTxns: number;
 }
 
@@ -28,15 +28,15 @@ const NODES_PER_PARENT = 1000;
 const DATA_BYTES = 100;
 const START_MS = 1_700_000_000_000;
 const SESSION = sessionId(0x1_0000_0000_0001n);
-/** Transactions that are written and synced at a time. */
+/** Transactions per fsync. */
 const BATCH_SIZE = 1000;
 
-/** The parent of a node, and the node: a thousand have one parent. */
+/** Returns the parent path of a node. Each parent has `NODES_PER_PARENT` children. */
 const groupOf = (number: number): string =>
   `${PARENT}/day-${String(Math.floor(number / NODES_PER_PARENT)).padStart(4, '0')}`;
 export const nodePath = (number: number): string => `${groupOf(number)}/payment-${String(number).padStart(7, '0')}`;
 
-/** @param dataDir a folder; what a server has in it is replaced */
+/** @param dataDir the target directory; existing data files with the same names are overwritten */
 export async function writeSampleDataDir(dataDir: string, { nodes, loggedTxns }: SampleDataOptions): Promise<void> {
   const disk = new RealDisk();
   const dir = absolutePath(join(dataDir, VERSION_DIR));
@@ -71,7 +71,7 @@ const create = (path: string): TxnBody => ({
   record: { path, data: dataOf(path), acl: [...OPEN_ACL_UNSAFE], ephemeral: false, parentCVersion: -1 },
 });
 
-/** Spread over the whole tree. */
+/** The prime stride spreads the mutations over the whole tree. */
 function mutationAt(i: number, nodes: number): TxnBody {
   const path = nodePath((i * 7919) % nodes);
   if (i % 4 === 1) return create(`${path}-retry`);

@@ -14,7 +14,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dataDir, { recursive: true, force: true }));
 
-test('a server finds a tree in the folder, and a log that goes on from it', async () => {
+test('a server recovers the generated snapshot and replays the generated log', async () => {
   await writeSampleDataDir(dataDir, { nodes: 3000, loggedTxns: 400 });
   const directory = absolutePath(join(dataDir, VERSION_DIR));
   const told: string[] = [];
@@ -30,6 +30,6 @@ test('a server finds a tree in the folder, and a log that goes on from it', asyn
   });
   expect(told).toEqual([]);
   expect(found).toMatchObject({ replayed: 400, digestsCompared: 400, digestMismatches: 0 });
-  // As many creates as deletes, beside the parents and what each tree has.
+  // Creates and deletes cancel out. Add 4 parents and the 5 nodes of an empty tree.
   expect(found.tree.nodeCount).toBe(3000 + 4 + 5);
 });

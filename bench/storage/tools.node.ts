@@ -1,4 +1,4 @@
-/** How long the tools for data files take, ours beside those of Apache ZooKeeper that do the same. */
+/** Times the data file tools: `zoowalk files` and its counterparts in Apache ZooKeeper. */
 import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -7,7 +7,7 @@ import { javaBinary, zookeeperJar } from '#testing/peers/peers.node.js';
 import { repositoryRoot } from '../repository.node.js';
 import type { ServerKind, ToolResult } from '../results.js';
 
-/** @param dir with a snapshot and a log */
+/** @param dir a directory that contains a snapshot and a log */
 export function measureTools(kind: ServerKind, dir: string): Record<string, ToolResult> {
   const names = readdirSync(dir);
   const log = join(dir, sortLogNames(names).at(-1)?.name ?? '');
@@ -28,7 +28,7 @@ export function measureTools(kind: ServerKind, dir: string): Record<string, Tool
   };
 }
 
-/** What it prints is thrown away. */
+/** Discards the command's output. */
 function timeCommand(command: readonly string[]): ToolResult {
   const script = 'TIMEFORMAT="%R %U %S"; time "$@" > /dev/null';
   const { stderr, status } = spawnSync('bash', ['-c', script, 'bash', ...command], { encoding: 'utf8' });

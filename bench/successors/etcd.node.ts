@@ -1,6 +1,6 @@
 /**
- * What is measured of etcd. The load comes from `h2load`, since etcd's protocol, gRPC, is HTTP/2; everything else goes through etcd's
- * gateway for JSON.
+ * The etcd side of the successor benchmark. `h2load` generates the load, because etcd's gRPC protocol runs over HTTP/2.
+ * All other requests go through etcd's JSON gateway.
  */
 import { Buffer } from 'node:buffer';
 import { writeFileSync } from 'node:fs';
@@ -13,21 +13,21 @@ import { createScratchDir } from '../scratch-dir.node.js';
 import type { LeaderFault } from '../servers/ensemble.node.js';
 
 const KEY = '/bench/data';
-/** 100 bytes, as the workloads for ZooKeeper have them. */
+/** 100 bytes, as in the ZooKeeper workloads. */
 export const VALUE = 'zoowalk '.repeat(13).slice(0, 100);
 
-/** As many as one transaction may have by default. */
+/** etcd's default limit on operations per transaction. */
 const MAX_KEYS_PER_TXN = 128;
-/** Writes are tried again so often, whether the ones before have an answer or not: some never get one. */
+/** The interval between write attempts. It does not wait for earlier attempts, because some never get a reply. */
 const RETRY_MS = 10;
 
 const textField = (number: number, text: string): Buffer =>
   Buffer.concat([Buffer.from([(number << 3) | 2, text.length]), Buffer.from(text)]);
 
-/** By the names of the workloads for ZooKeeper: method, and request in protocol buffers. */
+/** The gRPC method and protobuf-encoded request that correspond to each ZooKeeper workload. */
 const calls = {
   set: { method: 'Put', request: Buffer.concat([textField(1, KEY), textField(2, VALUE)]) },
-  // `serializable`: the server that is asked answers by itself.
+  // Sets `serializable`, so the server answers from its local state.
   get: { method: 'Range', request: Buffer.concat([textField(1, KEY), Buffer.from([7 << 3, 1])]) },
   latest: { method: 'Range', request: textField(1, KEY) },
 } as const;
@@ -35,9 +35,9 @@ const calls = {
 export type EtcdWorkload = keyof typeof calls;
 
 /**
- * The clients are spread over the servers.
- * @returns operations a second
- * @throws {Error} (as a rejection) when one fails
+ * Runs a load against etcd, with the clients spread over its members.
+ * @returns operations per second
+ * @throws {Error} (as a rejection) if a request fails
  */
 export async function loadEtcd(
   { members }: EtcdUnderTest,
@@ -68,7 +68,7 @@ export async function loadEtcd(
   return (await Promise.all(throughputs)).reduce((sum, throughput) => sum + throughput, 0);
 }
 
-/** Writes so many keys, each with 100 bytes. */
+/** Writes `count` keys with 100-byte values. */
 export async function fillEtcd({ members }: EtcdUnderTest, count: number): Promise<void> {
   const base64 = (text: string): string => Buffer.from(text).toString('base64');
   for (let first = 0; first < count; first += MAX_KEYS_PER_TXN) {
@@ -80,13 +80,13 @@ export async function fillEtcd({ members }: EtcdUnderTest, count: number): Promi
   }
 }
 
-/** @returns milliseconds from the end of the leader to the next write that a client sees acknowledged */
+/** @returns milliseconds from the leader's failure to the next acknowledged write */
 export async function measureEtcdFailover(count: number, fault: LeaderFault): Promise<number> {
   const etcd = await EtcdUnderTest.start(count);
   const leader = await etcd.leader();
   const others = etcd.members.filter(({ name }) => name !== leader.name);
   const startMs = performance.now();
-  const killed = leader.kill(fault === 'dies' ? 'SIGKILL' : 'SIGSTOP');
+  const killed = leader.kill(fault === 'crash' ? 'SIGKILL' : 'SIGSTOP');
   const failoverMs = await new Promise<number>((resolve) => {
     let attempts = 0;
     const retryTimer = setInterval(async () => {

@@ -1,6 +1,6 @@
 /**
- * ZooKeeper beside etcd, which came after it: the same loads on three servers of each, memory, and the loss of a leader. The result is the
- * table of the last chapter. ClickHouse Keeper and Consul are in no recent package.
+ * The successor benchmark: compares ZooKeeper with etcd on throughput with three servers, memory use and failover time.
+ * It produces the table in chapter 33. ClickHouse Keeper and Consul are omitted because no recent package is available.
  */
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { EtcdUnderTest } from '#testing/peers/etcd.node.js';
@@ -16,28 +16,28 @@ import { type EtcdWorkload, fillEtcd, loadEtcd, measureEtcdFailover, VALUE } fro
 const VOTERS = 3;
 const KEYS = 100_000;
 const MAX_OUTSTANDING_CREATES = 100;
-/** As long as a server that has just been started needs: its compiler has to see the code. */
+/** Long enough for the JIT compiler of a newly started server to compile the hot paths. */
 const WARM_UP_MS = 5000;
 
 const LOADS: readonly { readonly row: string; readonly workload: EtcdWorkload; readonly load: string }[] = [
-  { row: 'writes a second, one at a time', workload: 'set', load: '1:1' },
-  { row: 'writes a second, 150 under way', workload: 'set', load: '15:10' },
-  { row: 'reads a second, perhaps old', workload: 'get', load: '15:10' },
-  { row: 'reads a second, never old', workload: 'latest', load: '15:10' },
+  { row: 'writes/s, 1 in flight', workload: 'set', load: '1:1' },
+  { row: 'writes/s, 150 in flight', workload: 'set', load: '15:10' },
+  { row: 'reads/s, possibly stale', workload: 'get', load: '15:10' },
+  { row: 'reads/s, up to date', workload: 'latest', load: '15:10' },
 ];
 
-/** One program's figures, in the order of the rows. */
+/** Returns one system's values, in row order. */
 type Measure = (settings: Settings) => Promise<readonly number[]>;
 
-/** As the table calls them. */
+/** The row labels of the table in chapter 33. */
 export const successorRows: readonly string[] = [
   ...LOADS.map(({ row }) => row),
-  'memory of a server with 100 000 keys of 100 bytes, MB',
-  'the leader’s process is killed: until the next write, ms',
-  'the leader says nothing more: until the next write, ms',
+  'server memory with 100,000 keys of 100 bytes, MB',
+  'failover after a leader crash, ms',
+  'failover after a leader pause, ms',
 ];
 
-/** @throws {Error} (as a rejection) when one of them does not play its part */
+/** @throws {Error} (as a rejection) if a system is not installed or fails during the run */
 export async function measureSuccessors(settings: Settings, progress: Progress): Promise<SuccessorsResult> {
   for (const peer of [peers.apacheServer, peers.etcd, peers.h2load]) assertInstalled(peer);
   const programs: Readonly<Record<string, Measure>> = {
@@ -65,7 +65,7 @@ async function measureZooKeeper({ measuredSeconds }: Settings): Promise<readonly
   const ensemble = await startEnsemble('apache', { voters: VOTERS, observers: 0 });
   for (const { workload, load } of LOADS) {
     const result = await loadServer(ensemble, workload, parseLoad(load), WARM_UP_MS, measuredSeconds * 1000);
-    // A client that wants no old answer asks for a sync, and then reads.
+    // An up-to-date read takes two operations: a sync and a read.
     throughputs.push(result.opsPerSecond / (workload === 'latest' ? 2 : 1));
   }
   await ensemble.stop();
@@ -73,8 +73,8 @@ async function measureZooKeeper({ measuredSeconds }: Settings): Promise<readonly
   await fillZooKeeper(standalone.members[0]?.port ?? 0, KEYS);
   const { rssBytes } = await sampleMemory(standalone);
   await standalone.stop();
-  const crashFailoverMs = await measureFailover('apache', VOTERS, 'dies');
-  return [...throughputs, rssBytes / 1e6, crashFailoverMs, await measureFailover('apache', VOTERS, 'falls silent')];
+  const crashFailoverMs = await measureFailover('apache', VOTERS, 'crash');
+  return [...throughputs, rssBytes / 1e6, crashFailoverMs, await measureFailover('apache', VOTERS, 'pause')];
 }
 
 async function measureEtcd({ measuredSeconds }: Settings): Promise<readonly number[]> {
@@ -88,8 +88,8 @@ async function measureEtcd({ measuredSeconds }: Settings): Promise<readonly numb
   await fillEtcd(standalone, KEYS);
   const rssBytes = await steadyRssBytes(standalone.members[0]?.pid ?? 0);
   await standalone.stop();
-  const crashFailoverMs = await measureEtcdFailover(VOTERS, 'dies');
-  return [...throughputs, rssBytes / 1e6, crashFailoverMs, await measureEtcdFailover(VOTERS, 'falls silent')];
+  const crashFailoverMs = await measureEtcdFailover(VOTERS, 'crash');
+  return [...throughputs, rssBytes / 1e6, crashFailoverMs, await measureEtcdFailover(VOTERS, 'pause')];
 }
 
 async function fillZooKeeper(port: number, count: number): Promise<void> {

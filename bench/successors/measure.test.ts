@@ -8,21 +8,21 @@ import { repositoryRoot } from '../repository.node.js';
 import { fillEtcd, loadEtcd } from './etcd.node.js';
 import { successorRows } from './measure.node.js';
 
-test('the table of the last chapter has the rows that are measured', () => {
+test('the table in chapter 33 has the rows that the benchmark measures', () => {
   const text = chapterText(join(repositoryRoot, 'chapters/33-outlook'));
   const header = text.source.split('\n').find((line) => line.startsWith('| | Apache ZooKeeper 3')) ?? '';
   expect(text.table(header).map(([name]) => name)).toEqual(successorRows);
 });
 
 describeWithPeers([peers.etcd, peers.h2load], 'etcd under load', () => {
-  test('does what it is asked for', async () => {
+  test('executes the requests of every workload', async () => {
     await using etcd = await EtcdUnderTest.start();
     const load = { sessions: 2, outstanding: 4 };
     for (const workload of ['set', 'get', 'latest'] as const) {
       expect(await loadEtcd(etcd, workload, load, 0, 300)).toBeGreaterThan(0);
     }
     expect(await etcd.ctl('get', '/bench/data')).toBe(`/bench/data\n${'zoowalk '.repeat(12)}zoow\n`);
-    // The generator does not see a refusal. Refused is only what was under way at the end.
+    // h2load does not see gRPC errors, so check etcd's metrics. Only requests in flight at the end of a run may fail.
     const metrics = await (await fetch(`http://127.0.0.1:${etcd.members[0]?.clientPort}/metrics`)).text();
     const refused = [...metrics.matchAll(/^grpc_server_handled_total\{grpc_code="(?!OK).* (\d+)$/gm)];
     expect(refused.reduce((sum, [, count]) => sum + Number(count), 0)).toBeLessThanOrEqual(3 * 2 * 4);

@@ -1,8 +1,8 @@
 /**
- * The files `currentEpoch` and `acceptedEpoch` of a data folder: a number in decimal, and nothing else.
+ * Reads and writes the `currentEpoch` and `acceptedEpoch` files, each of which holds a single decimal number.
  *
- * A new number takes the place of the old one as a whole: it is written to a file of another name and synced before that
- * file gets the name. A power cut leaves the old number, or the new one.
+ * Updates are atomic: the new value is written to a temporary file, fsynced and renamed into place. After a power loss,
+ * the file holds either the old value or the new one.
  *
  * @apache common.AtomicFileOutputStream
  */
@@ -11,18 +11,18 @@ import type { Disk } from '#00-introduction/world.js';
 import { replaceFile } from '#runtime/atomic-file.js';
 import { isMissingFile } from '#runtime/missing-file.js';
 
-/** A file that says something else than an epoch. */
+/** An epoch file does not contain a valid epoch. */
 export class EpochFileError extends Error {
   override readonly name = 'EpochFileError';
 }
 
 export const CURRENT_EPOCH = 'currentEpoch';
 export const ACCEPTED_EPOCH = 'acceptedEpoch';
-/** Behind the name of the current epoch: the one that a server is about to come to. */
+/** `currentEpoch.tmp` holds the epoch that the server is about to enter. */
 export const TMP_EXTENSION = '.tmp';
 
 /**
- * @returns null when there is no such file
+ * @returns null if the file does not exist
  * @throws {EpochFileError | DiskError}
  */
 export function readEpochFile(disk: Disk, path: string): bigint | null {
@@ -36,11 +36,13 @@ export function readEpochFile(disk: Disk, path: string): bigint | null {
   const [line = ''] = text.split(/\r\n|\r|\n/);
   if (/^\d{1,19}$/.test(line)) return BigInt(line);
   const excerpt = JSON.stringify(line.slice(0, 40));
-  throw new EpochFileError(`${path}: ${excerpt} is no epoch; put the file back from a copy of this server's data`);
+  throw new EpochFileError(
+    `${path}: ${excerpt} is not a valid epoch; restore the file from a backup of this server's data`,
+  );
 }
 
 /**
- * Returns when the number is durable.
+ * Returns once the new epoch is durable.
  * @throws {DiskError}
  */
 export function writeEpochFile(disk: Disk, path: string, epoch: bigint): void {

@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, from the runs that it tells of. */
+/** Checks the tables and transcripts in this chapter's text against the runs that they describe. */
 
 import { Buffer } from 'node:buffer';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -19,7 +19,7 @@ const TEXT = chapterText(import.meta.dirname);
 const FOLDER = '/data/version-2';
 const LOG = `${FOLDER}/log.1`;
 
-/** `/payout` was created, and changed. */
+/** Creates `/payout` and then updates it. */
 async function twoWrites(): Promise<SimulatedServer> {
   const zoo = await oneWrite();
   await zoo.settle((await clientOf(zoo)).setData('/payout', 'batch=8'));
@@ -40,7 +40,7 @@ async function oneWrite(): Promise<SimulatedServer> {
   return zoo;
 }
 
-/** A snapshot of the tree as it is now. */
+/** Takes a snapshot of the current tree and returns its bytes. */
 async function snapshotOf(zoo: SimulatedServer): Promise<Buffer> {
   const { disk } = zoo.machine.world;
   const tree = zoo.server?.tree as DataTree;
@@ -48,7 +48,7 @@ async function snapshotOf(zoo: SimulatedServer): Promise<Buffer> {
   return disk.readFile(await zoo.settle(takeSnapshot(disk, FOLDER, tree, sessions, { lastZxid: true })));
 }
 
-/** Of `w1`. */
+/** The session of client `w1`. */
 const SESSION = sessionId(0x19b76daa7d00000n);
 
 let folder: string;
@@ -60,25 +60,25 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const put = (name: string, bytes: Uint8Array): void => writeFileSync(join(folder, 'version-2', name), bytes);
 
-/** What `zoowalk files` prints of these files, as if they lay in /data. */
+/** Returns the output of `zoowalk files`, with the temporary directory shown as /data. */
 async function toolText(...args: readonly string[]): Promise<string> {
   const { out, errors } = await runFilesCommand(args.map((arg) => arg.replace('/data', folder)));
   expect(errors).toEqual([]);
   return onOneLine(out).replaceAll(folder, '/data');
 }
 
-/** The text wraps its lines. */
+/** Normalizes whitespace, because the chapter wraps long lines. */
 const onOneLine = (lines: readonly string[]): string => lines.join(' ').replace(/\s+/g, ' ').trim();
 
 const logOf = (zoo: SimulatedServer): Buffer => zoo.machine.disk.currentBytes(LOG) ?? Buffer.alloc(0);
 
 const linesOf = (log: Buffer): string[] => [...dumpLog(bufferSource('log.1', log), (ms) => new Date(ms).toISOString())];
 
-/** Where the transactions begin, and the last one ends. */
+/** Returns the start offset of each transaction, followed by the end offset of the last. */
 const offsetsIn = (log: Buffer): number[] =>
   linesOf(log).map((line) => Number(/^@(\d+)|offset (\d+)/.exec(line)?.slice(1).find(Boolean)));
 
-test('the files, and the log as a list', async () => {
+test('the file list and the log dump', async () => {
   const zoo = await twoWrites();
   const names = zoo.machine.world.disk.list(FOLDER);
   expect(TEXT.table('| file | |').map(([name]) => name?.replaceAll('`', ''))).toEqual(names.reverse());
@@ -86,7 +86,7 @@ test('the files, and the log as a list', async () => {
   expect(TEXT.prose).toContain(`up to ${logOf(zoo).length / 1024} KiB`);
 });
 
-/** Rows for the fields of a file: where each begins, its bytes, or how many there are, and what it is. */
+/** Builds one table row per field: its offset, its bytes (or only their count), and its description. */
 function rowsOf(
   file: Buffer,
   from: number,
@@ -103,49 +103,49 @@ function rowsOf(
 
 type Field = readonly [sizeBytes: number, what: string, isHidden?: true];
 
-test('a transaction, byte by byte', async () => {
+test('the byte layout of a log entry', async () => {
   const log = logOf(await twoWrites());
   const [, start = 0, next = 0] = offsetsIn(log);
   const { rows, end } = rowsOf(log, start, [
     [8, 'the checksum'],
-    [4, 'so many bytes follow: 98'],
-    [8, 'the session that has asked for it'],
-    [4, 'the number of the request in that session'],
+    [4, 'the length of the body: 98'],
+    [8, 'the ID of the requesting session'],
+    [4, 'the cxid: the request number within that session'],
     [8, 'the zxid'],
     [8, 'the time, in milliseconds since 1970'],
-    [4, 'what it does: 1 is create'],
-    [11, 'the path, behind its length'],
-    [11, 'the data, behind their length'],
-    [27, 'who may do what: one entry, 31 for everything, "world", "anyone"'],
+    [4, 'the opcode: 1 is create'],
+    [11, 'the length-prefixed path'],
+    [11, 'the length-prefixed data'],
+    [27, 'the ACL: one entry, 31 for all permissions, "world", "anyone"'],
     [1, 'not ephemeral'],
-    [4, 'how many children the parent has had'],
-    [12, 'the digest of the tree, and its kind'],
+    [4, 'the cversion of the parent'],
+    [12, 'the digest version and the tree digest'],
     [1, '`B`'],
   ]);
   expect(end).toBe(next);
   expect(TEXT.table('| at | bytes | |')).toEqual(rows);
 });
 
-test('a snapshot, as a list and byte by byte', async () => {
+test('the snapshot dump and the byte layout of a snapshot', async () => {
   const snapshot = await snapshotOf(await twoWrites());
   put('snapshot.3', snapshot);
   expect(onOneLine(TEXT.fenceAfter('### A snapshot'))).toBe(await toolText('snapshot', '/data/version-2/snapshot.3'));
   const { rows, end } = rowsOf(snapshot, 0, [
-    [16, '`ZKSN`, the version, and a number that is not used'],
-    [16, 'one session: its number, and its time-out of 30 000 ms'],
-    [74, 'two lists of who may do what, each behind its number', true],
-    [347, 'the root, `/zookeeper`, and what is below it', true],
-    [11, 'the path of a node, behind its length'],
-    [11, 'its data, behind their length'],
-    [8, 'the number of its list'],
-    [16, 'the transactions that made it, and set its data last'],
-    [16, 'when that was'],
-    [12, 'how often its data were set, it got a child, and its list was set'],
-    [8, 'no session that it goes with'],
-    [8, 'the last transaction that made or deleted a child'],
+    [16, '`ZKSN`, the format version, and the unused dbid'],
+    [16, 'one session: its ID and its timeout of 30,000 ms'],
+    [74, 'two ACLs, each preceded by its ID', true],
+    [347, 'the root, `/zookeeper` and its descendants', true],
+    [11, 'the length-prefixed path of a node'],
+    [11, 'its length-prefixed data'],
+    [8, 'its ACL ID'],
+    [16, 'czxid and mzxid: the transactions that created and last modified it'],
+    [16, 'ctime and mtime'],
+    [12, 'version, cversion and aversion'],
+    [8, 'ephemeralOwner: none'],
+    [8, 'pzxid: the last transaction that created or deleted a child'],
     [5, '`/`: no more nodes'],
     [13, 'the checksum of all bytes before it, and `/`'],
-    [20, 'the digest of the tree after transaction 3, and its kind'],
+    [20, 'zxid 3, the digest version and the tree digest'],
     [13, 'the checksum of all bytes before it'],
     [8, 'the last transaction that may be in the file'],
     [13, 'the checksum of all bytes before it'],
@@ -154,7 +154,7 @@ test('a snapshot, as a list and byte by byte', async () => {
   expect(TEXT.table('| at | bytes | in the snapshot |')).toEqual(rows);
 });
 
-test('what two snapshots differ by', async () => {
+test('the output of compare for two snapshots', async () => {
   put('snapshot.2', await snapshotOf(await oneWrite()));
   put('snapshot.3', await snapshotOf(await twoWrites()));
   expect(onOneLine(TEXT.fenceAfter('**What has changed between two snapshots?**'))).toBe(
@@ -162,27 +162,27 @@ test('what two snapshots differ by', async () => {
   );
 });
 
-test('what can be recovered', async () => {
+test('the output of repair for a corrupt log', async () => {
   const zoo = await twoWrites();
   const log = logOf(zoo);
   put('snapshot.0', zoo.machine.world.disk.readFile(`${FOLDER}/snapshot.0`));
   put('log.1', flipped(log, (offsetsIn(log)[1] ?? 0) + 40));
   const [command = '', ...said] = TEXT.fenceAfter('## When something is damaged');
-  expect(command).toBe('$ zoowalk files mend /data --dry-run');
-  expect(onOneLine(said)).toBe(await toolText('mend', '/data', '--dry-run'));
+  expect(command).toBe('$ zoowalk files repair /data --dry-run');
+  expect(onOneLine(said)).toBe(await toolText('repair', '/data', '--dry-run'));
   for (const [more, last] of [
     [[], '0x1'],
     [['--past-damage'], '0x3'],
   ] as const) {
     const into = join(folder, `new-${more.length}`);
-    await runFilesCommand(['mend', folder, '--into', into, ...more]);
+    await runFilesCommand(['repair', folder, '--into', into, ...more]);
     const { out } = await runFilesCommand(['check', into]);
-    // One less than with `/payout`.
-    expect(out.at(-1)).toContain(`finds 5 nodes, as they were at transaction ${last};`);
+    // `/payout` is missing; with it there would be 6.
+    expect(out.at(-1)).toContain(`recover 5 nodes at zxid ${last};`);
   }
 });
 
-test('where a log ends', async () => {
+test('the outcome of startup after each kind of log corruption', async () => {
   const rows: string[][] = [];
   for (const [what, damage] of [
     ['the last 63 bytes are gone', (log: Buffer, [, , last = 0]: number[]) => log.subarray(0, last + 20)],

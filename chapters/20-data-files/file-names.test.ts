@@ -36,8 +36,8 @@ const FOLDER = [
   'snapshot.5.gz.tmp',
 ];
 
-describe('names of data files', () => {
-  it('are written in lower-case hex without padding', () => {
+describe('data file names', () => {
+  it('use lowercase hex without padding', () => {
     expect(formatLogName(zxid(0x1_0000_00abn))).toBe('log.1000000ab');
     expect(formatSnapshotName(zxid(0n))).toBe('snapshot.0');
     expect(formatSnapshotName(zxid(0xffn), 'gz')).toBe('snapshot.ff.gz');
@@ -45,7 +45,7 @@ describe('names of data files', () => {
     proves('TL-01');
   });
 
-  it('come back from parsing', () => {
+  it('parse into a zxid and a compression method', () => {
     expect(parseLogName('log.1000000ab')).toEqual({ name: 'log.1000000ab', zxid: 0x1_0000_00abn });
     expect(parseSnapshotName('snapshot.ff.snappy')).toEqual({
       name: 'snapshot.ff.snappy',
@@ -55,7 +55,7 @@ describe('names of data files', () => {
     expect(parseSnapshotName('log.1')).toBeNull();
   });
 
-  it('are sorted by number, and other names are passed over', () => {
+  it('sort by zxid, ignoring unrelated names', () => {
     expect(sortLogNames(FOLDER).map((file) => file.name)).toEqual(['log.1', 'log.9', 'log.a', 'log.100000001']);
     expect(sortSnapshotNames(FOLDER).map((file) => file.name)).toEqual([
       'snapshot.100000000',
@@ -65,7 +65,7 @@ describe('names of data files', () => {
     ]);
   });
 
-  it('tell which logs are needed from a zxid on', () => {
+  it('determine which logs may contain transactions from a given zxid on', () => {
     const logs = sortLogNames(FOLDER);
     const names = (from: bigint) => logsFrom(logs, zxid(from)).map((log) => log.name);
     expect(names(0n)).toEqual(['log.1', 'log.9', 'log.a', 'log.100000001']);

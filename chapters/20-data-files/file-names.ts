@@ -1,31 +1,30 @@
 /**
- * The names in a data folder. A log is named after its first transaction, a snapshot after the last transaction that
- * was surely in it when it was begun:
+ * The names of the files in a data directory. A log is named after its first zxid. A snapshot is named after the last
+ * zxid that had been applied when the snapshot began:
  *
  *     version-2/log.1  version-2/log.2a3  version-2/snapshot.0  version-2/snapshot.2a2  version-2/snapshot.3ff.gz
  *
- * Other names in the folder (currentEpoch, an editor's backup, `snapshot.5.tmp`) are no business of this file and are
- * passed over.
+ * These functions ignore all other names, such as `currentEpoch`, editor backups and `snapshot.5.tmp`.
  *
  * @apache server.persistence.Util
  */
 import { hex, type Zxid, zxid } from '#06-network-protocol/ids.js';
 
-/** The folder inside `dataDir` and `dataLogDir`. The number is the version of the formats. */
+/** The subdirectory of `dataDir` and `dataLogDir` that holds the data files. The number is the format version. */
 export const VERSION_DIR = 'version-2';
 
-/** How a snapshot is packed: `snapshot.compression.method`. A reader goes by the end of the name. */
+/** The values of `snapshot.compression.method`. A reader determines the compression from the file extension. */
 export type SnapshotCompression = 'none' | 'gz' | 'snappy';
 
 export interface LogFileName {
   readonly name: string;
-  /** The first transaction in the file. */
+  /** The zxid of the first transaction in the file. */
   readonly zxid: Zxid;
 }
 
 export interface SnapshotFileName {
   readonly name: string;
-  /** Everything up to this transaction is in the file; parts of later ones may be. */
+  /** The file reflects every transaction up to this zxid, and possibly parts of later ones. */
   readonly zxid: Zxid;
   readonly compression: SnapshotCompression;
 }
@@ -39,14 +38,14 @@ export function formatSnapshotName(lastZxid: Zxid, compression: SnapshotCompress
   return compression === 'none' ? name : `${name}.${compression}`;
 }
 
-/** @returns null when it is not the name of a log */
+/** @returns null if `name` is not a log file name */
 export function parseLogName(name: string): LogFileName | null {
   const match = /^log\.([0-9a-fA-F]{1,16})$/.exec(name);
   const id = match && parseZxid(match[1] as string);
   return id === null ? null : { name, zxid: id };
 }
 
-/** @returns null when it is not the name of a snapshot */
+/** @returns null if `name` is not a snapshot file name */
 export function parseSnapshotName(name: string): SnapshotFileName | null {
   const match = /^snapshot\.([0-9a-fA-F]{1,16})(?:\.(gz|snappy))?$/.exec(name);
   const id = match && parseZxid(match[1] as string);
@@ -54,19 +53,19 @@ export function parseSnapshotName(name: string): SnapshotFileName | null {
   return { name, zxid: id, compression: (match[2] as 'gz' | 'snappy' | undefined) ?? 'none' };
 }
 
-/** The logs among the names, oldest first. */
+/** Returns the logs among `names`, oldest first. */
 export function sortLogNames(names: Iterable<string>): LogFileName[] {
   return parseAll(names, parseLogName).sort(byZxid);
 }
 
-/** The snapshots among the names, newest first: the order in which a server tries them. */
+/** Returns the snapshots among `names`, newest first, which is the order in which recovery tries them. */
 export function sortSnapshotNames(names: Iterable<string>): SnapshotFileName[] {
   return parseAll(names, parseSnapshotName).sort((a, b) => byZxid(b, a));
 }
 
 /**
- * The logs that may hold transactions from `fromZxid` on: those named after it, and the last one named before it or
- * exactly so.
+ * Returns the logs that may contain transactions from `fromZxid` on: the last log that starts at or before it, and all
+ * later ones.
  *
  * @param logs oldest first
  */
@@ -88,7 +87,7 @@ function byZxid(a: { readonly zxid: Zxid }, b: { readonly zxid: Zxid }): number 
   return a.zxid < b.zxid ? -1 : a.zxid > b.zxid ? 1 : 0;
 }
 
-/** Numbers above the largest signed 64-bit one were never a zxid. */
+/** A zxid is a signed 64-bit integer, so larger values are rejected. */
 function parseZxid(digits: string): Zxid | null {
   const value = BigInt(`0x${digits}`);
   return value >> 63n === 0n ? zxid(value) : null;

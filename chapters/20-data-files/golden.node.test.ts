@@ -1,4 +1,4 @@
-/** Files that Apache ZooKeeper 3.8.0 wrote: see golden/README.md. */
+/** Tests against data files written by Apache ZooKeeper 3.8.0. See golden/README.md. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
@@ -18,7 +18,7 @@ import { proves } from '#testing/harness/proves.js';
 
 const golden = (name: string) => fileURLToPath(new URL(`golden/${name}`, import.meta.url));
 
-/** Reads a snapshot and writes what it read, in the same order. */
+/** Reads a snapshot and serializes its contents again in the same order. */
 function copySnapshot(source: ByteSource) {
   const sessions = new Map<SessionId, number>();
   const acls = new Map<bigint, ACL[]>();
@@ -40,7 +40,7 @@ function endOf({ digest, lastProcessedZxid }: SnapshotSections): SnapshotTrailer
 }
 
 describe("Apache's log", () => {
-  it('is read, and written again byte for byte', () => {
+  it('round-trips byte for byte', () => {
     const bytes = readFileSync(golden('log.1'));
     const log = readTxnLog(bufferSource('log.1', bytes), { isLastLog: true });
     const archive = new BinaryOutputArchive();
@@ -64,18 +64,15 @@ describe("Apache's log", () => {
 });
 
 describe("Apache's snapshots", () => {
-  it.each(['snapshot.0', 'snapshot.1b', 'no-digest/snapshot.1b'])(
-    '%s is read, and written again byte for byte',
-    (name) => {
-      const file = new RealDisk().open(golden(name), 'read');
-      expect(isValidSnapshotTail(file)).toBe(true);
-      expect(copySnapshot(file).bytes.equals(readFileSync(golden(name)))).toBe(true);
-      file.close();
-      proves('SN-02', 'SN-03');
-    },
-  );
+  it.each(['snapshot.0', 'snapshot.1b', 'no-digest/snapshot.1b'])('%s round-trips byte for byte', (name) => {
+    const file = new RealDisk().open(golden(name), 'read');
+    expect(isValidSnapshotTail(file)).toBe(true);
+    expect(copySnapshot(file).bytes.equals(readFileSync(golden(name)))).toBe(true);
+    file.close();
+    proves('SN-02', 'SN-03');
+  });
 
-  it('hold the tree that the log describes', () => {
+  it('contain the tree that the log produces', () => {
     const { sessions, nodes, sections } = copySnapshot(bufferSource('s', readFileSync(golden('snapshot.1b'))));
     expect([...sessions.values()]).toEqual([10_000]);
     const byPath = new Map(nodes.map((node) => [node[0], node]));
@@ -109,7 +106,7 @@ describe("Apache's snapshots", () => {
     proves('SN-04', 'SN-11');
   });
 
-  it.each(['gz', 'snappy'] as const)('have the same contents when they are packed (%s)', (compression) => {
+  it.each(['gz', 'snappy'] as const)('have the same contents when compressed with %s', (compression) => {
     const file = new RealDisk().open(golden(`snapshot.1b.${compression}`), 'read');
     expect(isPlausibleSnapshot(file, compression)).toBe(true);
     const { nodes } = copySnapshot(decompress(file, compression));

@@ -1,5 +1,6 @@
 /**
- * A snapshot: the sessions and the tree, so that the log before it need not be replayed. All numbers are big-endian.
+ * The snapshot file format. A snapshot stores the sessions and the data tree, so that recovery need not replay the log
+ * before it. All numbers are big-endian.
  *
  *     file       FileHeader · sessions · acl table · node* · ustring "/" · seal
  *                [ zxid digest · seal ]  [ long lastProcessedZxid · seal ]
@@ -8,26 +9,27 @@
  *     acl table  int count · ( long aclId · vector<ACL> )*
  *     node       ustring path · buffer data · long aclId · StatPersisted        parents before children
  *     digest     long zxid · int version 2 · long digest                        version 0 and 1: ustring of hex digits
- *     seal       long Adler-32 of all bytes before it · ustring "/"
+ *     seal       long Adler-32 of all preceding bytes · ustring "/"
  *
- * The root's path is "" in the file, because "/" ends the nodes. Nobody outside of this format sees that: writer and
- * reader speak of "/".
+ * The root's path is stored as "", because "/" terminates the node list. The writer and reader translate it, so their
+ * callers always use "/".
  *
- * **Fuzzy.** The tree goes on changing while it is written. The name of the file is a zxid whose changes are all in;
- * changes of later ones may be. Replaying the log from there makes it exact.
+ * **Snapshots are fuzzy.** The tree keeps changing while it is written. The file reflects every transaction up to the
+ * zxid in its name, and possibly some later ones. Replaying the log from that zxid yields the exact state.
  *
- * **The two optional sections** carry no mark of their own. What Apache's readers do:
+ * **The two optional sections** are not tagged. Apache's readers handle them as follows:
  *
- *     file has                3.8                                     3.9
- *     neither                 fine                                    fine
- *     digest                  fine                                    fine
- *     digest, last zxid       ignores the last zxid                   fine
- *     last zxid alone         takes it for a digest, then reads a     the same
- *                             senseless length: snapshot refused
+ *     sections present        3.8                                     3.9
+ *     neither                 accepts                                 accepts
+ *     digest                  accepts                                 accepts
+ *     digest, last zxid       accepts, ignores the last zxid          accepts
+ *     last zxid only          misreads it as a digest, finds an       same as 3.8
+ *                             invalid length and rejects the file
  *
- * That is for a reader with digests on, as is the default. With `digest.enabled=false` 3.8 reads no section, and 3.9
- * takes the first section for the last zxid: it refuses a file with a digest, and reads one without. So the writer
- * below writes a last zxid only after a digest, if need be an empty one (zxid 0), which every reader passes over.
+ * The table assumes that digests are enabled, which is the default. With `digest.enabled=false`, 3.8 reads neither
+ * section, and 3.9 reads the first section as the last zxid, so it rejects a file with a digest and accepts one
+ * without. Our writer therefore writes a last zxid only after a digest. If necessary that is an empty digest (zxid 0),
+ * which every reader ignores.
  *
  * @apache server.persistence.FileSnap, server.persistence.SnapStream
  */
@@ -41,24 +43,24 @@ import type { SnapshotCompression } from '#20-data-files/file-names.js';
 export const SNAPSHOT_MAGIC = 0x5a4b534e;
 export const SNAPSHOT_DBID = -1n;
 
-/** Ends the nodes, and each seal. */
+/** Terminates the node list and each seal. */
 export const TERMINATOR = '/';
-/** Checksum, and "/" with its length. */
+/** An 8-byte checksum and the length-prefixed string "/". */
 export const SEAL_BYTES = 13;
 export const LAST_ZXID_SECTION_BYTES = 8 + SEAL_BYTES;
 
-/** Takes the digest's place when none is known. */
+/** The placeholder written when no digest is available. */
 export const EMPTY_DIGEST: ZxidDigest = { zxid: zxid(0n), version: DIGEST_VERSION, digest: 0n };
 
-/** In a snapshot the root has no name. */
+/** A snapshot stores the root's path as the empty string. */
 export const toSnapshotPath = (path: string): string => (path === '/' ? '' : path);
 export const fromSnapshotPath = (path: string): string => (path === '' ? '/' : path);
 
 type SizedSource = Pick<DiskFile, 'sizeBytes' | 'read'>;
 
 /**
- * Was this file written to its end, as far as its last five bytes tell: 00 00 00 01 '/'? A quick look before the real
- * reading, which finds the rest.
+ * Checks whether the file ends like a complete snapshot, with the bytes 00 00 00 01 '/'. This is only a quick filter;
+ * reading the snapshot detects all other corruption.
  *
  * @apache server.persistence.SnapStream#isValidSnapshot
  */
@@ -68,15 +70,15 @@ export function isValidSnapshotTail(file: SizedSource): boolean {
   return hasBytesAt(file, SNAPSHOT_TAIL, sizeBytes - SNAPSHOT_TAIL.length);
 }
 
-/** The same for packed files, which only show what packed them. */
+/** Like `isValidSnapshotTail`, but for a compressed file it can check only the magic number. */
 export function isPlausibleSnapshot(file: SizedSource, compression: SnapshotCompression): boolean {
   if (compression === 'none') return isValidSnapshotTail(file);
   return hasBytesAt(file, compression === 'gz' ? GZIP_MAGIC : SNAPPY_MAGIC, 0);
 }
 
-/** Below that there is no room for a header and the last "/". */
+/** A smaller file has no room for a header and the final "/". */
 const MIN_SNAPSHOT_BYTES = 10;
-/** How a seal ends. */
+/** The last five bytes of a seal. */
 export const SNAPSHOT_TAIL = Buffer.from([0, 0, 0, 1, 0x2f]);
 const GZIP_MAGIC = Buffer.from([0x1f, 0x8b]);
 export const SNAPPY_MAGIC = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0]);

@@ -1,9 +1,9 @@
 /**
- * Reads a snapshot from front to back and hands what it finds to a visitor. The file is never in memory as a whole, and
- * a false count or length costs no more memory than the file has bytes for.
+ * A streaming snapshot reader that passes sessions, ACLs and nodes to a visitor. It never holds the entire file in
+ * memory, and a corrupt count or length cannot make it allocate more than the file's size warrants.
  *
- * The seal comes after the nodes: what the visitor was given is only known to be right once `readSnapshot` has
- * returned. Build a new tree, and throw it away on an error.
+ * The checksum follows the nodes, so the visitor's input is unverified until `readSnapshot` returns. Load into a new
+ * tree, and discard that tree on an error.
  */
 
 import type { Buffer } from 'node:buffer';
@@ -22,46 +22,46 @@ import {
   TERMINATOR,
 } from '#20-data-files/snapshot-format.js';
 
-/** Gets the contents of a snapshot: all sessions, then all lists, then the nodes, parents before children. */
+/** Receives the contents of a snapshot in file order: sessions, ACLs, then nodes with parents before children. */
 export interface SnapshotVisitor {
   session(id: SessionId, timeoutMs: number): void;
   acl(aclId: bigint, acl: ACL[]): void;
-  /** @param data a copy, to be kept */
+  /** @param data a copy that the visitor may retain */
   node(path: string, data: Buffer | null, aclId: bigint, stat: StatPersisted): void;
 }
 
-/** The same for those who make a tree of them, maybe one of millions: each node comes in the form that it has there. */
+/** A visitor for building a tree. It receives ready-made `DataNode`s, which is faster for millions of nodes. */
 export interface SnapshotLoader extends Omit<SnapshotVisitor, 'node'> {
   treeNode(path: string, node: DataNode): void;
 }
 
-/** What stands after the nodes. */
+/** The optional sections after the nodes. */
 export interface SnapshotSections {
   readonly digest: ZxidDigest | null;
   readonly lastProcessedZxid: Zxid | null;
 }
 
 export interface SnapshotOptions {
-  /** The longest string or node data that is believed. Default: twice `jute.maxbuffer`, as Apache's. */
+  /** The maximum accepted length of a string or of node data. Default: twice `jute.maxbuffer`, as in Apache. */
   readonly maxElementBytes?: number;
-  /** How much of the file is in memory at a time. */
+  /** The size of the read buffer. */
   readonly windowBytes?: number;
 }
 
-/** A snapshot that can't be used. The message says where, what and how to mend it. */
+/** A corrupt or invalid snapshot. The message gives the location, the cause and the remedy. */
 export class SnapshotError extends Error {
   override readonly name = 'SnapshotError';
   readonly reason: 'not-a-snapshot' | 'end-of-data' | 'unreasonable-length' | 'bad-content' | 'checksum';
   readonly path: string;
-  /** Where in the (unpacked) file. */
+  /** The offset in the decompressed file. */
   readonly offsetBytes: number;
-  /** What is wrong with it, without what to do. */
+  /** The cause and offset, without the remedy. */
   readonly detail: string;
   constructor(reason: SnapshotError['reason'], path: string, offsetBytes: number, detail: string) {
     super(
-      `${path}: ${detail} (offset ${offsetBytes}). This snapshot can't be used. A server takes the next older one and ` +
-        'replays the logs from there, if both still exist; move this file out of the folder. Without an older one, a ' +
-        'server of an ensemble gets its data from the leader when its version-2 folders are moved away.',
+      `${path}: ${detail} (offset ${offsetBytes}). This snapshot cannot be used; move it out of the data directory. ` +
+        'The server falls back to the next older snapshot and replays the logs from there, if both still exist. ' +
+        'Otherwise, an ensemble member can resync from the leader: move its version-2 directories away and restart it.',
     );
     this.reason = reason;
     this.path = path;
@@ -71,8 +71,8 @@ export class SnapshotError extends Error {
 }
 
 /**
- * @param source the file, unpacked
- * @throws {SnapshotError} the file is damaged or no snapshot
+ * @param source the decompressed file
+ * @throws {SnapshotError} if the file is corrupt or is not a snapshot
  * @apache server.persistence.FileSnap#deserialize
  */
 export function readSnapshot(
@@ -84,7 +84,7 @@ export function readSnapshot(
   try {
     const { magic } = FileHeader.read(archive);
     if (magic !== SNAPSHOT_MAGIC) {
-      throw new ContentError('not-a-snapshot', `it begins with 0x${(magic >>> 0).toString(16)}, not with ZKSN`);
+      throw new ContentError('not-a-snapshot', `bad magic number 0x${(magic >>> 0).toString(16)}, expected ZKSN`);
     }
     readSnapshotContents(archive, visitor, options.maxElementBytes);
     verifySeal(archive);
@@ -98,7 +98,8 @@ export function readSnapshot(
 }
 
 /**
- * Sessions, lists and nodes up to the "/", without header and seals: the form in which a leader sends its tree, too.
+ * Reads sessions, ACLs and nodes up to the terminator, without the header and seals. A leader sends its snapshot to a
+ * learner in this form.
  *
  * @throws {ArchiveError | ContentError}
  * @apache server.util.SerializeUtils#deserializeSnapshot, server.DataTree#deserialize
@@ -111,11 +112,11 @@ export function readSnapshotContents(
   for (let count = readCount(archive, 'sessions'); count > 0; count--) {
     visitor.session(sessionId(archive.readLong()), archive.readInt());
   }
-  // A list came in one request, so it can't have more lines than fit there.
+  // An ACL arrived in a single request, so the request size limit bounds its number of entries.
   const maxEntries = Math.floor(maxElementBytes / MIN_ACL_BYTES);
-  for (let count = readCount(archive, 'access control lists'); count > 0; count--) {
+  for (let count = readCount(archive, 'ACLs'); count > 0; count--) {
     const aclId = archive.readLong();
-    const entryCount = readCount(archive, 'lines in an access control list', maxEntries);
+    const entryCount = readCount(archive, 'ACL entries', maxEntries);
     const acl: ACL[] = [];
     for (let i = 0; i < entryCount; i++) acl.push(ACL.read(archive));
     visitor.acl(aclId, acl);
@@ -137,7 +138,7 @@ function readTreeNode(archive: SourceInputArchive): DataNode {
 
 const ACL_ID_AND_STAT_BYTES = 68;
 
-/** The bytes are well-formed, but not what a snapshot has. */
+/** The bytes are well-formed Jute, but not a valid snapshot. */
 export class ContentError extends Error {
   override readonly name = 'ContentError';
   readonly reason: 'not-a-snapshot' | 'bad-content' | 'checksum';
@@ -147,12 +148,12 @@ export class ContentError extends Error {
   }
 }
 
-/** Permissions, and two lengths. */
+/** The permissions and two string lengths. */
 const MIN_ACL_BYTES = 12;
-/** More than any of the sections has. */
+/** Just enough to tell whether more than a last-zxid section remains. */
 const SECTION_LOOKAHEAD_BYTES = LAST_ZXID_SECTION_BYTES + 1;
 
-/** The sections tell themselves apart by their lengths. What may come after them is of a later version, and is left. */
+/** The sections are distinguished by length. Any bytes after them belong to a later format version and are ignored. */
 function readSections(archive: SourceInputArchive): SnapshotSections {
   let digest: ZxidDigest | null = null;
   let lastProcessedZxid: Zxid | null = null;
@@ -173,7 +174,7 @@ function readDigest(archive: SourceInputArchive): ZxidDigest {
   const version = archive.readInt();
   if (version >= DIGEST_VERSION) return { zxid: id, version, digest: archive.readLong() };
   const digits = archive.readString() ?? '0';
-  if (!/^-?[0-9a-fA-F]{1,16}$/.test(digits)) throw new ContentError('bad-content', `"${digits}" is no digest`);
+  if (!/^-?[0-9a-fA-F]{1,16}$/.test(digits)) throw new ContentError('bad-content', `invalid digest "${digits}"`);
   const magnitude = BigInt(`0x${digits.replace('-', '')}`);
   return { zxid: id, version, digest: BigInt.asIntN(64, digits.startsWith('-') ? -magnitude : magnitude) };
 }
@@ -182,22 +183,22 @@ function verifySeal(archive: SourceInputArchive): void {
   const expected = archive.checksum;
   const actual = BigInt.asUintN(64, archive.readLong());
   if (actual !== BigInt(expected)) {
-    const message = `the seal says 0x${actual.toString(16)}, but the bytes before it give 0x${expected.toString(16)}`;
+    const message = `checksum mismatch: stored 0x${actual.toString(16)}, computed 0x${expected.toString(16)}`;
     throw new ContentError('checksum', message);
   }
   const end = archive.readString();
   if (end !== TERMINATOR)
-    throw new ContentError('bad-content', `a seal ends with ${JSON.stringify(end)}, not with "/"`);
+    throw new ContentError('bad-content', `expected "/" after the checksum, found ${JSON.stringify(end)}`);
 }
 
 function readPath(archive: BinaryInputArchive): string {
   const path = archive.readString();
-  if (path === null) throw new ContentError('bad-content', 'a node without a path');
+  if (path === null) throw new ContentError('bad-content', 'a node has a null path');
   return path;
 }
 
 function readCount(archive: BinaryInputArchive, description: string, max = 0x7fff_ffff): number {
   const count = archive.readInt();
-  if (count < 0 || count > max) throw new ContentError('bad-content', `${count} ${description}`);
+  if (count < 0 || count > max) throw new ContentError('bad-content', `invalid number of ${description}: ${count}`);
   return count;
 }

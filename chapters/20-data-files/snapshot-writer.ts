@@ -1,6 +1,6 @@
 /**
- * Writes a snapshot piece by piece, so that a server can go on serving between the pieces: write some nodes, take what
- * has come together with `drain`, give it to the disk, go on.
+ * An incremental snapshot writer, which lets a server keep serving while it takes a snapshot. The caller writes some
+ * nodes, calls `drain`, writes the returned bytes to disk, and repeats.
  *
  *     const writer = new SnapshotWriter();
  *     writer.writeHeader(sessions, acls);
@@ -8,7 +8,7 @@
  *     writer.finish({ digest, lastProcessedZxid });
  *     await write(writer.drain());
  *
- * Invariant: the checksum of a seal is that of all bytes before it, in the order in which `drain` gave them out.
+ * Invariant: the checksum in a seal covers all preceding bytes, in the order in which `drain` returned them.
  */
 import type { Buffer } from 'node:buffer';
 import { invariant } from '#00-introduction/invariant.js';
@@ -21,29 +21,29 @@ import { Adler32 } from '#20-data-files/io/adler32.js';
 import { SNAPSHOT_DBID, SNAPSHOT_MAGIC, TERMINATOR, toSnapshotPath } from '#20-data-files/snapshot-format.js';
 import { DATA_FILE_VERSION } from '#20-data-files/txn-log-format.js';
 
-/** How a snapshot ends. Leave out `lastProcessedZxid` for readers of 3.8; they pass over it, though. */
+/** The optional sections after the nodes. Omit `lastProcessedZxid` to write the 3.8 format, although 3.8 ignores it. */
 export interface SnapshotTrailer {
-  /** `EMPTY_DIGEST` when none is known. Leave it out when digests are switched off. */
+  /** Use `EMPTY_DIGEST` if no digest is available. Omit it if digests are disabled. */
   readonly digest?: ZxidDigest;
-  /** Needs a digest before it: see snapshot-format.ts. */
+  /** Requires `digest`; snapshot-format.ts explains why. */
   readonly lastProcessedZxid?: Zxid;
 }
 
 export class SnapshotWriter {
   private readonly archive = new BinaryOutputArchive(0x1_0000);
   private readonly adler = new Adler32();
-  /** Up to here the archive's bytes are in the checksum. */
+  /** The archive position up to which bytes have been added to the checksum. */
   private checksummedTo = 0;
   private phase: 'header' | 'nodes' | 'finished' = 'header';
 
-  /** What `drain` would give out. */
+  /** The number of bytes that `drain` would return. */
   get pendingBytes(): number {
     return this.archive.position;
   }
 
   /**
-   * @param sessionTimeoutsMs every session, with its time-out in milliseconds
-   * @param acls the lists that nodes name by their id
+   * @param sessionTimeoutsMs the timeout of every session
+   * @param acls the ACLs that nodes refer to, by ID
    */
   writeHeader(sessionTimeoutsMs: ReadonlyMap<SessionId, number>, acls: ReadonlyMap<bigint, readonly ACL[]>): void {
     invariant('snapshot-header-comes-first', this.phase === 'header');
@@ -54,15 +54,15 @@ export class SnapshotWriter {
   }
 
   /**
-   * Parents before children, the root first.
-   * @param path as everywhere: the root is "/"
+   * Writes one node. Parents must precede their children, starting with the root.
+   * @param path the ordinary path; the root is "/"
    */
   writeNode(path: string, data: Uint8Array | null, aclId: bigint, stat: StatPersisted): void {
-    invariant('snapshot-nodes-lie-between-header-and-end', this.phase === 'nodes');
+    invariant('snapshot-nodes-between-header-and-trailer', this.phase === 'nodes');
     writeNode(this.archive, path, data, aclId, stat);
   }
 
-  /** Writes what comes after the nodes. `drain` once more after it. */
+  /** Writes the terminator and the trailer. Call `drain` once more afterward. */
   finish(trailer: SnapshotTrailer = {}): void {
     invariant('snapshot-is-finished-once', this.phase === 'nodes');
     invariant(
@@ -88,7 +88,9 @@ export class SnapshotWriter {
     }
   }
 
-  /** The bytes since the last call. They are good until something is written again: the memory is used for that. */
+  /**
+   * Returns the bytes written since the last call. They are valid only until the next write, which reuses the buffer.
+   */
   drain(): Buffer {
     this.updateChecksum();
     const bytes = this.archive.bytes();

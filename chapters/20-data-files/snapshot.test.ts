@@ -52,7 +52,7 @@ const SMALL: Contents = {
   ],
 };
 
-/** @param drainEvery how many nodes are written between two drains */
+/** @param drainEvery the number of nodes written between calls to `drain` */
 function write(contents: Contents, end: SnapshotTrailer = {}, drainEvery = 1): Buffer {
   const writer = new SnapshotWriter();
   const pieces: Buffer[] = [];
@@ -84,7 +84,7 @@ function read(bytes: Buffer, options: SnapshotOptions = {}, pieceBytes = bytes.l
   return { contents: { sessions, acls, nodes }, sections };
 }
 
-/** The nodes as somebody gets them who makes a tree of them. */
+/** Reads the nodes through the `SnapshotLoader` interface that recovery uses. */
 function readForTree(bytes: Buffer, options: SnapshotOptions, pieceBytes: number): Node[] {
   const nodes: Node[] = [];
   const treeNode = (path: string, node: DataNode): void => {
@@ -97,7 +97,7 @@ function readForTree(bytes: Buffer, options: SnapshotOptions, pieceBytes: number
 
 const errorOf = (run: () => unknown): SnapshotError => thrownBy(SnapshotError, run);
 
-/** The snapshot up to the first seal, then other sections, each sealed. */
+/** Returns the snapshot up to its first seal, followed by the given sections, each with its own seal. */
 function withSections(contents: Contents, ...sections: ((archive: BinaryOutputArchive) => void)[]): Buffer {
   const archive = new BinaryOutputArchive();
   archive.writeRaw(write(contents));
@@ -114,7 +114,7 @@ function sized(bytes: Buffer) {
 }
 
 describe('a snapshot', () => {
-  it('is header, sessions, lists, nodes, "/" and a seal', () => {
+  it('consists of a header, sessions, ACLs, nodes, "/" and a seal', () => {
     const root = { path: '/', data: null, aclId: -1n, stat: STAT };
     const bytes = write({ sessions: new Map([[sessionId(9n), 4000]]), acls: new Map([[1n, []]]), nodes: [root] });
     const stat = '0000000000000001000000000000000200000 18bcfe5680000000 18bcfe56801000000030000000400000005';
@@ -132,12 +132,12 @@ describe('a snapshot', () => {
     proves('SN-02', 'SN-03');
   });
 
-  it('has the same bytes however often it is drained', () => {
+  it('has the same bytes regardless of how often the writer is drained', () => {
     const end = { digest: DIGEST, lastProcessedZxid: zxid(5n) };
     expect(write(SMALL, end, 1).equals(write(SMALL, end, 100))).toBe(true);
   });
 
-  it('comes back as it was written, in pieces of any size', () => {
+  it('round-trips with any window size and read size', () => {
     const node = fc.record({
       path: fc.string({ maxLength: 40 }).map((name) => `/n${name}`),
       data: fc.option(fc.uint8Array({ maxLength: 300 }).map((bytes) => Buffer.from(bytes))),
@@ -165,7 +165,7 @@ describe('a snapshot', () => {
     proves('SN-06', 'SN-11');
   });
 
-  it('is refused at any point where it is cut off, but where a section ends', () => {
+  it('is rejected if truncated anywhere except at the end of a section', () => {
     const bytes = write(SMALL, { digest: DIGEST, lastProcessedZxid: zxid(5n) });
     const whole = [bytes.length, bytes.length - 21, bytes.length - 21 - 33];
     for (let sizeBytes = 0; sizeBytes <= bytes.length; sizeBytes++) {
@@ -174,15 +174,16 @@ describe('a snapshot', () => {
         expect(read(cut).contents).toEqual(SMALL);
         expect(isValidSnapshotTail(sized(cut))).toBe(true);
       } else if (sizeBytes === bytes.length - 33) {
-        // A digest of which 21 bytes are left is as long as a last zxid. Its seal does not hold.
+        // A digest section truncated to 21 bytes has the length of a last-zxid section, so it fails the checksum
+        // instead.
         expect(errorOf(() => read(cut)).reason).toBe('checksum');
       } else {
-        expect(errorOf(() => read(cut)).reason, `cut at ${sizeBytes}`).toBe('end-of-data');
+        expect(errorOf(() => read(cut)).reason, `truncated at ${sizeBytes}`).toBe('end-of-data');
       }
     }
   });
 
-  it('shows every flipped bit', () => {
+  it('is rejected if any single bit is flipped', () => {
     const bytes = write(SMALL, { digest: DIGEST, lastProcessedZxid: zxid(5n) });
     for (let at = 0; at < bytes.length; at++) {
       for (let bit = 0; bit < 8; bit++) {
@@ -193,19 +194,19 @@ describe('a snapshot', () => {
     }
   });
 
-  it('says what is wrong, where, and how to mend it', () => {
+  it('reports corruption with the file, the cause and the remedy', () => {
     const bytes = write(SMALL);
     bytes[30] = 0xee;
     const { message, path } = errorOf(() => read(bytes));
     expect(path).toBe(PATH);
-    expect(message).toContain(`${PATH}: the seal says 0x`);
-    expect(message).toContain('takes the next older one');
+    expect(message).toContain(`${PATH}: checksum mismatch: stored 0x`);
+    expect(message).toContain('falls back to the next older snapshot');
     expect(errorOf(() => read(Buffer.from('ZKLG and more bytes'))).reason).toBe('not-a-snapshot');
   });
 });
 
-describe('what stands after the nodes', () => {
-  it('is a digest and a last zxid, each with a seal over all before it', () => {
+describe('the snapshot trailer', () => {
+  it('holds a digest and a last zxid, each sealed with a checksum of all preceding bytes', () => {
     const bytes = write(SMALL, { digest: DIGEST, lastProcessedZxid: zxid(5n) });
     const end = bytes.length;
     expect(bytes.toString('hex', end - 54, end - 34)).toBe('000000000000000700000002fffffffffffffffb');
@@ -215,18 +216,18 @@ describe('what stands after the nodes', () => {
     proves('SN-04', 'SN-05');
   });
 
-  it('never is a last zxid alone, which Apache would take for a digest', () => {
+  it('is never written as only a last zxid, which Apache would misread as a digest', () => {
     const writer = new SnapshotWriter();
     writer.writeHeader(new Map(), new Map());
     expect(() => writer.finish({ lastProcessedZxid: zxid(5n) })).toThrow(InvariantViolation);
   });
 
-  it('is read when it is a last zxid alone, as a server of 3.9 without digests writes it', () => {
+  it('is readable if it holds only a last zxid, as Apache 3.9 writes with digests disabled', () => {
     const bytes = withSections(SMALL, (archive) => archive.writeLong(5n));
     expect(read(bytes).sections).toEqual({ digest: null, lastProcessedZxid: 5n });
   });
 
-  it('may be a digest in hex digits, as before version 2', () => {
+  it('may hold a digest as a hex string, as before digest version 2', () => {
     const digest = (digits: string) =>
       withSections(SMALL, (archive) => {
         archive.writeLong(7n);
@@ -240,26 +241,26 @@ describe('what stands after the nodes', () => {
     expect(errorOf(() => read(digest('no hex'))).reason).toBe('bad-content');
   });
 
-  it('may be followed by what a later version adds', () => {
+  it('may be followed by sections from a later version', () => {
     const bytes = Buffer.concat([write(SMALL, { digest: DIGEST, lastProcessedZxid: zxid(5n) }), Buffer.alloc(40)]);
     expect(read(bytes).sections).toEqual({ digest: DIGEST, lastProcessedZxid: 5n });
   });
 });
 
-describe('counts and lengths that make no sense', () => {
+describe('invalid counts and lengths', () => {
   const header = write(SMALL).subarray(0, 16);
   const followedBy = (...parts: string[]) =>
     Buffer.concat([header, Buffer.from(parts.join('').replaceAll(' ', ''), 'hex')]);
 
-  it('are refused', () => {
-    expect(errorOf(() => read(followedBy('ffffffff'))).message).toContain('-1 sessions');
-    expect(errorOf(() => read(followedBy('00000000 80000000'))).message).toContain('access control lists');
+  it('are rejected', () => {
+    expect(errorOf(() => read(followedBy('ffffffff'))).message).toContain('invalid number of sessions: -1');
+    expect(errorOf(() => read(followedBy('00000000 80000000'))).message).toContain('invalid number of ACLs');
     const manyLines = followedBy('00000000 00000001 0000000000000001 7fffffff', '00'.repeat(5000));
-    expect(errorOf(() => read(manyLines)).message).toContain('2147483647 lines in an access control list');
-    expect(errorOf(() => read(followedBy('00000000 00000000 ffffffff'))).message).toContain('a node without a path');
+    expect(errorOf(() => read(manyLines)).message).toContain('invalid number of ACL entries: 2147483647');
+    expect(errorOf(() => read(followedBy('00000000 00000000 ffffffff'))).message).toContain('a node has a null path');
   });
 
-  it('cost no more memory than the file has bytes', () => {
+  it('do not cause allocations beyond the size of the file', () => {
     expect(errorOf(() => read(followedBy('7fffffff'))).reason).toBe('end-of-data');
     expect(errorOf(() => read(followedBy('00000000 00000000 7fffffff'))).reason).toBe('unreasonable-length');
     let largestRead = 0;
@@ -278,8 +279,8 @@ describe('counts and lengths that make no sense', () => {
   });
 });
 
-describe('the look at the end of a file', () => {
-  it('wants ten bytes and a last "/"', () => {
+describe('the quick snapshot validity check', () => {
+  it('requires at least ten bytes and a trailing "/"', () => {
     const tail = [0, 0, 0, 1, 0x2f];
     expect(isValidSnapshotTail(sized(Buffer.from([1, 2, 3, 4, 5, ...tail])))).toBe(true);
     expect(isValidSnapshotTail(sized(Buffer.from([2, 3, 4, 5, ...tail])))).toBe(false);
@@ -287,7 +288,7 @@ describe('the look at the end of a file', () => {
     expect(isValidSnapshotTail(sized(Buffer.from([1, 2, 3, 4, 5, 0, 0, 0, 2, 0x2f])))).toBe(false);
   });
 
-  it('is one at the beginning for packed files', () => {
+  it('checks the magic number of a compressed file', () => {
     const gz = sized(Buffer.from([0x1f, 0x8b, 8, 0]));
     const snappy = sized(Buffer.from('\x82SNAPPY\0\0\0\0\x01', 'latin1'));
     expect(isPlausibleSnapshot(gz, 'gz')).toBe(true);

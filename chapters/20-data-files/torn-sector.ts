@@ -1,9 +1,10 @@
 /**
- * Recognizes a write that a power failure interrupted in the middle of a sector: the sector has new bytes up to some
- * offset, and the preallocated zeros from there to its end.
+ * Detects a write that a power loss interrupted in the middle of a sector: the sector has new bytes up to some offset,
+ * and the preallocated zeros from there to its end.
  *
- * Trailing zeros alone prove nothing, because node data may contain zeros. They count only where the log format requires
- * nonzero bytes. A tear that affects only the data of a long entry looks like corruption, and is treated as corruption.
+ * Trailing zeros alone prove nothing, because node data may contain zeros. They count only where the log format
+ * requires nonzero bytes. A tear that affects only the data of a long entry looks like corruption, and is treated as
+ * corruption.
  */
 import { Buffer } from 'node:buffer';
 import { adler32 } from '#20-data-files/io/adler32.js';

@@ -1,26 +1,25 @@
 /**
- * What lies after the last whole entry of a log: nothing, a torn tail, or damage?
+ * Classifies the bytes after the last valid entry of a log as padding, a torn write or corruption.
  *
- * A power cut may leave any mix of old and new sectors in the part of the file that was written and not yet synced.
- * The disk need not keep their order. So the last batch may look like anything: half an entry, an entry of the right
- * length with zeros inside, zeros followed by half an entry. Nobody was told that these transactions are done, because
- * a server answers after the sync; to drop them is right. But a *synced* entry whose sector went bad looks the same,
- * and to drop that one and all after it would lose what clients were promised.
+ * After a power loss, the part of the file that was written but not yet fsynced may contain any mix of old and new
+ * sectors, because the disk may reorder writes. The last batch can therefore look like half an entry, an entry of the
+ * right length with zeros inside, or zeros followed by half an entry. It is safe to discard, since a server
+ * acknowledges a transaction only after the fsync. But an *fsynced* entry in a corrupt sector looks the same, and
+ * discarding it and everything after it would lose acknowledged writes.
  *
- * The rule: a bad entry of the last log may be cut off, with all that follows, when
+ * The rule: the newest log may be truncated at an invalid entry if
  *
- *     no whole entry begins at any later byte, or
- *     a sector between its beginning and that entry is all zeros, or
+ *     no valid entry starts at any later offset, or
+ *     a sector between the invalid entry's start and the next valid entry is all zeros, or
  *     such a sector ends in zeros where the format requires nonzero bytes (torn-sector.ts).
  *
- * A whole entry after a bad one was written later than it: perhaps in the same unsynced batch, perhaps in one that was
- * synced and acknowledged. Zeros tell the two apart. The log is filled ahead with them, so a sector that was not written
- * before the power went still has them, while a sector that was written and went bad has anything else. (etcd decides by
- * the same sign.) What the rule can't see: damage to the very last synced entry, a disk that turns a sector that it had
- * promised to keep into zeros, and a bad bit in an entry whose own data fill a sector with zeros. So whoever cuts off
- * whole entries keeps a copy of them.
+ * A valid entry after an invalid one was written later, either in the same unsynced batch or in one that was fsynced
+ * and acknowledged. Zeros distinguish the two cases. The log is preallocated with zeros, so a sector that was never
+ * written still contains them, whereas a corrupt sector contains something else. (etcd uses the same test.) The rule
+ * cannot detect corruption of the very last fsynced entry, a disk that zeroes an fsynced sector, or a flipped bit in an
+ * entry whose own data fills a sector with zeros. A caller that truncates valid entries therefore keeps a copy of them.
  *
- * The data of a node may be a piece of a log. What looks like an entry there has an old zxid, mostly, and does not count.
+ * Node data may itself contain part of a log. Such embedded entries usually have an old zxid, and are then ignored.
  */
 import { Buffer } from 'node:buffer';
 import type { Zxid } from '#06-network-protocol/ids.js';
@@ -35,30 +34,30 @@ import {
 } from '#20-data-files/txn-log-format.js';
 
 export type LogTail =
-  /** Zeros, or nothing: the log is sound and can be appended to. */
+  /** Empty or all zeros. The log is intact and can be appended to. */
   | { readonly kind: 'clean' }
-  /** Something, but no whole entry. The bytes have to be cut off before anything is appended. */
+  /** Nonzero bytes, but no valid entry. They must be truncated before anything is appended. */
   | { readonly kind: 'torn' }
-  /** A whole entry begins at `entryBytes`: what lies before it was damaged after it had been written. */
+  /** A valid entry starts at `entryBytes`, so the invalid bytes before it may be corruption of acknowledged data. */
   | { readonly kind: 'entries-follow'; readonly entryBytes: number }
-  /** Too many bytes that look like entries and are not. To be taken for damage. */
+  /** The search hit its limit because too many bytes resemble entries. Treat this as corruption. */
   | { readonly kind: 'undecided' };
 
-/** How many bytes of would-be entries are checksummed before the search is given up: a tenth of a second. */
+/** The maximum number of candidate bytes to checksum before abandoning the search: about 100 ms of work. */
 const MAX_CHECKED_BYTES = 0x1000_0000;
 
 const ZEROS = Buffer.alloc(DEFAULT_WINDOW_BYTES);
 
 /**
- * Looks at everything from `fromBytes` to the end of the source.
+ * Scans from `fromBytes` to the end of the source, and stops at the first valid entry.
  *
- * Zeros are compared a window at a time: the 64 MiB that Apache preallocates take tens of milliseconds. Elsewhere each byte offset
- * is tried as the beginning of an entry, which costs a few nanoseconds: upper half of the checksum 0, a possible
- * length, the closing 'B'; only then the checksum. The search ends at the first whole entry.
+ * Zeros are compared one window at a time, so the 64 MiB that Apache preallocates take tens of milliseconds. Elsewhere,
+ * every offset is tried as the start of an entry, at a few nanoseconds each. The cheap tests come first: a zero upper
+ * half of the checksum, a plausible length and the closing 'B'. Only then is the checksum computed.
  *
- * @param fromBytes where the last whole entry ends
- * @param maxEntryBytes the longest body that is believed
- * @param lastZxid of the last whole entry: those that were written after it have a higher one
+ * @param fromBytes the end offset of the last valid entry
+ * @param maxEntryBytes the maximum accepted body length
+ * @param lastZxid the zxid of the last valid entry; any entry written after it has a higher zxid
  */
 export function classifyTail(source: ByteSource, fromBytes: number, maxEntryBytes: number, lastZxid: Zxid): LogTail {
   const window = new ByteWindow(source);
@@ -70,7 +69,7 @@ export function classifyTail(source: ByteSource, fromBytes: number, maxEntryByte
     const start = offset - window.baseBytes;
     if (isZero(window.memory, start, window.filledBytes)) {
       if (available < ENTRY_OVERHEAD_BYTES + MIN_BODY_BYTES) return { kind: clean ? 'clean' : 'torn' };
-      // An entry may begin in the last zeros of the window: those of the upper half of its checksum.
+      // An entry may start in the window's last zeros, because the upper half of its checksum is zero.
       offset += Math.max(1, available - ENTRY_PREFIX_BYTES);
       continue;
     }
@@ -91,13 +90,14 @@ export function classifyTail(source: ByteSource, fromBytes: number, maxEntryByte
   }
 }
 
-/** An entry begins with so many zeros: the upper half of its checksum. */
+/** The number of zero bytes at the start of every entry: the upper half of its checksum. */
 const LEADING_ZEROS = 4;
 
 /**
  * Whether a sector of an invalid entry was never written, or only partly written.
- * @param startBytes where the entry begins
- * @param nextEntryBytes where the next whole entry begins: what was lost lies before it, whatever length the bad entry says
+ * @param startBytes where the invalid entry starts
+ * @param nextEntryBytes where the next valid entry starts; this bounds the search, since the invalid entry's length may
+ * be wrong
  */
 export function hasUnwrittenSector(source: ByteSource, startBytes: number, nextEntryBytes: number): boolean {
   return hasZeroSector(source, startBytes, nextEntryBytes) || hasTornSector(source, startBytes, nextEntryBytes);
@@ -105,7 +105,8 @@ export function hasUnwrittenSector(source: ByteSource, startBytes: number, nextE
 
 function hasZeroSector(source: ByteSource, startBytes: number, nextEntryBytes: number): boolean {
   const sector = Buffer.alloc(SECTOR_BYTES);
-  // Also the sector in which the next entry begins: that one is whole without it, if it has only its first zeros there.
+  // Include the sector in which the next entry starts: if only its leading zeros lie there, it is valid even though
+  // that sector was never written.
   for (let at = startBytes; at < nextEntryBytes; ) {
     const sectorEnd = (Math.floor(at / SECTOR_BYTES) + 1) * SECTOR_BYTES;
     const read = source.read(sector.subarray(0, sectorEnd - at), at);
@@ -116,24 +117,24 @@ function hasZeroSector(source: ByteSource, startBytes: number, nextEntryBytes: n
 }
 
 /**
- * The same of the sector with the header, of which a few bytes may be there. By the rule above that is a first batch
- * that was never synced, whatever has reached the disk behind it.
+ * Whether the sector that holds the file header was never written, apart from its first few bytes. By the rule above,
+ * the first batch was then never fsynced, regardless of which later sectors reached the disk.
  */
 export const isFirstSectorUnwritten = (source: ByteSource): boolean => hasZeroSector(source, MAGIC_BYTES, SECTOR_BYTES);
 const MAGIC_BYTES = 4;
 
 interface Candidate {
-  /** Index of the candidate, or of the first byte that was not tried. */
+  /** The index of the candidate or, if there is none, of the first byte not yet tried. */
   readonly at: number;
-  /** 0 when there is no candidate. */
+  /** 0 if there is no candidate. */
   readonly bodyBytes: number;
 }
 
-/** The next place where the first twelve bytes could begin an entry. */
+/** Finds the next index at which 12 bytes form a plausible entry prefix. */
 function findCandidate(memory: Buffer, start: number, end: number, maxEntryBytes: number): Candidate {
   const last = end - ENTRY_PREFIX_BYTES;
   for (let at = start; at <= last; at++) {
-    // Four zeros begin an entry. A byte that is not zero rules out the places before it as well.
+    // An entry starts with four zeros, so a nonzero byte also rules out the three offsets before it.
     if (memory[at + 3] !== 0) {
       at += 3;
       continue;
@@ -145,7 +146,7 @@ function findCandidate(memory: Buffer, start: number, end: number, maxEntryBytes
   return { at: Math.max(start + 1, last + 1), bodyBytes: 0 };
 }
 
-/** Looks at this byte alone: by its false length a candidate may be larger than all that has to be in memory. */
+/** Reads only the marker byte, because a false candidate's length may be too large to load into memory. */
 function hasEndOfEntryMarker(source: ByteSource, offset: number, bodyBytes: number): boolean {
   const last = Buffer.alloc(1);
   return source.read(last, offset + ENTRY_PREFIX_BYTES + bodyBytes) === 1 && last[0] === END_OF_ENTRY;
@@ -157,12 +158,12 @@ function hasValidChecksum(window: ByteWindow, offset: number, bodyBytes: number)
   return adler32(window.memory, bodyStart, bodyStart + bodyBytes) === window.memory.readUInt32BE(at + 4);
 }
 
-/** A body begins with the session (8 bytes), the number of the request (4) and the zxid. */
+/** A body starts with the session ID (8 bytes), the cxid (4 bytes) and the zxid. */
 const zxidOf = (window: ByteWindow, offset: number): bigint =>
   window.memory.readBigInt64BE(offset - window.baseBytes + ENTRY_PREFIX_BYTES + 12);
 
 function isZero(memory: Buffer, start: number, end: number): boolean {
-  // A quick no: most pieces that are not zero show it at once.
+  // Fast path: most nonzero ranges have a nonzero byte near the start.
   for (let at = start; at < end && at < start + 16; at++) if (memory[at] !== 0) return false;
   for (let at = start; at < end; at += ZEROS.length) {
     const chunkEnd = Math.min(end, at + ZEROS.length);

@@ -1,4 +1,4 @@
-/** What is wrong with a log, and what to do about it. */
+/** The errors for corrupt or unreadable transaction logs, with advice on how to recover. */
 import { ArchiveError } from '#04-serialization/binary-archive.js';
 import { TxnError } from '#06-network-protocol/txn.js';
 import { adler32 } from '#20-data-files/io/adler32.js';
@@ -6,12 +6,12 @@ import type { ByteWindow } from '#20-data-files/io/byte-source.js';
 import type { LogTail } from '#20-data-files/torn-tail.js';
 import { ENTRY_PREFIX_BYTES, type NoEntryReason } from '#20-data-files/txn-log-format.js';
 
-/** A log that can't be read to its end. The message says where, what and how to mend it. */
+/** A log that cannot be read to its end. The message gives the location, the cause and the remedy. */
 export class TxnLogError extends Error {
   override readonly name = 'TxnLogError';
   readonly reason: 'not-a-log' | 'checksum' | 'unreasonable-length' | 'entries-follow' | 'unreadable-transaction';
   readonly path: string;
-  /** Where the bad entry begins. */
+  /** The start offset of the invalid entry. */
   readonly offsetBytes: number;
   constructor(reason: TxnLogError['reason'], path: string, offsetBytes: number, message: string) {
     super(message);
@@ -22,9 +22,9 @@ export class TxnLogError extends Error {
 }
 
 /**
- * What to throw when an entry turns out to hold a transaction that this version doesn't know. The steps of a multi are
- * only read when it is applied or shown.
- * @returns other errors as they are
+ * Converts a deserialization error into a `TxnLogError`, for an entry whose transaction this version does not support.
+ * The operations of a multi are deserialized lazily, so this can also happen when one is applied or printed.
+ * @returns any other error unchanged
  */
 export function toUnreadableTxnError(error: unknown, path: string, startBytes: number): unknown {
   if (!(error instanceof TxnError || error instanceof ArchiveError)) return error;
@@ -32,14 +32,14 @@ export function toUnreadableTxnError(error: unknown, path: string, startBytes: n
     'unreadable-transaction',
     path,
     startBytes,
-    `${path}: the entry at offset ${startBytes} is whole, but this version can't read it (${error.message}). Was the ` +
-      'log written by a newer server? Start that version again.',
+    `${path}: the entry at offset ${startBytes} has a valid checksum, but this version cannot read it (${error.message}). ` +
+      'If a newer server version wrote the log, start that version instead.',
   );
 }
 
 /**
- * The error for a log that goes on behind a place where no whole entry is.
- * @param window has that place in memory
+ * Creates the error for a log that is corrupt at `offsetBytes`.
+ * @param window must contain the invalid entry
  */
 export function corruptLogError(
   path: string,
@@ -64,26 +64,26 @@ function describeProblem(
   offsetBytes: number,
 ): string {
   if (problem === 'padding') return 'has a length of 0';
-  if (problem === 'partial-entry') return "doesn't end with the byte 'B'";
+  if (problem === 'partial-entry') return "does not end with the byte 'B'";
   const at = offsetBytes - baseBytes;
   const bodyBytes = memory.readInt32BE(at + 8);
-  if (problem === 'unreasonable-length') return `says that it has ${bodyBytes} bytes`;
+  if (problem === 'unreasonable-length') return `has an invalid length of ${bodyBytes} bytes`;
   const expected = memory.toString('hex', at, at + 8).replace(/^0+(?=.)/, '');
   const bodyStart = at + ENTRY_PREFIX_BYTES;
   const actual = adler32(memory, bodyStart, bodyStart + bodyBytes).toString(16);
-  return `has the checksum 0x${expected}, but its bytes give 0x${actual}`;
+  return `has a checksum mismatch (stored 0x${expected}, computed 0x${actual})`;
 }
 
 function describeTail(tail: LogTail): string {
-  if (tail.kind === 'entries-follow') return `; a whole entry follows at offset ${tail.entryBytes}`;
-  if (tail.kind === 'undecided') return '; too much of what follows looks like entries to tell whether one is whole';
+  if (tail.kind === 'entries-follow') return `; a valid entry follows at offset ${tail.entryBytes}`;
+  if (tail.kind === 'undecided') return '; too many entry candidates follow to determine whether any is valid';
   return '';
 }
 
 function repairAdvice(path: string, offsetBytes: number): string {
   return (
-    'If this server belongs to an ensemble whose other servers are well, move its version-2 folders away and start it: ' +
-    'it gets everything from the leader. Otherwise restore a backup, or give up this entry and all after it with ' +
+    'If this server is in an otherwise healthy ensemble, move its version-2 directories away and restart it to resync ' +
+    'from the leader. Otherwise restore a backup, or discard this entry and all later ones with ' +
     `\`truncate -s ${offsetBytes} ${path}\`.`
   );
 }

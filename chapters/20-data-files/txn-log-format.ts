@@ -1,13 +1,14 @@
 /**
- * The transaction log: every transaction, in order, written before it is acknowledged. All numbers are big-endian.
+ * The file format of the transaction log, a write-ahead log: every transaction is appended in order before it is
+ * acknowledged. All numbers are big-endian.
  *
  *     file      FileHeader · entry* · zero bytes to the end of the file
  *     header    int magic "ZKLG" · int version 2 · long dbid 0
  *     entry     long checksum · int length · body · byte 0x42 'B'
- *     body      TxnHeader · the transaction · TxnDigest or nothing        (06: writeTransaction)
+ *     body      TxnHeader · transaction record · optional TxnDigest        (chapter 6: writeTransaction)
  *
- * The checksum is the Adler-32 of the body alone. The file is made longer with zeros well before it is full, so that
- * syncing an entry changes data and not the file's size. An entry whose length is 0 is therefore the end of the log.
+ * The checksum is the Adler-32 of the body only. The file is preallocated with zeros, so that an fsync flushes data
+ * without having to update the file size. An entry with a length of 0 therefore marks the end of the log.
  *
  * @apache server.persistence.FileTxnLog
  */
@@ -22,35 +23,35 @@ export const TXN_LOG_MAGIC = 0x5a4b4c47;
 export const DATA_FILE_VERSION = 2;
 export const FILE_HEADER_BYTES = 16;
 
-/** Before the body: the checksum and the length. */
+/** The checksum and length fields that precede the body. */
 export const ENTRY_PREFIX_BYTES = 12;
-/** What an entry is longer than its body. */
+/** The size of an entry minus the size of its body. */
 export const ENTRY_OVERHEAD_BYTES = ENTRY_PREFIX_BYTES + 1;
-/** 'B', after each body. */
+/** The byte 'B', which follows each body. */
 export const END_OF_ENTRY = 0x42;
-/** A TxnHeader: no body is shorter. */
+/** The size of a TxnHeader, which every body contains. */
 export const MIN_BODY_BYTES = 32;
 
-/** What there is in place of a whole entry. */
+/** The reason why there is no valid entry at an offset. */
 export type NoEntryReason =
-  /** Nothing: the file ends. */
+  /** The file ends exactly at the offset. */
   | 'end-of-file'
-  /** A length of 0, as everywhere in the preallocated part. */
+  /** The length is 0, as it is throughout the preallocated region. */
   | 'padding'
-  /** The beginning of one: the file ends in it, or its last byte is no 'B'. */
+  /** The file ends inside the entry, or the entry's last byte is not 'B'. */
   | 'partial-entry'
-  /** A length that no entry has. */
+  /** The length is negative or exceeds the limit. */
   | 'unreasonable-length'
-  /** All of it, and its checksum is that of other bytes. */
+  /** The entry is complete, but its checksum does not match its body. */
   | 'checksum';
 
 /**
- * The longest element of a log or a snapshot that a reader has to believe. What a server has written it must be able to read,
- * also when `jute.maxbuffer` was larger then: that one limits what clients send.
+ * The maximum length of a log or snapshot element that a reader must accept. It is independent of `jute.maxbuffer`,
+ * which limits client requests, because a server must be able to read what it wrote under a larger limit.
  */
 export const MAX_STORED_BYTES = 0x1000_0000;
 
-/** The bytes that a log begins with. */
+/** Returns the serialized file header of a log. */
 export function txnLogHeader(): Buffer {
   const archive = new BinaryOutputArchive(FILE_HEADER_BYTES);
   FileHeader.write(archive, { magic: TXN_LOG_MAGIC, version: DATA_FILE_VERSION, dbid: 0n });
@@ -58,8 +59,8 @@ export function txnLogHeader(): Buffer {
 }
 
 /**
- * Adds one entry to an archive. Nothing is copied: the body is written where it stays, and the checksum and length
- * before it are filled in afterwards.
+ * Appends one entry to an archive. To avoid a copy, it serializes the body in place and fills in the checksum and
+ * length afterward.
  *
  * @apache server.persistence.FileTxnLog#append
  */
@@ -69,7 +70,7 @@ export function encodeEntry(archive: BinaryOutputArchive, transaction: Transacti
   endEntry(archive, start);
 }
 
-/** The same for a transaction that is in serialized form already, as a follower gets it from its leader. */
+/** Like `encodeEntry`, for a transaction that is already serialized, as a follower receives it from the leader. */
 export function encodeSerializedEntry(archive: BinaryOutputArchive, body: Uint8Array): void {
   const start = beginEntry(archive);
   archive.writeRaw(body);
@@ -86,7 +87,7 @@ function beginEntry(archive: BinaryOutputArchive): number {
 function endEntry(archive: BinaryOutputArchive, start: number): void {
   const bodyStart = start + ENTRY_PREFIX_BYTES;
   const bodyEnd = archive.position;
-  // The checksum is a long whose upper half is always 0, so its lower half can be written as an int, without a bigint.
+  // The checksum is a long whose upper half is always 0, so writing the lower half as an int avoids a bigint.
   archive.patchInt(start + 4, adler32(archive.writtenTo, bodyStart, bodyEnd));
   archive.patchInt(start + 8, bodyEnd - bodyStart);
   archive.writeByte(END_OF_ENTRY);

@@ -30,7 +30,7 @@ function read(bytes: Buffer, options: TxnLogOptions = {}) {
 
 const errorOf = (run: () => unknown): TxnLogError => thrownBy(TxnLogError, run);
 
-/** The log with some of its bytes replaced. */
+/** Returns a copy of the log with `bytes` written at offset `at`. */
 function damaged(log: SampleLog, at: number, ...bytes: number[]): Buffer {
   const copy = Buffer.from(log.bytes);
   copy.set(bytes, at);
@@ -38,7 +38,7 @@ function damaged(log: SampleLog, at: number, ...bytes: number[]): Buffer {
 }
 
 describe('a log entry', () => {
-  it('is checksum, length, body, B', () => {
+  it('consists of a checksum, a length, a body and a B', () => {
     const transaction = createNode(5, Buffer.from('data'));
     const body = new BinaryOutputArchive();
     writeTransaction(body, transaction);
@@ -54,7 +54,7 @@ describe('a log entry', () => {
     proves('TL-02', 'TL-03');
   });
 
-  it('is the same from a transaction in serialized form', () => {
+  it('is encoded identically from an already serialized transaction', () => {
     const transaction = createNode(5, null, null);
     const body = new BinaryOutputArchive();
     writeTransaction(body, transaction);
@@ -65,7 +65,7 @@ describe('a log entry', () => {
 });
 
 describe('reading a log', () => {
-  it('gives back what was written, from any source and with any padding', () => {
+  it('returns what was written, with any read size and any padding', () => {
     const data = fc.option(fc.uint8Array({ maxLength: 200 }).map((bytes) => Buffer.from(bytes)));
     const transactions = fc.array(fc.tuple(data, fc.option(fc.bigInt({ min: 0n, max: 2n ** 63n - 1n }))), {
       maxLength: 20,
@@ -85,7 +85,7 @@ describe('reading a log', () => {
     );
   });
 
-  it('goes through a file larger than the window, with an entry larger than the window', () => {
+  it('handles a file and an entry that are larger than the read window', () => {
     const written = [
       ...Array.from({ length: 300 }, (_, i) => createNode(i, Buffer.alloc(2000, i))),
       createNode(300, Buffer.alloc(1_000_000, 7)),
@@ -97,23 +97,23 @@ describe('reading a log', () => {
     expect(end).toMatchObject({ reason: 'padding', needsTruncation: false });
   });
 
-  it('gives the whole entries before any point at which the file is cut off', () => {
+  it('returns all complete entries of a file truncated at any offset', () => {
     const written = sampleTransactions(4);
     const log = sampleLog(written);
     for (let sizeBytes = 16; sizeBytes <= log.bytes.length; sizeBytes++) {
       const whole = log.boundaries.filter((end) => end <= sizeBytes).length - 1;
       const atBoundary = log.boundaries.includes(sizeBytes);
-      // The first four bytes of an entry are zeros: they look like padding, and are as harmless.
+      // The first four bytes of an entry are zeros, so they look like padding and are equally harmless.
       const isZeros = log.bytes.subarray(log.boundaries[whole], sizeBytes).every((byte) => byte === 0);
       const reason = atBoundary ? 'end-of-file' : isZeros ? 'padding' : 'partial-entry';
       const { transactions, end } = read(log.bytes.subarray(0, sizeBytes));
-      expect(transactions, `cut at ${sizeBytes}`).toEqual(written.slice(0, whole));
+      expect(transactions, `truncated at ${sizeBytes}`).toEqual(written.slice(0, whole));
       expect(end).toEqual({ reason, endBytes: log.boundaries[whole], needsTruncation: reason === 'partial-entry' });
     }
     proves('TL-04');
   });
 
-  it('finds every flipped bit before the last entry, and gives out no wrong transaction', () => {
+  it("reports any flipped bit before the last entry as corruption at that entry's offset", () => {
     const written = sampleTransactions(3);
     const log = sampleLog(written, 30);
     const lastStart = log.boundaries[2] as number;
@@ -128,7 +128,7 @@ describe('reading a log', () => {
     }
   });
 
-  it('never gives out a last entry with a flipped bit', () => {
+  it('never returns a last entry that has a flipped bit', () => {
     const written = sampleTransactions(3);
     const log = sampleLog(written, 30);
     for (let at = log.boundaries[2] as number; at < (log.boundaries[3] as number); at++) {
@@ -140,7 +140,7 @@ describe('reading a log', () => {
     }
   });
 
-  it('says where a checksum fails, what it should be, and how to mend it', () => {
+  it('reports a checksum mismatch with its offset, both checksums and the remedy', () => {
     const log = sampleLog(sampleTransactions(2));
     const at = (log.boundaries[1] as number) + 40;
     const error = errorOf(() => read(damaged(log, at, 0xee), LAST));
@@ -148,22 +148,22 @@ describe('reading a log', () => {
     const bytes = log.bytes;
     expect(error.reason).toBe('checksum');
     expect(error.message).toContain(
-      `${PATH}: the log entry at offset ${start} has the checksum 0x${bytes.readUInt32BE(start + 4).toString(16)}`,
+      `${PATH}: the log entry at offset ${start} has a checksum mismatch (stored 0x${bytes.readUInt32BE(start + 4).toString(16)}`,
     );
     const found = adler32(damaged(log, at, 0xee), start + 12, bytes.length - 1);
-    expect(error.message).toContain(`its bytes give 0x${found.toString(16)}`);
+    expect(error.message).toContain(`computed 0x${found.toString(16)}`);
     expect(error.message).toContain(`truncate -s ${start} ${PATH}`);
     proves('TL-04');
   });
 
-  it('refuses a length that no entry has, and reads up to the limit that it is told', () => {
+  it('rejects a length that is negative or exceeds maxEntryBytes', () => {
     const log = sampleLog([createNode(1, Buffer.alloc(500))]);
     expect(errorOf(() => read(log.bytes, { maxEntryBytes: 400 })).reason).toBe('unreasonable-length');
     expect(read(log.bytes, { maxEntryBytes: 700 }).transactions).toHaveLength(1);
     expect(errorOf(() => read(damaged(log, 24, 0xff, 0xff, 0xff, 0xff))).reason).toBe('unreasonable-length');
   });
 
-  it('takes a whole entry of an unknown type for a newer version, never for a torn one', () => {
+  it('attributes a valid entry of unknown type to a newer version, not to a torn write', () => {
     const archive = new BinaryOutputArchive();
     encodeSerializedEntry(archive, Buffer.concat([Buffer.alloc(28), Buffer.from([0, 0, 0x7f, 0x7f])]));
     const bytes = Buffer.concat([sampleLog([]).bytes, archive.bytes()]);
@@ -179,7 +179,7 @@ describe('a torn tail', () => {
   const [, second, third, end] = log.boundaries as [number, number, number, number];
   const bodyOfThird = third + 30;
 
-  it('is an error unless the server may cut it and the log is the last', () => {
+  it('is an error unless truncation is allowed and the log is the newest', () => {
     const bytes = damaged(log, bodyOfThird, 0, 0, 0, 0, 0, 0, 0, 0);
     expect(errorOf(() => read(bytes, LAST)).reason).toBe('checksum');
     expect(errorOf(() => read(bytes, { onTornTail: 'cut' })).reason).toBe('checksum');
@@ -189,19 +189,19 @@ describe('a torn tail', () => {
     });
   });
 
-  it('may hold a length that makes no sense', () => {
+  it('may contain an invalid length', () => {
     const bytes = damaged(log, third + 8, 0x7f);
     expect(read(bytes, CUT).end).toEqual({ reason: 'torn-entry', endBytes: third, needsTruncation: true });
   });
 
-  it('is damage when a whole entry follows it, whatever the server may cut', () => {
+  it('is corruption if a valid entry follows, even when truncation is allowed', () => {
     const bytes = damaged(log, second + 30, 0, 0, 0, 0, 0, 0, 0, 0);
     const error = errorOf(() => read(bytes, CUT));
     expect(error).toMatchObject({ reason: 'checksum', offsetBytes: second });
-    expect(error.message).toContain(`a whole entry follows at offset ${third}`);
+    expect(error.message).toContain(`a valid entry follows at offset ${third}`);
   });
 
-  it('is damage when a whole entry follows a lost beginning: the length is 0 and looks like padding', () => {
+  it('is corruption if a valid entry follows a zeroed entry that looks like padding', () => {
     const bytes = damaged(log, second, ...new Array<number>(third - second).fill(0));
     for (const options of [{}, LAST, CUT]) {
       expect(errorOf(() => read(bytes, options))).toMatchObject({ reason: 'entries-follow', offsetBytes: second });
@@ -213,17 +213,17 @@ describe('a torn tail', () => {
     });
   });
 
-  it("is damage when a whole entry follows a missing 'B'", () => {
+  it("is corruption if a valid entry follows a missing 'B'", () => {
     const error = errorOf(() => read(damaged(log, third - 1, 0)));
     expect(error).toMatchObject({ reason: 'entries-follow', offsetBytes: second });
   });
 
-  it('may begin with zeros: then only the leftovers have to be cut', () => {
+  it('may start with zeros, and then reads as padding that needs truncation', () => {
     const bytes = damaged(log, third, ...new Array<number>(40).fill(0));
     expect(read(bytes).end).toEqual({ reason: 'padding', endBytes: third, needsTruncation: true });
   });
 
-  it('is looked for to the end of a long padding, over the borders of the window', () => {
+  it('is searched for entries to the end of long padding, across window boundaries', () => {
     const windowBytes = 0x4_0000;
     const entry = log.bytes.subarray(third, end);
     for (const at of [
@@ -237,22 +237,22 @@ describe('a torn tail', () => {
       const bytes = Buffer.alloc(4 * windowBytes);
       log.bytes.copy(bytes, 0, 0, third);
       entry.copy(bytes, third + at);
-      expect(errorOf(() => read(bytes)).message).toContain(`a whole entry follows at offset ${third + at}.`);
+      expect(errorOf(() => read(bytes)).message).toContain(`a valid entry follows at offset ${third + at}.`);
     }
   });
 
-  it('is searched right behind a false beginning', () => {
-    // A checksum that ends with a zero byte: together with a zero before it, the entry looks as if it began there.
+  it('is searched for an entry that starts one byte after a false candidate', () => {
+    // With a checksum that ends in a zero byte and a zero before the entry, an entry appears to start one byte early.
     const logWith = (first: number) =>
       sampleLog([createNode(9, Buffer.concat([Buffer.from([first]), Buffer.alloc(9000)]))]);
     const entries = Array.from({ length: 256 }, (_, first) => logWith(first).bytes.subarray(16));
     const entry = entries.find((candidate) => candidate[7] === 0) as Buffer;
     const bytes = Buffer.concat([log.bytes.subarray(0, third), Buffer.alloc(100), entry]);
     expect(bytes.readInt32BE(third + 99 + 8)).toBeGreaterThanOrEqual(32);
-    expect(errorOf(() => read(bytes)).message).toContain(`a whole entry follows at offset ${third + 100}`);
+    expect(errorOf(() => read(bytes)).message).toContain(`a valid entry follows at offset ${third + 100}`);
   });
 
-  it('may hold bytes that only look like the beginnings of entries', () => {
+  it('may contain bytes that only resemble entry prefixes', () => {
     const junk = Buffer.alloc(6000);
     for (let at = 0; at + 12 <= junk.length; at += 12) junk.writeInt32BE(40 + (at % 3000), at + 8);
     const bytes = Buffer.concat([
@@ -263,25 +263,25 @@ describe('a torn tail', () => {
     expect(read(bytes, CUT).end).toEqual({ reason: 'partial-entry', endBytes: third, needsTruncation: true });
   });
 
-  it("may hold a piece of a log that was a node's data", () => {
+  it('may contain log entries embedded in node data', () => {
     const [first, last] = [log.boundaries[0], log.bytes.length] as const;
     const entry = sampleLog([createNode(4, Buffer.concat([log.bytes.subarray(first, last), Buffer.alloc(900)]))]);
     const bytes = Buffer.concat([log.bytes.subarray(0, end), entry.bytes.subarray(16, -600)]);
     expect(read(bytes, CUT).end).toEqual({ reason: 'partial-entry', endBytes: end, needsTruncation: true });
   });
 
-  it('is taken for damage when too much of it looks like entries', () => {
-    // Every twelve bytes begin what could be an entry of a million bytes, closed by a B, with a wrong checksum.
+  it('is treated as corruption if it has too many entry candidates to check', () => {
+    // Every 12 bytes start a candidate of a million bytes that ends in a B but has the wrong checksum.
     const junk = Buffer.alloc(3 * 0x10_0000);
     for (let at = 0; at + 12 <= junk.length; at += 12) {
       junk.writeInt32BE(0x42424242, at + 4);
       junk.writeInt32BE(1_000_000, at + 8);
     }
     const bytes = Buffer.concat([log.bytes.subarray(0, third), junk]);
-    expect(errorOf(() => read(bytes, CUT)).message).toContain('too much of what follows looks like entries');
+    expect(errorOf(() => read(bytes, CUT)).message).toContain('too many entry candidates follow');
   });
 
-  it('with a sector of zeros was not written whole, and may be cut with what follows', () => {
+  it('with an all-zero sector is an incomplete batch, and may be truncated with the entries after it', () => {
     const entries = sampleLog(Array.from({ length: 4 }, (_, i) => createNode(i, Buffer.alloc(700, 0x30 + i))));
     const at = entries.boundaries[1] as number;
     const sector = Math.ceil(at / 512) * 512;
@@ -290,10 +290,10 @@ describe('a torn tail', () => {
     expect(errorOf(() => read(lost, LAST)).reason).toBe('checksum');
     const almost = Buffer.from(lost);
     almost[sector + 511] = 1;
-    expect(errorOf(() => read(almost, CUT)).message).toContain('a whole entry follows');
+    expect(errorOf(() => read(almost, CUT)).message).toContain('a valid entry follows');
   });
 
-  it('may have lost no more than its first bytes, in the sector of the entry before it', () => {
+  it('may lack only its first bytes, which share a sector with the previous entry', () => {
     const withFirst = (bytes: number) =>
       sampleLog([
         createNode(1, Buffer.alloc(bytes)),
@@ -309,7 +309,7 @@ describe('a torn tail', () => {
     }
   });
 
-  it('may have lost the sector in whose last bytes the next entry begins, with its zeros', () => {
+  it('may lack a sector that ends with the leading zeros of the next entry', () => {
     const withSecond = (bytes: number) =>
       sampleLog([0, bytes, 700].map((length, i) => createNode(i + 1, Buffer.alloc(length, 'x'))));
     const entries = withSecond(1020 - (withSecond(0).boundaries[2] as number));
@@ -322,14 +322,14 @@ describe('a torn tail', () => {
     });
   });
 
-  it('with a false length is damage, however many zeros follow the last entry', () => {
+  it('with a corrupt length is corruption, even if the length points into the padding', () => {
     for (const highByte of [0, 1, 2]) {
       const bytes = damaged(log, second + 9, highByte, 0xff);
-      expect(errorOf(() => read(bytes, CUT)).message, `${highByte}`).toContain('a whole entry follows');
+      expect(errorOf(() => read(bytes, CUT)).message, `${highByte}`).toContain('a valid entry follows');
     }
   });
 
-  it('is found by any mix of lost sectors in the last batch', () => {
+  it('is detected for any combination of unwritten sectors in the last batch', () => {
     const batch = sampleLog(
       Array.from({ length: 40 }, (_, i) => createNode(i, Buffer.alloc(180, 0x30 + i))),
       4096,
@@ -358,12 +358,12 @@ describe('a torn tail', () => {
 });
 
 describe('a log without a header', () => {
-  it('is passed over when it is the last and empty', () => {
+  it('is tolerated if it is the newest log and empty', () => {
     expect(read(Buffer.alloc(0), LAST).end).toEqual({ reason: 'no-header', endBytes: 0, needsTruncation: true });
     expect(errorOf(() => read(Buffer.alloc(0))).reason).toBe('not-a-log');
   });
 
-  it('is passed over when it is zeros or cut short, if the server may cut', () => {
+  it('is tolerated if it is all zeros or has a partial header, provided truncation is allowed', () => {
     const header = sampleLog([]).bytes;
     const cutInside = Buffer.concat([header.subarray(0, 3), Buffer.alloc(70_000)]);
     for (const bytes of [Buffer.alloc(9), Buffer.alloc(70_000), header.subarray(0, 7), cutInside]) {
@@ -372,7 +372,7 @@ describe('a log without a header', () => {
     }
   });
 
-  it('is an error when something else is in it, or entries follow', () => {
+  it('is an error if it has other content or valid entries follow', () => {
     expect(errorOf(() => read(Buffer.from('this is some other file'), CUT)).message).toContain('0x74686973');
     expect(errorOf(() => read(Buffer.from('ZKL\0\0\0\0\0\0\0\0\0\0\0\0!'), CUT)).reason).toBe('not-a-log');
     const log = sampleLog(sampleTransactions(2), 50);
@@ -380,7 +380,7 @@ describe('a log without a header', () => {
   });
 });
 
-it('knows how a log ended only after reading it', () => {
+it('the end of a log is available only after it has been read completely', () => {
   const log = readTxnLog(bufferSource(PATH, sampleLog(sampleTransactions(1)).bytes));
   expect(() => log.end).toThrow('was not read to its end');
   log.next();
@@ -389,7 +389,7 @@ it('knows how a log ended only after reading it', () => {
   expect(log.end.reason).toBe('end-of-file');
 });
 
-/** Which entries of the original log are still there, byte for byte. */
+/** Returns, for each entry of the original log, whether it is intact in `bytes`. */
 function wholeEntries(bytes: Buffer, log: SampleLog): boolean[] {
   return log.boundaries.slice(0, -1).map((start, i) => {
     const end = log.boundaries[i + 1] as number;

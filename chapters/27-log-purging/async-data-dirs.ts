@@ -1,7 +1,7 @@
 /**
- * The data directories as `Autopurge` sees them in a running server. A purge expects the directory listings at once, and listing
- * a directory can block. So they are read asynchronously before each step of a purge: when its timer fires, and after each
- * checksum and each removal.
+ * A non-blocking view of the data directories, for `Autopurge` in a running server. A purge reads the directory
+ * listings synchronously, but listing a directory can block. This class therefore refreshes them asynchronously before
+ * each step of a purge: when its timer fires, and after each checksum and each deletion.
  */
 import { type Clock, DiskError } from '#00-introduction/world.js';
 import { type LogFileName, type SnapshotFileName, sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
@@ -13,7 +13,7 @@ interface Listing {
 }
 
 export class AsyncDataDirs extends DataDirs {
-  /** Null until the first step: the purge at startup may block, because the server does not serve yet. */
+  /** Null until the first refresh. The purge at startup may block, because the server is not serving yet. */
   private listing: Listing | DiskError | null = null;
 
   /** The clock for `Autopurge`: its timers refresh the listings first. */
@@ -44,7 +44,7 @@ export class AsyncDataDirs extends DataDirs {
     await this.refresh();
   }
 
-  /** @throws {DiskError} the last refresh has failed */
+  /** @throws {DiskError} if the last refresh failed */
   private get cachedListing(): Listing | null {
     if (this.listing instanceof DiskError) throw this.listing;
     return this.listing;

@@ -1,4 +1,4 @@
-/** The commands for a backup, and for the way back to it, as they stand in the text: on servers that go on writing. */
+/** Runs the chapter's backup and restore commands verbatim against real servers under a write load. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -22,8 +22,8 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 /**
- * Runs the commands that follow these words, on other folders than `/data` and `/backup`.
- * @throws {Error} (as a rejection) one of them failed
+ * Runs the shell block that follows `words` in the chapter, with `/data` and `/backup` replaced by test directories.
+ * @throws {Error} (as a rejection) if a command fails
  */
 async function runCommandsOf(words: string, dataDir: string): Promise<string> {
   const folders: Record<string, string> = { data: dataDir, backup: join(folder, 'backup') };
@@ -33,13 +33,13 @@ async function runCommandsOf(words: string, dataDir: string): Promise<string> {
     .replace(/(?<= )\/(data|backup)\b/g, (_, name: string) => folders[name] ?? '')
     .replaceAll('npx zoowalk', program);
   const { exitCode, stdout, stderr } = await runProgram('sh', ['-e', '-c', script]);
-  if (exitCode !== 0) throw new Error(`${script}\nended with ${exitCode}: ${stderr}`);
+  if (exitCode !== 0) throw new Error(`${script}\nexited with ${exitCode}: ${stderr}`);
   return stdout;
 }
 
 /**
- * Makes a copy while somebody writes.
- * @returns what had been acknowledged before, and what the check of the copy has said
+ * Takes a backup while a client keeps writing.
+ * @returns the number of writes acknowledged before the backup began, and the output of checking the backup
  */
 async function backUpWhileWriting(connectString: string, dataDir: string): Promise<{ batches: number; said: string }> {
   const client = await connect(connectString);
@@ -56,7 +56,7 @@ async function backUpWhileWriting(connectString: string, dataDir: string): Promi
     isCopied = true;
   });
   while (!isCopied) await write();
-  // What the backup is for.
+  // The accidental deletion that the restore must undo.
   await client.delete('/payout');
   await client.close();
   return { batches: before, said: await copied };
@@ -71,18 +71,18 @@ async function expectBatchesFrom(connectString: string, first: number): Promise<
 
 const CONFIG = { snapCount: 50 };
 
-test('a server has what was written before the copy was made', async () => {
+test('a restored standalone server has every write acknowledged before the backup', async () => {
   const dataDir = join(folder, 'data');
   await using server = await startServer({ dataDir, config: CONFIG, quiet: true });
   const { batches, said } = await backUpWhileWriting(server.connectString, dataDir);
-  expect(said).toContain('A start finds ');
+  expect(said).toContain('Startup would recover ');
   await server.stop();
   await runCommandsOf('### Back to the backup', dataDir);
   await server.restart();
   await expectBatchesFrom(server.connectString, batches);
 });
 
-test('so has an ensemble, from the copy of one of its servers', async () => {
+test("an ensemble restored from one member's backup has every write acknowledged before the backup", async () => {
   await using zoo = await startEnsemble(3, { dataDir: join(folder, 'zoo'), config: CONFIG });
   const dataDirOf = (id: number): string => join(zoo.dataDir, String(id), 'data');
   const { batches } = await backUpWhileWriting(zoo.connectString, dataDirOf(2));
@@ -93,7 +93,7 @@ test('so has an ensemble, from the copy of one of its servers', async () => {
   for (const { connectString } of zoo.members) await expectBatchesFrom(connectString, batches);
 });
 
-test('a backup by HTTP holds no half of a multi and opens no protected node, while both keep changing', async () => {
+test('an HTTP snapshot taken under concurrent writes has no partial multi and exposes no protected node', async () => {
   const adminPort = await freePort();
   const config = { 'admin.serverPort': String(adminPort), 'admin.serverAddress': '127.0.0.1', forceSync: 'no' };
   await using server = await startZoowalkProcess({ config });
@@ -102,7 +102,7 @@ test('a backup by HTTP holds no half of a multi and opens no protected node, whi
       ...request,
       headers: { Authorization: 'digest root:secret' },
     });
-  /** Anyone may change this ACL, and only a host that no test runs on may read the node. */
+  /** Anyone may change this ACL, but only an IP address that the test does not use may read the node. */
   const aclFor = (round: number) => [
     { perms: Perms.admin, id: { scheme: 'world', id: 'anyone' } },
     { perms: Perms.read, id: { scheme: 'ip', id: `10.0.${round >> 8}.${round & 255}` } },
@@ -145,7 +145,7 @@ test('the data of a standalone server that joins two empty ones is set aside, an
   const joined = await zoo.startZoowalk(1);
   await joined.waitForLog(/set aside as \S+\/version-2\/discarded\.1\.unrelated\.\*/);
   await zoo.waitUntilServing();
-  expect(await runCommandsOf('### Discarded history', dataDir)).toContain('A start finds ');
+  expect(await runCommandsOf('### Discarded history', dataDir)).toContain('Startup would recover ');
   for (const id of zoo.members.keys()) await zoo.kill(id);
   for (const member of zoo.members.values()) await runCommandsOf('### Back to the backup', member.dataDir);
   await Promise.all([1, 2, 3].map((id) => zoo.startZoowalk(id)));

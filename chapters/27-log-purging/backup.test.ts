@@ -1,11 +1,13 @@
-/** The backup that the text tells of: of one server that goes on writing, for a whole ensemble. */
+/**
+ * Tests the chapter's backup procedure in the simulator: copy one live server's files, and restore a whole ensemble.
+ */
 import type { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 
 const DIRECTORY = '/data/version-2';
 
-test('snapshots first, then logs: every server starts with the copy, and has what was written before it', async () => {
+test('copying snapshots and then logs yields a backup that starts an ensemble and has all earlier writes', async () => {
   const zoo = new SimulatedEnsemble({ seed: 7, server: { snapCount: 20 } });
   await zoo.settle(zoo.startAll());
   const client = await zoo.settle(zoo.connect('w1'));
@@ -39,7 +41,7 @@ test('snapshots first, then logs: every server starts with the copy, and has wha
   await restored.settle(restored.startAll());
   const reader = await restored.settle(restored.connect('w2'));
   const { data, stat } = await restored.settle(reader.getData('/payout'));
-  // All that was acknowledged before the logs were copied, and something of what came meanwhile.
+  // The backup has every write acknowledged before the logs were copied, and possibly some concurrent ones.
   expect(stat.version).toBeGreaterThanOrEqual(90 + 99);
   expect(String(data)).toMatch(/^batch=\d+$/);
 });

@@ -1,4 +1,4 @@
-/** The version-2 folders of a server, for those who tidy them up while it runs. */
+/** A server's `version-2` directories, as the purge accesses them while the server is running. */
 import { type Clock, type Disk, DiskError } from '#00-introduction/world.js';
 import { type LogFileName, type SnapshotFileName, sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
 import { PrefetchedFile } from '#20-data-files/io/prefetched-file.js';
@@ -7,7 +7,7 @@ import type { PurgeableDirs } from '#27-log-purging/purge.js';
 import type { DataDirectories } from '#32-storage/truncate-log.js';
 import { ignoreMissingFile } from '#runtime/missing-file.js';
 
-/** More than one slice of the checksum needs, even of a compressed file. */
+/** More than one checksum slice needs, even for a compressed file. */
 const PREFETCH_BYTES = 0x20_0000;
 
 export class DataDirs implements PurgeableDirs {
@@ -30,8 +30,8 @@ export class DataDirs implements PurgeableDirs {
   }
 
   /**
-   * Reads a snapshot from front to back, and others get their turns meanwhile.
-   * @returns false also for one that is gone, or that the disk can't read: no start can rely on it
+   * Verifies a snapshot's checksum, yielding to the event loop between slices.
+   * @returns false also if the file is missing or unreadable, since recovery could not use it either
    */
   async isValid({ name, compression }: SnapshotFileName): Promise<boolean> {
     try {

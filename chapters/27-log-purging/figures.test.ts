@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, from the runs that it tells of. */
+/** Checks the tables in this chapter's text against the runs that they describe. */
 import { expect, test } from 'vitest';
 import { DataDirs } from '#27-log-purging/data-dirs.js';
 import { findNewestValidSnapshots, planPurge, purge } from '#27-log-purging/purge.js';
@@ -11,7 +11,7 @@ const TEXT = chapterText(import.meta.dirname);
 const FOLDERS = { snapshotDirectory: '/data/version-2', logDirectory: '/data/version-2' };
 const WRITES = 100;
 
-/** The folder of a server that has been stopped after a hundred writes, with a snapshot after every ten to twenty. */
+/** Returns a stopped server that has logged 100 writes, with a snapshot every 10 to 20. */
 async function writtenFolder(): Promise<SimulatedServer> {
   const zoo = new SimulatedServer({ seed: 7, config: { snapCount: 20 } });
   await zoo.settle(zoo.start());
@@ -25,7 +25,7 @@ async function writtenFolder(): Promise<SimulatedServer> {
 
 const foldersOf = (zoo: SimulatedServer): DataDirs => new DataDirs(zoo.machine.world, FOLDERS);
 
-test('the folder, and a verdict for each file', async () => {
+test('the purge decision for each file in the data directory', async () => {
   const zoo = await writtenFolder();
   const folders = foldersOf(zoo);
   const verdicts = planPurge(folders, await zoo.settle(findNewestValidSnapshots(folders, 3)), 3);
@@ -46,7 +46,7 @@ const removeAll = async (
   }
 };
 
-/** Ways to make room. */
+/** Strategies for freeing disk space, keyed by their row labels. */
 const WAYS: Readonly<Record<string, Tidy>> = {
   nothing: async () => {},
   'all but the newest log and the newest snapshot': (zoo) => removeAll(zoo, (name, newest) => !newest.includes(name)),
@@ -57,7 +57,7 @@ const WAYS: Readonly<Record<string, Tidy>> = {
   'what `zoowalk purge` removes': (zoo) => zoo.settle(purge(foldersOf(zoo), 3)),
 };
 
-/** @returns what the next start finds, with so many of the newest snapshots damaged */
+/** @returns what the server recovers after the cleanup, if the `damaged` newest snapshots are corrupt */
 async function startAfter(tidy: Tidy, damaged: number): Promise<string> {
   const zoo = await writtenFolder();
   await tidy(zoo);
@@ -73,7 +73,7 @@ async function startAfter(tidy: Tidy, damaged: number): Promise<string> {
   return String(data) === `batch=${WRITES - 1}` ? 'everything' : String(data);
 }
 
-test('ways to make room', async () => {
+test('the outcome of recovery after each cleanup strategy', async () => {
   const rows: string[][] = [];
   for (const [removed, tidy] of Object.entries(WAYS)) {
     rows.push([removed, await startAfter(tidy, 0), await startAfter(tidy, 1), await startAfter(tidy, 2)]);

@@ -1,4 +1,4 @@
-/** What a purge leaves, whatever happens meanwhile: every start finds all that was acknowledged. */
+/** Tests of purging on a simulated disk: whatever happens during a purge, recovery finds every acknowledged write. */
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import { DataDirs } from '#27-log-purging/data-dirs.js';
@@ -15,12 +15,12 @@ import { proves } from '#testing/harness/proves.js';
 const SETTINGS = { ...DATABASE_SETTINGS, snapCount: 6 };
 const DIRECTORIES = { snapshotDirectory: '/data/version-2', logDirectory: '/logs/version-2' };
 
-/** A server's data on a simulated machine, and those who look after them. */
+/** A database on a simulated machine, with helpers to write to it, corrupt it and check it. */
 class Keeper {
   readonly simulation: Simulation;
   readonly machine: SimulatedMachine;
   readonly random: SeededRandom;
-  /** The number of the last write that was acknowledged. */
+  /** The zxid of the last acknowledged write. */
   acknowledged = 0;
 
   constructor(seed: number) {
@@ -41,7 +41,7 @@ class Keeper {
     return this.simulation.settle(openDatabase(this.machine.world, { ...SETTINGS, ...settings }));
   }
 
-  /** Writes, a few transactions at a time: they are logged before they take effect, and snapshots are taken in between. */
+  /** Writes in small batches. Each batch is logged before it is applied, and a snapshot may start between the two. */
   async write(database: Database, count: number): Promise<void> {
     for (const last = this.acknowledged + count; this.acknowledged < last; ) {
       const size = Math.min(1 + this.random.integer(4), last - this.acknowledged);
@@ -57,7 +57,7 @@ class Keeper {
     }
   }
 
-  /** Changes a bit in the newest snapshots, and leaves at least one that is whole. */
+  /** Flips a bit in up to two of the newest snapshots, leaving at least one valid. */
   async damageSnapshots(): Promise<void> {
     const { disk } = this.machine.world;
     const whole = [];
@@ -69,13 +69,13 @@ class Keeper {
     }
   }
 
-  /** From each snapshot on, every transaction is in the logs that are there. */
+  /** Asserts that the logs contain every transaction after each snapshot. */
   expectNoGap(): void {
     expect(findGap(this.machine.world.disk, DIRECTORIES, this.acknowledged)).toBeNull();
   }
 }
 
-test('three snapshots stay, and the logs after the oldest of them', async () => {
+test('retains three snapshots and the logs that follow the oldest of them', async () => {
   const keeper = new Keeper(1);
   const database = await keeper.open();
   await keeper.write(database, 60);
@@ -92,7 +92,7 @@ test('three snapshots stay, and the logs after the oldest of them', async () => 
   proves('FI-5');
 });
 
-test('nothing goes while fewer are whole than are to stay', async () => {
+test('deletes nothing while there are fewer valid snapshots than the retain count', async () => {
   const keeper = new Keeper(1);
   await keeper.write(await keeper.open(), 60);
   await keeper.simulation.runUntilIdle();
@@ -102,7 +102,7 @@ test('nothing goes while fewer are whole than are to stay', async () => {
   expect(keeper.names).toEqual(before);
 });
 
-test("another server's data, which came while the snapshots were read, stay", async () => {
+test('keeps a snapshot from another server that replaced the data after the snapshots were verified', async () => {
   const keeper = new Keeper(1);
   const database = await keeper.open();
   await keeper.write(database, 60);
@@ -116,7 +116,7 @@ test("another server's data, which came while the snapshots were read, stay", as
   expect(keeper.names).toEqual(['snapshot.5']);
 });
 
-test('two at the same time do no harm', async () => {
+test('two concurrent purges are safe', async () => {
   const keeper = new Keeper(1);
   await keeper.write(await keeper.open(), 60);
   await keeper.simulation.runUntilIdle();
@@ -126,7 +126,7 @@ test('two at the same time do no harm', async () => {
   keeper.expectNoGap();
 });
 
-test('one that is stopped removes nothing more', async () => {
+test('a stopped purge deletes no further files', async () => {
   const keeper = new Keeper(1);
   await keeper.write(await keeper.open(), 60);
   await keeper.simulation.runUntilIdle();
@@ -139,7 +139,7 @@ test('one that is stopped removes nothing more', async () => {
 const SEEDS = Array.from({ length: 8 }, (_, index) => index + 1);
 
 describe('a server that purges while it writes', () => {
-  test.each(SEEDS)('has everything after power cuts and damaged snapshots (%i)', async (seed) => {
+  test.each(SEEDS)('loses no acknowledged write to power losses and corrupt snapshots (seed %i)', async (seed) => {
     const keeper = new Keeper(seed);
     let purged = 0;
     for (let start = 0; start < 12; start++) {
@@ -156,7 +156,7 @@ describe('a server that purges while it writes', () => {
     expect(purged).toBeGreaterThan(0);
   });
 
-  test('stops with its server, and keeps no program from ending', async () => {
+  test('stops purging when the server closes, and does not keep the process alive', async () => {
     const keeper = new Keeper(1);
     const database = await keeper.open({ purgeIntervalMs: 20 });
     await keeper.write(database, 60);

@@ -25,7 +25,7 @@ beforeEach(() => {
   stored = new DataDirFixture();
 });
 
-/** The creations of /node-1, /node-2 … */
+/** Transactions that create /node-N for each N in the range. */
 const creations = (first: number, last: number): Transaction[] =>
   Array.from({ length: last - first + 1 }, (_, i) => createNode(first + i, Buffer.from(`data ${first + i}`), null));
 
@@ -35,10 +35,10 @@ const transaction = (id: number, clientId: typeof ALICE, body: TxnBody): Transac
   digest: null,
 });
 
-/** The tree that these transactions make. */
+/** Builds a tree from the transactions. */
 const treeOf = (...transactions: Transaction[]) => applyAll(newTree(), transactions);
 
-/** Which of the nodes are there: their numbers. */
+/** Returns the numbers of the test nodes in the tree. */
 const numbers = ({ tree }: { tree: ReturnType<typeof newTree> }): number[] =>
   [...tree.require('/').children]
     .filter((name) => name.startsWith('node-'))
@@ -55,7 +55,7 @@ function errorOf(run: () => unknown): Error {
   } catch (error) {
     return error as Error;
   }
-  throw new Error('it did not fail');
+  throw new Error('expected an error, but none was thrown');
 }
 
 function makeFile(path: string, bytes: Uint8Array): void {
@@ -66,14 +66,14 @@ function makeFile(path: string, bytes: Uint8Array): void {
   stored.disk.syncDirectory(path.slice(0, path.lastIndexOf('/')));
 }
 
-describe('a server', () => {
-  test('that starts for the first time has the reserved nodes', () => {
+describe('recovery', () => {
+  test('of an empty directory yields only the reserved nodes', () => {
     const recovered = stored.recover();
     expect(recovered).toMatchObject({ replayed: 0, isNew: true });
     expect(describeTree(recovered.tree)).toEqual(describeTree(newTree()));
   });
 
-  test('has its snapshot, and the log on top of it', async () => {
+  test('loads the snapshot and replays the log on top of it', async () => {
     const all = creations(1, 9);
     await stored.writeSnapshot(treeOf(...all.slice(0, 4)));
     stored.writeLog(...all);
@@ -83,7 +83,7 @@ describe('a server', () => {
     expect(stored.warnings).toEqual([]);
   });
 
-  test('goes on from one log to the next, and needs none from before the snapshot', async () => {
+  test('replays consecutive logs and ignores those from before the snapshot', async () => {
     await stored.writeSnapshot(treeOf(...creations(1, 4)));
     makeFile(`${LOG_DIR}/log.1`, Buffer.from('no log at all'));
     stored.writeLog(...creations(3, 5));
@@ -92,7 +92,7 @@ describe('a server', () => {
     expect(numbers(stored.recoverAfterCrash())).toEqual(upTo(9));
   });
 
-  test('reads what it has written, also when jute.maxbuffer is smaller now', async () => {
+  test('reads existing data even if jute.maxbuffer has been lowered', async () => {
     const data = Buffer.alloc(3_000_000, 'x');
     const step = { type: OpCode.create, record: { path: '/step', data, acl: [], ephemeral: false, parentCVersion: 2 } };
     const all = [createNode(1, data, null), transaction(2, ALICE, { type: OpCode.multi, record: { steps: [step] } })];
@@ -103,7 +103,7 @@ describe('a server', () => {
     expect(stored.warnings).toEqual([]);
   });
 
-  test('finds the same when it starts again, whatever it had to mend', async () => {
+  test('gives the same result after it has repaired the files', async () => {
     await stored.writeSnapshot(treeOf(...creations(1, 2)));
     stored.writeLog(...creations(3, 5));
     const end = stored.disk.readFile(`${LOG_DIR}/log.3`).indexOf(Buffer.alloc(64));
@@ -115,7 +115,7 @@ describe('a server', () => {
     expect(stored.warnings).toHaveLength(2);
   });
 
-  test('knows the sessions that are open', async () => {
+  test('restores the open sessions', async () => {
     await stored.writeSnapshot(newTree(), new Map([[ALICE, 4000]]));
     stored.writeLog(
       transaction(1, BOB, { type: OpCode.createSession, record: { timeOut: 9000 } }),
@@ -125,13 +125,13 @@ describe('a server', () => {
     proves('SE-20');
   });
 
-  test('keeps a session that was closed in the snapshot closed', async () => {
+  test('replays the close of a session that is already absent from the snapshot', async () => {
     await stored.writeSnapshot(newTree(), new Map());
     stored.writeLog(transaction(1, ALICE, { type: OpCode.closeSession, record: null }));
     expect(stored.recoverAfterCrash().sessionTimeoutsMs.size).toBe(0);
   });
 
-  test('replays what failed as that', async () => {
+  test('replays error transactions', async () => {
     await stored.writeSnapshot(newTree());
     stored.writeLog(
       transaction(1, ALICE, { type: OpCode.error, record: { err: ErrorCode.NoNode } }),
@@ -140,7 +140,7 @@ describe('a server', () => {
     expect(stored.recoverAfterCrash().tree.lastProcessedZxid).toBe(2n);
   });
 
-  test('reads the end of a session that owned more nodes than fit into any request', async () => {
+  test('reads a closeSession transaction larger than the maximum request', async () => {
     const paths = Array.from({ length: 40_000 }, (_, i) => `/a-path-of-a-good-length-that-is-one-of-very-many-${i}`);
     await stored.writeSnapshot(newTree());
     stored.writeLog(transaction(1, ALICE, { type: OpCode.closeSession, record: { paths2Delete: paths } }));
@@ -149,7 +149,7 @@ describe('a server', () => {
   });
 });
 
-describe('a snapshot that is damaged', () => {
+describe('an unusable snapshot', () => {
   const all = creations(1, 9);
 
   /** Snapshots at 2 and 6, and all logs. */
@@ -161,24 +161,24 @@ describe('a snapshot that is damaged', () => {
   });
   const NEWEST = `${SNAPSHOT_DIR}/snapshot.6`;
 
-  /** The one before it and the log give the same tree. */
+  /** Expects the older snapshot plus the log to yield the same tree. */
   function expectPassedOver(): void {
     const recovered = stored.recoverAfterCrash();
     expect(recovered.replayed).toBe(7);
     expect(describeTree(recovered.tree)).toEqual(describeTree(treeOf(...all)));
     expect(recovered.sessionTimeoutsMs).toEqual(new Map([[ALICE, 4000]]));
-    expect(stored.warnings[0]).toContain(`passing over a snapshot: ${NEWEST}`);
+    expect(stored.warnings[0]).toContain(`skipping an unusable snapshot: ${NEWEST}`);
   }
 
-  test.each([0, 1, 300])('in its length is passed over: it has %i bytes', (length) => {
+  test.each([0, 1, 300])('is skipped if it is truncated to %i bytes', (length) => {
     stored.corrupt(NEWEST, (bytes) => bytes.subarray(0, length));
     expectPassedOver();
   });
 
   test.each([
-    ['the order of its nodes', '/a/b', '/a/b stands before its parent'],
-    ['what there is once', '/', '/ is there twice'],
-  ])('in %s is passed over', (_, path, warning) => {
+    ['a child before its parent', '/a/b', '/a/b appears before its parent'],
+    ['a duplicate node', '/', '/ appears twice'],
+  ])('is skipped if it has %s', (_, path, warning) => {
     const writer = new SnapshotWriter();
     writer.writeHeader(new Map(), new Map());
     const stat = newStat(zxid(1n), 0, NO_SESSION);
@@ -190,7 +190,7 @@ describe('a snapshot that is damaged', () => {
     expect(stored.warnings[0]).toContain(warning);
   });
 
-  test('in that the disk can’t read it is passed over', () => {
+  test('is skipped if reading it fails with EIO', () => {
     stored.machine.crash();
     stored.machine.restart();
     const { disk } = stored;
@@ -203,39 +203,39 @@ describe('a snapshot that is damaged', () => {
     expect(stored.warnings[0]).toContain('EIO');
   });
 
-  test('beside others that are damaged, is one of none: the server does not start', () => {
+  test('fails recovery if there is no usable one', () => {
     for (const name of ['snapshot.2', 'snapshot.6'])
       stored.corrupt(`${SNAPSHOT_DIR}/${name}`, (bytes) => bytes.fill(0));
     expect(() => stored.recover()).toThrow(RecoveryError);
-    expect(() => stored.recover()).toThrow(`${SNAPSHOT_DIR}: none of 2 snapshots can be used`);
+    expect(() => stored.recover()).toThrow(`${SNAPSHOT_DIR}: no usable snapshot (2 tried)`);
   });
 
-  describe('and logs that don’t lead from the one before it as far as it did', () => {
+  describe('whose zxid the logs do not reach', () => {
     beforeEach(() => stored.corrupt(NEWEST, (bytes) => bytes.subarray(0, 100)));
 
     test.each([
-      ['since they end before', creations(1, 5), '0x5'],
-      ['since there are none', [], '0x2'],
-    ])('%s: the server does not start', (_why, kept, reached) => {
+      ['the logs end earlier', creations(1, 5), '0x5'],
+      ['there are no logs', [], '0x2'],
+    ])('fails recovery if %s', (_why, kept, reached) => {
       for (const name of logNames()) stored.disk.remove(`${LOG_DIR}/${name}`);
       if (kept.length > 0) stored.writeLog(...kept);
       const error = errorOf(() => stored.recover());
       expect(error).toBeInstanceOf(RecoveryError);
-      expect(error.message).toContain(`snapshot.6 can't be used, and the logs in ${LOG_DIR} lead only to ${reached}`);
+      expect(error.message).toContain(`snapshot.6 is unusable, and the logs in ${LOG_DIR} end at zxid ${reached}`);
       stored.disk.remove(NEWEST);
       expect(numbers(stored.recover())).toEqual(upTo(Number(reached)));
     });
 
-    test('also when that one, and no newer one, says so', () => {
+    test('fails recovery even if a newer skipped snapshot proves nothing', () => {
       stored.disk.rename(NEWEST, `${SNAPSHOT_DIR}/snapshot.100000000`);
       makeFile(NEWEST, Buffer.alloc(100));
       stored.disk.remove(`${LOG_DIR}/log.7`);
       stored.disk.remove(`${LOG_DIR}/log.1`);
       stored.writeLog(...creations(1, 4));
-      expect(() => stored.recover()).toThrow("snapshot.6 can't be used, and the logs");
+      expect(() => stored.recover()).toThrow('snapshot.6 is unusable, and the logs');
     });
 
-    test('but only to the end of the epoch before it: nothing is known to be missing', () => {
+    test('is accepted if its zxid only marks the start of an epoch', () => {
       stored.disk.rename(NEWEST, `${SNAPSHOT_DIR}/snapshot.100000000`);
       expect(numbers(stored.recover())).toEqual(upTo(9));
     });
@@ -243,34 +243,32 @@ describe('a snapshot that is damaged', () => {
 });
 
 describe('a log', () => {
-  test('without a snapshot is only half of the data', () => {
+  test('without a snapshot fails recovery unless trustEmptySnapshot is set', () => {
     stored.writeLog(...creations(1, 3));
     expect(() => stored.recoverAfterCrash()).toThrow(RecoveryError);
-    expect(() => stored.recover()).toThrow(
-      `${LOG_DIR}: there is a transaction log, but no snapshot in ${SNAPSHOT_DIR}`,
-    );
+    expect(() => stored.recover()).toThrow(`${LOG_DIR}: found a transaction log but no snapshot in ${SNAPSHOT_DIR}`);
     const recovered = stored.recover({ trustEmptySnapshot: true });
     expect(numbers(recovered)).toEqual(upTo(3));
     expect(recovered.isNew).toBe(false);
   });
 
   test.each([
-    ['the first', [creations(3, 4), creations(5, 7)], 'log.3: the transactions between 0x0 and 0x3'],
-    ['one in the middle', [creations(1, 3), creations(6, 7)], 'log.6: the transactions between 0x3 and 0x6'],
-  ])('of which %s is missing keeps the server from starting', async (_, logs, found) => {
+    ['at the start', [creations(3, 4), creations(5, 7)], 'log.3: the transactions between 0x0 and 0x3'],
+    ['in the middle', [creations(1, 3), creations(6, 7)], 'log.6: the transactions between 0x3 and 0x6'],
+  ])('with a gap %s fails recovery', async (_, logs, found) => {
     await stored.writeSnapshot(newTree());
     for (const transactions of logs) stored.writeLog(...transactions);
     const error = errorOf(() => stored.recoverAfterCrash());
     expect(error).toBeInstanceOf(RecoveryError);
-    expect(error.message).toContain(`${LOG_DIR}/${found} are in no log.`);
+    expect(error.message).toContain(`${LOG_DIR}/${found} are missing from the transaction log.`);
   });
 
-  test('may begin anywhere when there never was a snapshot', () => {
+  test('may start at any zxid if there never was a snapshot', () => {
     stored.writeLog(...creations(3, 5));
     expect(numbers(stored.recover({ trustEmptySnapshot: true }))).toEqual([3, 4, 5]);
   });
 
-  test('that ends before the snapshot was finished leaves the data in pieces', async () => {
+  test('that ends before the fuzzy snapshot does yields an incomplete result', async () => {
     const tree = applyAll(DataTree.fresh({ extendedTypes: true, digest: true }), creations(1, 3));
     const stop = stored.simulation.onEvent((event) => {
       if (event.kind !== 'create') return;
@@ -284,26 +282,29 @@ describe('a log', () => {
     expect(stored.recover().isComplete).toBe(true);
   });
 
-  test('of a new epoch is not', async () => {
+  test('may continue with the first zxid of a new epoch', async () => {
     await stored.writeSnapshot(treeOf(...creations(1, 3)));
     stored.writeLog(transaction(0x1_0000_0001, ALICE, { type: OpCode.createSession, record: { timeOut: 1 } }));
     expect(stored.recoverAfterCrash().tree.lastProcessedZxid).toBe(0x1_0000_0001n);
     expect(stored.warnings).toEqual([]);
   });
 
-  test.each([0x2_0000_0002, 0x1_0000_0000])('is missing before %d, with which no epoch begins', async (id) => {
-    await stored.writeSnapshot(treeOf(...creations(1, 3)));
-    stored.writeLog(transaction(id, ALICE, { type: OpCode.createSession, record: { timeOut: 1 } }));
-    expect(() => stored.recover()).toThrow(`between 0x3 and 0x${id.toString(16)} are in no log`);
-  });
+  test.each([0x2_0000_0002, 0x1_0000_0000])(
+    'has a gap before zxid %d, which is not the first of an epoch',
+    async (id) => {
+      await stored.writeSnapshot(treeOf(...creations(1, 3)));
+      stored.writeLog(transaction(id, ALICE, { type: OpCode.createSession, record: { timeOut: 1 } }));
+      expect(() => stored.recover()).toThrow(`between 0x3 and 0x${id.toString(16)} are missing`);
+    },
+  );
 
   test.each([
-    ['a leader has sent its tree in the middle of an epoch', 0x2_0000_0007, 0x2_0000_0008],
-    ['a leader has sent its tree before it wrote', 0x2_0000_0000, 0x2_0000_0001],
-    ['nothing was written in some epochs', 0x2_0000_0000, 0x5_0000_0001],
-    ['a leader has run out of numbers', 0x1_ffff_fffe, 0x2_0000_0001],
-    ['a server that is alone counts on into the upper half', 0xffff_ffff, 0x1_0000_0000],
-  ])('is not missing when %s', async (_when, last, next) => {
+    ['the leader sent a snapshot in the middle of an epoch', 0x2_0000_0007, 0x2_0000_0008],
+    ['the leader sent a snapshot before its first write', 0x2_0000_0000, 0x2_0000_0001],
+    ['some epochs had no transactions', 0x2_0000_0000, 0x5_0000_0001],
+    ['the leader exhausted the zxid counter', 0x1_ffff_fffe, 0x2_0000_0001],
+    ['a standalone server’s counter overflows into the epoch', 0xffff_ffff, 0x1_0000_0000],
+  ])('has no gap when %s', async (_when, last, next) => {
     stored.writeLog(...creations(1, 3));
     const tree = newTree();
     tree.lastProcessedZxid = zxid(BigInt(last));
@@ -312,14 +313,14 @@ describe('a log', () => {
     expect(stored.recover().replayed).toBe(1);
   });
 
-  test('that is damaged before its end keeps the server from starting', async () => {
+  test('with corruption before its end fails recovery', async () => {
     await stored.writeSnapshot(newTree());
     stored.writeLog(...creations(1, 3));
     stored.corrupt(`${LOG_DIR}/log.1`, (bytes) => bytes.fill(0xff, 100, 104));
     expect(() => stored.recoverAfterCrash()).toThrow(TxnLogError);
   });
 
-  test('with a multi that has a step of an unknown kind is of a newer version', () => {
+  test('with an unreadable operation in a multi is attributed to a newer version', () => {
     const unknown = { type: 99, record: null } as unknown as TxnBody;
     const short = { type: OpCode.delete, record: null } as unknown as TxnBody;
     for (const [i, step] of [unknown, short].entries()) {
@@ -329,12 +330,12 @@ describe('a log', () => {
       expect(error).toBeInstanceOf(TxnLogError);
       expect([i, error]).toMatchObject([i, { reason: 'unreadable-transaction', path: `${LOG_DIR}/log.1` }]);
       expect(error.message).toMatch(
-        /^\/logs\/version-2\/log\.1: the entry at offset \d\d+ is whole, but .*newer server/,
+        /^\/logs\/version-2\/log\.1: the entry at offset \d\d+ has a valid checksum, but .*newer server/,
       );
     }
   });
 
-  test('whose digests are not those of the tree is told of once, and used', async () => {
+  test('with digest mismatches is replayed, with a single warning', async () => {
     await stored.writeSnapshot(newTree());
     const wrong = { version: 2, treeDigest: 5n };
     stored.writeLog(...creations(1, 3).map((each) => ({ ...each, digest: wrong })));
@@ -348,13 +349,13 @@ describe('a log', () => {
   });
 });
 
-describe('what a power cut leaves', () => {
+describe('after a power loss', () => {
   beforeEach(async () => {
     await stored.writeSnapshot(newTree());
     stored.writeLog(...creations(1, 4));
   });
 
-  /** The server goes on from here, and all of it is there at the next start. */
+  /** Expects recovery up to `last`, and that new writes then survive another crash without warnings. */
   function expectGoesOnFrom(last: number): void {
     expect(numbers(stored.recoverAfterCrash())).toEqual(upTo(last));
     stored.writeLog(...creations(last + 1, last + 2));
@@ -363,7 +364,7 @@ describe('what a power cut leaves', () => {
     expect(stored.warnings).toHaveLength(warnings);
   }
 
-  test('half an entry at the end is cut off, however much of it there is', () => {
+  test('a torn entry of any length is truncated', () => {
     const archive = new BinaryOutputArchive();
     encodeEntry(archive, createNode(5, Buffer.from('x'), null));
     for (let length = 1; length < archive.position; length++) {
@@ -380,15 +381,15 @@ describe('what a power cut leaves', () => {
     }
   });
 
-  test('a log with nothing but its header is no trouble', () => {
+  test('a log with only a header is accepted', () => {
     makeFile(`${LOG_DIR}/log.5`, stored.disk.readFile(`${LOG_DIR}/log.1`).subarray(0, 16));
     expectGoesOnFrom(4);
   });
 
   test.each([
     ['empty', Buffer.alloc(0)],
-    ['half a header long', Buffer.from('ZKLG\0\0')],
-    ['full of zeroes', Buffer.alloc(5000)],
+    ['cut off in its header', Buffer.from('ZKLG\0\0')],
+    ['all zeros', Buffer.alloc(5000)],
   ])('a log that is %s is removed', (_name, bytes) => {
     makeFile(`${LOG_DIR}/log.5`, bytes);
     expect(numbers(stored.recoverAfterCrash())).toEqual(upTo(4));
@@ -397,12 +398,12 @@ describe('what a power cut leaves', () => {
     expectGoesOnFrom(4);
   });
 
-  test('whole transactions that are cut off are kept beside the log', async () => {
+  test('complete transactions in a truncated tail are saved in a separate file', async () => {
     stored = new DataDirFixture();
     await stored.writeSnapshot(newTree());
     stored.writeLog(...upTo(4).map((id) => createNode(id, Buffer.alloc(1500, 'x'), null)));
     const path = `${LOG_DIR}/log.1`;
-    // A sector of the second one.
+    // Zero one sector of the second transaction.
     stored.corrupt(path, (bytes) => bytes.fill(0, 2048, 2560));
     const before = stored.disk.readFile(path);
     expect(numbers(stored.recoverAfterCrash())).toEqual([1]);
@@ -410,36 +411,36 @@ describe('what a power cut leaves', () => {
     const fromBytes = Number(/^cut-off\.log\.1\.from-(\d+)$/.exec(copy)?.[1]);
     expect(Buffer.concat([stored.disk.readFile(path), stored.disk.readFile(`${LOG_DIR}/${copy}`)])).toEqual(before);
     expect(stored.disk.readFile(path)).toHaveLength(fromBytes);
-    expect(stored.warnings[1]).toContain(`${LOG_DIR}/${copy} keeps what was cut`);
+    expect(stored.warnings[1]).toContain(`saved the discarded part of the log as ${LOG_DIR}/${copy}`);
     expect(numbers(stored.recoverAfterCrash())).toEqual([1]);
   });
 
-  test('a log whose first sector was never written is put aside, and one with another beginning is damage', () => {
+  test('a log whose first sector is unwritten is set aside, but any other bad header is corruption', () => {
     stored.writeLog(...[5, 6, 7].map((id) => createNode(id, Buffer.alloc(1500, 'x'), null)));
     const path = `${LOG_DIR}/log.5`;
     stored.corrupt(path, (bytes) => bytes.fill(0, 2, 16));
-    expect(() => stored.recoverAfterCrash()).toThrow('is no transaction log');
+    expect(() => stored.recoverAfterCrash()).toThrow('is not a transaction log');
     stored.corrupt(path, (bytes) => bytes.fill(0, 2, 512));
     const before = stored.disk.readFile(path);
     expect(numbers(stored.recoverAfterCrash())).toEqual(upTo(4));
     expect(stored.disk.readFile(`${LOG_DIR}/cut-off.log.5.from-0`)).toEqual(before);
-    expect(stored.warnings[0]).toContain('keeps what was cut');
+    expect(stored.warnings[0]).toContain('saved the discarded part of the log');
     expectGoesOnFrom(4);
   });
 
-  test('a log that is removed makes the one before it the last one, whose torn end is cut off', () => {
+  test('removing an empty last log allows the torn tail of the previous one to be truncated', () => {
     makeFile(`${LOG_DIR}/log.5`, Buffer.alloc(0));
     stored.corrupt(`${LOG_DIR}/log.1`, (bytes) => bytes.fill(7, bytes.lastIndexOf(0x42) - 3, bytes.lastIndexOf(0x42)));
     expectGoesOnFrom(3);
   });
 
-  test('several logs without anything in them are all removed', () => {
+  test('several empty logs are all removed', () => {
     for (const name of ['log.5', 'log.100000001']) makeFile(`${LOG_DIR}/${name}`, Buffer.alloc(0));
     expect(numbers(stored.recoverAfterCrash())).toEqual(upTo(4));
     expect(logNames()).toEqual(['log.1']);
   });
 
-  test('the only log, without anything in it, is as good as none', async () => {
+  test('a single empty log is treated as no log', async () => {
     stored = new DataDirFixture();
     await stored.writeSnapshot(newTree());
     makeFile(`${LOG_DIR}/log.1`, Buffer.alloc(0));

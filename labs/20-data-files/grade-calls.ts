@@ -1,4 +1,4 @@
-/** Logs to which anything has happened, and whatever can be asked about them. */
+/** The randomized comparison of lab 20: generates corrupt logs and calls on them, to compare with the reference. */
 import { Buffer } from 'node:buffer';
 import { TxnLogError } from '#20-data-files/txn-log-error.js';
 import type { NoEntryReason } from '#20-data-files/txn-log-format.js';
@@ -23,16 +23,18 @@ const TAILS = ['clean', 'torn', 'entries-follow', 'undecided'] as const;
 
 interface Step {
   readonly call: keyof typeof GAPS;
-  /** Of each node. Long ones cover whole sectors. */
+  /** The data size of each node. Large data covers whole sectors. */
   readonly dataBytes: number;
   readonly paddingBytes: number;
-  /** Whether the data of the last node are a piece of the log. */
+  /** Whether the last node's data contains a copy of part of the log. */
   readonly hasLogInside: boolean;
-  /** The bytes that are there in place of others: none, or beginning so far behind the beginning of an entry. */
+  /**
+   * Bytes that overwrite the log, starting `behindBytes` after the start of the entry with index `entry`. May be empty.
+   */
   readonly damage: readonly number[];
   readonly entry: number;
   readonly behindBytes: number;
-  /** So many bytes are left of the file; null for all. */
+  /** The file is truncated to this length, or not at all if null. */
   readonly leftBytes: number | null;
   readonly maxBodyBytes: number;
   readonly isLastLog: boolean;
@@ -41,7 +43,7 @@ interface Step {
   readonly found: (typeof FOUND)[number];
   readonly tail: (typeof TAILS)[number];
   readonly lacksSector: boolean;
-  /** So many bytes of the header are right; zeros, or something else, take the place of the others. */
+  /** The number of correct header bytes. The rest are zeros or garbage, depending on `headerHasZeros`. */
   readonly headerBytes: number;
   readonly headerHasZeros: boolean;
 }
@@ -68,7 +70,9 @@ const SIMPLEST: Partial<Step> = {
   headerHasZeros: true,
 };
 
-/** A bit, a length of 0, a negative one, a sector of zeros. */
+/**
+ * Corruption patterns: none, a single byte, a zero, negative or short length, and runs of zeros up to two sectors long.
+ */
 const DAMAGES: readonly (readonly number[])[] = [
   ...[[], [1], [0xff], [0, 0, 0, 0], [0xff, 0xff, 0xff, 0xff], [0, 0, 0, 8]],
   ...[30, 512, 1100].map((length) => new Array<number>(length).fill(0)),
@@ -83,7 +87,7 @@ export const LOG_GAME: ComparisonSpec<ReaderModule, Table, Step> = {
     hasLogInside: random.integer(4) === 0,
     damage: oneOf(random, DAMAGES),
     entry: random.integer(ENTRIES),
-    // The checksum, the length, or anywhere.
+    // Targets the checksum, the length, or an arbitrary offset.
     behindBytes: oneOf(random, [0, 3, 7, 8, 30, 40 + random.integer(900)]),
     leftBytes: random.integer(3) > 0 ? null : oneOf(random, [0, 16 + random.integer(700), 16 + random.integer(700)]),
     maxBodyBytes: oneOf(random, [LONGEST_BODY_BYTES, 90]),
@@ -118,7 +122,7 @@ function playLog({ module, attempt }: Table, step: Step): unknown {
     return module.findEntryEnd(windowOf(bytes), startBytes, maxBodyBytes);
   }
   const options = { isLastLog, onTornTail, checkPadding };
-  attempt.record(`reading it with ${JSON.stringify(options)}`);
+  attempt.record(`read the log with ${JSON.stringify(options)}`);
   const read: string[] = [];
   const place: Record<string, string> = {};
   const result = resultOf(() => {
@@ -127,12 +131,12 @@ function playLog({ module, attempt }: Table, step: Step): unknown {
     const next = (): string => resultOf(() => asText(log.next()));
     do read.push(next());
     while (read.at(-1)?.startsWith('transaction') && read.length <= ENTRIES);
-    // What comes after the end?
+    // Call `next` once more after the end or the error.
     read.push(next());
     for (const field of ['offset', 'lastZxid']) place[field] = String(Reflect.get(log, field));
     const end = resultOf(() => log.end);
     if (call === 'next') return endBefore === 'no end' || endBefore === end ? 'a log' : 'log.end has changed';
-    return `a log with the end ${end}`;
+    return `a log that ends with ${end}`;
   });
   if (call !== 'next') return { result, read };
   return { result, read: read.filter((text) => text.startsWith('transaction')), ...place };
@@ -140,19 +144,19 @@ function playLog({ module, attempt }: Table, step: Step): unknown {
 
 function damagedLog(attempt: Attempt, step: Step): { readonly bytes: Buffer; readonly boundaries: readonly number[] } {
   const { dataBytes, paddingBytes, hasLogInside, damage, entry, behindBytes } = step;
-  // A file that ends in its header is a matter of the header.
+  // Only header steps truncate the file inside its header.
   const leftBytes =
     step.call === 'header' && step.leftBytes !== null ? Math.max(0, step.leftBytes - 16) : step.leftBytes;
   const log = logOf(ENTRIES, dataBytes, paddingBytes, hasLogInside);
   const at = Math.min((log.boundaries[entry] ?? 0) + behindBytes, log.bytes.length);
   const bytes = changed(log.bytes, at, ...damage).subarray(0, leftBytes ?? log.bytes.length);
-  attempt.record(`a log with entries from ${log.boundaries.join(', ')} on, and ${paddingBytes} zeros`);
-  if (hasLogInside) attempt.record('the data of the last node are a copy of the log up to there');
+  attempt.record(`a log with entry boundaries at ${log.boundaries.join(', ')}, followed by ${paddingBytes} zeros`);
+  if (hasLogInside) attempt.record("the last node's data is a copy of the preceding entries");
   if (damage.length > 0)
     attempt.record(
-      `at ${at} there are ${damage.length} other bytes: ${Buffer.from(damage.slice(0, 8)).toString('hex')}`,
+      `${damage.length} bytes are overwritten at offset ${at}, starting with ${Buffer.from(damage.slice(0, 8)).toString('hex')}`,
     );
-  if (leftBytes !== null) attempt.record(`the first ${bytes.length} bytes are left`);
+  if (leftBytes !== null) attempt.record(`the file is truncated to ${bytes.length} bytes`);
   return { bytes, boundaries: log.boundaries };
 }
 
@@ -160,7 +164,7 @@ function logWithoutHeader(attempt: Attempt, step: Step): ReturnType<typeof damag
   const { headerBytes, headerHasZeros } = step;
   const { bytes, boundaries } = damagedLog(attempt, step);
   const others = new Array<number>(16 - headerBytes).fill(headerHasZeros ? 0 : 7);
-  attempt.record(`only ${headerBytes} bytes of its header are right; the others are ${headerHasZeros ? 0 : 7}`);
+  attempt.record(`the first ${headerBytes} header bytes are correct, and the rest are ${headerHasZeros ? 0 : 7}`);
   return { bytes: changed(bytes, Math.min(headerBytes, bytes.length), ...others), boundaries };
 }
 
@@ -168,7 +172,7 @@ type Entry = ReturnType<ReturnType<ReaderModule['readTxnLog']>['next']>;
 
 const asText = (entry: Entry): string =>
   entry === null
-    ? 'no more'
+    ? 'end of log'
     : `transaction ${entry.transaction.header.zxid} from ${entry.startBytes} to ${entry.endBytes}`;
 
 function resultOf(run: () => unknown): string {

@@ -1,11 +1,11 @@
-/** Logs for the checks, and what can happen to them. */
+/** Sample logs for the checks of lab 20, and a helper to corrupt them. */
 import { Buffer } from 'node:buffer';
 import { type ByteSource, ByteWindow, bufferSource } from '#20-data-files/io/byte-source.js';
 import { createNode, type SampleLog, sampleLog } from '#testing/fixtures/sample-log.js';
 
 /**
- * A file of `entries` transactions, each with so much data, and zeros behind them.
- * @param hasLogInside whether the data of the last node are a piece of this log: somebody keeps a copy of it there
+ * Builds a log of `entries` transactions with `dataBytes` of data each, followed by `paddingBytes` zeros.
+ * @param hasLogInside whether the last node's data contains a copy of the preceding entries
  */
 export function logOf(entries: number, dataBytes = 20, paddingBytes = 0, hasLogInside = false): SampleLog {
   const transactions = Array.from({ length: entries }, (_, i) => createNode(i + 1, Buffer.alloc(dataBytes, 0x61 + i)));
@@ -19,7 +19,7 @@ export const fileOf = (bytes: Buffer): ByteSource => bufferSource('log.1', bytes
 
 export const windowOf = (bytes: Buffer): ByteWindow => new ByteWindow(fileOf(bytes));
 
-/** A copy with some bytes replaced. */
+/** Returns a copy with the given bytes written at offset `at`. */
 export function changed(bytes: Buffer, at: number, ...by: readonly number[]): Buffer {
   const copy = Buffer.from(bytes);
   copy.set(by.slice(0, copy.length - at), at);

@@ -1,4 +1,4 @@
-/** The checks of lab 20, in the order of the text. Each unit check needs only gaps up to its own. */
+/** The checks of lab 20, in the order of the chapter. Each unit check depends only on the gaps up to its own. */
 import type { Disk } from '#00-introduction/world.js';
 import { sortLogNames } from '#20-data-files/file-names.js';
 import { TxnLogError } from '#20-data-files/txn-log-error.js';
@@ -11,44 +11,47 @@ import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 import { LOG_GAME } from './grade-calls.js';
 import { changed, fileOf, logOf, windowOf } from './grade-logs.js';
 
-const WHOLE = 'Only what is as it was written is an entry.';
-const NO_SMALLER_TRUTH = 'What was acknowledged is there, or the server says that it is not.';
-const STARTS = 'A power cut is no reason not to start.';
-const IN_ORDER = 'A history has no holes.';
-const AS_PROMISED = 'Each function does what the comment above it says.';
+const WHOLE = 'An entry is valid only if it is exactly as it was written.';
+const NO_SMALLER_TRUTH = 'The server recovers every acknowledged write, or reports that it cannot.';
+const STARTS = 'A power loss does not prevent startup.';
+const IN_ORDER = 'The transaction history has no gaps.';
+const AS_PROMISED = 'Each function behaves as its doc comment specifies.';
 
 const MAX_BODY_BYTES = 1000;
 
-// ------------------------------------------------------------------------------------------------- 20.1 one entry
+// ------------------------------------------------------------------------------------------ 20.1 validating an entry
 
 function look(attempt: Attempt, bytes: Buffer, startBytes: number, what: string): ReturnType<typeof findEntryEnd> {
   attempt.record(`findEntryEnd(window, ${startBytes}, ${MAX_BODY_BYTES}) ${what}`);
   return findEntryEnd(windowOf(bytes), startBytes, MAX_BODY_BYTES);
 }
 
-unit({ gap: '20.1', name: 'a whole entry ends behind its B', invariant: WHOLE }, (attempt) => {
+unit({ gap: '20.1', name: 'a valid entry ends after its closing B', invariant: WHOLE }, (attempt) => {
   const { bytes, boundaries } = logOf(2);
   const [first = 0, second = 0, end = 0] = boundaries;
   attempt.equal(look(attempt, bytes, first, 'for the first entry of two'), second);
-  attempt.equal(look(attempt, bytes, second, 'for the second'), end);
+  attempt.equal(look(attempt, bytes, second, 'for the second entry'), end);
 });
 
-unit({ gap: '20.1', name: 'behind the last entry there are zeros, or nothing', invariant: WHOLE }, (attempt) => {
-  const { bytes, boundaries } = logOf(1, 20, 100);
-  const end = boundaries[1] ?? 0;
-  attempt.equal(look(attempt, bytes, end, 'where 100 zeros follow'), 'padding');
-  attempt.equal(look(attempt, bytes.subarray(0, end + 12), end, 'where 12 zeros follow'), 'padding');
-  attempt.equal(look(attempt, bytes.subarray(0, end), end, 'where the file ends'), 'end-of-file');
-});
+unit(
+  { gap: '20.1', name: 'the last entry is followed by padding or the end of the file', invariant: WHOLE },
+  (attempt) => {
+    const { bytes, boundaries } = logOf(1, 20, 100);
+    const end = boundaries[1] ?? 0;
+    attempt.equal(look(attempt, bytes, end, 'where 100 zeros follow'), 'padding');
+    attempt.equal(look(attempt, bytes.subarray(0, end + 12), end, 'where 12 zeros follow'), 'padding');
+    attempt.equal(look(attempt, bytes.subarray(0, end), end, 'where the file ends'), 'end-of-file');
+  },
+);
 
-unit({ gap: '20.1', name: 'half an entry is none', invariant: WHOLE }, (attempt) => {
+unit({ gap: '20.1', name: 'an incomplete entry is a partial entry', invariant: WHOLE }, (attempt) => {
   const { bytes, boundaries } = logOf(1);
   const [start = 0, end = 0] = boundaries;
   attempt.equal(look(attempt, bytes.subarray(0, end - 1), start, 'where the last byte is missing'), 'partial-entry');
-  attempt.equal(look(attempt, bytes.subarray(0, start + 5), start, 'where there are 5 bytes'), 'partial-entry');
+  attempt.equal(look(attempt, bytes.subarray(0, start + 5), start, 'where only 5 bytes remain'), 'partial-entry');
 });
 
-unit({ gap: '20.1', name: 'other bytes have another checksum', invariant: WHOLE }, (attempt) => {
+unit({ gap: '20.1', name: 'a modified body fails the checksum', invariant: WHOLE }, (attempt) => {
   const { bytes, boundaries } = logOf(1);
   const [start = 0] = boundaries;
   attempt.equal(
@@ -57,19 +60,22 @@ unit({ gap: '20.1', name: 'other bytes have another checksum', invariant: WHOLE 
   );
 });
 
-unit({ gap: '20.1', name: 'no length is believed that an entry can not have', invariant: WHOLE }, (attempt) => {
-  const { bytes, boundaries } = logOf(1);
-  const [start = 0, end = 0] = boundaries;
-  const long = changed(bytes, start + 8, 0x7f);
-  attempt.equal(look(attempt, long, start, 'where the length is two thousand millions'), 'unreasonable-length');
-  const bodyBytes = end - start - 13;
-  attempt.record(`findEntryEnd(window, ${start}, ${bodyBytes}) for an entry with a body of ${bodyBytes} bytes`);
-  attempt.equal(findEntryEnd(windowOf(bytes), start, bodyBytes), end);
-});
+unit(
+  { gap: '20.1', name: 'a length above the limit is rejected, and one at the limit is accepted', invariant: WHOLE },
+  (attempt) => {
+    const { bytes, boundaries } = logOf(1);
+    const [start = 0, end = 0] = boundaries;
+    const long = changed(bytes, start + 8, 0x7f);
+    attempt.equal(look(attempt, long, start, 'where the length is about two billion'), 'unreasonable-length');
+    const bodyBytes = end - start - 13;
+    attempt.record(`findEntryEnd(window, ${start}, ${bodyBytes}) for an entry with a body of ${bodyBytes} bytes`);
+    attempt.equal(findEntryEnd(windowOf(bytes), start, bodyBytes), end);
+  },
+);
 
-// -------------------------------------------------------------------------------------- 20.2 an end, or damage
+// ----------------------------------------------------------------------------------- 20.2 end of log or corruption
 
-unit({ gap: '20.2', name: 'half a write is the end of the last log', invariant: STARTS }, (attempt) => {
+unit({ gap: '20.2', name: 'a torn write ends the newest log', invariant: STARTS }, (attempt) => {
   const called = attempt.function('classifyLogEnd', classifyLogEnd);
   attempt.equal(
     called('partial-entry', { kind: 'torn' }, true, () => false),
@@ -81,78 +87,91 @@ unit({ gap: '20.2', name: 'half a write is the end of the last log', invariant: 
   );
 });
 
-unit({ gap: '20.2', name: 'what was whole once is damaged', invariant: NO_SMALLER_TRUTH }, (attempt) => {
-  const called = attempt.function('classifyLogEnd', classifyLogEnd);
-  const tail = { kind: 'entries-follow', entryBytes: 500 } as const;
-  attempt.equal(
-    called('checksum', tail, false, () => false),
-    null,
-  );
-});
+unit(
+  { gap: '20.2', name: 'an invalid entry followed by a valid one is corruption', invariant: NO_SMALLER_TRUTH },
+  (attempt) => {
+    const called = attempt.function('classifyLogEnd', classifyLogEnd);
+    const tail = { kind: 'entries-follow', entryBytes: 500 } as const;
+    attempt.equal(
+      called('checksum', tail, false, () => false),
+      null,
+    );
+  },
+);
 
-// ------------------------------------------------------------------------------------ 20.3 from one to the next
+// ---------------------------------------------------------------------------------------- 20.3 reading the next entry
 
-unit({ gap: '20.3', name: 'each transaction comes once, with its place', invariant: IN_ORDER }, (attempt) => {
-  const { bytes, boundaries } = logOf(3);
-  const log = readTxnLog(fileOf(bytes));
-  for (const expected of [1, 2, 3]) {
-    attempt.record(`log.next(), for the ${['first', 'second', 'third'][expected - 1]} time`);
-    const entry = log.next();
-    attempt.equal(Number(entry?.transaction.header.zxid), expected, 'the number of the transaction');
-    attempt.equal([entry?.startBytes, entry?.endBytes], boundaries.slice(expected - 1, expected + 1), 'its place');
-  }
-});
+unit(
+  { gap: '20.3', name: 'next returns each transaction once, with its byte range', invariant: IN_ORDER },
+  (attempt) => {
+    const { bytes, boundaries } = logOf(3);
+    const log = readTxnLog(fileOf(bytes));
+    for (const expected of [1, 2, 3]) {
+      attempt.record(`log.next(), for the ${['first', 'second', 'third'][expected - 1]} time`);
+      const entry = log.next();
+      attempt.equal(Number(entry?.transaction.header.zxid), expected, "the transaction's zxid");
+      attempt.equal(
+        [entry?.startBytes, entry?.endBytes],
+        boundaries.slice(expected - 1, expected + 1),
+        "the entry's byte range",
+      );
+    }
+  },
+);
 
-// ----------------------------------------------------------------------------------------- 20.4 the rest of the file
+// ------------------------------------------------------------------------------------------ 20.4 classifying the tail
 
-unit({ gap: '20.4', name: 'a sound log ends with zeros, and can be appended to', invariant: STARTS }, (attempt) => {
+unit({ gap: '20.4', name: 'an intact log ends in padding and needs no truncation', invariant: STARTS }, (attempt) => {
   const { bytes, boundaries } = logOf(2, 20, 100);
   const log = readTxnLog(fileOf(bytes), { isLastLog: true, onTornTail: 'cut' });
-  attempt.record('a log of 2 entries and 100 zeros is read to its end');
-  attempt.equal([...log].length, 2, 'how many entries were read');
+  attempt.record('read a log of 2 entries followed by 100 zeros');
+  attempt.equal([...log].length, 2, 'the number of entries read');
   attempt.equal(log.end, { reason: 'padding', endBytes: boundaries[2] ?? 0, needsTruncation: false }, 'log.end');
 });
 
-unit({ gap: '20.4', name: 'a leftover has to be cut off', invariant: NO_SMALLER_TRUTH }, (attempt) => {
+unit({ gap: '20.4', name: 'a partial entry at the end needs truncation', invariant: NO_SMALLER_TRUTH }, (attempt) => {
   const { bytes, boundaries } = logOf(2);
   const log = readTxnLog(fileOf(bytes.subarray(0, -3)), { isLastLog: true, onTornTail: 'cut' });
-  attempt.record('a log is read that lacks the last 3 bytes of its second entry');
-  attempt.equal([...log].length, 1, 'how many entries were read');
+  attempt.record('read a log whose second entry lacks its last 3 bytes');
+  attempt.equal([...log].length, 1, 'the number of entries read');
   attempt.equal(log.end, { reason: 'partial-entry', endBytes: boundaries[1] ?? 0, needsTruncation: true }, 'log.end');
 });
 
-unit({ gap: '20.4', name: 'damage is an error, and no end', invariant: NO_SMALLER_TRUTH }, (attempt) => {
-  const { bytes, boundaries } = logOf(3);
-  const log = readTxnLog(fileOf(changed(bytes, (boundaries[1] ?? 0) + 40, 1)));
-  attempt.record('a byte of the second of 3 entries has changed; all are read');
-  attempt.throws(() => [...log], TxnLogError, 'reading it');
-});
+unit(
+  { gap: '20.4', name: 'corruption throws an error instead of ending the log', invariant: NO_SMALLER_TRUTH },
+  (attempt) => {
+    const { bytes, boundaries } = logOf(3);
+    const log = readTxnLog(fileOf(changed(bytes, (boundaries[1] ?? 0) + 40, 1)));
+    attempt.record('read a log of 3 entries with a corrupt byte in the second');
+    attempt.throws(() => [...log], TxnLogError, 'reading the log');
+  },
+);
 
-// -------------------------------------------------------------------------------- 20.5 the first sixteen bytes
+// ------------------------------------------------------------------------------------------- 20.5 a torn file header
 
-unit({ gap: '20.5', name: 'a log that was being made has nothing in it', invariant: STARTS }, (attempt) => {
+unit({ gap: '20.5', name: 'a log with an unwritten header is empty', invariant: STARTS }, (attempt) => {
   const { bytes } = logOf(0);
   for (const left of [3, 0]) {
     const file = Buffer.concat([bytes.subarray(0, left), Buffer.alloc(100)]);
-    attempt.record(`the newest log has ${left} bytes of its header, and zeros`);
+    attempt.record(`the newest log has ${left} bytes of its header, followed by zeros`);
     const log = readTxnLog(fileOf(file), { isLastLog: true, onTornTail: 'cut' });
     attempt.equal(log.end, { reason: 'no-header', endBytes: 0, needsTruncation: true }, 'log.end');
   }
 });
 
-unit({ gap: '20.5', name: 'another file is no log', invariant: NO_SMALLER_TRUTH }, (attempt) => {
-  attempt.record('the newest log begins with "some other", a zero, "file"');
+unit({ gap: '20.5', name: 'a file with other content is not a log', invariant: NO_SMALLER_TRUTH }, (attempt) => {
+  attempt.record('the newest log starts with "some other", a zero byte and "file"');
   const read = () =>
     readTxnLog(fileOf(Buffer.from('some other\0file, and more')), { isLastLog: true, onTornTail: 'cut' });
-  attempt.throws(read, TxnLogError, 'reading it');
+  attempt.throws(read, TxnLogError, 'reading the log');
 });
 
-// -------------------------------------------------------------------------------------------- a server, simulated
+// ------------------------------------------------------------------------------------------------ simulated server
 
-/** Enough for a write to lie in several sectors. */
+/** Large enough for a write to span several sectors. */
 const DATA = 'x'.repeat(400);
 
-/** Clients that write at the same time, so that several transactions wait for the same sync. */
+/** Runs concurrent writers, so that several transactions share one fsync, and cuts the power during a log write. */
 async function writeUntilCrash(attempt: SimulatedAttempt, zoo: SimulatedServer, round: number): Promise<string[]> {
   const acknowledged: string[] = [];
   const clients = await zoo.settle(
@@ -164,7 +183,7 @@ async function writeUntilCrash(attempt: SimulatedAttempt, zoo: SimulatedServer, 
       acknowledged.push(`/${name}-${i}`);
     }
   };
-  // Each has several requests under way.
+  // Each client keeps several requests in flight.
   for (const [who, client] of clients.entries()) {
     for (let hand = 0; hand < 8; hand++) write(client, `node-${round}-${who}-${hand}`).catch(() => {});
   }
@@ -174,14 +193,14 @@ async function writeUntilCrash(attempt: SimulatedAttempt, zoo: SimulatedServer, 
   });
   await zoo.simulation.runUntil(() => !zoo.machine.isRunning);
   stop();
-  attempt.record('the power fails while the server writes');
+  attempt.record('power is lost while the server is writing');
   return acknowledged;
 }
 
 simulated(
   {
     gap: '20.2',
-    name: 'after a power cut the server starts, with all that was acknowledged',
+    name: 'after a power loss, the server starts and has every acknowledged write',
     invariant: STARTS,
     points: 3,
     seeds: 12,
@@ -194,14 +213,14 @@ simulated(
       acknowledged.push(...(await writeUntilCrash(attempt, zoo, round)));
       zoo.machine.restart();
       const refusal = await startOf(zoo);
-      attempt.equal(refusal, null, 'why it does not start');
+      attempt.equal(refusal, null, 'the startup error');
       const missing = acknowledged.filter((path) => !zoo.server?.tree.get(path));
-      attempt.equal(missing, [], 'what was acknowledged, and is not there');
+      attempt.equal(missing, [], 'the acknowledged nodes that are missing');
     }
   },
 );
 
-/** @returns why it refuses to start; null when it does not */
+/** @returns the message of the `TxnLogError` that prevents startup, or null if the server starts */
 async function startOf(zoo: SimulatedServer): Promise<string | null> {
   try {
     await zoo.settle(zoo.start());
@@ -215,14 +234,14 @@ async function startOf(zoo: SimulatedServer): Promise<string | null> {
 simulated(
   {
     gap: '20.2',
-    name: 'a damaged log is never read as a smaller truth',
+    name: 'a corrupt log never causes silent data loss',
     invariant: NO_SMALLER_TRUTH,
     points: 3,
     seeds: 16,
   },
   async (attempt) => {
     const zoo = new SimulatedServer({ seed: attempt.seed });
-    // It may give up here.
+    // Not `attempt.server()`, because this server is allowed to fail at startup.
     attempt.observe({ simulation: zoo.simulation, transcript: zoo.transcript });
     await zoo.settle(zoo.start());
     const alice = await zoo.settle(zoo.connect('alice'));
@@ -236,13 +255,13 @@ simulated(
     const nodes = Array.from({ length: 20 }, (_, i) => `/node-${i}`).filter((path) => zoo.server?.tree.get(path));
     attempt.assert(
       nodes.length === 20,
-      'it has all 20 nodes, or does not start',
-      `it has started with ${nodes.length}`,
+      'the server has all 20 nodes or refuses to start',
+      `the server started with only ${nodes.length}`,
     );
   },
 );
 
-/** Somewhere in the log, but not in its last transaction: that could have been under way. */
+/** Flips a bit in any entry but the last, where it would be indistinguishable from a torn write. */
 function changeBit(attempt: SimulatedAttempt, disk: Disk, directory: string): void {
   const [log] = sortLogNames(disk.list(directory));
   const file = disk.open(`${directory}/${log?.name}`, 'write');
@@ -257,7 +276,10 @@ function changeBit(attempt: SimulatedAttempt, disk: Disk, directory: string): vo
   );
   file.syncNow();
   file.close();
-  attempt.record(`a bit at offset ${at} of ${log?.name} has changed; the entry there begins at ${startBytes}`);
+  attempt.record(`a bit is flipped at offset ${at} of ${log?.name}, in the entry that starts at ${startBytes}`);
 }
 
-compared({ gap: '20.3', name: 'whatever has happened to a log', invariant: AS_PROMISED, points: 5 }, LOG_GAME);
+compared(
+  { gap: '20.3', name: 'matches the reference on randomly corrupted logs', invariant: AS_PROMISED, points: 5 },
+  LOG_GAME,
+);

@@ -1,8 +1,8 @@
 import { defineLab } from '../runner/manifest.js';
 
 export default defineLab({
-  title: 'Where a log tears',
-  goal: 'Read a log after a power cut, and never take damage for its end.',
+  title: 'Torn writes in the transaction log',
+  goal: 'Read a transaction log after a power loss, and never mistake corruption for the end of the log.',
   file: 'txn-log-reader.ts',
   effortMinutes: [40, 90],
   after: ['04'],
@@ -10,44 +10,44 @@ export default defineLab({
   gaps: [
     {
       id: '20.1',
-      title: 'One entry',
+      title: 'Validating an entry',
       hints: [
-        'Checksum, length, body, `B`: you need the first twelve bytes to know how long the rest is. Does the file have twelve?',
-        'Bring the twelve bytes into memory, read the length, look whether it makes sense; then bring all of the entry.',
-        'The checksum in the file has 64 bits, and that of `adler32` has 32. What has to be in the others?',
+        'An entry is a checksum, a length, a body and a `B`. You need its first 12 bytes to know how long the rest is. Does the file have 12 more bytes?',
+        'Load the first 12 bytes, read the length and check that it is plausible. Only then load the entire entry.',
+        'The stored checksum has 64 bits, but `adler32` returns 32. What must the other 32 be?',
       ],
     },
     {
       id: '20.2',
-      title: 'An end, or damage',
+      title: 'End of log or corruption',
       hints: [
-        'Four kinds of tail, and what was found: draw the table before you write it.',
-        'Two of the answers are only for who may cut. In a log that is not the last one, nothing can be under way.',
-        'A whole entry behind a bad one was written later. Only a sector that was never written says that the bad one was not there yet.',
+        'The result depends on the four kinds of tail and on `stopReason`. Draw the table before you write the code.',
+        'Two of the results require `mayTruncate`. Only the newest log can have had a write in flight.',
+        'A valid entry after an invalid one was written later. Only an unwritten sector shows that the invalid entry was never fsynced.',
       ],
     },
     {
       id: '20.3',
-      title: 'From one to the next',
+      title: 'Reading the next entry',
       hints: [
-        '`findEntryEnd` returns a number, or a word.',
-        'Three fields remember where you are: `offset`, `lastZxid`, `logEnd`. When may each of them change?',
+        '`findEntryEnd` returns either an offset or a string that gives the reason.',
+        "Three fields hold the reader's state: `offset`, `lastZxid` and `logEnd`. When may each of them change?",
       ],
     },
     {
       id: '20.4',
-      title: 'The rest of the file',
+      title: 'Classifying the tail',
       hints: [
-        'Two cases need no look at the rest of the file. In one of them there is none; in the other nobody wants to look.',
-        '`needsTruncation` is for whoever appends to this file. What could happen if a leftover stayed behind a new entry?',
+        'Two cases need no scan of the rest of the file: in one there is no rest, and in the other the caller has turned the scan off.',
+        '`needsTruncation` matters to the code that appends to this file. What could happen if leftover bytes remained after a new entry?',
       ],
     },
     {
       id: '20.5',
-      title: 'The first sixteen bytes',
+      title: 'A torn file header',
       hints: [
-        '`txnLogHeader()` has the bytes that should be there. Find the first one that is another.',
-        'A header that the disk has lost looks like one that was never written. What tells them apart lies behind it.',
+        '`txnLogHeader()` returns the expected bytes. Find the first byte that differs.',
+        'A header that the disk has lost looks like one that was never written. Only the bytes after it tell them apart.',
       ],
     },
   ],

@@ -1,4 +1,6 @@
-/** Folders of any kind, for what can be asked about them. */
+/**
+ * The randomized comparison of lab 27: generates directory contents and calls on them, to compare with the reference.
+ */
 import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
 import { inWords, ListedFolders, log, snapshot } from './grade-folders.js';
 
@@ -8,24 +10,24 @@ const GAPS = {
   findNewestValidSnapshots: '27.1',
   classifySnapshots: '27.2',
   classifyLogs: '27.3',
-  judge: '27.4',
+  planPurge: '27.4',
   purge: '27.5',
 } as const;
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 
-/** Of every tenth transaction up to 0x80 there may be something. */
+/** The zxids that files may be named after: multiples of 0x10 up to 0x80. */
 const NUMBERS = Array.from({ length: 9 }, (_, index) => (index * 0x10).toString(16));
-/** Packed, and as it is: both may be there. */
+/** A compressed and an uncompressed snapshot can have the same zxid. */
 const SUFFIXES = [[''], [''], ['', '.gz'], ['.gz']];
 
 interface Step {
   readonly call: keyof typeof GAPS;
   readonly names: readonly string[];
   readonly damaged: readonly string[];
-  /** Of the whole snapshots, one has gone since it was read. */
+  /** Whether one of the valid snapshots has been deleted since it was verified. */
   readonly oneHasGone: boolean;
   readonly count: number;
-  /** After so many removals it is stopped. */
+  /** The purge is stopped after this many deletions. */
   readonly stoppedAfter: number;
 }
 
@@ -66,29 +68,29 @@ async function apply({ module, attempt }: Table, step: Step): Promise<unknown> {
   const { call, names, damaged, oneHasGone, count, stoppedAfter } = step;
   const folders = new ListedFolders(attempt, names, damaged);
   if (call === 'findNewestValidSnapshots') {
-    attempt.record(`findNewestValidSnapshots(folders, ${count})`);
+    attempt.record(`findNewestValidSnapshots(dirs, ${count})`);
     const whole = await module.findNewestValidSnapshots(folders, count);
-    return { whole: whole.map(({ name }) => name), 'read for it': folders.read };
+    return { valid: whole.map(({ name }) => name), read: folders.read };
   }
   if (call === 'purge') {
     const before = names.length;
-    attempt.record(`purge(folders, ${count}), stopped after ${stoppedAfter} removals`);
+    attempt.record(`purge(dirs, ${count}), stopped after ${stoppedAfter} deletions`);
     const removed = await module.purge(folders, count, () => before - folders.left.length >= stoppedAfter);
     return { removed: removed.map(({ name }) => name), left: folders.left };
   }
   const whole = folders.snapshots.filter(({ name }) => !damaged.includes(name));
   const gone = oneHasGone ? [snapshot('snapshot.88'), ...whole] : whole;
-  if (call === 'judge') {
-    attempt.record(`judge(folders, [${gone.map(({ name }) => name).join(', ')}], ${count})`);
+  if (call === 'planPurge') {
+    attempt.record(`planPurge(dirs, [${gone.map(({ name }) => name).join(', ')}], ${count})`);
     return inWords(module.planPurge(folders, gone, count));
   }
   const retained = whole.slice(0, count);
   if (call === 'classifySnapshots') {
     if (retained.length === 0) return null;
-    attempt.record(`classifySnapshots(folders.snapshots, [${retained.map(({ name }) => name).join(', ')}])`);
+    attempt.record(`classifySnapshots(dirs.snapshots, [${retained.map(({ name }) => name).join(', ')}])`);
     return inWords(module.classifySnapshots(folders.snapshots, retained));
   }
   const oldest = log(`log.${(count * 0x18).toString(16)}`).zxid;
-  attempt.record(`classifyLogs(folders.logs, 0x${oldest.toString(16)})`);
+  attempt.record(`classifyLogs(dirs.logs, 0x${oldest.toString(16)})`);
   return inWords(module.classifyLogs(folders.logs, oldest));
 }

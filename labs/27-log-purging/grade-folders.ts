@@ -1,4 +1,4 @@
-/** Folders in memory, for the unit checks: lists of names, and a note of what is done to them. */
+/** In-memory data directories for the unit checks of lab 27. They hold only file names, and record every operation. */
 
 import {
   type LogFileName,
@@ -11,18 +11,18 @@ import {
 import type { PurgeableDirs, PurgeDecision } from '#27-log-purging/purge.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 
-/** `snapshot.1e` by its name. */
+/** Parses a name such as `snapshot.1e`. */
 export const snapshot = (name: string): SnapshotFileName => parseSnapshotName(name) as SnapshotFileName;
 export const log = (name: string): LogFileName => parseLogName(name) as LogFileName;
 
-/** `log.1 outdated`, for each verdict. */
+/** Formats each decision like `log.1 outdated`. */
 export const inWords = (verdicts: readonly PurgeDecision[]): string[] =>
   verdicts.map(({ file, reason }) => `${file.name} ${reason}`);
 
 export class ListedFolders implements PurgeableDirs {
-  /** Those that were read to find out whether they are whole. */
+  /** The snapshots that were passed to `isValid`. */
   readonly read: string[] = [];
-  /** Is called after each removal. */
+  /** Called after each deletion. */
   meanwhile: (() => void) | null = null;
   private readonly attempt: Pick<Attempt, 'record'>;
   private readonly names: Set<string>;
@@ -32,8 +32,8 @@ export class ListedFolders implements PurgeableDirs {
     this.attempt = attempt;
     this.names = new Set(names);
     this.damaged = new Set(damaged);
-    const notWhole = damaged.length === 0 ? '' : `, of which ${damaged.join(' and ')} is not whole`;
-    attempt.record(`there are ${names.join(', ')}${notWhole}`);
+    const notWhole = damaged.length === 0 ? '' : ` (corrupt: ${damaged.join(', ')})`;
+    attempt.record(`the directory contains ${names.join(', ')}${notWhole}`);
   }
 
   get snapshots(): SnapshotFileName[] {
@@ -54,12 +54,12 @@ export class ListedFolders implements PurgeableDirs {
   }
 
   async remove({ name }: SnapshotFileName | LogFileName): Promise<void> {
-    this.attempt.record(`${name} is removed`);
+    this.attempt.record(`${name} is deleted`);
     this.names.delete(name);
     this.meanwhile?.();
   }
 
-  /** Somebody else changes the folders. */
+  /** Simulates a concurrent change to the directories. */
   change(what: string, change: (names: Set<string>) => void): void {
     this.attempt.record(what);
     change(this.names);

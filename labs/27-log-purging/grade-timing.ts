@@ -1,4 +1,4 @@
-/** When purges begin, in simulated time. */
+/** Runs `Autopurge` in simulated time and records when each purge starts. */
 
 import { DiskError } from '#00-introduction/world.js';
 import type { LogFileName, SnapshotFileName } from '#20-data-files/file-names.js';
@@ -9,16 +9,16 @@ import { ListedFolders, snapshot } from './grade-folders.js';
 
 interface Timing {
   readonly intervalMs: number;
-  /** So long a purge takes. */
+  /** The duration of one purge. */
   readonly purgeMs: number;
   readonly forMs: number;
   readonly fails?: boolean;
   readonly stopAtMs?: number;
-  /** What is in the folders. Default: one snapshot, so that nothing can go. */
+  /** The files in the directory. Default: a single snapshot, so that nothing is deleted. */
   readonly names?: readonly string[];
 }
 
-/** @returns when purges began, in milliseconds since the start; how many errors were logged, and what else was */
+/** @returns the start time of each purge in milliseconds, the number of logged errors, and the info messages */
 export async function purgeFor(
   attempt: Attempt,
   { intervalMs, purgeMs, forMs, fails = false, stopAtMs, names = ['snapshot.1'] }: Timing,
@@ -45,8 +45,8 @@ export async function purgeFor(
   const folders = new SlowFolders(attempt, names);
   const autopurge = new Autopurge(machine.world, folders, { snapRetainCount: 3, purgeIntervalMs: intervalMs });
   if (stopAtMs !== undefined) clock.schedule(stopAtMs, () => autopurge.stop());
-  const stopped = stopAtMs === undefined ? '' : `, and is stopped after ${stopAtMs} ms`;
-  attempt.record(`autopurge.run(): it has an interval of ${intervalMs} ms, takes ${purgeMs} ms${stopped}`);
+  const stopped = stopAtMs === undefined ? '' : `, stopped after ${stopAtMs} ms`;
+  attempt.record(`autopurge.run() with an interval of ${intervalMs} ms and purges of ${purgeMs} ms${stopped}`);
   await simulation.settle(autopurge.run());
   await simulation.runFor(startMs + forMs - clock.monotonicMs());
   const told = machine.logEntries.filter(({ level }) => level === 'info').map(({ message }) => message);

@@ -1,4 +1,4 @@
-/** The checks of lab 27, in the order of the text. Each unit check needs only gaps up to its own. */
+/** The checks of lab 27, in the order of the chapter. Each unit check depends only on the gaps up to its own. */
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { sortSnapshotNames } from '#20-data-files/file-names.js';
 import { classifyLogs, classifySnapshots, findNewestValidSnapshots, planPurge, purge } from '#27-log-purging/purge.js';
@@ -9,21 +9,21 @@ import { PURGE_GAME } from './grade-calls.js';
 import { inWords, ListedFolders, log, snapshot } from './grade-folders.js';
 import { purgeFor } from './grade-timing.js';
 
-const RELIABLE = 'Whoever starts can rely on the snapshots that stay.';
-const FOLLOWED = 'Each snapshot in the folder has all logs after it, at every moment.';
-const AS_IT_IS_NOW = 'Only what is known to be outdated now is removed.';
-const ALL_THERE = 'A start finds everything that was acknowledged.';
-const SMALL = 'A folder does not grow for ever.';
-const AS_PROMISED = 'Each function does what the comment above it says.';
+const RELIABLE = 'Recovery can rely on the retained snapshots.';
+const FOLLOWED = 'At all times, every snapshot in the directory is followed by all later logs.';
+const AS_IT_IS_NOW = 'A file is deleted only if it is known to be outdated at that moment.';
+const ALL_THERE = 'Recovery finds every acknowledged write.';
+const SMALL = 'The data directory does not grow without bound.';
+const AS_PROMISED = 'Each function behaves as its doc comment specifies.';
 
-// -------------------------------------------------------------------------------- 27.1 snapshots to rely on
+// ---------------------------------------------------------------------------------- 27.1 finding valid snapshots
 
 unit(
-  { gap: '27.1', name: 'the newest are found first, and a damaged one is none', invariant: RELIABLE },
+  { gap: '27.1', name: 'returns the newest valid snapshots and skips a corrupt one', invariant: RELIABLE },
   async (attempt) => {
     const names = ['snapshot.0', 'snapshot.10', 'snapshot.20', 'snapshot.30', 'snapshot.40'];
     const folders = new ListedFolders(attempt, names, ['snapshot.30']);
-    attempt.record('findNewestValidSnapshots(folders, 3)');
+    attempt.record('findNewestValidSnapshots(dirs, 3)');
     const whole = await findNewestValidSnapshots(folders, 3);
     attempt.equal(
       whole.map(({ name }) => name),
@@ -32,19 +32,19 @@ unit(
   },
 );
 
-unit({ gap: '27.1', name: 'no more are read than needed', invariant: RELIABLE }, async (attempt) => {
+unit({ gap: '27.1', name: 'reads no more snapshots than necessary', invariant: RELIABLE }, async (attempt) => {
   const folders = new ListedFolders(attempt, ['snapshot.0', 'snapshot.10', 'snapshot.20', 'snapshot.30']);
-  attempt.record('findNewestValidSnapshots(folders, 2)');
+  attempt.record('findNewestValidSnapshots(dirs, 2)');
   await findNewestValidSnapshots(folders, 2);
-  attempt.equal(folders.read, ['snapshot.30', 'snapshot.20'], 'what was read');
+  attempt.equal(folders.read, ['snapshot.30', 'snapshot.20'], 'the snapshots that were read');
 });
 
-// ---------------------------------------------------------------------------- 27.2 a verdict for each snapshot
+// ------------------------------------------------------------------------------------ 27.2 classifying snapshots
 
-unit({ gap: '27.2', name: 'what is older than those that stay is outdated', invariant: RELIABLE }, (attempt) => {
+unit({ gap: '27.2', name: 'a snapshot older than all retained ones is outdated', invariant: RELIABLE }, (attempt) => {
   const [newest, newer, older, oldest] = ['30', '20', '10', '0'].map((at) => snapshot(`snapshot.${at}`));
   if (!newest || !newer || !older || !oldest) return;
-  attempt.record('classifySnapshots of 30, 20, 10 and 0, of which 30 and 20 are to stay');
+  attempt.record('classifySnapshots of 30, 20, 10 and 0, retaining 30 and 20');
   attempt.equal(inWords(classifySnapshots([newest, newer, older, oldest], [newest, newer])), [
     'snapshot.0 outdated',
     'snapshot.10 outdated',
@@ -53,41 +53,47 @@ unit({ gap: '27.2', name: 'what is older than those that stay is outdated', inva
   ]);
 });
 
-unit({ gap: '27.2', name: 'one that is not whole may be being written', invariant: RELIABLE }, (attempt) => {
-  const snapshots = ['30', '20', '10'].map((at) => snapshot(`snapshot.${at}`));
-  attempt.record('classifySnapshots of 30, 20 and 10, of which only 10 is to stay');
-  attempt.equal(inWords(classifySnapshots(snapshots, [snapshot('snapshot.10')])), [
-    'snapshot.10 retained',
-    'snapshot.20 not-whole',
-    'snapshot.30 not-whole',
-  ]);
-});
+unit(
+  { gap: '27.2', name: 'a newer invalid snapshot is kept, because it may still be being written', invariant: RELIABLE },
+  (attempt) => {
+    const snapshots = ['30', '20', '10'].map((at) => snapshot(`snapshot.${at}`));
+    attempt.record('classifySnapshots of 30, 20 and 10, retaining only 10');
+    attempt.equal(inWords(classifySnapshots(snapshots, [snapshot('snapshot.10')])), [
+      'snapshot.10 retained',
+      'snapshot.20 not-whole',
+      'snapshot.30 not-whole',
+    ]);
+  },
+);
 
-// --------------------------------------------------------------------------------- 27.3 a verdict for each log
+// ----------------------------------------------------------------------------------------- 27.3 classifying logs
 
-unit({ gap: '27.3', name: 'the log that was in use at that moment is read', invariant: FOLLOWED }, (attempt) => {
-  const logs = ['1', '10', '20', '30'].map((at) => log(`log.${at}`));
-  attempt.record('classifyLogs of 1, 10, 20 and 30, for a snapshot up to 25');
-  attempt.equal(inWords(classifyLogs(logs, snapshot('snapshot.25').zxid)), [
-    'log.1 outdated',
-    'log.10 outdated',
-    'log.20 replayed',
-    'log.30 replayed',
-  ]);
-});
+unit(
+  { gap: '27.3', name: 'the log that was open when the snapshot began is replayed', invariant: FOLLOWED },
+  (attempt) => {
+    const logs = ['1', '10', '20', '30'].map((at) => log(`log.${at}`));
+    attempt.record('classifyLogs of 1, 10, 20 and 30, for a snapshot at zxid 25');
+    attempt.equal(inWords(classifyLogs(logs, snapshot('snapshot.25').zxid)), [
+      'log.1 outdated',
+      'log.10 outdated',
+      'log.20 replayed',
+      'log.30 replayed',
+    ]);
+  },
+);
 
-unit({ gap: '27.3', name: 'from the first snapshot on, every log is read', invariant: FOLLOWED }, (attempt) => {
+unit({ gap: '27.3', name: 'every log is replayed after the initial snapshot', invariant: FOLLOWED }, (attempt) => {
   const logs = ['1', '10'].map((at) => log(`log.${at}`));
-  attempt.record('classifyLogs of 1 and 10, for a snapshot up to 0');
+  attempt.record('classifyLogs of 1 and 10, for a snapshot at zxid 0');
   attempt.equal(inWords(classifyLogs(logs, snapshot('snapshot.0').zxid)), ['log.1 replayed', 'log.10 replayed']);
 });
 
-// --------------------------------------------------------------------------- 27.4 the folders as they are now
+// ----------------------------------------------------------------------------------------- 27.4 planning a purge
 
-unit({ gap: '27.4', name: 'snapshots go before the logs after them', invariant: FOLLOWED }, (attempt) => {
+unit({ gap: '27.4', name: 'snapshots are listed before logs, oldest first', invariant: FOLLOWED }, (attempt) => {
   const names = ['snapshot.0', 'snapshot.10', 'snapshot.20', 'log.1', 'log.11', 'log.21'];
   const folders = new ListedFolders(attempt, names);
-  attempt.record('judge(folders, [snapshot.20, snapshot.10], 2)');
+  attempt.record('planPurge(dirs, [snapshot.20, snapshot.10], 2)');
   attempt.equal(inWords(planPurge(folders, [snapshot('snapshot.20'), snapshot('snapshot.10')], 2)), [
     'snapshot.0 outdated',
     'snapshot.10 retained',
@@ -98,99 +104,104 @@ unit({ gap: '27.4', name: 'snapshots go before the logs after them', invariant: 
   ]);
 });
 
-unit({ gap: '27.4', name: 'a snapshot that has gone meanwhile does not count', invariant: AS_IT_IS_NOW }, (attempt) => {
-  const folders = new ListedFolders(attempt, ['snapshot.5', 'log.6']);
-  attempt.record('judge(folders, [snapshot.20, snapshot.10], 2): both have gone, and another server has sent its data');
-  attempt.equal(inWords(planPurge(folders, [snapshot('snapshot.20'), snapshot('snapshot.10')], 2)), []);
-});
+unit(
+  { gap: '27.4', name: 'a snapshot deleted since it was verified does not count', invariant: AS_IT_IS_NOW },
+  (attempt) => {
+    const folders = new ListedFolders(attempt, ['snapshot.5', 'log.6']);
+    attempt.record(
+      'planPurge(dirs, [snapshot.20, snapshot.10], 2), after data from the leader has replaced both snapshots',
+    );
+    attempt.equal(inWords(planPurge(folders, [snapshot('snapshot.20'), snapshot('snapshot.10')], 2)), []);
+  },
+);
 
-// ------------------------------------------------------------------------------- 27.5 one file after the other
+// ------------------------------------------------------------------------------------ 27.5 deleting outdated files
 
-unit({ gap: '27.5', name: 'what is outdated goes, and is told of', invariant: SMALL }, async (attempt) => {
+unit({ gap: '27.5', name: 'deletes the outdated files and returns them', invariant: SMALL }, async (attempt) => {
   const names = ['snapshot.0', 'snapshot.10', 'snapshot.20', 'snapshot.30', 'log.1', 'log.11', 'log.21', 'log.31'];
   const folders = new ListedFolders(attempt, names);
-  attempt.record('purge(folders, 2)');
+  attempt.record('purge(dirs, 2)');
   const removed = await purge(folders, 2);
   attempt.equal(removed.map(({ name }) => name).sort(), ['log.1', 'snapshot.0', 'snapshot.10']);
   attempt.equal(
     folders.left,
     names.filter((name) => !removed.some((file) => file.name === name)),
-    'what is left',
+    'the remaining files',
   );
 });
 
-unit({ gap: '27.5', name: 'what comes in place of the old files stays', invariant: AS_IT_IS_NOW }, async (attempt) => {
-  const folders = new ListedFolders(attempt, ['snapshot.5', 'snapshot.8', 'snapshot.20', 'snapshot.30', 'log.6']);
-  folders.meanwhile = () => {
-    folders.meanwhile = null;
-    folders.change("another server's data take the place of all files: snapshot.8", (names) => {
-      names.clear();
-      names.add('snapshot.8');
-    });
-  };
-  attempt.record('purge(folders, 2)');
-  await purge(folders, 2);
-  attempt.equal(folders.left, ['snapshot.8'], 'what is left');
-});
+unit(
+  { gap: '27.5', name: 'keeps a snapshot that replaces the old files during the purge', invariant: AS_IT_IS_NOW },
+  async (attempt) => {
+    const folders = new ListedFolders(attempt, ['snapshot.5', 'snapshot.8', 'snapshot.20', 'snapshot.30', 'log.6']);
+    folders.meanwhile = () => {
+      folders.meanwhile = null;
+      folders.change('a snapshot from the leader replaces all files: snapshot.8', (names) => {
+        names.clear();
+        names.add('snapshot.8');
+      });
+    };
+    attempt.record('purge(dirs, 2)');
+    await purge(folders, 2);
+    attempt.equal(folders.left, ['snapshot.8'], 'the remaining files');
+  },
+);
 
-unit({ gap: '27.5', name: 'nothing goes once it is stopped', invariant: AS_IT_IS_NOW }, async (attempt) => {
+unit({ gap: '27.5', name: 'deletes nothing once it is stopped', invariant: AS_IT_IS_NOW }, async (attempt) => {
   const folders = new ListedFolders(attempt, ['snapshot.0', 'snapshot.10', 'snapshot.20', 'snapshot.30']);
-  attempt.record('purge(folders, 2, () => true)');
+  attempt.record('purge(dirs, 2, () => true)');
   const removed = await purge(folders, 2, () => true);
   attempt.equal(removed, []);
-  attempt.equal(folders.left.length, 4, 'how many files are left');
+  attempt.equal(folders.left.length, 4, 'the number of remaining files');
 });
 
-// --------------------------------------------------------------------------------------- 27.6 again and again
+// -------------------------------------------------------------------------------------- 27.6 purging periodically
+
+unit({ gap: '27.6', name: 'purges start at a fixed rate and never overlap', invariant: SMALL }, async (attempt) => {
+  const { begun } = await purgeFor(attempt, { intervalMs: 1000, purgeMs: 300, forMs: 3500 });
+  attempt.equal(begun, [0, 1000, 2000, 3000], 'the start times of 300 ms purges at an interval of 1000 ms');
+});
 
 unit(
-  { gap: '27.6', name: 'it begins at even intervals, and never twice at once', invariant: SMALL },
-  async (attempt) => {
-    const { begun } = await purgeFor(attempt, { intervalMs: 1000, purgeMs: 300, forMs: 3500 });
-    attempt.equal(begun, [0, 1000, 2000, 3000], 'when a purge of 300 ms began, at an interval of 1000 ms');
-  },
-);
-
-unit(
-  { gap: '27.6', name: 'one that takes longer than the interval is followed at once', invariant: SMALL },
+  { gap: '27.6', name: 'a purge that outlasts the interval is followed immediately by the next', invariant: SMALL },
   async (attempt) => {
     const { begun } = await purgeFor(attempt, { intervalMs: 100, purgeMs: 300, forMs: 1000 });
-    attempt.equal(begun, [0, 300, 600, 900], 'when a purge of 300 ms began, at an interval of 100 ms');
+    attempt.equal(begun, [0, 300, 600, 900], 'the start times of 300 ms purges at an interval of 100 ms');
   },
 );
 
-unit({ gap: '27.6', name: 'a disk that fails is told of, and asked again', invariant: SMALL }, async (attempt) => {
+unit({ gap: '27.6', name: 'a disk failure is logged, and the purge is retried', invariant: SMALL }, async (attempt) => {
   const { begun, errors } = await purgeFor(attempt, { intervalMs: 1000, purgeMs: 0, forMs: 2500, fails: true });
-  attempt.equal(begun, [0, 1000, 2000], 'when it was tried');
-  attempt.equal(errors, 3, 'how many errors are in the log');
+  attempt.equal(begun, [0, 1000, 2000], 'the start times of the attempts');
+  attempt.equal(errors, 3, 'the number of logged errors');
 });
 
 unit(
-  { gap: '27.6', name: 'stopped in the middle of a purge, it does not come back', invariant: AS_IT_IS_NOW },
+  { gap: '27.6', name: 'stopping during a purge schedules no further purge', invariant: AS_IT_IS_NOW },
   async (attempt) => {
     const { begun } = await purgeFor(attempt, { intervalMs: 1000, purgeMs: 300, forMs: 5000, stopAtMs: 1100 });
-    attempt.equal(begun, [0, 1000], 'when a purge began, though it was stopped at 1100 ms');
+    attempt.equal(begun, [0, 1000], 'the start times of purges, with a stop at 1100 ms');
   },
 );
 
 const SIX_SNAPSHOTS = ['snapshot.0', 'snapshot.10', 'snapshot.20', 'snapshot.30', 'snapshot.40', 'snapshot.50'];
 
 unit(
-  { gap: '27.6', name: 'the log names what has gone, and is quiet otherwise', invariant: SMALL },
+  { gap: '27.6', name: 'logs the names of deleted files, and nothing if there are none', invariant: SMALL },
   async (attempt) => {
     const { told } = await purgeFor(attempt, { intervalMs: 1000, purgeMs: 10, forMs: 3500, names: SIX_SNAPSHOTS });
     attempt.equal(
       told.length,
       1,
-      'how many lines are in the log, after four purges of which the first removed three files',
+      'the number of log messages after four purges, of which only the first deleted files',
     );
     const named = SIX_SNAPSHOTS.filter((name) => told[0]?.includes(name));
-    attempt.equal(named, ['snapshot.0', 'snapshot.10', 'snapshot.20'], 'the files that the line names');
+    attempt.equal(named, ['snapshot.0', 'snapshot.10', 'snapshot.20'], 'the files named in the log message');
   },
 );
 
 unit(
-  { gap: '27.6', name: 'stopped while a file is removed, that is the last', invariant: AS_IT_IS_NOW },
+  { gap: '27.6', name: 'stopping during a deletion makes it the last one', invariant: AS_IT_IS_NOW },
   async (attempt) => {
     const { told } = await purgeFor(attempt, {
       intervalMs: 1000,
@@ -200,15 +211,15 @@ unit(
       names: SIX_SNAPSHOTS,
     });
     const named = SIX_SNAPSHOTS.filter((name) => told[0]?.includes(name));
-    attempt.equal(named.length, 1, 'how many files the log names');
+    attempt.equal(named.length, 1, 'the number of files named in the log message');
   },
 );
 
-// ------------------------------------------------------------------------------------- a server, simulated
+// ---------------------------------------------------------------------------------------------- simulated server
 
 const FOLDERS = { snapshotDirectory: '/data/version-2', logDirectory: '/data/version-2' };
 
-/** A server that takes snapshots often, and purges as often; after each removal somebody looks whether a log is missing. */
+/** A server that takes snapshots and purges frequently. After every deletion, it is checked for a gap in the logs. */
 class PurgingServer {
   private readonly attempt: SimulatedAttempt;
   private gap: ReturnType<typeof findGap> = null;
@@ -227,15 +238,15 @@ class PurgingServer {
     });
   }
 
-  /** @param last the last transaction that was acknowledged */
+  /** @param last the zxid of the last acknowledged transaction */
   look(last: number): void {
     this.gap ??= findGap(this.attempt.zoo.machine.world.disk, FOLDERS, last);
   }
 
   expectNoGap(): void {
     const { gap } = this;
-    const found = `${gap?.snapshot} was there, and transaction 0x${gap?.zxid.toString(16)} was not`;
-    this.attempt.assert(gap === null, 'each snapshot has all logs after it', found);
+    const found = `${gap?.snapshot} existed, but transaction 0x${gap?.zxid.toString(16)} was in no log`;
+    this.attempt.assert(gap === null, 'every snapshot is followed by all later logs', found);
   }
 }
 
@@ -248,7 +259,7 @@ async function write(attempt: SimulatedAttempt, name: string, count: number): Pr
 }
 
 simulated(
-  { gap: '27.3', name: 'after a power cut everything is there', invariant: ALL_THERE, points: 2, seeds: 8 },
+  { gap: '27.3', name: 'every acknowledged write survives a power loss', invariant: ALL_THERE, points: 2, seeds: 8 },
   async (attempt) => {
     const server = await PurgingServer.start(attempt);
     const { zoo } = attempt;
@@ -258,7 +269,7 @@ simulated(
       await write(attempt, `client${round}`, count);
       expected += count;
       const last = Number(zoo.server?.lastZxid);
-      attempt.record('the power fails');
+      attempt.record('power is lost');
       zoo.crash();
       zoo.machine.restart();
       const { disk } = zoo.machine.world;
@@ -266,23 +277,29 @@ simulated(
       server.expectNoGap();
       const [newest, ...others] = sortSnapshotNames(disk.list(FOLDERS.snapshotDirectory));
       if (newest && others.length >= 2) {
-        attempt.record(`a bit of ${newest.name} has changed on the disk`);
+        attempt.record(`a bit is flipped in ${newest.name}`);
         corruptSnapshot(disk, FOLDERS, newest, attempt.random.integer(2 ** 20));
       }
       await zoo.settle(zoo.start());
       const nodes = zoo.server?.tree.get('/')?.children.length;
-      attempt.equal((nodes ?? 0) - 1, expected, 'how many nodes are there after the next start');
+      attempt.equal((nodes ?? 0) - 1, expected, 'the number of nodes after the restart');
     }
   },
 );
 
-simulated({ gap: '27.6', name: 'the folder stays small', invariant: SMALL, points: 2, seeds: 4 }, async (attempt) => {
-  await PurgingServer.start(attempt);
-  const { zoo } = attempt;
-  await write(attempt, 'alice', 150);
-  await zoo.simulation.runFor(1000);
-  const names = zoo.machine.disk.namespace.list(FOLDERS.snapshotDirectory);
-  attempt.assert(names.length <= 8, 'at most 8 files: 3 snapshots, and the logs after them', names.join(' '));
-});
+simulated(
+  { gap: '27.6', name: 'the data directory stays small', invariant: SMALL, points: 2, seeds: 4 },
+  async (attempt) => {
+    await PurgingServer.start(attempt);
+    const { zoo } = attempt;
+    await write(attempt, 'alice', 150);
+    await zoo.simulation.runFor(1000);
+    const names = zoo.machine.disk.namespace.list(FOLDERS.snapshotDirectory);
+    attempt.assert(names.length <= 8, 'at most 8 files: 3 snapshots and the logs that follow them', names.join(' '));
+  },
+);
 
-compared({ gap: '27.5', name: 'whatever is in the folders', invariant: AS_PROMISED, points: 2 }, PURGE_GAME);
+compared(
+  { gap: '27.5', name: 'matches the reference on random directory contents', invariant: AS_PROMISED, points: 2 },
+  PURGE_GAME,
+);

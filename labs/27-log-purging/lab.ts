@@ -1,8 +1,8 @@
 import { defineLab } from '../runner/manifest.js';
 
 export default defineLab({
-  title: 'What may be purged',
-  goal: 'Keep a folder small, and never remove a file that a start could need.',
+  title: 'Purging old logs and snapshots',
+  goal: 'Keep the data directory small, and never delete a file that recovery could need.',
   file: 'purge.ts',
   effortMinutes: [30, 75],
   after: [],
@@ -10,53 +10,53 @@ export default defineLab({
   gaps: [
     {
       id: '27.1',
-      title: 'Snapshots to rely on',
+      title: 'Finding valid snapshots',
       hints: [
-        'Go through `dirs.snapshots` in their order, and ask `dirs.isValid` about each.',
-        'Each question may read gigabytes. When do you know enough?',
+        'Iterate over `dirs.snapshots` in order, and call `dirs.isValid` on each.',
+        'Each call may read gigabytes. When can you stop?',
       ],
     },
     {
       id: '27.2',
-      title: 'A verdict for each snapshot',
+      title: 'Classifying snapshots',
       hints: [
-        'Three cases: it is one of `retained`; it is older than all of them; it is neither.',
-        'The names decide whether it is one of them: `snapshot.5` and `snapshot.5.gz` have the same number.',
-        'What is given comes newest first, and the verdicts are wanted oldest first. Leave the array that you were given as it is.',
+        'There are three cases: the snapshot is in `retained`, it is older than all of those, or neither.',
+        'Compare by name to decide whether a snapshot is retained: `snapshot.5` and `snapshot.5.gz` have the same zxid.',
+        'The input is newest first, but the result must be oldest first. Do not modify the input array.',
       ],
     },
     {
       id: '27.3',
-      title: 'A verdict for each log',
+      title: 'Classifying logs',
       hints: [
-        'Write down a folder: logs 1, 10 and 20, and a snapshot of everything up to 15. In which log is transaction 16?',
-        'A log goes on until the next one begins. So the last one that begins before the snapshot may go on behind it.',
+        'Try an example: logs 1, 10 and 20, and a snapshot at zxid 15. Which log contains transaction 16?',
+        'A log continues until the next one starts, so the last log that starts before the snapshot may continue past it.',
       ],
     },
     {
       id: '27.4',
-      title: 'The folders as they are now',
+      title: 'Planning a purge',
       hints: [
-        'Since `validSnapshots` was found out, some of those snapshots may have gone. Only those count that are still there.',
-        'With fewer than `retainCount` of them, nothing is known to be outdated.',
-        'Somebody removes the files in your order, one by one, and the power may fail after each. Which order never leaves a snapshot without the logs after it?',
+        'Some of `validSnapshots` may have been deleted since they were verified. Count only those that still exist.',
+        'With fewer than `retainCount` of them, no file is known to be outdated.',
+        'The caller deletes the files one by one in your order, and power may be lost after any deletion. Which order never leaves a snapshot without the logs that follow it?',
       ],
     },
     {
       id: '27.5',
-      title: 'One file after the other',
+      title: 'Deleting outdated files',
       hints: [
-        'Find the whole snapshots once. Then: judge, remove the first file that is outdated, and judge again.',
-        'While a file is removed the server goes on. What you have found out before it is old news after it.',
-        'Look whether you are stopped before each removal, also before the first.',
+        'Find the valid snapshots once. Then call `planPurge`, delete the first outdated file, and plan again.',
+        'The server keeps running during a deletion, so a plan made before it may be stale afterward.',
+        'Check `isStopped` before every deletion, including the first.',
       ],
     },
     {
       id: '27.6',
-      title: 'Again and again',
+      title: 'Purging periodically',
       hints: [
-        '`clock.monotonicMs()` tells how long the purge took, and `clock.schedule(delayMs, run, true)` sets a timer that keeps no program from ending.',
-        'A purge waits for the disk. Somebody may have called `stop` meanwhile, when there was no timer to cancel.',
+        'Use `clock.monotonicMs()` to measure the purge. `clock.schedule(delayMs, run, true)` sets a timer that does not keep the process alive.',
+        'A purge waits for the disk. `stop` may be called during that wait, when there is no timer to cancel.',
       ],
     },
   ],

@@ -1,5 +1,5 @@
 /**
- * A log as text, one line for each transaction.
+ * Formats a transaction log as text, one line per transaction.
  *
  * @apache server.persistence.TxnLogToolkit
  */
@@ -12,8 +12,8 @@ import { MAX_STORED_BYTES } from '#20-data-files/txn-log-format.js';
 import { readTxnLog, type TxnLogEnd, type TxnLogEntry } from '#20-data-files/txn-log-reader.js';
 
 /**
- * @param formatTime for a time in milliseconds since 1970
- * @throws {TxnLogError} after the lines before the damage
+ * @param formatTime formats a time in milliseconds since the Unix epoch
+ * @throws {TxnLogError} if the log is corrupt, after yielding the lines that precede the corruption
  */
 export function* dumpLog(source: ByteSource, formatTime: (ms: number) => string): Generator<string, void, undefined> {
   const log = readTxnLog(source, { maxEntryBytes: MAX_STORED_BYTES });
@@ -61,6 +61,6 @@ function formatBody(body: TxnBody): string {
 
 function formatEnd(count: number, end: TxnLogEnd): string {
   const transactions = count === 1 ? '1 transaction' : `${count} transactions`;
-  const leftover = end.needsTruncation ? ', and leftovers of a write that was cut short after it' : '';
+  const leftover = end.needsTruncation ? ', followed by the remains of a torn write' : '';
   return `${transactions}; the log ends at offset ${end.endBytes} (${end.reason})${leftover}`;
 }

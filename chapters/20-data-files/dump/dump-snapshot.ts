@@ -1,5 +1,5 @@
 /**
- * A snapshot as text: one line for each session, access control list and node.
+ * Formats a snapshot as text, one line per session, ACL and node.
  *
  * @apache server.SnapshotFormatter
  */
@@ -10,9 +10,9 @@ import { readSnapshot, type SnapshotSections } from '#20-data-files/snapshot-rea
 import { MAX_STORED_BYTES } from '#20-data-files/txn-log-format.js';
 
 /**
- * @param source the file, unpacked
- * @param print gets one line after the other
- * @throws {SnapshotError} after the lines before the damage
+ * @param source the decompressed file
+ * @param print called once per line
+ * @throws {SnapshotError} if the snapshot is corrupt, after printing the lines that precede the corruption
  */
 export function dumpSnapshot(source: ByteSource, print: (line: string) => void): void {
   let nodes = 0;

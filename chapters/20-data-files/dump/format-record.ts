@@ -1,4 +1,4 @@
-/** Values of records as the tools of this chapter print them: numbers of 64 bits in hex, data by its size. */
+/** Formats record values for the log and snapshot dumps: 64-bit integers in hex, and data as its size. */
 import { Buffer } from 'node:buffer';
 import { hex } from '#06-network-protocol/ids.js';
 import { printable } from '#runtime/printable.js';
@@ -16,11 +16,11 @@ export const formatHex = (value: bigint): string => `0x${hex(value)}`;
 /** `"/a"` */
 export const formatQuoted = (text: string): string => printable(JSON.stringify(text));
 
-/** A transaction may have any number for its time. */
+/** Whether `Date` can represent the time. A transaction's time field may hold any 64-bit value. */
 export const isValidTime = (timeMs: number): boolean => Math.abs(timeMs) <= MAX_TIME_MS;
 const MAX_TIME_MS = 8.64e15;
 
-/** @param timeMs milliseconds since 1970 */
+/** @param timeMs milliseconds since the Unix epoch */
 export const formatIsoTime = (timeMs: number): string =>
   isValidTime(timeMs) ? new Date(timeMs).toISOString() : `${timeMs} ms`;
 

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Adler32, adler32 } from '#20-data-files/io/adler32.js';
 
-/** The definition, word by word. */
+/** A direct implementation of the definition, used as the reference. */
 function byDefinition(bytes: Uint8Array): number {
   let low = 1;
   let high = 0;
@@ -15,18 +15,18 @@ function byDefinition(bytes: Uint8Array): number {
 }
 
 describe('Adler32', () => {
-  it('gives the known values', () => {
+  it('matches known test vectors', () => {
     expect(adler32(Buffer.alloc(0))).toBe(1);
     expect(adler32(Buffer.from('Wikipedia'))).toBe(0x11e60398);
   });
 
-  it('does not overflow on the longest runs of the highest byte', () => {
+  it('does not overflow on long runs of 0xff', () => {
     for (const sizeBytes of [5551, 5552, 5553, 11104, 20000]) {
       const bytes = Buffer.alloc(sizeBytes, 0xff);
       expect(adler32(bytes), `${sizeBytes} bytes`).toBe(byDefinition(bytes));
     }
     const sums = new Adler32();
-    // The low sum is the highest that it can be before the next run.
+    // Start the next run with the largest possible low sum.
     sums.update(Buffer.concat([Buffer.alloc(256, 0xff), Buffer.from([239])]));
     expect(sums.value % 65536).toBe(65520);
     sums.update(Buffer.alloc(12_000, 0xff));
@@ -34,7 +34,7 @@ describe('Adler32', () => {
     expect(sums.value).toBe(byDefinition(Buffer.concat(all)));
   });
 
-  it('is the same in one piece and in two, and looks only at its range', () => {
+  it('supports incremental updates and reads only the given range', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), fc.nat(), fc.nat(), (bytes, a, b) => {
         const start = a % (bytes.length + 1);

@@ -1,34 +1,38 @@
 /**
- * Adler-32, the checksum of both kinds of data file: two sums modulo 65521, kept in 16 bits each. The low one adds
- * up the bytes, the high one adds up the low one after each byte, so that the order of bytes counts too.
+ * Adler-32, the checksum of logs and snapshots. It consists of two 16-bit sums modulo 65521. The low sum adds up the
+ * bytes. The high sum adds up the low sum after each byte, which makes the checksum sensitive to byte order.
  *
- * Every byte of every log entry goes through here. So the modulo is put off for as long as the sums fit 32 bits, and
- * four bytes are read and added at once, as the halves of two ints: that takes half the time of one byte after the other.
+ * Every byte of every log entry passes through this code, so it has two optimizations. It defers the modulo for as long
+ * as the sums fit in 32 bits. It also adds four bytes at a time, in the 16-bit halves of two integers, which is twice
+ * as fast as a byte-by-byte loop.
  *
  * @apache java.util.zip.Adler32
  */
 
 const MODULUS = 65521;
 
-/** The most bytes, from sums below the modulus, after which the high sum is still below 2^32. */
+/** The longest run for which the high sum stays below 2^32, given that both sums start below the modulus. */
 const MAX_RUN_BYTES = 5552;
 
-/** 22 ints: the sums of sums, at most 255 * (1 + 2 + … + 22), then still fit 16 bits. */
+/** 22 words, the most for which each sum of sums, at most 255 * (1 + 2 + … + 22), fits in 16 bits. */
 const MAX_BLOCK_BYTES = 88;
 
 const MAX_CACHED_BYTES = 0x40_0000;
 
-/** Every other byte of an int. */
+/** Selects bytes 0 and 2 of a 32-bit word. */
 const ALTERNATE_BYTES_MASK = 0x00ff_00ff;
 
 export class Adler32 {
   private low = 1;
   private high = 0;
-  /** What was summed last, and a view of it: mostly it is the same memory again. None that is large is kept from being freed. */
+  /**
+   * Caches the view of the last input, which is usually the same buffer. Large buffers are not cached, so they can be
+   * freed.
+   */
   private cachedBytes: Uint8Array | null = null;
   private view: DataView | null = null;
 
-  /** The checksum of all bytes since the start, as an unsigned 32-bit number. */
+  /** The checksum of all bytes since the last reset, as an unsigned 32-bit integer. */
   get value(): number {
     return this.high * 0x10000 + this.low;
   }
@@ -38,7 +42,7 @@ export class Adler32 {
     this.high = 0;
   }
 
-  /** Takes in the bytes from `start` up to, not including, `end`. */
+  /** Adds the bytes from `start` (inclusive) to `end` (exclusive). */
   update(bytes: Uint8Array, start = 0, end = bytes.length): void {
     const view = this.viewOf(bytes);
     for (let at = start; at < end; at += MAX_RUN_BYTES) this.addRun(view, at, Math.min(at + MAX_RUN_BYTES, end));
@@ -59,7 +63,8 @@ export class Adler32 {
     while (end - at >= 4) {
       const blockEnd = Math.min(at + MAX_BLOCK_BYTES, end - ((end - at) & 3));
       high = (high + (blockEnd - at) * low) | 0;
-      // Bytes 0 and 2 of each int, and bytes 1 and 3; and what these sums were after each int, added up.
+      // `even` sums bytes 0 and 2 of each word, and `odd` bytes 1 and 3. The other two accumulate these after each
+      // word.
       let even = 0;
       let odd = 0;
       let evenSums = 0;
@@ -76,7 +81,7 @@ export class Adler32 {
       const sum2 = even >>> 16;
       const sum3 = odd >>> 16;
       const sums = (evenSums & 0xffff) + (evenSums >>> 16) + (oddSums & 0xffff) + (oddSums >>> 16);
-      // As if all four bytes of an int were its first one; the others count once, twice and three times less.
+      // `4 * sums` weights each byte as if it were first in its word. Bytes 1, 2 and 3 count 1, 2 and 3 times less.
       high = (high + 4 * sums - sum1 - 2 * sum2 - 3 * sum3) | 0;
       low = (low + sum0 + sum1 + sum2 + sum3) | 0;
     }
@@ -91,7 +96,7 @@ export class Adler32 {
 
 const shared = new Adler32();
 
-/** The checksum of one piece of memory. */
+/** Returns the checksum of a single byte range. */
 export function adler32(bytes: Uint8Array, start = 0, end = bytes.length): number {
   shared.reset();
   shared.update(bytes, start, end);

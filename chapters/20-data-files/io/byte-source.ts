@@ -1,18 +1,20 @@
 /**
- * Reading a file piece by piece. Logs and snapshots may be larger than memory, so every reader of this chapter sees a
- * file through a window that slides forward.
+ * Streaming file access. Logs and snapshots may be larger than memory, so the readers in this chapter access a file
+ * through a sliding window.
  */
 import { Buffer } from 'node:buffer';
 
-/** What the readers need of a `DiskFile`. A snapshot that was decompressed, or came by network, can be one too. */
+/**
+ * The part of `DiskFile` that the readers need. A decompressed snapshot, or one received over the network, also fits.
+ */
 export interface ByteSource {
-  /** For messages. */
+  /** Used in error messages. */
   readonly path: string;
-  /** Reads at most `into.length` bytes. @returns how many; 0 at the end */
+  /** Reads at most `into.length` bytes, and returns the number read, or 0 at the end of the source. */
   read(into: Uint8Array, positionBytes: number): number;
 }
 
-/** Bytes in memory as a source. */
+/** Wraps an in-memory buffer as a source. */
 export function bufferSource(path: string, bytes: Uint8Array): ByteSource {
   return {
     path,
@@ -26,10 +28,10 @@ export function bufferSource(path: string, bytes: Uint8Array): ByteSource {
 
 export const DEFAULT_WINDOW_BYTES = 0x4_0000;
 
-/** A piece of a source in memory. `memory[i]` is the byte at `baseBytes + i`, for `i` below `filledBytes`. */
+/** A buffered range of a source. `memory[i]` is the byte at `baseBytes + i`, for `i` below `filledBytes`. */
 export class ByteWindow {
   memory: Buffer;
-  /** Of `memory`. */
+  /** A view of `memory`. */
   view: DataView;
   baseBytes = 0;
   filledBytes = 0;
@@ -43,11 +45,11 @@ export class ByteWindow {
   }
 
   /**
-   * Moves forward to `offsetBytes`, forgets what lies before, and reads until `bytes` bytes from there are in memory.
-   * `memory` is replaced only when it is smaller than `bytes`, and grows with what really arrives: a false length
-   * costs no more than the file has.
+   * Slides forward to `offsetBytes`, discarding earlier bytes, and reads until `bytes` bytes from there are buffered.
+   * `memory` is replaced only if it is smaller than `bytes`. It grows only as data is actually read, so a corrupt
+   * length cannot cause an allocation far beyond the file's size.
    *
-   * @returns how many bytes there are from `offsetBytes` on; fewer than `bytes` only at the end of the source
+   * @returns the number of bytes available from `offsetBytes`, which is less than `bytes` only at the end of the source
    */
   ensure(offsetBytes: number, bytes: number): number {
     const available = this.baseBytes + this.filledBytes - offsetBytes;

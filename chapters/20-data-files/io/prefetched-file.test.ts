@@ -15,7 +15,7 @@ function open(sizeBytes: number) {
   return { bytes, blockingReads, prefetched: new PrefetchedFile(file) };
 }
 
-test.each([5, MIB, 3 * MIB + 2])('the tail, and then all of %i bytes, are read without blocking', async (sizeBytes) => {
+test.each([5, MIB, 3 * MIB + 2])('reads the tail and then all %i bytes without blocking', async (sizeBytes) => {
   const { bytes, blockingReads, prefetched } = open(sizeBytes);
   const piece = Buffer.alloc(300_000);
   const read = (at: number): Buffer => Buffer.from(piece.subarray(0, prefetched.read(piece, at)));
@@ -30,7 +30,7 @@ test.each([5, MIB, 3 * MIB + 2])('the tail, and then all of %i bytes, are read w
   expect(blockingReads).not.toHaveBeenCalled();
 });
 
-test('pages that the reader has passed are dropped, and can still be read from the file', async () => {
+test('evicts pages that the reader has passed, and rereads them from the file on demand', async () => {
   const { bytes, blockingReads, prefetched } = open(2 * MIB + 1);
   await prefetched.prefetch(Number.POSITIVE_INFINITY);
   for (const expectedReads of [0, 1]) {

@@ -1,6 +1,7 @@
 /**
- * Lets the synchronous readers of this chapter run in a server without blocking on the disk: the caller awaits `prefetch`, and
- * `read` then copies from memory. A read of something that was not prefetched still works, but blocks.
+ * A prefetching file wrapper that lets this chapter's synchronous readers run in a server without blocking on the disk.
+ * The caller awaits `prefetch`, and `read` then copies from memory. Reading a range that was not prefetched still
+ * works, but blocks.
  */
 import { Buffer } from 'node:buffer';
 import type { DiskFile } from '#00-introduction/world.js';
@@ -15,9 +16,9 @@ export class PrefetchedFile implements ReadableFile {
   readonly path: string;
   private readonly file: DiskFile;
   private readonly size: number;
-  /** By page number. A page is dropped when the reader has passed it. */
+  /** Keyed by page number. A page is evicted once the reader has passed it. */
   private readonly pages = new Map<number, Buffer>();
-  /** How far the file has been read from its start, without a gap. */
+  /** The length of the contiguous prefix of the file that has been read. */
   private consumedBytes = 0;
 
   /** @param file must not change, and is closed by the caller */

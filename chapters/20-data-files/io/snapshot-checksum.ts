@@ -1,6 +1,6 @@
 /**
- * Whether a snapshot is whole, without building its tree: the last seal has the checksum of all bytes before it, those of
- * the seals before it included.
+ * Verifies a snapshot without building its tree. Checking the last seal is enough, because its checksum covers all
+ * preceding bytes, including the earlier seals.
  */
 import { Buffer } from 'node:buffer';
 import type { DiskFile } from '#00-introduction/world.js';
@@ -11,7 +11,7 @@ import { isPlausibleSnapshot, SEAL_BYTES, SNAPSHOT_TAIL } from '#20-data-files/s
 
 const SLICE_BYTES = 0x4_0000;
 
-/** @param afterSlice is called between pieces, so that a server can go on serving */
+/** @param afterSlice awaited after each slice, so that the server can keep serving */
 export async function hasValidSnapshotChecksum(
   file: Pick<DiskFile, 'path' | 'sizeBytes' | 'read'>,
   compression: SnapshotCompression,
@@ -21,7 +21,7 @@ export async function hasValidSnapshotChecksum(
   const source = decompress(file, compression);
   const adler = new Adler32();
   const buffer = Buffer.alloc(SEAL_BYTES + SLICE_BYTES);
-  /** At the beginning of the memory: it may be the last seal, and is in no checksum yet. */
+  /** Bytes held back at the start of the buffer and not yet checksummed, because they may be the last seal. */
   let retainedBytes = 0;
   for (let at = 0; ; ) {
     const readBytes = source.read(buffer.subarray(retainedBytes), at);

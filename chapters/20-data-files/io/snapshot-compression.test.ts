@@ -1,4 +1,4 @@
-/** Snapshots that are packed: what comes out is what went in, or the seals say that it is not. */
+/** Tests of snapshot compression: data either round-trips or fails the snapshot's checksum. */
 import { Buffer } from 'node:buffer';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import fc from 'fast-check';
@@ -41,7 +41,7 @@ function unpackAll(packed: Buffer, compression: Packed): Buffer {
   }
 }
 
-/** Bytes as they are in a tree: some repeat, some don't. */
+/** Generates a mix of repetitive and random bytes, like the contents of a tree. */
 function sampleBytes(seed: number, sizeBytes: number): Buffer {
   const random = new SeededRandom(seed);
   const lines: Buffer[] = [];
@@ -58,7 +58,7 @@ function sampleBytes(seed: number, sizeBytes: number): Buffer {
 
 const VISITOR = { session() {}, acl() {}, node() {} };
 
-/** @param nodeBytes the data of each node */
+/** @param nodeBytes the data size of each node */
 function snapshotOf(nodes: number, nodeBytes: number): Buffer[] {
   const writer = new SnapshotWriter();
   const pieces: Buffer[] = [];
@@ -80,7 +80,7 @@ const isWhole = (bytes: Buffer, compression: Packed | 'none', pieceBytes = 100_0
   );
 
 describe.each(KINDS)('%s', (compression) => {
-  test('gives back what was packed, whatever the pieces', async () => {
+  test('round-trips data of any size, compressed in two chunks', async () => {
     for (const [seed, sizeBytes] of [0, 1, 3, 4, 70, 32_768, 32_769, 300_000].entries()) {
       const bytes = sampleBytes(seed, sizeBytes);
       const middle = Math.floor(sizeBytes / 3);
@@ -90,7 +90,7 @@ describe.each(KINDS)('%s', (compression) => {
     }
   });
 
-  test('makes a snapshot smaller, and shows whether it is whole', async () => {
+  test('shrinks a snapshot and keeps its checksum verifiable', async () => {
     const plain = snapshotOf(500, 100);
     const packed = await pack(compression, plain);
     expect(packed.length).toBeLessThan(Buffer.concat(plain).length / 4);
@@ -98,7 +98,7 @@ describe.each(KINDS)('%s', (compression) => {
     expect(await isWhole(packed, 'none')).toBe(false);
   });
 
-  test('is never a smaller truth when the file is torn', async () => {
+  test('never yields partial data as valid when the file is truncated', async () => {
     const plain = snapshotOf(30, 10);
     const packed = await pack(compression, plain);
     let sound = 0;
@@ -109,14 +109,14 @@ describe.each(KINDS)('%s', (compression) => {
         sound++;
       } else {
         const { reason } = thrownBy(SnapshotError, () => readSnapshot(sourceOf(torn, compression), VISITOR));
-        expect(reason, `cut at ${sizeBytes}`).toBe('end-of-data');
+        expect(reason, `truncated at ${sizeBytes}`).toBe('end-of-data');
       }
     }
-    // Behind its data gzip has a mark, a checksum and a length.
+    // A gzip member ends with an end-of-block marker, a checksum and a length, none of which hold snapshot data.
     expect(sound).toBeLessThanOrEqual(compression === 'gz' ? 10 : 0);
   });
 
-  test('is never another truth when bits have changed', async () => {
+  test('never yields wrong data as valid when a bit is flipped', async () => {
     const plain = snapshotOf(30, 10);
     const packed = await pack(compression, plain);
     const random = new SeededRandom(1);
@@ -133,7 +133,7 @@ describe.each(KINDS)('%s', (compression) => {
   });
 });
 
-test('a length beyond the limits is refused before it is unpacked', () => {
+test('an excessive length is rejected before the data is decompressed', () => {
   const header = snapshotOf(1, 0)[0]?.subarray(0, 16) as Buffer;
   // A node with 3 MiB of data.
   const node = Buffer.from('00000000 00000000 00000000 00300000'.replaceAll(' ', ''), 'hex');
@@ -154,9 +154,9 @@ test('a length beyond the limits is refused before it is unpacked', () => {
   expect(readBytes).toBeLessThan(packed.length / 10);
 });
 
-describe('a block of Snappy', () => {
-  test('is read as others write it', () => {
-    // From the format's description: "Wikipedia is a free, web-based, " and so on have the same steps.
+describe('a Snappy block', () => {
+  test('decodes each kind of element in the format specification', () => {
+    // Handwritten blocks: literals, and copies with 2-byte, 1-byte and 4-byte offsets.
     const packed = Buffer.from([15, (3 - 1) << 2, ...Buffer.from('abc'), ((12 - 1) << 2) | 2, 3, 0]);
     expect(decompressBlock(packed, 100)?.toString()).toBe('abcabcabcabcabc');
     const short = Buffer.from([8, (1 - 1) << 2, 0x78, ((7 - 4) << 2) | 1, 1]);
@@ -166,7 +166,7 @@ describe('a block of Snappy', () => {
     expect(decompressBlock(far, 5)).toBeNull();
   });
 
-  test('comes back as it was', () => {
+  test('round-trips', () => {
     const bytes = fc.oneof(
       fc.uint8Array({ maxLength: 3000 }),
       fc.array(fc.constantFrom(1, 2, 3), { maxLength: 3000 }).map((list) => Uint8Array.from(list)),
@@ -179,7 +179,7 @@ describe('a block of Snappy', () => {
     );
   });
 
-  test('of any bytes is refused, or has the length that it says', () => {
+  test('of arbitrary bytes is either rejected or has its declared length', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (list) => {
         const found = decompressBlock(Buffer.from(list), 1000);

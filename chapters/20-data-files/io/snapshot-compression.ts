@@ -1,12 +1,14 @@
 /**
- * Packed snapshots. What is inside is a snapshot as always, with its seals; the end of the name says what packed it:
+ * Snapshot compression. A compressed file contains an ordinary snapshot, including its seals. The file extension
+ * identifies the codec:
  *
- *     snapshot.1b.gz       gzip, RFC 1952: one file, or several of them one behind the other
+ *     snapshot.1b.gz       gzip (RFC 1952): one member, or several concatenated members
  *     snapshot.1b.snappy   82 'SNAPPY' 00 · int version 1 · int compatible version 1 · ( int length · block )*
  *
- * Blocks are those of snappy.ts, each with up to 32 KiB when unpacked; numbers are big-endian.
+ * Snappy blocks (snappy.ts) hold up to 32 KiB of uncompressed data each. Numbers are big-endian.
  *
- * What can't be unpacked ends the file, for a reader. Whether anything is missing then, the seals tell.
+ * A reader treats data that cannot be decompressed as the end of the file. The seals then reveal whether anything is
+ * missing.
  *
  * @apache server.persistence.SnapStream, org.xerial.snappy.SnappyOutputStream
  */
@@ -21,7 +23,7 @@ import { SNAPPY_MAGIC } from '#20-data-files/snapshot-format.js';
 
 // -------------------------------------------------------------------------------------------- reading
 
-/** What is in a file. It has to be read from front to back, and is never in memory as a whole. */
+/** Returns a streaming source of the file's decompressed contents. It must be read sequentially. */
 export function decompress(file: ByteSource, compression: SnapshotCompression): ByteSource {
   if (compression === 'none') return file;
   return new DecompressedSource(file.path, compression === 'gz' ? gunzip(file) : decompressSnappy(file));
@@ -31,7 +33,7 @@ class DecompressedSource implements ByteSource {
   readonly path: string;
   private readonly chunks: Iterator<Uint8Array, void>;
   private chunk: Uint8Array = Buffer.alloc(0);
-  /** Where the piece begins. */
+  /** The offset of `chunk` in the decompressed data. */
   private startBytes = 0;
 
   constructor(path: string, chunks: Iterator<Uint8Array, void>) {
@@ -40,7 +42,7 @@ class DecompressedSource implements ByteSource {
   }
 
   read(into: Uint8Array, positionBytes: number): number {
-    invariant('packed-files-are-read-from-front-to-back', positionBytes >= this.startBytes);
+    invariant('compressed-files-are-read-sequentially', positionBytes >= this.startBytes);
     while (positionBytes >= this.startBytes + this.chunk.length) {
       const next = this.chunks.next();
       if (next.done) return 0;
@@ -54,7 +56,7 @@ class DecompressedSource implements ByteSource {
   }
 }
 
-/** Unpacked it is at most a thousand times as long. */
+/** Small, because gzip data can expand by a factor of about 1,000. */
 const COMPRESSED_CHUNK_BYTES = 0x4000;
 
 function* gunzip(file: ByteSource): Generator<Uint8Array, void> {
@@ -78,7 +80,7 @@ function* gunzip(file: ByteSource): Generator<Uint8Array, void> {
 }
 
 const SNAPPY_HEADER = Buffer.concat([SNAPPY_MAGIC, Buffer.from([0, 0, 0, 1, 0, 0, 0, 1])]);
-/** Far more than any server writes, packed or not. */
+/** Far larger than any block that a server writes, compressed or uncompressed. */
 const MAX_BLOCK_BYTES = 0x10_0000;
 
 function* decompressSnappy(file: ByteSource): Generator<Uint8Array, void> {
@@ -98,8 +100,8 @@ function* decompressSnappy(file: ByteSource): Generator<Uint8Array, void> {
 // -------------------------------------------------------------------------------------------- writing
 
 /**
- * Packs a snapshot piece by piece. What comes out, one behind the other, is the file.
- * @param bytes must not change until the promise settles
+ * Compresses a snapshot chunk by chunk. The file is the concatenation of the results.
+ * @param bytes must not be modified until the promise settles
  */
 export type Compressor = (bytes: Buffer) => Promise<Uint8Array>;
 

@@ -1,6 +1,4 @@
-/**
- * An archive over a source that is read piece by piece, with a running checksum of all that was taken out of it.
- */
+/** A Jute input archive that streams from a `ByteSource` and keeps a running checksum of all consumed bytes. */
 import { ArchiveError, BinaryInputArchive, DEFAULT_MAX_ELEMENT_BYTES } from '#04-serialization/binary-archive.js';
 import { Adler32 } from '#20-data-files/io/adler32.js';
 import { type ByteSource, ByteWindow, DEFAULT_WINDOW_BYTES } from '#20-data-files/io/byte-source.js';
@@ -8,7 +6,7 @@ import { type ByteSource, ByteWindow, DEFAULT_WINDOW_BYTES } from '#20-data-file
 export class SourceInputArchive extends BinaryInputArchive {
   private readonly window: ByteWindow;
   private readonly adler = new Adler32();
-  /** Up to here the bytes in memory are in the checksum. */
+  /** The buffer position up to which bytes have been added to the checksum. */
   private checksummedTo = 0;
 
   constructor(
@@ -21,19 +19,19 @@ export class SourceInputArchive extends BinaryInputArchive {
     this.window = window;
   }
 
-  /** Where the next byte lies in the source. */
+  /** The source offset of the next byte. */
   get offsetBytes(): number {
     return this.window.baseBytes + this.position;
   }
 
-  /** The next int, which is left to be read. Fewer bytes than it has: 0. */
+  /** Returns the next int without consuming it, or 0 if fewer than four bytes remain. */
   peekInt(): number {
     return this.countRemaining(4) === 4 ? this.buffer.readInt32BE(this.position) : 0;
   }
 
   /**
-   * The next bytes as they lie in memory, until something else is read.
-   * @returns where they begin in `windowView`
+   * Consumes bytes without copying them. They are valid only until the next read.
+   * @returns their start index in `windowView`
    */
   consumeView(bytes: number): number {
     return this.consume(bytes);
@@ -49,7 +47,7 @@ export class SourceInputArchive extends BinaryInputArchive {
     return this.adler.value;
   }
 
-  /** How many bytes are still to come, counted up to `limit`. Reads ahead, takes nothing. */
+  /** Returns the number of remaining bytes, capped at `limit`. Reads ahead but consumes nothing. */
   countRemaining(limit: number): number {
     if (limit > this.end - this.position) this.refill(limit);
     return Math.min(limit, this.end - this.position);

@@ -32,7 +32,7 @@ export class TxnLogCursor {
   private readonly disk: Disk;
   private readonly path: string;
   private readonly maxBodyBytes: number;
-  /** The part of the file that is in memory, and its position. */
+  /** The buffered part of the file, and its offset. */
   private window: Buffer = Buffer.alloc(0);
   private windowStartBytes = 0;
 
@@ -45,7 +45,7 @@ export class TxnLogCursor {
     this.maxBodyBytes = maxBodyBytes;
   }
 
-  /** Of the current entry. Valid after `next` has returned true. */
+  /** The zxid of the current entry. Valid after `next` has returned true. */
   get zxid(): Zxid {
     return zxid(this.window.readBigInt64BE(this.startBytes - this.windowStartBytes + ZXID_OFFSET));
   }

@@ -1,4 +1,4 @@
-/** What a purge must not do, looked at on a simulated disk: for its tests, and for the lab. */
+/** Helpers for the purge tests and lab 27: detect gaps in the logs on a simulated disk, and corrupt snapshots. */
 import type { Disk } from '#00-introduction/world.js';
 import { logsFrom, type SnapshotFileName, sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
@@ -6,9 +6,9 @@ import { readTxnLog } from '#20-data-files/txn-log-reader.js';
 import type { DataDirectories } from '#32-storage/truncate-log.js';
 
 /**
- * Looks for transactions that are in no log, though a snapshot from before them is in the folder.
- * @param last the last transaction that was acknowledged; their numbers follow each other
- * @returns the first one that is missing, and after which snapshot; null when there is none
+ * Looks for a transaction that is in no log although the directory has a snapshot that precedes it.
+ * @param last the zxid of the last acknowledged transaction; zxids are assumed to be consecutive
+ * @returns the first missing zxid and the snapshot that it follows, or null if there is no gap
  */
 export function findGap(
   disk: Disk,
@@ -30,7 +30,7 @@ function readZxids(disk: Disk, path: string): number[] {
   return [...log].map(({ transaction }) => Number(transaction.header.zxid));
 }
 
-/** Changes a bit of a snapshot, as a disk does that grows old. */
+/** Flips one bit of a snapshot to simulate bit rot. */
 export function corruptSnapshot(
   disk: Disk,
   { snapshotDirectory }: DataDirectories,

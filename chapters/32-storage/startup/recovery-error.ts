@@ -1,35 +1,36 @@
-/** Why a server does not start on its data, and what to do about it. */
+/** The errors that stop recovery, each with advice for the operator. */
 import type { DataDirectories } from '#32-storage/truncate-log.js';
 
-/** The data can't be used as they are. The message says what to do. */
+/** The data on disk cannot be used as it is. The message explains what to do. */
 export class RecoveryError extends Error {
   override readonly name = 'RecoveryError';
 }
 
 const RECOVERY_ADVICE =
-  'Put the missing files back, or restore a backup. A server of an ensemble gets its data from the leader when its version-2 ' +
-  'folders are moved away. To do without what is missing, let `zoowalk files mend` make a new folder.';
+  'Restore the missing files or a backup. If this server belongs to an otherwise healthy ensemble, you can instead move its ' +
+  'version-2 directories aside and restart it to sync from the leader. To accept the data loss, run `zoowalk files repair`, ' +
+  'which builds a new data directory from what remains.';
 
 export const noSnapshotError = ({ snapshotDirectory, logDirectory }: DataDirectories): RecoveryError =>
   new RecoveryError(
-    `${logDirectory}: there is a transaction log, but no snapshot in ${snapshotDirectory}. What was before the log is missing. ` +
-      'Put the snapshot back, or set snapshot.trust.empty=true if there never was one.',
+    `${logDirectory}: found a transaction log but no snapshot in ${snapshotDirectory}, so the data from before the log is missing. ` +
+      'Restore the snapshot, or set snapshot.trust.empty=true if this server never had one.',
   );
 
 export const noValidSnapshotError = ({ snapshotDirectory }: DataDirectories, count: number): RecoveryError =>
   new RecoveryError(
-    `${snapshotDirectory}: none of ${count} snapshots can be used; the log lines before this one say why. ${RECOVERY_ADVICE}`,
+    `${snapshotDirectory}: no usable snapshot (${count} tried); see the preceding warnings for the reasons. ${RECOVERY_ADVICE}`,
   );
 
-/** @param path of the log that begins with, or has, the transaction after the gap */
+/** @param path the log that contains the first transaction after the gap */
 export const logGapError = (path: string, last: bigint, next: bigint): RecoveryError =>
   new RecoveryError(
-    `${path}: the transactions between 0x${last.toString(16)} and 0x${next.toString(16)} are in no log. ${RECOVERY_ADVICE}`,
+    `${path}: the transactions between 0x${last.toString(16)} and 0x${next.toString(16)} are missing from the transaction log. ${RECOVERY_ADVICE}`,
   );
 
 /**
- * @param snapshotName the name of a snapshot that can't be used, and tells that there was more
- * @param lastZxid the last transaction that is there
+ * @param snapshotName an unusable snapshot whose zxid proves that later transactions existed
+ * @param lastZxid the last zxid that was recovered
  */
 export const missingLogTailError = (
   { snapshotDirectory, logDirectory }: DataDirectories,
@@ -37,13 +38,13 @@ export const missingLogTailError = (
   lastZxid: bigint,
 ): RecoveryError =>
   new RecoveryError(
-    `${snapshotDirectory}: ${snapshotName} can't be used, and the logs in ${logDirectory} lead only to 0x${lastZxid.toString(16)}. ` +
+    `${snapshotDirectory}: ${snapshotName} is unusable, and the logs in ${logDirectory} end at zxid 0x${lastZxid.toString(16)}, so committed transactions are missing. ` +
       RECOVERY_ADVICE,
   );
 
-/** For a server that has no leader to get it from. */
+/** For a standalone server, which has no leader to supply the missing transactions. */
 export const incompleteFuzzySnapshotError = ({ snapshotDirectory, logDirectory }: DataDirectories): RecoveryError =>
   new RecoveryError(
-    `${logDirectory}: the logs end before the newest snapshot in ${snapshotDirectory} was finished: their end is missing. ` +
+    `${logDirectory}: the end of the transaction log is missing: the newest snapshot in ${snapshotDirectory} is fuzzy and needs later transactions to be consistent. ` +
       RECOVERY_ADVICE,
   );

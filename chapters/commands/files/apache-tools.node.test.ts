@@ -1,4 +1,4 @@
-/** What `zoowalk files` prints for scripts that were written for Apache's tools, beside those tools. */
+/** Compares the Apache-compatible output of `zoowalk files` with the output of Apache's own tools. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -22,7 +22,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** What one of Apache's tools prints. */
+/** Runs one of Apache's tools and returns its standard output. */
 async function apache(tool: string, args: readonly string[], stdin = ''): Promise<string> {
   const main = `org.apache.zookeeper.server.${tool}`;
   const java = ['-Duser.language=en', '-Duser.country=US', main];
@@ -35,7 +35,7 @@ async function ours(args: readonly string[], answers?: readonly string[]): Promi
   return `${out.join('\n')}\n`;
 }
 
-/** The golden log, without what has no text: binary data, and the multis that have their steps as bytes. */
+/** Writes the golden log without the entries that Apache prints as raw bytes: binary data and multis. */
 function writeTextLog(): string {
   const path = join(folder, 'log.1');
   const transactions = [...readTxnLog(bufferSource(path, readFileSync(golden('log.1'))))].map(
@@ -44,15 +44,15 @@ function writeTextLog(): string {
   const texts = transactions.filter(({ header }) => header.type !== OpCode.multi && ![4n, 5n].includes(header.zxid));
   expect(texts).toHaveLength(23);
   const { bytes, boundaries } = sampleLog(texts, 100);
-  // A bit of the time of the second entry.
+  // Flip a bit in the second entry's timestamp.
   const at = (boundaries[1] ?? 0) + 12 + 27;
   bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
   writeFileSync(path, bytes);
   return path;
 }
 
-describeWithPeers([peers.apacheServer], "beside Apache's tools", () => {
-  test('a log is the same, byte by byte, also where a checksum is wrong', async () => {
+describeWithPeers([peers.apacheServer], "compatibility with Apache's tools", () => {
+  test('the log dump is byte-identical, including an entry with a checksum mismatch', async () => {
     const log = writeTextLog();
     const text = await ours(['log', '-d', log]);
     expect(text).toContain('CRC ERROR - ');
@@ -63,19 +63,19 @@ describeWithPeers([peers.apacheServer], "beside Apache's tools", () => {
   test.each([
     ['--apache', []],
     ['-d', ['-d']],
-  ])('a snapshot has the same nodes and sessions with %s', async (option, theirs) => {
+  ])('the snapshot dump with %s has the same nodes and sessions', async (option, theirs) => {
     const snapshot = golden('snapshot.1b');
     const [text, expected] = [
       await ours(['snapshot', option, snapshot]),
       await apache('SnapshotFormatter', [...theirs, snapshot]),
     ];
-    // Java goes through the children of a node in an order of its own.
+    // Java iterates over a node's children in a different order.
     const parts = (whole: string): string[] => whole.split('----\n').sort();
     expect(parts(text)).toEqual(parts(expected));
     proves('FI-8');
   });
 
-  test('a snapshot has the same sizes for ncdu', async () => {
+  test('the ncdu export has the same sizes', async () => {
     const snapshot = golden('snapshot.1b');
     const [text, expected] = [
       await ours(['snapshot', '-json', snapshot]),
@@ -85,17 +85,20 @@ describeWithPeers([peers.apacheServer], "beside Apache's tools", () => {
     proves('FI-8');
   });
 
-  test.each([[[]], [['-d']], [['-i']]])('two snapshots differ by the same sizes, with %j', async (more) => {
-    const args = ['-l', golden('snapshot.0'), '-r', golden('snapshot.1b'), '-b', '2', '-n', '1', ...more];
-    const typed = ['', '/plain', '4', '/nowhere', '1', '', '', '', ''];
-    const [text, expected] = [
-      await ours(['compare', ...args], typed),
-      await apache('SnapshotComparer', args, `${typed.join('\n')}\n`),
-    ];
-    // Before that, Apache's tool says how long it took.
-    expect(text).toBe(expected.slice(expected.indexOf('Node count')));
-    proves('FI-9');
-  });
+  test.each([[[]], [['-d']], [['-i']]])(
+    'the size comparison of two snapshots is identical with options %j',
+    async (more) => {
+      const args = ['-l', golden('snapshot.0'), '-r', golden('snapshot.1b'), '-b', '2', '-n', '1', ...more];
+      const typed = ['', '/plain', '4', '/nowhere', '1', '', '', '', ''];
+      const [text, expected] = [
+        await ours(['compare', ...args], typed),
+        await apache('SnapshotComparer', args, `${typed.join('\n')}\n`),
+      ];
+      // Skip the timing information that Apache's tool prints first.
+      expect(text).toBe(expected.slice(expected.indexOf('Node count')));
+      proves('FI-9');
+    },
+  );
 });
 
 interface NcduInfo {
@@ -105,7 +108,9 @@ interface NcduInfo {
 }
 type NcduItem = NcduInfo | [NcduInfo, ...NcduItem[]];
 
-/** The paths with their sizes, in order; a number that two have would make them one to ncdu. */
+/**
+ * Returns the sorted paths with their sizes. Also asserts unique inodes, since ncdu treats duplicates as hard links.
+ */
 function sizesIn([major, , , root]: [number, number, object, NcduItem]): string[] {
   expect(major).toBe(1);
   const inodes = new Set<number>();

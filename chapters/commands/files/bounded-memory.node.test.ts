@@ -1,4 +1,4 @@
-/** The tools as programs, with a heap that has no room for something of every node. */
+/** Runs `zoowalk files` as a process whose heap is too small to hold per-node state for the whole snapshot. */
 import { Buffer } from 'node:buffer';
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -15,14 +15,14 @@ import { sampleLog } from '#testing/fixtures/sample-log.js';
 
 const PROGRAM = fileURLToPath(new URL('../../../dist/zoowalk.js', import.meta.url));
 const HEAP_MB = 48;
-/** Their names alone are more than that. */
+/** The node names alone exceed the heap limit. */
 const NODES = 60_000;
 const NAME_CHARACTERS = 1000;
 
 let folder: string;
 let snapshot: string;
 
-/** A snapshot, and behind it the first transaction of another epoch. */
+/** Writes a snapshot, followed by a log with the first transaction of a later epoch. */
 beforeAll(() => {
   folder = createTempDirectory();
   mkdirSync(join(folder, 'version-2'));
@@ -50,8 +50,8 @@ test.each([
   ['compare', () => ['compare', snapshot, snapshot], 'have the same nodes'],
   ['compare -b', () => ['compare', '-b', '1', snapshot, snapshot], `Count of nodes at depth 1: ${NODES + 1}`],
   ['snapshot -json', () => ['snapshot', '-json', snapshot], '"name":"zookeeper"'],
-  ['mend', () => ['mend', '--dry-run', folder], 'everything up to transaction 0x200000001'],
-])('files %s', (_, args, expected) => {
+  ['repair', () => ['repair', '--dry-run', folder], 'everything up to transaction 0x200000001'],
+])('files %s runs in bounded memory', (_, args, expected) => {
   const command = [`--max-old-space-size=${HEAP_MB}`, PROGRAM, 'files', ...args()];
   const { status, stdout, stderr } = spawnSync(process.execPath, command, { encoding: 'utf8', maxBuffer: 2 ** 28 });
   expect(status, stderr).toBe(0);

@@ -1,4 +1,4 @@
-/** `zoowalk files check`: does what a start does, on a disk that only pretends to be written to. */
+/** `zoowalk files check`: runs the server's startup recovery as a dry run, without writing to disk. */
 import { Command } from 'commander';
 import type { Log } from '#00-introduction/world.js';
 import { formatHex } from '#20-data-files/dump/format-record.js';
@@ -10,15 +10,15 @@ import { type CommandContext, FilesError, type Terminal, warnIfNoLog } from '#co
 import { DryRunDisk } from '#runtime/dry-run-disk.js';
 import { RealDisk } from '#runtime/node/real-disk.node.js';
 
-/** So that the files of any server are read. */
+/** Permissive settings that can read the files of any server. */
 const TOOL_SETTINGS = { extendedTypes: true, digest: true, maxElementBytes: 0 };
 
 export const checkCommand = ({ action, directoriesOf, trustsEmptySnapshot, terminal }: CommandContext): Command =>
   new Command('check')
-    .description('what a start would find, and what it would do about damage')
-    .argument('<data>', 'a zoo.cfg, or the folder that dataDir names there')
-    .argument('[logs]', 'the folder that dataLogDir names, if it is another one')
-    .option('--json', 'an object in JSON for each warning, and one for what a start finds')
+    .description('dry-run startup recovery: report what it would load and how it would handle corruption')
+    .argument('<data>', 'a zoo.cfg file, or the dataDir directory')
+    .argument('[logs]', 'the dataLogDir directory, if it differs from dataDir')
+    .option('--json', 'print one JSON object per warning, and one for the result')
     .action(
       action((data: string, logs: string | undefined, { json = false }: { readonly json?: boolean }) => {
         const settings = {
@@ -37,19 +37,19 @@ function check(settings: RecoverySettings, json: boolean, terminal: Terminal): v
   const log: Log = { info: warn, warn, error: warn };
   prepareDirectories(disk, settings);
   const { tree, replayed, isNew, isComplete, digestMismatches } = recover(disk, log, settings);
-  if (isNew) throw new FilesError(`${settings.snapshotDirectory} has neither a snapshot nor a log`);
+  if (isNew) throw new FilesError(`${settings.snapshotDirectory} contains neither a snapshot nor a transaction log`);
   warnIfNoLog(realDisk, settings, terminal);
   const [nodes, lastZxid] = [tree.nodeCount, formatHex(tree.lastProcessedZxid)];
   terminal.out(
     json
       ? JSON.stringify({ nodes, lastZxid, transactions: replayed, isWhole: isComplete, digestMismatches })
-      : `A start finds ${nodes} nodes, as they were at transaction ${lastZxid}; ${replayed} transactions come from the log.`,
+      : `Startup would recover ${nodes} nodes at zxid ${lastZxid}; ${replayed} transactions replayed from the log.`,
   );
   if (!isComplete) {
     throw new FilesError(
-      `Only a member of an ensemble starts, and needs its leader for the rest. ${incompleteFuzzySnapshotError(settings).message}`,
+      `Only an ensemble member can start from these files, and it must sync the rest from its leader. ${incompleteFuzzySnapshotError(settings).message}`,
     );
   }
   if (digestMismatches > 0)
-    throw new FilesError('The digests say that this is not the tree that was there; see above.');
+    throw new FilesError('Digest mismatch: the recovered tree differs from the original. See the warnings above.');
 }

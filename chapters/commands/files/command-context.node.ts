@@ -1,4 +1,4 @@
-/** What the tools of this chapter have in common: what they print, how they ask, how they end. */
+/** Shared by the `zoowalk files` subcommands: terminal output, prompts and error reporting. */
 import { writeSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { Disk } from '#00-introduction/world.js';
@@ -8,45 +8,47 @@ import type { DataDirectories } from '#32-storage/truncate-log.js';
 export interface Terminal {
   out(line: string): void;
   error(line: string): void;
-  /** @returns what somebody types; null when nobody can */
+  /** @returns the line that the user entered, or null at the end of input */
   prompt(question: string): Promise<string | null>;
 }
 
-/** What a tool gets from the command that it is a part of. */
+/** The dependencies that the `files` command passes to each subcommand. */
 export interface CommandContext {
   readonly terminal: Terminal;
   /**
-   * @param data a zoo.cfg, or the folder that dataDir names there
-   * @param logs the folder that dataLogDir names, if it is another one
+   * @param data a zoo.cfg file, or the dataDir directory
+   * @param logs the dataLogDir directory, if it differs from dataDir
    * @throws {ConfigError | DiskError}
    */
   directoriesOf(data: string, logs: string | undefined): DataDirectories;
-  /** Whether `data` is a zoo.cfg that lets a server start without a snapshot. */
+  /** Whether `data` is a zoo.cfg that sets `snapshot.trust.empty`, which lets a server start without a snapshot. */
   trustsEmptySnapshot(data: string): boolean;
   /**
-   * Makes an action for commander, which ends the program when `run` is done.
-   * @param run returns false when something is not as it should be, and it has said so
+   * Wraps `run` as a commander action that reports the exit code when `run` finishes.
+   * @param run returns false for a failure that it has already reported
    */
   action<A extends unknown[]>(
     run: (...args: A) => void | boolean | Promise<void> | Promise<boolean>,
   ): (...args: A) => Promise<void>;
 }
 
-/** Something is not as it should be; the message says it all. */
+/** An expected failure. Its message is printed without a stack trace. */
 export class FilesError extends Error {
   override readonly name = 'FilesError';
 }
 
-/** A snapshot alone looks like all there is, though the logs may only lie elsewhere. */
+/**
+ * Without this warning, a snapshot alone would look like the complete data even if the logs are in another directory.
+ */
 export function warnIfNoLog(disk: Disk, { logDirectory }: DataDirectories, terminal: Terminal): void {
   if (sortLogNames(disk.list(logDirectory)).length > 0) return;
   terminal.error(
-    `Warning: ${logDirectory} has no transaction log. If the server has a dataLogDir, name that folder after the data ` +
-      'folder, or name its zoo.cfg: otherwise all that came after the snapshot is left out.',
+    `Warning: ${logDirectory} has no transaction log. If the server has a dataLogDir, pass that directory as the second ` +
+      'argument, or pass the zoo.cfg. Otherwise all transactions after the snapshot are omitted.',
   );
 }
 
-/** `console.log` keeps what a slow reader has not taken yet, which may be the whole of a large log. */
+/** Blocks for back-pressure. `console.log` would buffer for a slow reader, possibly the dump of an entire large log. */
 function printSync(line: string): void {
   const bytes = Buffer.from(`${line}\n`);
   for (let written = 0; written < bytes.length; ) {
@@ -54,7 +56,7 @@ function printSync(line: string): void {
       written += writeSync(1, bytes, written);
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
-      // The reader has seen enough, as `head` does.
+      // The reader closed the pipe early, as `head` does.
       if (code === 'EPIPE') process.exit(0);
       if (code !== 'EAGAIN') throw error;
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
@@ -62,7 +64,7 @@ function printSync(line: string): void {
   }
 }
 
-/** One for all questions: it reads ahead, and a second one would miss that. */
+/** Shared by all prompts, because a readline interface buffers input that a second one would miss. */
 let stdinLines: AsyncIterator<string> | null = null;
 
 async function promptStdin(question: string): Promise<string | null> {

@@ -1,4 +1,4 @@
-/** A data file as the readers of this chapter take it: unpacked, if its name says that it is packed. */
+/** Opens a data file as a `ByteSource`, decompressing it if its extension names a codec. */
 import { basename } from 'node:path';
 import { parseSnapshotName } from '#20-data-files/file-names.js';
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
@@ -6,8 +6,8 @@ import { decompress } from '#20-data-files/io/snapshot-compression.js';
 import { absolutePath, RealDisk } from '#runtime/node/real-disk.node.js';
 
 /**
- * @param use reads it once, from front to back
- * @throws {DiskError} it can't be opened
+ * @param use reads the source once, sequentially
+ * @throws {DiskError} if the file cannot be opened
  */
 export function withSource<T>(file: string, use: (source: ByteSource) => T): T {
   const path = absolutePath(file);

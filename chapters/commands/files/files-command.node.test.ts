@@ -1,4 +1,4 @@
-/** `zoowalk files`, on files of Apache's server; its mended logs are read by Apache's tool. */
+/** Tests of `zoowalk files` on files written by Apache's server. Apache's own tool verifies the repaired logs. */
 
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -28,7 +28,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const entriesIn = (path: string): TxnLogEntry[] => [...readTxnLog(bufferSource(path, readFileSync(path)))];
 
-/** Changes a bit of the time in some entries. */
+/** Flips a bit in the timestamp of each given entry. */
 function damage(...indices: readonly number[]): void {
   const entries = entriesIn(log);
   const bytes = readFileSync(log);
@@ -40,7 +40,7 @@ function damage(...indices: readonly number[]): void {
 }
 
 describe('zoowalk files log', () => {
-  test('prints a line for each transaction', async () => {
+  test('prints one line per transaction', async () => {
     const { status, out } = await runFilesCommand(['log', log]);
     expect(status).toBe(0);
     expect(out).toHaveLength(28);
@@ -54,7 +54,7 @@ describe('zoowalk files log', () => {
     expect(out[27]).toBe('27 transactions; the log ends at offset 4946 (padding)');
   });
 
-  test('prints them as JSON, with all data', async () => {
+  test('prints transactions as JSON, including their data', async () => {
     const { out } = await runFilesCommand(['log', '--json', log]);
     const all = out.map((line) => JSON.parse(line));
     expect(all).toHaveLength(27);
@@ -73,28 +73,28 @@ describe('zoowalk files log', () => {
     expect(all[14].steps.map(({ type }: { type: string }) => type)).toContain('delete');
   });
 
-  test('mends the checksums that somebody wants to have mended', async () => {
+  test('-r recomputes only the checksums that the user confirms', async () => {
     damage(3, 5);
     expect((await runFilesCommand(['log', log])).status).toBe(1);
     const { out, status } = await runFilesCommand(['log', '-r', log], ['what?', 'n', 'Yes']);
     expect(status).toBe(0);
-    expect(out.at(-1)).toBe(`${log}.fixed has 27 transactions, 1 of them with a new checksum`);
-    expect(() => entriesIn(`${log}.fixed`)).toThrow('has the checksum');
-    expect((await runFilesCommand(['log', '-r', '-y', log])).errors[0]).toContain('is there already');
+    expect(out.at(-1)).toBe(`wrote ${log}.fixed: 27 transactions, 1 with a recomputed checksum`);
+    expect(() => entriesIn(`${log}.fixed`)).toThrow('checksum mismatch');
+    expect((await runFilesCommand(['log', '-r', '-y', log])).errors[0]).toContain('already exists');
     rmSync(`${log}.fixed`);
     await runFilesCommand(['log', '-r', '-y', log]);
     expect(entriesIn(`${log}.fixed`)).toHaveLength(27);
     proves('FI-7');
   });
 
-  test('mends what it can reach, and says what comes behind it', async () => {
+  test('-r copies entries up to a corrupt length and reports the valid entries after it', async () => {
     const [{ startBytes = 0 } = {}, { startBytes: next = 0 } = {}] = entriesIn(log).slice(10);
     const bytes = readFileSync(log);
     bytes.writeInt32BE(-1, startBytes + 8);
     writeFileSync(log, bytes);
-    const said = `at offset ${startBytes} is no transaction, but whole ones follow from offset ${next} on`;
+    const said = `no valid entry at offset ${startBytes}, but valid entries follow from offset ${next}`;
     const { status, out, errors } = await runFilesCommand(['log', '-r', log]);
-    expect(out).toEqual([`${log}.fixed has 10 transactions, 0 of them with a new checksum`]);
+    expect(out).toEqual([`wrote ${log}.fixed: 10 transactions, 0 with a recomputed checksum`]);
     expect([status, errors[0]]).toEqual([1, expect.stringContaining(said)]);
     expect(await runFilesCommand(['log', '-d', log])).toMatchObject({
       status: 1,
@@ -102,7 +102,7 @@ describe('zoowalk files log', () => {
     });
   });
 
-  test('prints whatever time a transaction has', async () => {
+  test('prints a timestamp that is outside the range of Date', async () => {
     const { header, ...rest } = createNode(1, null);
     writeFileSync(log, sampleLog([{ header: { ...header, time: 2 ** 53 }, ...rest }]).bytes);
     for (const option of ['-v', '--json', '-d']) {
@@ -110,13 +110,13 @@ describe('zoowalk files log', () => {
     }
   });
 
-  test('reads what a server could write with a larger jute.maxbuffer', async () => {
+  test('reads entries written under a larger jute.maxbuffer', async () => {
     writeFileSync(log, sampleLog([createNode(1, Buffer.alloc(3_000_000, 'a'))]).bytes);
     for (const option of ['--json', '-d']) expect((await runFilesCommand(['log', option, log])).status).toBe(0);
     expect((await runFilesCommand(['log', log])).out.at(-1)).toContain('1 transaction;');
   });
 
-  test('writes nothing when nobody can be asked, or somebody wants no more', async () => {
+  test('-r writes nothing at the end of input or when the user aborts', async () => {
     damage(3);
     for (const answers of [[], ['abort']]) {
       expect((await runFilesCommand(['log', '-r', log], answers)).status).toBe(1);
@@ -124,22 +124,24 @@ describe('zoowalk files log', () => {
     }
   });
 
-  test('cuts a log behind a transaction', async () => {
+  test('-c truncates a copy of the log after the given zxid', async () => {
     const { out } = await runFilesCommand(['log', '-c', '-z', '0xa', log]);
-    expect(out).toEqual([`${log}.chopped10 has 10 transactions`]);
+    expect(out).toEqual([`wrote ${log}.chopped10: 10 transactions`]);
     expect(entriesIn(`${log}.chopped10`).map(({ transaction }) => transaction.header.zxid)).toEqual(
       entriesIn(log)
         .slice(0, 10)
         .map(({ transaction }) => transaction.header.zxid),
     );
-    expect((await runFilesCommand(['log', '-c', log])).errors[0]).toContain('-c needs -z');
-    expect((await runFilesCommand(['log', '-c', '-z', 'ten', log])).errors[0]).toContain('It has to be a number');
+    expect((await runFilesCommand(['log', '-c', log])).errors[0]).toContain('-c requires -z');
+    expect((await runFilesCommand(['log', '-c', '-z', 'ten', log])).errors[0]).toContain(
+      'Expected a decimal or hexadecimal zxid',
+    );
     proves('FI-14');
   });
 });
 
 describe('zoowalk files snapshot', () => {
-  test('prints a line for each session, list and node, packed or not', async () => {
+  test('prints one line per session, ACL and node, with or without compression', async () => {
     const { status, out } = await runFilesCommand(['snapshot', golden('snapshot.1b')]);
     expect(status).toBe(0);
     expect(out[0]).toBe('session 0x1000013599a0000  timeout 10000 ms');
@@ -150,7 +152,7 @@ describe('zoowalk files snapshot', () => {
     }
   });
 
-  test('prints them as JSON, with all data', async () => {
+  test('prints the contents as JSON, including node data', async () => {
     const { out } = await runFilesCommand(['snapshot', '--json', golden('snapshot.1b')]);
     const all = out.map((line) => JSON.parse(line));
     expect(all[0]).toEqual({ session: '0x1000013599a0000', timeoutMs: 10_000 });
@@ -171,33 +173,31 @@ describe('zoowalk files check', () => {
     mkdirSync(join(folder, 'version-2'));
   });
 
-  test('says what a start would find', async () => {
+  test('reports what startup would recover', async () => {
     const { out, status } = await runFilesCommand(copied('snapshot.0', 'log.1'));
-    expect(out).toEqual([
-      'A start finds 19 nodes, as they were at transaction 0x1b; 27 transactions come from the log.',
-    ]);
+    expect(out).toEqual(['Startup would recover 19 nodes at zxid 0x1b; 27 transactions replayed from the log.']);
     expect(status).toBe(0);
   });
 
-  test('says what a start would do about damage, and changes nothing', async () => {
+  test('reports that startup would truncate a torn tail, without modifying the log', async () => {
     const args = copied('snapshot.0', 'log.1');
     const path = join(folder, 'version-2', 'log.1');
     const torn = readFileSync(path).subarray(0, 4940);
     writeFileSync(path, torn);
     const { out, status } = await runFilesCommand(args);
-    expect(out[0]).toContain('cutting what follows the last whole transaction');
-    expect(out[1]).toContain('at transaction 0x1a');
+    expect(out[0]).toContain('truncating a torn write');
+    expect(out[1]).toContain('at zxid 0x1a');
     expect(status).toBe(0);
     expect(readFileSync(path)).toEqual(torn);
   });
 
-  test('knows, as a start does, that the logs end before the snapshot was finished', async () => {
+  test('fails, like startup, if the logs end before the fuzzy snapshot was finished', async () => {
     copyFileSync(golden('snapshot.1b'), join(folder, 'version-2', 'snapshot.10'));
     const { status, errors } = await runFilesCommand(['check', folder]);
-    expect([status, errors.at(-1)]).toEqual([1, expect.stringContaining('their end is missing')]);
+    expect([status, errors.at(-1)]).toEqual([1, expect.stringContaining('the end of the transaction log is missing')]);
   });
 
-  test('takes a replacement, as a start does, and leaves it where it is', async () => {
+  test('loads a replacement snapshot, like startup, without renaming it', async () => {
     copyFileSync(golden('snapshot.1b'), join(folder, 'version-2', 'replacement.snapshot.1b'));
     const { status, out } = await runFilesCommand(copied('snapshot.0', 'snapshot.1b', 'log.1'));
     expect([status, out]).toEqual([0, [expect.stringContaining('0x1b; 0 transactions')]]);
@@ -206,7 +206,7 @@ describe('zoowalk files check', () => {
     expect(readdirSync(join(folder, 'version-2'))).toEqual(['log.1', 'replacement.snapshot.1b', 'snapshot.0']);
   });
 
-  test('does without a snapshot, as a start does, if the zoo.cfg says so', async () => {
+  test('accepts a missing snapshot only if zoo.cfg sets snapshot.trust.empty', async () => {
     copied('log.1');
     const config = join(folder, 'zoo.cfg');
     for (const isTrusting of [true, false]) {
@@ -215,16 +215,16 @@ describe('zoowalk files check', () => {
     }
   });
 
-  test('refuses logs in the wrong folder, as a start does, and so does mend', async () => {
+  test('rejects logs in the wrong directory, like startup and repair', async () => {
     copied('snapshot.0', 'log.1');
     mkdirSync(join(folder, 'logs', 'version-2'), { recursive: true });
-    for (const tool of [['check'], ['mend', '--dry-run']]) {
+    for (const tool of [['check'], ['repair', '--dry-run']]) {
       const { status, errors } = await runFilesCommand([...tool, folder, join(folder, 'logs')]);
-      expect([status, errors]).toEqual([1, [expect.stringContaining('Was dataLogDir changed?')]]);
+      expect([status, errors]).toEqual([1, [expect.stringContaining('restore the previous dataLogDir setting')]]);
     }
   });
 
-  test.each([[['check']], [['mend', '--dry-run']]])('%j warns when there is no log here', async (tool) => {
+  test.each([[['check']], [['repair', '--dry-run']]])('%j warns if the directory has no log', async (tool) => {
     copied('snapshot.0');
     expect(await runFilesCommand([...tool, folder])).toMatchObject({
       status: 0,
@@ -234,17 +234,17 @@ describe('zoowalk files check', () => {
     expect((await runFilesCommand([...tool, folder])).errors).toEqual([]);
   });
 
-  test('says it in JSON, the warnings too', async () => {
+  test('prints warnings and the result as JSON', async () => {
     writeFileSync(join(folder, 'version-2', 'snapshot.5'), 'not a snapshot');
     const { status, out } = await runFilesCommand([...copied('snapshot.0', 'log.1'), '--json']);
     expect(status).toBe(0);
     expect(out.map((line) => JSON.parse(line))).toEqual([
-      { warning: expect.stringContaining('passing over a snapshot') },
+      { warning: expect.stringContaining('skipping an unusable snapshot') },
       { nodes: 19, lastZxid: '0x1b', transactions: 27, isWhole: true, digestMismatches: 0 },
     ]);
   });
 
-  test('says why there would be no start', async () => {
+  test('reports why startup would fail', async () => {
     expect(await runFilesCommand(copied('log.1'))).toMatchObject({
       status: 1,
       errors: [expect.stringContaining('no snapshot')],
@@ -258,14 +258,14 @@ describe('zoowalk files check', () => {
   });
 });
 
-test('what is wrong with a file is said, with the exit code 1', async () => {
+test('an invalid or missing file is reported with exit code 1', async () => {
   expect(await runFilesCommand(['snapshot', log])).toMatchObject({
     status: 1,
-    errors: [expect.stringContaining('not with ZKSN')],
+    errors: [expect.stringContaining('expected ZKSN')],
   });
   expect(await runFilesCommand(['log', golden('snapshot.0')])).toMatchObject({
     status: 1,
-    errors: [expect.stringContaining('is no transaction log')],
+    errors: [expect.stringContaining('is not a transaction log')],
   });
   expect(await runFilesCommand(['log', golden('log.2')])).toMatchObject({
     status: 1,
@@ -274,8 +274,8 @@ test('what is wrong with a file is said, with the exit code 1', async () => {
   expect((await runFilesCommand(['nonsense'])).status).toBe(1);
 });
 
-describeWithPeers([peers.apacheServer], "beside Apache's TxnLogToolkit", () => {
-  test('a damaged log is mended in the same way', async () => {
+describeWithPeers([peers.apacheServer], "compatibility with Apache's TxnLogToolkit", () => {
+  test('both tools repair a corrupt log identically', async () => {
     damage(3, 5);
     const theirs = join(folder, 'theirs');
     copyFileSync(log, theirs);

@@ -1,6 +1,6 @@
 /**
- * `zoowalk files`: shows, checks, compares and mends the data files of a server, Apache's or ours. No file that is there is
- * ever changed. The options of Apache's tools mean here what they mean there.
+ * `zoowalk files`: inspects, checks, compares and repairs the data files of a Zoowalk or Apache ZooKeeper server. It
+ * never modifies an existing file. Options shared with Apache's tools have the same meaning.
  *
  *     zoowalk files log /data/version-2/log.1
  *     zoowalk files snapshot --json /data/version-2/snapshot.1b.gz
@@ -26,13 +26,13 @@ import {
   type Terminal,
 } from '#commands/files/command-context.node.js';
 import { logCommand } from '#commands/files/log-command.node.js';
-import { mendCommand } from '#commands/files/mend-command.node.js';
+import { repairCommand } from '#commands/files/repair-command.node.js';
 import { compareCommand, snapshotCommand, summaryCommand } from '#commands/files/snapshot-commands.node.js';
 import { RealDisk } from '#runtime/node/real-disk.node.js';
 
-const SUBCOMMANDS = [logCommand, snapshotCommand, summaryCommand, compareCommand, checkCommand, mendCommand];
+const SUBCOMMANDS = [logCommand, snapshotCommand, summaryCommand, compareCommand, checkCommand, repairCommand];
 
-/** @param exit is told the exit code */
+/** @param exit called with the exit code */
 export function filesCommand(exit: (code: number) => void, terminal: Terminal = PROCESS_TERMINAL): Command {
   const context: CommandContext = {
     terminal,
@@ -44,9 +44,9 @@ export function filesCommand(exit: (code: number) => void, terminal: Terminal = 
         exit(await runForExitCode(() => run(...args), terminal)),
   };
   const files = new Command('files')
-    .summary('show, check, compare and mend data files')
+    .summary('inspect, check, compare and repair data files')
     .description(
-      "Shows, checks, compares and mends the data files of a server, also of Apache's. No file that is there is changed.",
+      'Inspects, checks, compares and repairs the data files of a Zoowalk or Apache ZooKeeper server. Existing files are never modified.',
     );
   for (const subcommand of SUBCOMMANDS) files.addCommand(subcommand(context));
   return files;

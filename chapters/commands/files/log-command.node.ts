@@ -1,5 +1,5 @@
 /**
- * `zoowalk files log`: shows a log, or makes a new one of it.
+ * `zoowalk files log`: dumps a transaction log, or writes a repaired or truncated copy of it.
  *
  * @apache zkTxnLogToolkit.sh
  */
@@ -28,29 +28,30 @@ interface LogOptions {
 
 export const logCommand = ({ action, terminal }: CommandContext): Command =>
   new Command('log')
-    .description('a line for each transaction of a log: offset, zxid, time, session, cxid, what it does')
-    .argument('<file>', 'such as version-2/log.1')
-    .option('--json', 'an object in JSON for each')
-    .option('-d, --dump', "the lines of Apache's zkTxnLogToolkit.sh")
-    .option('-r, --recover', 'write <file>.fixed, in which entries with a wrong checksum have got a right one')
-    .option('-v, --verbose', 'with -r: show the others, too')
-    .option('-y, --yes', 'with -r: mend all, and ask nothing')
-    .option('-c, --chop', 'write <file>.chopped<zxid>, which ends with the transaction of -z')
-    .option('-z, --zxid <zxid>', 'for -c: a number, such as 0x100000005', parseZxidArgument)
+    .description('print one line per transaction of a log: offset, zxid, time, session, cxid and operation')
+    .argument('<file>', 'a transaction log, such as version-2/log.1')
+    .option('--json', 'print one JSON object per transaction')
+    .option('-d, --dump', "use the output format of Apache's zkTxnLogToolkit.sh")
+    .option('-r, --recover', 'write <file>.fixed, a copy in which mismatched checksums are recomputed')
+    .option('-v, --verbose', 'with -r: also list the valid entries')
+    .option('-y, --yes', 'with -r: repair every entry without prompting')
+    .option('-c, --chop', 'write <file>.chopped<zxid>, a copy truncated after the zxid given by -z')
+    .option('-z, --zxid <zxid>', 'with -c: the last zxid to keep, such as 0x100000005', parseZxidArgument)
     .action(action((file: string, options: LogOptions) => runLogCommand(file, options, terminal)));
 
 /** @throws {InvalidArgumentError} */
 function parseZxidArgument(text: string): Zxid {
-  if (!/^(0x[0-9a-f]{1,16}|\d{1,18})$/i.test(text)) throw new InvalidArgumentError('It has to be a number.');
+  if (!/^(0x[0-9a-f]{1,16}|\d{1,18})$/i.test(text))
+    throw new InvalidArgumentError('Expected a decimal or hexadecimal zxid.');
   return zxid(BigInt(text));
 }
 
 async function runLogCommand(file: string, options: LogOptions, terminal: Terminal): Promise<void> {
   const { json, dump, chop, recover, zxid: last } = options;
   if (chop) {
-    if (last === undefined) throw new FilesError('-c needs -z, the last transaction that is to stay');
-    const entries = writeRepairedLog(file, `.chopped${last}`, (entry) => (entry.zxid <= last ? 'copied' : 'left out'));
-    terminal.out(`${file}.chopped${last} has ${entries} transactions`);
+    if (last === undefined) throw new FilesError('-c requires -z <zxid>, the last transaction to keep');
+    const entries = writeRepairedLog(file, `.chopped${last}`, (entry) => (entry.zxid <= last ? 'copy' : 'truncate'));
+    terminal.out(`wrote ${file}.chopped${last}: ${entries} transactions`);
   } else if (recover) {
     await recoverLog(file, options, terminal);
   } else if (dump) {
@@ -84,27 +85,30 @@ async function recoverLog(file: string, { verbose, yes }: LogOptions, terminal: 
   });
   const repairedOffsets = new Set<number>();
   for (const { at, line } of corruptEntries) {
-    terminal.out(`${line}  has a wrong checksum`);
+    terminal.out(`${line}  checksum mismatch`);
     if (yes || (await confirmRepair(terminal))) repairedOffsets.add(at);
   }
   const entries = writeRepairedLog(file, '.fixed', ({ startBytes }) =>
-    repairedOffsets.has(startBytes) ? 'mended' : 'copied',
+    repairedOffsets.has(startBytes) ? 'repair' : 'copy',
   );
-  terminal.out(`${file}.fixed has ${entries} transactions, ${repairedOffsets.size} of them with a new checksum`);
-  if (unreadTail !== null) throw new FilesError(`What comes after them is not in it: ${unreadTail}`);
+  terminal.out(`wrote ${file}.fixed: ${entries} transactions, ${repairedOffsets.size} with a recomputed checksum`);
+  if (unreadTail !== null) throw new FilesError(`The rest of the log was not copied: ${unreadTail}`);
 }
 
 async function confirmRepair(terminal: Terminal): Promise<boolean> {
   for (;;) {
-    const answer = await terminal.prompt('Mend it? What is in it may be wrong (Yes/No/Abort) ');
-    if (answer === null) throw new FilesError('nobody can be asked; -y mends all');
+    const answer = await terminal.prompt(
+      "Recompute the checksum? The entry's contents may be corrupt. (Yes/No/Abort) ",
+    );
+    if (answer === null)
+      throw new FilesError('cannot prompt because standard input is closed; use -y to repair every entry');
     const [letter] = answer.trim().toLowerCase();
-    if (letter === 'a') throw new FilesError('nothing was written');
+    if (letter === 'a') throw new FilesError('aborted; nothing was written');
     if (letter === 'y' || letter === 'n') return letter === 'y';
   }
 }
 
-/** @returns how many transactions are in the new file */
+/** @returns the number of transactions in the new file */
 function writeRepairedLog(
   file: string,
   suffix: string,
@@ -112,8 +116,8 @@ function writeRepairedLog(
 ): number {
   const disk = new RealDisk();
   const path = absolutePath(file) + suffix;
-  if (disk.exists(path)) throw new FilesError(`${path} is there already; remove it first`);
-  let entryCount = -1; // The first one is the header.
+  if (disk.exists(path)) throw new FilesError(`${path} already exists; remove it first`);
+  let entryCount = -1; // The first chunk is the file header.
   withSource(file, (source) => {
     const copy = disk.open(path, 'create');
     try {

@@ -1,4 +1,4 @@
-/** `zoowalk files snapshot`, `summary` and `compare`, where no tool of Apache's has to be there. */
+/** Tests of `zoowalk files snapshot`, `summary` and `compare` that do not need Apache's tools. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -38,7 +38,7 @@ interface Node {
   readonly stat?: Partial<StatPersisted>;
 }
 
-/** @param aclId the number of the list that everybody may do everything */
+/** @param aclId the ID under which the open ACL is stored */
 function write(name: string, nodes: Readonly<Record<string, Node>>, sessions: SessionId[] = [], aclId = 1n): string {
   const writer = new SnapshotWriter();
   writer.writeHeader(new Map(sessions.map((id) => [id, 10_000])), new Map([[aclId, OPEN_ACL]]));
@@ -52,7 +52,7 @@ function write(name: string, nodes: Readonly<Record<string, Node>>, sessions: Se
 }
 
 describe('zoowalk files compare', () => {
-  test('names what is on one side, and what has changed', async () => {
+  test('lists nodes and sessions that exist on only one side or have changed', async () => {
     const [w1, w2] = [sessionId(1n), sessionId(2n)];
     const left = write('snapshot.1', { '/': {}, '/payout': { data: 'batch=7' }, '/old': {}, '/same': {} }, [w1], 1n);
     const changed = { data: 'batch=8', stat: { version: 4 } };
@@ -77,7 +77,7 @@ describe('zoowalk files compare', () => {
     });
   });
 
-  test('sees one changed bit in long data, and nothing in the same snapshot packed', async () => {
+  test('detects one flipped bit in large data, and no difference between a snapshot and itself', async () => {
     const data = Buffer.alloc(100_000, 'payout');
     const left = write('snapshot.1', { '/': {}, '/big': { data } });
     data.writeUInt8(data.readUInt8(70_000) ^ 1, 70_000);
@@ -90,12 +90,12 @@ describe('zoowalk files compare', () => {
       errors: [],
       out: ['The snapshots have the same nodes and sessions.'],
     });
-    expect((await runFilesCommand(['compare', left])).errors).toEqual(['name two snapshots']);
+    expect((await runFilesCommand(['compare', left])).errors).toEqual(['specify exactly two snapshots']);
   });
 });
 
 describe('zoowalk files summary', () => {
-  test('adds up what is below each node that has something below it', async () => {
+  test('prints subtree totals for each node that has children', async () => {
     expect((await runFilesCommand(['summary', golden('snapshot.1b'), '/', '1'])).out).toEqual([
       ...[' /', '   children: 17', '   data: 94'],
       ...['-- /zookeeper', '--   children: 5', '--   data: 68'],
@@ -110,7 +110,7 @@ describe('zoowalk files summary', () => {
     ]);
   });
 
-  test('keeps only the nodes that it prints, in whatever order the subtrees stand', () => {
+  test('keeps only the printed nodes in memory, even if subtrees are interleaved in the file', () => {
     const paths = ['/', '/a', '/ab', '/a/b', '/ab/c', '/a/leaf', '/a/b/c', '/leaf', '/a/b/c/d'];
     const file = write('snapshot.1', Object.fromEntries(paths.map((path) => [path, { data: 'xy' }])));
     const kept = (from: string, depth: number): string[] =>
@@ -123,15 +123,15 @@ describe('zoowalk files summary', () => {
     expect(kept('/leaf', 1)).toEqual(['/leaf 0 2']);
   });
 
-  test('says that there is no such node', async () => {
+  test('reports a nonexistent start node', async () => {
     expect(await runFilesCommand(['summary', golden('snapshot.1b'), '/nowhere'])).toMatchObject({
       status: 1,
-      errors: ['there is no node /nowhere in this snapshot'],
+      errors: ['node /nowhere does not exist in this snapshot'],
     });
   });
 });
 
-test('for ncdu each node stands in its parent, in whatever order the file has them', async () => {
+test('the ncdu export nests each node in its parent, regardless of file order', async () => {
   const paths = ['/', '/a', '/a-b', '/c', '/a/b', '/a-b/c', '/a/a'];
   const file = write('snapshot.1', Object.fromEntries(paths.map((path) => [path, {}])));
   const { out } = await runFilesCommand(['snapshot', '-json', file]);
@@ -139,7 +139,7 @@ test('for ncdu each node stands in its parent, in whatever order the file has th
   expect(root).toEqual(['/', ['a', 'a', 'b'], ['a-b', 'c'], 'c']);
 });
 
-test('a path can neither begin a line of its own nor speak to the terminal', async () => {
+test('a path cannot inject a newline or a terminal escape sequence into the output', async () => {
   const snapshot = write('snapshot.1', { '/': {}, '/a\n/forged \u001b[31m\u009b': { data: 'x' } });
   for (const args of [['snapshot'], ['snapshot', '--apache'], ['summary'], ['compare', snapshot, '-b', '0', '-l']]) {
     const { out } = await runFilesCommand([...args, snapshot]);
@@ -147,11 +147,11 @@ test('a path can neither begin a line of its own nor speak to the terminal', asy
   }
 });
 
-test('a snapshot in which a node stands before its parent is refused', async () => {
+test('a snapshot in which a node precedes its parent is rejected', async () => {
   const snapshot = write('snapshot.1', { '/': {}, '/a/b': {} });
   expect(await runFilesCommand(['summary', snapshot])).toMatchObject({
     status: 1,
-    errors: [expect.stringContaining('the node "/a/b" stands before its parent')],
+    errors: [expect.stringContaining('node "/a/b" precedes its parent')],
   });
   for (const args of [
     ['snapshot', '-json'],
@@ -159,7 +159,7 @@ test('a snapshot in which a node stands before its parent is refused', async () 
   ]) {
     expect(await runFilesCommand([...args, snapshot])).toMatchObject({
       status: 1,
-      errors: [expect.stringContaining('the node "/a/b" has no place in the tree')],
+      errors: [expect.stringContaining('node "/a/b" has no valid position in the tree')],
     });
   }
 });

@@ -1,5 +1,5 @@
 /**
- * `zoowalk files snapshot`, `summary` and `compare`.
+ * The snapshot subcommands of `zoowalk files`: `snapshot`, `summary` and `compare`.
  *
  * @apache zkSnapShotToolkit.sh, zkSnapshotRecursiveSummaryToolkit.sh, zkSnapshotComparer.sh
  */
@@ -18,7 +18,7 @@ import { formatJavaDate } from '#commands/java-date.js';
 
 // ------------------------------------------------------------------------------------------------ one snapshot
 
-/** Commander takes `-json` for `-j -s -o -n`. */
+/** Accepts Apache's `-json` option, which commander would otherwise parse as `-j -s -o -n`. */
 class SnapshotCommand extends Command {
   override parseOptions(args: string[]): ReturnType<Command['parseOptions']> {
     return super.parseOptions(args.map((arg) => (arg === '-json' ? '--ncdu' : arg)));
@@ -27,12 +27,12 @@ class SnapshotCommand extends Command {
 
 export const snapshotCommand = ({ action, terminal }: CommandContext): Command =>
   new SnapshotCommand('snapshot')
-    .description('a line for each session, access control list and node of a snapshot')
-    .argument('<file>', 'such as version-2/snapshot.1b or version-2/snapshot.1b.gz')
-    .option('--json', 'an object in JSON for each, with the data of the nodes')
-    .option('--apache', "the text of Apache's zkSnapShotToolkit.sh")
-    .option('-d, --data', 'the same, with the data in base64')
-    .option('--ncdu', 'sizes, for the program ncdu; -json does the same, as with zkSnapShotToolkit.sh')
+    .description('print one line per session, ACL and node of a snapshot')
+    .argument('<file>', 'a snapshot, such as version-2/snapshot.1b or version-2/snapshot.1b.gz')
+    .option('--json', 'print one JSON object per item, including node data')
+    .option('--apache', "use the output format of Apache's zkSnapShotToolkit.sh")
+    .option('-d, --data', 'like --apache, with node data in base64')
+    .option('--ncdu', 'export node sizes for ncdu; also available as -json, as in zkSnapShotToolkit.sh')
     .action(action((file: string, options: SnapshotOptions) => runSnapshotCommand(file, options, terminal)));
 
 interface SnapshotOptions {
@@ -44,7 +44,7 @@ interface SnapshotOptions {
 
 function runSnapshotCommand(file: string, options: SnapshotOptions, { out }: Terminal): void {
   const { json, ncdu, apache, data = false } = options;
-  if (ncdu && data) throw new FilesError('-d and -json are two kinds of output; choose one');
+  if (ncdu && data) throw new FilesError('-d and -json select different output formats; use only one');
   if (ncdu) {
     for (const line of ncduLines(readDepthFirst(file), Date.now())) out(line);
   } else if (apache || data) {
@@ -56,11 +56,11 @@ function runSnapshotCommand(file: string, options: SnapshotOptions, { out }: Ter
 
 export const summaryCommand = ({ action, terminal }: CommandContext): Command =>
   new Command('summary')
-    .description('how many nodes and bytes of data there are below each node of a snapshot')
+    .description('print the node count and data size of each subtree of a snapshot')
     .argument('<file>', 'a snapshot')
-    .argument('[node]', 'where to begin', '/')
-    .argument('[depth]', 'down to so many steps below it; 0 for all', parseCountArgument, 0)
-    .option('--json', 'an object in JSON for each')
+    .argument('[node]', 'the path to start from', '/')
+    .argument('[depth]', 'the maximum depth below that path; 0 for no limit', parseCountArgument, 0)
+    .option('--json', 'print one JSON object per subtree')
     .action(
       action((file: string, from: string, depth: number, { json = false }: { readonly json?: boolean }) =>
         runSummaryCommand(file, from, depth, json, terminal),
@@ -69,13 +69,13 @@ export const summaryCommand = ({ action, terminal }: CommandContext): Command =>
 
 /** @throws {InvalidArgumentError} */
 function parseCountArgument(text: string): number {
-  if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError('It has to be a whole number.');
+  if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError('Expected a non-negative integer.');
   return Number(text);
 }
 
 function runSummaryCommand(file: string, from: string, depth: number, json: boolean, { out }: Terminal): void {
   const node = readBranchSizes((use) => withSource(file, use), from, depth).get(from);
-  if (node === undefined) throw new FilesError(`there is no node ${from} in this snapshot`);
+  if (node === undefined) throw new FilesError(`node ${from} does not exist in this snapshot`);
   if (json) {
     for (const { path, descendants, totalBytes } of summarize(node)) {
       out(JSON.stringify({ path, descendants, dataBytes: totalBytes }));
@@ -89,24 +89,24 @@ function runSummaryCommand(file: string, from: string, depth: number, json: bool
 
 export const compareCommand = ({ action, terminal }: CommandContext): Command =>
   new Command('compare')
-    .description('what is otherwise in one snapshot than in another; the exit code is 1 when something is')
-    .argument('[left]', 'a snapshot; or -l')
-    .argument('[right]', 'another one; or -r')
-    .option('--json', 'an object in JSON for each difference')
-    .option('-l, --left <file>', "the first one, as for Apache's zkSnapshotComparer.sh")
-    .option('-r, --right <file>', 'the other one')
+    .description('print the differences between two snapshots; exits with 1 if their contents differ')
+    .argument('[left]', 'the first snapshot; alternatively use -l')
+    .argument('[right]', 'the second snapshot; alternatively use -r')
+    .option('--json', 'print one JSON object per difference')
+    .option('-l, --left <file>', "the first snapshot, as in Apache's zkSnapshotComparer.sh")
+    .option('-r, --right <file>', 'the second snapshot')
     .option(
       '-b, --bytes <bytes>',
-      'compare the sizes of subtrees: print those that differ by more bytes',
+      'compare subtree sizes, and print subtrees that differ by more than this many bytes',
       parseCountArgument,
     )
     .option(
       '-n, --nodes <count>',
-      'compare the sizes of subtrees: print those that differ by more nodes',
+      'compare subtree sizes, and print subtrees that differ by more than this many nodes',
       parseCountArgument,
     )
-    .option('-d, --debug', 'with sizes: each step of the comparison')
-    .option('-i, --interactive', 'with sizes: ask before each level of the tree what to show')
+    .option('-d, --debug', 'compare subtree sizes, and print each step of the comparison')
+    .option('-i, --interactive', 'compare subtree sizes, and prompt before each level of the tree')
     .action(
       action((left: string | undefined, right: string | undefined, options: CompareOptions) =>
         runCompareCommand([left, right], options, terminal),
@@ -123,14 +123,14 @@ interface CompareOptions {
   readonly interactive?: true;
 }
 
-/** @returns whether the snapshots are equal; true when only sizes were asked for */
+/** @returns whether the snapshots are equal; always true for a size comparison */
 async function runCompareCommand(
   files: readonly (string | undefined)[],
   options: CompareOptions,
   terminal: Terminal,
 ): Promise<boolean> {
   const paths = [options.left, ...files, options.right].filter((file) => file !== undefined);
-  if (paths.length !== 2) throw new FilesError('name two snapshots');
+  if (paths.length !== 2) throw new FilesError('specify exactly two snapshots');
   const [left, right] = paths as [string, string];
   const { bytes, nodes, debug, interactive } = options;
   if (bytes === undefined && nodes === undefined && !debug && !interactive) {
@@ -185,7 +185,7 @@ const INTERACTIVE_HELP = [
   "- Enter an ABSOLUTE path to print the immediate subtree of a node. Path must start with '/'.",
 ];
 
-/** Level by level, or wherever somebody wants to look, until the last level was seen or nobody types any more. */
+/** Prints the levels or paths that the user selects, until the last level has been shown or input ends. */
 async function compareInteractively(comparison: SizeComparison, { out, prompt }: Terminal): Promise<void> {
   for (let depth = 0; depth < comparison.depth; ) {
     for (const line of [`Current depth is ${depth}`, ...INTERACTIVE_HELP]) out(line);
@@ -197,7 +197,7 @@ async function compareInteractively(comparison: SizeComparison, { out, prompt }:
     else if (/^\d{1,9}$/.test(answer) && Number(answer) < comparison.depth) {
       depth = Number(answer);
       comparison.printLevel(depth);
-    } else out(`Type a depth from 0 to ${comparison.depth - 1}, or a path that begins with a slash.`);
+    } else out(`Enter a depth from 0 to ${comparison.depth - 1}, or a path that starts with a slash.`);
     out('');
   }
 }

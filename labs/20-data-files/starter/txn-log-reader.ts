@@ -1,11 +1,11 @@
 /**
- * Reads a transaction log from front to back, and says how it ended.
+ * Reads a transaction log sequentially and reports how it ends.
  *
- * Invariants: an entry is given out only after its checksum held. Nothing is given out after a bad entry. What a log
- * holds after its last entry is never passed over in silence when it holds a whole entry.
+ * Invariants: an entry is returned only after its checksum has been verified. No entry after an invalid one is
+ * returned. A valid entry that follows an invalid one is never discarded silently.
  *
- * Where this is stricter than Apache's reader: that one takes a missing 'B', or a length of 0, for the end of the log
- * without looking further, and so drops acknowledged transactions when one such byte goes bad in the middle of a file.
+ * This is stricter than Apache's reader, which treats a missing 'B' or a length of 0 as the end of the log without
+ * looking further. It therefore drops acknowledged transactions if such a byte is corrupted in the middle of a file.
  */
 import type { Buffer } from 'node:buffer';
 import { BinaryInputArchive, DEFAULT_MAX_ELEMENT_BYTES } from '#04-serialization/binary-archive.js';
@@ -27,44 +27,44 @@ import {
 
 export interface TxnLogEntry {
   readonly transaction: Transaction;
-  /** Where the entry lies in the file. */
+  /** The entry's byte range in the file. */
   readonly startBytes: number;
   readonly endBytes: number;
 }
 
 export interface TxnLogEnd {
   /**
-   * - `padding`: a length of 0, as everywhere in the preallocated part
-   * - `end-of-file`: the file ends with an entry
-   * - `partial-entry`: the last entry was not written to its end
-   * - `torn-entry`: an entry was not written whole, and `onTornTail: 'cut'` allows to pass over it and what follows
-   * - `torn-batch`: the same, and whole entries follow. A power cut leaves that, and very seldom a disk that lost a bit of
-   *   an entry with long zeros in its data: keep a copy of what you cut
-   * - `no-header`: the file was made and nothing was written before the power went; remove it
+   * - `padding`: a length of 0, as throughout the preallocated region.
+   * - `end-of-file`: the file ends exactly after an entry.
+   * - `partial-entry`: the last entry is incomplete.
+   * - `torn-entry`: an entry was only partly written, and `onTornTail: 'cut'` allows discarding it and what follows.
+   * - `torn-batch`: like `torn-entry`, but valid entries follow. The usual cause is a power loss. Very rarely it is a
+   *   flipped bit in an entry whose data has a long run of zeros, so keep a copy of the truncated bytes.
+   * - `no-header`: power was lost after the file was created and before its header was written. Delete the file.
    */
   readonly reason: 'padding' | 'end-of-file' | 'partial-entry' | 'torn-entry' | 'torn-batch' | 'no-header';
-  /** The offset after the last whole entry; 0 when not even the header is there. */
+  /** The end offset of the last valid entry, or 0 if the header is missing. */
   readonly endBytes: number;
   /**
-   * False when nothing but zeros follows `endBytes`. When true, truncate the file to `endBytes` before appending to it
-   * or to a later log: otherwise a leftover may one day stand right behind a new entry and be read as one.
+   * False if only zeros follow `endBytes`. If true, truncate the file to `endBytes` before appending to it or to a
+   * later log. Otherwise leftover bytes could end up directly after a new entry and be read as the next one.
    */
   readonly needsTruncation: boolean;
 }
 
 export interface TxnLogOptions {
-  /** The longest body that is believed. Default: twice `jute.maxbuffer`, as Apache's. */
+  /** The maximum accepted body length. Default: twice `jute.maxbuffer`, as in Apache. */
   readonly maxEntryBytes?: number;
-  /** No log with a higher zxid in its name exists. Only such a file can have a torn tail. Default: false. */
+  /** Whether this is the newest log, the only one that can have a torn tail. Default: false. */
   readonly isLastLog?: boolean;
   /**
-   * What to do about an entry of the last log that a power cut may have left unfinished: torn-tail.ts says which those
-   * are. `error` is what Apache does. Default: `error`.
+   * How to handle an entry in the newest log that a power loss may have left incomplete, as defined in torn-tail.ts.
+   * Default: `error`, which is Apache's behavior.
    */
   readonly onTornTail?: 'error' | 'cut';
   /**
-   * Look whether the padding is really empty. It costs tens of milliseconds for 64 MiB. Leave it on where the server starts; turn
-   * it off where a log is only read again, such as for a learner. Default: true.
+   * Whether to verify that the padding is all zeros, which takes tens of milliseconds for 64 MiB. Keep it on for
+   * recovery, and turn it off when rereading a log, for example to sync a learner. Default: true.
    */
   readonly checkPadding?: boolean;
 }
@@ -76,23 +76,24 @@ export interface TxnLogOptions {
  *     for (const { transaction } of log) apply(transaction);
  *     if (log.end.needsTruncation) file.truncate(log.end.endBytes);
  *
- * @throws {TxnLogError} not-a-log
+ * @throws {TxnLogError} with the reason `not-a-log` if the header is invalid
  */
 export function readTxnLog(source: ByteSource, options: TxnLogOptions = {}): TxnLogReader {
   return new TxnLogReader(source, options);
 }
 
-// ----------------------------------------------------------------------------------------------- one place
+// ----------------------------------------------------------------------------------------------- single entries
 
 /**
- * Looks at a place where an entry should begin. The head of txn-log-format.ts says what an entry is. Its parts are looked at in
- * their order, and the first that is wrong counts.
+ * Validates the entry that should start at `startBytes`. The header comment of txn-log-format.ts defines the layout,
+ * and `NoEntryReason` defines the failures. Check the parts in file order (prefix, length, body, closing byte) and the
+ * checksum last, and report the first failure.
  *
- * `window.ensure(startBytes, bytes)` brings a piece of the file into `window.memory`: the byte at `startBytes` is then at the
- * index `startBytes - window.baseBytes`. It tells how many bytes there are from there on: fewer than `bytes` only where the
- * file ends. Each call may put other memory there, and everything to another place in it.
- * @param maxBodyBytes a longer body is not believed, and never asked for
- * @returns where the entry ends, if it is whole, to the last of its 64 bits of checksum
+ * `window.ensure(startBytes, bytes)` loads part of the file into `window.memory`, after which the byte at `startBytes`
+ * has the index `startBytes - window.baseBytes`. It returns the number of bytes available from there, which is less
+ * than `bytes` only at the end of the file. Each call may replace `window.memory` and change `window.baseBytes`.
+ * @param maxBodyBytes the maximum accepted body length; never request a longer body from the window
+ * @returns the entry's end offset if it is valid, including all 64 bits of its checksum; otherwise the reason it is not
  * @lab 20.1
  */
 export function findEntryEnd(window: ByteWindow, startBytes: number, maxBodyBytes: number): number | NoEntryReason {
@@ -100,18 +101,20 @@ export function findEntryEnd(window: ByteWindow, startBytes: number, maxBodyByte
 }
 
 /**
- * Says how a log has ended at a place where no whole entry is; or that it has not ended there, but is damaged. What lies from
- * there to the end of the file decides:
+ * Decides whether an offset without a valid entry is the end of the log or corruption. The result depends on
+ * `tail.kind`, which describes the bytes from that offset to the end of the file:
  *
- * - `clean`, only zeros: it is padding, whatever was found.
- * - `firstMismatch`, something, and no whole entry: a write that was cut short. Padding and partial entries are called what they were
- *   found as. What looks written and is wrong is a `torn-entry`, and damage for everybody who must not cut.
- * - `entries-follow`: a `torn-batch` for who may cut, if a sector before the next entry was never written. Otherwise what lies
- *   here was whole once, and somebody relies on it.
- * - `undecided`: damage, since nobody can tell.
- * @param mayTruncate whether it is the last log, and the server may cut off what a power cut has left
- * @param lacksSector whether a sector between here and the next whole entry was never written; it reads the file
- * @returns null for damage
+ * - `clean` (only zeros): the result is `padding`, whatever `stopReason` is.
+ * - `torn` (nonzero bytes, but no valid entry): an interrupted write. For `padding` and `partial-entry`, the result is
+ *   `stopReason` itself. An entry that looks written but is invalid is a `torn-entry` if truncation is allowed, and
+ *   corruption otherwise.
+ * - `entries-follow`: a `torn-batch` if truncation is allowed and a sector before the next valid entry was never
+ *   written. Otherwise it is corruption, because the entry was once complete and may have been acknowledged.
+ * - `undecided`: corruption, because a torn write cannot be confirmed.
+ * @param mayTruncate whether this is the newest log and the server may truncate what a power loss left incomplete
+ * @param isSectorUnwritten whether a sector between this offset and the next valid entry was never written; reads the
+ * file
+ * @returns null for corruption
  * @lab 20.2
  */
 export function classifyLogEnd(
@@ -123,7 +126,7 @@ export function classifyLogEnd(
   throw new Error('lab 20.2 is not written yet: classifyLogEnd');
 }
 
-// ------------------------------------------------------------------------------------------- from front to back
+// ------------------------------------------------------------------------------------------- sequential reading
 
 /** @apache server.persistence.FileTxnLog.FileTxnIterator */
 export class TxnLogReader implements Iterable<TxnLogEntry> {
@@ -134,9 +137,9 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
   private readonly checkPadding: boolean;
   private readonly mayTruncate: boolean;
   private readonly isLastLog: boolean;
-  /** Where the next entry begins. */
+  /** The start offset of the next entry. */
   private offset = FILE_HEADER_BYTES;
-  /** Of the last entry that was given out. */
+  /** The zxid of the last entry returned. */
   private lastZxid = NO_ZXID;
   private logEnd: TxnLogEnd | null = null;
 
@@ -152,8 +155,8 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
   }
 
   /**
-   * How the log ended. Known once `next` has returned null.
-   * @throws {Error} the log was not read to its end
+   * How the log ended. Available once `next` has returned null.
+   * @throws {Error} if the log has not been read to its end
    */
   get end(): TxnLogEnd {
     if (!this.logEnd) throw new Error(`${this.source.path} was not read to its end`);
@@ -165,11 +168,12 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
   }
 
   /**
-   * The next entry, or null at the end of the log, also when somebody asks again. Nothing behind a bad place is ever given out:
-   * who asks again after an error gets it again.
+   * Returns the next entry, or null at the end of the log and on every later call. It never returns an entry that
+   * follows an invalid one: after an error, calling it again throws the same error.
    *
-   * `findEntryEnd` finds the entry at `offset`, `readTransactionAt` reads it, and `resolveEnd` says how the log has `logEnd`.
-   * @throws {TxnLogError} the log is damaged
+   * `findEntryEnd` validates the entry at `offset`, and `readTransactionAt` deserializes it. If there is no valid
+   * entry, `resolveEnd` determines `logEnd`.
+   * @throws {TxnLogError} if the log is corrupt
    * @lab 20.3
    */
   next(): TxnLogEntry | null {
@@ -177,19 +181,20 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
   }
 
   /**
-   * The end of the log, at `offset`, where no whole entry is. `classifyTail` looks at the rest of the file, and knows by
-   * `lastZxid` what is older than the last entry; then `classifyLogEnd` decides. `lacksSector` reads sectors between two places.
+   * Determines how the log ends at `offset`, where there is no valid entry. `classifyTail` scans the rest of the file,
+   * using `lastZxid` to ignore anything that is not newer than the last entry. `classifyLogEnd` then decides, and
+   * `hasUnwrittenSector` checks the sectors between two offsets for it.
    *
-   * The rest need not be cut only where it is known to be empty. At the end of the file there is none. Without `checkPadding`
-   * nobody looks at what follows a length of 0.
-   * @throws {TxnLogError} it is damage: `corruptLogError` makes the error
+   * `needsTruncation` is false only if the rest of the file is known to be empty or all zeros. At the end of the file
+   * there is no rest. If `checkPadding` is off, the bytes after a length of 0 are not examined.
+   * @throws {TxnLogError} if the log is corrupt; create the error with `corruptLogError`
    * @lab 20.4
    */
   private resolveEnd(stopReason: NoEntryReason): TxnLogEnd {
     throw new Error('lab 20.4 is not written yet: TxnLogReader.resolveEnd');
   }
 
-  /** @throws {TxnLogError} a newer version has written it */
+  /** @throws {TxnLogError} if the transaction cannot be deserialized, presumably because a newer version wrote it */
   private readTransactionAt(startBytes: number, endBytes: number): Transaction {
     const { memory, baseBytes } = this.window;
     this.body.reset(memory, startBytes - baseBytes + ENTRY_PREFIX_BYTES, endBytes - baseBytes - 1);
@@ -212,20 +217,21 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
     const problem =
       available < FILE_HEADER_BYTES
         ? `has only ${available} bytes`
-        : `begins with 0x${hex(BigInt(header.readUInt32BE(0)))} and not with 0x${hex(BigInt(TXN_LOG_MAGIC))} (ZKLG)`;
+        : `starts with 0x${hex(BigInt(header.readUInt32BE(0)))} instead of 0x${hex(BigInt(TXN_LOG_MAGIC))} (ZKLG)`;
     throw new TxnLogError(
       'not-a-log',
       path,
       0,
-      `${path} is no transaction log: it ${problem}. If no server wrote to it, move it out of the folder. If it is the ` +
-        'newest log and the machine lost power while the file was being made, nothing is lost by removing it.',
+      `${path} is not a transaction log: it ${problem}. If no server wrote it, move it out of the directory. If it is the ` +
+        'newest log and the machine lost power while it was being created, it is safe to delete.',
     );
   }
 
   /**
-   * Whether the power went before the header was written whole: it is right up to some byte, from there on it has zeros, and
-   * no whole entry comes behind it, as far as anybody can tell. Such a file is removed with all that is in it.
-   * @param header the first 16 bytes of the file, or as many as there are
+   * Whether power was lost before the header was completely written. That is the case if the header is correct up to
+   * some byte and all zeros from there on, and it is certain that no valid entry follows it. Such a file is deleted
+   * with all of its contents.
+   * @param header the first 16 bytes of the file, or the entire file if it is shorter
    * @lab 20.5
    */
   private isHeaderUnwritten(header: Buffer): boolean {

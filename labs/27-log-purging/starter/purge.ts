@@ -1,10 +1,10 @@
 /**
- * Removes the logs and snapshots that no start can need any more. A start takes the newest snapshot that is whole, and
- * repeats the logs from there. So a few whole snapshots stay, and every log that may have something after the oldest of
- * them.
+ * Deletes the logs and snapshots that recovery can no longer need. Recovery loads the newest valid snapshot and replays
+ * the logs from there. A purge therefore retains a few valid snapshots, and every log that may contain a transaction
+ * after the oldest of them.
  *
- * Invariants, at every moment, also after a power cut in the middle: each snapshot in the folder has all logs after it, and
- * between two logs none is missing.
+ * Invariants, which hold at all times, even after a power loss during a purge: every snapshot in the directory is
+ * followed by all later logs, and there is no gap between two logs.
  *
  * @apache server.PurgeTxnLog, server.DatadirCleanupManager
  */
@@ -12,41 +12,41 @@ import type { Timer, World } from '#00-introduction/world.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import type { LogFileName, SnapshotFileName } from '#20-data-files/file-names.js';
 
-/** Fewer would leave no choice when the disk has damaged one. */
+/** Leaves snapshots to fall back on if one turns out to be corrupt. */
 export const MIN_RETAIN_COUNT = 3;
 
-/** The folders of a server, which may be writing at this moment. */
+/** The data directories of a server that may be writing to them concurrently. */
 export interface PurgeableDirs {
-  /** Those that are there now, newest first. */
+  /** The snapshots that currently exist, newest first. */
   readonly snapshots: readonly SnapshotFileName[];
-  /** Those that are there now, oldest first. */
+  /** The logs that currently exist, oldest first. */
   readonly logs: readonly LogFileName[];
-  /** Reads the whole file, which may have gigabytes. */
+  /** Verifies a snapshot by reading the entire file, which may be gigabytes long. */
   isValid(snapshot: SnapshotFileName): Promise<boolean>;
-  /** Removes a file, and settles when not even a power cut can bring it back. Harmless when it is gone already. */
+  /** Deletes a file, and resolves once the deletion is durable. Does nothing if the file is already gone. */
   remove(file: SnapshotFileName | LogFileName): Promise<void>;
 }
 
-/** What a file is, and whether it can go for that. */
+/** The classification of a file, which determines whether it may be deleted. */
 export interface PurgeDecision {
   readonly file: SnapshotFileName | LogFileName;
   readonly reason: PurgeReason;
 }
 
 export type PurgeReason =
-  /** A snapshot to start from. */
+  /** A valid snapshot that is kept for recovery. */
   | 'retained'
-  /** A snapshot that is not whole, and newer than one of those: perhaps it is being written. */
+  /** A snapshot that is neither retained nor older than all retained ones. It may still be being written. */
   | 'not-whole'
-  /** A log that a start from one of those may read. */
+  /** A log that recovery from a retained snapshot may replay. */
   | 'replayed'
-  /** Older than all that. These go. */
+  /** A file that is older than anything recovery needs. Only these files are deleted. */
   | 'outdated';
 
 /**
- * Finds the newest snapshots that can be relied on, and reads no more of them than that needs.
- * @param count so many are wanted
- * @returns newest first; fewer when there are no more
+ * Finds the newest valid snapshots, reading no more snapshots than necessary.
+ * @param count the number of valid snapshots to find
+ * @returns the valid snapshots, newest first; fewer than `count` if there are not enough
  * @lab 27.1
  */
 export async function findNewestValidSnapshots(dirs: PurgeableDirs, count: number): Promise<SnapshotFileName[]> {
@@ -54,9 +54,10 @@ export async function findNewestValidSnapshots(dirs: PurgeableDirs, count: numbe
 }
 
 /**
+ * Classifies each snapshot with one of the reasons in `PurgeReason`.
  * @param snapshots newest first
- * @param retained those of them that are whole and are to stay, newest first; at least one
- * @returns a verdict for each snapshot, oldest first
+ * @param retained the valid snapshots among them that must be kept, newest first; never empty
+ * @returns one decision per snapshot, oldest first
  * @lab 27.2
  */
 export function classifySnapshots(
@@ -67,11 +68,11 @@ export function classifySnapshots(
 }
 
 /**
- * A log is named after its first transaction. Which one is its last the name does not say, so the last log that begins with
- * `oldestZxid` or before it is taken to go on behind it.
+ * Classifies each log. A log is named after its first zxid, and the name does not reveal its last. The last log that
+ * starts at or before `oldestZxid` is therefore assumed to continue past it.
  * @param logs oldest first
- * @param oldestZxid that of the oldest snapshot to stay: everything up to this transaction is in it
- * @returns a verdict for each log, oldest first
+ * @param oldestZxid the zxid of the oldest retained snapshot, which reflects every transaction up to and including it
+ * @returns one decision per log, oldest first
  * @lab 27.3
  */
 export function classifyLogs(logs: readonly LogFileName[], oldestZxid: Zxid): PurgeDecision[] {
@@ -79,12 +80,12 @@ export function classifyLogs(logs: readonly LogFileName[], oldestZxid: Zxid): Pu
 }
 
 /**
- * Looks at the folders as they are at this moment. Files may have come or gone since the snapshots were read: the server
- * goes on, and a member of an ensemble may even get all its data anew.
- * @param validSnapshots snapshots that were found whole, newest first
- * @param retainCount so many of them are to stay
- * @returns a verdict for each file, in an order in which the outdated ones may be removed; none at all while there are fewer
- *   whole snapshots than are to stay
+ * Classifies the files that exist right now. Files may have been created or deleted since the snapshots were verified,
+ * because the server keeps running, and an ensemble member may even replace all of its data with the leader's.
+ * @param validSnapshots the snapshots that were found valid, newest first
+ * @param retainCount the number of valid snapshots to keep
+ * @returns one decision per file, in an order in which the outdated files can safely be deleted; an empty array if
+ * fewer than `retainCount` valid snapshots exist
  * @lab 27.4
  */
 export function planPurge(
@@ -96,10 +97,10 @@ export function planPurge(
 }
 
 /**
- * Removes what is outdated, one file after the other.
- * @param retainCount so many whole snapshots stay
- * @param isStopped once it says so, nothing more is removed
- * @returns what was removed, in that order
+ * Deletes the outdated files, one at a time.
+ * @param retainCount the number of valid snapshots to keep
+ * @param isStopped once this returns true, no further file is deleted
+ * @returns the deleted files, in deletion order
  * @throws {DiskError} (as a rejection)
  * @lab 27.5
  */
@@ -112,13 +113,13 @@ export async function purge(
 }
 
 export interface AutopurgeSettings {
-  /** So many snapshots stay, with the logs after them; at least 3. */
+  /** The number of snapshots to keep, along with the logs that follow them. At least 3. */
   readonly snapRetainCount?: number;
-  /** 0: nothing is ever purged. */
+  /** 0 disables purging. */
   readonly purgeIntervalMs?: number;
 }
 
-/** Purges the folders of a server while it runs. */
+/** Periodically purges the data directories of a running server. */
 export class Autopurge {
   private readonly dependencies: Pick<World, 'clock' | 'log'>;
   private readonly dirs: PurgeableDirs;
@@ -142,17 +143,17 @@ export class Autopurge {
     if (this.intervalMs > 0) void this.run();
   }
 
-  /** What is being removed at this moment is the last. */
+  /** A deletion in progress completes, but no further one starts. */
   stop(): void {
     this.isStopped = true;
     this.timer?.cancel();
   }
 
   /**
-   * Purges now, and sees to it that the next purge begins `intervalMs` after this one has begun: at once, if this one took
-   * longer. The names of what has gone are worth a line in the log, if there are any. A disk that fails is worth an error, and
-   * no reason to give up. The timer keeps no program from ending.
-   * @returns (never rejected) when the purge is over
+   * Purges now, and schedules the next purge to start `intervalMs` after this one started, or immediately if this one
+   * took longer. If any files were deleted, logs their names in one info message. A disk failure is logged as an error
+   * and does not end the schedule. The timer must not keep the process alive.
+   * @returns a promise that resolves when this purge has finished, and never rejects
    * @lab 27.6
    */
   async run(): Promise<void> {

@@ -1,6 +1,7 @@
 /**
- * A log as Apache's own tool prints it, for scripts that read that. Two things are otherwise: control characters in paths
- * and data are written out, and of the steps of a multi there is the text, not the bytes.
+ * Formats a transaction log like Apache's TxnLogToolkit, for scripts that parse that output. There are two differences:
+ * control characters in paths and data are escaped, and the operations of a multi are printed as text instead of raw
+ * bytes.
  *
  * @apache server.persistence.TxnLogToolkit, server.TraceFormatter
  */
@@ -18,15 +19,15 @@ import { describeUnreadTail, type RawLogEntry, readRawEntries } from '#commands/
 import { printable } from '#runtime/printable.js';
 
 /**
- * @param formatTime for a time in milliseconds since 1970
- * @returns (the generator) what is wrong with the end of the log; null when nothing is
- * @throws {TxnLogError} the source is no log, or this version does not know a transaction
+ * @param formatTime formats a time in milliseconds since the Unix epoch
+ * @returns a generator whose return value describes any problem at the end of the log, or is null
+ * @throws {TxnLogError} if the source is not a log, or contains a transaction that this version cannot read
  */
 export function* apacheLogLines(
   source: ByteSource,
   formatTime: (ms: number) => string,
 ): Generator<string, string | null, undefined> {
-  // It looks at the first bytes, and says what is wrong with them.
+  // Called only to validate the file header.
   readTxnLog(source);
   const { dbid, version } = FileHeader.read(new SourceInputArchive(source));
   yield `ZooKeeper Transactional Log File with dbid ${dbid} txnlog format version ${version}`;
@@ -94,11 +95,11 @@ function formatTxn(txn: TxnBody): string {
 const formatNode = ({ path, data }: { readonly path: string | null; readonly data: Buffer | null }): string =>
   printable(`${path},${data ?? ''}`);
 
-/** Java ends a record with a line, also in the middle of one. */
+/** Java's `toString` ends every record with a newline, even a nested one. */
 const formatAcl = (acl: readonly ACL[] | null): string =>
   acl === null ? 'null' : `[${acl.map((entry) => `${csvAcl(entry)}\n`).join(', ')}]`;
 
-// ------------------------------------------------------------------------------ records as Jute's CSV has them
+// ------------------------------------------------------------------------------ Jute's CSV serialization
 
 const csvAcl = ({ perms, id }: ACL): string => `${perms},s{${csvString(id.scheme)},${csvString(id.id)}}`;
 

@@ -1,5 +1,6 @@
 /**
- * A snapshot as Apache's own tool prints it, for scripts that read that. Control characters in paths are written out.
+ * Formats a snapshot like Apache's SnapshotFormatter, for scripts that parse that output. Control characters in paths
+ * are escaped.
  *
  * @apache server.SnapshotFormatter
  */
@@ -14,15 +15,15 @@ import { MAX_STORED_BYTES } from '#20-data-files/txn-log-format.js';
 import { printable } from '#runtime/printable.js';
 
 export interface ApacheSnapshotOptions {
-  /** All data in base64, in place of their lengths. */
+  /** Whether to print node data in base64 instead of its length. */
   readonly withData: boolean;
-  /** For a time in milliseconds since 1970. */
+  /** Formats a time in milliseconds since the Unix epoch. */
   readonly formatTime: (ms: number) => string;
 }
 
 /**
- * @param open is called twice: the first line has the number of nodes
- * @param print gets one line after the other
+ * @param open called twice, because the first line of output contains the node count
+ * @param print called with each piece of output, in order
  * @throws {SnapshotError}
  */
 export function printApacheSnapshot(
@@ -30,7 +31,7 @@ export function printApacheSnapshot(
   options: ApacheSnapshotOptions,
   print: (line: string) => void,
 ): void {
-  // Apache's tree has the root by two names.
+  // Apache counts the root twice, as "" and as "/".
   print(`ZNode Details (count=${open(countNodes) + 1}):`);
   open((source) => printNodesAndSessions(source, options, print));
 }
@@ -88,5 +89,5 @@ function formatStat(stat: StatPersisted, formatTime: (ms: number) => string): st
 const formatData = (data: Buffer | null, withData: boolean): string =>
   withData ? `data = ${data?.toString('base64') ?? ''}` : `dataLength = ${data?.length ?? 0}`;
 
-/** Sixteen characters with the `0x`. */
+/** Pads to 16 characters, including the `0x`. */
 const paddedHex = (value: bigint): string => `0x${formatHex(value).slice(2).padStart(14, '0')}`;

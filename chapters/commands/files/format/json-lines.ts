@@ -1,4 +1,4 @@
-/** Logs and snapshots as JSON, an object a line, for other programs. Numbers of 64 bits are texts in hexadecimal, data are base64. */
+/** Formats logs and snapshots as JSON Lines. 64-bit integers become hexadecimal strings, and data becomes base64. */
 import { Buffer } from 'node:buffer';
 import { opCodeName } from '#06-network-protocol/opcodes.js';
 import type { TxnBody } from '#06-network-protocol/txn.js';
@@ -9,7 +9,7 @@ import { toUnreadableTxnError } from '#20-data-files/txn-log-error.js';
 import { MAX_STORED_BYTES } from '#20-data-files/txn-log-format.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
 
-/** @throws {TxnLogError} after the lines before the damage */
+/** @throws {TxnLogError} if the log is corrupt, after yielding the lines that precede the corruption */
 export function* logJsonLines(source: ByteSource): Generator<string, void, undefined> {
   for (const { transaction, startBytes } of readTxnLog(source, { maxEntryBytes: MAX_STORED_BYTES })) {
     const { header, body, digest } = transaction;
@@ -37,8 +37,8 @@ function bodyToObject({ type, record }: TxnBody): object {
 }
 
 /**
- * @param print gets one line after the other
- * @throws {SnapshotError} after the lines before the damage
+ * @param print called once per line
+ * @throws {SnapshotError} if the snapshot is corrupt, after printing the lines that precede the corruption
  */
 export function printSnapshotJson(source: ByteSource, print: (line: string) => void): void {
   const sections = readSnapshot(
@@ -55,7 +55,7 @@ export function printSnapshotJson(source: ByteSource, print: (line: string) => v
 
 const toJson = (value: object): string => JSON.stringify(toJsonValue(value));
 
-/** JSON knows no numbers of 64 bits, and would make an object of a buffer. */
+/** JSON has no 64-bit integers, and `JSON.stringify` would turn a buffer into an object. */
 function toJsonValue(value: unknown): unknown {
   if (typeof value === 'bigint') return formatHex(value);
   if (Buffer.isBuffer(value)) return value.toString('base64');

@@ -1,6 +1,6 @@
 /**
- * What can still be read of a damaged snapshot: its nodes up to the first place that makes no sense. Which of their bytes have
- * changed nobody can tell: the checksum is one for all of them.
+ * Salvages the readable prefix of a corrupt snapshot: its nodes up to the first structural error. A single checksum
+ * covers all of them, so there is no way to tell which of their bytes are corrupt.
  */
 import type { Buffer } from 'node:buffer';
 import type { Disk } from '#00-introduction/world.js';
@@ -17,13 +17,13 @@ import { MAX_STORED_BYTES } from '#20-data-files/txn-log-format.js';
 
 export interface ReadableNodes {
   readonly count: number;
-  /** Where the last of them ends. */
+  /** The end offset of the last readable node. */
   readonly endBytes: number;
-  /** The last transaction that they know of. */
+  /** The highest zxid in their stats. */
   readonly latestZxid: Zxid;
 }
 
-/** @returns null when not even the root can be read */
+/** @returns null if not even the root is readable */
 export function findReadableNodes(source: ByteSource): ReadableNodes | null {
   const archive = new SourceInputArchive(source, MAX_STORED_BYTES);
   const paths = new Set<string>();
@@ -32,7 +32,8 @@ export function findReadableNodes(source: ByteSource): ReadableNodes | null {
     if (FileHeader.read(archive).magic !== SNAPSHOT_MAGIC) return null;
     const node = (path: string, _data: Buffer | null, _aclId: bigint, { mzxid, pzxid }: NodeZxids): void => {
       const isInOrder = path === '/' ? paths.size === 0 : path.startsWith('/') && paths.has(parentPath(path));
-      if (!isInOrder || paths.has(path)) throw new ContentError('bad-content', 'a node stands in a wrong place');
+      if (!isInOrder || paths.has(path))
+        throw new ContentError('bad-content', 'a node is duplicated or precedes its parent');
       paths.add(path);
       endBytes = archive.offsetBytes;
       for (const id of [mzxid, pzxid]) if (id > latestZxid) latestZxid = id;
@@ -49,7 +50,7 @@ interface NodeZxids {
   readonly pzxid: Zxid;
 }
 
-/** Writes a snapshot of the nodes up to there, with a seal that fits. */
+/** Writes a snapshot that consists of the first `endBytes` of `source` and a new, valid seal. */
 export function writeReadableNodes(source: ByteSource, endBytes: number, disk: Disk, path: string): void {
   const file = disk.open(path, 'create');
   try {

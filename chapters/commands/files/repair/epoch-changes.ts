@@ -1,6 +1,6 @@
 /**
- * Where a history goes on in a later epoch, no number tells whether something is missing in between. The digests do, to
- * whoever builds the tree, as far as the transactions touch it.
+ * Checks epoch changes for lost transactions. Zxids cannot reveal a gap between two epochs, but the logged tree digests
+ * can. Checking them requires only the part of the tree that the transactions touch.
  */
 import { applyTxn } from '#01-data-model/apply-txn.js';
 import { DigestVerifier } from '#01-data-model/digest/digest-verifier.js';
@@ -10,22 +10,22 @@ import { type Transaction, TxnError } from '#06-network-protocol/txn.js';
 import type { PartialTree } from '#commands/files/repair/partial-tree.js';
 
 export interface EpochChange {
-  /** The last transaction before it, and the first one after it. */
+  /** The zxids of the last transaction before the change and the first one after it. */
   readonly last: Zxid;
   readonly next: Zxid;
 }
 
 export interface EpochCheckResult {
-  /** The change after which the tree is no longer what it was; null when there is none. */
+  /** The epoch change after which the digests stop matching, or null if there is none. */
   readonly gap: EpochChange | null;
-  /** Those before it of which the digests tell nothing. */
+  /** Epoch changes that no digest confirms or refutes. */
   readonly unverified: readonly EpochChange[];
 }
 
 /**
- * The first digest that can be compared after a change decides.
- * @param changes oldest first. Without any, nothing is read
- * @param load gives the data that the transactions follow
+ * Verifies each epoch change with the first comparable digest after it.
+ * @param changes oldest first; if empty, nothing is read
+ * @param load returns the state that `transactions` apply to
  */
 export function verifyEpochChanges(
   changes: readonly EpochChange[],
@@ -40,14 +40,14 @@ export function verifyEpochChanges(
       if (change === undefined) break;
       if (zxid < change.next) {
         if (isMatch) continue;
-        // A tree that is wrong already tells nothing of later changes.
+        // A tree that has already diverged cannot verify later epoch changes.
         break;
       }
       if (!isMatch) return { gap: change, unverified: [] };
       unverified = unverified.filter(({ next }) => next > zxid);
     }
   } catch (error) {
-    // What is whole can be copied, also when this version can't make a tree of it.
+    // Valid entries can still be copied even if this version cannot apply them.
     if (!(error instanceof TxnError || error instanceof ArchiveError)) throw error;
   }
   return { gap: null, unverified };

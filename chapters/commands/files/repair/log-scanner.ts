@@ -1,6 +1,6 @@
 /**
- * What is left of a log, whatever has happened to it: every whole transaction, also those behind damage. A server reads a
- * log with txn-log-reader.ts, which gives out nothing behind a bad place.
+ * Scans a corrupt log for every valid transaction, including those after corruption. A server uses txn-log-reader.ts
+ * instead, which never reads past an invalid entry.
  */
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
@@ -10,13 +10,16 @@ import { readRawEntries } from '#commands/files/repair/raw-log-entries.js';
 
 export type LogRegion =
   | { readonly kind: 'transaction'; readonly zxid: Zxid; readonly startBytes: number; readonly endBytes: number }
-  /** No transaction; `endBytes` is null when none follows. */
-  | { readonly kind: 'damage'; readonly startBytes: number; readonly endBytes: number | null };
+  /** A range without valid entries. `endBytes` is null if no valid entry follows. */
+  | { readonly kind: 'corruption'; readonly startBytes: number; readonly endBytes: number | null };
 
-/** In the order of the file; nothing for one that is empty, or has only zeros. A lost header is no loss: all have the same. */
+/**
+ * Yields regions in file order, and none for an empty or all-zero file. A corrupt header alone is not reported, because
+ * every log has the same header.
+ */
 export function* scanLog(source: ByteSource): Generator<LogRegion, void> {
   let lastZxid = NO_ZXID;
-  // Without its header nobody knows where the first transaction begins.
+  // Without a valid header, search for the first entry from offset 0.
   let at = hasHeader(source) ? FILE_HEADER_BYTES : 0;
   for (let isHeaderMissing = at === 0; ; isHeaderMissing = false) {
     for (const { hasValidChecksum, zxid, startBytes, endBytes } of isHeaderMissing ? [] : readRawEntries(source, at)) {
@@ -28,7 +31,7 @@ export function* scanLog(source: ByteSource): Generator<LogRegion, void> {
     const tail = classifyTail(source, at, MAX_STORED_BYTES, lastZxid);
     if (tail.kind === 'clean') return;
     const endBytes = tail.kind === 'entries-follow' ? tail.entryBytes : null;
-    if (!isHeaderMissing || endBytes !== FILE_HEADER_BYTES) yield { kind: 'damage', startBytes: at, endBytes };
+    if (!isHeaderMissing || endBytes !== FILE_HEADER_BYTES) yield { kind: 'corruption', startBytes: at, endBytes };
     if (endBytes === null) return;
     at = endBytes;
   }

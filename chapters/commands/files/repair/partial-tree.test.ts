@@ -1,4 +1,6 @@
-/** A part of a tree and one number for the rest give the digests that Apache's server has logged for the whole. */
+/**
+ * Tests that a partial tree plus the digest of the omitted nodes reproduces the digests that Apache's server logged.
+ */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { applyTxn } from '#01-data-model/apply-txn.js';
@@ -13,7 +15,7 @@ import { applyAll, DataDirFixture } from '#testing/fixtures/data-dir-fixture.js'
 const log = bufferSource('log.1', readFileSync(new URL('../../../20-data-files/golden/log.1', import.meta.url)));
 const LOGGED = [...readTxnLog(log)].map(({ transaction }) => transaction);
 
-/** As a server logs it when the list would be too long. */
+/** A server omits the list of ephemeral nodes from closeSession if it would be too long. */
 const withoutEphemerals = (transaction: Transaction): Transaction =>
   transaction.body.type === OpCode.closeSession
     ? { ...transaction, body: { type: OpCode.closeSession, record: null } }
@@ -22,7 +24,7 @@ const withoutEphemerals = (transaction: Transaction): Transaction =>
 test.each([
   ['with', LOGGED],
   ['without', LOGGED.map(withoutEphemerals)],
-])('from any snapshot on, %s the nodes of a session in the transaction that ends it', async (_, all) => {
+])('digests match from any snapshot, %s the ephemeral paths in closeSession', async (_, all) => {
   let leftOut = 0;
   for (let taken = 0; taken < all.length; taken++) {
     const whole = applyAll(DataTree.fresh({ extendedTypes: true }), all.slice(0, taken));
@@ -34,7 +36,7 @@ test.each([
       leftOut += whole.nodeCount - tree.nodeCount;
       for (const { header, body, digest } of later) {
         applyTxn(tree, header, body);
-        // A request that has failed has none.
+        // A failed request has no digest.
         if (digest)
           expect((tree.digest?.value ?? 0n) + omittedDigest, `${taken}, ${header.zxid}`).toBe(digest.treeDigest);
       }

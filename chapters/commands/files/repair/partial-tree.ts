@@ -1,7 +1,7 @@
 /**
- * The part of a snapshot that some transactions touch, for a tool that wants their digests and not the memory of a server.
- * The digest of a tree is a sum over its nodes. So those that no transaction touches need not be kept: one number stands for
- * all of them.
+ * Loads only the part of a snapshot that given transactions touch, so that a tool can verify their digests with far
+ * less memory than a server needs. A tree's digest is a sum over its nodes, so a single number can stand in for all
+ * untouched nodes.
  */
 import { DataNode } from '#01-data-model/data-node.js';
 import { DataTree } from '#01-data-model/data-tree.js';
@@ -17,17 +17,18 @@ import { readSnapshot, type SnapshotVisitor } from '#20-data-files/snapshot-read
 import { MAX_STORED_BYTES } from '#20-data-files/txn-log-format.js';
 
 export interface PartialTree {
-  /** Without its lists of permissions, which are in no digest. */
+  /** Has no ACLs, because digests do not cover them. */
   readonly tree: DataTree;
-  /** What the nodes that are not in it add to the digest. */
+  /** The contribution of the omitted nodes to the digest. */
   readonly omittedDigest: bigint;
-  /** What the snapshot says of itself. */
+  /** The digest recorded in the snapshot. */
   readonly digest: ZxidDigest | null;
 }
 
 /**
- * @param withSnapshot is called twice: a node goes with its session, though no transaction may name it
- * @param zxid that in the name of the snapshot
+ * @param withSnapshot called twice: the first pass finds the ephemeral nodes of closed sessions, which no transaction
+ * may name
+ * @param zxid the zxid in the snapshot's file name
  * @throws {SnapshotError}
  */
 export function readPartialTree(
@@ -68,11 +69,11 @@ function pathsOf(body: TxnBody): readonly string[] {
 
 const FILTER_BITS = 2 ** 27;
 
-/** Any number of paths in 16 MiB, a bit for each. Now and then it takes one for another: that only keeps a node more. */
+/** A 16 MiB Bloom filter of paths, with one hash function. A false positive only keeps an extra node in memory. */
 class PathFilter {
   private readonly bits = new Uint8Array(FILTER_BITS / 8);
 
-  /** With those above it. */
+  /** Adds a path and all of its ancestors. */
   add(path: string): void {
     let hash = FNV_OFFSET_BASIS;
     for (let i = 0; i <= path.length; i++) {
@@ -88,7 +89,7 @@ class PathFilter {
   }
 }
 
-/** FNV-1a: the hash of a parent is met on the way to that of its child. */
+/** FNV-1a is incremental, so hashing a path also yields the hashes of its ancestors. */
 const FNV_OFFSET_BASIS = 0x811c_9dc5;
 const fnvStep = (hash: number, code: number): number => Math.imul(hash ^ code, 0x0100_0193);
 const byteIndexOf = (hash: number): number => (hash & (FILTER_BITS - 1)) >>> 3;

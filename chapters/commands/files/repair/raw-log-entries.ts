@@ -1,6 +1,6 @@
 /**
- * The entries of a log as they stand there, whether their checksums are right or not: for mending. A server reads a log with
- * txn-log-reader.ts, which believes nothing.
+ * Reads raw log entries for the repair tools, whether or not their checksums match. A server uses txn-log-reader.ts
+ * instead, which verifies every entry.
  */
 import type { Buffer } from 'node:buffer';
 import { NO_ZXID, type Zxid, zxid } from '#06-network-protocol/ids.js';
@@ -20,14 +20,14 @@ export interface RawLogEntry {
   readonly startBytes: number;
   readonly endBytes: number;
   readonly zxid: Zxid;
-  /** Whether the checksum is that of the body. */
+  /** Whether the stored checksum matches the body. */
   readonly hasValidChecksum: boolean;
-  /** All of it, and the transaction in it in serialized form; good until the next entry is asked for. */
+  /** The entire entry, and its serialized transaction. Both are valid only until the next entry is read. */
   readonly bytes: Buffer;
   readonly body: Buffer;
 }
 
-/** Ends where no entry begins, whatever its checksum would be. */
+/** Stops at the first offset without a well-framed entry. A checksum mismatch does not stop it. */
 export function* readRawEntries(
   source: ByteSource,
   fromBytes: number = FILE_HEADER_BYTES,
@@ -56,9 +56,9 @@ export function* readRawEntries(
 }
 
 /**
- * What nobody sees who reads entry by entry.
- * @param last the last entry that was read; null when there was none
- * @returns what comes behind it, and that is more than zeros; null when it is not
+ * Describes the part of a log that `readRawEntries` did not reach.
+ * @param last the last entry that was read, or null if there was none
+ * @returns a description of the problem, or null if only zeros follow
  */
 export function describeUnreadTail(
   source: ByteSource,
@@ -70,10 +70,10 @@ export function describeUnreadTail(
     case 'clean':
       return null;
     case 'torn':
-      return `${source.path}: at offset ${endBytes} a transaction begins that is not whole`;
+      return `${source.path}: incomplete entry at offset ${endBytes}`;
     case 'entries-follow':
-      return `${source.path}: at offset ${endBytes} is no transaction, but whole ones follow from offset ${tail.entryBytes} on`;
+      return `${source.path}: no valid entry at offset ${endBytes}, but valid entries follow from offset ${tail.entryBytes}`;
     case 'undecided':
-      return `${source.path}: at offset ${endBytes} is no transaction, and too much of what follows looks like one`;
+      return `${source.path}: no valid entry at offset ${endBytes}, and too many entry candidates follow to check them all`;
   }
 }

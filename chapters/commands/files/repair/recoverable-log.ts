@@ -1,6 +1,6 @@
 /**
- * Follows a history through all logs of a folder, and finds out what of it is still there: which transactions follow each
- * other without a gap, and which numbers are missing.
+ * Traces the transaction history through all logs of a data directory, to determine which transactions are contiguous
+ * and which zxids are missing.
  */
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { zxid } from '#06-network-protocol/ids.js';
@@ -9,15 +9,15 @@ import { expectedNextZxid } from '#20-data-files/next-zxid.js';
 import type { EpochChange } from '#commands/files/repair/epoch-changes.js';
 import { scanLog } from '#commands/files/repair/log-scanner.js';
 
-/** Transactions that are nowhere. */
+/** A range of transactions that no log contains. */
 export interface MissingRange {
   readonly from: Zxid;
-  /** Null when nobody knows how many there were. */
+  /** Null if the end of the range is unknown. */
   readonly to: Zxid | null;
   readonly reason: string;
 }
 
-/** Whole transactions, one behind the other in a file. */
+/** A contiguous run of valid entries in one file. */
 export interface LogSegment {
   readonly path: string;
   readonly startBytes: number;
@@ -35,23 +35,23 @@ export class RecoverableLog {
   readonly segments: LogSegment[] = [];
   transactions = 0;
   readonly missing: MissingRange[] = [];
-  /** Those before the first transaction that is missing. */
+  /** The epoch changes before the first gap. */
   readonly epochChanges: EpochChange[] = [];
-  /** Whole transactions behind the first that is missing; null when there are none. */
+  /** The valid transactions after the first gap, or null if there are none. */
   afterGap: TxnsAfterGap | null = null;
-  /** Nothing is missing up to here. */
+  /** The history has no gap up to this zxid. */
   completeZxid: Zxid;
-  /** The last transaction that was found. */
+  /** The highest zxid found. */
   lastZxid: Zxid;
   readonly includesAfterGap: boolean;
   private readonly knownGap: EpochChange | null;
-  /** What has no transaction any more since the last one that was found. */
+  /** Describes the corruption, if any, found since the last valid transaction. */
   private corruption: string | null = null;
 
   /**
-   * @param snapshotZxid what comes up to here is in the snapshot
-   * @param includesAfterGap whether transactions behind missing ones are taken, too
-   * @param knownGap where the digests tell that something is missing
+   * @param snapshotZxid the snapshot covers all transactions up to this zxid
+   * @param includesAfterGap whether to include transactions after a gap
+   * @param knownGap an epoch change at which the digests show that transactions are missing
    */
   constructor(snapshotZxid: Zxid, includesAfterGap: boolean, knownGap: EpochChange | null = null) {
     this.completeZxid = snapshotZxid;
@@ -60,25 +60,25 @@ export class RecoverableLog {
     this.knownGap = knownGap;
   }
 
-  /** The last transaction that is taken. */
+  /** The zxid of the last transaction included in the recovery. */
   get lastIncludedZxid(): Zxid {
     return this.includesAfterGap ? this.lastZxid : this.completeZxid;
   }
 
-  /** How the last log ended: null when well. A write that a power cut has stopped looks like damage. */
+  /** Describes corruption at the end of the last log, or is null. A write torn by a power loss looks the same. */
   get tornTail(): string | null {
     return this.corruption;
   }
 
-  /** The logs come in their order. */
+  /** Scans the next log. Logs must be added oldest first. */
   add(source: ByteSource): void {
     const { path } = source;
     let isMidFile = false;
     for (const region of scanLog(source)) {
-      if (region.kind === 'damage') {
+      if (region.kind === 'corruption') {
         const { startBytes, endBytes } = region;
         isMidFile = endBytes !== null;
-        this.corruption = `${path} is damaged from offset ${startBytes} ${isMidFile ? `to ${endBytes}` : 'on'}`;
+        this.corruption = `${path} is corrupt from offset ${startBytes} to ${isMidFile ? endBytes : 'the end'}`;
         continue;
       }
       if (region.zxid > this.lastZxid) {
@@ -91,19 +91,22 @@ export class RecoverableLog {
   }
 
   /**
-   * Something else tells that there were transactions up to here.
-   * @param reason what
+   * Records outside evidence that transactions up to `last` existed, and marks any that were not found as missing.
+   * @param reason a description of the evidence
    */
   expectThrough(last: Zxid, reason: string): void {
     if (last <= this.lastZxid || isEpochStart(last)) return;
     this.missing.push({ from: zxid(this.lastZxid + 1n), to: last, reason });
   }
 
-  /** @param followsCorruption in the same log: at the end of one there may be a write that nobody was told of */
+  /**
+   * @param followsCorruption corruption in the same log precedes `next`; at the end of a log it may be just an
+   * unacknowledged write
+   */
   private detectGap(next: Zxid, followsCorruption: boolean, path: string): void {
     const last = this.lastZxid;
     if (next === last + 1n) return;
-    const reason = this.corruption ?? `${path} goes on with 0x${next.toString(16)}`;
+    const reason = this.corruption ?? `${path} continues at 0x${next.toString(16)}`;
     const expected = expectedNextZxid(last, next);
     const isNewEpoch = expected > last + 1n;
     if (isNewEpoch && followsCorruption) this.missing.push({ from: zxid(last + 1n), to: null, reason });
@@ -112,7 +115,7 @@ export class RecoverableLog {
       this.missing.push({
         from: zxid(last + 1n),
         to: null,
-        reason: `${reason}, and the digests after that are of another tree`,
+        reason: `${reason}, and the digests after that do not match`,
       });
     }
     if (this.missing.length === 0) this.epochChanges.push({ last, next });
@@ -140,5 +143,5 @@ interface TxnLocation {
   readonly endBytes: number;
 }
 
-/** An epoch begins without a transaction. */
+/** A zxid with a counter of 0 marks the start of an epoch and belongs to no transaction. */
 export const isEpochStart = (id: Zxid): boolean => (id & 0xffff_ffffn) === 0n;

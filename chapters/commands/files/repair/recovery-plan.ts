@@ -1,8 +1,8 @@
 /**
- * What can be recovered from the folders of a server in which files are torn, damaged or missing, and what can't. Only reads.
+ * Plans the recovery of data directories with torn, corrupt or missing files. Planning is read-only.
  *
- * The newest snapshot that is whole, and all transactions after it up to the first that is missing, make the last state that
- * the server is known to have had. What comes behind a gap can be added to it: a state that never was.
+ * The newest valid snapshot plus all transactions up to the first gap yield the last state that the server is known to
+ * have had. Transactions after a gap can optionally be applied too, which yields a state that never existed.
  */
 
 import { Buffer } from 'node:buffer';
@@ -43,13 +43,13 @@ export interface SkippedFile {
   readonly reason: string;
 }
 
-/** What the history begins with. */
+/** The state that the transactions are replayed onto. */
 export type BaseState =
   | { readonly kind: 'empty' }
   | { readonly kind: 'snapshot'; readonly file: SnapshotFileName; readonly path: string }
-  /** The nodes that lie before `endBytes` in a damaged snapshot. */
+  /** The nodes in the first `endBytes` of a corrupt snapshot. */
   | {
-      readonly kind: 'damaged';
+      readonly kind: 'corrupt';
       readonly file: SnapshotFileName;
       readonly path: string;
       readonly nodes: number;
@@ -59,20 +59,23 @@ export type BaseState =
 export interface RecoveryPlan {
   readonly base: BaseState;
   readonly log: RecoverableLog;
-  /** Where transactions may be missing, and nothing tells. */
+  /** Epoch changes at which transactions may be missing, and which no digest can verify. */
   readonly unverified: readonly EpochChange[];
   /**
-   * Whether a start can repeat all this by itself. It can't where transactions are missing between those that are there, or the
-   * first state has parts of missing ones.
+   * Whether normal startup recovery can reproduce the result. It cannot if the included transactions have a gap, or if
+   * the fuzzy base snapshot reflects transactions that are missing.
    */
   readonly isComplete: boolean;
-  /** By the names of their files. */
+  /** The contents of the epoch files, keyed by file name. */
   readonly epochs: ReadonlyMap<string, bigint>;
   readonly skipped: readonly SkippedFile[];
 }
 
 export interface PlanOptions {
-  /** Takes what lies behind missing transactions, too, and the readable part of a damaged snapshot if nothing else has it. */
+  /**
+   * Whether to include transactions after a gap and, if no other source has its data, the readable part of a corrupt
+   * snapshot.
+   */
   readonly pastDamage: boolean;
 }
 
@@ -105,22 +108,22 @@ export function planRecovery(disk: Disk, directories: DataDirectories, { pastDam
   }
   const { log, unverified } = history;
   const { base, latestZxid } = found ?? { base: EMPTY, latestZxid: NO_ZXID };
-  if (base.kind !== 'empty') log.expectThrough(latestZxid, `${base.path} has parts of them, and no log has them whole`);
+  if (base.kind !== 'empty')
+    log.expectThrough(latestZxid, `${base.path} partly reflects this range, but no log contains it`);
   const [newest] = corruptSnapshots;
-  if (newest)
-    log.expectThrough(newest.zxid, `${snapshotDirectory}/${newest.name} was made after them, and can't be used`);
+  if (newest) log.expectThrough(newest.zxid, `${snapshotDirectory}/${newest.name} covered this range, but is corrupt`);
   const isComplete = latestZxid <= log.lastIncludedZxid && !(pastDamage && log.afterGap);
   return { base, log, unverified, isComplete, epochs: readEpochs(disk, snapshotDirectory, skipped), skipped };
 }
 
-/** A snapshot that was about to take the place of all other files: the logs are of another history. */
+/** A replacement snapshot was about to supersede all other files, so the logs belong to a different history. */
 function parseReplacementName(name: string): SnapshotFileName | null {
   const file = name.startsWith(REPLACEMENT_PREFIX) ? parseSnapshotName(name.slice(REPLACEMENT_PREFIX.length)) : null;
   return file && { ...file, name };
 }
 
 const EMPTY: BaseState = { kind: 'empty' };
-/** With this one the history of an ensemble begins. */
+/** The first zxid in the history of an ensemble. */
 const FIRST_ENSEMBLE_ZXID = 0x1_0000_0001n;
 
 type LogScan = Pick<RecoveryPlan, 'log' | 'unverified'>;
@@ -138,7 +141,7 @@ function scanLogs(disk: Disk, directories: DataDirectories, base: BaseState, pas
   };
   const log = read(null);
   const { gap, unverified } =
-    base.kind === 'damaged'
+    base.kind === 'corrupt'
       ? { gap: null, unverified: log.epochChanges }
       : verifyEpochChanges(log.epochChanges, () => loadPartialTree(disk, base, log), contiguousTransactions(disk, log));
   return {
@@ -157,7 +160,7 @@ function loadPartialTree(disk: Disk, base: BaseState, log: RecoverableLog): Part
   );
 }
 
-/** Those before the first that is missing. */
+/** Yields the transactions before the first gap. */
 function* contiguousTransactions(disk: Disk, { segments, completeZxid }: RecoverableLog): Generator<Transaction, void> {
   for (const { path, startBytes, endBytes } of segments) {
     const file = disk.open(path, 'read');
@@ -173,13 +176,16 @@ function* contiguousTransactions(disk: Disk, { segments, completeZxid }: Recover
   }
 }
 
-/** Whether logs that were followed from an empty tree have all that was in a snapshot. */
+/** Whether the logs, replayed onto an empty tree, contain everything that the snapshot did. */
 function coversSnapshot({ log, unverified }: LogScan, { zxid }: SnapshotFileName): boolean {
   if (log.transactions === 0 || unverified[0]?.last === NO_ZXID) return false;
   return log.completeZxid >= zxid || (log.missing.length === 0 && isEpochStart(zxid));
 }
 
-/** Both or none: a start makes what is missing from the last transaction, and that must not be less than the other. */
+/**
+ * Returns no epochs if either file is corrupt: startup derives a missing epoch from the last zxid, which could conflict
+ * with the other file.
+ */
 function readEpochs(disk: Disk, directory: string, skipped: SkippedFile[]): ReadonlyMap<string, bigint> {
   const epochs = new Map<string, bigint>();
   for (const name of [ACCEPTED_EPOCH, CURRENT_EPOCH]) {
@@ -189,14 +195,14 @@ function readEpochs(disk: Disk, directory: string, skipped: SkippedFile[]): Read
       if (epoch !== null) epochs.set(name, epoch);
     } catch (error) {
       if (!(error instanceof EpochFileError || (error instanceof DiskError && error.code === 'EIO'))) throw error;
-      skipped.push({ path, reason: "it can't be read; a start makes the epochs from the last transaction" });
+      skipped.push({ path, reason: 'unreadable; startup will derive both epochs from the last zxid' });
       return new Map();
     }
   }
   return epochs;
 }
 
-/** @throws {SnapshotError | DiskError} the snapshot is not whole */
+/** @throws {SnapshotError | DiskError} if the snapshot is corrupt or unreadable */
 function readLatestZxid(source: ByteSource): Zxid {
   let latest = NO_ZXID;
   const { digest, lastProcessedZxid } = readSnapshot(
@@ -226,14 +232,14 @@ function findReadableSnapshot(
     );
     if (found === null) continue;
     const { count: nodes, endBytes, latestZxid } = found;
-    return { base: { kind: 'damaged', file, path, nodes, endBytes }, latestZxid };
+    return { base: { kind: 'corrupt', file, path, nodes, endBytes }, latestZxid };
   }
   return null;
 }
 
 const KNOWN_FILE_NAMES = new Set([CURRENT_EPOCH, ACCEPTED_EPOCH, `${CURRENT_EPOCH}${TMP_EXTENSION}`]);
 
-/** What no server reads. Somebody may have put data there. */
+/** Finds files that a server ignores. They are reported because an operator may have stored data in them. */
 function findUnknownFiles(disk: Disk, directories: ReadonlySet<string>): SkippedFile[] {
   return [...directories].flatMap((directory) =>
     disk
@@ -242,7 +248,7 @@ function findUnknownFiles(disk: Disk, directories: ReadonlySet<string>): Skipped
         (name) =>
           !KNOWN_FILE_NAMES.has(name) && !(parseLogName(name) ?? parseSnapshotName(name) ?? parseReplacementName(name)),
       )
-      .map((name) => ({ path: `${directory}/${name}`, reason: 'by its name it is neither a log nor a snapshot' })),
+      .map((name) => ({ path: `${directory}/${name}`, reason: 'not the name of a log or a snapshot' })),
   );
 }
 

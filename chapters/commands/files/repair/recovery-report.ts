@@ -1,4 +1,4 @@
-/** What a recovery plan says to people, and to programs. */
+/** Formats a recovery plan as a human-readable report or as JSON. */
 
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { formatHex } from '#20-data-files/dump/format-record.js';
@@ -6,37 +6,41 @@ import type { MissingRange } from '#commands/files/repair/recoverable-log.js';
 import type { BaseState, RecoveryPlan } from '#commands/files/repair/recovery-plan.js';
 import { printable } from '#runtime/printable.js';
 
-/** Whether all is known to be there up to the first transaction that is missing. */
+/** Whether the recovered data is known to be complete up to the first gap. */
 export const isVerified = ({ base, unverified }: RecoveryPlan): boolean =>
-  base.kind !== 'damaged' && unverified.length === 0;
+  base.kind !== 'corrupt' && unverified.length === 0;
 
-/** @param isDryRun whether nothing was written */
+/** @param isDryRun true if nothing was written */
 export function* reportLines(plan: RecoveryPlan, isDryRun: boolean): Generator<string, void> {
   const { base, log, skipped } = plan;
-  for (const { path, reason } of skipped) yield `left out: ${printable(path)}: ${printable(reason)}`;
-  if (base.kind === 'damaged') yield `missing: whatever can't be read of ${base.path}`;
+  for (const { path, reason } of skipped) yield `skipped: ${printable(path)}: ${printable(reason)}`;
+  if (base.kind === 'corrupt') yield `missing: the unreadable part of ${base.path}`;
   for (const missing of log.missing) yield `missing: ${formatMissingRange(missing)}`;
   for (const { last, next } of plan.unverified) {
-    yield `not known: whether there were transactions between ${formatHex(last)} and ${formatHex(next)}; no digest tells`;
+    yield `unverified: transactions may be missing between ${formatHex(last)} and ${formatHex(next)}; no digest is available to check`;
   }
   if (log.afterGap && !log.includesAfterGap) {
     const { transactions, firstZxid, lastZxid } = log.afterGap;
-    const intact = `${pluralize(transactions, 'whole transaction')}, ${formatRange(firstZxid, lastZxid)}`;
-    yield `left out: behind that ${transactions === 1 ? 'is' : 'are'} ${intact}; --past-damage takes what is there`;
+    const intact = `${pluralize(transactions, 'valid transaction')} after the gap, ${formatRange(firstZxid, lastZxid)}`;
+    yield `skipped: ${intact}; use --past-damage to include ${transactions === 1 ? 'it' : 'them'}`;
   }
   if (log.tornTail) {
-    yield `${log.tornTail}. A power cut leaves the like of a write that nobody was told of; a disk that has lost something, too.`;
+    yield `${log.tornTail}. This is either an unacknowledged write torn by a power loss, or data lost by the disk.`;
   }
   const all = `everything up to transaction ${formatHex(log.completeZxid)}`;
   const more =
-    log.afterGap && log.includesAfterGap ? `, and what is left of later ones up to ${formatHex(log.lastZxid)}` : '';
-  const summary = isVerified(plan) ? all + more : `what is left up to transaction ${formatHex(log.lastIncludedZxid)}`;
-  yield `${isDryRun ? 'can be recovered' : 'recovered'}: ${summary}`;
-  yield `  from ${formatBaseState(base)}, and ${pluralize(log.transactions, 'transaction')} of the logs`;
+    log.afterGap && log.includesAfterGap
+      ? `, plus the surviving later transactions up to ${formatHex(log.lastZxid)}`
+      : '';
+  const summary = isVerified(plan)
+    ? all + more
+    : `the remaining data up to transaction ${formatHex(log.lastIncludedZxid)}`;
+  yield `${isDryRun ? 'recoverable' : 'recovered'}: ${summary}`;
+  yield `  from ${formatBaseState(base)} and ${pluralize(log.transactions, 'logged transaction')}`;
 }
 
 function formatMissingRange({ from, to, reason }: MissingRange): string {
-  if (to === null) return `nobody knows how many transactions from ${formatHex(from)} on; ${reason}`;
+  if (to === null) return `an unknown number of transactions starting at ${formatHex(from)}; ${reason}`;
   return `${pluralize(to - from + 1n, 'transaction')}, ${formatRange(from, to)}; ${reason}`;
 }
 
@@ -46,12 +50,12 @@ const formatRange = (from: Zxid, to: Zxid): string =>
 function formatBaseState(base: BaseState): string {
   if (base.kind === 'empty') return 'an empty tree';
   if (base.kind === 'snapshot') return base.path;
-  return `the first ${pluralize(base.nodes, 'node')} of ${base.path}, of which some may be wrong`;
+  return `the first ${pluralize(base.nodes, 'node')} of ${base.path} (possibly corrupt)`;
 }
 
 const pluralize = (count: number | bigint, noun: string): string => `${count} ${noun}${Number(count) === 1 ? '' : 's'}`;
 
-/** The same as an object. */
+/** Returns the report as an object for `--json`. */
 export function toJsonReport(plan: RecoveryPlan): object {
   const { base, log, skipped } = plan;
   const { afterGap, completeZxid, lastZxid, missing, includesAfterGap, tornTail, transactions } = log;

@@ -1,6 +1,6 @@
 /**
- * Writes a recovery plan into new folders. The snapshot comes last, under a name of its own until it is whole: should
- * anything stop this, no server takes what is there for all there was.
+ * Writes the result of a recovery plan into new directories. The snapshot is written last, under a temporary name until
+ * it is complete, so a server cannot mistake an interrupted repair for a finished one.
  */
 import type { Disk, DiskFile } from '#00-introduction/world.js';
 import { DataTree } from '#01-data-model/data-tree.js';
@@ -23,7 +23,7 @@ import { zeroFillReadErrors } from '#commands/files/repair/zero-fill-source.js';
 const UNFINISHED_PREFIX = 'unfinished.';
 
 /**
- * @param into folders without logs and snapshots; they are made if need be
+ * @param into directories without logs or snapshots; they are created if necessary
  * @throws {DiskError} (as a rejection)
  */
 export async function writeRecoveredData(
@@ -49,7 +49,7 @@ export async function writeRecoveredData(
   if (!isComplete) await writeFinalSnapshot(disk, into);
 }
 
-/** No start goes on where transactions are missing. So the state that comes out is written down as a snapshot of its own. */
+/** Startup refuses to replay across a gap, so this replays the logs itself and saves the result as a new snapshot. */
 async function writeFinalSnapshot(disk: Disk, into: DataDirectories): Promise<void> {
   const silent = { info() {}, warn() {}, error() {} };
   const settings = { extendedTypes: true, digest: false, maxElementBytes: MAX_STORED_BYTES, trustEmptySnapshot: true };
@@ -67,7 +67,7 @@ async function writeFinalSnapshot(disk: Disk, into: DataDirectories): Promise<vo
 }
 
 function copySnapshot(disk: Disk, source: ByteSource, base: BaseState, path: string): void {
-  if (base.kind === 'damaged') {
+  if (base.kind === 'corrupt') {
     writeReadableNodes(decompress(zeroFillReadErrors(source), base.file.compression), base.endBytes, disk, path);
     return;
   }
@@ -80,7 +80,7 @@ function copySnapshot(disk: Disk, source: ByteSource, base: BaseState, path: str
   }
 }
 
-/** All pieces of a log become one again, named after its first transaction. */
+/** Joins the segments of one log into a new log, named after its first zxid. */
 function writeLog(disk: Disk, segments: readonly LogSegment[], directory: string): void {
   const [firstSegment] = segments;
   if (firstSegment === undefined) return;
@@ -98,7 +98,7 @@ function writeLog(disk: Disk, segments: readonly LogSegment[], directory: string
   }
 }
 
-/** @returns where the next byte belongs in the new file */
+/** @returns the next write offset in the target file */
 function copyBytes(source: ByteSource, startBytes: number, endBytes: number, into: DiskFile, at: number): number {
   const chunk = new Uint8Array(0x4_0000);
   let written = at;

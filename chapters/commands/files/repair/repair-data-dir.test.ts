@@ -1,4 +1,4 @@
-/** What is recovered from damaged folders, and what is said of the rest. */
+/** Tests of repairing corrupt data directories: what is recovered, and what is reported as lost. */
 import { Buffer } from 'node:buffer';
 import fc from 'fast-check';
 import { beforeEach, describe, expect, test } from 'vitest';
@@ -22,11 +22,11 @@ import { createNode, sampleLog } from '#testing/fixtures/sample-log.js';
 const FROM: DataDirectories = { snapshotDirectory: SNAPSHOT_DIR, logDirectory: LOG_DIR };
 const INTO: DataDirectories = { snapshotDirectory: '/new/version-2', logDirectory: '/new-logs/version-2' };
 
-/** Transactions from 1 on; each makes a node. */
+/** Create transactions with zxids from 1. */
 const ALL: readonly Transaction[] = Array.from({ length: 24 }, (_, i) =>
   createNode(i + 1, Buffer.from(`data ${i + 1}`), null),
 );
-/** What is in the three logs. A snapshot is taken before each. */
+/** The contents of the three logs. A snapshot precedes each. */
 const PARTS = [ALL.slice(0, 8), ALL.slice(8, 16), ALL.slice(16)];
 
 const treeUpTo = (count: number): DataTree => applyAll(newTree(), ALL.slice(0, count));
@@ -61,7 +61,7 @@ function placesIn(path: string): Place[] {
   return [...readTxnLog(file, { isLastLog: true })].map(({ startBytes, endBytes }) => ({ startBytes, endBytes }));
 }
 
-/** Changes a bit in the n-th transaction of a log, and says where that lies. */
+/** Flips a bit in one entry of a log, and returns the entry's byte range. */
 function damageTransaction(path: string, index: number): Place {
   const place = placesIn(path)[index] as Place;
   stored.corrupt(path, flipped(place.startBytes + 50));
@@ -73,7 +73,7 @@ const flipped =
   (bytes: Buffer): undefined =>
     void bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
 
-async function mend({ pastDamage = false, disk = stored.disk } = {}) {
+async function repair({ pastDamage = false, disk = stored.disk } = {}) {
   const plan = planRecovery(disk, FROM, { pastDamage });
   await stored.simulation.settle(writeRecoveredData(disk, plan, INTO));
   return { log: plan.log, leftOut: plan.skipped, said: [...reportLines(plan, false)], tree: stored.recover(INTO).tree };
@@ -82,34 +82,36 @@ async function mend({ pastDamage = false, disk = stored.disk } = {}) {
 const expectTree = (found: DataTree, expected: DataTree): void =>
   expect(describeTree(found)).toEqual(describeTree(expected));
 
-describe('a folder that is mended', () => {
-  test('is the same again when nothing is wrong with it', async () => {
-    const { log, tree, said } = await mend();
+describe('repairing a data directory', () => {
+  test('recovers everything from an intact directory', async () => {
+    const { log, tree, said } = await repair();
     expectTree(tree, treeUpTo(24));
     expect(log).toMatchObject({ missing: [], afterGap: null, tornTail: null });
     expect(said).toEqual([
       'recovered: everything up to transaction 0x18',
-      `  from ${SNAPSHOT_16}, and 8 transactions of the logs`,
+      `  from ${SNAPSHOT_16} and 8 logged transactions`,
     ]);
   });
 
-  test('ends before the first transaction that is missing, and says what comes behind it', async () => {
+  test('stops at the first gap and reports the transactions after it', async () => {
     const { startBytes, endBytes } = damageTransaction(THIRD, 3);
-    const { tree, said } = await mend();
+    const { tree, said } = await repair();
     expectTree(tree, treeUpTo(19));
     expect(said).toEqual([
-      `missing: 1 transaction, 0x14; ${THIRD} is damaged from offset ${startBytes} to ${endBytes}`,
-      'left out: behind that are 4 whole transactions, 0x15 to 0x18; --past-damage takes what is there',
+      `missing: 1 transaction, 0x14; ${THIRD} is corrupt from offset ${startBytes} to ${endBytes}`,
+      'skipped: 4 valid transactions after the gap, 0x15 to 0x18; use --past-damage to include them',
       'recovered: everything up to transaction 0x13',
-      `  from ${SNAPSHOT_16}, and 3 transactions of the logs`,
+      `  from ${SNAPSHOT_16} and 3 logged transactions`,
     ]);
   });
 
-  test('has those behind it, too, when somebody wants that', async () => {
+  test('includes the transactions after a gap with pastDamage', async () => {
     damageTransaction(THIRD, 3);
-    const { tree, said } = await mend({ pastDamage: true });
+    const { tree, said } = await repair({ pastDamage: true });
     expectTree(tree, applyAll(newTree(), [...ALL.slice(0, 19), ...ALL.slice(20)]));
-    expect(said.at(-2)).toBe('recovered: everything up to transaction 0x13, and what is left of later ones up to 0x18');
+    expect(said.at(-2)).toBe(
+      'recovered: everything up to transaction 0x13, plus the surviving later transactions up to 0x18',
+    );
   });
 
   test('denies access to a node whose ACL was in neither the snapshot nor the surviving log', async () => {
@@ -117,43 +119,43 @@ describe('a folder that is mended', () => {
     fuzzy.setAcl('/node-1', null, 1);
     await stored.writeSnapshot(fuzzy);
     damageTransaction(THIRD, 3);
-    const { tree } = await mend({ pastDamage: true });
+    const { tree } = await repair({ pastDamage: true });
     expect(tree.acl(tree.require('/node-1'))).toEqual([{ perms: 0, id: { scheme: 'world', id: 'anyone' } }]);
   });
 
-  test('loses nothing by damage that the newest snapshot makes good', async () => {
+  test('loses nothing if the newest snapshot covers the corrupt entries', async () => {
     damageTransaction(FIRST, 2);
     damageTransaction(SECOND, 7);
-    const { log, tree } = await mend();
+    const { log, tree } = await repair();
     expect(log.missing).toEqual([]);
     expectTree(tree, treeUpTo(24));
   });
 
-  test('begins with an older snapshot when the newest is damaged', async () => {
+  test('falls back to an older snapshot if the newest is corrupt', async () => {
     stored.corrupt(SNAPSHOT_16, flipped(300));
-    const { log, leftOut, tree } = await mend();
-    expect(leftOut).toEqual([{ path: SNAPSHOT_16, reason: expect.stringContaining('the seal says') }]);
+    const { log, leftOut, tree } = await repair();
+    expect(leftOut).toEqual([{ path: SNAPSHOT_16, reason: expect.stringContaining('checksum mismatch') }]);
     expect(log.missing).toEqual([]);
     expectTree(tree, treeUpTo(24));
   });
 
-  test('tells by a damaged snapshot that there was more', async () => {
+  test('infers missing transactions from the name of a corrupt snapshot', async () => {
     stored.corrupt(SNAPSHOT_16, flipped(300));
     for (const path of [THIRD, SECOND]) stored.disk.remove(path);
-    const { said, tree } = await mend();
-    expect(said[1]).toBe(`missing: 8 transactions, 0x9 to 0x10; ${SNAPSHOT_16} was made after them, and can't be used`);
+    const { said, tree } = await repair();
+    expect(said[1]).toBe(`missing: 8 transactions, 0x9 to 0x10; ${SNAPSHOT_16} covered this range, but is corrupt`);
     expectTree(tree, treeUpTo(8));
   });
 
-  test('begins with nothing when the log goes back to the first transaction', async () => {
+  test('starts from an empty tree if the logs reach back to the first transaction', async () => {
     for (const { name } of sortSnapshotNames(stored.disk.list(SNAPSHOT_DIR)))
       stored.disk.remove(`${SNAPSHOT_DIR}/${name}`);
-    const { said, tree } = await mend();
-    expect(said.at(-1)).toBe('  from an empty tree, and 24 transactions of the logs');
+    const { said, tree } = await repair();
+    expect(said.at(-1)).toBe('  from an empty tree and 24 logged transactions');
     expectTree(tree, treeUpTo(24));
   });
 
-  test('has the nodes that can be read of a damaged snapshot when there is no other', async () => {
+  test('salvages the readable nodes of a corrupt snapshot if there is no other', async () => {
     for (const name of ['snapshot.0', 'snapshot.8']) stored.disk.remove(`${SNAPSHOT_DIR}/${name}`);
     for (const path of [FIRST, SECOND]) stored.disk.remove(path);
     stored.corrupt(SNAPSHOT_16, (bytes) => bytes.subarray(0, bytes.length - 200));
@@ -161,43 +163,43 @@ describe('a folder that is mended', () => {
       base: { kind: 'empty' },
       log: { transactions: 0, missing: [{ from: 1n, to: 16n }] },
     });
-    const { said, tree } = await mend({ pastDamage: true });
-    const nodes = Number(/the first (\d+) nodes .*some may be wrong, and 8 tr/.exec(said.at(-1) ?? '')?.[1]);
+    const { said, tree } = await repair({ pastDamage: true });
+    const nodes = Number(/the first (\d+) nodes .*\(possibly corrupt\) and 8 logged/.exec(said.at(-1) ?? '')?.[1]);
     expect(nodes).toBeGreaterThan(10);
     expect(tree.nodeCount).toBe(nodes + 1 + 8);
     expect(tree.require('/node-24').data?.toString()).toBe('data 24');
   });
 
-  test('does without what the disk can not read', async () => {
+  test('tolerates read errors in a log or a snapshot', async () => {
     const { startBytes } = placesIn(THIRD)[3] as Place;
-    const { log, tree } = await mend({ disk: failingAt(stored.disk, THIRD, startBytes) });
-    // The disk fails for a whole piece: it takes what lies around, too.
+    const { log, tree } = await repair({ disk: failingAt(stored.disk, THIRD, startBytes) });
+    // A read error affects a whole block, so neighboring entries are lost too.
     expectTree(tree, treeUpTo(Number(log.completeZxid)));
     clear(INTO.snapshotDirectory);
-    expectTree((await mend({ disk: failingAt(stored.disk, SNAPSHOT_16, 10) })).tree, treeUpTo(24));
+    expectTree((await repair({ disk: failingAt(stored.disk, SNAPSHOT_16, 10) })).tree, treeUpTo(24));
   });
 
-  test('has a replacement and nothing else, as a start does, unless that is damaged', async () => {
+  test('uses only a replacement snapshot, like startup, unless it is corrupt', async () => {
     const replacement = `${SNAPSHOT_DIR}/replacement.snapshot.5`;
     stored.disk.rename(await stored.writeSnapshot(treeUpTo(5)), replacement);
-    expectTree((await mend()).tree, treeUpTo(5));
+    expectTree((await repair()).tree, treeUpTo(5));
     expect(stored.disk.list(INTO.snapshotDirectory)).toEqual(['snapshot.5']);
     clear(INTO.snapshotDirectory);
     stored.corrupt(replacement, flipped(300));
-    const { tree, leftOut } = await mend();
+    const { tree, leftOut } = await repair();
     expectTree(tree, treeUpTo(24));
     expect(leftOut).toMatchObject([{ path: replacement }]);
   });
 
-  test('keeps its epochs, both or none', async () => {
+  test('copies both epoch files, or neither if one is corrupt', async () => {
     const names = ['acceptedEpoch', 'currentEpoch'];
     const epochs = () => names.map((name) => readEpochFile(stored.disk, `${INTO.snapshotDirectory}/${name}`));
     names.forEach((name, i) => void writeEpochFile(stored.disk, `${SNAPSHOT_DIR}/${name}`, 3n - BigInt(i)));
-    await mend();
+    await repair();
     expect(epochs()).toEqual([3n, 2n]);
     clear(INTO.snapshotDirectory);
     stored.corrupt(`${SNAPSHOT_DIR}/currentEpoch`, () => Buffer.from('\0'));
-    expect((await mend()).leftOut).toMatchObject([{ path: `${SNAPSHOT_DIR}/currentEpoch` }]);
+    expect((await repair()).leftOut).toMatchObject([{ path: `${SNAPSHOT_DIR}/currentEpoch` }]);
     expect(epochs()).toEqual([null, null]);
   });
 });
@@ -206,7 +208,7 @@ function clear(directory: string): void {
   for (const name of stored.disk.list(directory)) stored.disk.remove(`${directory}/${name}`);
 }
 
-test('what is missing between two epochs is found, as far as it can be', () => {
+test('detects gaps at an epoch change as far as the zxids reveal them', () => {
   const missing = (damagedAt: number | null, ...ids: readonly bigint[]) => {
     const { bytes, boundaries } = sampleLog(ids.map(withZxid));
     if (damagedAt !== null) bytes.writeUInt8(1, (boundaries[damagedAt] as number) + 60);
@@ -216,7 +218,7 @@ test('what is missing between two epochs is found, as far as it can be', () => {
   };
   expect(missing(null, 0x1_0000_0006n, 0x2_0000_0001n)).toEqual([]);
   expect(missing(null, 0x1_0000_0006n, 0x2_0000_0003n)).toEqual([[0x2_0000_0001n, 0x2_0000_0002n]]);
-  // Nobody knows whether there were more behind the damaged one.
+  // There is no way to know whether more transactions followed the corrupt one.
   expect(missing(1, 0x1_0000_0006n, 0x1_0000_0007n, 0x2_0000_0001n)).toEqual([[0x1_0000_0007n, null]]);
 });
 
@@ -225,8 +227,8 @@ const withZxid = (id: bigint): Transaction => {
   return { ...transaction, header: { ...transaction.header, zxid: zxid(id) } };
 };
 
-describe('where the numbers show no gap between two epochs', () => {
-  /** Two logs of one transaction for each epoch. */
+describe('an epoch change whose zxids show no gap', () => {
+  /** Writes two logs per epoch, with one transaction each. */
   async function writeEpochs(epochs: readonly bigint[], hasDigests = true): Promise<void> {
     stored = new DataDirFixture();
     const tree = DataTree.fresh({ extendedTypes: true, digest: true });
@@ -243,49 +245,49 @@ describe('where the numbers show no gap between two epochs', () => {
     for (const id of ids) stored.disk.remove(`${LOG_DIR}/log.${id}`);
   };
 
-  test('the digests tell that there is none, though nothing was written in some', async () => {
+  test('is verified by digests, even if some epochs had no transactions', async () => {
     await writeEpochs([2n, 3n, 7n]);
-    expect((await mend()).said[0]).toBe('recovered: everything up to transaction 0x700000002');
+    expect((await repair()).said[0]).toBe('recovered: everything up to transaction 0x700000002');
   });
 
   test.each([
     ['a whole epoch', ['200000001', '200000002'], 0x1_0000_0002n],
-    ['the end of one', ['200000002'], 0x2_0000_0001n],
-  ])('they tell that %s is gone', async (_what, gone, last) => {
+    ['the end of an epoch', ['200000002'], 0x2_0000_0001n],
+  ])('is reported as a gap if the digests show that %s is missing', async (_what, gone, last) => {
     await writeEpochs([1n, 2n, 3n]);
     removeLogs(...gone);
-    const { log, tree } = await mend();
+    const { log, tree } = await repair();
     expect(log.missing).toEqual([{ from: last + 1n, to: null, reason: expect.stringContaining('digest') }]);
     expect(tree.lastProcessedZxid).toBe(last);
     for (const directory of Object.values(INTO)) clear(directory);
-    expect((await mend({ pastDamage: true })).tree.lastProcessedZxid).toBe(0x3_0000_0002n);
+    expect((await repair({ pastDamage: true })).tree.lastProcessedZxid).toBe(0x3_0000_0002n);
   });
 
-  test('they tell that the snapshots and the first epoch are gone', async () => {
+  test('is reported as a gap if the snapshots and the first epoch are missing', async () => {
     await writeEpochs([1n, 2n]);
     clear(SNAPSHOT_DIR);
     removeLogs('100000001', '100000002');
-    expect((await mend()).log).toMatchObject({ transactions: 0, missing: [{ from: 1n, to: null }] });
+    expect((await repair()).log).toMatchObject({ transactions: 0, missing: [{ from: 1n, to: null }] });
   });
 
-  test('nobody knows without them', async () => {
+  test('is reported as unverified without digests', async () => {
     await writeEpochs([1n, 3n], false);
-    expect((await mend()).said.slice(0, 2)).toEqual([
-      'not known: whether there were transactions between 0x100000002 and 0x300000001; no digest tells',
-      'recovered: what is left up to transaction 0x300000002',
+    expect((await repair()).said.slice(0, 2)).toEqual([
+      'unverified: transactions may be missing between 0x100000002 and 0x300000001; no digest is available to check',
+      'recovered: the remaining data up to transaction 0x300000002',
     ]);
   });
 
-  test('logs without them that begin in a later epoch do not take the place of a damaged snapshot', async () => {
+  test('does not let logs without digests that start in a later epoch substitute for a corrupt snapshot', async () => {
     await writeEpochs([3n], false);
     const path = await stored.writeSnapshot(stored.recover().tree);
     stored.corrupt(path, (bytes) => bytes.subarray(0, bytes.length - 100));
     stored.disk.remove(`${SNAPSHOT_DIR}/snapshot.0`);
-    expect(planRecovery(stored.disk, FROM, { pastDamage: true }).base.kind).toBe('damaged');
+    expect(planRecovery(stored.disk, FROM, { pastDamage: true }).base.kind).toBe('corrupt');
   });
 });
 
-test('whatever bytes have changed, all that is whole and in order is recovered, and nothing else', () => {
+test('after arbitrary corruption, exactly the intact, contiguous prefix of the history is recovered', () => {
   const logs = [FIRST, SECOND, THIRD];
   const snapshots = ['snapshot.0', 'snapshot.8', 'snapshot.10'].map((name) => `${SNAPSHOT_DIR}/${name}`);
   const files = [...logs, ...snapshots];
@@ -322,7 +324,7 @@ test('whatever bytes have changed, all that is whole and in order is recovered, 
       const { log, base } = planRecovery(stored.disk, FROM, { pastDamage: false });
       expect([base.kind, Number(log.completeZxid)]).toEqual([start === undefined ? 'empty' : 'snapshot', expected]);
       const missing = log.missing.reduce((sum, { from, to }) => sum + Number((to ?? from) - from) + 1, 0);
-      // What is lost at the very end looks like a write that was never finished, or never begun.
+      // A loss at the very end is indistinguishable from a write that never finished or never started.
       const { path, startBytes, endBytes } = places[23] as Place & { path: string };
       const isErased = stored.disk
         .readFile(path)
@@ -334,7 +336,7 @@ test('whatever bytes have changed, all that is whole and in order is recovered, 
   );
 });
 
-test('a power cut while it is written leaves nothing that a server takes for all there was', async () => {
+test('a power loss during a repair leaves no directory that a server would mistake for complete', async () => {
   let isDone = false;
   for (let event = 0; !isDone; event++) {
     const data = new DataDirFixture(event);
@@ -364,7 +366,7 @@ test('a power cut while it is written leaves nothing that a server takes for all
 
 const DISK_EVENTS: ReadonlySet<string> = new Set(['write', 'sync', 'create', 'rename', 'make-directory']);
 
-test('large files are never in memory as a whole', () => {
+test('large logs are read in bounded chunks', () => {
   stored.writeLog(...Array.from({ length: 3000 }, (_, i) => createNode(25 + i, Buffer.alloc(2000, i), null)));
   let largestRead = 0;
   const disk = watched(stored.disk, (sizeBytes) => {
@@ -375,7 +377,7 @@ test('large files are never in memory as a whole', () => {
   expect(largestRead).toBeLessThan(1_000_000);
 });
 
-/** A disk that can't read the piece of a file in which this byte lies. */
+/** Returns a disk on which any read that covers `badByte` of `badPath` fails with EIO. */
 function failingAt(disk: Disk, badPath: string, badByte: number): Disk {
   return watched(disk, (sizeBytes, path, from) => {
     if (path === badPath && from <= badByte && badByte < from + sizeBytes) throw new DiskError('EIO', path);

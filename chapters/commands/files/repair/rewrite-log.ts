@@ -1,5 +1,5 @@
 /**
- * A new log out of one that is damaged, or goes too far. The old one stays as it is.
+ * Rewrites a log to repair its checksums or truncate it. The original is not modified.
  *
  * @apache server.persistence.TxnLogToolkit, server.util.LogChopper
  */
@@ -9,27 +9,27 @@ import { encodeSerializedEntry, txnLogHeader } from '#20-data-files/txn-log-form
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
 import { type RawLogEntry, readRawEntries } from '#commands/files/repair/raw-log-entries.js';
 
-/** What becomes of an entry: it is copied, gets the checksum that fits, or is left out with all that follow. */
-export type EntryAction = 'copied' | 'mended' | 'left out';
+/** What to do with an entry: copy it, copy it with a recomputed checksum, or drop it and all later entries. */
+export type EntryAction = 'copy' | 'repair' | 'truncate';
 
 /**
- * Copies entries up to the first place that is none.
- * @param actionFor is asked about each, in order
- * @returns (the generator) the new log, piece by piece; each is good until the next
- * @throws {TxnLogError} the source is no log
+ * Copies entries up to the first offset without a well-framed entry.
+ * @param actionFor called for each entry, in order
+ * @returns a generator of the new log's chunks, each valid only until the next is requested
+ * @throws {TxnLogError} if the source is not a log
  */
 export function* rewriteLog(
   source: ByteSource,
   actionFor: (entry: RawLogEntry) => EntryAction,
 ): Generator<Uint8Array, void, undefined> {
-  // It looks at the first bytes, and says what is wrong with them.
+  // Called only to validate the file header.
   readTxnLog(source);
   yield txnLogHeader();
   const archive = new BinaryOutputArchive();
   for (const entry of readRawEntries(source)) {
     const action = actionFor(entry);
-    if (action === 'left out') return;
-    if (action === 'copied') {
+    if (action === 'truncate') return;
+    if (action === 'copy') {
       yield entry.bytes;
     } else {
       archive.reset();

@@ -1,18 +1,18 @@
-/** A file of which the disk can't read all any more. */
+/** A `ByteSource` wrapper for files with unreadable disk blocks. */
 import { DiskError } from '#00-introduction/world.js';
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
 
-/** What a disk that fails is asked for again. */
+/** The granularity at which a failed read is retried. */
 const BLOCK_BYTES = 0x1000;
 
-/** The same with zeros where the disk fails: a reader finds damage there, and goes on behind it. */
+/** Substitutes zeros for blocks that fail with EIO, so a reader sees corruption there and can continue after it. */
 export function zeroFillReadErrors(file: ByteSource): ByteSource {
   return {
     path: file.path,
     read(into, positionBytes) {
       const count = tryRead(file, into, positionBytes);
       if (count !== null) return count;
-      // Up to the next border: what is asked for then is a piece of the disk, or several.
+      // Retry only up to the next block boundary, so that later reads are block-aligned.
       const block = into.subarray(0, BLOCK_BYTES - (positionBytes % BLOCK_BYTES));
       const readBytes = tryRead(file, block, positionBytes);
       if (readBytes !== null) return readBytes;

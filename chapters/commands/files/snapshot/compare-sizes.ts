@@ -1,5 +1,5 @@
 /**
- * Compares two snapshots by the sizes of their subtrees, as Apache's own tool does: what grows, and where?
+ * Compares the subtree sizes of two snapshots, like Apache's SnapshotComparer, to show where the tree has grown.
  *
  * @apache server.SnapshotComparer
  */
@@ -8,28 +8,28 @@ import { parentPath } from '#01-data-model/node-path.js';
 import { printable } from '#runtime/printable.js';
 
 export interface SizeThresholds {
-  /** Nodes are printed that differ by more than this, with all below them. */
+  /** A node is printed if its subtree differs by more than this many bytes or nodes. */
   readonly bytes: number;
   readonly nodes: number;
-  /** Each step of the comparison, too. */
+  /** Also print each step of the comparison. */
   readonly isVerbose?: boolean;
-  /** What lies below the thresholds, too. */
+  /** Also print nodes that are below the thresholds. */
   readonly showsFiltered?: boolean;
 }
 
 export interface Subtree {
   readonly path: string;
-  /** All nodes below it. */
+  /** The number of descendants. */
   descendants: number;
-  /** The data of this node and of those. */
+  /** The data size of this node and its descendants. */
   totalBytes: number;
 }
 
 export interface SizedTree {
-  /** How many nodes each level has. */
+  /** The number of nodes at each depth. */
   readonly counts: readonly number[];
   readonly totalBytes: number;
-  /** That of each node: level by level, and by their paths within one. */
+  /** The subtree of every node, ordered by depth and then by path. */
   subtrees(): Iterator<Subtree>;
 }
 
@@ -46,7 +46,7 @@ export class SizeComparison {
     this.print = print;
   }
 
-  /** How many levels there are to be compared. */
+  /** The number of levels to compare. */
   get depth(): number {
     return Math.max(this.left.tree.counts.length, this.right.tree.counts.length);
   }
@@ -73,7 +73,7 @@ export class SizeComparison {
     this.compare(this.left.level(depth), this.right.level(depth));
   }
 
-  /** The children of a node. */
+  /** Compares the children of a node. */
   printChildren(path: string): void {
     this.print(`Analysis for node ${printable(path)}`);
     if (this.left.has(path) || this.right.has(path)) this.compare(this.left.children(path), this.right.children(path));
@@ -125,11 +125,11 @@ export class SizeComparison {
   }
 }
 
-/** Reads on from where it is, and from the beginning only for whoever goes back. */
+/** A forward cursor over a tree's subtrees. It restarts from the beginning only to revisit an earlier level. */
 class TreeCursor {
   readonly tree: SizedTree;
   private subtrees: Iterator<Subtree>;
-  /** How many of them were read. */
+  /** The number of subtrees read so far. */
   private position = 0;
 
   constructor(tree: SizedTree) {
@@ -159,5 +159,5 @@ class TreeCursor {
 
 const depthOf = (path: string): number => (path === '/' ? 0 : path.split('/').length - 1);
 
-/** Apache's tool calls the root nothing. */
+/** Apache's tool prints the root as an empty string. */
 const label = ({ path }: Subtree): string => (path === '/' ? '' : printable(path));

@@ -1,4 +1,4 @@
-/** What is otherwise in one snapshot than in another: nodes, their data, rights and numbers, and sessions. */
+/** Computes the differences between two snapshots: in sessions, and in nodes with their data, ACLs and stats. */
 import { hash } from 'node:crypto';
 import type { ACL, StatPersisted } from '#05-jute/records/data.js';
 import { formatHex, formatQuoted } from '#20-data-files/dump/format-record.js';
@@ -8,18 +8,19 @@ import { MAX_STORED_BYTES } from '#20-data-files/txn-log-format.js';
 import { ExternalSort } from '#commands/files/snapshot/external-sort.node.js';
 
 export interface Difference {
-  /** The path of a node in quotes, or `session 0x…`. */
+  /** A quoted node path, or `session 0x…`. */
   readonly what: string;
   readonly isIn: 'left' | 'right' | 'both';
-  /** What is in both, and not the same: on the left, and on the right. */
+  /** For an item in both snapshots, the left and right values of each field that differs. */
   readonly changes: Readonly<Record<string, readonly [string, string]>>;
 }
 
 type Side = 'left' | 'right';
 
 /**
- * Two servers write the same nodes in different orders. Sorted together, what belongs together stands side by side.
- * @param tell gets one after the other, sorted by `what`, when both files are known to be whole
+ * Two servers may write the same nodes in different orders, so this sorts both snapshots together to make matching
+ * items adjacent.
+ * @param onDifference called in `what` order, and only after both files have been verified
  * @throws {SnapshotError | FilesError}
  */
 export function compareSnapshots(
@@ -51,7 +52,10 @@ const STAT_FIELDS = [
 const NODE_FIELDS = ['data', 'acl', ...STAT_FIELDS];
 const SESSION_FIELDS = ['timeout'];
 
-/** @param tell gets the value of each field, a line for each. All of it goes through a file, so it is short. */
+/**
+ * @param onRecord receives the field values, one per line. They are kept compact because they go through a temporary
+ * file.
+ */
 function readContents(source: ByteSource, onRecord: (key: string, values: string) => void): void {
   const acls = new Map<bigint, string>();
   readSnapshot(
@@ -63,7 +67,7 @@ function readContents(source: ByteSource, onRecord: (key: string, values: string
         const statValues = STAT_FIELDS.map((name) =>
           typeof stat[name] === 'bigint' ? formatHex(stat[name]) : stat[name],
         );
-        // The number of a list is a server's own.
+        // Compare ACL contents, because ACL IDs differ between servers.
         onRecord(formatQuoted(path), [formatData(data), acls.get(aclId) ?? OPEN_ACL_TEXT, ...statValues].join('\n'));
       },
     },
@@ -90,5 +94,5 @@ function formatData(data: Buffer | null): string {
 const formatAcl = (acl: readonly ACL[]): string =>
   acl.map(({ perms, id }) => `${perms} for ${formatQuoted(`${id.scheme}:${id.id}`)}`).join(', ');
 
-/** Nodes that anybody may do anything with name no list. */
+/** Nodes with the open ACL have no entry in the ACL table. */
 const OPEN_ACL_TEXT = formatAcl([{ perms: 31, id: { scheme: 'world', id: 'anyone' } }]);

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ExternalSort } from '#commands/files/snapshot/external-sort.node.js';
 
-test('any texts come out as from a sort in memory, wherever the runs end, and a second time too', () => {
+test('matches a stable in-memory sort for any keys and run size, and can be iterated twice', () => {
   const unit = fc.constantFrom('a', 'b', '\n', '"', '\0', 'é', '😀', '\ud800', '€'.repeat(3000));
   const keys = fc.array(fc.string({ unit, maxLength: 4 }), { maxLength: 60, size: 'max' });
   fc.assert(
@@ -16,9 +16,9 @@ test('any texts come out as from a sort in memory, wherever the runs end, and a 
   );
 });
 
-test('says what to do when there is no place for its file', () => {
+test('suggests setting TMPDIR if the temporary file cannot be created', () => {
   for (const name of ['TMPDIR', 'TEMP']) vi.stubEnv(name, '/nowhere/at-all');
   onTestFinished(() => void vi.unstubAllEnvs());
   using sort = new ExternalSort<number>(1);
-  expect(() => sort.add('a', 1)).toThrow(/room in \/nowhere\/at-all .* TMPDIR/);
+  expect(() => sort.add('a', 1)).toThrow(/temporary file in \/nowhere\/at-all .* TMPDIR/);
 });

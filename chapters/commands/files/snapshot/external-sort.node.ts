@@ -1,6 +1,6 @@
 /**
- * Sorts more than fits into memory. What has come together is sorted and put aside in a file, run after run; whoever reads
- * gets the runs merged, and needs a small piece of each at a time. Few items never reach the disk.
+ * An external merge sort, for data that does not fit in memory. Entries are buffered, sorted and spilled to a temporary
+ * file in runs. Iteration merges the runs and buffers only a small chunk of each. A small input never reaches the disk.
  */
 import { Buffer } from 'node:buffer';
 import { randomUUID } from 'node:crypto';
@@ -13,24 +13,24 @@ import { FilesError } from '#commands/files/command-context.node.js';
 const RUN_CHARACTERS = 0x40_0000;
 const CHUNK_BYTES = 0x4000;
 
-/** A text to sort by, and anything that JSON can keep. */
+/** A sort key and any JSON-serializable value. */
 type Entry<T> = readonly [key: string, value: T];
 
-/** Gives out the entries by their keys, as often as it is asked; those with equal keys in the order in which they came. */
+/** Yields entries in key order, and can be iterated repeatedly. The sort is stable. */
 export class ExternalSort<T> implements Iterable<Entry<T>>, Disposable {
   private readonly runCharacters: number;
-  /** Entries as the file will have them. */
+  /** Entries not yet spilled, already serialized as lines. */
   private pending: Entry<string>[] = [];
   private pendingCharacters = 0;
   private file: number | null = null;
-  /** Where each run ends in the file. */
+  /** The end offset of each run in the file. */
   private readonly runEndOffsets: number[] = [];
 
   constructor(runCharacters = RUN_CHARACTERS) {
     this.runCharacters = runCharacters;
   }
 
-  /** @throws {FilesError} there is no room for the file */
+  /** @throws {FilesError} if the temporary file cannot be written */
   add(key: string, value: T): void {
     const line = `${JSON.stringify([key, value])}\n`;
     this.pending.push([key, line]);
@@ -62,7 +62,7 @@ export class ExternalSort<T> implements Iterable<Entry<T>>, Disposable {
     } catch (error) {
       const reason = (error as Error).message;
       throw new FilesError(
-        `This needs room in ${tmpdir()} to sort the nodes (${reason}). Name another folder in TMPDIR.`,
+        `Cannot write a temporary file in ${tmpdir()} to sort the nodes (${reason}). Set TMPDIR to another directory.`,
       );
     }
     this.runEndOffsets.push((this.runEndOffsets.at(-1) ?? 0) + run.length);
@@ -71,7 +71,7 @@ export class ExternalSort<T> implements Iterable<Entry<T>>, Disposable {
   }
 }
 
-/** It goes with the process, however that ends. */
+/** The file is unlinked at once, so it disappears however the process exits. */
 function openUnlinkedTempFile(): number {
   const path = join(tmpdir(), `zoowalk-sort-${randomUUID()}`);
   const file = openSync(path, 'wx+', 0o600);
@@ -96,7 +96,7 @@ function* parseEntries<T>(lines: Iterable<string>): Generator<Entry<T>, void> {
   for (const line of lines) yield JSON.parse(line) as Entry<T>;
 }
 
-/** By halves, so that an entry is compared with few others, however many runs there are. */
+/** Merges pairwise in a balanced tree, so each entry takes a logarithmic number of comparisons. */
 function mergeAll<T>(runs: readonly Iterator<Entry<T>>[]): Iterator<Entry<T>> {
   if (runs.length === 1) return runs[0] as Iterator<Entry<T>>;
   const half = runs.length >> 1;

@@ -1,4 +1,4 @@
-/** What the nodes of a snapshot take, without their data: for tools that add up, and compare. */
+/** Computes the node counts and data sizes of a snapshot's subtrees, without keeping the data in memory. */
 import { parentPath } from '#01-data-model/node-path.js';
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
 import { ContentError, readSnapshot } from '#20-data-files/snapshot-reader.js';
@@ -6,18 +6,19 @@ import { MAX_STORED_BYTES } from '#20-data-files/txn-log-format.js';
 
 export interface SizedNode {
   readonly path: string;
-  /** Those that were kept, in the order of the file. */
+  /** The retained children, in file order. */
   readonly children: SizedNode[];
-  /** All nodes below it. */
+  /** The number of descendants. */
   descendants: number;
-  /** The data of this node and of those. */
+  /** The data size of this node and its descendants. */
   totalBytes: number;
 }
 
 /**
- * One node and those below it that have children, by their paths. All others are only counted, and take no memory.
- * @param withSnapshot is called twice: that a node has children may show only at the end of the file
- * @param depth down to so many steps below `from`; 0 for all
+ * Returns the node `from` and its non-leaf descendants, keyed by path. All other nodes are only counted and use no
+ * memory.
+ * @param withSnapshot called twice, because a node's first child may appear at the very end of the file
+ * @param depth the maximum depth below `from`; 0 for no limit
  * @throws {SnapshotError}
  */
 export function readBranchSizes(
@@ -46,7 +47,7 @@ export function readBranchSizes(
   return accumulateSizes(nodes, from);
 }
 
-/** A node, and all below it as the text of a tree has them. A path may have many thousand steps: nothing calls itself here. */
+/** Walks a subtree in preorder. It uses an explicit stack because a path may have thousands of segments. */
 export function* walkSizes(from: SizedNode): Generator<{ readonly node: SizedNode; readonly depth: number }, void> {
   const stack = [{ node: from, depth: 0 }];
   for (let step = stack.pop(); step !== undefined; step = stack.pop()) {
@@ -74,7 +75,7 @@ function addNode(nodes: Map<string, SizedNode>, path: string, dataBytes: number,
 }
 
 function accumulateSizes(nodes: Map<string, SizedNode>, rootPath: string): Map<string, SizedNode> {
-  // From the last one on: each child is done before its parent.
+  // In reverse order, every child is complete before its parent.
   for (const node of [...nodes.values()].reverse()) {
     if (node.path === rootPath) continue;
     const parent = parentOf(nodes, node.path);
@@ -84,7 +85,7 @@ function accumulateSizes(nodes: Map<string, SizedNode>, rootPath: string): Map<s
   return nodes;
 }
 
-/** @throws {ContentError} a damaged file may have any path */
+/** @throws {ContentError} if the parent is missing, which can happen in a corrupt file */
 function parentOf(nodes: ReadonlyMap<string, SizedNode>, path: string): SizedNode {
   const parent = path.startsWith('/') ? nodes.get(parentPath(path)) : undefined;
   if (parent === undefined) throw orphanNodeError(path);
@@ -92,4 +93,4 @@ function parentOf(nodes: ReadonlyMap<string, SizedNode>, path: string): SizedNod
 }
 
 const orphanNodeError = (path: string): ContentError =>
-  new ContentError('bad-content', `the node ${JSON.stringify(path)} stands before its parent`);
+  new ContentError('bad-content', `node ${JSON.stringify(path)} precedes its parent`);

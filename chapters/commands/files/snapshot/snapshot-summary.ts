@@ -1,5 +1,5 @@
 /**
- * Where the nodes and the bytes of a snapshot are: for people, and for `ncdu`, which shows a folder's sizes.
+ * Formats the subtree sizes of a snapshot, as a text summary or as an export for the disk usage viewer `ncdu`.
  *
  * @apache server.SnapshotRecursiveSummary, server.SnapshotFormatter
  */
@@ -8,12 +8,12 @@ import { nodeName } from '#01-data-model/node-path.js';
 import { type SizedNode, walkSizes } from '#commands/files/snapshot/snapshot-sizes.js';
 import { printable } from '#runtime/printable.js';
 
-/** Each node that has children, with all that is below it. */
+/** Yields each node that has children, with its subtree totals. */
 export function* summarize(from: SizedNode): Generator<SizedNode & { readonly depth: number }, void> {
   for (const { node, depth } of walkSizes(from)) if (node.descendants > 0) yield { ...node, depth };
 }
 
-/** As Apache's tool prints it. */
+/** Formats the summary like Apache's tool. */
 export function* summaryLines(from: SizedNode): Generator<string, void> {
   for (const node of summarize(from)) {
     const indent = '--'.repeat(node.depth);
@@ -24,20 +24,20 @@ export function* summaryLines(from: SizedNode): Generator<string, void> {
   yield '';
 }
 
-/** `ncdu` tells files with several names by these numbers: each node has its own. */
+/** Each node gets a unique inode number, because `ncdu` treats equal numbers as hard links. */
 const FIRST_INODE = 1001;
 
 export interface NodeAtDepth {
   readonly path: string;
   readonly dataBytes: number;
-  /** How many nodes are above it. */
+  /** The number of ancestors. */
   readonly depth: number;
 }
 
 /**
- * The export format of `ncdu`, a line for each node: https://dev.yorhel.nl/ncdu/jsonfmt
- * @param nodes depth first
- * @param timeMs now
+ * Formats nodes in the export format of `ncdu`, one line per node: https://dev.yorhel.nl/ncdu/jsonfmt
+ * @param nodes in depth-first order
+ * @param timeMs the current time
  */
 export function* ncduLines(nodes: Iterator<NodeAtDepth>, timeMs: number): Generator<string, void> {
   let next = nodes.next();

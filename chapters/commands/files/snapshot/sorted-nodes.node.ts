@@ -1,4 +1,4 @@
-/** The nodes of a snapshot in an order that the file does not have, for tools that go through all of them in little memory. */
+/** Reads the nodes of a snapshot in depth-first or breadth-first order, in bounded memory, using an external sort. */
 import { parentPath } from '#01-data-model/node-path.js';
 import { formatQuoted } from '#20-data-files/dump/format-record.js';
 import { FilesError } from '#commands/files/command-context.node.js';
@@ -9,12 +9,12 @@ import { forEachNode } from '#commands/files/snapshot/snapshot-sizes.js';
 import type { NodeAtDepth } from '#commands/files/snapshot/snapshot-summary.js';
 
 /**
- * Each node, and right behind it all that is below it.
+ * Yields the nodes in preorder: each node is directly followed by its descendants.
  * @throws {SnapshotError | FilesError}
  */
 export function* readDepthFirst(file: string): Generator<NodeAtDepth, void> {
   using sort = new ExternalSort<[path: string, dataBytes: number]>();
-  // With its slashes, `/a-b` would stand between `/a` and `/a/b`.
+  // Replace the slashes in the key, or `/a-b` would sort between `/a` and `/a/b`.
   withSource(file, (source) =>
     forEachNode(source, (path, bytes) => sort.add(path.replaceAll('/', '\0'), [path, bytes])),
   );
@@ -23,7 +23,7 @@ export function* readDepthFirst(file: string): Generator<NodeAtDepth, void> {
     const depth = path === '/' ? 0 : ancestors.lastIndexOf(parentPath(path)) + 1;
     if (depth === 0 && (path !== '/' || ancestors.length > 0)) {
       throw new FilesError(
-        `${file}: the node ${formatQuoted(path)} has no place in the tree; a server refuses this file`,
+        `${file}: node ${formatQuoted(path)} has no valid position in the tree; a server would reject this file`,
       );
     }
     ancestors.splice(depth, ancestors.length, path);
@@ -32,7 +32,7 @@ export function* readDepthFirst(file: string): Generator<NodeAtDepth, void> {
   if (ancestors.length === 0) throw new FilesError(`${file} has no nodes`);
 }
 
-/** As wide as any depth, so that depths sort as texts. */
+/** Depths are zero-padded to this width so that they sort correctly as strings. */
 const DEPTH_DIGITS = 10;
 
 /** @throws {SnapshotError | FilesError} */
@@ -61,7 +61,7 @@ export function readBreadthFirst(file: string): SizedTree & Disposable {
 
 type SubtreeAtDepth = Subtree & { readonly depth: number };
 
-/** Gives out a node when all below it has come: the root last. */
+/** Yields the nodes in postorder with their subtree totals, so the root comes last. */
 function* accumulateSizes(nodes: Iterable<NodeAtDepth>): Generator<SubtreeAtDepth, void> {
   const stack: SubtreeAtDepth[] = [];
   function* closeFrom(depth: number): Generator<SubtreeAtDepth, void> {

@@ -1,4 +1,7 @@
-/** `zoowalk files mend`: makes a new folder of what can be recovered from a damaged one, and says what can't. */
+/**
+ * `zoowalk files repair`: copies the recoverable data of a corrupt data directory into a new one, and reports what is
+ * lost.
+ */
 import { join } from 'node:path';
 import { Command } from 'commander';
 import type { Disk } from '#00-introduction/world.js';
@@ -11,7 +14,7 @@ import { isVerified, reportLines, toJsonReport } from '#commands/files/repair/re
 import { writeRecoveredData } from '#commands/files/repair/recovery-writer.js';
 import { absolutePath, RealDisk } from '#runtime/node/real-disk.node.js';
 
-interface MendOptions {
+interface RepairOptions {
   readonly into?: string;
   readonly intoLogs?: string;
   readonly pastDamage?: true;
@@ -19,27 +22,28 @@ interface MendOptions {
   readonly json?: true;
 }
 
-export const mendCommand = ({ action, directoriesOf, terminal }: CommandContext): Command =>
-  new Command('mend')
+export const repairCommand = ({ action, directoriesOf, terminal }: CommandContext): Command =>
+  new Command('repair')
+    .alias('mend')
     .description(
-      'makes a new folder of what can be recovered from a damaged one, and says what is or may be missing: then the exit code is 1. ' +
+      'copy the recoverable data of a corrupt data directory into a new one; exits with 1 if anything is or may be missing. ' +
         'Stop the server first.',
     )
-    .argument('<data>', 'a zoo.cfg, or the folder that dataDir names there')
-    .argument('[logs]', 'the folder that dataLogDir names, if it is another one')
-    .option('--into <folder>', 'the new folder, for dataDir')
-    .option('--into-logs <folder>', 'another new folder for the logs, for dataLogDir')
-    .option('--past-damage', 'take what lies behind missing transactions, too: the state that comes out never was')
-    .option('--dry-run', 'write nothing, and say what could be recovered')
-    .option('--json', 'say it as an object in JSON')
+    .argument('<data>', 'a zoo.cfg file, or the dataDir directory')
+    .argument('[logs]', 'the dataLogDir directory, if it differs from dataDir')
+    .option('--into <dir>', 'the new directory to use as dataDir')
+    .option('--into-logs <dir>', 'a separate new directory for the logs, to use as dataLogDir')
+    .option('--past-damage', 'also apply the transactions after a gap; the result may be a state that never existed')
+    .option('--dry-run', 'report what can be recovered without writing anything')
+    .option('--json', 'print the report as a JSON object')
     .action(
-      action((data: string, logs: string | undefined, options: MendOptions) =>
-        runMendCommand(directoriesOf(data, logs), options, terminal),
+      action((data: string, logs: string | undefined, options: RepairOptions) =>
+        runRepairCommand(directoriesOf(data, logs), options, terminal),
       ),
     );
 
-/** @returns whether it is known that nothing is missing */
-async function runMendCommand(from: DataDirectories, options: MendOptions, terminal: Terminal): Promise<boolean> {
+/** @returns true only if it is certain that nothing is missing */
+async function runRepairCommand(from: DataDirectories, options: RepairOptions, terminal: Terminal): Promise<boolean> {
   const { into, intoLogs, pastDamage = false, dryRun = false, json } = options;
   const disk = new RealDisk();
   rejectMisplacedFiles(disk, from);
@@ -55,28 +59,29 @@ async function runMendCommand(from: DataDirectories, options: MendOptions, termi
   else for (const line of reportLines(plan, target === null || isEmpty)) terminal.out(line);
   if (isEmpty) {
     throw new FilesError(
-      'Nothing was written: no snapshot is whole, and the logs do not go back to the first transaction.' +
-        (pastDamage ? '' : ' --past-damage makes a tree of what is left.'),
+      'Nothing was written: there is no valid snapshot, and the logs do not reach back to the first transaction.' +
+        (pastDamage ? '' : ' Use --past-damage to build a tree from the remaining data.'),
     );
   }
   return isVerified(plan) && plan.log.missing.length === 0;
 }
 
-/** @throws {FilesError} something is there already */
+/** @throws {FilesError} if `into` is missing or a target directory is not empty */
 function resolveTargetDirectories(disk: Disk, into: string | undefined, intoLogs = into): DataDirectories {
-  if (into === undefined) throw new FilesError('Say where to: --into <folder>. With --dry-run nothing is written.');
+  if (into === undefined)
+    throw new FilesError('Specify a target directory with --into <dir>, or use --dry-run to write nothing.');
   const [snapshotDirectory, logDirectory] = [into, intoLogs].map((dir) =>
     absolutePath(join(dir as string, VERSION_DIR)),
   ) as [string, string];
   for (const directory of [snapshotDirectory, logDirectory]) {
     if (disk.exists(directory) && disk.list(directory).length > 0) {
-      throw new FilesError(`${directory} has files already. Name a new folder: nothing is written over.`);
+      throw new FilesError(`${directory} is not empty. Specify a new directory; existing files are never overwritten.`);
     }
   }
   return { snapshotDirectory, logDirectory };
 }
 
-/** It says which member of its ensemble a server is, and lies beside the folder. */
+/** Copies `myid`, which holds an ensemble member's server ID and is stored next to the `version-2` directory. */
 function copyMyId(disk: Disk, ...directories: readonly [from: string, to: string]): void {
   const [from, to] = directories.map((directory) => absolutePath(join(directory, '..', 'myid'))) as [string, string];
   if (!disk.exists(from) || disk.exists(to)) return;
