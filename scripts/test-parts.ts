@@ -127,6 +127,7 @@ export const longTests = {
     'labs/runner/live/real-ensemble.node.test.ts',
     'labs/runner/sandbox/containment.node.test.ts',
     'labs/runner/portability.node.test.ts',
+    'labs/runner/bugs/main.node.test.ts',
     'labs/runner/bugs/walkthrough.node.test.ts',
   ],
 } as const satisfies Record<string, readonly string[]>;

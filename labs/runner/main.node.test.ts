@@ -1,4 +1,4 @@
-/** The program as people call it, in a copy of the project. */
+/** End-to-end tests of the command line, run in a copy of the project. */
 import { execFile, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
@@ -12,7 +12,7 @@ import { releasedFileName } from './migration/rename-table.node.js';
 import { copyWorkspace, findLab, type Lab, loadLabs, projectRoot, type Workspace } from './project.node.js';
 import { isCurrentFilePassing } from './workspace/progress.node.js';
 
-// Each test grades, some a class of files; what watches a learner's file may take minutes until it speaks.
+// Some tests grade a whole class, and the watchdog may take minutes to report a hang.
 vi.setConfig({ testTimeout: 600_000, hookTimeout: 600_000 });
 
 let lab: Lab;
@@ -38,7 +38,7 @@ interface Outcome {
   readonly err: string;
 }
 
-/** What is printed, whatever the width of the terminal. */
+/** Collapses whitespace, so that assertions do not depend on the terminal width. */
 const unwrapped = (text: string): string => text.replaceAll(/\s+/g, ' ');
 
 function run(args: readonly string[], environment: NodeJS.ProcessEnv = {}): Promise<Outcome> {
@@ -56,16 +56,16 @@ function run(args: readonly string[], environment: NodeJS.ProcessEnv = {}): Prom
   });
 }
 
-test('at first there are only labs to begin', async () => {
+test('without arguments, it lists the labs and suggests lab 0', async () => {
   const { out, code } = await run([]);
   expect(code).toBe(0);
   expect(out).toContain('11  Session buckets');
-  expect(out).toContain('Begin with lab 0:  npm run lab 0');
-  // It fits on a screen.
+  expect(out).toContain('Start with lab 0:  npm run lab 0');
+  // The list fits on one screen.
   expect(out.split('\n').length).toBeLessThan(45);
 });
 
-test('whoever has seen enough may close the pipe', async () => {
+test('a closed stdout pipe ends the program without an error message', async () => {
   const child = spawn(process.execPath, ['--import', 'tsx', workspace.path('labs/runner/main.node.ts'), '11'], {
     cwd: workspace.root,
     stdio: ['ignore', 'pipe', 'pipe'],
@@ -77,25 +77,25 @@ test('whoever has seen enough may close the pipe', async () => {
   expect([code, complaints.join('')]).toEqual([1, '']);
 });
 
-test('a learner begins: the starter comes, and its failure is expected', async () => {
+test('the first run creates the starter and reports its failure as expected', async () => {
   const { out, code } = await run(['11']);
-  expect(out).toContain(`0 of ${lab.manifest.points} points, the expected start`);
+  expect(out).toContain(`0 of ${lab.manifest.points} points, as expected for the starter`);
   expect(out).toContain('Gap 11.1');
   expect(code).toBe(1);
   expect(readFileSync(workspace.learnerFile(lab), 'utf8')).toBe(readFileSync(workspace.starterFile(lab), 'utf8'));
   expect((await run(['list'])).out).toContain(`0 of ${lab.manifest.points}`);
-  expect((await run(['11', 'diff'])).out).toContain('is the starter, unchanged');
+  expect((await run(['11', 'diff'])).out).toContain('is identical to the starter');
 });
 
-test('the first lab begins with what is to be solved', async () => {
-  const [before = '', after] = (await run(['0'])).out.split('the expected start');
+test('the first run of lab 0 starts with a demo of the problem', async () => {
+  const [before = '', after] = (await run(['0'])).out.split('as expected for the starter');
   expect(before.match(/pays order \d/g)?.sort()).toEqual(
     [1, 1, 1, 2, 2, 2, 3, 3, 3].map((order) => `pays order ${order}`),
   );
   expect(after).toContain('Gap 00.1');
 });
 
-test('a learner has passed: full marks, and the solution is open', async () => {
+test('a correct answer gets full marks and unlocks the solution', async () => {
   writeFileSync(workspace.learnerFile(lab), answer);
   expect((await run(['11', 'solution'])).err).toContain('You have not passed lab 11 yet');
   const guarded = await run(['11', 'wrong']);
@@ -114,13 +114,13 @@ test('a learner has passed: full marks, and the solution is open', async () => {
   expect((await run(['list', '--json'])).out).toContain('"state": "passed"');
   expect((await run(['11', 'solution'])).out).toContain('+    return (Math.floor(');
   expect((await run(['11', 'wrong'])).out).toContain('touch-only-later');
-  expect((await run(['11', 'wrong', 'nothing'])).err).toContain('There are:\n\n    a-list-for-a-bucket\n');
+  expect((await run(['11', 'wrong', 'nothing'])).err).toContain('Available:\n\n    a-list-for-a-bucket\n');
   const hint = (await run(['11', 'hint'])).out;
   expect(hint).toContain('All checks pass');
   expect(hint).not.toContain('--spoil');
 });
 
-test('one check is shown with everything that it does, and a run can be replayed', async () => {
+test('--check shows the full trace of one check, and --seed replays a run', async () => {
   writeFileSync(workspace.learnerFile(lab), answer);
   const unit = await run(['11', '--check', 'u1']);
   expect(unit.out).toContain('queue.bucketAfter(1500)');
@@ -130,7 +130,7 @@ test('one check is shown with everything that it does, and a run can be replayed
   expect(simulated.code).toBe(0);
 });
 
-test('hints come one by one, for the gap that failed', async () => {
+test('hints for the failing gap are revealed one at a time', async () => {
   writeFileSync(workspace.learnerFile(lab), answer.replace('+ 1) * this.intervalMs', ') * this.intervalMs'));
   expect((await run(['11'])).out).toContain('hint 1 of 3 for this gap');
   expect((await run(['11', 'hint'])).out).toMatch(/Gap 11\.1 [\s\S]*1\. /);
@@ -139,28 +139,24 @@ test('hints come one by one, for the gap that failed', async () => {
   expect(second.out).not.toContain('  3. ');
 });
 
-test('a wrong answer is shown as a learner would see it, and explained', async () => {
+test('wrong shows the report of a wrong answer and its misconception', async () => {
   const { out } = await run(['11', 'wrong', 'touch-leaves-a-copy']);
   expect(out).toContain("queue.update('alice', 4000, 2300)");
   expect(out).toContain('Misconception');
   expect(existsSync(workspace.learnerFile(lab))).toBe(false);
 });
 
-describe('help on wrong use', () => {
+describe('usage errors', () => {
   test.each([
-    ['a verb that there is not', ['11', 'hnit'], 'Did you mean hint?'],
-    ['a lab that there is not', ['77'], 'There is no lab "77". There are: '],
-    ['a check that there is not', ['11', '--check', 'x1'], 'is no check'],
-    ['a check that this lab does not have', ['11', '--check', 'u99'], 'Lab 11 has no check "u99". There are: u1, u2,'],
-    ['with a lab that was not begun', ['11', '--with', '4'], "Lab 4 is not written yet, so it can't take part"],
-    ['a seed without a check', ['11', '--seed', '5'], 'A seed belongs to a check'],
-    [
-      'a wrong answer that nobody knows',
-      ['11', 'wrong', 'nothing'],
-      'Which there are: npm run lab 11 wrong -- --spoil',
-    ],
-    ['a lab that was not begun', ['11', 'diff'], 'You have not begun lab 11'],
-    ['a folder that is not there', ['class', '/nowhere'], "can't be read"],
+    ['an unknown command', ['11', 'hnit'], 'Did you mean hint?'],
+    ['an unknown lab', ['77'], 'There is no lab "77". Available labs: '],
+    ['a malformed check ID', ['11', '--check', 'x1'], 'is not a check ID'],
+    ['an unknown check', ['11', '--check', 'u99'], 'Lab 11 has no check "u99". Available checks: u1, u2,'],
+    ['--with an unfinished lab', ['11', '--with', '4'], 'Cannot include lab 4 until all its gaps are filled'],
+    ['--seed without --check', ['11', '--seed', '5'], '--seed requires --check'],
+    ['an unknown wrong answer', ['11', 'wrong', 'nothing'], 'To list them: npm run lab 11 wrong -- --spoil'],
+    ['a lab that was not started', ['11', 'diff'], 'You have not started lab 11'],
+    ['a missing directory', ['class', '/nowhere'], 'Cannot read'],
   ])('%s', async (_, args, message) => {
     const { code, err } = await run(args);
     expect(unwrapped(err)).toContain(message);
@@ -168,12 +164,12 @@ describe('help on wrong use', () => {
     expect(code).not.toBe(0);
   });
 
-  test('a flag that npm has kept', async () => {
+  test('a flag that npm consumed', async () => {
     const { err } = await run(['11', 'u3'], { npm_lifecycle_event: 'lab', npm_config_check: 'true' });
     expect(err).toContain('npm run lab 11 -- --check u3');
   });
 
-  test('a file of another name', async () => {
+  test('a misnamed lab file', async () => {
     const stray = workspace.labFile(lab, 'expiryQueue.ts');
     writeFileSync(stray, answer);
     const { err } = await run(['11']);
@@ -181,13 +177,13 @@ describe('help on wrong use', () => {
     expect(unwrapped(err)).toContain('but this lab reads labs/11-session-buckets/expiry-queue.ts');
   });
 
-  test("in a lab's folder the number can be left out", async () => {
+  test("the lab number is optional inside a lab's directory", async () => {
     const { out } = await run([], { INIT_CWD: workspace.labFile(lab, '.') });
     expect(out).toContain('Lab 11  Session buckets');
   });
 });
 
-test('no server begins with a file that does not compile', async () => {
+test('serve refuses a file that does not compile', async () => {
   writeFileSync(workspace.learnerFile(lab), `${answer}}}`);
   mkdirSync(workspace.path('dist'));
   writeFileSync(workspace.path('dist/zoowalk.js'), '');
@@ -197,7 +193,7 @@ test('no server begins with a file that does not compile', async () => {
   expect(code).toBe(2);
 });
 
-test('the doctor finds what is missing', async () => {
+test('doctor reports a missing build', async () => {
   const { out } = await run(['doctor', '--json']);
   const findings = JSON.parse(out) as { what: string; state: string }[];
   expect(findings.find(({ what }) => what === 'lab 11')?.state).toBe('good');
@@ -226,7 +222,7 @@ test('watch grades again when the file is saved', async () => {
     out += chunk.toString();
   });
   await until('Watching.');
-  expect(out).toContain('the expected start');
+  expect(out).toContain('as expected for the starter');
   out = '';
   writeFileSync(workspace.learnerFile(lab), `${answer}}`);
   await until('Watching.');
@@ -234,7 +230,7 @@ test('watch grades again when the file is saved', async () => {
   out = '';
   writeFileSync(workspace.learnerFile(lab), answer);
   await until('unit checks');
-  // Its simulation goes on, but nobody wants to know any more.
+  // Saving again cancels the simulation that is still running.
   writeFileSync(workspace.learnerFile(lab), `${answer}}`);
   await until('Watching.');
   expect(out).toContain('Your file does not compile');
@@ -242,7 +238,7 @@ test('watch grades again when the file is saved', async () => {
   child.kill('SIGINT');
 });
 
-test('a class is graded to CSV and JSON, and the files of the teacher stay as they are', async () => {
+test("class writes CSV and JSON, and leaves the teacher's files untouched", async () => {
   const folder = workspace.path('class');
   const hand = (student: string, text: string): void => {
     mkdirSync(join(folder, student), { recursive: true });
@@ -287,7 +283,7 @@ test('a class is graded to CSV and JSON, and the files of the teacher stay as th
     ['grace', 'failed', 'hang'],
     ['heidi.zip', 'missing', 'missing'],
   ]);
-  // One check that hangs costs its point, and nothing else; what is not written is not measured.
+  // A check that hangs costs only its own point, and unwritten gaps are not benchmarked.
   const { points } = lab.manifest;
   expect(rows.map((row) => row.points)).toEqual([points, 0, 0, 0, 0, 0, points - 1, 0]);
   expect(rows[6]?.checks.filter(({ state }) => state !== 'passed').map(({ id }) => id)).toEqual(['u9']);
@@ -299,7 +295,7 @@ test('a class is graded to CSV and JSON, and the files of the teacher stay as th
     new Set(['not run']),
   ]);
   expect(out).toMatch(/8 rows: 2 refused, 2 missing, 1 passed, 1 expected start \(unwritten\), 1 failed\s\(error\)/);
-  expect(out).toMatch(/What failed most:\n +2 times {2}u9 /);
+  expect(out).toMatch(/Most frequent failures:\n +2 times {2}u9 /);
   const csv = readFileSync(workspace.path('out/grades.csv'), 'utf8').split('\r\n');
   expect(csv[0]).toMatch(/^student,lab,points,of,state,why,failed,message,seconds,seeds,grader,u1,.*,s1,.*,c1,b1$/);
   expect(csv[1]).toMatch(
@@ -312,7 +308,7 @@ test('a class is graded to CSV and JSON, and the files of the teacher stay as th
   expect(existsSync(workspace.learnerFile(lab))).toBe(false);
 });
 
-test('the autograder grades in an empty folder, with seeds that nobody is told', async () => {
+test('the autograder works in an empty directory and keeps its seeds secret', async () => {
   writeFileSync(workspace.path('seeds.txt'), '424242\n');
   cpSync(join(projectRoot, 'package-lock.json'), workspace.path('package-lock.json'));
   const { out } = await run([

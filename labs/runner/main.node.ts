@@ -1,10 +1,10 @@
 /**
- * `npm run lab`: the labs.
+ * The entry point of `npm run lab`.
  *
- *     npm run lab                    which there are, and how far you are
- *     npm run lab 11                 grade your file of lab 11; the first time it puts the starter there
- *     npm run lab 11 hint            a verb comes after the number
- *     npm run lab 11 -- --check u3   flags come after --
+ *     npm run lab                    list the labs and your progress
+ *     npm run lab 11                 grade lab 11; the first run creates your file from the starter
+ *     npm run lab 11 hint            a command follows the lab number
+ *     npm run lab 11 -- --check u3   flags follow --
  */
 import { CommanderError } from 'commander';
 import { explainSwallowedFlags } from './commands/npm-flags.js';
@@ -32,5 +32,5 @@ try {
   } else if (!(error instanceof CommanderError)) throw error;
   process.exitCode = error instanceof CommanderError && error.exitCode === 0 ? 0 : 2;
 }
-// A process that was killed, or a module that keeps a timer, must not keep the terminal.
+// Exit explicitly: a killed child process or a module's leftover timer could keep the event loop alive.
 process.exit();

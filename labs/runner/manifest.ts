@@ -1,21 +1,21 @@
-/** What `labs/NN-name/lab.ts` says of a lab: the one place for its title, gaps, points, hints and limits. */
+/** The contents of `labs/NN-name/lab.ts`: a lab's title, gaps, points and hints. */
 
 export interface LabManifest {
-  /** As people read it: `Session buckets`. */
+  /** For example `Session buckets`. */
   readonly title: string;
   /** What the learner can do afterwards, in one sentence. */
   readonly goal: string;
-  /** The chapter's file with the gaps, and so the learner's: `expiry-queue.ts`. */
+  /** The name of the chapter's file with the gaps, and of the learner's copy: `expiry-queue.ts`. */
   readonly file: string;
-  /** How long it takes somebody who has read the chapter. */
+  /** The estimated range, for a learner who has read the chapter. */
   readonly effortMinutes: readonly [number, number];
-  /** Numbers of labs, or of chapters, that help: `04`. */
+  /** Labs or chapters that are recommended first: `04`. */
   readonly after: readonly string[];
-  /** In the order of the text. */
+  /** In source order. */
   readonly gaps: readonly GapInfo[];
-  /** The sum of all checks; `npm run labs:verify` makes sure of it. */
+  /** The total over all checks, verified by `npm run labs:verify`. */
   readonly points: number;
-  /** Whether the file is a part of the client: then no server has it in it. */
+  /** Whether the file belongs to the client, so that no server runs it. */
   readonly isClientSide?: boolean;
 }
 

@@ -1,13 +1,13 @@
 /**
- * The project and its labs on the disk.
+ * The on-disk layout of the project and its labs.
  *
- *     chapters/11-session-buckets/expiry-queue.ts        the reference
- *     labs/11-session-buckets/lab.ts, grade.test.ts …    the lab
- *     labs/11-session-buckets/starter/expiry-queue.ts    generated
- *     labs/11-session-buckets/expiry-queue.ts            the learner's
- *     solutions/11-session-buckets/                      worked answer, right and wrong ones
+ *     chapters/11-session-buckets/expiry-queue.ts        the reference solution
+ *     labs/11-session-buckets/lab.ts, grade.test.ts …    the manifest and checks
+ *     labs/11-session-buckets/starter/expiry-queue.ts    the generated starter
+ *     labs/11-session-buckets/expiry-queue.ts            the learner's file
+ *     solutions/11-session-buckets/                      the worked solution, and known right and wrong answers
  *
- * A workspace is a folder with all of that: the project itself, or a copy of it in which somebody's file is graded.
+ * A workspace is a directory with this layout: the project itself, or a temporary copy in which a file is graded.
  */
 import {
   cpSync,
@@ -25,10 +25,9 @@ import { basename, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { LabManifest } from './manifest.js';
 
-/** Where this program is part of. */
 export const projectRoot = resolve(fileURLToPath(new URL('../..', import.meta.url)));
 
-/** Something is not as it has to be; the message says what, where, and how to mend it. No stack is shown. */
+/** An error for the user. The message says what is wrong and how to fix it, and no stack trace is printed. */
 export class LabError extends Error {
   override readonly name = 'LabError';
 }
@@ -39,7 +38,7 @@ export interface Lab {
   /** `11-session-buckets`. */
   readonly folder: string;
   readonly manifest: LabManifest;
-  /** The condition under which the learner's file is taken. */
+  /** The import condition that selects the learner's file. */
   readonly condition: string;
   /** `#11-session-buckets/expiry-queue.js`. */
   readonly specifier: string;
@@ -74,22 +73,22 @@ export class Workspace {
 
 export const projectWorkspace = new Workspace(projectRoot);
 
-/** The labs, in their order. */
+/** Loads all labs, sorted by number. */
 export async function loadLabs(root = projectRoot): Promise<Lab[]> {
   const folders = readdirSync(join(root, 'labs')).filter((name) => existsSync(join(root, 'labs', name, 'lab.ts')));
   return Promise.all(folders.sort().map((folder) => loadLab(root, folder)));
 }
 
 /**
- * @param name `11`, `session-buckets`, or `11-session-buckets`; `4` is `04`
- * @throws {LabError} there is none of that name
+ * @param name `11`, `session-buckets` or `11-session-buckets`; `4` means `04`
+ * @throws {LabError} if no lab has that name
  */
 export function findLab(labs: readonly Lab[], name: string): Lab {
   const number = /^\d+$/.test(name) ? name.padStart(2, '0') : name;
   const lab = labs.find(({ folder }) => folder === name || folder.startsWith(`${number}-`) || folder.slice(3) === name);
   if (lab) return lab;
   const available = labs.map((each) => `${each.number} (${each.manifest.title})`).join(', ');
-  throw new LabError(`There is no lab "${name}". There are: ${available}.`);
+  throw new LabError(`There is no lab "${name}". Available labs: ${available}.`);
 }
 
 async function loadLab(root: string, folder: string): Promise<Lab> {
@@ -104,15 +103,15 @@ async function loadLab(root: string, folder: string): Promise<Lab> {
   };
 }
 
-/** What a copy needs to run a lab. */
+/** Everything that a copy needs to run a lab. */
 const COPIED_PATHS = ['chapters', 'labs', 'package.json', 'tsconfig.json'] as const;
 
-/** In labs/, for what the runner remembers about the learner. */
+/** The directory in labs/ that stores the learner's progress. */
 export const PROGRESS_DIR = '.progress';
 
 /**
- * Makes a copy of the project in which a file can be graded without touching anybody's work. Packages are linked, the
- * rest is copied; files of learners stay behind.
+ * Copies the project, so that a file can be graded without touching the learner's work. Packages are linked instead of
+ * copied, and learners' files are left out.
  */
 export function copyWorkspace(labs: readonly Lab[], from = projectRoot): Workspace & Disposable {
   // Stack traces name real paths, and the temporary directory of macOS is behind a symbolic link.

@@ -35,7 +35,7 @@ function file(name: string, text = ''): string {
   return path;
 }
 
-describe('what people type', () => {
+describe('normalizeArgs', () => {
   test.each([
     [[], ['list']],
     [['--json'], ['list', '--json']],
@@ -67,19 +67,19 @@ describe('what people type', () => {
     expect(normalizeArgs(args, LABS, null)).toEqual(expected);
   });
 
-  test("in a lab's folder it is that lab", () => {
+  test('the lab defaults to the one whose directory is current', () => {
     expect(normalizeArgs([], LABS, LABS[1] as Lab)).toEqual(['run', '11']);
     expect(normalizeArgs(['doctor'], LABS, LABS[1] as Lab)).toEqual(['doctor']);
   });
 
-  test('a number that no lab has is named, with those that there are', () => {
+  test('an unknown lab number is reported with the available labs', () => {
     expect(() => normalizeArgs(['77'], LABS, null)).toThrow(
-      'There is no lab "77". There are: 04 (04-serialization), 11',
+      'There is no lab "77". Available labs: 04 (04-serialization), 11',
     );
   });
 });
 
-describe('flags that npm keeps for itself', () => {
+describe('flags that npm consumes', () => {
   const npm = { npm_lifecycle_event: 'lab' };
   const known = { isLab: (word: string) => word === '11' || word === '4', lab: null };
   const took = (...flags: string[]) => ({
@@ -101,38 +101,38 @@ describe('flags that npm keeps for itself', () => {
     expect(explainSwallowedFlags(all, args, took(...flags), known)).toContain(`\n    npm run lab ${command}\n`);
   });
 
-  test('without a lab it is that of the learner, and otherwise a placeholder', () => {
+  test('a missing lab number defaults to the current lab, or else to a placeholder', () => {
     const said = explainSwallowedFlags(all, ['s4'], took('check'), { ...known, lab: '11' });
-    expect(said).toContain('npm kept --check for itself');
+    expect(said).toContain('npm did not pass on --check');
     expect(said).toContain('npm run lab 11 -- --check s4\n');
     expect(said).not.toContain('NN');
-    expect(explainSwallowedFlags(all, ['s4'], took('check'), known)).toContain('NN is the number of the lab.');
+    expect(explainSwallowedFlags(all, ['s4'], took('check'), known)).toContain('Replace NN with the lab number.');
   });
 
-  test('a value that npm has kept, too, is repeated', () => {
+  test('a value that npm consumed is restored', () => {
     expect(explainSwallowedFlags(all, ['11'], { ...npm, npm_config_seed: '7' }, known)).toContain(
       'npm run lab 11 -- --seed 7\n',
     );
   });
 
-  test('are none when nothing was taken, or npm is not there', () => {
+  test('nothing is reported if npm consumed no flag or is not the caller', () => {
     expect(explainSwallowedFlags(all, ['11'], npm, known)).toBeNull();
     expect(explainSwallowedFlags(all, ['11'], { npm_config_check: 'true' }, known)).toBeNull();
   });
 });
 
-test('words go to the next line, and keep the indentation', () => {
+test('wrap breaks between words and preserves indentation', () => {
   expect(wrap('one two three', 11)).toEqual(['one two', 'three']);
   expect(wrap('  [ 5000, 6000 ]', 12)).toEqual(['  [ 5000,', '  6000 ]']);
   expect(wrap('a\n\nb', 10)).toEqual(['a', '', 'b']);
   expect(wrap('x'.repeat(25), 10)).toEqual(['xxxxxxxxxx', 'xxxxxxxxxx', 'xxxxx']);
 });
 
-test('a value in CSV can hold anything, and is no formula', () => {
+test('CSV values are quoted, and formulas are escaped', () => {
   expect(formatCsvLine(['a', 1, 'b,"c"', 'two\nlines', '=1+1'])).toBe(`a,1,"b,""c""","two\nlines",'=1+1\r\n`);
 });
 
-test('a value is shown so that every character of it can be read', () => {
+test('formatValue escapes invisible and right-to-left characters', () => {
   expect(formatValue('w1 é € 💰')).toBe("'w1 é € 💰'");
   expect(formatValue('\u07ff\u0800')).toBe("'\\u07ff\\u0800'");
   expect(formatValue('a\u0301\u05d0\u200b\ufeff\u{10800}\ue000')).toBe(
@@ -142,14 +142,14 @@ test('a value is shown so that every character of it can be read', () => {
   expect(formatValue(['a'.repeat(40), 'b'.repeat(40)])).toBe(`[\n  '${'a'.repeat(40)}',\n  '${'b'.repeat(40)}'\n]`);
 });
 
-test('seeds are numbers, however they are parted', () => {
+test('seeds may be separated by spaces, commas or newlines', () => {
   expect(readSeeds(file('seeds', ' 1 2\n3,4\n'))).toEqual([1, 2, 3, 4]);
-  expect(() => readSeeds(file('wrong', '1 x'))).toThrow('"x" is no seed');
-  expect(() => readSeeds(file('none', '\n'))).toThrow('has no seeds');
-  expect(() => readSeeds(join(folder, 'missing'))).toThrow("can't be read");
+  expect(() => readSeeds(file('wrong', '1 x'))).toThrow('"x" is not a seed');
+  expect(() => readSeeds(file('none', '\n'))).toThrow('contains no seeds');
+  expect(() => readSeeds(join(folder, 'missing'))).toThrow('Cannot read the seeds file');
 });
 
-/** Student, lab, and the file or why there is none. */
+/** For each submission: the student, the lab, and the file or the reason why it is missing. */
 function found(lab: Lab | null, own: readonly string[] = []): unknown[] {
   return findSubmissions(LABS, folder, lab, own).map((each) => [
     each.student,
@@ -158,7 +158,7 @@ function found(lab: Lab | null, own: readonly string[] = []): unknown[] {
   ]);
 }
 
-test('submissions are found in folders, in whole projects and in files', () => {
+test('submissions may be directories, whole projects or single files', () => {
   file('alice/expiry-queue.ts');
   file('bob/labs/11-session-buckets/expiry-queue.ts');
   file('carol/archive.ts');
@@ -174,7 +174,7 @@ test('submissions are found in folders, in whole projects and in files', () => {
   ]);
 });
 
-test('what can not be graded is named, with the reason', () => {
+test('a submission that cannot be graded is listed with the reason', () => {
   file('alice/notes.txt');
   file('bob/labs/11-session-buckets/lab.ts');
   file('bob/labs/11-session-buckets/starter/expiry-queue.ts');
@@ -186,16 +186,16 @@ test('what can not be graded is named, with the reason', () => {
   file('frank/mine.ts');
   const grades = file('grades.csv');
   expect(found(null, [grades])).toEqual([
-    ['alice', undefined, 'there is no archive.ts or expiry-queue.ts'],
-    ['bob', undefined, 'there is no archive.ts or expiry-queue.ts'],
-    ['carol', '11', 'there are several expiry-queue.ts: a/expiry-queue.ts, b/expiry-queue.ts'],
-    ['dave.ts', undefined, 'for which lab is it? Say so with --lab 11, or call it NAME-archive.ts'],
-    ['erin.zip', undefined, 'it is neither a folder nor a .ts file'],
-    ['frank', undefined, 'there is no archive.ts or expiry-queue.ts, but mine.ts'],
+    ['alice', undefined, 'archive.ts or expiry-queue.ts not found'],
+    ['bob', undefined, 'archive.ts or expiry-queue.ts not found'],
+    ['carol', '11', 'more than one expiry-queue.ts: a/expiry-queue.ts, b/expiry-queue.ts'],
+    ['dave.ts', undefined, 'cannot tell the lab: pass --lab 11, or name the file NAME-archive.ts'],
+    ['erin.zip', undefined, 'not a directory or a .ts file'],
+    ['frank', undefined, 'archive.ts or expiry-queue.ts not found, only mine.ts'],
   ]);
 });
 
-test('when the lab is known, a file may have any name, and a folder without one is a submission, too', () => {
+test('with --lab, a file may have any name, and a directory without one is reported as missing', () => {
   file('alice/my answer.ts');
   file('bob.ts');
   file('erin/notes.txt');
@@ -205,13 +205,13 @@ test('when the lab is known, a file may have any name, and a folder without one 
   expect(found(LABS[1] as Lab)).toEqual([
     ['alice', '11', 'alice/my answer.ts'],
     ['bob', '11', 'bob.ts'],
-    ['erin', '11', 'there is no expiry-queue.ts'],
+    ['erin', '11', 'expiry-queue.ts not found'],
     ['lea', '11', 'lea/src/expiry-queue.ts'],
     ['max', '11', 'max/src/deep/answer.ts'],
   ]);
 });
 
-test('the slope of a power law is its power', () => {
+test('the log-log slope of a power law is its exponent', () => {
   const sizes = [100, 400, 1600];
   expect(
     logLogSlope(
@@ -228,12 +228,10 @@ test('the slope of a power law is its power', () => {
   expect(logLogSlope(sizes, [5, 5, 5])).toBeCloseTo(0);
 });
 
-test('a slope is told in times, not in powers', () => {
-  expect(formatGrowth('sessions', 16, 1.13, 1.5)).toBe(
-    '16 times the sessions take 23 times the time; in proportion it would be 16 times, and up to 64 times is allowed',
-  );
+test('growth is reported as a factor, not as an exponent', () => {
+  expect(formatGrowth('sessions', 16, 1.13, 1.5)).toBe('16x the sessions took 23x the time (linear: 16x, limit: 64x)');
 });
 
-test('the median is in the middle', () => {
+test('median handles odd and even counts', () => {
   expect([median([3, 1, 2]), median([4, 1, 2, 3])]).toEqual([2, 2.5]);
 });

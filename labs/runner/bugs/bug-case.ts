@@ -1,20 +1,19 @@
 /**
- * A case of `npm run bug`: a file of a server or a client that is wrong in one place, and what becomes of that. The wrong
- * file is an answer of `solutions/NN-name/wrong/`, so it has to pass the unit checks of its lab; the simulated check that
- * catches it there is what learners run here.
+ * A case of `npm run bug`: a server or client file with one bug, and its symptoms. The file is a wrong answer from
+ * `solutions/NN-name/wrong/` that passes the lab's unit checks. Learners run the simulated check that catches it.
  */
 export interface BugCase {
-  /** Of the lab whose file is wrong: `11`. */
+  /** The number of the lab whose file has the bug: `11`. */
   readonly lab: string;
   /** The wrong answer, by its name in `solutions/NN-name/wrong/`. */
   readonly answer: string;
   readonly title: string;
-  /** What users complain of. They know nothing of the inside. */
+  /** The bug report, written by users who know nothing about the internals. */
   readonly ticket: string;
-  /** Promises that other checks find broken, too, as those have them. */
+  /** Invariants of other checks that the bug also violates, quoted exactly. */
   readonly alsoViolated?: readonly string[];
-  /** From the run to the place: each a little nearer. */
+  /** Each leads closer from the failing run to the faulty line. */
   readonly hints: readonly string[];
-  /** What happened, why it is so, and who has had it. */
+  /** The root cause, and where the bug has occurred in practice. */
   readonly explanation: string;
 }

@@ -1,4 +1,4 @@
-/** Runs the simulation of a case, or a learner's own test, with a file in the place of the chapter's. */
+/** Runs a case's simulation, or a learner's own test, with a given file in place of the chapter's. */
 import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
@@ -9,8 +9,8 @@ import { type CheckRun, CheckRunner, type RunnerOptions, type RunOptions } from 
 import type { BugContext, LoadedCase } from './case-state.node.js';
 
 /**
- * @param copy of the project, in which files come and go
- * @param seeds null for those that the check itself has
+ * @param copy a copy of the project, whose learner file is overwritten
+ * @param seeds null for the check's own seeds
  */
 export const runCase = (
   copy: Workspace,
@@ -27,7 +27,7 @@ export const runCase = (
     runnerOptions,
   );
 
-/** What must hold, and which of that does not. The checks say so; none of them runs for it. */
+/** The lab's invariants, and those that the bug violates. They are read from the checks without running any. */
 export async function invariantsOfCase({
   lab,
   answer,
@@ -36,7 +36,7 @@ export async function invariantsOfCase({
   const infos = await loadCheckInfos(lab);
   const invariantsOf = (predicate: (check: Check['text']) => boolean): string[] =>
     infos.filter(predicate).map(({ invariant }) => invariant);
-  // That each function does what its comment says is no answer to anything.
+  // The differential test's invariant is too general to be an answer.
   const general = invariantsOf(({ layer }) => layer === 'comparison');
   const all = new Set(invariantsOf(({ layer }) => layer !== 'comparison'));
   return {
@@ -45,7 +45,7 @@ export async function invariantsOfCase({
   };
 }
 
-/** By the folder of the lab, since a file of checks adds them only when it is loaded for the first time. */
+/** Keyed by lab directory. A grade file registers its checks only on its first import. */
 const checkInfoCache = new Map<string, readonly Check['text'][]>();
 
 async function loadCheckInfos(lab: Lab): Promise<readonly Check['text'][]> {
@@ -75,14 +75,14 @@ async function runChecks(
 }
 
 export interface LearnerTestResult {
-  /** Whether it fails, with the wrong file and with the right one. */
+  /** Whether the test fails with the buggy file, and with the correct one. */
   readonly failsWithWrong: boolean;
   readonly failsWithRight: boolean;
-  /** What it has printed with the right one. */
+  /** The test's output with the correct file. */
   readonly output: string;
 }
 
-/** @param path of a program that imports the chapter's file by its name, and fails when something is wrong */
+/** @param path a program that imports the chapter's file by its specifier, and fails if it detects the bug */
 export async function runLearnerTest(
   { workspace, labs }: BugContext,
   loadedCase: LoadedCase,
@@ -94,7 +94,7 @@ export async function runLearnerTest(
   ensureDir(dir);
   const program = `${dir}/${basename(path)}`;
   const runWith = (text: string): Promise<{ readonly fails: boolean; readonly output: string }> => {
-    // Whoever imports it from beside the test gets the same one.
+    // A test may also import the file by a relative path.
     for (const target of [copy.learnerFile(lab), `${dir}/${lab.manifest.file}`]) writeFileSync(target, text);
     writeFileSync(program, readText(path));
     const args = [`--conditions=${lab.condition}`, '--import', 'tsx', program];

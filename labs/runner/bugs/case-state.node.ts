@@ -1,6 +1,6 @@
 /**
- * Where a learner works on the cases: `labs/bugs/3/` has the wrong file of case 3, and `labs/.progress/bugs/` what was found
- * out. Neither is in git.
+ * A learner's state for the bug cases. `labs/bugs/3/` holds the buggy file of case 3, and `labs/.progress/bugs/` holds
+ * the progress. Git ignores both.
  */
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -19,22 +19,22 @@ export interface BugContext {
   readonly theme: Theme;
 }
 
-/** A case with all that belongs to it. */
+/** A case with its lab and source files. */
 export interface LoadedCase {
   readonly number: number;
   readonly bug: BugCase;
   readonly lab: Lab;
   readonly answer: WrongAnswer;
-  /** The file as it was given to the learner, and as it should be. */
+  /** The buggy file as the learner received it, and the correct one. */
   readonly wrong: string;
   readonly reference: string;
 }
 
-/** What a learner has found out. */
+/** Stored as JSON, so the keys must not change. */
 export interface CaseProgress {
-  /** With which it shows; `test` when a test of the learner's own shows it. */
+  /** The seed that reproduces the bug, or `test` if the learner's own test does. */
   readonly shownBy: number | 'test' | null;
-  /** What that run found. */
+  /** The failure in that run. */
   readonly seen: Pick<Failure, 'subject' | 'expected' | 'got' | 'summary'> | null;
   readonly hasPromise: boolean;
   readonly hasLine: boolean;
@@ -54,10 +54,11 @@ const INITIAL_PROGRESS: CaseProgress = {
   hints: 0,
 };
 
-/** @throws {LabError} there is no such case */
+/** @throws {LabError} if there is no such case */
 export function loadCase({ workspace, labs }: Pick<BugContext, 'workspace' | 'labs'>, number: number): LoadedCase {
   const bug = CASES[number - 1];
-  if (bug === undefined) throw new LabError(`There is no case ${number}. There are 1 to ${CASES.length}: npm run bug`);
+  if (bug === undefined)
+    throw new LabError(`There is no case ${number}. Choose 1 to ${CASES.length}. To list them: npm run bug`);
   const lab = findLab(labs, bug.lab);
   const answer = readWrongAnswers(workspace, lab).find(({ name }) => name === bug.answer);
   if (answer === undefined) throw new LabError(`Case ${number}: solutions/${lab.folder}/wrong has no "${bug.answer}"`);
@@ -68,11 +69,11 @@ export function loadCase({ workspace, labs }: Pick<BugContext, 'workspace' | 'la
 export const caseFilePath = ({ workspace }: Pick<BugContext, 'workspace'>, { number, lab }: LoadedCase): string =>
   workspace.path('labs', 'bugs', String(number), lab.manifest.file);
 
-/** As people write it. */
+/** Relative to the project root. */
 export const caseFileDisplayPath = (context: Pick<BugContext, 'workspace'>, loadedCase: LoadedCase): string =>
   displayPath(context.workspace, caseFilePath(context, loadedCase));
 
-/** Puts the wrong file in its place, unless there is one already. */
+/** Creates the buggy file unless it already exists. */
 export function ensureCaseFile(context: Pick<BugContext, 'workspace'>, loadedCase: LoadedCase): void {
   const path = caseFilePath(context, loadedCase);
   if (existsSync(path)) return;
@@ -81,10 +82,10 @@ export function ensureCaseFile(context: Pick<BugContext, 'workspace'>, loadedCas
   writeFileSync(context.workspace.path('labs', 'bugs', 'tsconfig.json'), EDITOR_CONFIG);
 }
 
-/** So that an editor knows by which rules the files are written. */
+/** Gives editors the project's compiler options for these files. */
 const EDITOR_CONFIG = `${JSON.stringify({ extends: '../tsconfig.json', include: ['**/*.ts'] }, null, 2)}\n`;
 
-/** Begins anew. */
+/** Discards the learner's edits and progress. */
 export function resetCase(context: Pick<BugContext, 'workspace'>, loadedCase: LoadedCase): void {
   rmSync(caseFilePath(context, loadedCase), { force: true });
   rmSync(caseProgressPath(context, loadedCase.number), { force: true });

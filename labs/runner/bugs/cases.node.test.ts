@@ -1,6 +1,6 @@
 /**
- * Each case has its place in the file, and the file does not give it away. That the runs show it is proved by
- * `npm run bugs:verify`, and case 1 is played whole in the test beside this one.
+ * Static checks of the bug cases: each bug has a location, and its file does not give it away. `npm run bugs:verify`
+ * proves that the runs reproduce them, and walkthrough.node.test.ts solves case 1.
  */
 import { expect, test } from 'vitest';
 import { loadLabs, projectWorkspace, readText } from '../project.node.js';
@@ -11,7 +11,7 @@ import { changedLines, gradeLineGuess } from './wrong-lines.js';
 const labs = await loadLabs();
 const cases = CASES.map((_, index) => loadCase({ workspace: projectWorkspace, labs }, index + 1));
 
-test.each(cases)('case $number, $bug.title: the place is found, and no other', ({ wrong, reference }) => {
+test.each(cases)('case $number, $bug.title: only the faulty lines are accepted', ({ wrong, reference }) => {
   const code = wrong.split('\n');
   const places = changedLines(reference, wrong).filter(([first]) => !code[first - 1]?.startsWith('import '));
   expect(places).not.toEqual([]);
@@ -19,7 +19,7 @@ test.each(cases)('case $number, $bug.title: the place is found, and no other', (
   expect(gradeLineGuess(reference, wrong, 1)).toEqual({ kind: 'elsewhere', name: null });
 });
 
-test.each(cases)('case $number, $bug.title: the file does not betray itself', ({ wrong, reference }) => {
+test.each(cases)('case $number, $bug.title: no comment or unused name reveals the bug', ({ wrong, reference }) => {
   expect(wrong).not.toContain('@lab');
   const commentsOf = (text: string): string[] => text.match(/\/\/.*|\/\*[\s\S]*?\*\//g) ?? [];
   const known = commentsOf(reference);
@@ -27,13 +27,16 @@ test.each(cases)('case $number, $bug.title: the file does not betray itself', ({
   expect(idleNames(wrong)).toEqual(idleNames(reference));
 });
 
-test.each(cases)('case $number, $bug.title: simulated runs show it, and its lab has the promises', (open) => {
-  expect(open.answer.caughtBy).toMatch(/^s\d+$/);
-  const checks = readText(projectWorkspace.labFile(open.lab, 'grade.test.ts'));
-  for (const promise of open.bug.alsoViolated ?? []) expect(checks).toContain(promise);
-});
+test.each(cases)(
+  'case $number, $bug.title: a simulated check catches it, and its lab has the listed invariants',
+  (open) => {
+    expect(open.answer.caughtBy).toMatch(/^s\d+$/);
+    const checks = readText(projectWorkspace.labFile(open.lab, 'grade.test.ts'));
+    for (const promise of open.bug.alsoViolated ?? []) expect(checks).toContain(promise);
+  },
+);
 
-/** What is imported or declared and never used: an editor shows it in grey. */
+/** Names that are imported or declared but never used, which an editor grays out. */
 function idleNames(text: string): string[] {
   const imported = [...text.matchAll(/^import (?:type )?\{([^}]*)\}/gm)].flatMap(([, names = '']) =>
     names.split(',').map((name) => name.replace(/^\s*type /, '').trim()),

@@ -1,210 +1,208 @@
-/** The cases, from easy to hard. New ones come at the end: learners have found out something about the others. */
+/** The cases of `npm run bug`, from easy to hard. Append new ones: progress is stored by case number. */
 import type { BugCase } from './bug-case.js';
 
 export const CASES: readonly BugCase[] = [
   {
     lab: '11',
     answer: 'touch-only-later',
-    title: 'The lock of a dead worker',
+    title: 'A dead worker keeps its lock',
     ticket:
-      'Worker w1 lost its connection for a moment and came back with a shorter session time-out: 3 seconds, where it had 20. ' +
-      'Then its machine lost power. Everybody who waited for its lock waited for 20 seconds, and not for 3.',
+      'Worker w1 briefly lost its connection and reconnected with a shorter session timeout: 3 seconds instead of 20. ' +
+      'Then its machine lost power. The workers waiting for its lock had to wait 20 seconds, not 3.',
     hints: [
-      'When did the server hear from the client for the last time, and which time-out was agreed on by then? When should the session have ended?',
-      'The file keeps for each session the time at which it ends. Find what changes that time when a client is heard.',
-      'A new time may be earlier than the old one.',
+      'When did the server last receive a packet from the client, and what was the negotiated timeout at that point? When should the session have expired?',
+      'The file tracks an expiry time for each session. Find the code that updates it when a packet arrives.',
+      'The new expiry time can be earlier than the old one.',
     ],
     explanation:
-      'Apache ZooKeeper did it this way up to version 3.4: a time that was not later than the one before was taken for no news. ' +
-      'As long as each client keeps its time-out that is true, which is why nobody noticed for years.',
+      'Apache ZooKeeper behaved this way up to version 3.4: it ignored any expiry time that was not later than the current one. ' +
+      'That is correct as long as no client changes its timeout, which is why the bug went unnoticed for years.',
   },
   {
     lab: '14',
     answer: 'half-is-enough',
     title: 'Two leaders',
     ticket:
-      'We have four servers, two in each of two rooms. On Sunday the line between the rooms was cut for a minute. Both rooms went on, we were proud. ' +
-      'On Monday half of the payouts of that minute were gone.',
+      'We run four servers, two in each of two rooms. On Sunday the link between the rooms was down for a minute, and we were proud that both rooms kept working. ' +
+      'On Monday, half of the payouts from that minute were gone.',
     hints: [
-      'Who leads at the end of the run, and who has elected each of them?',
-      'The file decides whether a set of servers is a quorum. How many of four are one?',
-      'Two quorums must always have a server in common. Two halves have none.',
+      'Which servers are leaders at the end of the run, and which servers elected each of them?',
+      'The file decides whether a set of servers is a quorum. How many out of four does it require?',
+      'Any two quorums must have a server in common. Two halves do not.',
     ],
     explanation:
-      'One character, and two ensembles. It needs an even number of servers, cut right through the middle, so tests with three servers never ' +
-      'see it. It is also why ensembles have three, five or seven: four bear the loss of one server, as three do.',
+      'One wrong character causes split brain. It takes an even number of servers and a partition exactly down the middle, so tests with three servers never ' +
+      'catch it. This is also why ensembles have three, five or seven servers: four tolerate only one failure, the same as three.',
   },
   {
     lab: '02',
     answer: 'begins-alike',
-    title: "News of other people's business",
+    title: "Events for another team's nodes",
     ticket:
-      'Our screen follows /payout and everything below it. Now and then it shows something that has happened to /payout-archive. ' +
-      'That belongs to another team, and nobody here has ever asked for it.',
+      'Our dashboard watches /payout and everything below it. Occasionally it shows a change to /payout-archive. ' +
+      'That node belongs to another team, and we have never watched it.',
     alsoViolated: [
-      'A change wakes the watches that are about it, and no others.',
-      'Both tables say the same, and nothing is left where nobody watches.',
+      'A change triggers exactly the watches that match it.',
+      'The two tables are consistent, and a removed watch leaves no entry behind.',
     ],
     hints: [
-      'Which paths does the client watch that was told too much? Of which path was it told?',
-      'It has a watch for a node and all that is below it. Where does the file decide what is below a node?',
-      'A path is a list of names, not of letters.',
+      'Which paths is the client watching? Which path was the unexpected event for?',
+      'The client has a recursive watch. Where does the file decide whether one node is a descendant of another?',
+      'A path is a sequence of names, not of characters.',
     ],
     explanation:
-      'Whoever compares paths as texts has to compare up to a slash. The same mistake lets a web server hand out /private-old to whoever may read ' +
-      '/private, and a script that cleans up /tmp/job-1 take /tmp/job-10 along.',
+      'A prefix test on paths must stop at a slash. The same mistake makes a web server serve /private-old to anyone who may read ' +
+      '/private, and makes a script that cleans up /tmp/job-1 delete /tmp/job-10 too.',
   },
   {
     lab: '21',
     answer: 'creates-again',
-    title: 'Waiting for nobody',
+    title: 'A free lock that no worker gets',
     ticket:
-      'Nobody has the lock of /payout, and nobody gets it. Three workers stand in line; the first of them, w2, says that it is waiting. ' +
-      'When we restart w2, all goes on. It happens on days on which the network is bad.',
+      'No worker holds the lock on /payout, yet none acquires it. Three workers are queued, and the first, w2, reports that it is waiting. ' +
+      'Restarting w2 unblocks everything. It happens on days when the network is unreliable.',
     hints: [
-      'Look at what w2 has created, and at what it has been told of that. Which answer was lost?',
-      'When an answer is lost, the server may have done what it was asked. What does the file do next?',
-      'Whoever creates a node again has to look first whether it is there already, and so it has to know it by its name.',
+      'Compare the nodes that w2 created with the replies it received. Which reply was lost?',
+      'When a reply is lost, the server may still have executed the request. What does the file do next?',
+      'Before retrying a create, the client must check whether the first attempt succeeded, so it must be able to recognize its node by name.',
     ],
     explanation:
-      'The second node waits for the first, and of the first nobody knows. A session that is well keeps both. So the name has to hold something by which ' +
-      'its owner knows it again: Curator calls that protection, and kazoo does the same. Whatever is created with a number is in danger of it.',
+      'The second node waits behind an orphaned first node, and the live session keeps both. The fix is to put a unique ID in the name, so that ' +
+      'the owner can find its node again. Curator calls this protection, and kazoo does the same. Every retried sequential create has this risk.',
   },
   {
     lab: '03',
     answer: 'hidden-for-good',
-    title: 'Whoever looks is locked out',
+    title: 'Reading an ACL locks the owner out',
     ticket:
-      'Since noon w3 may not write into its own node any more. Nobody has changed the permissions: we have looked, they are as they always were. ' +
-      'On another node the same happened, right after we had looked.',
-    alsoViolated: ['An entry names somebody who can exist; auth names whoever asks, by what he has proved.'],
+      'Since noon, w3 cannot write to its own node. The permissions were not changed: we checked, and they look the same as always. ' +
+      'The same thing happened to another node right after we checked it.',
+    alsoViolated: ["An entry must name a valid identity; auth stands for the client's authenticated identities."],
     hints: [
-      'Take the node that is named at the end. Who has asked for what about it, since it last did what it should? One of them only wanted to see something.',
-      'Who may not change a list is shown it without the hashes in it. Of whom is that list?',
-      'What is hidden for the answer has to be hidden in a copy.',
+      'Take the node that the failure names. Which requests touched it since it last behaved correctly? One of them was only a read.',
+      'A client without ADMIN permission sees the ACL with its password hashes masked. Which list gets masked?',
+      'The hashes must be masked in a copy of the list.',
     ],
     explanation:
-      'A read that writes. The list is one object, and the server, the cache and the answer all point to it. Such bugs are found late, since to look at ' +
-      'what is wrong is what makes it wrong.',
+      'This is an aliasing bug that turns a read into a write: the server, the cache and the reply all refer to the same list. Such bugs are found late, because ' +
+      'inspecting the state is what corrupts it.',
   },
   {
     lab: '27',
     answer: 'the-newest-first',
-    title: 'Interrupted while cleaning up',
+    title: 'A crash during a purge',
     ticket:
-      'Old files are purged each night. Last night the machine went down in the middle of that. We have restored a snapshot that was still ' +
-      'there, and the server started without complaint, with a gap of two hours.',
-    alsoViolated: ['Whoever starts can rely on the snapshots that stay.'],
+      'We purge old files every night. Last night the machine crashed in the middle of the purge. We restored a snapshot that was still ' +
+      'on disk, and the server started without errors, but two hours of data are missing.',
+    alsoViolated: ['Recovery can rely on the retained snapshots.'],
     hints: [
-      'A snapshot is of use together with the logs that come after it. Which files are there at the end of the run, and which one is missing?',
-      'All files that are deleted may be deleted. What is there when only some of them are?',
-      'Which of the outdated files may go first, so that each snapshot that is left has all logs after it?',
+      'A snapshot is only usable together with all the logs that follow it. Which files remain at the end of the run, and which one is missing?',
+      'Every deleted file was eligible for deletion. What is left if only some of them have been deleted?',
+      'In what order must obsolete files be deleted, so that every remaining snapshot still has all the logs after it?',
     ],
     explanation:
-      'Nothing wrong is deleted, and after a whole purge nobody can tell a difference. Only the order is wrong, and only an interruption shows ' +
-      'it. Whoever deletes things that need each other begins with those that nothing else needs.',
+      'The right files are deleted, so a purge that completes looks correct. Only the order is wrong, and only a crash exposes ' +
+      'it. When files depend on each other, first delete those that nothing else depends on.',
   },
   {
     lab: '22',
     answer: 'the-clock-is-enough',
-    title: 'Two payouts with one number',
+    title: 'Two payouts with the same ID',
     ticket:
-      'Each payout has a number, made by the workers from their clock and from the number of the worker. Today two payouts had the same one. ' +
-      'They were made by different workers, one of which had just been started. Its clock had been wrong, they say.',
-    alsoViolated: [
-      'What is between the old number in the node and the new one is reserved for the one who has moved it, and for nobody else.',
-    ],
+      'Workers generate each payout ID from their clock and their worker ID. Today two payouts got the same ID. ' +
+      'They came from different workers, one of which had just started. We are told that its clock was wrong.',
+    alsoViolated: ['The IDs between the old and the new high-water mark belong only to the client that advanced it.'],
     hints: [
-      'Two workers have had the same worker number, one after the other. What does the second one know of the times that the first has used?',
-      'The node says up to which time everything is used. Compare what was read from it with what was written into it.',
-      'A number that is reserved must be above the clock and above the node, whichever is later.',
+      'Two workers held the same worker ID, one after the other. How does the second learn which timestamps the first has used?',
+      'The node stores the timestamp up to which IDs are reserved. Compare the value read from it with the value written back.',
+      'A new reservation must start after both the clock and the value in the node.',
     ],
     explanation:
-      'Clocks go back: after a leap second, after a visit of NTP, on a machine whose battery is empty. Who makes ids from the time alone is right ' +
-      'nearly always. So the last time that was used is written down where the next one finds it.',
+      'Clocks jump backward: after a leap second, after an NTP correction, or on a machine with a dead battery. IDs based on the clock alone are ' +
+      'only almost always unique, so the last timestamp used must be persisted where the next owner will find it.',
   },
   {
     lab: '06',
     answer: 'chunk-is-ours',
-    title: 'A length that nobody has sent',
+    title: 'A frame length that was never sent',
     ticket:
-      'When there is much to do, connections break, on this side and on that. The logs say: "Unreasonable length of a frame: -606348325 bytes". ' +
-      'It is always this number. We have recorded the network: nobody sends it.',
-    alsoViolated: ['What was not read yet is read next, even if its memory has been used for something else.'],
+      'Under load, connections drop on both the client and the server side. The logs say: "Unreasonable length of a frame: -606348325 bytes". ' +
+      'It is always the same number. We captured the traffic, and no packet contains it.',
+    alsoViolated: ['Unread bytes are preserved, even after the memory of their chunk is reused.'],
     hints: [
-      'Write -606348325 as four bytes. That is no length, and no text either.',
-      'The network uses the memory of a chunk again as soon as the chunk was handed over. Here it is filled with 0xdb at once, so that this shows.',
-      'What becomes of half a frame at the end of a chunk? Where does it lie while it waits for the rest?',
+      'Write -606348325 as four bytes. It looks like neither a length nor a string.',
+      "The network reuses a chunk's memory as soon as it has delivered the chunk. The simulator fills it with 0xdb right away to expose this.",
+      'What happens to a partial frame at the end of a chunk? Where is it stored until the rest arrives?',
     ],
     explanation:
-      'On a quiet day each frame comes whole, and nothing has to wait. A view of memory looks like the bytes themselves, until somebody else ' +
-      'writes there. The simulated network overwrites each chunk on purpose, since a real one does it only now and then.',
+      'Under light load every frame arrives in one piece, and nothing is buffered. A view into a buffer looks just like a copy until the buffer is ' +
+      'reused. The simulated network overwrites every chunk on purpose, because a real one does so only occasionally.',
   },
   {
     lab: '10',
     answer: 'they-are-being-set',
-    title: 'A worker that believes old news',
+    title: 'A worker with stale settings',
     ticket:
-      'w1 follows the settings in /payout. Since last night it has paid by settings of last night. It is connected, it can read and write, and there ' +
-      'is no error. Its network was bad for a second or two; others that had lost their connection once are well.',
+      'w1 watches the settings in /payout, but it has not seen any update since last night. It is connected, it can read and write, and it logs ' +
+      'no errors. Its network was unstable for a second or two. Other workers that lost their connection once are fine.',
     hints: [
-      'How often does w1 connect? Compare what it sends right after each time.',
-      'After a connection was lost, the client sets its watches again. What does the file do when that was not answered yet, and the connection breaks once more?',
-      'What was sent on a connection that is gone has to be sent again.',
+      'How many times does w1 connect? Compare what it sends right after each handshake.',
+      'After reconnecting, the client re-registers its watches. What does the file do if the connection drops again before that request gets a reply?',
+      'A SetWatches request that was sent on a lost connection must be sent again.',
     ],
     explanation:
-      'Reconnecting is tested by breaking a connection. Hardly anybody breaks it a second time, a few milliseconds later, while the first ' +
-      'repair is under way. A flag that says "this is being done" needs somebody who takes it back when it was not.',
+      'Reconnection is usually tested by dropping the connection once. Few tests drop it again a few milliseconds later, while the first ' +
+      'recovery is still in flight. An "in progress" flag must be cleared when the operation fails, too.',
   },
   {
     lab: '15',
     answer: 'in-my-round-i-know',
-    title: 'After somebody who is not there',
+    title: 'Following an unreachable leader',
     ticket:
-      'The leader was cut off, and just then a fifth server was started. It should have helped to elect another one. Instead it went after the old ' +
-      'leader, failed, looked again, and went after it again.',
+      'The leader was partitioned away just as we started a fifth server. That server should have helped elect a new leader. Instead it tried to follow the old ' +
+      'one, failed, started an election, and then tried to follow it again.',
     hints: [
-      'What does the fifth server hear, and from whom? From whom does it hear nothing?',
-      'Those who follow notice only after a while that their leader is gone. Until then they say in good faith that they follow it.',
-      'There are two places in which a leader is believed. Compare what each of them asks for.',
+      'Which servers send notifications to the fifth server, and what do they say? Which server sends none?',
+      'Followers take a while to detect that their leader is gone. Until then, they keep reporting that they follow it.',
+      'The file accepts an established leader in two places. Compare their conditions.',
     ],
     explanation:
-      'A quorum can be right about what it has decided, and wrong about what is true now. Apache ZooKeeper asks for a word of the leader itself, in ' +
-      'checkLeader, and says in a comment there that servers would otherwise elect a dead one again and again.',
+      'A quorum can be right about whom it elected and wrong about whether that leader is still there. Apache ZooKeeper requires a notification from the leader itself, in ' +
+      'checkLeader. A comment there explains that servers would otherwise elect a crashed leader over and over.',
   },
   {
     lab: '12',
     answer: 'newer-is-higher',
-    title: 'Only for those in a hurry',
+    title: 'Pipelining changes the results',
     ticket:
-      'The same requests, in the same order, with different answers: a program that waits for each answer is told one thing, and one that sends ' +
-      'them all at once is told another. It shows only where nodes are deleted and made anew.',
-    alsoViolated: ['A record does its work until its transaction is in the tree, and no longer.'],
+      'The same requests in the same order give different results, depending on whether the program waits for each reply or sends ' +
+      'them all at once. It only happens when nodes are deleted and recreated.',
+    alsoViolated: ['A record is kept until its transaction is applied, and no longer.'],
     hints: [
-      'What was decided and is not in the tree yet stands in records, and the next decision goes by them. In a hurry there are many. When are they let go?',
-      'Of one node there may be several records. Only the newest is looked up by the path. How does the file find out that this one is still needed?',
-      'Which version has a node that was deleted and created again?',
+      'Changes that are prepared but not yet applied to the tree are kept as records, and the next request is validated against them. Pipelining creates many. When are they removed?',
+      'A node can have several records, and only the newest is looked up by path. How does the file decide whether that one is still needed?',
+      'What is the version of a node that was deleted and recreated?',
     ],
     explanation:
-      'A version counts the changes of one node, and a new node begins at 0. So the higher version is not the newer one. The zxid would have told, or ' +
-      'simply whether it is the same record.',
+      'A version counts the changes to one node, and a recreated node starts again at 0, so a higher version is not always newer. Compare zxids instead, or ' +
+      'simply check whether it is the same record.',
   },
   {
     lab: '16',
     answer: 'epoch-first',
-    title: 'A night with two power cuts',
+    title: 'Two power failures in one night',
     ticket:
-      'The power failed twice that night, once just as the servers were coming back. In the morning payouts were missing that had been confirmed ' +
-      'to our customers. They are missing on all three servers, and there is no error in any log.',
+      'The power failed twice that night, the second time just as the servers were restarting. In the morning, payouts that we had confirmed ' +
+      'to our customers were gone. They are missing on all three servers, and no log shows an error.',
     alsoViolated: ['All servers have the same transactions in the same order.'],
     hints: [
-      'The run ends when the power of one server fails. What is on its disk then, and what does the server say of itself?',
-      'Two things are written when a server joins a new leader: the history of that leader, and the number of its epoch. Who wins the next election goes by both.',
-      'What may be on the disk alone if the power fails between the two?',
+      'The run ends when one server loses power. What is on its disk at that moment, and what will it claim in the next election?',
+      "A server that joins a new leader persists two things: the leader's history and the leader's epoch. The next election compares both.",
+      'If the power fails between the two writes, which one is safe to have on disk without the other?',
     ],
     explanation:
-      'This is ZOOKEEPER-4643. A server with the new epoch and without its history wins the election against those that have the history, and makes ' +
-      'them forget it. It was found by model checking, not by a user: whoever loses data this way finds nothing in the logs. To see a whole ' +
-      'ensemble lose a transaction by it: npm run sim -- --defect ZOOKEEPER-4643',
+      'This is ZOOKEEPER-4643. A server that has the new epoch but not its history wins the election against servers that have the history, and makes ' +
+      'them truncate it. Model checking found the bug, not a user: this kind of data loss leaves no trace in the logs. To watch it cost a whole ' +
+      'ensemble a transaction: npm run sim -- --defect ZOOKEEPER-4643',
   },
 ];

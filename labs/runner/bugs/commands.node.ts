@@ -1,4 +1,4 @@
-/** The verbs of `npm run bug`. Each returns what is to be printed. */
+/** The commands of `npm run bug`. Each returns the text to print. */
 import { existsSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { grade } from '../grading/grade.node.js';
@@ -46,25 +46,25 @@ export function listCases(context: BugContext): string {
     '',
     ...rows,
     '',
-    next === 0 ? 'You have seen them all.' : `Begin or go on:  npm run bug ${next}`,
-    'All verbs:       npm run bug help',
+    next === 0 ? 'You have finished all cases.' : `Next case:     npm run bug ${next}`,
+    'All commands:  npm run bug help',
   );
 }
 
 function stateOf(progress: CaseProgress): { readonly isFinished: boolean; readonly text: string } {
   const steps = stepsOf(progress).filter(({ isDone }) => isDone).length;
-  if (progress.isMended) return { isFinished: true, text: 'mended' };
+  if (progress.isMended) return { isFinished: true, text: 'fixed' };
   if (steps === 3) return { isFinished: true, text: 'found' };
-  if (progress.hasGivenUp) return { isFinished: true, text: 'told' };
+  if (progress.hasGivenUp) return { isFinished: true, text: 'revealed' };
   return { isFinished: false, text: steps === 0 ? '' : `${steps} of 3` };
 }
 
-/** The ticket, and how far the learner is; the first time it puts the file there. */
+/** Shows the bug report and the learner's progress. The first call creates the buggy file. */
 export function showCase(context: BugContext, loadedCase: LoadedCase): string {
   ensureCaseFile(context, loadedCase);
   const { number, bug, lab } = loadedCase;
   const { bold, name } = context.theme;
-  const description = `It is the file of chapter ${Number(lab.number)}, ${lab.manifest.title}, wrong in one place. The other files are right.`;
+  const description = `This file from chapter ${Number(lab.number)}, ${lab.manifest.title}, has one bug. All other files are correct.`;
   return joinLines(
     bold(`Case ${number}  ${bug.title}`),
     '',
@@ -77,7 +77,7 @@ export function showCase(context: BugContext, loadedCase: LoadedCase): string {
   );
 }
 
-/** @param seed of one run, which is shown whole; null for some runs, up to one that shows it */
+/** @param seed one run to show in full; null to try seeds until one fails */
 export async function runSimulation(context: BugContext, loadedCase: LoadedCase, seed: number | null): Promise<string> {
   ensureCaseFile(context, loadedCase);
   const { number, answer } = loadedCase;
@@ -87,9 +87,7 @@ export async function runSimulation(context: BugContext, loadedCase: LoadedCase,
   const { checks, loadFailure } = await runCase(copy, loadedCase, text, seed === null ? null : [seed]);
   if (loadFailure !== null) {
     const lineSuffix = loadFailure.place === null ? '' : `:${loadFailure.place.line}`;
-    throw new LabError(
-      `${caseFileDisplayPath(context, loadedCase)}${lineSuffix} can't be loaded: ${loadFailure.summary}`,
-    );
+    throw new LabError(`Cannot load ${caseFileDisplayPath(context, loadedCase)}${lineSuffix}: ${loadFailure.summary}`);
   }
   const check = checks.find(({ id }) => id === answer.caughtBy);
   const failure = check?.failure ?? null;
@@ -100,24 +98,21 @@ export async function runSimulation(context: BugContext, loadedCase: LoadedCase,
     ...formatDiagram(failure, seed === null ? [failure.subject, failure.expected, failure.got].join(' ') : null, theme),
     '',
     ...formatFailure(theme, failure),
-    ...(failure.printed === '' ? [] : ['', ...formatLabeled(theme, 'Printed', failure.printed.trimEnd())]),
+    ...(failure.printed === '' ? [] : ['', ...formatLabeled(theme, 'Output', failure.printed.trimEnd())]),
     '',
-    ...(seed === null ? [`All that happened in it:  npm run bug ${number} run ${failure.seed}`, ''] : []),
+    ...(seed === null ? [`See the full run:  npm run bug ${number} run ${failure.seed}`, ''] : []),
   ];
   if (readCaseProgress(context, number).shownBy !== null) return joinLines(...lines.slice(0, -1));
-  // A file that was changed may fail for a reason of its own.
+  // An edited file may fail because of the edit.
   const baseline =
     text === loadedCase.wrong ? null : await runCase(copy, loadedCase, loadedCase.wrong, [failure.seed as number]);
   const isCausedByEdit = baseline?.checks.every(({ failure }) => failure === null) === true;
   if (isCausedByEdit) {
-    return joinLines(
-      ...lines,
-      theme.warn('That comes from what you have changed: as the file was, this run has no fault.'),
-    );
+    return joinLines(...lines, theme.warn('Your edits caused this failure: the run passes with the original file.'));
   }
   const { subject, expected, got, summary } = failure;
   saveCaseProgress(context, number, { shownBy: failure.seed, seen: { subject, expected, got, summary } });
-  return joinLines(...lines, theme.good('This run shows it.'), ...formatNextSteps(context, loadedCase));
+  return joinLines(...lines, theme.good('This run reproduces the bug.'), ...formatNextSteps(context, loadedCase));
 }
 
 function formatNoFailure(
@@ -128,18 +123,15 @@ function formatNoFailure(
 ): string {
   const { theme } = context;
   if (seed === null) {
-    return joinLines(
-      theme.good('None of the runs has a fault any more.'),
-      `Let all checks look at the file:  npm run bug ${number} mend`,
-    );
+    return joinLines(theme.good('All runs pass now.'), `Check your fix:  npm run bug ${number} fix`);
   }
   return joinLines(
     ...(trace === undefined ? [] : [...formatDiagram(trace, null, theme), '']),
-    `The run with seed ${seed} has no fault. To be shown one that has:  npm run bug ${number} run`,
+    `The run with seed ${seed} passes. Find one that fails:  npm run bug ${number} run`,
   );
 }
 
-/** @param choice the number of a promise; null to be told which there are */
+/** @param choice the number of an invariant; null to list them */
 export async function guessInvariant(
   context: BugContext,
   loadedCase: LoadedCase,
@@ -149,7 +141,7 @@ export async function guessInvariant(
   const { theme } = context;
   const { all, violated } = await invariantsOfCase(loadedCase);
   const chosen = choice === null ? undefined : all[choice - 1];
-  if (choice !== null && chosen === undefined) throw new LabError(`There are the promises 1 to ${all.length}.`);
+  if (choice !== null && chosen === undefined) throw new LabError(`Choose an invariant from 1 to ${all.length}.`);
   if (chosen === undefined) {
     const rows = all.flatMap((text, index) =>
       wrap(text, theme.terminal.width - 6).map(
@@ -157,17 +149,17 @@ export async function guessInvariant(
       ),
     );
     return joinLines(
-      theme.bold('Which of these is broken?'),
+      theme.bold('Which invariant is violated?'),
       '',
       ...rows,
       '',
-      `Your answer:  npm run bug ${number} promise N`,
+      `Your answer:  npm run bug ${number} invariant N`,
     );
   }
   if (violated.includes(chosen)) {
     saveCaseProgress(context, number, { hasPromise: true });
     return joinLines(
-      theme.good('Right.'),
+      theme.good('Correct.'),
       ...formatParagraphs(theme, chosen),
       '',
       ...formatNextSteps(context, loadedCase),
@@ -176,12 +168,12 @@ export async function guessInvariant(
   const { seen } = readCaseProgress(context, number);
   const help =
     seen === null
-      ? [`First see what goes wrong:  npm run bug ${number} run`]
-      : ['This is what the run found. Which promise says that it must not be?', '', ...formatFailure(theme, seen)];
-  return joinLines(theme.bad('No, this one is kept:'), ...formatParagraphs(theme, chosen), '', ...help);
+      ? [`Reproduce the bug first:  npm run bug ${number} run`]
+      : ['Here is the failure again. Which invariant rules it out?', '', ...formatFailure(theme, seen)];
+  return joinLines(theme.bad('No, this invariant holds:'), ...formatParagraphs(theme, chosen), '', ...help);
 }
 
-/** @param at a line of the learner's file as it is now */
+/** @param lineNumber a line of the learner's file, including any edits */
 export function guessLine(context: BugContext, loadedCase: LoadedCase, lineNumber: number): string {
   ensureCaseFile(context, loadedCase);
   const { number, reference, wrong } = loadedCase;
@@ -190,17 +182,17 @@ export function guessLine(context: BugContext, loadedCase: LoadedCase, lineNumbe
   const rows = learnerSource.trimEnd().split('\n');
   const text = rows[lineNumber - 1];
   if (text === undefined)
-    throw new LabError(`${caseFileDisplayPath(context, loadedCase)} has the lines 1 to ${rows.length}.`);
+    throw new LabError(`${caseFileDisplayPath(context, loadedCase)} has only lines 1 to ${rows.length}.`);
   const quotedLine = dim(`  ${lineNumber} | ${text}`);
   const verdict = gradeLineGuess(reference, wrong, originalLine(wrong, learnerSource, lineNumber));
-  const scope = verdict.kind === 'right' || verdict.name === null ? 'what stands here' : `all of ${verdict.name}`;
+  const scope = verdict.kind === 'right' || verdict.name === null ? 'on this line' : `in ${verdict.name}`;
   switch (verdict.kind) {
     case 'right':
       saveCaseProgress(context, number, { hasLine: true });
       return joinLines(
         quotedLine,
         '',
-        good('Right: it is here, or two lines from here at most.'),
+        good('Correct: the bug is within two lines of here.'),
         '',
         ...formatNextSteps(context, loadedCase),
       );
@@ -208,16 +200,16 @@ export function guessLine(context: BugContext, loadedCase: LoadedCase, lineNumbe
       return joinLines(
         quotedLine,
         '',
-        warn(`Nearly: it is in ${verdict.name ?? 'this function'}, further ${verdict.isBelow ? 'down' : 'up'}.`),
+        warn(`Close: the bug is in ${verdict.name ?? 'this function'}, further ${verdict.isBelow ? 'down' : 'up'}.`),
       );
     case 'elsewhere':
       return joinLines(
         quotedLine,
         '',
-        bad(`No: ${scope} is right.`),
+        bad(`No, the bug is not ${scope}.`),
         '',
-        `To see more:  put console.log into the file, and play  npm run bug ${number} run`,
-        `A hint:       npm run bug ${number} hint`,
+        `Add console.log calls and rerun:  npm run bug ${number} run`,
+        `Get a hint:                       npm run bug ${number} hint`,
       );
   }
 }
@@ -228,14 +220,16 @@ export async function checkFix(context: BugContext, loadedCase: LoadedCase): Pro
   const { number, lab, wrong } = loadedCase;
   const text = readText(caseFilePath(context, loadedCase));
   if (text === wrong)
-    throw new LabError(`${caseFileDisplayPath(context, loadedCase)} is as it was. Mend it, save it, and ask again.`);
+    throw new LabError(
+      `${caseFileDisplayPath(context, loadedCase)} is unchanged. Fix the bug, save the file and try again.`,
+    );
   using copy = copyWorkspace(context.labs, context.workspace.root);
   writeFileSync(copy.learnerFile(lab), text);
   const result = await grade(copy, lab, { withBenchmark: false });
   if (result.state === 'passed') {
     saveCaseProgress(context, number, { isMended: true });
     return joinLines(
-      context.theme.good('Mended: all checks of the lab pass.'),
+      context.theme.good("Fixed: all of the lab's checks pass."),
       '',
       ...formatExplanation(context, loadedCase),
     );
@@ -250,8 +244,8 @@ export async function checkFix(context: BugContext, loadedCase: LoadedCase): Pro
     hints: { shown: 0, total: 0 },
     isDemonstration: true,
   };
-  const suffix = firstFailure(result) === null ? '' : ' What the checks of the lab say to it:';
-  return `${joinLines(context.theme.bad(`Not mended yet.${suffix}`))}${formatReport(result, reportContext, context.theme)}`;
+  const suffix = firstFailure(result) === null ? '' : " Here is the lab's report:";
+  return `${joinLines(context.theme.bad(`Not fixed yet.${suffix}`))}${formatReport(result, reportContext, context.theme)}`;
 }
 
 export function showHint(context: BugContext, loadedCase: LoadedCase): string {
@@ -267,17 +261,15 @@ export function showHint(context: BugContext, loadedCase: LoadedCase): string {
     '',
     remaining > 0
       ? `${remaining} more:  npm run bug ${number} hint`
-      : `That was the last one. The whole story:  npm run bug ${number} give-up`,
+      : `That was the last hint. Reveal the answer:  npm run bug ${number} give-up`,
   );
 }
 
-/** @throws {LabError} it would spoil the case */
+/** @throws {LabError} if the case is unfinished, since the explanation would spoil it */
 export function showExplanation(context: BugContext, loadedCase: LoadedCase): string {
   const progress = readCaseProgress(context, loadedCase.number);
   if (!stateOf(progress).isFinished) {
-    throw new LabError(
-      `The story tells where the bug is. To hear it all the same: npm run bug ${loadedCase.number} give-up`,
-    );
+    throw new LabError(`The explanation reveals the bug. To see it anyway: npm run bug ${loadedCase.number} give-up`);
   }
   return joinLines(...formatExplanation(context, loadedCase));
 }
@@ -290,38 +282,38 @@ export function revealSolution(context: BugContext, loadedCase: LoadedCase): str
 export function reset(context: BugContext, loadedCase: LoadedCase): string {
   resetCase(context, loadedCase);
   ensureCaseFile(context, loadedCase);
-  return joinLines(`${caseFileDisplayPath(context, loadedCase)} is as it was at first, and so is the case.`);
+  return joinLines(`Restored ${caseFileDisplayPath(context, loadedCase)} and cleared your progress.`);
 }
 
-/** @param path as it was typed, from the folder where that was */
+/** @param path relative to the directory in which npm was run */
 export async function checkLearnerTest(context: BugContext, loadedCase: LoadedCase, path: string): Promise<string> {
   const { number, lab } = loadedCase;
   const { bad, good } = context.theme;
   const file = resolve(process.env.INIT_CWD ?? process.cwd(), path);
-  if (!existsSync(file)) throw new LabError(`There is no ${path}.`);
+  if (!existsSync(file)) throw new LabError(`File not found: ${path}`);
   const { failsWithWrong, failsWithRight, output } = await runLearnerTest(context, loadedCase, file);
   if (!failsWithWrong) {
     return joinLines(
-      bad('It passes, though the file is wrong.'),
-      `It has to import ${lab.specifier}, and to throw when it finds something wrong.`,
+      bad('Your test passes with the buggy file.'),
+      `It must import ${lab.specifier} and throw on the bug.`,
     );
   }
   if (failsWithRight) {
     const rows = output.trimEnd().split('\n');
-    return joinLines(bad('It fails with the right file, too:'), '', ...rows.map((text) => `  ${text}`));
+    return joinLines(bad('Your test also fails with the correct file:'), '', ...rows.map((text) => `  ${text}`));
   }
   saveCaseProgress(context, number, { shownBy: 'test' });
   return joinLines(
-    good('Your test shows it: it fails with this file, and passes with the right one.'),
+    good('Your test reproduces the bug: it fails only with the buggy file.'),
     '',
     ...formatNextSteps(context, loadedCase),
   );
 }
 
-/** So much of a run is shown, when it was not asked for by its seed. */
+/** How much of a run is shown unless its seed was requested. */
 const DIAGRAM_LIMITS = { first: 4, last: 10, relevant: 14 };
 
-/** @param failureText about what is wrong; what it names is looked for in the run. Null to show all of it. */
+/** @param failureText selects the entries that involve the paths or clients it names; null to show all entries */
 const formatDiagram = ({ diagram }: Pick<Failure, 'diagram'>, failureText: string | null, theme: Theme): string[] =>
   formatSequenceDiagram(
     diagram,

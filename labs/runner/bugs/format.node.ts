@@ -1,4 +1,4 @@
-/** What several verbs of `npm run bug` print. */
+/** Formatting shared by the commands of `npm run bug`. */
 import { createTwoFilesPatch } from 'diff';
 import type { Failure } from '../grading/result.js';
 import { type Theme, wrap } from '../report/theme.js';
@@ -24,25 +24,20 @@ interface Step {
   readonly command: string;
 }
 
-/** The three things that make a case found. */
+/** The three steps that solve a case. */
 export const stepsOf = ({ shownBy, hasPromise, hasLine }: CaseProgress): Step[] => [
   {
     isDone: shownBy !== null,
-    description: `a run that shows it${typeof shownBy === 'number' ? `: seed ${shownBy}` : ''}`,
+    description: `a failing run${typeof shownBy === 'number' ? `: seed ${shownBy}` : ''}`,
     command: 'run',
   },
-  { isDone: hasPromise, description: 'the promise that is broken', command: 'promise' },
-  { isDone: hasLine, description: 'the line', command: 'line N' },
+  { isDone: hasPromise, description: 'the violated invariant', command: 'invariant' },
+  { isDone: hasLine, description: 'the faulty line', command: 'line N' },
 ];
 
-const REMAINING_STEPS_HEADINGS = [
-  '',
-  'One thing is still missing:',
-  'Two things are still missing:',
-  'Find three things, in any order:',
-];
+const REMAINING_STEPS_HEADINGS = ['', 'One step left:', 'Two steps left:', 'Find three things, in any order:'];
 
-/** How far the learner is, and how to go on. */
+/** The learner's progress, with the command for each remaining step. */
 export function formatNextSteps({ workspace, theme }: BugContext, { number }: LoadedCase): string[] {
   const { bold, dim, good, symbols } = theme;
   const progress = readCaseProgress({ workspace }, number);
@@ -50,7 +45,7 @@ export function formatNextSteps({ workspace, theme }: BugContext, { number }: Lo
   const missing = steps.filter(({ isDone }) => !isDone).length;
   return [
     missing === 0
-      ? good(bold('Found: the run, the promise and the line.'))
+      ? good(bold('You found the run, the invariant and the line.'))
       : (REMAINING_STEPS_HEADINGS[missing] as string),
     '',
     ...steps.map(({ isDone, description, command }) => {
@@ -61,14 +56,14 @@ export function formatNextSteps({ workspace, theme }: BugContext, { number }: Lo
       ? []
       : [
           '',
-          `Mend the file, and let the checks look at it:  npm run bug ${number} mend`,
-          `What it was, and who has had it:               npm run bug ${number} story`,
+          `Edit the file, then check your fix:  npm run bug ${number} fix`,
+          `Read the explanation:                npm run bug ${number} explain`,
         ]),
   ];
 }
 
 export const formatFailure = (theme: Theme, { subject, expected, got, summary }: ObservedFailure): string[] => [
-  ...(subject === null ? [] : formatLabeled(theme, 'Looked at', subject)),
+  ...(subject === null ? [] : formatLabeled(theme, 'Checked', subject)),
   ...(expected === null ? [] : formatLabeled(theme, 'Expected', expected)),
   ...formatLabeled(theme, 'Got', got ?? summary),
 ];
@@ -86,7 +81,7 @@ export function formatExplanation({ theme }: BugContext, { bug, answer, wrong, r
     '',
     ...formatParagraphs(theme, answer.misconception),
     '',
-    ...dim('  - as it was   + as it should be').split('\n'),
+    ...dim('  - buggy   + fixed').split('\n'),
     '',
     ...patch.map((text) => (text.startsWith('+') ? good(text) : text.startsWith('-') ? bad(text) : text)),
     '',

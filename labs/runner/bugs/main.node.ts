@@ -1,6 +1,6 @@
 /**
- * `npm run bug`: find the bug. A file of the server is wrong in one place; the learner finds a run that shows it, the promise
- * that is broken, and the line, and mends it.
+ * The entry point of `npm run bug`. One file has a bug; the learner finds a failing run, the violated invariant and the
+ * faulty line, and then fixes it.
  */
 import { Command, CommanderError, InvalidArgumentError } from 'commander';
 import { migrateCaseFile } from '../migration/learner-files.node.js';
@@ -11,28 +11,30 @@ import { type BugContext, caseFilePath, type LoadedCase, loadCase } from './case
 import * as commands from './commands.node.js';
 
 const HELP = `
-  npm run bug                  the cases, and how far you are
-  npm run bug 3                what users complain of, and the file that is wrong
-  npm run bug 3 run            simulated runs with the file, until one shows it
-  npm run bug 3 run 17         the run with seed 17
-  npm run bug 3 test FILE      or a test of your own: a program that throws when it finds the bug
-  npm run bug 3 promise        which promises there are; with a number, your answer
-  npm run bug 3 line 120       your answer: the line of the file
-  npm run bug 3 mend           when you have mended the file: the checks of its lab
-  npm run bug 3 hint           the next hint
-  npm run bug 3 give-up        the whole story; when you have found it: story
-  npm run bug 3 reset          begin anew
+  npm run bug                list the cases and your progress
+  npm run bug 3              show the bug report and the file to debug
+  npm run bug 3 run          run simulations until one fails
+  npm run bug 3 run 17       show the full run with seed 17
+  npm run bug 3 test FILE    use your own test, which must throw on the bug
+  npm run bug 3 invariant    list the invariants; add a number to answer
+  npm run bug 3 line 120     name the faulty line
+  npm run bug 3 fix          check your fix with the lab's checks
+  npm run bug 3 hint         show the next hint
+  npm run bug 3 explain      show the explanation once you have found the bug
+  npm run bug 3 give-up      show the explanation now
+  npm run bug 3 reset        start the case over
 
-Print what you like with console.log in the file: the runs show it.
+Aliases: promise for invariant, mend for fix, story for explain.
+You can add console.log calls to the file; runs show their output.
 `;
 
-/** @throws {LabError} it is no whole number */
+/** @throws {LabError} if the argument is not a whole number */
 function parseNumber(argument: string, label: string): number {
   if (/^\d{1,9}$/.test(argument)) return Number(argument);
-  throw new LabError(`"${argument}" is no ${label}: that is a whole number.`);
+  throw new LabError(`Invalid ${label} "${argument}": expected a whole number.`);
 }
 
-/** @throws {LabError} there is no such verb, or its word is missing */
+/** @throws {LabError} if the command is unknown or its argument is missing */
 function dispatch(
   context: BugContext,
   loadedCase: LoadedCase,
@@ -45,23 +47,26 @@ function dispatch(
       return commands.showCase(context, loadedCase);
     case 'run':
       return commands.runSimulation(context, loadedCase, argument === undefined ? null : parseNumber(argument, 'seed'));
+    case 'invariant':
     case 'promise':
       return commands.guessInvariant(
         context,
         loadedCase,
-        argument === undefined ? null : parseNumber(argument, 'promise'),
+        argument === undefined ? null : parseNumber(argument, 'invariant'),
       );
     case 'line':
-      if (argument === undefined) throw new LabError(`Which line? npm run bug ${number} line 120`);
+      if (argument === undefined) throw new LabError(`Missing line number. Example: npm run bug ${number} line 120`);
       return commands.guessLine(context, loadedCase, parseNumber(argument, 'line'));
     case 'test':
       if (argument === undefined)
-        throw new LabError(`Which file? npm run bug ${number} test labs/bugs/${number}/test.ts`);
+        throw new LabError(`Missing test file. Example: npm run bug ${number} test labs/bugs/${number}/test.ts`);
       return commands.checkLearnerTest(context, loadedCase, argument);
+    case 'fix':
     case 'mend':
       return commands.checkFix(context, loadedCase);
     case 'hint':
       return commands.showHint(context, loadedCase);
+    case 'explain':
     case 'story':
       return commands.showExplanation(context, loadedCase);
     case 'give-up':
@@ -69,22 +74,22 @@ function dispatch(
     case 'reset':
       return commands.reset(context, loadedCase);
     default:
-      throw new LabError(`There is no verb "${command}". All verbs: npm run bug help`);
+      throw new LabError(`Unknown command "${command}". To list the commands: npm run bug help`);
   }
 }
 
 function parseCaseNumber(text: string): number {
   if (/^\d+$/.test(text)) return Number(text);
-  throw new InvalidArgumentError('A case has a number, and `npm run bug` lists them.');
+  throw new InvalidArgumentError('Expected a case number. To list the cases: npm run bug');
 }
 
 const program = new Command('npm run bug')
-  .description('Find the bug: a server that is wrong in one place.')
-  .usage('[case] [verb] [word]')
-  .argument('[case]', 'its number', parseCaseNumber)
-  .argument('[verb]', 'what to do')
-  .argument('[word]', 'a seed, a promise, a line, or a file')
-  .option('--ascii', 'no signs beyond ASCII')
+  .description('Find the bug: debug a server that has exactly one mistake.')
+  .usage('[case] [command] [argument]')
+  .argument('[case]', 'the case number', parseCaseNumber)
+  .argument('[command]', 'one of the commands below')
+  .argument('[argument]', 'a seed, an invariant number, a line number or a file')
+  .option('--ascii', 'use only ASCII characters')
   .addHelpText('after', HELP)
   .exitOverride()
   .action(async (number: number | undefined, command: string | undefined, argument: string | undefined, { ascii }) => {

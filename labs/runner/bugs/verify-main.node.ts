@@ -1,6 +1,7 @@
 /**
- * Proves that learners are shown what a case is about: `npm run bugs:verify`, or `npm run bugs:verify -- 3 7` for some. The
- * runs that catch the wrong file have to end as its answer says, with a picture, and the right file has to pass them.
+ * The entry point of `npm run bugs:verify`, which proves that every bug case can be reproduced (`npm run bugs:verify --
+ * 3 7` selects cases). The buggy file must fail with its wrong answer's message and a diagram, and the correct file
+ * must pass the same run.
  */
 
 import { copyWorkspace, loadLabs, projectWorkspace } from '../project.node.js';
@@ -12,7 +13,7 @@ import { CASES } from './cases.js';
 const labs = await loadLabs();
 using copy = copyWorkspace(labs);
 
-/** @returns null when all is as it should be */
+/** @returns the problem, or null if there is none */
 async function verifyCase(loadedCase: LoadedCase): Promise<string | null> {
   const program = await bundleChecks(copy, loadedCase.lab, [loadedCase.wrong]);
   const runCheck = async (text: string, seeds: readonly number[] | null) =>
@@ -20,14 +21,15 @@ async function verifyCase(loadedCase: LoadedCase): Promise<string | null> {
       ({ id }) => id === loadedCase.answer.caughtBy,
     );
   const failure = (await runCheck(loadedCase.wrong, null))?.failure ?? null;
-  if (failure === null) return 'no run shows it';
-  if (!failure.summary.includes(loadedCase.answer.message)) return `the run says something else: ${failure.summary}`;
-  if (failure.diagram.length === 0) return 'the run has no picture';
+  if (failure === null) return 'no run reproduces the bug';
+  if (!failure.summary.includes(loadedCase.answer.message))
+    return `the run fails with a different message: ${failure.summary}`;
+  if (failure.diagram.length === 0) return 'the run has no diagram';
   const right = await runCheck(loadedCase.reference, [failure.seed as number]);
-  if (right?.state !== 'passed') return `the right file fails, too, with seed ${failure.seed}`;
+  if (right?.state !== 'passed') return `the correct file also fails with seed ${failure.seed}`;
   const { all, violated } = await invariantsOfCase(loadedCase);
   const unknown = violated.find((invariant) => !all.includes(invariant));
-  return unknown === undefined ? null : `nobody is asked about the promise "${unknown}"`;
+  return unknown === undefined ? null : `the invariant "${unknown}" is not among the choices`;
 }
 
 const selected = process.argv.slice(2).map(Number);

@@ -25,14 +25,14 @@ export class Queue {
 }
 `;
 
-test('the tags of a lab are left out, and nothing else', () => {
+test('withoutLabTags removes only the lab tags', () => {
   const tagged = `/**\n * What it does.\n *\n * @lab 11.2\n */\nfunction one() {}\n\n/** @lab 11.2 helper */\nfunction two() {}\n\n  /**\n   * @param a one\n   * @lab 11.3\n   */\n`;
   expect(withoutLabTags(tagged)).toBe(
     `/**\n * What it does.\n */\nfunction one() {}\n\nfunction two() {}\n\n  /**\n   * @param a one\n   */\n`,
   );
 });
 
-test('names that only the right file uses are not imported, and where they were is no answer', () => {
+test('unused imports are removed, and their lines do not count as the bug', () => {
   const used =
     "import { one, type Two } from 'a';\nimport {\n  three,\n  four,\n} from 'b';\nimport { five } from 'c';\n";
   const text = `${used}one(three, {} as Two);\n`;
@@ -42,7 +42,7 @@ test('names that only the right file uses are not imported, and where they were 
   expect(gradeLineGuess(`${text}five(four);\n`, wrong, 1).kind).toBe('elsewhere');
 });
 
-test('any line of the wrong statement is right, and two lines around what was changed', () => {
+test('any line of the faulty statement is accepted, as are two lines around the change', () => {
   const wrong = REFERENCE.replace('first > 10', 'first > 100');
   expect(changedLines(REFERENCE, wrong)).toEqual([[10, 10]]);
   const verdicts = wrong.split('\n').map((_, index) => gradeLineGuess(REFERENCE, wrong, index + 1));
@@ -52,13 +52,13 @@ test('any line of the wrong statement is right, and two lines around what was ch
   expect(verdicts[19]).toEqual({ kind: 'elsewhere', name: 'size' });
 });
 
-test('the comment before a function is a part of it', () => {
+test('a doc comment counts as part of its function', () => {
   const right = '/**\n * What it does.\n */\nfunction one() {\n  first();\n  second();\n  third();\n}\n';
   const verdict = gradeLineGuess(right, right.replace('third', 'fourth'), 2);
   expect(verdict).toEqual({ kind: 'same function', name: 'one', isBelow: true });
 });
 
-test('where something is missing, the lines around it are right', () => {
+test('the lines around a missing statement are accepted', () => {
   const wrong = REFERENCE.replace('    this.items.shift();\n', '');
   expect(gradeLineGuess(REFERENCE, wrong, 14)).toEqual({ kind: 'right' });
   expect(gradeLineGuess(REFERENCE, wrong, 15)).toEqual({ kind: 'right' });
@@ -66,7 +66,7 @@ test('where something is missing, the lines around it are right', () => {
   expect(gradeLineGuess(REFERENCE, wrong, 2)).toEqual({ kind: 'elsewhere', name: null });
 });
 
-test('lines are found again when the learner has changed the file', () => {
+test('originalLine maps lines back after the learner has edited the file', () => {
   const lines = Array.from({ length: 9 }, (_, index) => `line ${index + 1}`);
   const before = lines.join('\n');
   expect(originalLine(before, before, 5)).toBe(5);

@@ -1,24 +1,24 @@
-/** The wrong file as a learner sees it, and which of its lines are the wrong ones. */
+/** Prepares the buggy file for the learner, and grades guesses at the faulty line. */
 import { structuredPatch } from 'diff';
 import ts from 'typescript';
 
-/** Counted from 1, both included. */
+/** One-based and inclusive. */
 type LineRange = readonly [first: number, last: number];
 
-/** So many lines away is near enough. */
+/** A guess this many lines away still counts as correct. */
 const LINE_TOLERANCE = 2;
 
-/** What a guess is worth. The function, by its name, is the one around the line; null when there is none. */
+/** The verdict on a guess. `name` is the function that encloses the guessed line, or null if there is none. */
 export type LineVerdict =
   | { readonly kind: 'right' }
   | { readonly kind: 'same function'; readonly name: string | null; readonly isBelow: boolean }
   | { readonly kind: 'elsewhere'; readonly name: string | null };
 
-/** Without the tags of the lab, which would say where to look. */
+/** Removes the lab tags, which would reveal where to look. */
 export const withoutLabTags = (text: string): string =>
   text.replace(/^ *\/\*\* @lab [^\n]*\*\/\n/gm, '').replace(/(?:^ *\*\n)?^ *\* @lab [^\n]*\n/gm, '');
 
-/** Without the names that are imported and never used: an editor shows them in grey, which would say what is missing. */
+/** Removes unused imports. An editor grays them out, which would reveal what is missing. */
 export const withoutUnusedImports = (text: string): string =>
   text.replace(
     /^(import (?:type )?\{\s+)([^}]*?)(,?\s+\} from .*\n)/gm,
@@ -31,8 +31,8 @@ export const withoutUnusedImports = (text: string): string =>
   );
 
 /**
- * @param wrong the file as it was given to the learner, without the tags of the lab; `reference` likewise
- * @param line of the wrong file
+ * @param wrong the file as the learner received it; like `reference`, without lab tags
+ * @param line a line of `wrong`
  */
 export function gradeLineGuess(reference: string, wrong: string, line: number): LineVerdict {
   const source = ts.createSourceFile('wrong.ts', wrong, ts.ScriptTarget.Latest, true);
@@ -52,14 +52,14 @@ export function gradeLineGuess(reference: string, wrong: string, line: number): 
   return near === undefined ? { kind: 'elsewhere', name } : { kind: 'same function', name, isBelow: near > line };
 }
 
-/** Where one text differs from another, in lines of the second; where something is missing, those on both sides. */
+/** The lines of `after` that differ from `before`. A deletion yields the lines on both sides of it. */
 export function changedLines(before: string, after: string): LineRange[] {
   return hunksOf(before, after).map(({ newStart, newLines }) =>
     newLines === 0 ? [newStart - 1, newStart] : [newStart, newStart + newLines - 1],
   );
 }
 
-/** @returns the line of `before` that is this line of `after`, or the one that was changed into it */
+/** Maps a line of `after` to the line of `before` that it came from. */
 export function originalLine(before: string, after: string, line: number): number {
   let offset = 0;
   for (const { oldStart, oldLines, newStart, newLines } of hunksOf(before, after)) {
@@ -81,7 +81,7 @@ const isImport = (source: ts.SourceFile, line: number): boolean =>
       line <= lineOf(source, statement.end),
   );
 
-/** The innermost statement in which a line is; of one with a body, what stands before that. */
+/** The innermost statement that contains a line. For a statement with a body, only its header. */
 function statementAt(source: ts.SourceFile, line: number): LineRange {
   let found: LineRange = [line, line];
   visitAt(source, line, (node, [first, last]) => {
@@ -97,7 +97,7 @@ function firstBlockIn(node: ts.Node): ts.Node | undefined {
   return ts.forEachChild(node, (child) => (ts.isBlock(child) ? child : firstBlockIn(child)));
 }
 
-/** The innermost function or method with a name; without any, the line alone. */
+/** The innermost named function or method that contains a line, or else just that line. */
 function functionAt(source: ts.SourceFile, line: number): { readonly name: string | null; readonly lines: LineRange } {
   let found: ReturnType<typeof functionAt> = { name: null, lines: [line, line] };
   visitAt(source, line, (node, lines) => {
@@ -109,7 +109,7 @@ function functionAt(source: ts.SourceFile, line: number): { readonly name: strin
   return found;
 }
 
-/** Visits all that a line is part of, from the outside in. The comment before something is a part of it. */
+/** Visits the nodes that contain a line, outermost first. A node includes its doc comment. */
 function visitAt(source: ts.SourceFile, line: number, visitor: (node: ts.Node, lines: LineRange) => void): void {
   const visit = (node: ts.Node): void => {
     const lines: LineRange = [lineOf(source, node.getStart(source, true)), lineOf(source, node.end)];

@@ -13,7 +13,7 @@ class Queue {
   }
 }
 
-test('what a callback calls is indented, and what comes after it is not', () => {
+test('only calls made from a callback are indented', () => {
   const told: string[] = [];
   const attempt = new Attempt((call) => told.push(call));
   const queue = attempt.construct('queue', Queue);
@@ -34,7 +34,7 @@ test('what a callback calls is indented, and what comes after it is not', () => 
   expect(told).toEqual(attempt.trace().sent);
 });
 
-test('a wrong value is that of the last call that has come back', () => {
+test('a mismatch names the last call that returned', () => {
   const attempt = new Attempt();
   const queue = attempt.construct('queue', Queue);
   const messageOf = (run: () => void): string => {
@@ -55,7 +55,7 @@ test('a wrong value is that of the last call that has come back', () => {
   expect(messageOf(() => attempt.equal(count, 7, 'the count'))).toBe('the count: expected 7, got 2');
 });
 
-test('a call that throws is over, too', () => {
+test('a call that throws ends its indentation', () => {
   const attempt = new Attempt();
   const fail = attempt.function('fail', (): void => {
     throw new Error('no');

@@ -1,18 +1,17 @@
-/** One attempt to break the learner's code: what a check is handed. It notes what is done, and says what was expected. */
+/** The object passed to a check. It records calls to the learner's code and provides the assertions. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Trace } from '../grading/result.js';
 import { elideMiddle, formatValue } from '../report/format-value.js';
 import { type CallListener, formatArguments, recordCalls, recordFunctionCalls } from './call-recorder.js';
 
-/** The learner's code did not do what it should. */
+/** A failed assertion about the learner's code. */
 export class Mismatch extends Error {
   override readonly name = 'Mismatch';
-  /** What was looked at; null when it is the result of what was done last. */
+  /** The value that was checked; null if it is the result of the last call. */
   readonly subject: string | null;
   readonly expected: string;
   readonly got: string;
 
-  /** @param lastCall what was done last */
   constructor(subject: string | null, lastCall: string | undefined, expected: string, got: string) {
     super(`${subject ?? lastCall ?? 'the result'}: expected ${expected}, got ${got}`);
     this.subject = subject;
@@ -21,39 +20,39 @@ export class Mismatch extends Error {
   }
 }
 
-/** So many of the calls are shown at the start, and at the end. */
+/** How many calls a trace shows from its start and from its end. */
 const HEAD_CALLS = 6;
 const TAIL_CALLS = 10;
 const INDENT = '  ';
 
 export class Attempt {
   private readonly calls: string[] = [];
-  /** What was done last within each call that has not come back, the outermost first. */
+  /** The latest call at each nesting depth, outermost first. */
   private lastCallAtDepth: string[] = [];
-  /** How many calls have not come back: what is done now, a callback of the learner's code does. */
+  /** The number of calls in progress. It is positive inside a callback from the learner's code. */
   private depth = 0;
   private isRecordingPaused = false;
   private readonly onCall: (call: string) => void;
 
-  /** @param onCall is told of everything that is done, at once */
+  /** @param onCall receives each call as soon as it is recorded */
   constructor(onCall: (call: string) => void = () => {}) {
     this.onCall = onCall;
   }
 
-  // ------------------------------------------------------------------------------------- what is done
+  // ------------------------------------------------------------------------------------- recording
 
-  /** A new object of the learner's class; everything that is called on it is noted. */
+  /** Instantiates a class of the learner's, and records every call on the instance. */
   construct<A extends unknown[], T extends object>(name: string, type: new (...args: A) => T, ...args: A): T {
     this.record(`${name} = new ${type.name}(${formatArguments(args)})`);
     return recordCalls(name, new type(...args), this.enterCall);
   }
 
-  /** A function of the learner's; its calls are noted. */
+  /** Wraps a function of the learner's to record its calls. */
   function<F extends (...args: never[]) => unknown>(name: string, fn: F): F {
     return recordFunctionCalls(name, fn, this.enterCall);
   }
 
-  /** Notes something that happens, for the report. What happens within a call is indented. */
+  /** Records a step for the report. Steps inside a call are indented. */
   record(description: string): void {
     if (this.isRecordingPaused) return;
     const line = INDENT.repeat(this.depth) + description;
@@ -62,7 +61,7 @@ export class Attempt {
     this.onCall(line);
   }
 
-  /** Does something that is not noted: looking at what has become of it all. */
+  /** Inspects state without recording the calls that this takes. */
   withoutRecording<T>(read: () => T): T {
     this.isRecordingPaused = true;
     try {
@@ -80,35 +79,35 @@ export class Attempt {
     };
   };
 
-  /** What the last value came from: not a call within the last one. */
+  /** The call that produced the latest value, ignoring calls nested in it. */
   protected get lastCall(): string | undefined {
     return this.lastCallAtDepth[this.depth];
   }
 
-  // ---------------------------------------------------------------------------------- what is expected
+  // ---------------------------------------------------------------------------------- assertions
 
   /**
-   * @param what what the value is, if the last call does not say it
-   * @throws {Mismatch} it is another value
+   * @param subject describes the value, if the last call does not
+   * @throws {Mismatch} if the values differ
    */
   equal<T>(got: T, expected: T, subject?: string): void {
     if (isDeepStrictEqual(got, expected)) return;
     this.fail(formatValue(expected), formatValue(got), subject);
   }
 
-  /** @throws {Mismatch} it is not so */
+  /** @throws {Mismatch} if the condition is false */
   assert(condition: boolean, expected: string, got: string): void {
     if (!condition) this.fail(expected, got);
   }
 
-  /** @throws {Mismatch} `run` throws nothing, or something else */
+  /** @throws {Mismatch} if `run` does not throw; an error of another type is rethrown */
   throws(run: () => unknown, type: new (...args: never[]) => Error, subject?: string): void {
     let result: unknown;
     try {
       result = run();
     } catch (error) {
       if (error instanceof type) return;
-      // What goes wrong in the learner's file is told with its place.
+      // Rethrown so that the report can show its location in the learner's file.
       throw error;
     }
     this.fail(`it throws ${type.name}`, `no error, but ${formatValue(result)}`, subject);
@@ -124,7 +123,9 @@ export class Attempt {
   }
 }
 
-/** For what is done thousands of times before it is told: nothing is noted, and nothing stands before the learner's code. */
+/**
+ * An attempt that records nothing and adds no proxies, for steps that run thousands of times before any is reported.
+ */
 export class SilentAttempt extends Attempt {
   override construct<A extends unknown[], T extends object>(_name: string, type: new (...args: A) => T, ...args: A): T {
     return new type(...args);

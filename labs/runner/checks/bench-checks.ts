@@ -1,24 +1,24 @@
 /**
- * What `labs/NN-name/grade.bench.ts` is written with. Nothing is judged by how long it takes, only by how the time grows with
- * the size: that is what the users of a server feel.
+ * The API for `labs/NN-name/grade.bench.ts`. A benchmark grades how the running time grows with the input size, never
+ * the absolute time.
  */
 import type { CheckInfo } from '../grading/result.js';
 
 export interface SlopeCheck extends Omit<CheckInfo, 'points'> {
   readonly points?: number;
-  /** What there are so many of: `sessions`. */
+  /** What the size counts: `sessions`. */
   readonly unit: string;
   readonly sizes: readonly number[];
-  /** Time grows as the size to this power, at most. Work in proportion to the size is 1, its square is 2. */
+  /** The highest allowed exponent of growth: 1 is linear, 2 is quadratic. */
   readonly limit: number;
-  /** @returns the work to be measured, of a size; what goes before is not */
+  /** Does the untimed setup for a size, and returns the work to time. */
   readonly prepare: (size: number) => () => void;
 }
 
-/** For the type. */
+/** Only supplies the type. */
 export const slope = (check: SlopeCheck): SlopeCheck => check;
 
-/** The exponent of the power law that fits times best: the slope of a line through the logarithms. */
+/** The exponent of the best-fitting power law: the slope of a least-squares line through the logarithms. */
 export function logLogSlope(sizes: readonly number[], times: readonly number[]): number {
   const xs = sizes.map(Math.log);
   const ys = times.map(Math.log);
@@ -29,15 +29,15 @@ export function logLogSlope(sizes: readonly number[], times: readonly number[]):
 }
 
 /**
- * What a slope means, for people.
- * @param growth so many times as many things
- * @param slope the power by which the time grows with their number
+ * Describes a slope in terms of factors.
+ * @param growth the ratio of the largest size to the smallest
+ * @param slope the measured exponent
  */
 export function formatGrowth(unit: string, growth: number, slope: number, limit: number): string {
   return (
-    `${growth} times the ${unit} take ${formatFactor(growth ** slope)} the time; ` +
-    `in proportion it would be ${growth} times, and up to ${formatFactor(growth ** limit)} is allowed`
+    `${growth}x the ${unit} took ${formatFactor(growth ** slope)} the time ` +
+    `(linear: ${growth}x, limit: ${formatFactor(growth ** limit)})`
   );
 }
 
-export const formatFactor = (factor: number): string => `${factor.toFixed(factor < 10 ? 1 : 0)} times`;
+export const formatFactor = (factor: number): string => `${factor.toFixed(factor < 10 ? 1 : 0)}x`;

@@ -1,7 +1,7 @@
-/** Bytes as checks write and show them: hex in which spaces are for people. */
+/** Hex helpers for writing and displaying bytes in checks. Spaces in hex strings are ignored. */
 import { Buffer } from 'node:buffer';
 
-/** `00 00 00 02 77 31`; of very many only the first. */
+/** For example `00 00 00 02 77 31`. Long input is truncated. */
 export function toHex(bytes: Uint8Array): string {
   const hex = Buffer.from(bytes.subarray(0, MAX_DISPLAY_BYTES))
     .toString('hex')
@@ -17,8 +17,8 @@ export const int = (value: number): string => (value >>> 0).toString(16).padStar
 
 export const long = (value: bigint): string => BigInt.asUintN(64, value).toString(16).padStart(16, '0');
 
-/** A length and the bytes of a text that is ASCII. */
+/** A length-prefixed ASCII string. */
 export const text = (value: string): string => int(value.length) + Buffer.from(value, 'latin1').toString('hex');
 
-/** The length of what follows, and that. @param content hex without spaces */
+/** Adds a length prefix. @param content hex without spaces */
 export const framed = (content: string): string => int(content.length / 2) + content;

@@ -21,7 +21,7 @@ const noteInto =
     return () => notes.push(`end of ${call}`);
   };
 
-test('calls and getters are noted before they are made, and do what they do', () => {
+test('method calls and getters are recorded and forwarded', () => {
   const notes: string[] = [];
   const counter = recordCalls('counter', new Counter(), noteInto(notes));
   expect(counter.add(2, 'a')).toBe(2);
@@ -35,7 +35,7 @@ test('calls and getters are noted before they are made, and do what they do', ()
   ]);
 });
 
-test('a call that throws has been noted', () => {
+test('a call that throws is still recorded', () => {
   const notes: string[] = [];
   const fail = recordFunctionCalls(
     'fail',

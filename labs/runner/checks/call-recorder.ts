@@ -1,16 +1,16 @@
 /**
- * Writes down what is done to an object: every call of a method, with its arguments, before it is made. So a report can
- * say what was called, and nobody has to write it a second time.
+ * Records each method call on an object, with its arguments, before the call is made. Reports can then list the calls
+ * without checks having to describe them.
  */
 import { formatValue } from '../report/format-value.js';
 
-/** Is told of a call before it is made. @returns what is to be called when it has come back */
+/** Invoked before a call. @returns a function to invoke when the call ends */
 export type CallListener = (call: string) => () => void;
 
-/** The object, with every call of its methods noted as `name.method(arguments)`. Reading a getter is noted as well. */
+/** Wraps an object to record each method call as `name.method(arguments)`, and each read of a getter. */
 export function recordCalls<T extends object>(name: string, target: T, onCall: CallListener): T {
   return new Proxy(target, {
-    // The object itself is `this`, and not the proxy: private fields (#x) know only the object.
+    // Use the target as `this`, because private fields (#x) are not accessible through a proxy.
     get: (object, key) => {
       const label = `${name}.${String(key)}`;
       const descriptor = Object.getOwnPropertyDescriptor(object, key);
@@ -26,7 +26,7 @@ export function recordCalls<T extends object>(name: string, target: T, onCall: C
   });
 }
 
-/** The function, with every call noted as `name(arguments)`. */
+/** Wraps a function to record each call as `name(arguments)`. */
 export function recordFunctionCalls<F extends AnyFunction>(name: string, fn: F, onCall: CallListener): F {
   return ((...args: Parameters<F>): unknown =>
     runRecorded(onCall, `${name}(${formatArguments(args)})`, () => fn(...args))) as F;

@@ -1,9 +1,9 @@
 /**
- * What the checks of a lab are written with, in `labs/NN-name/grade.test.ts`. They import the chapter's module by its
- * name, which is the learner's file under the lab's condition.
+ * The API for a lab's checks, in `labs/NN-name/grade.test.ts`. Checks import the chapter's module by its specifier,
+ * which resolves to the learner's file under the lab's import condition.
  *
  *     unit({ gap: '11.1', name: '…', invariant: '…' }, (attempt) => {
- *       const queue = attempt.make('queue', ExpiryQueue<string>, 1000, 0);
+ *       const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
  *       attempt.equal(queue.bucketAfter(1500), 2000);
  *     });
  *
@@ -12,9 +12,8 @@
  *       …
  *     });
  *
- * Unit checks go by the order of the text, and each needs only gaps that come before it. Simulated checks run when all
- * unit checks pass, unless a whole class is graded; then comes `compared`, in which random calls have to come out as with
- * our answer.
+ * Unit checks follow the order of the gaps, and none depends on a later gap. Simulated checks run only if all unit
+ * checks pass, except when a class is graded. Last comes `compared`, a differential test against the reference.
  */
 
 import { toFailure } from '../grading/failure.js';
@@ -31,20 +30,20 @@ export type CheckOptions = Omit<CheckInfo, 'points'> & {
 };
 
 export type SimulatedOptions = CheckOptions & {
-  /** How many seeds, from 1 on; the number of the check goes into them, so that no two checks have the same runs. */
+  /** The number of seeds. They are offset by the check's number, so that no two checks share a run. */
   readonly seeds: number;
 };
 
-/** A check that a grade file has, in the order of the file. */
+/** A check registered by a grade file. */
 export interface Check {
   readonly text: Omit<CheckResult, 'state' | 'failure'>;
-  /** Makes attempts, until one fails. */
+  /** Runs attempts until one fails. */
   run(): Promise<CheckOutcome>;
 }
 
 export const checks: Check[] = [];
 
-/** A check of the learner's code by itself. */
+/** Registers a check of the learner's code in isolation. */
 export function unit(options: CheckOptions, run: (attempt: Attempt) => void | Promise<void>): void {
   register('unit', options, async () => {
     setDiagramSource(() => []);
@@ -53,10 +52,10 @@ export function unit(options: CheckOptions, run: (attempt: Attempt) => void | Pr
   });
 }
 
-/** A check of a whole server in which the learner's code runs, over many seeds. The first that fails ends it. */
+/** Registers a check of the learner's code inside a simulated server. It stops at the first failing seed. */
 export function simulated(options: SimulatedOptions, run: (attempt: SimulatedAttempt) => Promise<void>): void {
   register('simulation', options, async (id) => {
-    // Only now: a whole server takes longer to load than all unit checks to run.
+    // Imported lazily: loading the server takes longer than running all unit checks.
     const { SimulatedAttempt } = await import('./simulated-attempt.js');
     let outcome: CheckOutcome | null = null;
     for (const seed of seedsOf(options, id)) {
@@ -76,9 +75,9 @@ export function simulated(options: SimulatedOptions, run: (attempt: SimulatedAtt
 }
 
 /**
- * The last check of a lab: random sequences of steps come out as with our answer. It runs after a simulation that failed,
- * too, since it says in which gap the mistake is.
- * @typeParam Module of the learner's file and of ours
+ * Registers a lab's last check, a differential test: random sequences of steps must give the same results as with the
+ * reference. It runs even after a failed simulation, because it identifies the faulty gap.
+ * @typeParam Module the exports of both the learner's file and the reference
  */
 export function compared<Module, State, Step>(options: CheckOptions, spec: ComparisonSpec<Module, State, Step>): void {
   register('comparison', options, async () => {
@@ -91,15 +90,14 @@ export function compared<Module, State, Step>(options: CheckOptions, spec: Compa
 }
 
 type Layer = keyof typeof ID_PREFIXES;
-/** With which the ids of the checks begin. */
 const ID_PREFIXES = { unit: 'u', simulation: 's', comparison: 'c' } as const;
 
-/** How the last attempt of a check went. */
+/** The outcome of a check's last attempt. */
 export interface CheckOutcome {
   readonly attempt: Attempt;
-  /** What was thrown; null when all went well. */
+  /** Null if the attempt passed. */
   readonly error: { readonly thrown: unknown } | null;
-  /** In which the mistake is, if the check has found that out. */
+  /** The faulty gap, if the check identified it. */
   readonly gap?: string | null;
 }
 
@@ -112,7 +110,7 @@ async function captureError(run: () => Promise<void>): Promise<CheckOutcome['err
   }
 }
 
-/** Far apart for different checks. */
+/** The distance between the seed ranges of consecutive checks. */
 const SEEDS_PER_CHECK = 1000;
 
 function seedsOf({ seeds }: SimulatedOptions, id: string): readonly number[] {
@@ -131,7 +129,7 @@ function register(layer: Layer, options: CheckOptions, run: (id: string) => Prom
 export const selectedChecks = (): Check[] =>
   checks.filter(({ text }) => text.layer !== 'simulation' || (request?.simulations?.includes(text.id) ?? true));
 
-/** Runs what the request asks for, and tells of it. */
+/** Runs the requested checks and emits their results as events. */
 export async function runChecks(): Promise<void> {
   for (const { text } of checks) emitEvent({ event: 'check', check: { ...text, state: 'not run', failure: null } });
   let hasFailed = false;

@@ -6,7 +6,7 @@ interface CounterModule {
   readonly Counter: new () => { add(by: number): number; clear(): void };
 }
 
-/** Ours. */
+/** The reference. */
 class Counter {
   protected sum = 0;
 
@@ -36,12 +36,12 @@ async function compare(learners: CounterModule['Counter'], ours: CounterModule['
   return { error, gap: comparison.gap, sent: attempt.trace().sent };
 }
 
-test('what comes out alike passes', async () => {
+test('an equivalent implementation passes', async () => {
   class Other extends Counter {}
   expect(await compare(Other)).toEqual({ error: undefined, gap: null, sent: [] });
 });
 
-test('a difference is shown by the shortest sequence that has it', async () => {
+test('a divergence is shrunk to the shortest sequence', async () => {
   class Forgetful extends Counter {
     override clear(): void {}
   }
@@ -51,7 +51,7 @@ test('a difference is shown by the shortest sequence that has it', async () => {
   expect(sent[2]).toBe('counter.clear()');
 });
 
-test('of two gaps that come out differently the first is to blame', async () => {
+test('the earlier of two diverging gaps is blamed', async () => {
   class Late extends Counter {
     override add(by: number): number {
       return super.add(by + 1);
@@ -63,7 +63,7 @@ test('of two gaps that come out differently the first is to blame', async () => 
   expect((await compare(Late)).gap).toBe('1.1');
 });
 
-test('an error of the learner’s keeps its place', async () => {
+test("an error from the learner's code is rethrown unchanged", async () => {
   class Broken extends Counter {
     override clear(): void {
       throw new TypeError('oh');
@@ -74,7 +74,7 @@ test('an error of the learner’s keeps its place', async () => {
   expect(gap).toBe('1.2');
 });
 
-test('a gap that is not written is not taken for an error that was to come', async () => {
+test('an unwritten gap is not mistaken for an expected error', async () => {
   const refuses = class extends Counter {
     override add(): number {
       throw new Error('that is refused');

@@ -1,9 +1,9 @@
 /**
- * The learner's code and ours, asked the same: random sequences of steps are played with both. Where they first differ, the
- * sequence is made as short as it gets, and played once more for the report.
+ * Differential testing: runs random sequences of steps against both the learner's code and the reference. A sequence on
+ * which they diverge is shrunk, then replayed for the report.
  *
- * So no sentence of a contract is forgotten, and nobody has to think of the case first. What the contract leaves open is
- * for the game not to show.
+ * This covers every sentence of a contract, including cases that the lab's author did not think of. A spec must not
+ * expose behavior that the contract leaves unspecified.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
@@ -11,30 +11,30 @@ import { shrink } from '#testing/differential/shrink.js';
 import { parseUnwritten } from '../grading/unwritten.js';
 import { type Attempt, SilentAttempt } from './attempt.js';
 
-/** What is played with a module: a table on which something of the module's lies, and steps. */
+/** Describes a differential test: the state to build from a module, and the steps to apply to it. */
 export interface ComparisonSpec<Module, State, Step> {
-  /** What the report is to tell of is made with the attempt. */
+  /** Objects whose calls should appear in the report must be created through the attempt. */
   readonly setup: (module: Module, attempt: Attempt) => State;
   /**
-   * A step, drawn by chance. It has to make sense after any others, since some are left out to make a sequence shorter.
-   * @param index its place in the sequence
+   * Generates a random step. It must be valid after any other steps, because shrinking removes some.
+   * @param index its position in the sequence
    */
   readonly generate: (random: SeededRandom, index: number) => Step;
-  /** To which gap it belongs: `11.2`. */
+  /** The gap that a step exercises: `11.2`. */
   readonly gapOf: (step: Step) => string;
-  /** @returns what comes of it, if that is promised */
+  /** @returns the step's result, if the contract specifies one */
   readonly apply: (state: State, step: Step) => unknown;
-  /** What can be seen after a step besides, by what the report calls it. */
+  /** Further state to compare after each step, keyed by its label in the report. */
   readonly observe?: (state: State) => Readonly<Record<string, unknown>>;
-  /** Steps that may take the place of this one in a sequence that fails, simplest first. */
+  /** Candidates to replace a step while shrinking, simplest first. */
   readonly simplify?: (step: Step) => readonly Step[];
-  /** How many are played. Default: 500. */
+  /** The number of sequences to run. Default: 500. */
   readonly sequences?: number;
 }
 
 export const oneOf = <T>(random: SeededRandom, items: readonly T[]): T => items[random.integer(items.length)] as T;
 
-/** For `simplify`: the same step with one thing after the other as it is in the simplest one. */
+/** For `simplify`: variants of a step, each with one field set to its simplest value. */
 export const simplifyToward =
   <Step extends object>(simplest: Partial<Step>) =>
   (step: Step): Step[] =>
@@ -50,10 +50,10 @@ export class Comparison<Module, State, Step> {
   private readonly referenceModule: Module;
   private readonly spec: ComparisonSpec<Module, State, Step>;
   private readonly onSequence: () => void;
-  /** That of the step which comes out differently; null when none does. */
+  /** The gap of the diverging step; null if there is none. */
   gap: string | null = null;
 
-  /** @param onSequence called before each sequence is played */
+  /** @param onSequence called before each sequence runs */
   constructor(
     learnerModule: Module,
     referenceModule: Module,
@@ -66,11 +66,11 @@ export class Comparison<Module, State, Step> {
     this.onSequence = onSequence;
   }
 
-  /** @throws {Mismatch} they differ; the attempt has noted the shortest sequence that shows it */
+  /** @throws {Mismatch} if the modules diverge; the attempt then holds the shrunk sequence */
   async run(attempt: Attempt): Promise<void> {
     let failing: readonly Step[] | null = null;
     let next = await this.search();
-    // One gap uses another. The mistake is in the first by which it shows.
+    // Later gaps call earlier ones, so blame the earliest gap that diverges.
     while (next !== null) {
       failing = next;
       next = await this.search(this.gapOfLast(failing));
@@ -83,8 +83,8 @@ export class Comparison<Module, State, Step> {
   }
 
   /**
-   * @param before only steps of gaps before this one
-   * @returns steps, the last of which comes out differently; null when none were found
+   * @param before use only steps of gaps before this one
+   * @returns a sequence whose last step diverges; null if none was found
    */
   private async search(before?: string): Promise<readonly Step[] | null> {
     const { generate, gapOf, sequences = DEFAULT_SEQUENCES } = this.spec;
@@ -102,7 +102,7 @@ export class Comparison<Module, State, Step> {
     return this.spec.gapOf(steps.at(-1) as Step);
   }
 
-  /** @returns how many steps it takes until something comes out differently; null when nothing does */
+  /** @returns the number of steps up to and including the first divergence; null if there is none */
   private async stepsUntilDivergence(steps: readonly Step[]): Promise<number | null> {
     const [learnerState, referenceState] = this.createStates(new SilentAttempt());
     for (const [index, step] of steps.entries()) {
@@ -112,7 +112,7 @@ export class Comparison<Module, State, Step> {
     return null;
   }
 
-  /** Plays the steps for the report. */
+  /** Runs the steps again, recording them for the report. */
   private async replay(attempt: Attempt, steps: readonly Step[]): Promise<never> {
     const [learnerState, referenceState] = this.createStates(attempt);
     for (const step of steps) {
@@ -123,7 +123,7 @@ export class Comparison<Module, State, Step> {
         result = await spec.apply(learnerState, step);
       } catch (error) {
         if (errorKey(error) === expected.thrown) continue;
-        // With its place in the learner's file.
+        // Rethrown so that the report can show its location in the learner's file.
         throw error;
       }
       if (expected.thrown !== null) attempt.fail(`it throws ${expected.thrown}`, 'no error');
@@ -131,7 +131,7 @@ export class Comparison<Module, State, Step> {
       for (const [key, value] of Object.entries(attempt.withoutRecording(() => spec.observe?.(learnerState)) ?? {}))
         attempt.equal(value, expected.observed?.[key], key);
     }
-    throw new Error('the same steps came out differently the second time: something besides them decides');
+    throw new Error('the same steps gave a different result on replay: the code is not deterministic');
   }
 
   private createStates(attempt: Attempt): [actual: State, referenceModule: State] {
@@ -156,7 +156,7 @@ interface StepOutcome {
   readonly observed?: Readonly<Record<string, unknown>> | undefined;
 }
 
-/** The text of an error is free, but for that of a gap that is not written yet. */
+/** Errors are compared by name, except that an unwritten gap is identified by its message. */
 function errorKey(thrown: unknown): string {
   if (!(thrown instanceof Error)) return String(thrown);
   return parseUnwritten(thrown.message) === null ? thrown.name : thrown.message;

@@ -11,7 +11,7 @@ import { SimulatedAttempt } from './simulated-attempt.js';
 const script: EnsembleFault[] = [{ kind: 'isolate the leader', atMs: 3000, forMs: 6000 }];
 const plan = createEnsemblePlan(1, { participants: 3, observers: 0, clients: 1, script });
 
-test('a promise that is broken is told, and the diagram ends with what shows it', async () => {
+test('a violated guarantee is reported, and the diagram ends at the violation', async () => {
   const attempt = new SimulatedAttempt(1, false);
   const defect = ENSEMBLE_DEFECTS.find(({ assumption }) => assumption.startsWith('A proposal that was sent to all'));
   await expect(expectGuaranteesHold(attempt, plan, defect?.roles)).rejects.toMatchObject({
@@ -25,7 +25,7 @@ test('a promise that is broken is told, and the diagram ends with what shows it'
   expect(diagram.at(-1)).toMatchObject({ text: 'serving clients as the leader, in epoch 2' });
 });
 
-/** Servers in which somebody counts votes, and stumbles. */
+/** Roles whose quorum verifier throws. */
 const stumblingWith =
   (error: Error): RolesFactory =>
   (peer) =>
@@ -39,19 +39,19 @@ const stumblingWith =
       },
     });
 
-test('an error in a server is thrown as it is, wherever the server has caught it', async () => {
+test('an error inside a server is rethrown even if the server caught it', async () => {
   const error = new TypeError('a mistake of the learner');
   const run = expectGuaranteesHold(new SimulatedAttempt(1, false), plan, stumblingWith(error));
   await expect(run).rejects.toBe(error);
 });
 
-test('what a server relies on, and is not so, is told in words', async () => {
+test('a violated internal invariant is reported as a sentence', async () => {
   const error = new InvariantViolation('writes-complete-in-order');
   const run = expectGuaranteesHold(new SimulatedAttempt(1, false), plan, stumblingWith(error));
   await expect(run).rejects.toMatchObject({ expected: 'writes complete in order' });
 });
 
-test('servers that are right pass, though a disk of theirs may fail', async () => {
+test('correct servers pass despite a disk failure', async () => {
   const broken: EnsembleFault[] = [...script, { kind: 'fsync error', server: 1, atMs: 12_000, forMs: 1000 }];
   const run = await expectGuaranteesHold(new SimulatedAttempt(1, false), { ...plan, faults: broken });
   expect(run.zoo.members.some(({ machine }) => machine.disk.faults.failSyncs === 0)).toBe(true);

@@ -1,7 +1,6 @@
 /**
- * Whole ensembles for the simulated checks: every server has the learner's file in it, clients write and read without a
- * break, and things go wrong. Somebody looks on who knows what no server can know, and asks whether ZooKeeper keeps what it
- * promises.
+ * Simulated checks on whole ensembles. Every server runs the learner's file, clients read and write continuously, and
+ * faults are injected. A checker with a global view verifies ZooKeeper's guarantees.
  *
  *     simulated({ gap: '17.3', name: '…', invariant: '…', seeds: 5 }, async (attempt) => {
  *       await expectGuaranteesHold(attempt, createEnsemblePlan(attempt.seed, { faults: ['crash the leader'] }));
@@ -22,11 +21,11 @@ import { Mismatch } from './attempt.js';
 import type { ObservableRun, ObservedEntry, SimulatedAttempt } from './simulated-attempt.js';
 
 /**
- * Runs a plan, and expects that every promise is kept.
- * @param plan with the seed of the attempt
- * @param makeRoles servers that are not right, for tests of this
- * @throws {Mismatch} a promise was broken; the diagram ends there
- * @throws what the learner's code has thrown in a server
+ * Runs a plan and asserts that every guarantee holds.
+ * @param plan created from the attempt's seed
+ * @param makeRoles lets this module's tests substitute defective servers
+ * @throws {Mismatch} if a guarantee is violated; the diagram ends at the violation
+ * @throws any error that the learner's code threw inside a server
  */
 export async function expectGuaranteesHold(
   attempt: SimulatedAttempt,
@@ -38,12 +37,12 @@ export async function expectGuaranteesHold(
   await run.run();
   const thrown = findRoleError(run);
   if (thrown instanceof InvariantViolation) {
-    // Found by a part that has to rely on what the learner's code does.
+    // Raised by server code that relies on the learner's code.
     throw new Mismatch(
       'a server',
       undefined,
       thrown.invariant.replaceAll('-', ' '),
-      'it is not so, and the server stops',
+      'this invariant was violated, and the server stopped',
     );
   }
   if (thrown) throw thrown;
@@ -62,8 +61,8 @@ export async function expectGuaranteesHold(
 const SHORT_RUN_MS = 10_000;
 
 /**
- * The same with a plan that is made from the attempt's seed, and cut short: clients write to all servers and read, while what
- * the options say goes wrong.
+ * Like `expectGuaranteesHold`, with a shortened plan generated from the attempt's seed. Clients read and write on all
+ * servers while the faults in `options` are injected.
  */
 export async function expectGuaranteesHoldInShortRun(
   attempt: SimulatedAttempt,
@@ -74,20 +73,22 @@ export async function expectGuaranteesHoldInShortRun(
   await expectGuaranteesHold(attempt, { ...plan, durationMs: SHORT_RUN_MS, faults });
 }
 
-/** The names of the others are sentences already. */
+/** The IDs of the other guarantees already read as sentences. */
 const GUARANTEE_DESCRIPTIONS: Readonly<Record<string, string>> = {
-  integrity: 'a server has only what a leader has proposed, as it was proposed',
-  'primary-order': 'a leader numbers its transactions without a gap, behind all that it knows',
+  integrity: 'a server holds only transactions that a leader proposed, unchanged',
+  'primary-order': 'a leader assigns consecutive zxids, after all those in its history',
   'total-order': 'all servers have the same transactions in the same order',
-  agreement: 'what takes effect on one server takes effect on all',
+  agreement: 'a transaction committed on one server is committed on all',
   'one-leader-per-epoch': 'an epoch has one leader',
-  'only-disk-errors-stop-a-server': 'the servers go on',
+  'only-disk-errors-stop-a-server': 'the servers keep running',
 };
 
-/** As the diagram calls them. */
+/** Uses the diagram's names for servers. */
 const withMachineNames = (story: string): string => story.replace(/\bserver (?=\d)/g, 'zoo');
 
-/** A server that finds itself wrong stops; a role that fails otherwise is logged, and the server looks for a leader again. */
+/**
+ * A server stops on an invariant violation. After any other error in a role, it logs the error and starts an election.
+ */
 function findRoleError({ zoo }: EnsembleFaultRun): unknown {
   const causes = zoo.members.flatMap(({ machine, failure }) => [
     failure,
@@ -96,7 +97,7 @@ function findRoleError({ zoo }: EnsembleFaultRun): unknown {
   return causes.find((cause) => cause && !(cause instanceof DiskError));
 }
 
-/** Clients, servers, and what befalls them, in the order of time. */
+/** Merges client traffic, quorum traffic and faults in chronological order. */
 class ObservedEnsemble implements ObservableRun {
   readonly simulation: ObservableRun['simulation'];
   private readonly run: EnsembleFaultRun;

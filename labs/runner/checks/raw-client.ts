@@ -1,6 +1,6 @@
 /**
- * A client of a simulated check whose bytes are put together by hand: it sends what no library would, and what reads and
- * writes the same mistake can't hide it.
+ * A client for simulated checks that builds its bytes by hand. It can send what no library would, and it exposes bugs
+ * that a matching encoder and decoder would hide.
  */
 import { Buffer } from 'node:buffer';
 import type { Connection } from '#00-introduction/world.js';
@@ -8,7 +8,7 @@ import { framed, fromHex, int, long } from './bytes.js';
 import type { SimulatedAttempt } from './simulated-attempt.js';
 
 const MAX_WAIT_MS = 10_000;
-/** In which a server would send what it should not. */
+/** How long to wait for unexpected extra frames. */
 const QUIET_PERIOD_MS = 1000;
 
 export class RawClient {
@@ -17,7 +17,7 @@ export class RawClient {
   private received = Buffer.alloc(0);
   private isClosed = false;
 
-  /** Opens a connection. @param name of its machine */
+  /** Opens a connection. @param name the client's machine */
   constructor(attempt: SimulatedAttempt, name = 'peer') {
     this.attempt = attempt;
     const { zoo } = attempt;
@@ -34,7 +34,7 @@ export class RawClient {
     );
   }
 
-  /** The first frame of a client that wants a new session, in hex. */
+  /** A ConnectRequest frame for a new session, in hex. */
   static handshake(timeoutMs = 30_000): string {
     const [version, lastZxidSeen, sessionId, password] = [int(0), long(0n), long(0n), int(16) + '00'.repeat(16)];
     return framed([version, lastZxidSeen, int(timeoutMs), sessionId, password, '00'].join(''));
@@ -44,16 +44,16 @@ export class RawClient {
     return framed(int(-2) + int(11));
   }
 
-  /** @param hex sent in one piece */
+  /** @param hex sent in a single write */
   send(...hex: readonly string[]): void {
     this.connection.write(fromHex(...hex));
   }
 
-  /** The content of the next frame that comes. @throws {Mismatch} none comes */
+  /** Returns the payload of the next frame. @throws {Mismatch} if none arrives */
   async readFrame(): Promise<Buffer> {
     await this.runUntil(() => this.frameCount > 0 || this.isClosed);
     if (this.frameCount === 0) {
-      this.attempt.fail('an answer', this.isClosed ? 'the connection is closed' : 'none', 'the server');
+      this.attempt.fail('a reply', this.isClosed ? 'the connection is closed' : 'none', 'the server');
     }
     const end = 4 + this.received.readInt32BE(0);
     const payload = this.received.subarray(4, end);
@@ -61,15 +61,15 @@ export class RawClient {
     return payload;
   }
 
-  /** @throws {Mismatch} there are fewer frames within some seconds, or more */
+  /** @throws {Mismatch} unless exactly `count` frames arrive within a few seconds */
   async expectFrames(count: number): Promise<void> {
     await this.runUntil(() => this.frameCount >= count || this.isClosed);
     await this.attempt.zoo.simulation.runFor(QUIET_PERIOD_MS);
     this.attempt.checkServers();
-    this.attempt.equal(this.frameCount, count, 'the count of answers');
+    this.attempt.equal(this.frameCount, count, 'the number of replies');
   }
 
-  /** @throws {Mismatch} the server leaves the connection open */
+  /** @throws {Mismatch} if the server leaves the connection open */
   async expectClosed(): Promise<void> {
     await this.runUntil(() => this.isClosed);
     this.attempt.assert(this.isClosed, 'the server closes the connection', 'it waits for more');

@@ -21,7 +21,7 @@ const row = (student: string, change: Partial<GradeRow> = {}): GradeRow => ({
   ...change,
 });
 
-test('a check that did not run has no points; one that failed has none of its points', () => {
+test('a check that did not run has an empty cell, and a failed check has 0', () => {
   const checks = [check('u1', 'passed'), check('s1', 'failed'), check('b1', 'not run')];
   const rows = [row('alice', { points: 2, checks }), row('bob', { lab: '', state: 'missing', why: 'missing' })];
   expect(formatCsv(rows).split('\r\n')).toEqual([
@@ -32,7 +32,7 @@ test('a check that did not run has no points; one that failed has none of its po
   ]);
 });
 
-test('the teacher is told what failed most', () => {
+test('the summary lists the most frequent failures', () => {
   const rows = [
     row('alice', { checks: [check('u1', 'failed'), check('s1', 'failed')] }),
     row('bob', { why: 'hang', checks: [check('u1', 'passed'), check('s1', 'failed'), check('b1', 'not run')] }),
@@ -42,7 +42,7 @@ test('the teacher is told what failed most', () => {
   expect(formatSummary(rows)).toEqual([
     '4 rows: 2 passed, 1 failed (wrong), 1 failed (hang).',
     '',
-    'What failed most:',
+    'Most frequent failures:',
     '     2 times  s1  lab 11  check s1',
     '     1 time   u1  lab 11  check u1',
   ]);

@@ -1,23 +1,26 @@
-/** The grades of a class: rows for people and programs, and what the teacher wants to know of all of them. */
+/** The grades of a class: the rows of grades.csv and grades.json, and a summary for the teacher. */
 
 import type { CheckResult } from '../grading/result.js';
 import { formatCsvLine } from './csv.js';
 
 export interface GradeRow {
   readonly student: string;
-  /** `11-session-buckets`; empty when nobody can tell. */
+  /** `11-session-buckets`; empty if the lab is unknown. */
   readonly lab: string;
   readonly points: number;
   readonly of: number;
   /** `passed`, `failed`, `expected start`, `refused`, `missing`. */
   readonly state: string;
-  /** In a word: `types`, `wrong`, `error`, `hang`, `memory`, `crash`, `unwritten`, `slow`, `refused`, `missing`. */
+  /**
+   * The failure category: `types`, `wrong`, `error`, `hang`, `memory`, `crash`, `unwritten`, `slow`, `refused`,
+   * `missing`.
+   */
   readonly why: string;
   /** The first check that fails. */
   readonly failed: string;
   readonly message: string;
   readonly seconds: number;
-  /** How many seeds of the teacher's each simulated check had; null for those of the checks themselves. */
+  /** The number of seeds that the teacher supplied; null if the checks used their own. */
   readonly seeds: number | null;
   /** The version of the grader. */
   readonly grader: string;
@@ -38,7 +41,7 @@ const COLUMNS = [
   'grader',
 ] as const;
 
-/** A column for each check, and those of all labs in one file. A check that did not run has no points, not 0. */
+/** One file for all labs, with a column per check. A check that did not run has an empty cell, not 0. */
 export function formatCsv(rows: readonly GradeRow[]): string {
   const ids = [...new Set(rows.flatMap(({ checks }) => checks.map(({ id }) => id)))];
   const lines = rows.map((row) => {
@@ -53,7 +56,7 @@ function pointsOf({ state, points }: GradeRow['checks'][number]): number | '' {
   return state === 'passed' ? points : 0;
 }
 
-/** How many of each state and reason, and what failed most: what a lesson may have to come back to. */
+/** Counts the results by state and reason, and lists the checks that failed most often. */
 export function formatSummary(rows: readonly GradeRow[]): string[] {
   const states = countByFrequency(
     rows.map(({ state, why }) => (why === '' || why === state ? state : `${state} (${why})`)),
@@ -69,7 +72,7 @@ export function formatSummary(rows: readonly GradeRow[]): string[] {
   return [
     ...lines,
     '',
-    'What failed most:',
+    'Most frequent failures:',
     ...mostFrequent
       .slice(0, MAX_LISTED_CHECKS)
       .map(([check, count]) => `  ${String(count).padStart(4)} ${count === 1 ? 'time ' : 'times'}  ${check}`),

@@ -1,7 +1,7 @@
 /**
- * What a class has handed in: a folder in which each submission is a folder (`alice/expiry-queue.ts`, or a whole project
- * with labs/11-session-buckets/expiry-queue.ts in it) or a file (`alice.ts`, `alice-expiry-queue.ts`). Everything in the
- * folder gets an answer: nobody's work may vanish because of its name.
+ * Finds the submissions of a class. Each is a directory (`alice/expiry-queue.ts`, or a whole project that contains
+ * labs/11-session-buckets/expiry-queue.ts) or a file (`alice.ts`, `alice-expiry-queue.ts`). Every entry yields a
+ * result, so that misnamed work is never skipped silently.
  */
 import { readdirSync, statSync } from 'node:fs';
 import { basename, extname, join, relative, resolve } from 'node:path';
@@ -18,26 +18,26 @@ export interface FoundSubmission {
 
 export interface MissingSubmission {
   readonly student: string;
-  /** Null when nobody can tell. */
+  /** Null if the lab cannot be determined. */
   readonly lab: Lab | null;
   readonly path: null;
   /** Why there is nothing to grade. */
   readonly reason: string;
 }
 
-/** Larger than any answer: it is not even read. */
+/** A larger file cannot be an answer, and is rejected unread. */
 export const MAX_FILE_BYTES = 1_000_000;
 
-/** What systems leave in folders. */
+/** Files that operating systems leave in directories. */
 const IGNORED_NAMES = /^(?:\..*|__MACOSX)$/;
 
 /** The names under which a lab's file is accepted, the current one first. */
 const fileNamesOf = (lab: Lab): string[] => [lab.manifest.file, releasedFileName(lab)];
 
 /**
- * @param lab which one, when it is known
- * @param excludedPaths files of the teacher's that may lie between the submissions
- * @throws {LabError} the folder can't be read
+ * @param lab the lab, if it is known
+ * @param excludedPaths the teacher's own files in the same directory
+ * @throws {LabError} if the directory cannot be read
  */
 export function findSubmissions(
   labs: readonly Lab[],
@@ -49,21 +49,21 @@ export function findSubmissions(
   try {
     names = readdirSync(dir).sort();
   } catch (error) {
-    throw new LabError(`${dir} can't be read: ${(error as Error).message}`);
+    throw new LabError(`Cannot read ${dir}: ${(error as Error).message}`);
   }
   const excluded = new Set(excludedPaths.map((path) => resolve(path)));
   return names.flatMap((name) => {
     const path = join(dir, name);
     if (IGNORED_NAMES.test(name) || excluded.has(resolve(path))) return [];
     const kind = kindOf(path);
-    if (kind === null) return [{ student: name, lab, path: null, reason: "it can't be read" }];
+    if (kind === null) return [{ student: name, lab, path: null, reason: 'cannot be read' }];
     return kind === 'folder' ? submissionsInDir(labs, path, name, lab) : [submissionFromFile(labs, path, name, lab)];
   });
 }
 
-// ---------------------------------------------------------------------------------------------- a folder
+// ---------------------------------------------------------------------------------------------- directories
 
-/** What a folder of one student holds; one that is missing, when it holds nothing. */
+/** The submissions in one student's directory, or a single missing submission if there are none. */
 export function submissionsInDir(labs: readonly Lab[], dir: string, student: string, lab: Lab | null): Submission[] {
   const wanted = lab === null ? labs : [lab];
   const sourceFiles = listSourceFiles(dir);
@@ -74,14 +74,14 @@ export function submissionsInDir(labs: readonly Lab[], dir: string, student: str
   );
   if (all.length > 0) return all;
   const [only] = sourceFiles;
-  // Students name files as they like; when there is one only, it is the one.
+  // Accept a lone source file under any name.
   if (lab !== null && only !== undefined && sourceFiles.length === 1) return [{ student, lab, path: join(dir, only) }];
   const names = wanted.map(({ manifest }) => manifest.file).join(' or ');
-  const others = sourceFiles.length === 0 ? '' : `, but ${formatPaths(sourceFiles)}`;
-  return [{ student, lab, path: null, reason: `there is no ${names}${others}` }];
+  const others = sourceFiles.length === 0 ? '' : `, only ${formatPaths(sourceFiles)}`;
+  return [{ student, lab, path: null, reason: `${names} not found${others}` }];
 }
 
-/** Null when there is no file of the lab's name. */
+/** Null if no file has that name. */
 function submissionFor(
   lab: Lab,
   file: string,
@@ -94,15 +94,15 @@ function submissionFor(
   const path = expectedPaths.find((candidate) => sourceFiles.includes(candidate)) ?? named[0];
   if (path === undefined) return null;
   if (expectedPaths.includes(path) || named.length === 1) return { student, lab, path: join(dir, path) };
-  return { student, lab, path: null, reason: `there are several ${file}: ${formatPaths(named)}` };
+  return { student, lab, path: null, reason: `more than one ${file}: ${formatPaths(named)}` };
 }
 
-/** Of a whole project that somebody hands in: ours, and not theirs. */
+/** When a whole project is submitted, these directories hold no work of the student's. */
 const IGNORED_DIRS = new Set(['node_modules', 'chapters', 'solutions', 'starter', 'runner', 'dist', 'site', 'bench']);
 const LAB_FILE = /^(?:lab|grade[\w.-]*)\.ts$/;
 const MAX_DEPTH = 6;
 
-/** TypeScript in a folder and in the folders in it, by its path from there; what lies higher comes first. */
+/** Lists TypeScript files recursively, relative to `root`. A directory's files precede its subdirectories. */
 function listSourceFiles(root: string, dir = root, depth = 1): string[] {
   const entries = readdirSync(dir, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1));
   const files = entries.filter((entry) => entry.isFile() && extname(entry.name) === '.ts');
@@ -122,17 +122,17 @@ const MAX_LISTED_PATHS = 3;
 const formatPaths = (paths: readonly string[]): string =>
   paths.slice(0, MAX_LISTED_PATHS).join(', ') + (paths.length > MAX_LISTED_PATHS ? ' …' : '');
 
-// ------------------------------------------------------------------------------------------------ a file
+// ------------------------------------------------------------------------------------------------ files
 
 function submissionFromFile(labs: readonly Lab[], path: string, name: string, lab: Lab | null): Submission {
   const missing = (reason: string): Submission => ({ student: name, lab, path: null, reason });
-  if (extname(name) !== '.ts') return missing('it is neither a folder nor a .ts file');
+  if (extname(name) !== '.ts') return missing('not a directory or a .ts file');
   const labByName = labs.find((each) =>
     fileNamesOf(each).some((file) => name === file || name.endsWith(`-${file}`) || name.endsWith(`_${file}`)),
   );
   const targetLab = lab ?? labByName;
   if (targetLab === undefined) {
-    return missing(`for which lab is it? Say so with --lab 11, or call it NAME-${labs[0]?.manifest.file ?? 'file.ts'}`);
+    return missing(`cannot tell the lab: pass --lab 11, or name the file NAME-${labs[0]?.manifest.file ?? 'file.ts'}`);
   }
   const stem = basename(name, '.ts');
   const suffixes = fileNamesOf(targetLab).map((file) => basename(file, '.ts'));

@@ -1,8 +1,8 @@
 /**
- * `npm run lab -- autograder 11`: what a course needs to have a lab graded elsewhere.
+ * `npm run lab -- autograder 11`: generates the files for grading a lab on a course platform.
  *
- *     autograder/gradescope-lab-11.zip                      to be uploaded to Gradescope as it is
- *     autograder/github/.github/workflows/lab-11.yml        to be put into the template of a GitHub Classroom assignment
+ *     autograder/gradescope-lab-11.zip                      upload to Gradescope as is
+ *     autograder/github/.github/workflows/lab-11.yml        add to the template of a GitHub Classroom assignment
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -25,11 +25,9 @@ export async function autograder(lab: Lab, flags: AutograderFlags): Promise<void
   writeFileSync(zip, zipSync(gradescopeFiles(await loadLabs(), lab, seeds)));
   writeFileSync(workflow, renderWorkflow(lab));
   console.log(`\n${zip}\n  Gradescope: upload it as the autograder, with the base image Ubuntu 22.04 or later.`);
-  console.log(
-    `\n${workflow}\n  GitHub Classroom: put it into the template repository, which has to be a copy of this project.`,
-  );
+  console.log(`\n${workflow}\n  GitHub Classroom: add it to the template repository (a copy of this project).`);
   if (seeds !== null)
-    console.log(`\nThe simulated runs take your ${seeds.length} seeds; they are in the zip, not in the workflow.`);
+    console.log(`\nThe zip uses your ${seeds.length} seeds for simulated runs. The workflow does not.`);
 }
 
 // --------------------------------------------------------------------------------------------- Gradescope
@@ -39,7 +37,7 @@ const PROJECT_FILES = ['package.json', 'package-lock.json', 'tsconfig.json', 'la
 const PROJECT_DIRS = ['chapters', 'labs'];
 const PROJECT = 'zoowalk';
 
-/** The seeds are beside the project, and not in it: no submission is ever run in that folder. */
+/** The seeds are stored outside the project directory, in which submissions run. */
 function gradescopeFiles(labs: readonly Lab[], lab: Lab, seeds: readonly number[] | null): Zippable {
   const files: Zippable = {};
   const add = (name: string, text: Uint8Array, mode = 0o644): void => {
@@ -60,7 +58,7 @@ function gradescopeFiles(labs: readonly Lab[], lab: Lab, seeds: readonly number[
   return files;
 }
 
-/** Programs without their tests; of a lab's folder only what belongs to the lab. */
+/** Keeps sources but not tests, and from a lab's directory only the lab's own files. */
 function isNeeded(name: string): boolean {
   if (!name.endsWith('.ts')) return false;
   const inLab = /^labs\/\d\d-[\w-]+\/(.+)$/.exec(name)?.[1];
@@ -85,7 +83,7 @@ npm ci --ignore-scripts --no-audit --no-fund
 `;
 
 const runScript = (lab: Lab, hasSeeds: boolean): string => `#!/usr/bin/env bash
-# Gradescope runs this for each submission. The student hands in ${lab.manifest.file}.
+# Gradescope runs this for each submission. The student submits ${lab.manifest.file}.
 set -euo pipefail
 root="\${AUTOGRADER:-/autograder}"
 mkdir -p "$root/results"
@@ -99,8 +97,8 @@ const renderWorkflow = ({
   number,
   folder,
   manifest,
-}: Lab): string => `# Grades lab ${number} at each push. The student's file is labs/${folder}/${manifest.file}:
-# .gitignore leaves it out, so students add it once with: git add --force labs/${folder}/${manifest.file}
+}: Lab): string => `# Grades lab ${number} on every push. The student's file is labs/${folder}/${manifest.file}:
+# .gitignore excludes it, so students must add it once with: git add --force labs/${folder}/${manifest.file}
 name: Lab ${number}
 on: [push, workflow_dispatch]
 permissions:

@@ -1,6 +1,6 @@
 /**
- * `npm run lab -- class DIR`: grades a folder of submissions, one after the other, each in a process of its own and with
- * its limits. Nothing of a submission can reach the next one, or the teacher's own files.
+ * `npm run lab -- class DIR`: grades a directory of submissions one at a time. Each runs in its own process with
+ * resource limits, in a copy of the project, so it cannot affect the next one or the teacher's files.
  */
 import { statSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -30,7 +30,7 @@ export interface ClassFlags {
 }
 
 export async function gradeClass(labs: readonly Lab[], folder: string, flags: ClassFlags): Promise<void> {
-  // npm runs in the project; the teacher may be anywhere.
+  // npm changes to the project root, so resolve paths against the caller's directory.
   const cwd = process.env.INIT_CWD ?? process.cwd();
   const seedsFile = flags.seeds === undefined ? null : resolve(cwd, flags.seeds);
   const out = resolve(cwd, flags.out ?? folder);
@@ -45,7 +45,7 @@ export async function gradeClass(labs: readonly Lab[], folder: string, flags: Cl
   if (submissions.length === 0) {
     const names = labs.map(({ manifest }) => manifest.file).join(', ');
     throw new LabError(
-      `There is nothing to grade in ${folder}: a submission is a folder or a file for each student, with ${names} in it.`,
+      `No submissions found in ${folder}. Expected one directory or file per student, with one of: ${names}.`,
     );
   }
   const seeds = seedsFile === null ? null : readSeeds(seedsFile);
@@ -65,7 +65,7 @@ export async function gradeClass(labs: readonly Lab[], folder: string, flags: Cl
   console.log(
     `\n${formatSummary(rows)
       .flatMap((line) => wrap(line, width))
-      .join('\n')}\n\n${csv} and grades.json`,
+      .join('\n')}\n\nWrote ${csv} and grades.json`,
   );
 }
 
@@ -111,14 +111,14 @@ async function gradeSubmission(
 const GRADER_VERSION = `zoowalk ${(JSON.parse(readText(projectWorkspace.path('package.json'))) as { version: string }).version}`;
 
 export interface GradedFile {
-  /** Null when the file was not even read. */
+  /** Null if the file was rejected unread. */
   readonly result: GradeResult | null;
   readonly message: string;
 }
 
 /**
- * Puts a file in the place of the learner's, in a workspace that is a copy, and grades all layers of it.
- * @param runner to grade many files one after the other, which is quicker with the same one
+ * Installs a file as the learner's in a copy of the project, and grades all layers.
+ * @param runner reusing one makes grading many files faster
  */
 export async function gradeFile(
   workspace: Workspace,
@@ -127,17 +127,17 @@ export async function gradeFile(
   seeds: readonly number[] | null,
   runner?: CheckRunner,
 ): Promise<GradedFile> {
-  if (statSync(path).size > MAX_FILE_BYTES) return { result: null, message: 'the file is larger than a megabyte' };
+  if (statSync(path).size > MAX_FILE_BYTES) return { result: null, message: 'the file is larger than 1 MB' };
   writeFileSync(workspace.learnerFile(lab), await migrateSource(lab, readText(path)));
   const result = await grade(workspace, lab, { seeds, keepGoing: true, ...(runner ? { runner } : {}) });
   return { result, message: messageOf(result) };
 }
 
-/** The submission of one student, in a folder. */
+/** Finds the submission in one student's directory. */
 export const findSubmission = (lab: Lab, folder: string): Submission =>
   submissionsInDir([lab], folder, '', lab)[0] as Submission;
 
-/** Without the seed: it may be one that students should not know. */
+/** Omits the seed, which may be secret. */
 function messageOf(result: GradeResult): string {
   return result.obstacle?.summary ?? firstFailure(result)?.failure?.summary ?? '';
 }

@@ -1,4 +1,4 @@
-/** `npm run lab doctor`: what is not as it should be on this machine, and how to mend it. */
+/** `npm run lab doctor`: diagnoses setup problems and says how to fix them. */
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { type Lab, projectWorkspace, readText } from '../project.node.js';
@@ -10,7 +10,7 @@ import { findZkCli } from './zk-cli.node.js';
 interface Finding {
   readonly what: string;
   readonly state: 'good' | 'bad' | 'note';
-  /** What was found, and how to mend it. */
+  /** The finding, and the fix if there is a problem. */
   readonly text: string;
 }
 
@@ -64,24 +64,24 @@ function checkPackages(): Finding {
   );
   return missing.length === 0
     ? good('packages', 'installed')
-    : bad('packages', `${missing.join(', ')} missing: npm ci`);
+    : bad('packages', `${missing.join(', ')} not installed: run npm ci`);
 }
 
 function checkBundle(): Finding {
   return existsSync(projectWorkspace.path('dist', 'zoowalk.js'))
     ? good('dist/', 'built; `serve` needs it')
-    : bad('dist/', 'not built, so `serve` does not work: npm run build');
+    : bad('dist/', 'not built, but `serve` needs it: run npm run build');
 }
 
-/** Without the entry, the reference runs in the place of the learner's file. */
+/** Without this entry, the reference would run instead of the learner's file. */
 function checkImportMap(lab: Lab): Finding {
   const { imports } = JSON.parse(readText(projectWorkspace.path('package.json'))) as {
     imports: Record<string, unknown>;
   };
   const entry = imports[lab.specifier] as Record<string, string> | undefined;
   return entry?.[lab.condition] === `./labs/${lab.folder}/${lab.manifest.file}`
-    ? good(`lab ${lab.number}`, `${lab.specifier} leads to your file`)
-    : bad(`lab ${lab.number}`, `package.json does not lead from ${lab.specifier} to your file: npm run labs:generate`);
+    ? good(`lab ${lab.number}`, `${lab.specifier} resolves to your file`)
+    : bad(`lab ${lab.number}`, `package.json does not map ${lab.specifier} to your file: run npm run labs:generate`);
 }
 
 function checkLearnerFile(lab: Lab): Finding[] {
@@ -89,30 +89,30 @@ function checkLearnerFile(lab: Lab): Finding[] {
   if (!existsSync(path)) return [];
   const name = displayPath(projectWorkspace, path);
   if (hasNewStarter(projectWorkspace, lab)) {
-    return [note('your file', `${name}: the starter has changed since; npm run lab ${Number(lab.number)} update`)];
+    return [note('your file', `${name}: the starter has changed; run npm run lab ${Number(lab.number)} update`)];
   }
   return readText(path).includes('<<<<<<<')
-    ? [bad('your file', `${name} has places between <<<<<<< and >>>>>>> that you have to decide`)]
+    ? [bad('your file', `${name} has unresolved merge conflicts between <<<<<<< and >>>>>>>`)]
     : [good('your file', name)];
 }
 
-/** Nobody wants to commit a solution, or to lose it with a `git clean`. */
+/** Learners should neither commit a solution by accident nor lose it to `git clean`. */
 function checkGit(labs: readonly Lab[]): Finding {
   const paths = labs.map((lab) => displayPath(projectWorkspace, projectWorkspace.learnerFile(lab)));
   try {
     const ignored = execFileSync('git', ['check-ignore', ...paths], { cwd: projectWorkspace.root, encoding: 'utf8' });
     const notIgnored = paths.filter((path) => !ignored.split('\n').includes(path));
     return notIgnored.length === 0
-      ? good('git', 'does not see your files; `git clean -x` would remove them')
-      : bad('git', `${notIgnored.join(', ')} would be committed: .gitignore is not that of the project`);
+      ? good('git', 'ignores your lab files; `git clean -x` would delete them')
+      : bad('git', `${notIgnored.join(', ')} would be committed: restore the project's .gitignore`);
   } catch {
-    return note('git', 'not a clone, or git is not installed: nothing to see to');
+    return note('git', 'skipped: not a git repository, or git is not installed');
   }
 }
 
 function checkZkCli(): Finding {
   const path = findZkCli();
   return path !== null
-    ? good('zkCli.sh', `${path} can talk to \`serve\``)
-    : note('zkCli.sh', 'not here; any ZooKeeper client can talk to `serve` (Debian: apt-get install zookeeper)');
+    ? good('zkCli.sh', `${path} can connect to \`serve\``)
+    : note('zkCli.sh', 'not found; any ZooKeeper client can connect to `serve` (Debian: apt-get install zookeeper)');
 }

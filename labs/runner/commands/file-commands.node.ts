@@ -1,4 +1,4 @@
-/** The verbs about the learner's file: diff, reset, update, and the solution. */
+/** The commands that operate on the learner's file: diff, reset, update and solution. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { createTwoFilesPatch } from 'diff';
@@ -17,7 +17,7 @@ export function diff(lab: Lab, flags: Flags): void {
   const path = requireLearnerFile(lab);
   const name = file.displayPath(projectWorkspace, path);
   if (file.isStarter(projectWorkspace, lab)) {
-    printWrapped(`${name} is the starter, unchanged.`);
+    printWrapped(`${name} is identical to the starter.`);
     return;
   }
   const starter = readText(projectWorkspace.starterFile(lab));
@@ -36,7 +36,7 @@ export function reset(lab: Lab): void {
   const backup = file.reset(projectWorkspace, lab);
   clearProgress(projectWorkspace, lab);
   const path = file.displayPath(projectWorkspace, projectWorkspace.learnerFile(lab));
-  printWrapped(`${path} is the starter again.${backup === null ? '' : ` What was there is in ${backup}.`}`);
+  printWrapped(`Reset ${path} to the starter.${backup === null ? '' : ` Your previous version is in ${backup}.`}`);
 }
 
 export function update(lab: Lab): void {
@@ -44,15 +44,15 @@ export function update(lab: Lab): void {
   const outcome = file.update(projectWorkspace, lab);
   const path = file.displayPath(projectWorkspace, projectWorkspace.learnerFile(lab));
   if (outcome.kind === 'nothing new') {
-    printWrapped('The starter has not changed since you began.');
+    printWrapped('The starter has not changed since you started this lab.');
     return;
   }
   const { conflicts, backup } = outcome;
-  const conflictCount = conflicts === 1 ? 'one place is' : `${conflicts} places are`;
+  const conflictCount = conflicts === 1 ? '1 conflict' : `${conflicts} conflicts`;
   printWrapped(
     conflicts === 0
-      ? `${path} has the changes of the new starter, and all of yours. As it was before: ${backup}`
-      : `${path} has the changes of the new starter; ${conflictCount} yours to decide, between <<<<<<< and >>>>>>>.\nAs it was before: ${backup}`,
+      ? `Merged the new starter into ${path} without conflicts.\nBackup: ${backup}`
+      : `Merged the new starter into ${path}. Resolve ${conflictCount} between <<<<<<< and >>>>>>>.\nBackup: ${backup}`,
   );
 }
 
@@ -61,8 +61,8 @@ export function solution(lab: Lab, flags: Flags & { readonly spoil?: boolean }):
   const number = Number(lab.number);
   if (!hasPassed && !flags.spoil) {
     throw new LabError(
-      `You have not passed lab ${number} yet. Another hint may do: npm run lab ${number} hint\n` +
-        `To see the solution all the same: npm run lab ${number} solution -- --spoil`,
+      `You have not passed lab ${number} yet. Try a hint first: npm run lab ${number} hint\n` +
+        `To see the solution anyway: npm run lab ${number} solution -- --spoil`,
     );
   }
   const dir = projectWorkspace.solutionDir(lab);
@@ -73,13 +73,15 @@ export function solution(lab: Lab, flags: Flags & { readonly spoil?: boolean }):
     .map((line) => colorDiffLine(line, theme))
     .join('\n');
   const explanation = existsSync(text) ? renderMarkdown(readText(text), theme).join('\n') : '';
-  print(`${explanation}\n\n${theme.bold('From the starter to our answer')}\n\n${patch}`);
+  print(`${explanation}\n\n${theme.bold('Diff from the starter to the reference solution')}\n\n${patch}`);
 }
 
 function requireLearnerFile(lab: Lab): string {
   const path = projectWorkspace.learnerFile(lab);
   if (!existsSync(path))
-    throw new LabError(`You have not begun lab ${Number(lab.number)}: npm run lab ${Number(lab.number)}`);
+    throw new LabError(
+      `You have not started lab ${Number(lab.number)}. To start it: npm run lab ${Number(lab.number)}`,
+    );
   return path;
 }
 
@@ -89,7 +91,6 @@ function colorDiffLine(line: string, theme: Theme): string {
   return line.startsWith('@@') ? theme.dim(line) : line;
 }
 
-/** In words, which fit into any terminal. */
 const printWrapped = (text: string): void => print(wrap(text, terminalTheme().terminal.width, false).join('\n'));
 
 const print = (text: string): void => void process.stdout.write(`\n${text.trimEnd()}\n`);

@@ -1,6 +1,6 @@
 /**
- * `npm run lab finale`: three servers on all that the learner has written, which other people's clients use, and which have to
- * keep what ZooKeeper promises while the leader is killed. `npm run lab finale serve` lets them stay up.
+ * `npm run lab finale`: builds three servers from all of the learner's files, and checks ZooKeeper's guarantees while
+ * third-party clients write and the leader is killed. `npm run lab finale serve` keeps the servers running.
  */
 
 import { existsSync, writeFileSync } from 'node:fs';
@@ -26,7 +26,7 @@ export interface FinaleFlags {
   readonly ascii?: boolean;
 }
 
-/** Where the picture of the last one is kept. */
+/** Where the diagram of the latest run is saved. */
 const SVG_PATH = 'labs/finale.svg';
 
 export async function finale(
@@ -37,7 +37,7 @@ export async function finale(
 ): Promise<void> {
   if (mode !== undefined && mode !== 'serve') {
     throw new LabError(
-      `The finale does not know "${mode}". It is one of these:\n\n  npm run lab finale\n  npm run lab finale serve`,
+      `Unknown finale mode "${mode}". Use one of:\n\n  npm run lab finale\n  npm run lab finale serve`,
     );
   }
   const theme = terminalTheme(flags);
@@ -50,8 +50,8 @@ export async function finale(
   }));
   printLines([
     '',
-    theme.bold(`Your ZooKeeper: ${selected.length} of its ${all.length} parts are yours`),
-    `  ${theme.good(`${theme.symbols.passed} yours`)}   ${theme.dim(`${theme.symbols.open} ours`)}`,
+    theme.bold(`Your ZooKeeper: you wrote ${selected.length} of its ${all.length} components`),
+    `  ${theme.good(`${theme.symbols.passed} yours`)}   ${theme.dim(`${theme.symbols.open} reference`)}`,
     ...formatServerDiagram(components, theme),
     ...notes.flatMap((note) => ['', ...wrap(note, theme.terminal.width, false)]),
     '',
@@ -60,7 +60,7 @@ export async function finale(
   else await verifyEnsemble(selected, components, theme);
 }
 
-/** What a learner has solved, and why something that is written is not among it. */
+/** Selects the labs to include, with a note for each written lab that is left out. */
 function selectLabs(labs: readonly Lab[], flags: FinaleFlags): { selected: readonly Lab[]; notes: readonly string[] } {
   const wanted = flags.with ?? [];
   const written = labs.filter((lab) => {
@@ -72,8 +72,8 @@ function selectLabs(labs: readonly Lab[], flags: FinaleFlags): { selected: reado
   if (missing !== undefined) {
     const number = Number(missing.number);
     const reason = labs.includes(missing)
-      ? `is not written yet, so it can't take part: npm run lab ${number}`
-      : 'is about another protocol: no server of ZooKeeper has its file in it.';
+      ? `has unfilled gaps, so it cannot be included. To continue it: npm run lab ${number}`
+      : 'covers a different protocol, so a ZooKeeper server does not use its file.';
     throw new LabError(`Lab ${number} ${reason}`);
   }
   const allowed = written.filter((lab) => !flags.without?.includes(lab));
@@ -83,7 +83,7 @@ function selectLabs(labs: readonly Lab[], flags: FinaleFlags): { selected: reado
     .map(({ number }) => Number(number))
     .map(
       (number) =>
-        `Your file of lab ${number} has not passed yet (npm run lab ${number}), so ours is in its place. With yours: npm run lab finale -- --with ${number}`,
+        `Lab ${number} has not passed yet (npm run lab ${number}), so the reference is used instead. To include your file anyway: npm run lab finale -- --with ${number}`,
     );
   return { selected, notes };
 }
@@ -123,40 +123,39 @@ async function verifyEnsemble(labs: readonly Lab[], components: readonly Compone
 function formatResult({ writes, nodes }: FailoverResult, theme: Theme): string[] {
   const perClient = [...writes].map(([name, count]) => `${name} ${count}`).join(', ');
   const lines = [
-    `Nothing is lost: ${totalWrites(writes)} writes were acknowledged, and each of the three servers has them all (${perClient}).`,
-    `The three servers have the same tree, ${nodes} nodes, to the last number in it.`,
-    'Our client has had the same session all the time, also when the leader was killed.',
+    `No data loss: all three servers have all ${totalWrites(writes)} acknowledged writes (${perClient}).`,
+    `The three servers have identical trees of ${nodes} nodes, including all metadata.`,
+    'Our client kept its session throughout, even during the failover.',
   ];
   const width = theme.terminal.width - 4;
   return [
-    theme.bold('Proved'),
+    theme.bold('Verified'),
     ...lines.flatMap((line) =>
       wrap(line, width).map((part, index) => `  ${index === 0 ? theme.good(theme.symbols.passed) : ' '} ${part}`),
     ),
   ];
 }
 
-/** What there is to do now. */
 function formatNextSteps(labs: readonly Lab[], theme: Theme): string[] {
-  if (labs.length === 0) return ['All of it is ours so far. Solve a lab, and its part is yours:  npm run lab'];
+  if (labs.length === 0) return ['This run used only reference code. Solve a lab to add your own:  npm run lab'];
   const installHint =
-    "No client of other people is on this machine. kazoo, zkCli and Curator write, too, where Debian's packages of them are: npm run setup:peers";
+    'No third-party client is installed. To have kazoo, zkCli and Curator write too, install their Debian packages: npm run setup:peers';
   const unverified = labs
     .filter((lab) => !isCurrentFilePassing(projectWorkspace, lab))
     .map(({ number }) => Number(number));
   const [first] = unverified;
-  const warning = `Not graded as it is now: lab ${unverified.join(', ')}. The checks of a lab find more than this does:  npm run lab ${first}`;
+  const warning = `Current version not graded: lab ${unverified.join(', ')}. A lab's checks catch more bugs than the finale:  npm run lab ${first}`;
   return [
     ...(hasThirdPartyClients() ? [] : [...wrap(installHint, theme.terminal.width), '']),
     ...(first === undefined ? [] : [...wrap(warning, theme.terminal.width), '']),
-    `A picture to keep, for your browser:  ${SVG_PATH}`,
-    'To use these servers yourself:        npm run lab finale serve',
+    `Open the diagram in a browser:  ${SVG_PATH}`,
+    'Run these servers yourself:     npm run lab finale serve',
   ];
 }
 
 function saveSvg(components: readonly Component[], { writes, timeline }: FailoverResult): void {
   const date = new Date().toLocaleDateString('en-GB', { day: 'numeric', month: 'long', year: 'numeric' });
-  const summary = `${totalWrites(writes)} writes were acknowledged. Each of the three servers has them all.`;
+  const summary = `All three servers have all ${totalWrites(writes)} acknowledged writes.`;
   writeFileSync(projectWorkspace.path(SVG_PATH), renderFinaleSvg({ components, timeline, date, summary }));
 }
 

@@ -1,4 +1,4 @@
-/** What the zip for Gradescope calls: grades one submission, and writes what Gradescope wants to read. */
+/** The command that the Gradescope autograder runs: grades one submission and writes the results file. */
 import { writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { readSeeds } from '../classroom/seeds.node.js';
@@ -11,7 +11,7 @@ import { createReportContext } from './run.node.js';
 
 const PLAIN_THEME = new Theme({ width: 80, hasColor: false, hasUnicode: true });
 
-/** @param resultsFile `results.json`, as Gradescope has it in its documentation of autograders */
+/** @param resultsFile `results.json`, in the format of Gradescope's autograder specification */
 export async function gradescope(
   lab: Lab,
   folder: string,
@@ -50,6 +50,6 @@ const toGradescopeTest = (
   name: `${id} (gap ${gap}) ${name}`,
   score: state === 'passed' && overallState !== 'refused' ? points : 0,
   max_score: points,
-  ...(state === 'not run' ? { output: 'not run: what it builds on fails' } : {}),
+  ...(state === 'not run' ? { output: 'not run: a prerequisite failed' } : {}),
   ...(failure === null ? {} : { output: failure.summary }),
 });

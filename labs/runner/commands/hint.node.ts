@@ -1,4 +1,4 @@
-/** `npm run lab 11 hint`: one hint more, for the gap that failed last. */
+/** `npm run lab 11 hint`: reveals the next hint for the gap that failed last. */
 
 import { type Lab, LabError, projectWorkspace } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
@@ -11,16 +11,18 @@ export function hint(lab: Lab, gapId: string | undefined, flags: { readonly asci
   const number = Number(lab.number);
   if (gapId === undefined && progress.hasPassed && progress.gap === null) {
     print(
-      `All checks pass: there is nothing left to hint at.
+      `All checks pass, so you need no more hints.
 
-  npm run lab ${number} solution   how we did it, and why`,
+  npm run lab ${number} solution   read the explained solution`,
     );
     return;
   }
   const id = gapId ?? progress.gap ?? gaps[0]?.id;
   const gap = gaps.find((each) => each.id === id || each.id.endsWith(`.${id}`));
   if (gap === undefined)
-    throw new LabError(`Lab ${lab.number} has no gap ${id}; it has ${gaps.map((each) => each.id).join(', ')}.`);
+    throw new LabError(
+      `Lab ${lab.number} has no gap ${id}. Available gaps: ${gaps.map((each) => each.id).join(', ')}.`,
+    );
   const theme = terminalTheme(flags);
   const shownCount = Math.min(gap.hints.length, (progress.hints[gap.id] ?? 0) + 1);
   const lines = gap.hints.slice(0, shownCount).flatMap((text, index) => {
@@ -35,7 +37,7 @@ export function hint(lab: Lab, gapId: string | undefined, flags: { readonly asci
   const more =
     remaining > 0
       ? `${remaining} more: npm run lab ${number} hint ${gap.id}`
-      : `That was the last one. How we did it: ${solution}`;
+      : `That was the last hint. See the solution: ${solution}`;
   print(`${theme.bold(`Gap ${gap.id}  ${gap.title}`)}\n\n${lines.join('\n')}\n\n  ${theme.dim(more)}`);
   saveProgress(projectWorkspace, lab, { hints: { ...progress.hints, [gap.id]: shownCount } });
 }

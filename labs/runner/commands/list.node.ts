@@ -1,4 +1,4 @@
-/** `npm run lab`: which labs there are, and how far the learner is. */
+/** `npm run lab`: lists the labs and the learner's progress. */
 import { existsSync } from 'node:fs';
 import { type Lab, projectWorkspace } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
@@ -34,12 +34,12 @@ export function list(labs: readonly Lab[], flags: ListFlags): void {
   const next = rows.find(({ state }) => state !== 'passed');
   const advice =
     next === undefined
-      ? ['You have passed them all. Let them serve:  npm run lab finale']
+      ? ['You have passed every lab. Run them all together:  npm run lab finale']
       : [
-          `${theme.bold(`${next.state === 'begun' ? 'Go on' : 'Begin'} with lab ${Number(next.number)}`)}:  npm run lab ${Number(next.number)}`,
+          `${theme.bold(`${next.state === 'begun' ? 'Continue' : 'Start'} with lab ${Number(next.number)}`)}:  npm run lab ${Number(next.number)}`,
           ...wrap(next.goal, terminal.width - 2).map((line) => `  ${line}`),
         ];
   process.stdout.write(
-    `\n${theme.bold('Labs')}\n\n${lines.join('\n')}\n\n${advice.join('\n')}\n\nAll verbs:  npm run lab help\n`,
+    `\n${theme.bold('Labs')}\n\n${lines.join('\n')}\n\n${advice.join('\n')}\n\nAll commands:  npm run lab help\n`,
   );
 }

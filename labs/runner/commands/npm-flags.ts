@@ -1,15 +1,15 @@
 /**
- * npm takes flags for itself unless they come after `--`: `npm run lab 11 --json` runs the lab without `--json`, in
- * silence. What npm took is in its environment variables, so it can be told.
+ * Detects flags that npm consumed. `npm run lab 11 --json` silently runs the lab without `--json`, because npm passes
+ * on only the flags after `--`. It does export the others as environment variables.
  */
 
 export interface LabHints {
   readonly isLab: (arg: string) => boolean;
-  /** The number of the lab that is most likely meant when none is named; null when nobody can tell. */
+  /** The most likely lab number if none is given; null if unknown. */
   readonly lab: string | null;
 }
 
-/** What the value of a flag looks like; npm has kept the flag, and left its value among the other words. */
+/** Patterns that recognize a flag's value, which npm leaves among the positional arguments. */
 const FLAG_VALUES: Readonly<Record<string, { readonly pattern: RegExp; readonly example: string }>> = {
   check: { pattern: /^[usbc]\d+(?:,[usbc]\d+)*$/, example: 's1' },
   seed: { pattern: /^\d+$/, example: '1001' },
@@ -17,17 +17,17 @@ const FLAG_VALUES: Readonly<Record<string, { readonly pattern: RegExp; readonly 
   without: { pattern: /^\d+(?:,\d+)*$/, example: '04,09' },
   lab: { pattern: /^\d+$/, example: '11' },
   seeds: { pattern: /[./]/, example: 'FILE' },
-  out: { pattern: /[./]/, example: 'FOLDER' },
+  out: { pattern: /[./]/, example: 'DIR' },
 };
 
-/** Verbs that stand before a number, or have none. */
+/** Commands that precede the lab number or take none. */
 const GLOBAL_COMMANDS = new Set(['class', 'autograder', 'finale', 'list', 'doctor', 'help']);
-/** Without a number these have no meaning. */
+/** Flags that require a lab number. */
 const LAB_FLAGS = new Set(['check', 'seed', 'with', 'whole', 'all', 'spoil']);
 
 /**
- * @param flags those of this program: `json`, `check`
- * @returns what to say; null when npm took nothing
+ * @param flags this program's flags: `json`, `check`
+ * @returns a message with the corrected command line; null if npm consumed no flag
  */
 export function explainSwallowedFlags(
   flags: readonly string[],
@@ -41,7 +41,7 @@ export function explainSwallowedFlags(
   const positionals = args.filter((arg) => !arg.startsWith('-'));
   const [first] = positionals;
   const startsWithTarget = first !== undefined && (isLab(first) || GLOBAL_COMMANDS.has(first));
-  // Its own word comes first: a seed is a number, too. After `class` comes the folder.
+  // Remove the lab or command first, so that a lab number is not mistaken for a seed. `class` also takes a directory.
   const leading = positionals.splice(0, first === 'class' ? 2 : startsWithTarget ? 1 : 0);
   const flagArgs = swallowed.map((flag) => formatFlag(flag, npmConfigValue(flag, environment) as string, positionals));
   const needsLab = !startsWithTarget && swallowed.some((flag) => LAB_FLAGS.has(flag));
@@ -52,8 +52,8 @@ export function explainSwallowedFlags(
     : [...leading, ...positionals, '--', ...flagArgs];
   const names = swallowed.map((flag) => `--${flag}`).join(' and ');
   return (
-    `npm kept ${names} for itself. Put -- before the flags:\n\n    npm run lab ${command.join(' ')}\n` +
-    `${needsLab && lab === null ? `\n${PLACEHOLDER} is the number of the lab.\n` : ''}`
+    `npm did not pass on ${names}. Put -- before the flags:\n\n    npm run lab ${command.join(' ')}\n` +
+    `${needsLab && lab === null ? `\nReplace ${PLACEHOLDER} with the lab number.\n` : ''}`
   );
 }
 
@@ -62,7 +62,7 @@ const PLACEHOLDER = 'NN';
 const npmConfigValue = (flag: string, environment: NodeJS.ProcessEnv): string | undefined =>
   environment[`npm_config_${flag.replaceAll('-', '_')}`];
 
-/** @param positionals loses the one that is the flag's value */
+/** @param positionals the flag's value is removed from this array */
 function formatFlag(flag: string, npmValue: string, positionals: string[]): string {
   if (npmValue !== 'true' && npmValue !== '') return `--${flag} ${npmValue}`;
   const value = FLAG_VALUES[flag];

@@ -1,4 +1,4 @@
-/** The pictures of labs 0, 10, 13 and 15, with the reference in the learner's place. */
+/** Runs the demos of labs 0, 10, 13 and 15 with the reference as the learner's file. */
 import { expect, test } from 'vitest';
 import { peers } from '#testing/peers/peers.node.js';
 import { runProgram } from '#testing/processes/child-process.node.js';
@@ -14,7 +14,7 @@ async function pictureOf(lab: string): Promise<string> {
   return stdout;
 }
 
-test('a worker that pays is killed, and another one goes on with the next order', async () => {
+test('when the paying worker is killed, another continues with the next order', async () => {
   const told = [...(await pictureOf('00-introduction')).matchAll(/^ {2}(w\d) {2}(?:pays order (\d+)|is killed)/gm)];
   const payments = told.filter(([, , order]) => order !== undefined);
   expect(payments.map(([, , order]) => Number(order))).toEqual(payments.map((_, index) => index + 1));
@@ -25,7 +25,7 @@ test('a worker that pays is killed, and another one goes on with the next order'
   expect(told.map(([, who]) => who)).toEqual(told.map((_, index) => (index <= killed ? first : next)));
 });
 
-test('a client of ours loses its connection, says what it knows, and misses no change', async () => {
+test('a client that loses its connection reports unknown outcomes and misses no change', async () => {
   const told = [
     ...(await pictureOf('10-client-cnxn')).matchAll(/\* (?:reports the outcome|checks:|gets ).*?(?= {2}|\n)/g),
   ];
@@ -38,7 +38,7 @@ test('a client of ours loses its connection, says what it knows, and misses no c
   ]);
 });
 
-test('a cache of ours finds out what happened while it had no connection', async () => {
+test('a cache catches up on the changes made while it was disconnected', async () => {
   const told = [...(await pictureOf('13-curator')).matchAll(/\* emits: (.*?)(?= {2}|\n)/g)].map(([, text]) => text);
   expect(told).toEqual([
     ...['added /payout', 'added /payout/w1', 'added /payout/w2', 'initialized', 'changed /payout/w1'],
@@ -46,7 +46,7 @@ test('a cache of ours finds out what happened while it had no connection', async
   ]);
 });
 
-test('a server of ours leads, is killed, comes back and follows, in an ensemble of processes', async () => {
+test('a server in a real ensemble leads, is killed, restarts and follows', async () => {
   const stdout = await pictureOf('15-fast-leader-election');
   const lines = stdout.split('\n');
   const [heading] = lines.filter((line) => line.includes('your server 2'));

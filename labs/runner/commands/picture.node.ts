@@ -1,6 +1,6 @@
 /**
- * `npm run lab 15 picture`: the learner's file among real servers, in `labs/NN-name/grade-picture.node.ts`, where a lab has
- * that. It is shown after a pass, too. Nothing is graded by it: other programs have a part in it.
+ * `npm run lab 15 picture`: runs a lab's demo, `labs/NN-name/grade-picture.node.ts`, which shows the learner's file
+ * working with real servers. It also runs after a pass. It is not graded, because it depends on other programs.
  */
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { unwrittenGaps } from '../grading/unwritten.js';
 import { type Lab, LabError, projectWorkspace, readText } from '../project.node.js';
 import { ensureLearnerFile } from '../workspace/learner-file.node.js';
 
-/** Servers have to start, and to notice that others are gone. */
+/** Allows for server startup and failure detection. */
 const TIMEOUT_MS = 120_000;
 
 export interface PictureFlags {
@@ -19,14 +19,16 @@ const demoScript = (lab: Lab): string => projectWorkspace.labFile(lab, 'grade-pi
 const problemScript = (lab: Lab): string => projectWorkspace.labFile(lab, 'grade-problem.node.ts');
 
 export const hasDemo = (lab: Lab): boolean => existsSync(demoScript(lab));
-/** Whether there is something to see before anything is written. */
+/** Whether the lab has a demo of the problem, which works with the untouched starter. */
 export const hasProblemDemo = (lab: Lab): boolean => existsSync(problemScript(lab));
 
 export async function picture(lab: Lab, flags: PictureFlags): Promise<void> {
   const number = Number(lab.number);
   if (!hasDemo(lab)) {
-    const instead = lab.manifest.isClientSide ? '' : ` A real server on your file: npm run lab ${number} serve`;
-    throw new LabError(`Lab ${number} has no picture.${instead}`);
+    const instead = lab.manifest.isClientSide
+      ? ''
+      : ` To run a real server with your file: npm run lab ${number} serve`;
+    throw new LabError(`Lab ${number} has no demo.${instead}`);
   }
   ensureLearnerFile(projectWorkspace, lab);
   const unwritten = unwrittenGaps(readText(projectWorkspace.learnerFile(lab)));
@@ -35,15 +37,15 @@ export async function picture(lab: Lab, flags: PictureFlags): Promise<void> {
     return;
   }
   const missing = `Not written yet: ${unwritten.join(', ')}.`;
-  if (!hasProblemDemo(lab)) throw new LabError(`${missing} Before that there is nothing to see.`);
+  if (!hasProblemDemo(lab)) throw new LabError(`${missing} The demo needs all gaps filled.`);
   process.exitCode = await runProblemDemo(lab, flags);
   process.stdout.write(`${missing}\n`);
 }
 
-/** @returns the exit code of the program that shows it, as with the next one */
+/** @returns the demo's exit code */
 export const runDemo = (lab: Lab, flags: PictureFlags): Promise<number> => runScript(lab, demoScript(lab), flags);
 
-/** What goes wrong as long as nothing is written. */
+/** Shows what goes wrong without the lab's code. @returns the demo's exit code */
 export const runProblemDemo = (lab: Lab, flags: PictureFlags): Promise<number> =>
   runScript(lab, problemScript(lab), flags);
 
@@ -51,10 +53,10 @@ function runScript(lab: Lab, program: string, { ascii = false }: PictureFlags): 
   const args = [`--conditions=${lab.condition}`, '--import', 'tsx', program, ...(ascii ? ['--ascii'] : [])];
   const child = spawn(process.execPath, args, { cwd: projectWorkspace.root, stdio: 'inherit' });
   const onTimeout = (): void => {
-    process.stderr.write(`\nThe picture is not finished after ${TIMEOUT_MS / 1000} s, and is ended.\n`);
+    process.stderr.write(`\nThe demo timed out after ${TIMEOUT_MS / 1000} s and was stopped.\n`);
     child.kill('SIGKILL');
   };
-  // Who sits at a terminal may have a part in it, and can end it.
+  // No timeout on a terminal: the demo may be interactive, and the user can interrupt it.
   const timer = process.stdin.isTTY ? undefined : setTimeout(onTimeout, TIMEOUT_MS);
   return new Promise((resolve) => {
     child.once('exit', (code) => {

@@ -1,4 +1,4 @@
-/** The verbs of `npm run lab`. What they do is in verbs/. */
+/** Defines the commands, options and help of `npm run lab`. */
 import { join } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
 import { migrateLearnerFile } from '../migration/learner-files.node.js';
@@ -16,7 +16,7 @@ import { run, watch } from './run.node.js';
 import { serve } from './serve.node.js';
 import { wrong } from './wrong.node.js';
 
-/** Those that npm could take for itself. */
+/** The flags that npm could consume. */
 export const COMMAND_FLAGS = [
   'json',
   'check',
@@ -33,31 +33,31 @@ export const COMMAND_FLAGS = [
 ];
 
 const HELP = `
-A verb comes after the number, flags come after --:
-
-  npm run lab                        the labs, and how far you are
-  npm run lab 11                     grade your file; at first, get the starter
-  npm run lab 11 watch               the same, each time the file is saved
-  npm run lab 11 hint                the next hint
-  npm run lab 11 -- --check u3       one check, with everything that it does
-  npm run lab 11 serve               a real server on your file
-  npm run lab finale                 three servers on all that you have written, which have to prove themselves
+The command follows the lab number, and flags follow --:
+  npm run lab                    list the labs and your progress
+  npm run lab 11                 grade your file (the first run creates it)
+  npm run lab 11 watch           grade your file on every save
+  npm run lab 11 hint            show the next hint
+  npm run lab 11 -- --check u3   run one check and show its trace
+  npm run lab 11 serve           run a real server with your file
+  npm run lab finale             test a real ensemble built from all your files
 `;
 
 const SERVE_HELP = `
-It listens on port 2181, and keeps its data in ./zoowalk-data. To have it otherwise:
+By default, the server listens on port 2181 and stores its data in
+./zoowalk-data. To change that:
 
   npm run lab 11 serve -- -D clientPort=2182 -D dataDir=/tmp/zoo
   npm run lab 11 serve -- zoo.cfg
 `;
 
-/** Those that stand before the number, or have none. */
+/** Commands that precede the lab number or take none. */
 const GLOBAL_COMMANDS = new Set(['class', 'autograder', 'gradescope', 'finale', 'list', 'doctor', 'help']);
 
-/** What people type after `npm run lab`: the number before the verb, and flags after `--`. */
+/** The usage as typed after `npm run lab`: the lab number before the command, and flags after `--`. */
 function formatUsage(command: Command): string {
   const name = command.name();
-  if (command.parent === null) return '[number] [verb] -- [options]';
+  if (command.parent === null) return '[lab] [command] -- [options]';
   const args = command.registeredArguments.map((argument) => {
     const text = `${argument.name()}${argument.variadic ? '...' : ''}`;
     return argument.required ? `<${text}>` : `[${text}]`;
@@ -68,13 +68,12 @@ function formatUsage(command: Command): string {
   return [...args.slice(0, 1), ...subcommand, ...args.slice(1), '-- [options]'].join(' ');
 }
 
-/** @param labs all that there are */
 export function createProgram(labs: readonly Lab[]): Command {
   const parseLab = (name: string): Lab => findLab(labs, name);
   const parseLabs = (names: string): Lab[] => names.split(',').map(parseLab);
   const program = new Command('npm run lab')
-    .description('The labs of Zoowalk: your file takes the place of ours, in the whole system.')
-    .helpCommand('help [verb]', 'what a verb does')
+    .description('The Zoowalk labs: write one file, and run it as part of the whole system.')
+    .helpCommand('help [command]', 'show help for a command')
     .addHelpText('after', HELP)
     .configureHelp({
       showGlobalOptions: false,
@@ -92,85 +91,85 @@ export function createProgram(labs: readonly Lab[]): Command {
     })
     .exitOverride();
   const addCommand = (name: string, summary: string): Command =>
-    program.command(name).description(summary).option('--ascii', 'no signs beyond ASCII');
+    program.command(name).description(summary).option('--ascii', 'use only ASCII characters');
 
-  addCommand('list', 'the labs, and how far you are')
-    .option('--json', 'as JSON')
+  addCommand('list', 'list the labs and your progress')
+    .option('--json', 'print JSON')
     .action((options) => list(labs, options));
   addCommand('run', 'grade your file')
-    .argument('<lab>', 'its number', parseLab)
-    .option('--check <ids>', 'only these checks, such as u3 or s1,s2', parseCheckIds)
-    .option('--seed <number>', 'with --check: one simulated run, shown from beginning to end', parseSeed)
-    .option('--all', 'go on after a layer that fails')
-    .option('--whole', 'with --check: all of a run, however long it is')
-    .option('--with <labs>', 'other labs of yours to run at the same time, such as 04,09', parseLabs)
-    .option('--json', 'the result as JSON')
+    .argument('<lab>', 'the lab number', parseLab)
+    .option('--check <ids>', 'run only these checks, such as u3 or s1,s2', parseCheckIds)
+    .option('--seed <number>', 'with --check: replay the simulated run with this seed', parseSeed)
+    .option('--all', 'continue after a layer fails')
+    .option('--whole', 'with --check: show the whole run, however long')
+    .option('--with <labs>', 'also use your files from these labs, such as 04,09', parseLabs)
+    .option('--json', 'print the result as JSON')
     .action(run);
-  addCommand('watch', 'grade your file each time that it is saved')
-    .argument('<lab>', 'its number', parseLab)
-    .option('--check <ids>', 'only these checks', parseCheckIds)
+  addCommand('watch', 'grade your file on every save')
+    .argument('<lab>', 'the lab number', parseLab)
+    .option('--check <ids>', 'run only these checks', parseCheckIds)
     .action(watch);
-  addCommand('hint', 'the next hint')
-    .argument('<lab>', 'its number', parseLab)
-    .argument('[gap]', 'such as 11.2; without it, the gap that failed last')
+  addCommand('hint', 'show the next hint')
+    .argument('<lab>', 'the lab number', parseLab)
+    .argument('[gap]', 'such as 11.2; default: the gap that failed last')
     .action(hint);
-  addCommand('diff', 'what you have changed in the starter').argument('<lab>', 'its number', parseLab).action(diff);
-  addCommand('reset', 'begin anew; your file is kept under another name')
-    .argument('<lab>', 'its number', parseLab)
+  addCommand('diff', 'show your changes to the starter').argument('<lab>', 'the lab number', parseLab).action(diff);
+  addCommand('reset', 'restore the starter and keep a backup of your file')
+    .argument('<lab>', 'the lab number', parseLab)
     .action(reset);
-  addCommand('update', 'take the changes of a new starter into your file')
-    .argument('<lab>', 'its number', parseLab)
+  addCommand('update', 'merge an updated starter into your file')
+    .argument('<lab>', 'the lab number', parseLab)
     .action(update);
-  addCommand('solution', 'how we did it; after a pass, or with --spoil')
-    .argument('<lab>', 'its number', parseLab)
-    .option('--spoil', 'show it before you have passed')
+  addCommand('solution', 'show the solution; needs a pass or --spoil')
+    .argument('<lab>', 'the lab number', parseLab)
+    .option('--spoil', 'show it even if you have not passed')
     .action(solution);
-  addCommand('wrong', 'how a known misconception fails; without a name, which there are, after a pass or with --spoil')
-    .argument('<lab>', 'its number', parseLab)
+  addCommand('wrong', 'show how a known wrong answer fails; without a name, list them (needs a pass or --spoil)')
+    .argument('<lab>', 'the lab number', parseLab)
     .argument('[name]', 'such as touch-only-later')
-    .option('--spoil', 'list them before you have passed')
+    .option('--spoil', 'list them even if you have not passed')
     .action(wrong);
-  addCommand('serve', 'the real server, with your file in it')
-    .argument('<lab>', 'its number', parseLab)
+  addCommand('serve', 'run a real server with your file')
+    .argument('<lab>', 'the lab number', parseLab)
     .argument('[zoo.cfg...]', 'arguments for `zoowalk server`')
-    .option('--with <labs>', 'other labs of yours that take part', parseLabs)
+    .option('--with <labs>', 'also use your files from these labs', parseLabs)
     .allowUnknownOption()
     .addHelpText('after', SERVE_HELP)
     .action(serve);
-  addCommand('picture', 'what your file does among real servers, for labs that have a picture')
-    .argument('<lab>', 'its number', parseLab)
+  addCommand('picture', 'run a demo of your file with real servers (not every lab has one)')
+    .argument('<lab>', 'the lab number', parseLab)
     .action(picture);
   addCommand(
     'finale',
-    'three servers on all that you have solved, for clients of other people; `finale serve` lets them stay up',
+    'test three servers built from your files with third-party clients; `finale serve` keeps them running',
   )
     .argument('[serve]')
-    .argument('[arguments...]', 'with serve: those of `zoowalk ensemble`, such as --port 3000')
-    .option('--with <labs>', 'also these, though they have not passed', parseLabs)
-    .option('--without <labs>', 'without these, such as 04,09', parseLabs)
+    .argument('[arguments...]', 'with serve: arguments for `zoowalk ensemble`, such as --port 3000')
+    .option('--with <labs>', 'include these labs even if they have not passed', parseLabs)
+    .option('--without <labs>', 'exclude these labs, such as 04,09', parseLabs)
     .allowUnknownOption()
     .action(async (mode, args, options) => {
-      // Only now: it loads a bundler and a client, for which no other verb has to wait.
+      // Imported lazily: it loads a bundler and a client, which no other command needs.
       const { finale } = await import('./finale.node.js');
       await finale(labs, mode, args, options);
     });
-  addCommand('doctor', 'what is not as it should be on this machine')
-    .option('--json', 'as JSON')
+  addCommand('doctor', 'diagnose setup problems')
+    .option('--json', 'print JSON')
     .action((options) => doctor(labs, options));
-  addCommand('class', 'for teachers: grade a folder of submissions to CSV and JSON')
-    .argument('<folder>', 'a folder or a file for each submission')
-    .option('--lab <lab>', 'which lab, when the names of the files do not tell', parseLab)
-    .option('--seeds <file>', 'your own seeds for the simulated runs, numbers with spaces or lines between')
-    .option('--out <folder>', 'where grades.csv and grades.json go; default: beside the submissions')
+  addCommand('class', 'for teachers: grade a directory of submissions and write CSV and JSON')
+    .argument('<folder>', 'contains one directory or file per submission')
+    .option('--lab <lab>', 'the lab, if the file names do not identify it', parseLab)
+    .option('--seeds <file>', 'your own simulation seeds, separated by spaces or newlines')
+    .option('--out <folder>', 'where to write grades.csv and grades.json; default: the submissions directory')
     .action((folder, options) => gradeClass(labs, folder, options));
-  addCommand('autograder', 'for teachers: a Gradescope zip and a GitHub Classroom workflow')
-    .argument('<lab>', 'its number', parseLab)
-    .option('--seeds <file>', 'your own seeds for the simulated runs')
-    .option('--out <folder>', 'where they go', 'autograder')
+  addCommand('autograder', 'for teachers: generate a Gradescope zip and a GitHub Classroom workflow')
+    .argument('<lab>', 'the lab number', parseLab)
+    .option('--seeds <file>', 'your own simulation seeds')
+    .option('--out <folder>', 'output directory', 'autograder')
     .action(autograder);
   program
     .command('gradescope', { hidden: true })
-    .argument('<lab>', 'its number', parseLab)
+    .argument('<lab>', 'the lab number', parseLab)
     .argument('<folder>')
     .argument('<results.json>')
     .option('--seeds <file>')
@@ -185,7 +184,7 @@ function labsToMigrate(command: Command, labs: readonly Lab[]): readonly Lab[] {
   return [command.processedArgs[0] as Lab, ...(command.opts<{ with?: Lab[] }>().with ?? [])];
 }
 
-/** The number comes first when people type: `11 hint` is `hint 11`, and `11` is `run 11`. */
+/** Reorders arguments for the parser: `11 hint` becomes `hint 11`, and `11` becomes `run 11`. */
 export function normalizeArgs(args: readonly string[], labs: readonly Lab[], cwdLab: Lab | null): string[] {
   const [first, second, ...rest] = args;
   if (first === undefined || (first.startsWith('-') && first !== '--help' && first !== '-h')) {
@@ -197,11 +196,11 @@ export function normalizeArgs(args: readonly string[], labs: readonly Lab[], cwd
   return [second, first, ...rest];
 }
 
-/** Whether a word names a lab, though maybe one that there is not. */
+/** Whether an argument looks like a lab name. The lab may not exist. */
 export const isLabName = (labs: readonly Lab[], arg: string): boolean =>
   /^\d+$/.test(arg) || labs.some(({ folder }) => folder === arg || folder.slice(3) === arg);
 
-/** The lab in whose folder npm was called. */
+/** The lab in whose directory npm was run. */
 export function initialCwdLab(labs: readonly Lab[]): Lab | null {
   const cwd = process.env.INIT_CWD;
   if (cwd === undefined) return null;
@@ -216,13 +215,13 @@ function parseCheckIds(text: string): string[] {
   const ids = text.split(',');
   const invalid = ids.find((id) => !/^[usbc]\d+$/.test(id));
   if (invalid !== undefined)
-    throw new InvalidArgumentError(`"${invalid}" is no check; the table of a run has them: u3, s1, b2.`);
+    throw new InvalidArgumentError(`"${invalid}" is not a check ID. Use the IDs in the report, such as u3, s1 or b2.`);
   return ids;
 }
 
 function parseSeed(text: string): number {
   if (/^\d+$/.test(text)) return Number(text);
-  throw new InvalidArgumentError('A seed is a whole number.');
+  throw new InvalidArgumentError('The seed must be a whole number.');
 }
 
 export { LabError };

@@ -28,7 +28,7 @@ export interface RunFlags {
 
 export async function run(lab: Lab, flags: RunFlags): Promise<void> {
   if (flags.seed !== undefined && flags.check === undefined) {
-    throw new LabError('A seed belongs to a check: npm run lab 11 -- --check s1 --seed 7');
+    throw new LabError('--seed requires --check. Example: npm run lab 11 -- --check s1 --seed 7');
   }
   const isNew = ensureLearnerFile(projectWorkspace, lab);
   if (isNew && !flags.json && hasProblemDemo(lab)) await runProblemDemo(lab, flags);
@@ -45,16 +45,16 @@ export async function run(lab: Lab, flags: RunFlags): Promise<void> {
     result.state === 'passed' || (result.state === 'partial run' && firstFailure(result) === null) ? 0 : 1;
 }
 
-/** @throws {LabError} it would fail in the checks of another lab, which would be blamed */
+/** @throws {LabError} if the other lab has unfilled gaps, whose failures would be blamed on this lab */
 function requireImplemented(other: Lab): void {
   const text = readOrEmpty(projectWorkspace.learnerFile(other));
   if (text !== '') requireUtf8(projectWorkspace, other);
   if (text !== '' && unwrittenGaps(text).length === 0) return;
   const number = Number(other.number);
-  throw new LabError(`Lab ${number} is not written yet, so it can't take part: npm run lab ${number}`);
+  throw new LabError(`Cannot include lab ${number} until all its gaps are filled: npm run lab ${number}`);
 }
 
-/** Settles when the terminal is closed or Ctrl-C is pressed. */
+/** Runs until the terminal is closed or Ctrl-C is pressed. */
 export async function watch(lab: Lab, flags: RunFlags): Promise<void> {
   let notice = await migrateLearnerFile(projectWorkspace, lab);
   ensureLearnerFile(projectWorkspace, lab);
@@ -63,7 +63,7 @@ export async function watch(lab: Lab, flags: RunFlags): Promise<void> {
   let lastGraded = '';
   let controller = new AbortController();
   let wake = (): void => {};
-  // The folder and not the file: many editors write a new file and rename it.
+  // Watch the directory, because many editors save by writing a new file and renaming it.
   watchFolder(dirname(path), () => {
     if (hasChanged(readOrEmpty(path))) controller.abort();
     wake();
@@ -84,13 +84,13 @@ export async function watch(lab: Lab, flags: RunFlags): Promise<void> {
     notice = null;
   }
 
-  /** An editor may empty the file before it writes it. */
+  /** Ignores an empty file, because an editor may truncate it before writing. */
   function hasChanged(text: string): boolean {
     return text !== '' && text !== lastGraded;
   }
 }
 
-/** @param signal the file was saved again, and nobody wants to know more of this one */
+/** @param signal aborted when the file is saved again */
 async function gradeSaved(
   lab: Lab,
   flags: RunFlags,
@@ -101,12 +101,10 @@ async function gradeSaved(
   const theme = terminalTheme(flags);
   process.stdout.write(process.stdout.isTTY ? '\x1b[2J\x1b[3J\x1b[H' : '\n');
   if (notice !== null) process.stdout.write(`${notice}\n`);
-  process.stdout.write(
-    theme.dim(`${displayPath(projectWorkspace, projectWorkspace.learnerFile(lab))} is being graded …\n`),
-  );
+  process.stdout.write(theme.dim(`Grading ${displayPath(projectWorkspace, projectWorkspace.learnerFile(lab))} …\n`));
   try {
     await gradeOnce(lab, flags, { runner, signal });
-    process.stdout.write(theme.dim('\nWatching. Save the file to grade it again; Ctrl-C ends.\n'));
+    process.stdout.write(theme.dim('\nWatching. Save the file to grade it again, or press Ctrl-C to quit.\n'));
   } catch (error) {
     if (!signal.aborted) throw error;
   } finally {
@@ -114,7 +112,7 @@ async function gradeSaved(
   }
 }
 
-/** Grades, tells what is found as soon as it is found, and remembers it. */
+/** Grades the file, prints results as they become available, and records the progress. */
 async function gradeOnce(
   lab: Lab,
   flags: RunFlags,
@@ -133,7 +131,7 @@ async function gradeOnce(
     onEarlyResult: (result) => printer?.printEarly(result),
     ...watchOptions,
   };
-  progress.show('getting ready');
+  progress.show('starting');
   try {
     const result = await grade(projectWorkspace, lab, options);
     printer?.printFinal(result);
@@ -144,7 +142,7 @@ async function gradeOnce(
   }
 }
 
-/** Prints a report as it comes to be known. */
+/** Prints a report incrementally. */
 class ReportPrinter {
   private readonly lab: Lab;
   private readonly theme: Theme;
@@ -160,7 +158,7 @@ class ReportPrinter {
     this.progress = progress;
   }
 
-  /** @param result without the types */
+  /** @param result the type check may still be pending */
   printEarly(result: GradeResult): void {
     this.isOnlyTypeCheckPending = firstFailure(result) !== null;
     this.print(this.isOnlyTypeCheckPending ? formatReport : formatReportHead, result);
@@ -172,7 +170,7 @@ class ReportPrinter {
     this.print(this.isOnlyTypeCheckPending ? formatTypesReport : formatReport, result);
   }
 
-  /** What was told already is left out. */
+  /** Skips the part that was already printed. */
   private print(format: typeof formatReport, result: GradeResult): void {
     const output = format(
       result,
@@ -212,7 +210,7 @@ function recordProgress(lab: Lab, result: GradeResult): void {
     points: isFullRun ? Math.max(previous.points, result.points) : previous.points,
     hasPassed: previous.hasPassed || result.state === 'passed',
     ...(result.state === 'passed' ? { passedFile: fingerprintOf(projectWorkspace, lab) } : {}),
-    // One check that passes does not say that nothing else fails.
+    // A passing partial run does not prove that the previous failure is fixed.
     gap: isFullRun ? gap : (gap ?? previous.gap),
   });
 }
@@ -221,10 +219,10 @@ function formatFooter(lab: Lab, isNew: boolean, theme: Theme): string {
   const number = Number(lab.number);
   if (isNew)
     return theme.dim(
-      `The starter is now at ${displayPath(projectWorkspace, projectWorkspace.learnerFile(lab))}; git does not see it.\nThe task: labs/${lab.folder}/README.md\n`,
+      `Created ${displayPath(projectWorkspace, projectWorkspace.learnerFile(lab))} (ignored by git).\nInstructions: labs/${lab.folder}/README.md\n`,
     );
   if (hasNewStarter(projectWorkspace, lab))
-    return theme.warn(`The starter has changed since you began. Take it in: npm run lab ${number} update\n`);
+    return theme.warn(`The starter has been updated. Merge the changes: npm run lab ${number} update\n`);
   return '';
 }
 

@@ -1,4 +1,4 @@
-/** `npm run lab 11 serve`: the real server, with the learner's file in it, for any ZooKeeper client. */
+/** `npm run lab 11 serve`: runs the real server with the learner's file, for use with any ZooKeeper client. */
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { constants } from 'node:os';
@@ -8,7 +8,7 @@ import { terminalTheme } from '../report/terminal.node.js';
 import { wrap } from '../report/theme.js';
 import { displayPath, ensureLearnerFile } from '../workspace/learner-file.node.js';
 
-/** A server that was told to stop closes its files first. */
+/** Gives the server time to close its files. */
 const SHUTDOWN_TIMEOUT_MS = 5000;
 
 export async function serve(
@@ -18,19 +18,19 @@ export async function serve(
 ): Promise<void> {
   if (lab.manifest.isClientSide) {
     const number = Number(lab.number);
-    throw new LabError(`Lab ${number} is about the client. Yours with a real server: npm run lab ${number} picture`);
+    throw new LabError(`Lab ${number} is client code. To run it against a real server: npm run lab ${number} picture`);
   }
   const labs = [lab, ...(flags.with ?? [])];
   for (const each of labs) announceLearnerFile(each);
   const bundle = projectWorkspace.path('dist', 'zoowalk.js');
   if (!existsSync(bundle)) throw new LabError('dist/ has not been built yet: npm run build');
   for (const each of labs) await requireCompiles(each, labs);
-  // The bundle sees the conditions, and runs the sources in its own process.
+  // With these conditions, the bundle loads the sources into its own process.
   const conditions = labs.map(({ condition }) => `--conditions=${condition}`);
   await runServer([...conditions, bundle, 'server', ...args]);
 }
 
-/** Runs Node.js in the place of this program, where the learner is, until it ends or is told to. */
+/** Runs Node.js in the caller's directory, forwarding signals and the exit code. */
 export async function runServer(args: readonly string[]): Promise<void> {
   const server = spawn(process.execPath, args, {
     cwd: process.env.INIT_CWD ?? process.cwd(),
@@ -51,16 +51,16 @@ function announceLearnerFile(lab: Lab): void {
   ensureLearnerFile(projectWorkspace, lab);
   const path = projectWorkspace.learnerFile(lab);
   printWrapped(
-    `With your ${displayPath(projectWorkspace, path)} in the place of chapters/${lab.folder}/${lab.manifest.file}.`,
+    `Using your ${displayPath(projectWorkspace, path)} instead of chapters/${lab.folder}/${lab.manifest.file}.`,
   );
   const unwritten = unwrittenGaps(readText(path));
   if (unwritten.length > 0)
-    printWrapped(`Not written yet: ${unwritten.join(', ')}. The server stops when it comes there.`);
+    printWrapped(`Not written yet: ${unwritten.join(', ')}. The server will stop when it reaches an unwritten gap.`);
 }
 
-/** @throws {LabError} the server would end with an error of Node's */
+/** @throws {LabError} if the file does not compile, which Node would report less helpfully */
 async function requireCompiles(lab: Lab, labs: readonly Lab[]): Promise<void> {
-  // Only now: the compiler takes a second to load, which no other verb has to wait for.
+  // Imported lazily: the compiler takes a second to load.
   const { checkTypes } = await import('../grading/types-layer.node.js');
   const obstacle = checkTypes(
     projectWorkspace,

@@ -1,4 +1,4 @@
-/** `npm run lab 11 wrong touch-only-later`: how a known misconception fails, in a copy, for a lesson. */
+/** `npm run lab 11 wrong touch-only-later`: grades a known wrong answer in a copy of the project, for use in class. */
 import { writeFileSync } from 'node:fs';
 import { grade } from '../grading/grade.node.js';
 import { copyWorkspace, type Lab, LabError, loadLabs, projectWorkspace } from '../project.node.js';
@@ -11,7 +11,7 @@ import { createReportContext } from './run.node.js';
 
 export interface WrongFlags {
   readonly ascii?: boolean;
-  /** Tell the names before a pass: each says what not to do. */
+  /** List the names before the lab is passed, although each gives away a pitfall. */
   readonly spoil?: boolean;
 }
 
@@ -23,8 +23,8 @@ export async function wrong(lab: Lab, name: string | undefined, flags: WrongFlag
   if (name === undefined) {
     if (!isUnlocked) {
       throw new LabError(
-        `You have not passed lab ${number} yet, and its ${answers.length} wrong answers would tell you what to look out for.\n` +
-          `To see them all the same: npm run lab ${number} wrong -- --spoil`,
+        `You have not passed lab ${number} yet, and its ${answers.length} wrong answers would give away the pitfalls.\n` +
+          `To see them anyway: npm run lab ${number} wrong -- --spoil`,
       );
     }
     process.stdout.write(formatList(lab, answers, theme));
@@ -33,9 +33,9 @@ export async function wrong(lab: Lab, name: string | undefined, flags: WrongFlag
   const answer = answers.find((each) => each.name === name);
   if (answer === undefined) {
     const names = isUnlocked
-      ? `There are:\n\n${answers.map((each) => `    ${each.name}`).join('\n')}`
-      : `Which there are:\n  npm run lab ${number} wrong -- --spoil`;
-    throw new LabError(`Lab ${number} knows no wrong answer "${name}". ${names}`);
+      ? `Available:\n\n${answers.map((each) => `    ${each.name}`).join('\n')}`
+      : `To list them:\n  npm run lab ${number} wrong -- --spoil`;
+    throw new LabError(`Lab ${number} has no wrong answer "${name}". ${names}`);
   }
   using workspace = copyWorkspace(await loadLabs());
   writeFileSync(workspace.learnerFile(lab), answer.text);
@@ -55,10 +55,10 @@ function formatList(lab: Lab, answers: readonly WrongAnswer[], theme: Theme): st
   const number = Number(lab.number);
   return [
     '',
-    theme.bold(`Wrong answers of lab ${number}, and what is thought by those who give them`),
+    theme.bold(`Wrong answers for lab ${number}, and the misconceptions behind them`),
     ...lines,
     '',
-    `How one of them fails:  npm run lab ${number} wrong ${answers[0]?.name ?? 'NAME'}`,
+    `See one fail:  npm run lab ${number} wrong ${answers[0]?.name ?? 'NAME'}`,
     '',
   ].join('\n');
 }
@@ -68,7 +68,7 @@ function formatMisconception(lab: Lab, { name, misconception, gap }: WrongAnswer
     `  ${theme.bold('Misconception')}`,
     ...wrap(misconception, theme.terminal.width - 4).map((line) => `    ${line}`),
     '',
-    theme.dim(`  The code: solutions/${lab.folder}/wrong/${name}.* (gap ${gap})`),
+    theme.dim(`  Source: solutions/${lab.folder}/wrong/${name}.* (gap ${gap})`),
     '',
   ].join('\n');
 }

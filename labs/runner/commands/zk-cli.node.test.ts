@@ -10,7 +10,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-test('the shell is called by its name only when that is in PATH', () => {
+test('findZkCli returns the bare name only if the script is in PATH', () => {
   const [empty, elsewhere] = [join(folder, 'bin'), join(folder, 'zkCli.sh')];
   expect(findZkCli(empty, elsewhere)).toBeNull();
   writeFileSync(elsewhere, '');

@@ -1,6 +1,6 @@
 /**
- * Whose file is it, when a server that is made of many breaks a promise? The same again, with some of them in it and ours in the
- * place of the others, tells.
+ * Finds the learner's file that makes the finale fail, by rerunning it with subsets of the files and the reference in
+ * place of the rest.
  */
 import type { Lab } from '../project.node.js';
 
@@ -11,11 +11,11 @@ export interface LearnerFileError {
   readonly location: string;
 }
 
-/** An error with its stack, in which is a learner's file. */
+/** Matches an error whose stack trace includes a learner's file. */
 export const LEARNER_FILE_ERROR =
   /^([^\n]*)\n(?: +at [^\n]*\n)*? +at [^\n]*\b(labs[\\/]\d\d-[\w-]+[\\/][\w.-]+\.ts:\d+)/m;
 
-/** The first of them in the log of a server. One that is well has none. */
+/** The first such error in a server's log; null if there is none. */
 export function findLearnerError(log: string): LearnerFileError | null {
   const [, line = '', location = ''] = LEARNER_FILE_ERROR.exec(log) ?? [];
   if (location === '') return null;
@@ -23,9 +23,9 @@ export function findLearnerError(log: string): LearnerFileError | null {
 }
 
 /**
- * @param log of the servers
- * @param fails runs a server with these files
- * @returns the one that does it alone; all, when no one does
+ * @param log the servers' log
+ * @param fails runs the servers with these labs' files
+ * @returns the lab that fails on its own, or all labs if there is none
  */
 export async function bisectLabs(
   labs: readonly Lab[],

@@ -1,4 +1,4 @@
-/** Who is to blame when servers on a learner's files break a promise, as a learner reads it. */
+/** Identifies and reports the lab that is responsible for a failed finale. */
 
 import { type Lab, LabError, projectWorkspace } from '../project.node.js';
 import { type Theme, wrap } from '../report/theme.js';
@@ -9,9 +9,8 @@ import { GuaranteeViolation } from './failover-run.node.js';
 
 /** Longer than any step takes on a busy machine. */
 export const STEP_TIMEOUT_MS = 60_000;
-/** When whose file it is is looked for, a step may take so many times as long as with our files, */
+/** While bisecting, a step times out after this multiple of its duration with the reference files. */
 const TRIAL_TIMEOUT_FACTOR = 5;
-/** and at least this. */
 const MIN_TRIAL_TIMEOUT_MS = 5000;
 
 export async function diagnoseFailure(
@@ -23,39 +22,34 @@ export async function diagnoseFailure(
   const { width } = theme.terminal;
   const [changed] = unverified;
   if (changed !== undefined && unverified.length === 1) {
-    return formatVerdict(
-      changed,
-      'the checks have not passed on your FILE as it is now, and they have on all others',
-      width,
-    );
+    return formatVerdict(changed, 'your current FILE is the only file that has not passed its checks', width);
   }
-  const announcement =
-    'Whose file is it? The same again, with some of yours and with ours in the place of the others …';
+  const announcement = 'Looking for the cause by rerunning with subsets of your files …';
   printLines(['', ...wrap(announcement, width)]);
   const trials = new TrialRunner(theme);
-  if (await trials.fails([])) return ['', 'It is none of yours: with our files alone it goes wrong, too.'];
+  if (await trials.fails([])) return ['', 'Your files are not the cause: the run also fails with only the reference.'];
   const faultyLabs = await bisectLabs(unverified.length > 0 ? unverified : labs, log, trials.fails);
   const [faultyLab] = faultyLabs;
   if (faultyLab !== undefined && faultyLabs.length === 1)
-    return formatVerdict(faultyLab, 'with your FILE alone it goes wrong, too', width);
+    return formatVerdict(faultyLab, 'the run also fails when FILE is your only file in the build', width);
   const advice = unverified.length === 0 ? '' : ` Grade these first: ${formatLabNumbers(unverified)}.`;
-  return ['', ...wrap(`No file does it alone, or it does not happen each time.${advice}`, width)];
+  return ['', ...wrap(`No single file causes the failure, or the failure is intermittent.${advice}`, width)];
 }
 
-/** @param reason with FILE for the name of the file */
+/** @param reason FILE is replaced with the file name */
 function formatVerdict({ number, manifest }: Lab, reason: string, width: number): string[] {
   const labNumber = Number(number);
   return [
     '',
-    `It is most likely lab ${labNumber}, ${manifest.title}:`,
+    `The likely cause is lab ${labNumber}, ${manifest.title}:`,
     ...wrap(`${reason.replace('FILE', manifest.file)}.`, width),
     '',
-    `  npm run lab ${labNumber}                        what is wrong with it`,
-    `  npm run lab finale -- --without ${labNumber}    the finale with ours in its place`,
+    `  npm run lab ${labNumber}                        grade it to find the bug`,
+    `  npm run lab finale -- --without ${labNumber}    use the reference instead`,
   ];
 }
 
-/** Shorter plays, by which it is found out whose file it is. */
+/** Runs the shorter finales that bisection uses. */
 class TrialRunner {
   private readonly theme: Theme;
   private stepLimitMs = STEP_TIMEOUT_MS;
@@ -64,10 +58,10 @@ class TrialRunner {
     this.theme = theme;
   }
 
-  /** @param labs none of them: to see that it is not the machine, and how long a step takes on it */
+  /** @param labs empty for a baseline run, which rules out the machine and calibrates the step timeout */
   fails = async (labs: readonly Lab[]): Promise<boolean> => {
     const { stepLimitMs } = this;
-    const label = labs.length === 0 ? 'none of yours' : formatLabNumbers(labs);
+    const label = labs.length === 0 ? 'reference only' : formatLabNumbers(labs);
     const printOutcome = (outcome: string): void =>
       printLines(wrap(`  ${label}: ${outcome}`, this.theme.terminal.width));
     try {
@@ -76,7 +70,7 @@ class TrialRunner {
         withThirdPartyClients: false,
       });
       if (labs.length === 0) this.stepLimitMs = Math.max(MIN_TRIAL_TIMEOUT_MS, TRIAL_TIMEOUT_FACTOR * longestStepMs);
-      printOutcome('all is well');
+      printOutcome('passed');
       return false;
     } catch (error) {
       if (!(error instanceof GuaranteeViolation || error instanceof LabError)) throw error;

@@ -1,17 +1,16 @@
-/** The play with servers that are made of files of learners. */
+/** Builds servers from the learner's files and runs the failover scenario on them. */
 import type { Lab, Workspace } from '../project.node.js';
 import { buildServer } from './build-server.node.js';
 import { type FailoverOptions, type FailoverResult, runFailover } from './failover-run.node.js';
 import { startLearnerClient, startThirdPartyClients } from './writers.node.js';
 
 export interface BuildAndRunOptions extends Pick<FailoverOptions, 'stepLimitMs'> {
-  /** Whether clients of other people take part. */
   readonly withThirdPartyClients: boolean;
 }
 
 /**
- * @param labs whose files are taken from the learner
- * @throws {LabError} (as a rejection) they can't be put together
+ * @param labs the labs for which the learner's file is used
+ * @throws {LabError} (as a rejection) if the build fails
  * @throws {GuaranteeViolation} (as a rejection)
  */
 export async function buildAndRun(
@@ -26,6 +25,6 @@ export async function buildAndRun(
     ...(hasLearnerClient ? [startLearnerClient(server.client, servers)] : []),
     ...(withThirdPartyClients ? startThirdPartyClients(servers) : []),
   ];
-  // Not before it is over may the files go.
+  // Await here, so that the build is not deleted before the run ends.
   return await runFailover({ program: server.program, writers, stepLimitMs }, onProgress);
 }

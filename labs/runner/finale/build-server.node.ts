@@ -1,6 +1,6 @@
 /**
- * The command `zoowalk` with files of learners in the place of ours, in one file that starts as fast as ours does. An error
- * in it names the place in the learner's file.
+ * Bundles the `zoowalk` command with the learner's files in place of the reference, so that it starts as fast as the
+ * normal build. Source maps make stack traces point into the learner's files.
  */
 import { execFile } from 'node:child_process';
 import { copyFileSync, existsSync, readFileSync } from 'node:fs';
@@ -11,19 +11,19 @@ import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-dir
 import { type Lab, LabError, type Workspace } from '../project.node.js';
 
 const RECORDS_DIR = 'chapters/05-jute/records';
-/** The lab whose file is in no server, but makes a part of it. */
+/** This lab's file is not part of the server, but generates code that is. */
 const COMPILER_LAB = '05';
 
 export interface ServerBuild extends Disposable {
-  /** What Node.js is called with to run the command `zoowalk`. */
+  /** The Node.js arguments that run the `zoowalk` command. */
   readonly program: readonly string[];
-  /** The same for a program that uses the learner's client. */
+  /** The Node.js arguments that run learner-client.node.ts. */
   readonly client: readonly string[];
 }
 
-/** @throws {LabError} (as a rejection) the files can't be put together; the message names the one that is to blame */
+/** @throws {LabError} (as a rejection) if the build fails; the message names the responsible file */
 export async function buildServer(workspace: Workspace, labs: readonly Lab[]): Promise<ServerBuild> {
-  // Laid out as the package is: the command looks for its version there.
+  // Mirror the package layout, because the command reads its version from package.json.
   const dir = createTempDirectory();
   const dispose = (): void => removeTempDirectory(dir);
   try {
@@ -52,7 +52,7 @@ export async function buildServer(workspace: Workspace, labs: readonly Lab[]): P
   return { program: nodeArgs('zoowalk'), client: nodeArgs('client'), [Symbol.dispose]: dispose };
 }
 
-/** The records of all messages, as the learner's compiler writes them. @returns their folder */
+/** Generates the protocol records with the learner's Jute compiler. @returns their directory */
 async function compileRecords(workspace: Workspace, lab: Lab, dir: string): Promise<string> {
   const out = join(dir, 'records');
   const args = [
@@ -64,7 +64,7 @@ async function compileRecords(workspace: Workspace, lab: Lab, dir: string): Prom
     return out;
   } catch (error) {
     const { stderr = '' } = error as { stderr?: string };
-    throw labFileError(lab, `compiles no records:\n${stderr.trim()}`);
+    throw labFileError(lab, `failed to compile the records:\n${stderr.trim()}`);
   }
 }
 
@@ -79,14 +79,16 @@ const recordsPlugin = (dir: string): Plugin => ({
 
 const labFileError = ({ number, manifest }: Lab, problem: string): LabError =>
   new LabError(
-    `Your ${manifest.file} of lab ${Number(number)} ${problem}\n\nLook at it with: npm run lab ${Number(number)}`,
+    `Your ${manifest.file} from lab ${Number(number)} ${problem}\n\nFor details: npm run lab ${Number(number)}`,
   );
 
-/** Of an error that names no file of the learner's, everything is told. */
+/** An error that names none of the learner's files is reported as is. */
 function toBuildError(workspace: Workspace, labs: readonly Lab[], error: Error): LabError {
   const message = error.message.replaceAll(`${workspace.root}${sep}`, '');
   const lab = labs.find(
     (each) => message.replaceAll(sep, '/').includes(`labs/${each.folder}/`) || message.includes(each.specifier),
   );
-  return lab === undefined ? new LabError(message) : labFileError(lab, `does not fit into a server:\n\n${message}`);
+  return lab === undefined
+    ? new LabError(message)
+    : labFileError(lab, `cannot be built into the server:\n\n${message}`);
 }

@@ -1,4 +1,4 @@
-/** Real servers on files of learners, in a copy of the project. */
+/** Runs real servers built from learner files, in a copy of the project. */
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
 import { peers } from '#testing/peers/peers.node.js';
@@ -7,7 +7,7 @@ import { buildAndRun } from './build-and-run.node.js';
 import { buildServer } from './build-server.node.js';
 import { isInZooKeeper } from './server-diagram.js';
 
-/** Whatever the machine is busy with. */
+/** Generous enough for a busy machine. */
 const stepLimitMs = 60_000;
 
 const all = await loadLabs();
@@ -22,7 +22,7 @@ function change({ lab, from, to }: { readonly lab: Lab; readonly from: string; r
   writeFileSync(workspace.learnerFile(lab), text.replace(from, to));
 }
 
-test('servers on all files of a learner keep everything, for all clients that are here', async () => {
+test('servers built from all lab files keep every write of every installed client', async () => {
   const told: string[] = [];
   const proof = await buildAndRun(workspace, labs, { stepLimitMs, withThirdPartyClients: true }, (line) =>
     told.push(line),
@@ -35,15 +35,19 @@ test('servers on all files of a learner keep everything, for all clients that ar
   expect([...proof.writes.keys()]).toEqual(['our client', 'your client', ...guests]);
   const written = [...proof.writes.values()].reduce((sum, count) => sum + count, 0);
   expect(proof.nodes).toBeGreaterThan(written);
-  expect(told.join('\n')).toMatch(/Server (\d) leads[\s\S]*Server \1 is killed[\s\S]*Server \1 comes back/);
+  expect(told.join('\n')).toMatch(/Server (\d) is the leader[\s\S]*Server \1 is killed[\s\S]*Server \1 restarts/);
 });
 
-test('an error in a file is told at once, with its place, and what does not compile with its lab', async () => {
+test('a runtime error is reported with its location, and a build error with its lab', async () => {
   const leader = findLab(all, '17');
   const from = 'export class Proposals<P extends LoggedTxn> {\n';
   change({ lab: leader, from, to: `${from}  readonly mine = nothing();\n` });
   const failure = buildAndRun(workspace, [leader], { stepLimitMs, withThirdPartyClients: false });
-  await expect(failure).rejects.toThrow(/ReferenceError: nothing is not defined, at labs.17-leader.proposals\.ts:50$/);
+  const lines = readFileSync(workspace.learnerFile(leader), 'utf8').split('\n');
+  const line = lines.indexOf('  readonly mine = nothing();') + 1;
+  await expect(failure).rejects.toThrow(
+    new RegExp(String.raw`ReferenceError: nothing is not defined, at labs.17-leader.proposals\.ts:${line}$`),
+  );
   change({ lab: leader, from, to: 'export class Proposal<P extends LoggedTxn> {\n' });
-  await expect(buildServer(workspace, [leader])).rejects.toThrow('Your proposals.ts of lab 17 does not fit');
+  await expect(buildServer(workspace, [leader])).rejects.toThrow('Your proposals.ts from lab 17 cannot be built');
 });

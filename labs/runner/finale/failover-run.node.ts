@@ -1,6 +1,6 @@
 /**
- * Three servers that are one ZooKeeper, under the hands of clients that write all the time. The leader is killed, and comes back;
- * a program dies, and another one takes over. In the end everything that was acknowledged has to be there, everywhere.
+ * The finale's scenario: three servers under continuous write load. The leader is killed and restarted, and one worker
+ * takes over from another that crashed. At the end, every server must have every acknowledged write.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
@@ -20,36 +20,36 @@ import { TimelineRecorder } from './timeline-recorder.node.js';
 import type { Writer } from './writers.node.js';
 
 const SERVER_IDS = [1, 2, 3];
-/** Snapshots are taken, and purged, within the minute that all of it takes. */
+/** Makes the servers take and purge snapshots within the minute that the run lasts. */
 const SETTINGS = { snapCount: '500', 'autopurge.purgeInterval': '1' };
-/** So many more nodes from everybody, before and after each thing that happens. */
+/** The number of writes that each client must complete before and after each event. */
 const WRITES_PER_PHASE = 10;
-/** The shortest that these servers give. */
+/** The minimum session timeout that these servers grant. */
 const SHORT_SESSION_MS = 1000;
-/** Clients lose their servers here, and nobody needs to be warned of it. */
+/** Discards the clients' warnings, since connection loss is expected here. */
 const QUIET_WORLD = realWorld({ log: new RealLog({ write: () => {} }) });
 
 export interface FailoverOptions {
-  /** What Node.js is called with to run the command `zoowalk`. */
+  /** The Node.js arguments that run the `zoowalk` command. */
   readonly program: readonly string[];
-  /** Those who write, beside our client. */
+  /** Starts the clients that write in addition to ours. */
   readonly writers: (servers: string) => readonly Writer[];
-  /** So long each step may take. */
+  /** The timeout for each step. */
   readonly stepLimitMs: number;
 }
 
 export interface FailoverResult {
-  /** How many writes were acknowledged, by who wrote. */
+  /** The number of acknowledged writes, by client name. */
   readonly writes: ReadonlyMap<string, number>;
   readonly nodes: number;
   readonly timeline: Timeline;
   readonly longestStepMs: number;
 }
 
-/** Something is not as ZooKeeper promises it. */
+/** The ensemble violated one of ZooKeeper's guarantees. */
 export class GuaranteeViolation extends Error {
   override readonly name = 'GuaranteeViolation';
-  /** What the servers have logged, and what a client has said that has ended. */
+  /** The servers' logs, and the output of any client that exited. */
   readonly log: string;
 
   constructor(description: string, log: string) {
@@ -59,7 +59,7 @@ export class GuaranteeViolation extends Error {
 }
 
 /**
- * @param onProgress is told what happens, as it happens
+ * @param onProgress receives a line as each phase completes
  * @throws {GuaranteeViolation} (as a rejection)
  */
 export async function runFailover(
@@ -76,7 +76,7 @@ export async function runFailover(
   }
 }
 
-/** The servers, and what can go wrong with them at any time. */
+/** Manages the servers, and fails the current step if one of them fails. */
 class Harness implements AsyncDisposable {
   readonly ensemble: EnsembleUnderTest;
   longestStepMs = 0;
@@ -103,10 +103,10 @@ class Harness implements AsyncDisposable {
     const onFailure = (): void => {
       if (this.killed.has(id)) return;
       const error = findLearnerError(server.logText());
-      this.fail(new Error(error === null ? `server ${id} has ended` : `${error.message}, at ${error.location}`));
+      this.fail(new Error(error === null ? `server ${id} exited` : `${error.message}, at ${error.location}`));
     };
     void server.exited.then(onFailure);
-    // It may live on, and try for ever.
+    // After such an error, the server may stay up and retry forever.
     server.waitForLog(LEARNER_FILE_ERROR).then(onFailure, () => {});
   }
 
@@ -116,15 +116,15 @@ class Harness implements AsyncDisposable {
   }
 
   /**
-   * @param what has to come about
-   * @throws {GuaranteeViolation} (as a rejection) it does not
+   * @param description what the step must achieve
+   * @throws {GuaranteeViolation} (as a rejection) if it fails or times out
    */
   async step<T>(description: string, run: () => Promise<T>): Promise<T> {
     const { stepLimitMs } = this.options;
     const startMs = performance.now();
     let timer: NodeJS.Timeout | undefined;
     const timeout = new Promise<never>((_, reject) => {
-      const error = new Error(`it has not come about within ${Math.round(stepLimitMs / 1000)} s`);
+      const error = new Error(`timed out after ${Math.round(stepLimitMs / 1000)} s`);
       timer = setTimeout(() => reject(error), stepLimitMs);
     });
     try {
@@ -159,54 +159,54 @@ class FailoverRun {
   async run(): Promise<FailoverResult> {
     const { harness, writers, onProgress } = this;
     const { ensemble } = harness;
-    const leader = await harness.step('Three servers find a leader', async () => {
+    const leader = await harness.step('Electing a leader', async () => {
       await Promise.all(SERVER_IDS.map((id) => harness.start(id)));
       return ensemble.waitUntilServing();
     });
-    onProgress(`Three servers have started. Server ${leader} leads.`);
+    onProgress(`Three servers started. Server ${leader} is the leader.`);
 
-    const load = await harness.step('A client writes', () => EnsembleLoad.start(ensemble.connectString, '/payout', 1));
+    const load = await harness.step('Starting the first client', () =>
+      EnsembleLoad.start(ensemble.connectString, '/payout', 1),
+    );
     const clients = [{ name: 'our client', acknowledged: load.acknowledged }, ...writers];
     using recorder = new TimelineRecorder(clients);
     for (const writer of writers) writer.start();
     const all = [load, ...writers];
     const waitForAllWrites = (): Promise<unknown> =>
       Promise.all(all.map((client) => client.waitForWrites(WRITES_PER_PHASE)));
-    await harness.step('All clients write', waitForAllWrites);
-    onProgress(`They write, all at the same time: ${clients.map(({ name }) => name).join(', ')}.`);
+    await harness.step('Writing from all clients', waitForAllWrites);
+    onProgress(`Clients writing concurrently: ${clients.map(({ name }) => name).join(', ')}.`);
 
     recorder.recordEvent(`server ${leader} is killed`);
     await harness.kill(leader);
-    const newLeader = await harness.step('The others go on without their leader', () => ensemble.waitUntilServing());
+    const newLeader = await harness.step('Failing over to a new leader', () => ensemble.waitUntilServing());
     recorder.recordEvent(`server ${newLeader} leads`);
-    await harness.step('All clients write on', waitForAllWrites);
-    onProgress(`Server ${leader} is killed, while they write. Server ${newLeader} leads, and they write on.`);
+    await harness.step('Writing after the failover', waitForAllWrites);
+    onProgress(`Server ${leader} is killed under load. Server ${newLeader} takes over, and writes continue.`);
 
     const other = SERVER_IDS.find((id) => id !== leader && id !== newLeader) as number;
-    await harness.step('A program dies, and another one takes over', () => checkTakeover(ensemble, newLeader, other));
+    await harness.step('Taking over from a crashed worker', () => checkTakeover(ensemble, newLeader, other));
     recorder.recordEvent('w2 takes over from w1');
-    onProgress('w1 dies with /payout/leader in its hands. w2 is told of it, and takes over.');
+    onProgress('w1 crashes while holding /payout/leader. w2 is notified and takes over.');
 
-    await harness.step('The killed server comes back', async () => {
+    await harness.step('Restarting the killed server', async () => {
       await harness.start(leader);
       await ensemble.waitUntilServing();
       recorder.recordEvent(`server ${leader} is back`);
       await waitForAllWrites();
     });
-    onProgress(`Server ${leader} comes back, and catches up.`);
+    onProgress(`Server ${leader} restarts and catches up.`);
 
-    const written = await harness.step('All clients come to an end', () =>
-      Promise.all(all.map((client) => client.stop())),
-    );
+    const written = await harness.step('Stopping the clients', () => Promise.all(all.map((client) => client.stop())));
     const timeline = recorder.finish();
     const writes = new Map(clients.map(({ name }, index) => [name, written[index] ?? []]));
-    const nodes = await harness.step('Everything is there, everywhere', () => verifyTrees(ensemble, writes));
+    const nodes = await harness.step('Verifying the data on every server', () => verifyTrees(ensemble, writes));
     const counts = new Map([...writes].map(([name, paths]) => [name, paths.length]));
     return { writes: counts, nodes, timeline, longestStepMs: harness.longestStepMs };
   }
 }
 
-/** The story of the whole book: there is one who pays, and when that one is gone, another one. Nobody else reads its notes. */
+/** The book's running example: when the paying worker dies, another takes over. An ACL keeps its notes private. */
 async function checkTakeover(ensemble: EnsembleUnderTest, leader: number, follower: number): Promise<void> {
   const path = '/payout/leader';
   const w1 = await openSession(ensemble.member(follower).clientPort, { timeoutMs: SHORT_SESSION_MS });
@@ -217,13 +217,13 @@ async function checkTakeover(ensemble: EnsembleUnderTest, leader: number, follow
   w1[Symbol.dispose]();
   for await (const _ of w2.changes(path)) if ((await w2.exists(path)) === null) break;
   const changes = w3.changes(path);
-  // Now it is watched.
+  // After this, the watch is set.
   await changes.next();
   await w2.create(path, 'w2', { mode: CreateMode.ephemeral });
   for await (const _ of changes) if ((await w3.exists(path))?.ephemeralOwner === w2.sessionId) break;
   await w2.create('/payout/notes', 'alice is paid', { acl: CREATOR_ALL_ACL });
   await w3.sync('/payout');
-  if (await canRead(w3, '/payout/notes')) throw new Error('w3 has read what only w2 may read');
+  if (await canRead(w3, '/payout/notes')) throw new Error('w3 read a node that only w2 is allowed to read');
   await w2.delete('/payout/notes');
   await Promise.all([w2.close(), w3.close()]);
 }
@@ -239,23 +239,23 @@ async function canRead(client: ZooKeeper, path: string): Promise<boolean> {
 }
 
 /**
- * @param writes what was acknowledged, by who wrote it
- * @returns how many nodes there are
- * @throws {Error} (as a rejection) a server lacks one of them, or has another tree than the others
+ * @param writes the acknowledged paths, by client name
+ * @returns the number of nodes
+ * @throws {Error} (as a rejection) if a server lacks a write, or the trees differ
  */
 async function verifyTrees(
   ensemble: EnsembleUnderTest,
   writes: ReadonlyMap<string, readonly string[]>,
 ): Promise<number> {
   let trees = await readTrees(ensemble);
-  // A session that ends takes its nodes along, maybe between two of these.
+  // A session may expire between two reads and take its ephemeral nodes with it, so retry once.
   if (findDifference(trees) !== null) trees = await readTrees(ensemble);
   for (const [id, tree] of trees) {
     for (const [name, paths] of writes) {
       const lost = paths.filter((path) => tree[path] === undefined);
       if (lost.length === 0) continue;
       const others = lost.length === 1 ? '' : `, and ${lost.length - 1} more`;
-      throw new Error(`server ${id} does not have ${lost[0]}, which ${name} was told is written${others}`);
+      throw new Error(`server ${id} is missing ${lost[0]}, which was acknowledged to ${name}${others}`);
     }
   }
   const difference = findDifference(trees);
@@ -278,7 +278,7 @@ function findDifference(trees: ReadonlyMap<number, TreeImage>): string | null {
   for (const [id, other] of others) {
     const paths = new Set([...Object.keys(tree), ...Object.keys(other)]);
     const path = [...paths].find((candidate) => !isDeepStrictEqual(tree[candidate], other[candidate]));
-    if (path !== undefined) return `servers ${first} and ${id} say different things of ${path}`;
+    if (path !== undefined) return `servers ${first} and ${id} disagree about ${path}`;
   }
   return null;
 }

@@ -1,4 +1,4 @@
-/** The finale as a picture to keep: whose parts are in the servers, and how the clients fared. It is an SVG, for any browser. */
+/** Renders the finale as an SVG: which components the learner wrote, and each client's write throughput. */
 
 import { type Component, groupComponents } from './server-diagram.js';
 import { bucketOf, type Timeline, writesPerBucket } from './timeline.js';
@@ -10,11 +10,11 @@ const LEFT = MARGIN + LABEL_WIDTH;
 const CHART_WIDTH = WIDTH - LEFT - MARGIN;
 const ROW_HEIGHT = 28;
 const BAR_HEIGHT = 20;
-/** Each of them is one bar, or none. */
+/** Each time bucket is at most one bar. */
 const BUCKETS = CHART_WIDTH / 4;
-/** In the boxes all letters are as wide as this, since nobody can measure a text here. */
+/** The width of a monospace character in the boxes. Text cannot be measured here. */
 const CHAR_WIDTH = 7.3;
-/** For those to whom it is shown. */
+/** Client names from the learner's point of view, since the image is meant to be shared. */
 const DISPLAY_NAMES: Readonly<Record<string, string>> = {
   'our client': "Zoowalk's client",
   'your client': 'my client',
@@ -43,7 +43,7 @@ export interface FinaleSvgOptions {
   readonly timeline: Timeline;
   /** `23 December 2026`. */
   readonly date: string;
-  /** What was proved, in a sentence. */
+  /** One sentence on what was verified. */
   readonly summary: string;
 }
 
@@ -53,7 +53,7 @@ export function renderFinaleSvg({ components, timeline, date, summary }: FinaleS
   canvas.moveDown(24).text(MARGIN, 'My ZooKeeper', 'title');
   canvas
     .moveDown(ROW_HEIGHT)
-    .text(MARGIN, `${learnerCount} of its ${components.length} parts are written by me. ${date}`, 'quiet');
+    .text(MARGIN, `I wrote ${learnerCount} of its ${components.length} components. ${date}`, 'quiet');
   drawServer(canvas, components);
   drawTimeline(canvas, timeline);
   canvas.moveDown(ROW_HEIGHT + 8).text(MARGIN, summary, 'head');
@@ -83,9 +83,7 @@ function drawServer(canvas: SvgCanvas, components: readonly Component[]): void {
 
 function drawTimeline(canvas: SvgCanvas, timeline: Timeline): void {
   const seconds = Math.round(timeline.durationMs / 1000);
-  canvas
-    .moveDown(ROW_HEIGHT + 12)
-    .text(MARGIN, `${seconds} seconds, and the writes that each client was told of`, 'head');
+  canvas.moveDown(ROW_HEIGHT + 12).text(MARGIN, `Acknowledged writes per client over ${seconds} seconds`, 'head');
   canvas.moveDown(ROW_HEIGHT);
   const top = canvas.y;
   for (const name of timeline.writes.keys()) {
@@ -109,9 +107,9 @@ function drawTimeline(canvas: SvgCanvas, timeline: Timeline): void {
 
 const bucketX = (bucket: number): number => LEFT + (bucket * CHART_WIDTH) / BUCKETS;
 
-/** Things are drawn at the height that has been reached. */
+/** Draws shapes at a current vertical position. */
 class SvgCanvas {
-  /** The line on which the text stands. */
+  /** The current text baseline. */
   y = MARGIN;
   private readonly shapes: string[] = [];
 
@@ -135,7 +133,7 @@ class SvgCanvas {
     this.add(`<rect x="${x}" y="${y}" width="3" height="${height.toFixed(1)}" class="yours"/>`);
   }
 
-  /** From there down to where the page is. */
+  /** Draws a vertical line from `top` to the current position. */
   line(x: number, top: number): void {
     this.add(`<path d="M${x} ${top}V${this.y + 4}" class="event"/>`);
   }

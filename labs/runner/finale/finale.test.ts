@@ -1,4 +1,4 @@
-/** What the finale says, and whom it blames. */
+/** Tests the finale's output and its bisection. */
 import { expect, test } from 'vitest';
 import { type Lab, loadLabs } from '../project.node.js';
 import { Theme } from '../report/theme.js';
@@ -10,10 +10,10 @@ import { formatTimeline } from './timeline-chart.js';
 import { Writer } from './writers.node.js';
 
 const labs = await loadLabs();
-/** Of protocols that are compared with ZooKeeper's, and of what came after it. */
+/** Labs whose files are not part of ZooKeeper itself. */
 const ELSEWHERE = ['00', '28', '30', '33'];
 
-test('each lab has its place in the picture, marked as yours or ours, and no line is too long', () => {
+test('the diagram shows every lab with its owner, within the terminal width', () => {
   const paint = new Theme({ width: 60, hasColor: false, hasUnicode: true });
   const inIt = labs.filter(({ number }) => isInZooKeeper(number));
   expect(labs.filter((lab) => !inIt.includes(lab) && !ELSEWHERE.includes(lab.number))).toEqual([]);
@@ -25,7 +25,7 @@ test('each lab has its place in the picture, marked as yours or ours, and no lin
   expect(lines.filter((line) => line.length > 60)).toEqual([]);
 });
 
-/** A world in which these break something, all of them together or each by itself. */
+/** Simulates runs that fail if one, or all, of the given labs are included. */
 function world(guilty: readonly string[], isEnough: 'one' | 'all') {
   const runs: number[] = [];
   const breaks = async (some: readonly Lab[]): Promise<boolean> => {
@@ -36,7 +36,7 @@ function world(guilty: readonly string[], isEnough: 'one' | 'all') {
   return { runs, breaks };
 }
 
-test('of all labs, the one that breaks it is found in a few runs', async () => {
+test('bisection finds the faulty lab in a logarithmic number of runs', async () => {
   for (const { number } of labs) {
     const { runs, breaks } = world([number], 'one');
     expect((await bisectLabs(labs, '', breaks)).map((lab) => lab.number)).toEqual([number]);
@@ -44,7 +44,7 @@ test('of all labs, the one that breaks it is found in a few runs', async () => {
   }
 });
 
-test('a file that an error names is looked at first, and not blamed without a look', async () => {
+test('a file named in a stack trace is tried first, but blamed only if it fails', async () => {
   const log =
     '2026-12-23T04:12:08.276Z ERROR TypeError: x is not a function\n    at Proposals.add (/home/ann/labs/17-leader/proposals.ts:120:5)\n';
   expect(findLearnerError(log)).toEqual({
@@ -58,7 +58,7 @@ test('a file that an error names is looked at first, and not blamed without a lo
   expect((await bisectLabs(labs, log, innocent.breaks)).map(({ number }) => number)).toEqual(['04']);
 });
 
-test('when no file breaks it alone, none is blamed', async () => {
+test('no lab is singled out if none fails on its own', async () => {
   expect(await bisectLabs(labs, '', world(['01', '32'], 'all').breaks)).toEqual(labs);
 });
 
@@ -75,7 +75,7 @@ const timeline: Timeline = {
   ],
 };
 
-test('the writes of each client stand where they were in time, and so does what happened', () => {
+test('the timeline places writes and events by their time', () => {
   const lines = formatTimeline(timeline, new Theme({ width: 35, hasColor: false, hasUnicode: true }));
   expect(lines).toEqual([
     '                      12        3',
@@ -88,7 +88,7 @@ test('the writes of each client stand where they were in time, and so does what 
   ]);
 });
 
-test('the picture to keep has each part as yours or ours, and is well-formed whatever a lab is called', () => {
+test('the SVG marks the owner of each component and escapes lab titles', () => {
   const components = [
     { number: '11', title: 'Sessions & <buckets>', isYours: true },
     { number: '17', title: 'Proposals', isYours: false },
@@ -96,27 +96,27 @@ test('the picture to keep has each part as yours or ours, and is well-formed wha
   const svg = renderFinaleSvg({ components, timeline, date: '23 December 2026', summary: 'Nothing is lost.' });
   expect(svg).toMatch(/class="on-yours"[^>]*>11 Sessions &amp; &lt;buckets></);
   expect(svg).toMatch(/class="on-ours"[^>]*>17 Proposals</);
-  expect(svg).toContain('1 of its 2 parts are written by me. 23 December 2026');
+  expect(svg).toContain('I wrote 1 of its 2 components. 23 December 2026');
   expect(svg.match(/height="20\.0" class="yours"/g)).toHaveLength(5);
 });
 
 test.each([
   [
-    'the place in a file of the learner',
+    "a location in the learner's file",
     'client.js:7\n\nTypeError: x is not a function\n    at CachedTree.put (/home/ann/labs/13-curator/cached-tree.ts:56:20)\n',
     'TypeError: x is not a function, at labs/13-curator/cached-tree.ts:56',
   ],
   [
-    'what Python says at the end',
+    'the last line of a Python traceback',
     'Traceback (most recent call last):\n  File "<string>", line 9\nkazoo.exceptions.NoAuthError\n',
     'kazoo.exceptions.NoAuthError',
   ],
   [
-    'what Java says at the beginning',
+    'the first line of a Java stack trace',
     'Exception in thread "main" java.lang.Error: no\n\tat Program.main(Program.java:18)\n',
     'Exception in thread "main" java.lang.Error: no',
   ],
-])('of a client that ends, it is told why: %s', async (_, lastWords, why) => {
+])("the reason for a client's exit is extracted: %s", async (_, lastWords, why) => {
   const writer = new Writer('a client', {
     sendLine: () => {},
     waitFor: () => Promise.reject(new Error(`node ended without a word:\n${lastWords}`)),

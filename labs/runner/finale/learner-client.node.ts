@@ -1,6 +1,6 @@
 /**
- * A program with the learner's client in it, and with all that is built on that: a clerk finds two workers, asks one of them
- * for each payment, and they pay in turns. It is told by a line when to begin, and by another one when to end.
+ * A program that exercises the learner's client and recipes. A dispatcher discovers two workers and sends each payment
+ * to one of them, and they pay under a lock. One line on stdin starts it, and a second stops it.
  */
 import { createInterface } from 'node:readline';
 import { KeeperException } from '#06-network-protocol/error-codes.js';
@@ -14,7 +14,7 @@ import { RealLog } from '#runtime/node/real-log.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
 
 const [servers = ''] = process.argv.slice(2);
-/** Connections break here, and nobody needs to be warned of it. */
+/** Discards the clients' warnings, since connection loss is expected here. */
 const QUIET_WORLD = realWorld({ log: new RealLog({ write: () => {} }) });
 const openClient = (): Promise<ZooKeeper> => connect(QUIET_WORLD, servers, { retryDelayMs: 100 });
 
@@ -25,7 +25,7 @@ void lines.next().then(() => {
   isStopped = true;
 });
 
-/** Who is paying at this moment: one at a time. */
+/** The worker that is paying, used to check mutual exclusion. */
 let lockHolder: string | null = null;
 
 class Worker {
@@ -44,7 +44,7 @@ class Worker {
   async pay(currency: string): Promise<void> {
     const lock = await this.mutex.acquire();
     try {
-      if (lockHolder !== null) throw new Error(`${this.name} and ${lockHolder} have the lock at the same time`);
+      if (lockHolder !== null) throw new Error(`${this.name} and ${lockHolder} hold the lock at the same time`);
       lockHolder = this.name;
       const path = `/payout/yours-${await this.ids.next()}`;
       await this.client.create(path, currency);
@@ -73,7 +73,7 @@ async function paymentLoop(): Promise<void> {
     await payout
       .call(async ({ port }) => workers.get(port ?? 0)?.pay(currency))
       .catch((error: unknown) => {
-        // When a server dies, an answer may be lost, or nobody is left to ask for a moment.
+        // When a server dies, a reply may be lost, or no instance may be available for a moment.
         if (!(error instanceof KeeperException) && (error as Error).name !== 'NoInstanceError') throw error;
       });
   }

@@ -1,4 +1,4 @@
-/** A server as a picture: the labs where their files are in it, and whose file each of them is. */
+/** Draws the system's architecture, marking each lab's component as the learner's or the reference. */
 import type { Theme } from '../report/theme.js';
 
 export interface Component {
@@ -19,9 +19,9 @@ interface SectionSpec {
   readonly layers: readonly LayerSpec[];
 }
 
-/** By the numbers of the chapters, so that a new lab has its place. */
+/** Lists chapters rather than labs, so that a new lab already has a position. */
 const ARCHITECTURE: readonly SectionSpec[] = [
-  { title: 'A program that uses it', layers: [{ name: 'client', chapters: ['10', '13', '21', '22', '23', '24'] }] },
+  { title: 'Application', layers: [{ name: 'client', chapters: ['10', '13', '21', '22', '23', '24'] }] },
   {
     title: 'Each server',
     layers: [
@@ -35,17 +35,17 @@ const ARCHITECTURE: readonly SectionSpec[] = [
   {
     title: 'Between the servers',
     layers: [
-      { name: 'who leads', chapters: ['08', '14', '15'] },
-      { name: 'catching up', chapters: ['29', '16'] },
-      { name: 'each write', chapters: ['31', '17', '18', '19'] },
-      { name: 'who belongs', chapters: ['25'] },
+      { name: 'election', chapters: ['08', '14', '15'] },
+      { name: 'recovery', chapters: ['29', '16'] },
+      { name: 'broadcast', chapters: ['31', '17', '18', '19'] },
+      { name: 'membership', chapters: ['25'] },
     ],
   },
 ];
 
 const ZOOKEEPER_CHAPTERS = new Set(ARCHITECTURE.flatMap(({ layers }) => layers.flatMap(({ chapters }) => chapters)));
 
-/** Of protocols that are compared with ZooKeeper's, no server has anything in it. */
+/** False for labs on other protocols, whose files no server uses. */
 export const isInZooKeeper = (number: string): boolean => ZOOKEEPER_CHAPTERS.has(number);
 
 const NAME_WIDTH = 13;
@@ -63,7 +63,7 @@ interface Section {
   readonly layers: readonly { readonly name: string; readonly components: readonly Component[] }[];
 }
 
-/** Each piece where its file is, from the client down to the disk, and then between the servers. */
+/** Groups components by layer: from the client down to the disk, then the protocols between servers. */
 export function groupComponents(components: readonly Component[]): Section[] {
   const componentsOf = (chapters: readonly string[]): readonly Component[] =>
     chapters.flatMap((number) => components.filter((component) => component.number === number));
@@ -75,7 +75,7 @@ export function groupComponents(components: readonly Component[]): Section[] {
   }));
 }
 
-/** As many pieces in a line as fit. */
+/** Puts as many components on each line as fit. */
 function formatLayer(name: string, components: readonly Component[], theme: Theme): string[] {
   const { symbols, terminal } = theme;
   const availableWidth = terminal.width - NAME_WIDTH - 6;

@@ -1,5 +1,5 @@
 /**
- * How a play went, for the terminal: a line for each client, as high as it had writes, and numbers where something happened.
+ * Draws a timeline in the terminal: a sparkline of each client's writes, with numbered event markers.
  *
  *                      1  2       3    4
  *       our client ▅▇▆▂   ▃▆▇█▇▆▇▆▅▇▆▇▆▇
@@ -30,10 +30,10 @@ export function formatTimeline(timeline: Timeline, theme: Theme): string[] {
   ];
 }
 
-/** So that an event stays in one line. */
+/** Prevents line breaks within an event. */
 const NBSP = '\u00a0';
 
-/** Two that would be at the same place stand beside each other. */
+/** Markers that would overlap are placed side by side. */
 function formatEventMarkers(timeline: Timeline, buckets: number): string {
   let line = '';
   for (const [index, { atMs }] of timeline.events.entries()) {

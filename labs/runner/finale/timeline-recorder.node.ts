@@ -1,9 +1,9 @@
-/** Notes how a play goes, by looking at the clients again and again. */
+/** Records a timeline by sampling the clients periodically. */
 import type { AckSample, Timeline, TimelineEvent } from './timeline.js';
 
 const SAMPLE_INTERVAL_MS = 50;
 
-/** Who writes, and what it was told is written. */
+/** A client and the paths of its acknowledged writes. */
 export interface RecordedClient {
   readonly name: string;
   readonly acknowledged: readonly string[];
@@ -22,7 +22,7 @@ export class TimelineRecorder implements Disposable {
     this.writes = new Map(clients.map(({ name }) => [name, []]));
   }
 
-  /** @param text what happens at this moment */
+  /** Records an event at the current time. */
   recordEvent(text: string): void {
     this.events.push({ atMs: this.elapsedMs(), text });
   }

@@ -1,15 +1,15 @@
-/** How a play went: when each client was told of its writes, and what happened meanwhile. */
+/** The timeline of a finale: when each client's writes were acknowledged, and the events in between. */
 
 export interface Timeline {
   readonly durationMs: number;
-  /** By the name of the client. */
+  /** Keyed by client name. */
   readonly writes: ReadonlyMap<string, readonly AckSample[]>;
   readonly events: readonly TimelineEvent[];
 }
 
 export interface AckSample {
   readonly atMs: number;
-  /** So many writes, all at once. */
+  /** The number of writes acknowledged since the previous sample. */
   readonly count: number;
 }
 
@@ -19,11 +19,11 @@ export interface TimelineEvent {
   readonly text: string;
 }
 
-/** In which of so many equal parts of the whole time something was. */
+/** The bucket that contains a time, when the run is divided into `buckets` equal intervals. */
 export const bucketOf = ({ durationMs }: Timeline, atMs: number, buckets: number): number =>
   Math.min(buckets - 1, Math.floor((atMs / durationMs) * buckets));
 
-/** @returns how many writes a client was told of in each of so many equal parts of the whole time */
+/** Counts a client's acknowledged writes in each of `buckets` equal intervals. */
 export function writesPerBucket(timeline: Timeline, name: string, buckets: number): number[] {
   const counts = new Array<number>(buckets).fill(0);
   for (const { atMs, count } of timeline.writes.get(name) ?? []) {

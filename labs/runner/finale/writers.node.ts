@@ -1,6 +1,6 @@
 /**
- * Clients that write to the servers until they are told to stop, and say of each node when it was acknowledged: those of other
- * people, as far as they are installed, and the learner's.
+ * Client processes that write until they are stopped and report each acknowledged node: the installed third-party
+ * clients, and the learner's.
  */
 
 import { spawnCurator } from '#testing/peers/curator.node.js';
@@ -12,13 +12,13 @@ import { findLearnerError } from './bisect.js';
 
 export class Writer implements AsyncDisposable {
   readonly name: string;
-  /** The nodes that were acknowledged, in their order. */
+  /** The paths of the acknowledged nodes, in order. */
   readonly acknowledged: string[] = [];
   protected readonly program: InteractiveProcess;
   private reading: Promise<void> = Promise.resolve();
   private notify = (): void => {};
 
-  /** @param program begins when it has read a line, and ends when it has read another one */
+  /** @param program starts writing after one line of input, and stops after a second */
   constructor(name: string, program: InteractiveProcess) {
     this.name = name;
     this.program = program;
@@ -27,13 +27,13 @@ export class Writer implements AsyncDisposable {
   start(): void {
     this.send('begin');
     this.reading = this.readAcks();
-    // A failure is told to who waits for writes, or for the end.
+    // `waitForWrites` and `stop` report the failure.
     this.reading.catch(() => {});
   }
 
   /**
-   * Waits until so many more writes were acknowledged.
-   * @throws {Error} (as a rejection) the program has failed
+   * Waits until `count` more writes are acknowledged.
+   * @throws {Error} (as a rejection) if the program fails
    */
   async waitForWrites(count: number): Promise<void> {
     const target = this.acknowledged.length + count;
@@ -59,7 +59,7 @@ export class Writer implements AsyncDisposable {
     this.program.sendLine(line);
   }
 
-  /** @returns the next node that was acknowledged; null when there will be no more */
+  /** @returns the next acknowledged path; null once the program has finished */
   protected async nextAck(): Promise<string | null> {
     const output = await this.program.waitFor(/Created \S+\s|The end\s/);
     return /Created (\S+)/.exec(output)?.[1] ?? null;
@@ -77,7 +77,7 @@ export class Writer implements AsyncDisposable {
   }
 }
 
-/** @param output the last words of a program: in Java the reason stands before the stack, in Python behind it */
+/** @param output a program's final output. Java prints the reason before the stack trace, and Python after it. */
 function extractFailureReason(output: string): string {
   const error = findLearnerError(output);
   if (error !== null) return `${error.message}, at ${error.location}`;
@@ -85,12 +85,12 @@ function extractFailureReason(output: string): string {
   return lines.find((line) => /^\S*(?:Error|Exception)\b/.test(line)) ?? lines.at(-1) ?? '';
 }
 
-/** Somebody who types one line after the other into Apache's shell. */
+/** Sends one create command at a time to Apache's shell. */
 class ZkCliWriter extends Writer {
   private commandCount = 0;
   private isStopped = false;
 
-  /** A shell knows neither of these words. */
+  /** The shell understands neither `begin` nor `end`. */
   protected override send(line: string): void {
     this.isStopped = line === 'end';
   }
@@ -98,7 +98,7 @@ class ZkCliWriter extends Writer {
   protected override async nextAck(): Promise<string | null> {
     while (!this.isStopped) {
       this.program.sendLine(`create /payout/zkCli-${this.commandCount++} paid`);
-      // An answer that was lost may be that of a node that is there.
+      // Use a new path each time: a create whose reply was lost may have succeeded.
       const output = await this.program.waitFor(/Created \S+\s|KeeperErrorCode/);
       const path = /Created (\S+)/.exec(output)?.[1];
       if (path !== undefined) return path;
@@ -131,18 +131,17 @@ for (int count = 0; !in.ready(); count++) {
     client.create().forPath(path, "paid".getBytes());
     System.out.println("Created " + path);
   } catch (KeeperException.ConnectionLossException | KeeperException.NodeExistsException e) {
-    // It may be there.
+    // The node may or may not exist.
   }
 }
 System.out.println("The end");
 `;
 
-/** Whether any client of other people is on this machine. */
 export const hasThirdPartyClients = (): boolean =>
   [peers.kazoo, peers.zkCli, peers.curator].some((client) => client.isInstalled());
 
 /**
- * Starts the clients of other people that are on this machine. They wait until the servers are there.
+ * Starts the installed third-party clients. They wait for the servers to come up.
  * @param servers a connect string
  */
 export function startThirdPartyClients(servers: string): Writer[] {
@@ -153,6 +152,6 @@ export function startThirdPartyClients(servers: string): Writer[] {
   ];
 }
 
-/** @param program what Node.js is called with to run it */
+/** @param program the Node.js arguments that run it */
 export const startLearnerClient = (program: readonly string[], servers: string): Writer =>
   new Writer('your client', spawnInteractive(process.execPath, [...program, servers]));

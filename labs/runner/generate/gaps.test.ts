@@ -58,18 +58,18 @@ export const twice = (text: string): string => {
 };
 `;
 
-test('a starter is the file with its gaps open and the helpers gone, and otherwise the same', () => {
+test('a starter has open gaps and no helpers, and is otherwise unchanged', () => {
   expect(createStarter('queue.ts', FILE)).toBe(STARTER);
 });
 
-test('some gaps may be left as they are, with their helpers', () => {
+test('gaps that stay filled keep their helpers', () => {
   const text = createStarter('queue.ts', FILE, (id) => id === '11.3');
   expect(text).toBe(
     FILE.replace('=> text + text', "=> {\n  throw new Error('lab 11.3 is not written yet: twice');\n}"),
   );
 });
 
-test('gaps are told in the order of the text, with their lines', () => {
+test('gaps are returned in source order with their line ranges', () => {
   expect(
     findGaps('queue.ts', FILE).map(({ id, symbol, role, firstLine, lastLine }) => [
       id,
@@ -91,7 +91,7 @@ test('a file without tags has no gaps, and is its own starter', () => {
   expect(createStarter('a.ts', 'export const a = 1;\n')).toBe('export const a = 1;\n');
 });
 
-test('what an open gap throws is told from other errors', () => {
+test('the error of an unwritten gap is distinguished from other errors', () => {
   expect(parseUnwritten('lab 11.2 is not written yet: Queue.size')).toEqual({ id: '11.2', symbol: 'Queue.size' });
   expect(parseUnwritten('lab 11.2 is too hard')).toBeNull();
   expect(unwrittenGaps(STARTER)).toEqual(['11.1', '11.2', '11.3']);
@@ -99,23 +99,23 @@ test('what an open gap throws is told from other errors', () => {
   expect(unwrittenGaps(STARTER.replaceAll('throw new', '// throw new'))).toEqual([]);
 });
 
-describe('a tag is refused', () => {
+describe('a tag is rejected', () => {
   const tag = '/** @lab 11.1 */\n';
   test.each([
-    ['on a constructor', `class A {\n${tag}constructor() {}\n}`, 'only functions'],
-    ['on a field', `class A {\n${tag}field = 1;\n}`, 'only functions'],
-    ['on a class', `${tag}class A {}`, 'only functions'],
+    ['on a constructor', `class A {\n${tag}constructor() {}\n}`, 'only a function'],
+    ['on a field', `class A {\n${tag}field = 1;\n}`, 'only a function'],
+    ['on a class', `${tag}class A {}`, 'only a function'],
     ['on an overload', `${tag}function f(a: string): void;\nfunction f(a: unknown): void {}`, 'tag the implementation'],
     ['without a return type', `${tag}function f() {}`, 'explicit return type'],
-    ['with another form', '/** @lab 11 */\nfunction f(): void {}', 'has to be "@lab 11.2"'],
-    ['when a number is left out', '/** @lab 11.2 */\nfunction f(): void {}', 'no gap 11.1'],
+    ['when it is malformed', '/** @lab 11 */\nfunction f(): void {}', 'must be "@lab 11.2"'],
+    ['when a number is skipped', '/** @lab 11.2 */\nfunction f(): void {}', 'no gap 11.1'],
     [
       'when another lab is in the file',
       `${tag}function f(): void {}\n/** @lab 12.1 */\nfunction g(): void {}`,
       'more than one lab',
     ],
     [
-      'when others use the helper',
+      'when other code uses the helper',
       `${tag}function f(): void {}\n/** @lab 11.1 helper */\nfunction g(): void {}\ng();`,
       'only gaps may use it',
     ],

@@ -1,37 +1,37 @@
 /**
- * Gaps: the functions that a lab leaves to the learner. In the chapter's code such a function has the tag `@lab 11.2` in
- * its doc comment, which is its contract. A declaration that only these functions use is tagged `@lab 11.2 helper`.
+ * Finds gaps, the functions that a lab leaves to the learner, and generates starters. A gap has the tag `@lab 11.2` in
+ * its doc comment, which is its contract. A declaration that only gaps use is tagged `@lab 11.2 helper`.
  *
- * A starter is the chapter's file with every tagged body replaced by a throw that names the gap, and every helper left
- * out. Only these places change: the rest of the file stays as it is, byte by byte.
+ * A starter is the chapter's file with each tagged body replaced by a throw that names the gap, and each helper
+ * removed. The rest of the file is preserved byte for byte.
  */
 import ts from 'typescript';
 import { unwrittenMessage } from '../grading/unwritten.js';
 
 export interface Gap {
-  /** `11.2`: the lab, and a number that counts from 1 in the order of the text. */
+  /** `11.2`: the lab number, and the gap's one-based position in the file. */
   readonly id: string;
-  /** What people call the function: `ExpiryQueue.update`. */
+  /** The function's qualified name: `ExpiryQueue.update`. */
   readonly symbol: string;
   readonly role: 'body' | 'helper';
-  /** Lines of its body, or of the whole helper, as they are now; counted from 1. */
+  /** The one-based line range of the body, or of the whole helper. */
   readonly firstLine: number;
   readonly lastLine: number;
-  /** What is replaced, or left out: offsets into the text. */
+  /** The offsets of the text to replace or remove. */
   readonly start: number;
   readonly end: number;
-  /** Spaces before the declaration. */
+  /** The declaration's indentation. */
   readonly indent: string;
 }
 
-/** A tag stands where it can't, or does not say what it should. The message has the file and the line. */
+/** A misplaced or malformed tag. The message includes the file and line. */
 export class GapError extends Error {
   override readonly name = 'GapError';
 }
 
 /**
- * The gaps of a file, in the order of the text.
- * @param path for messages
+ * Returns a file's gaps in source order.
+ * @param path used in error messages
  * @throws {GapError}
  */
 export function findGaps(path: string, text: string): Gap[] {
@@ -54,8 +54,8 @@ export function findGaps(path: string, text: string): Gap[] {
 }
 
 /**
- * The file as the learner gets it.
- * @param isOpen which gaps are to be left open; all of them, unless somebody wants to see a learner on the way
+ * Generates the file that the learner starts from.
+ * @param isOpen selects the gaps to leave open, to model a partial answer. Default: all
  */
 export function createStarter(path: string, text: string, isOpen: (id: string) => boolean = () => true): string {
   let result = text;
@@ -73,7 +73,7 @@ interface LabTag {
   readonly text: string;
 }
 
-/** Only what a doc comment belongs to: the statement of an arrow constant, not the constant in it. */
+/** Considers only the node that owns the doc comment: for an arrow constant, the statement and not the declaration. */
 function labTagOf(node: ts.Node): LabTag | null {
   if (!ts.isStatement(node) && !ts.isClassElement(node)) return null;
   if (ts.isBlock(node)) return null;
@@ -86,7 +86,7 @@ function labTagOf(node: ts.Node): LabTag | null {
 function parseGap(source: ts.SourceFile, node: ts.Node, tag: LabTag): Gap {
   const match = /^(\d\d\.\d+)( helper)?$/.exec(tag.text);
   if (match === null) {
-    throw errorAt(source, node, `"@lab ${tag.text}" has to be "@lab 11.2" or "@lab 11.2 helper"`);
+    throw errorAt(source, node, `"@lab ${tag.text}" must be "@lab 11.2" or "@lab 11.2 helper"`);
   }
   const id = match[1] as string;
   const symbol = symbolOf(node);
@@ -98,7 +98,7 @@ function parseGap(source: ts.SourceFile, node: ts.Node, tag: LabTag): Gap {
     indent: /^ */.exec(source.text.slice(source.text.lastIndexOf('\n', node.getStart(source)) + 1))?.[0] ?? '',
   });
   if (match[2] !== undefined) {
-    // With the doc comment, and the empty line that parts it from the next declaration or the last one.
+    // Include the doc comment, and the blank line that separates the helper from its neighbor.
     const start = source.text.lastIndexOf('\n', startWithComment(node)) + 1;
     const before = /\n\s*\n$/.test(source.text.slice(0, start)) ? source.text.lastIndexOf('\n', start - 2) + 1 : start;
     return { id, symbol, role: 'helper', ...lines(before, source.text.indexOf('\n', node.end) + 1) };
@@ -116,14 +116,14 @@ function taggedFunction(source: ts.SourceFile, node: ts.Node): TaggedFunction {
       ts.isGetAccessorDeclaration(fn) ||
       ts.isArrowFunction(fn));
   if (!isFunction) {
-    throw errorAt(source, node, 'only functions, methods and constants that are arrow functions can be a gap');
+    throw errorAt(source, node, 'only a function, a method, a getter or an arrow function constant can be a gap');
   }
   if (fn.body === undefined) throw errorAt(source, node, 'an overload has no body: tag the implementation');
   if (fn.type === undefined) throw errorAt(source, node, 'a gap needs an explicit return type');
   return fn;
 }
 
-/** @throws {GapError} somebody uses the helper who stays in the starter */
+/** @throws {GapError} if code that remains in the starter uses the helper */
 function checkHelper(source: ts.SourceFile, helper: ts.Node, gaps: readonly Gap[]): void {
   const name = symbolOf(helper).split('.').at(-1);
   const isRemoved = (position: number) => gaps.some(({ start, end }) => position >= start && position < end);

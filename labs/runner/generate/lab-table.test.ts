@@ -1,4 +1,4 @@
-/** What the page for teachers says of the labs. */
+/** Tests the table of labs and the commands on the page for teachers. */
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { loadLabs, projectWorkspace, readText } from '../project.node.js';
@@ -19,11 +19,11 @@ const half = (sum: number): number => sum / 2;
 export const given = 1;
 `;
 
-test('lines to write are those of the gaps, and of what only they use', () => {
+test('linesToWrite counts the code in gaps and their helpers', () => {
   expect(linesToWrite('add.ts', REFERENCE)).toBe(3);
 });
 
-test('the table is exchanged, and nothing else', async () => {
+test('withLabTable replaces only the table', async () => {
   const [lab] = await loadLabs();
   if (lab === undefined) throw new Error('there are no labs');
   const manifest = { ...lab.manifest, title: 'Adding', effortMinutes: [5, 9] as const, after: ['04', '09'], points: 7 };
@@ -41,7 +41,7 @@ test('the table is exchanged, and nothing else', async () => {
   ]);
 });
 
-test('there is each wrong answer that a teacher is to show', async () => {
+test('every wrong answer named on the page for teachers exists', async () => {
   const labs = await loadLabs();
   const page = readText(projectWorkspace.path('site', 'for-teachers.md'));
   const named = [...page.matchAll(/npm run lab (\d\d) wrong ([\w-]+)/g)].map(([, number, name]) => ({ number, name }));

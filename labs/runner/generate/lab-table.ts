@@ -1,4 +1,4 @@
-/** The labs as teachers plan with them: a table in `site/for-teachers.md`, which `npm run labs:generate` keeps up to date. */
+/** Renders the table of labs in `site/for-teachers.md`, which `npm run labs:generate` keeps up to date. */
 
 import type { LabManifest } from '../manifest.js';
 import { findGaps } from './gaps.js';
@@ -7,13 +7,13 @@ export interface LabTableEntry {
   readonly number: string;
   readonly folder: string;
   readonly manifest: LabManifest;
-  /** The chapter's file, with our answer in its gaps. */
+  /** The chapter's file, with its gaps filled. */
   readonly reference: string;
 }
 
 const TABLE_HEADER = '| lab | gaps | lines | points | minutes | after |';
 
-/** @returns the page with a new table in the place of its old one */
+/** @returns the page with its table replaced */
 export function withLabTable(page: string, labs: readonly LabTableEntry[]): string {
   const start = page.indexOf(TABLE_HEADER);
   if (start < 0) throw new Error(`the page has no table that begins with ${TABLE_HEADER}`);
@@ -38,12 +38,12 @@ function formatRow({ number, folder, manifest, reference }: LabTableEntry): stri
   return `| ${cells.join(' | ')} |`.replace(/ {2}\|$/, ' |');
 }
 
-/** As our answer has them, without comments and empty ones. */
+/** Counts the reference's lines in the gaps, excluding comments and blank lines. */
 export function linesToWrite(path: string, text: string): number {
   const lines = text.split('\n');
   return findGaps(path, text)
     .flatMap(({ role, firstLine, lastLine }) =>
-      // The first and the last line of a body have its braces, and are in the starter.
+      // The first and last lines of a body hold its braces, which the starter already has.
       role === 'helper' ? lines.slice(firstLine - 1, lastLine) : lines.slice(firstLine, lastLine - 1),
     )
     .filter((line) => !/^\s*(?:$|\/\/|\/?\*)/.test(line)).length;

@@ -1,9 +1,9 @@
 /**
- * `npm run labs:generate`: makes all that follows from the `@lab` tags of the chapters: the starters, the patches from a
- * starter to its answer, the entries in package.json by which a learner's file takes the place of ours, and the table of
+ * The entry point of `npm run labs:generate`, which derives files from the chapters' `@lab` tags: the starters, the
+ * patch from each starter to its answer, the package.json imports that substitute a learner's file, and the table of
  * labs for teachers.
  *
- * `npm run labs:generate -- --check` changes nothing, and fails when something would.
+ * `npm run labs:generate -- --check` writes nothing, and fails if any of them is out of date.
  */
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -30,7 +30,7 @@ try {
   );
   const names = stale.map(([path]) => path.slice(projectRoot.length + 1).replaceAll('\\', '/'));
   if (isCheck && names.length > 0) {
-    throw new LabError(`Not as the @lab tags would have it: ${names.join(', ')}. Mend it with: npm run labs:generate`);
+    throw new LabError(`Out of date with the @lab tags: ${names.join(', ')}. Run: npm run labs:generate`);
   }
   for (const [path, text] of stale) {
     ensureDir(dirname(path));
@@ -62,23 +62,23 @@ function generatedFiles(labs: readonly Lab[], workspace: Workspace): Map<string,
   return files;
 }
 
-/** From the starter to the reference, for the place where the learner's file is: `git apply` takes it there. */
+/** The patch from the starter to the reference, with paths that let `git apply` patch the learner's file. */
 function createAnswerPatch({ folder, manifest }: Lab, starter: string, reference: string): string {
   const path = `labs/${folder}/${manifest.file}`;
   const patch = createTwoFilesPatch(`a/${path}`, `b/${path}`, starter, reference, undefined, undefined, { context: 3 });
   return patch.replace(/^=+\n/, '').replaceAll('\t\n', '\n');
 }
 
-/** The manifest and the tags have the same gaps. */
+/** Verifies that the manifest and the tags list the same gaps. */
 function checkGaps(lab: Lab, workspace: Workspace): void {
   const path = workspace.referenceFile(lab);
   if (!existsSync(path))
-    throw new LabError(`labs/${lab.folder}/lab.ts names ${lab.manifest.file}, but there is no ${path}`);
+    throw new LabError(`labs/${lab.folder}/lab.ts names ${lab.manifest.file}, but ${path} does not exist`);
   const tagged = [...new Set(findGaps(path, readText(path)).map(({ id }) => id))].sort();
   const declared = lab.manifest.gaps.map(({ id }) => id);
   if (tagged.join() !== declared.join()) {
     throw new LabError(
-      `labs/${lab.folder}/lab.ts has the gaps ${declared.join(', ')}, the tags in ${path} are ${tagged.join(', ')}`,
+      `labs/${lab.folder}/lab.ts declares gaps ${declared.join(', ')}, but ${path} has tags for ${tagged.join(', ')}`,
     );
   }
   const foreign = tagged.find((id) => !id.startsWith(`${lab.number}.`));
@@ -86,7 +86,7 @@ function checkGaps(lab: Lab, workspace: Workspace): void {
     throw new LabError(`${path} belongs to lab ${lab.number}, but has the tag @lab ${foreign}`);
 }
 
-/** A tag in a file that no lab names would be a gap that nobody fills. */
+/** Rejects tags in files that belong to no lab. */
 function checkNoOtherTags(labs: readonly Lab[], workspace: Workspace): void {
   const referenceFiles = new Set(labs.map((lab) => workspace.referenceFile(lab)));
   const chapters = workspace.path('chapters');
@@ -97,7 +97,7 @@ function checkNoOtherTags(labs: readonly Lab[], workspace: Workspace): void {
   }
 }
 
-/** The exact names come before the pattern that holds for everything else. */
+/** Exact specifiers precede the wildcard patterns. */
 function renderPackageJson(labs: readonly Lab[], workspace: Workspace): string {
   const json = JSON.parse(readText(workspace.path('package.json'))) as { imports: Record<string, unknown> };
   const others = Object.entries(json.imports).filter(([name]) => name.includes('*'));

@@ -1,4 +1,4 @@
-/** The last layer: how the time grows that the learner's code takes, measured in a process of its own. */
+/** The benchmark layer: measures, in a separate process, how the running time of the learner's code scales. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { pathToFileURL } from 'node:url';
 import { median } from '#runtime/median.js';
@@ -10,25 +10,24 @@ import { toFailure } from './failure.js';
 import type { CheckResult, Failure } from './result.js';
 
 /**
- * The median of so many tells how the time grows. Single ones may be far off either way: after work of another size V8 may
- * run the same code four times as fast, or as slowly, for a whole round.
+ * The slope is the median of this many rounds. A single round can be far off: after work of another size, V8 may run
+ * the same code four times faster or slower for the whole round.
  */
 const GROWTH_ROUNDS = 5;
-/** Before it counts: a machine that has just started compiles yet. */
+/** Untimed runs that let the JIT compiler warm up. */
 const WARMUP_RUNS = 3;
-/** For one answer. */
 const RESPONSE_TIMEOUT_MS = 60_000;
 const START_TIMEOUT_MS = 60_000;
 
 export interface BenchOptions {
   readonly onCheck?: (check: CheckResult) => void;
-  /** Which of the checks are to be run. */
+  /** Selects the checks to run. */
   readonly shouldRun?: (check: CheckResult) => boolean;
-  /** Ends it; what it says then is worth nothing. */
+  /** Aborts the benchmark, whose results are then meaningless. */
   readonly signal?: AbortSignal;
 }
 
-/** @throws {LabError} the benchmark does not begin */
+/** @throws {LabError} if the benchmark does not start */
 export async function runBenchmark(
   workspace: Workspace,
   lab: Lab,
@@ -75,14 +74,14 @@ async function measure(
   index: number,
   benchProcess: BenchProcess,
 ): Promise<Measurement> {
-  // What is not compiled yet is slow, and the small sizes come first.
+  // Without a warm-up, unoptimized code would inflate the times of the small sizes, which run first.
   for (let i = 0; i < WARMUP_RUNS; i++) await benchProcess.measureMs({ index, size: sizes[0] as number });
   const slopes: number[] = [];
   for (let round = 0; round < GROWTH_ROUNDS; round++) {
     const times: number[] = [];
     for (const size of sizes) times.push(await benchProcess.measureMs({ index, size }));
     slopes.push(logLogSlope(sizes, times));
-    // Most of the rounds agree already: the others could not move the median to the other side of the limit.
+    // Stop once a majority agrees: the remaining rounds cannot move the median across the limit.
     const overLimit = slopes.filter((slope) => slope > limit).length;
     if (Math.max(overLimit, slopes.length - overLimit) > GROWTH_ROUNDS / 2) break;
   }
@@ -93,10 +92,10 @@ async function measure(
   return {
     measured,
     failure: mismatchFailure(
-      `${measured}: the work for one grows with the number of the others`,
+      `${measured}: the cost per item grows with the number of items`,
       [`${minSize} ${unit}, then ${maxSize}, in ${slopes.length} rounds`],
-      `about ${maxSize / minSize} times the time, and not more than ${formatFactor((maxSize / minSize) ** limit)}`,
-      `${formatFactor((maxSize / minSize) ** slope)} the time: the work for one grows with the number of the others`,
+      `about ${maxSize / minSize}x the time, and at most ${formatFactor((maxSize / minSize) ** limit)}`,
+      `${formatFactor((maxSize / minSize) ** slope)} the time: the cost per item grows with the number of items`,
     ),
   };
 }
@@ -122,7 +121,7 @@ function failure(error: unknown, workspace: Workspace, lab: Lab): Failure {
   return error instanceof NoResponseError ? { ...measurement, kind: 'hang' } : measurement;
 }
 
-/** No answer in time. */
+/** The benchmark process timed out or exited. */
 class NoResponseError extends Error {}
 
 class BenchProcess {
@@ -138,10 +137,11 @@ class BenchProcess {
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
     });
     this.ready = this.response(START_TIMEOUT_MS).then((response) => {
-      if (response.kind !== 'ready')
-        throw new LabError(`the benchmark answered "${response.kind}" before it was ready`);
+      if (response.kind !== 'ready') throw new LabError(`the benchmark sent "${response.kind}" before it was ready`);
       if (response.module !== pathToFileURL(workspace.learnerFile(lab)).href) {
-        throw new LabError(`${lab.specifier} is ${response.module} in the benchmark: run npm run labs:generate`);
+        throw new LabError(
+          `${lab.specifier} resolves to ${response.module} in the benchmark: run npm run labs:generate`,
+        );
       }
       return response;
     });
@@ -173,9 +173,9 @@ class BenchProcess {
             : resolve(response),
         );
       const onExit = (): void =>
-        finish(() => reject(new NoResponseError('its process has ended: too much memory, or process.exit')));
+        finish(() => reject(new NoResponseError('the process exited: it ran out of memory or called process.exit')));
       const timer = setTimeout(
-        () => finish(() => reject(new NoResponseError(`it does not come back: no end within ${timeoutMs / 1000} s`))),
+        () => finish(() => reject(new NoResponseError(`it did not return within ${timeoutMs / 1000} s`))),
         timeoutMs,
       );
       this.child.once('message', onMessage);
@@ -184,5 +184,5 @@ class BenchProcess {
   }
 }
 
-/** Found from the workspace, whose packages are linked. */
+/** Resolved from the workspace, whose packages are linked. */
 const TSX = 'tsx';

@@ -1,10 +1,10 @@
-/** From what was thrown in a check to what the learner is told. */
+/** Converts an error thrown in a check into a failure for the report. */
 import { Mismatch } from '../checks/attempt.js';
 import { formatError } from '../report/format-value.js';
 import type { Failure, SourceLocation, Trace } from './result.js';
 import { parseUnwritten } from './unwritten.js';
 
-/** @param learnerFile to find the place in the stack; null when it is not known */
+/** @param learnerFile the file to locate in the stack trace; null if unknown */
 export function toFailure(thrown: unknown, trace: Trace, learnerFile: string | null): Failure {
   const place = locateInStack(thrown, learnerFile);
   const failure = (kind: Failure['kind'], summary: string, expected: string | null, got: string): Failure => {
@@ -21,16 +21,16 @@ export function toFailure(thrown: unknown, trace: Trace, learnerFile: string | n
     const description = `gap ${unwritten.id} is not written yet: ${unwritten.symbol}`;
     return { ...failure('unwritten', description, null, description), unwritten };
   }
-  // By its name: whoever runs unit checks does not load the simulator.
+  // Match by name, so that unit checks need not load the simulator.
   if (thrown instanceof Error && thrown.name === 'SimulationError') {
     const description = summarizeHang(thrown.message);
-    return failure('hang', description, 'the run goes on to its end', description);
+    return failure('hang', description, 'the run finishes', description);
   }
   const description = formatError(thrown);
   return failure('error', description, null, description);
 }
 
-/** The topmost line of the stack that is in the learner's file. */
+/** The topmost stack frame in the learner's file. */
 export function locateInStack(thrown: unknown, learnerFile: string | null): SourceLocation | null {
   if (learnerFile === null || !(thrown instanceof Error) || thrown.stack === undefined) return null;
   const file = toPosixPath(learnerFile);
@@ -54,8 +54,8 @@ function normalizeFrame(frame: string): string {
 }
 
 /**
- * What a run that has no end is busy with.
- * @param message of the simulation: what it waited for, then the last events, a line each
+ * Summarizes what a simulation that never finished was doing.
+ * @param message the simulator's error: what it was waiting for, then the last events, one per line
  */
 function summarizeHang(message: string): string {
   const [firstLine = '', ...events] = message.split('\n');
@@ -66,5 +66,5 @@ function summarizeHang(message: string): string {
     counts.set(name, (counts.get(name) ?? 0) + 1);
   }
   const last = [...counts].map(([name, count]) => `${count} times "${name}"`).join(', ');
-  return last === '' ? description : `${description}; the last ${events.length}: ${last}`;
+  return last === '' ? description : `${description}; the last ${events.length} events: ${last}`;
 }

@@ -1,4 +1,4 @@
-/** What is told of a run while it goes on, and how it is given up. In a copy of the project. */
+/** Tests early results and cancellation, in a copy of the project. */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { copyWorkspace, findLab, type Lab, loadLabs, type Workspace } from '../project.node.js';
@@ -26,7 +26,7 @@ afterAll(() => {
 const HANG = '    while (this.intervalMs > 0) {}\n    if (nowMs < this.nextBucketMs) return [];\n';
 const hanging = (): string => answer.replace('    if (nowMs < this.nextBucketMs) return [];\n', HANG);
 
-test('the unit checks are told before the simulation begins', async () => {
+test('unit results are reported before the simulation starts', async () => {
   writeFileSync(workspace.learnerFile(lab), answer);
   const words: GradeResult[] = [];
   const result = await grade(workspace, lab, {
@@ -38,7 +38,7 @@ test('the unit checks are told before the simulation begins', async () => {
   expect(words.map(({ layers }) => [layers.unit, layers.simulation])).toEqual([['passed', 'not run']]);
 });
 
-test('a run that is given up ends, though the code in it does not; the next one knows nothing of it', async () => {
+test('aborting stops a hanging run and does not affect the next run', async () => {
   writeFileSync(workspace.learnerFile(lab), hanging());
   const saved = new AbortController();
   const onCheck = ({ id }: CheckResult): void => {
@@ -50,7 +50,7 @@ test('a run that is given up ends, though the code in it does not; the next one 
   expect((await grade(workspace, lab, { runner, withBenchmark: false })).state).toBe('passed');
 });
 
-test('a lab without a benchmark does not promise one', async () => {
+test('a lab without a benchmark reports the layer as none', async () => {
   const only = ['u1'];
   expect((await grade(workspace, lab, { runner, only })).layers.benchmark).toBe('not run');
   rmSync(workspace.labFile(lab, 'grade.bench.ts'));

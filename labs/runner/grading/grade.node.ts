@@ -1,11 +1,12 @@
 /**
- * Grades a learner's file: layer after layer, until one fails.
+ * Grades a learner's file layer by layer, stopping at the first layer that fails.
  *
- *     unit checks → the whole server in the simulator, and random calls beside our answer → benchmark
+ *     unit checks → simulated server and differential test → benchmark
  *     types
  *
- * Types take longest to tell of a first mistake, so they are checked beside the others. Where points count, all layers
- * run: one small mistake must not cost the points for what is right. Only a file that does not compile has none.
+ * The type check is the slowest to report a first error, so it runs in parallel with the others. When a class is
+ * graded, all layers run, so that one small mistake does not cost the points for what is correct. Only a file that does
+ * not compile scores zero.
  */
 import { existsSync } from 'node:fs';
 import { type Lab, LabError, type Workspace } from '../project.node.js';
@@ -15,28 +16,30 @@ import { runBenchmark } from './bench-layer.node.js';
 import type { BlockingError, CheckResult, GradeResult, Layer } from './result.js';
 
 export interface GradeOptions {
-  /** Other labs whose learner's files run as well. */
+  /** Other labs for which the learner's file is used too. */
   readonly otherLabs?: readonly Lab[];
-  /** Only these checks; then there is no sum. */
+  /** Run only these checks. The result is then a partial run, without a total. */
   readonly only?: readonly string[] | null;
-  /** Only these of the simulated checks. */
+  /** Run only these simulated checks. */
   readonly simulations?: readonly string[] | null;
   readonly seeds?: readonly number[] | null;
   readonly isReplay?: boolean;
-  /** Go on after a layer that fails. */
+  /** Continue after a layer fails. */
   readonly keepGoing?: boolean;
-  /** For `labs:verify`, to which time matters: the ratio is the machine's, not the file's. */
+  /** False skips the benchmark, which is slow and sensitive to machine load. */
   readonly withBenchmark?: boolean;
-  /** To grade many files one after the other, which is much quicker with the same ones. */
+  /** Reusing a runner makes grading many files much faster. */
   readonly runner?: CheckRunner;
-  /** Gives the run up; then the promise is rejected. */
+  /** Aborts the run and rejects the promise. */
   readonly signal?: AbortSignal;
   readonly onCheck?: (check: CheckResult) => void;
-  /** Called with what is known when the unit checks have passed, and when checks have failed before the types are known. */
+  /**
+   * Receives a partial result when the unit checks have passed, or when a check fails before the type check is done.
+   */
   readonly onEarlyResult?: (result: GradeResult) => void;
 }
 
-/** @throws {LabError} the machinery itself is not in order */
+/** @throws {LabError} if the runner itself is misconfigured */
 export async function grade(workspace: Workspace, lab: Lab, options: GradeOptions = {}): Promise<GradeResult> {
   const grader = new Grader(workspace, lab, options);
   await grader.run();
@@ -45,7 +48,7 @@ export async function grade(workspace: Workspace, lab: Lab, options: GradeOption
   return grader.result();
 }
 
-/** So many checks that hang, or flood the memory, may be ended; each costs time. */
+/** How often the check process is restarted after a hang or running out of memory. Each restart costs time. */
 const MAX_RESTARTS = 3;
 
 class Grader {
@@ -79,10 +82,10 @@ class Grader {
       const types = runner.checkTypes().then((obstacle) => {
         this.typeCheckError = obstacle;
         this.isTypeCheckDone = true;
-        // The checks would only show what follows from it.
+        // Any check failures would only be consequences of this error.
         if (obstacle !== null) runner.abortRun();
       });
-      // It is waited for below, and must not end everything before.
+      // It is awaited below; until then, avoid an unhandled rejection.
       types.catch(() => {});
       if (keepGoing) await types;
       if (wantsChecks && this.typeCheckError === null) {
@@ -104,13 +107,13 @@ class Grader {
     this.checks.push(...(await runBenchmark(workspace, lab, this.conditions, { ...options, shouldRun })));
   }
 
-  /** @throws {LabError} one was asked for that there is not */
+  /** @throws {LabError} if a requested check does not exist */
   requireKnownChecks(): void {
     const { checks, lab, obstacle } = this;
     const missing = this.options.only?.find((id) => !checks.some((check) => check.id === id));
     if (missing === undefined || obstacle !== null) return;
     const ids = checks.map(({ id }) => id).join(', ');
-    throw new LabError(`Lab ${Number(lab.number)} has no check "${missing}". There are: ${ids}`);
+    throw new LabError(`Lab ${Number(lab.number)} has no check "${missing}". Available checks: ${ids}`);
   }
 
   private async runChecks(runner: CheckRunner): Promise<CheckRun> {
@@ -131,7 +134,7 @@ class Grader {
     for (let restarts = 1; keepGoing && restarts <= MAX_RESTARTS; restarts++) {
       const remaining = run.checks.filter(({ id, state }) => state === 'not run' && (only?.includes(id) ?? true));
       if (remaining.length === 0) break;
-      // A check that had to be ended has taken those behind it along.
+      // Killing a check's process also skipped the checks after it.
       const next = await runner.run({ only: remaining.map(({ id }) => id), ...options });
       if (next.loadFailure !== null) break;
       const rerun = new Map(next.checks.map((check) => [check.id, check]));
@@ -172,7 +175,7 @@ class Grader {
     this.options.onEarlyResult?.(this.result());
   }
 
-  /** A file that does not compile has other troubles that follow from it. */
+  /** A type error takes precedence, because other errors follow from it. */
   private get obstacle(): BlockingError | null {
     return this.typeCheckError ?? this.runError;
   }
@@ -184,31 +187,27 @@ class Grader {
     const [learnerPath, reference] = [workspace.learnerFile(lab), workspace.referenceFile(lab)].map(toPosixPath);
     const loaded = new Set(modules.map(toPosixPath));
     if (loaded.has(reference as string)) {
-      this.reject('Your file loads the reference', ['A lab is passed by a file of your own.']);
+      this.reject('Your file loads the reference solution', ['To pass the lab, write the code yourself.']);
     } else if (loadFailure !== null) {
       const at = loadFailure.place === null ? '' : ` (line ${loadFailure.place.line})`;
       const { reason } = loadFailure;
-      const title =
-        reason === 'hang' ? 'Your file does not come to its end when it is loaded' : 'Your file can not be loaded';
+      const title = reason === 'hang' ? 'Your file hangs while loading' : 'Your file cannot be loaded';
       this.runError = {
         layer: 'unit',
         why: reason,
         title,
-        details: [
-          `${loadFailure.summary}${at}`,
-          'Code outside of all functions runs at once, when the file is imported.',
-        ],
+        details: [`${loadFailure.summary}${at}`, 'Top-level code runs as soon as the file is imported.'],
         summary: `${title}: ${loadFailure.summary}${at}`,
       };
     } else if (modules.length > 0 && !loaded.has(learnerPath as string)) {
-      throw new LabError(`${lab.specifier} did not lead to ${learnerPath}. Mend it with: npm run labs:generate`);
+      throw new LabError(`${lab.specifier} did not resolve to ${learnerPath}. Run: npm run labs:generate`);
     } else {
       this.ran = `labs/${lab.folder}/${lab.manifest.file}`;
       if (strayErrors.length > 0 && checks.every(({ state }) => state === 'passed')) {
         this.runError = {
           layer: 'unit',
           why: 'error',
-          title: 'All checks pass, but an error is left over',
+          title: 'All checks pass, but there was an unhandled error',
           details: [...strayErrors],
           summary: strayErrors.join('; '),
         };
@@ -228,7 +227,7 @@ class Grader {
     return this.isPassingSoFar || (this.options.keepGoing === true && this.obstacle === null);
   }
 
-  /** How long something takes that is wrong says nothing. */
+  /** Benchmarking incorrect code is meaningless. */
   private isGapPassing(gap: string): boolean {
     const checks = this.checks.filter((check) => check.gap === gap);
     return checks.length > 0 && checks.every(({ state }) => state === 'passed');
@@ -252,7 +251,7 @@ class Grader {
   }
 }
 
-/** Settles only when the run is given up. */
+/** Settles only if the run is aborted. */
 const rejectOnAbort = (signal: AbortSignal | undefined): Promise<void> =>
   new Promise((_, reject) => signal?.addEventListener('abort', () => reject(signal.reason)));
 

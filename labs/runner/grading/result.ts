@@ -1,28 +1,28 @@
-/** What a graded run found: made by the grader, read by the report, by JSON, by a class's CSV and by `labs:verify`. */
+/** The result of grading, as consumed by the report, the JSON and CSV output, and `labs:verify`. */
 import type { UnwrittenGap } from './unwritten.js';
 
 export type Layer = 'types' | 'unit' | 'simulation' | 'comparison' | 'benchmark';
 
-/** In the order in which they are told; for a learner the first that fails is the last. */
+/** In report order. For a learner, grading stops at the first layer that fails. */
 export const LAYERS: readonly Layer[] = ['unit', 'types', 'simulation', 'comparison', 'benchmark'];
 
 export interface CheckInfo {
-  /** The gap that it is about: `11.2`. */
+  /** The gap that the check tests: `11.2`. */
   readonly gap: string;
-  /** What is so when it passes, in a few words. */
+  /** The expected behavior, in a few words. */
   readonly name: string;
-  /** What must hold whatever happens: the sentence of which this check is an example. */
+  /** The general rule of which this check tests one example. */
   readonly invariant: string;
   readonly points: number;
 }
 
 export interface CheckResult extends CheckInfo {
-  /** `u3`, `s1`, `c1`, `b2`: the layer, and a number that counts from 1 in the order of the file. */
+  /** `u3`, `s1`, `c1`, `b2`: the layer, and the check's one-based position in it. */
   readonly id: string;
   readonly layer: Layer;
   readonly state: 'passed' | 'failed' | 'unwritten' | 'not run';
   readonly failure: Failure | null;
-  /** Of a check that passed, when it was asked for. */
+  /** Present for a passing check if its trace was requested. */
   readonly trace?: Trace;
   /** What a benchmark measured, in one line. */
   readonly measured?: string;
@@ -32,43 +32,43 @@ export interface Failure extends Trace {
   readonly kind: 'wrong' | 'error' | 'unwritten' | 'hang' | 'memory' | 'crash';
   /** One line: what went wrong. */
   readonly summary: string;
-  /** Of what something was expected; null when it is the result of what was done last, or something else happened. */
+  /** The value that was checked; null if it is the result of the last call, or if no assertion failed. */
   readonly subject: string | null;
   readonly expected: string | null;
   readonly got: string | null;
-  /** Where in the learner's file; null when it is not known. */
+  /** The location in the learner's file; null if unknown. */
   readonly place: SourceLocation | null;
-  /** Of the kind `unwritten`: which gap was reached, and in which function. */
+  /** For the kind `unwritten`: the gap and function that were reached. */
   readonly unwritten?: UnwrittenGap;
 }
 
 /** What happened in a check. */
 export interface Trace {
-  /** What was done to the learner's code, in order; what a callback of it did is indented. */
+  /** The calls to the learner's code, in order. Calls made from a callback are indented. */
   readonly sent: readonly string[];
-  /** Of a simulated run: its seed, and what happened in it. */
+  /** For a simulated run: its seed and its events. */
   readonly seed: number | null;
   readonly diagram: readonly DiagramEntry[];
-  /** What the learner's file has printed meanwhile. */
+  /** The console output of the learner's file. */
   readonly printed: string;
 }
 
 export interface SourceLocation {
-  /** Counted from 1. */
+  /** One-based. */
   readonly line: number;
   readonly column: number;
 }
 
-/** What happened in a run, as far as a diagram shows it. */
+/** One entry of a sequence diagram. */
 export interface DiagramEntry {
   readonly atMs: number;
   readonly kind: 'packet' | 'event' | 'note';
-  /** The machine; empty for a note of the check. */
+  /** The machine; empty for a note from the check. */
   readonly from: string;
-  /** Empty for what happens at one machine. */
+  /** Empty for an event that is local to one machine. */
   readonly to: string;
   readonly text: string;
-  /** Of a packet: whether it has not reached the other side. */
+  /** Whether a packet never arrived. */
   readonly isLost: boolean;
 }
 
@@ -77,14 +77,14 @@ export interface GradeResult {
   readonly lab: string;
   readonly points: number;
   readonly of: number;
-  /** `expected start`: the file is the starter, and fails as a starter has to. */
+  /** `expected start`: the file is the untouched starter, and fails only on unwritten gaps. */
   readonly state: 'passed' | 'failed' | 'expected start' | 'refused' | 'partial run';
-  /** Types are `not run` only in a result that is told before they are known. `none`: the lab has no such layer. */
+  /** The types are `not run` only in an early result. `none`: the lab has no such layer. */
   readonly layers: Readonly<Record<Layer, 'passed' | 'failed' | 'not run' | 'none'>>;
   readonly checks: readonly CheckResult[];
-  /** What stands in the way of every check: types, an import, a file that can't be loaded. */
+  /** An error that blocks all checks: a type error, a forbidden import or a failure to load. */
   readonly obstacle: BlockingError | null;
-  /** The proof: which file ran. Null when none ran. */
+  /** The file that actually ran; null if none did. */
   readonly ran: string | null;
   /** Files that were loaded, by absolute path. */
   readonly modules: readonly string[];
@@ -96,9 +96,9 @@ export interface BlockingError {
   readonly why: 'types' | 'refused' | 'error' | 'hang' | 'memory' | 'crash';
   /** A heading: `Your file does not compile`. */
   readonly title: string;
-  /** Lines; those that begin with spaces are of a source, and stay as they are. */
+  /** Lines that start with a space are source excerpts, and are not wrapped. */
   readonly details: readonly string[];
-  /** The same in one line, for a list. */
+  /** A one-line version for lists. */
   readonly summary: string;
 }
 
@@ -106,10 +106,10 @@ export interface BlockingError {
 export const firstFailure = (result: GradeResult): CheckResult | null =>
   result.checks.find(({ failure }) => failure !== null) ?? null;
 
-/** Which gap is to be mended first. */
+/** The gap to fix first. */
 export interface SuspectedGap {
   readonly gap: string;
-  /** A simulated server shows that something is wrong, and not always where. */
+  /** A simulation shows that there is a bug, but not always in which gap. */
   readonly isGuess: boolean;
 }
 
@@ -122,11 +122,11 @@ export function suspectedGap(result: GradeResult): SuspectedGap | null {
   return { gap: (compared ?? failed).gap, isGuess: compared === null };
 }
 
-/** The calls that come out otherwise than with our answer; null when none were found. */
+/** The failed differential test; null if there is none. */
 export const failedComparison = ({ checks }: GradeResult): CheckResult | null =>
   checks.find(({ layer, failure }) => layer === 'comparison' && failure !== null) ?? null;
 
-/** In a word, why it is no pass; empty when it is one. */
+/** The failure category; empty for a pass. */
 export function failureReason(result: GradeResult): BlockingError['why'] | Failure['kind'] | 'slow' | '' {
   if (result.obstacle !== null) return result.obstacle.why;
   const failed = firstFailure(result);

@@ -1,6 +1,6 @@
 /**
- * Does the learner's file compile, and does what uses it? Only these files are checked, so that it takes seconds and not
- * ten, and less than one when the same files are checked again.
+ * The type check: verifies that the learner's file and its importers compile. Checking only these files takes a few
+ * seconds instead of ten, and less than one on a repeat.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
@@ -8,21 +8,21 @@ import ts from 'typescript';
 import type { Lab, Workspace } from '../project.node.js';
 import type { BlockingError } from './result.js';
 
-/** More than these would only be read from below. */
+/** More errors would scroll the first one out of view. */
 const MAX_ERRORS = 3;
 
 const DOES_NOT_COMPILE = 'Your file does not compile';
 
-/** What the compiler has read and bound, kept for the next time. */
+/** Parsed and bound source files, reused by later checks. */
 const sourceFileCache = new Map<string, ts.SourceFile>();
 
-/** @returns null when everything is in order */
+/** @returns null if there are no errors */
 export function checkTypes(workspace: Workspace, lab: Lab, conditions: readonly string[]): BlockingError | null {
   const learnerFile = workspace.learnerFile(lab);
   const text = readFileSync(learnerFile, 'utf8');
   const rejected = checkImports(workspace, lab, text);
   if (rejected !== null) return rejected;
-  // At once, without all that the file imports.
+  // Report syntax errors quickly, without loading any imports.
   const { diagnostics = [] } = ts.transpileModule(text, {
     fileName: learnerFile,
     reportDiagnostics: true,
@@ -37,7 +37,7 @@ export function checkTypes(workspace: Workspace, lab: Lab, conditions: readonly 
   const importerErrors = importers.flatMap((path) => diagnosticsOf(program, path));
   if (importerErrors.length > 0) {
     return toBlockingError(
-      'Your file compiles, but what it exports does not fit where it is used',
+      'Your file compiles, but its exports do not match how they are used',
       importerErrors,
       workspace,
     );
@@ -60,7 +60,7 @@ export function createCachingHost(options: ts.CompilerOptions): ts.CompilerHost 
   return host;
 }
 
-/** What other files can import of a file, types left out. */
+/** The names of a file's exports, excluding types. */
 function valueExports(program: ts.Program, path: string): string[] {
   const checker = program.getTypeChecker();
   const source = program.getSourceFile(path);
@@ -69,16 +69,14 @@ function valueExports(program: ts.Program, path: string): string[] {
   return checker.getExportsOfModule(module).flatMap(({ name, flags }) => (flags & ts.SymbolFlags.Value ? [name] : []));
 }
 
-/** The checks import more than the chapters do. */
+/** The checks import some exports that no chapter does. */
 function missingExportsError(names: readonly string[]): BlockingError {
-  const title = 'Your file does not export all that the starter does';
-  const details = [`There is no export of: ${names.join(', ')}`];
+  const title = 'Your file is missing exports that the starter has';
+  const details = [`Not exported: ${names.join(', ')}`];
   return { layer: 'types', why: 'types', title, details, summary: `${title}: ${names.join(', ')}` };
 }
 
-/**
- * What is left of the project's rules for a file that is being written: a name that is not used yet is no mistake.
- */
+/** The project's compiler options, relaxed to allow unused names in unfinished code. */
 export function compilerOptionsOf(workspace: Workspace): ts.CompilerOptions {
   const { config } = ts.readConfigFile(workspace.path('tsconfig.json'), ts.sys.readFile);
   const { options } = ts.parseJsonConfigFileContent({ ...config, include: [], files: [] }, ts.sys, workspace.root);
@@ -116,20 +114,20 @@ function formatDiagnostic(
   ];
 }
 
-/** For the shape: an error is often that of the line before. */
+/** The cause of an error is often on the previous line. */
 const LINES_BEFORE = 1;
 
-/** The line with the error and the one before it, as they stand in the file, and a sign under the place. */
+/** The line with the error and the one before it, with carets under the error. */
 function formatCodeFrame(all: readonly string[], line: number, character: number, length: number): string[] {
   const from = Math.max(0, line - LINES_BEFORE);
-  // A tab is as wide as the space that stands for it, so the sign is under its place.
+  // Replace each tab with one space, so that the carets line up.
   const excerpt = all.slice(from, line + 1).map((text) => text.trimEnd().replaceAll('\t', ' '));
   const width = Math.max(1, Math.min(length, (excerpt.at(-1) as string).length - character));
   const numbered = excerpt.map((text, index) => `  ${String(from + index + 1).padStart(4)} | ${text}`);
   return [...numbered, `  ${' '.repeat(4)} | ${' '.repeat(character)}${'^'.repeat(width)}`];
 }
 
-/** Chapters that import the lab's file by its name, tests left out. */
+/** The chapter files, excluding tests, that import the lab's file. */
 function findImporters(workspace: Workspace, lab: Lab): string[] {
   const chapters = workspace.path('chapters');
   return (readdirSync(chapters, { recursive: true }) as string[])
@@ -141,8 +139,8 @@ function findImporters(workspace: Workspace, lab: Lab): string[] {
 // ------------------------------------------------------------------------------------------------ imports
 
 /**
- * A learner's file may import what any file of a chapter may: chapters by their names, and the packages that the
- * reference uses. Everything else would be a way around the task.
+ * A learner's file may import what any chapter file may: other chapters by their specifiers, and the packages that the
+ * reference uses. Anything else could bypass the task.
  */
 export function checkImports(workspace: Workspace, lab: Lab, text: string): BlockingError | null {
   const allowed = new Set([...importsOf(readFileSync(workspace.referenceFile(lab), 'utf8')), 'node:buffer']);
@@ -156,10 +154,10 @@ export function checkImports(workspace: Workspace, lab: Lab, text: string): Bloc
   const details = rejected.flatMap((name) => [
     `It imports '${name}'.`,
     name.includes('chapters/')
-      ? 'That is the reference itself: a lab is passed by a file of your own.'
-      : 'A file of a chapter imports only chapters, by their names: #00-introduction/world.js.',
+      ? 'That is the reference solution. To pass the lab, write the code yourself.'
+      : 'Import only chapter modules, by specifier, such as #00-introduction/world.js.',
   ]);
-  const title = 'Your file imports what it may not';
+  const title = 'Your file has a forbidden import';
   return { layer: 'types', why: 'refused', title, details, summary: `${title}: ${rejected.join(', ')}` };
 }
 

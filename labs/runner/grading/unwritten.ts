@@ -1,4 +1,4 @@
-/** What an unwritten gap throws: how "not written yet" is told from "wrong". */
+/** The error that an unwritten gap throws, which distinguishes "not written yet" from "wrong". */
 
 const UNWRITTEN = /^lab (\d\d\.\d+) is not written yet: (.+)$/;
 
@@ -11,13 +11,13 @@ export interface UnwrittenGap {
 
 export const unwrittenMessage = ({ id, symbol }: UnwrittenGap): string => `lab ${id} is not written yet: ${symbol}`;
 
-/** @returns which gap the message of an error is about; null when it is another error */
+/** @returns the gap that an error message names; null for any other error */
 export function parseUnwritten(message: string): UnwrittenGap | null {
   const match = UNWRITTEN.exec(message);
   return match === null ? null : { id: match[1] as string, symbol: match[2] as string };
 }
 
-/** The gaps that still throw in a learner's file, in the order of the text; what is commented out throws no more. */
+/** The gaps that still throw in a learner's file, in source order. Commented-out throws are ignored. */
 export function unwrittenGaps(text: string): string[] {
   return [
     ...new Set(

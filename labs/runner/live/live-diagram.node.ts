@@ -1,9 +1,9 @@
-/** A sequence diagram of what happens among real servers, drawn when it is over. */
+/** Collects the events of real servers and renders them as a sequence diagram. */
 import type { DiagramEntry } from '../grading/result.js';
 import { formatSequenceDiagram } from '../report/sequence-diagram.js';
 import { terminalTheme } from '../report/terminal.node.js';
 
-/** Of what is said in one scene. */
+/** Per section. */
 const MAX_MESSAGES = 24;
 
 export class LiveDiagram {
@@ -16,7 +16,7 @@ export class LiveDiagram {
     this.maxMessages = maxMessages;
   }
 
-  /** What comes now, as a heading. */
+  /** Starts a section with a heading. */
   section(text: string): void {
     this.messageCount = 0;
     this.add('note', '', '', text);

@@ -1,10 +1,10 @@
-/** Three processes that are one ZooKeeper, with the reference in the learner's place. */
+/** Runs a real ensemble with the reference as the learner's file. */
 import { expect, test } from 'vitest';
 import { RealEnsemble } from './real-ensemble.node.js';
 
-test('what your server and its leader say to each other is drawn, and what is asked of them', async () => {
+test("the diagram shows client requests and the traffic between the learner's server and its leader", async () => {
   await using zoo = await RealEnsemble.plan({ learnerId: 1 });
-  zoo.section('Yours and another one start');
+  zoo.section('Your server and one other start');
   expect(await zoo.start(1, 2)).toBe(2);
   expect(await zoo.request(1, 'create /a', (client) => client.create('/a'))).toBe('/a');
   await zoo.start(3);
@@ -18,7 +18,7 @@ test('what your server and its leader say to each other is drawn, and what is as
     'ACK 0x100000002',
     'COMMIT 0x100000002',
   ];
-  const places = ['Yours and another one start', ...told, 'answers: /a', 'is killed'].map((text) =>
+  const places = ['Your server and one other start', ...told, 'replies: /a', 'is killed'].map((text) =>
     drawn.findIndex((line) => line.includes(text)),
   );
   expect(places).toEqual(places.filter((place) => place >= 0).sort((one, other) => one - other));

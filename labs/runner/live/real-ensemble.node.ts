@@ -1,12 +1,11 @@
 /**
- * The last picture of labs about ensembles: three processes that are one ZooKeeper. The learner's file is in one of them;
- * the two others are servers of Apache ZooKeeper where they are installed, else ours. What yours and the others say to each
- * other is drawn as it passes.
+ * A real three-process ensemble for lab demos. One server runs the learner's file. The other two are Apache ZooKeeper
+ * if it is installed, and Zoowalk otherwise. The diagram shows the traffic between the learner's server and the others.
  *
- *     await using zoo = await RealEnsemble.plan({ yours: 3 });
- *     zoo.scene('Yours and another one start');
+ *     await using zoo = await RealEnsemble.plan({ learnerId: 3 });
+ *     zoo.section('Your server and one other start');
  *     await zoo.start(1, 3);
- *     await zoo.ask(1, 'create /a', (client) => client.create('/a'));
+ *     await zoo.request(1, 'create /a', (client) => client.create('/a'));
  *     console.log(zoo.lines().join('\n'));
  */
 
@@ -21,9 +20,9 @@ import { LiveDiagram } from './live-diagram.node.js';
 import { RECORDED_PORT, RecordingProxy } from './recording-proxy.node.js';
 
 const SERVER_IDS = [1, 2, 3];
-/** Clients lose their servers here, and nobody needs to be warned of it. */
+/** Discards the clients' warnings, since connection loss is expected here. */
 const QUIET_WORLD = realWorld({ log: new RealLog({ write: () => {} }) });
-/** Of labs: this program was started with the learner's files, and so is the server. */
+/** This process's lab conditions, passed on so that the server also uses the learner's files. */
 const CONDITIONS = process.execArgv.flatMap((argument) => /^--conditions=(.+)$/.exec(argument)?.[1] ?? []);
 
 interface RealEnsembleOptions {
@@ -45,8 +44,8 @@ export class RealEnsemble implements AsyncDisposable {
   }
 
   /**
-   * Of servers that know the same, the one with the greatest number leads.
-   * @param observers more servers, which don't vote. Default: none
+   * Among servers with the same history, the one with the highest ID wins the election.
+   * @param observers the IDs of additional, non-voting servers. Default: none
    */
   static async plan({ learnerId, observers = [] }: RealEnsembleOptions): Promise<RealEnsemble> {
     const ensemble = new RealEnsemble(await EnsembleUnderTest.plan(SERVER_IDS, observers), learnerId);
@@ -59,12 +58,12 @@ export class RealEnsemble implements AsyncDisposable {
     return `${peers.apacheServer.isInstalled() ? "Apache's" : 'our'} server ${id}`;
   }
 
-  /** What comes now, as a heading. */
+  /** Starts a diagram section with a heading. */
   section(text: string): void {
     this.diagram.section(text);
   }
 
-  /** Starts servers, with the data that they had, and waits until all serve. @returns the leader */
+  /** Starts servers with their existing data, and waits until all are serving. @returns the leader's ID */
   async start(...ids: readonly number[]): Promise<number> {
     const { cluster, learnerId, diagram } = this;
     const others = peers.apacheServer.isInstalled() ? 'apache' : 'ours';
@@ -88,7 +87,7 @@ export class RealEnsemble implements AsyncDisposable {
     await this.cluster.kill(id);
   }
 
-  /** Waits until those that are left have a leader. @returns it */
+  /** Waits until the remaining servers have elected a leader. @returns its ID */
   async waitForLeader(): Promise<number> {
     const leader = await this.cluster.waitUntilServing();
     this.diagram.event(this.nameOf(leader), 'leads');
@@ -96,21 +95,21 @@ export class RealEnsemble implements AsyncDisposable {
   }
 
   /**
-   * Somebody asks a server, and gets an answer.
-   * @param description as people say it
-   * @returns the answer, which is drawn if it is a text
+   * Sends a client request to a server.
+   * @param description the request's label in the diagram
+   * @returns the result, which the diagram shows if it is a string
    */
   async request<T>(id: number, description: string, run: (client: ZooKeeper) => Promise<T>): Promise<T> {
     const client =
       this.clients.get(id) ?? (await connect(QUIET_WORLD, `127.0.0.1:${this.cluster.member(id).clientPort}`));
     this.clients.set(id, client);
-    this.diagram.event(this.nameOf(id), `is asked: ${description}`);
+    this.diagram.event(this.nameOf(id), `receives: ${description}`);
     const result = await run(client);
-    this.diagram.event(this.nameOf(id), `answers${typeof result === 'string' ? `: ${result}` : ''}`);
+    this.diagram.event(this.nameOf(id), `replies${typeof result === 'string' ? `: ${result}` : ''}`);
     return result;
   }
 
-  /** What has happened, as a diagram. */
+  /** Renders the diagram. */
   lines(): string[] {
     return this.diagram.lines();
   }
@@ -121,7 +120,7 @@ export class RealEnsemble implements AsyncDisposable {
     await this.proxy[Symbol.asyncDispose]();
   }
 
-  /** Stands between yours and each of the others. */
+  /** Routes the traffic between the learner's server and each of the others through the proxy. */
   private async installProxy(): Promise<void> {
     const { cluster, learnerId, proxy, diagram } = this;
     const ports = new Map<string, number>();

@@ -1,18 +1,18 @@
 /**
- * Connections between real servers that pass somebody who listens. What passes is told as the simulation tells it, so what
- * reads simulated runs reads these, too.
+ * A TCP proxy between real servers that emits their traffic as simulation events, so that the transcript classes for
+ * simulated runs can decode it.
  */
 import type { Buffer } from 'node:buffer';
 import { createServer, type Server, type Socket, connect as tcpConnect } from 'node:net';
 import { freePort } from '#runtime/node/free-port.node.js';
 import type { SimulationEvent, SimulationEventDetails } from '#simulator/world/simulation-event.js';
 
-/** What all of them are told to have: which one it is in truth is nobody's business. */
+/** The port that every event reports, whatever the actual port is. */
 export const RECORDED_PORT = 2888;
 const HOST = '127.0.0.1';
 /**
- * Who finds nobody at a port tries again, but who was let in does not. So the other side is looked for as long as it may
- * take to come.
+ * A server retries a refused connection, but not one that the proxy has accepted. So the proxy retries the upstream
+ * connection for as long as that server may take to start.
  */
 const MAX_CONNECT_ATTEMPTS = 20;
 const RETRY_DELAY_MS = 50;
@@ -28,7 +28,7 @@ export class RecordingProxy implements AsyncDisposable {
     return () => this.listeners.splice(this.listeners.indexOf(listener), 1);
   }
 
-  /** @returns the port at which `from` finds `to`, which listens on another one */
+  /** @returns the proxy port through which `from` reaches `to`, which listens on `port` */
   async addRoute(from: string, to: string, port: number): Promise<number> {
     const server = createServer((socket) => this.onConnection(socket, from, to, port));
     this.servers.push(server);
@@ -39,7 +39,7 @@ export class RecordingProxy implements AsyncDisposable {
     return proxyPort;
   }
 
-  /** What somebody who listens is being told of does not arrive any more. */
+  /** Drops all connections, so data that a listener is being notified of is never delivered. */
   closeConnections(): void {
     for (const socket of this.sockets) socket.destroy();
   }
@@ -79,7 +79,7 @@ export class RecordingProxy implements AsyncDisposable {
 
   private track(socket: Socket): Socket {
     this.sockets.add(socket);
-    // It closes after an error, and that is all there is to know.
+    // An error is always followed by a close event, which is all that matters here.
     return socket.on('error', () => {}).once('close', () => this.sockets.delete(socket));
   }
 

@@ -1,18 +1,18 @@
-/** Which lines of a long run are worth showing: how it began, how it ended, and what has to do with what is wrong. */
+/** Selects which entries of a long run to show: the start, the end, and those related to the failure. */
 import type { DiagramEntry } from '../grading/result.js';
 
 export interface DiagramLimits {
-  /** So many of the beginning … */
+  /** The number of entries from the start. */
   readonly first: number;
-  /** … of the end … */
+  /** The number of entries from the end. */
   readonly last: number;
-  /** … and, of those between, so many of the last ones that tell of what is wrong. */
+  /** The number of entries in between, preferring the latest ones related to the failure. */
   readonly relevant: number;
 }
 
 /**
- * @param failureText what is said about the failure; what it names is looked for in the run. Null when there is none.
- * @returns places in `entries`, in order; all of them when they are not too many
+ * @param failureText the failure message, whose paths and client names select entries; null if there is no failure
+ * @returns ascending indexes into `entries`; all of them for a short run
  */
 export function selectEntries(
   entries: readonly DiagramEntry[],
@@ -25,14 +25,14 @@ export function selectEntries(
   const middle = all.slice(first, -last);
   const isRelevant = relevanceFilter(entries, failureText ?? '');
   const relevantIndexes = middle.filter((position) => isRelevant(entries[position] as DiagramEntry)).slice(-relevant);
-  // When there are not enough of them, the room is for how it ended.
+  // Fill any remaining room with the entries just before the end.
   const selected = new Set(relevantIndexes);
   const others = middle.filter((position) => !selected.has(position));
   const padding = others.slice(others.length - (relevant - relevantIndexes.length));
   return fillSingleGaps([...head, ...[...relevantIndexes, ...padding].sort((a, b) => a - b), ...tail]);
 }
 
-/** Instead of "1 more" there is room for that one. */
+/** A single hidden entry takes no more room than its "1 more" marker, so show it. */
 function fillSingleGaps(positions: readonly number[]): number[] {
   return positions.flatMap((position, index) => {
     const previous = positions[index - 1];
@@ -40,7 +40,7 @@ function fillSingleGaps(positions: readonly number[]): number[] {
   });
 }
 
-/** By the paths that are named; without any, by the clients. What the check itself did tells always. */
+/** Matches the paths that the failure names, or else the clients. The check's own notes always match. */
 function relevanceFilter(entries: readonly DiagramEntry[], failureText: string): (entry: DiagramEntry) => boolean {
   const paths = [...new Set(failureText.match(/\/[\w/-]*\w/g) ?? [])];
   if (paths.length > 0) return ({ kind, text }) => kind === 'note' || paths.some((path) => mentions(text, path));
@@ -51,10 +51,10 @@ function relevanceFilter(entries: readonly DiagramEntry[], failureText: string):
     kind === 'note' || names.some((name) => name === from || name === to || mentions(text, name));
 }
 
-/** What the simulated server calls its machine; all runs are about it. */
+/** The simulated server's machine name, which is too common to select by. */
 const SERVER = 'server';
 
-/** As a whole word: `/n1` is not in `/n10`. */
+/** Matches whole words only: `/n10` does not mention `/n1`. */
 function mentions(text: string, word: string): boolean {
   for (let at = text.indexOf(word); at >= 0; at = text.indexOf(word, at + 1)) {
     if (!/\w/.test(text[at - 1] ?? ' ') && !/[\w-]/.test(text[at + word.length] ?? ' ')) return true;

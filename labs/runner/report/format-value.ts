@@ -1,4 +1,4 @@
-/** Values as people read them, short and always the same. */
+/** Formats values for reports, compactly and deterministically. */
 import { inspect } from 'node:util';
 
 export function formatValue(value: unknown): string {
@@ -17,27 +17,27 @@ export function formatValue(value: unknown): string {
 }
 
 /**
- * What a terminal shows as nothing, as a box, upon its neighbour, or in another order than it stands: characters without
- * a sign of their own, spaces other than the usual one, marks, and what is written from right to left.
+ * Characters that a terminal hides, shows as a box, combines or reorders: control and unassigned characters, unusual
+ * spaces, combining marks and right-to-left scripts.
  */
 const UNPRINTABLE =
   /(?![\n ])[\p{C}\p{Z}\p{M}\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/gu;
 
-/** An error in one line, as it stands in a stack. */
+/** An error's name and the first line of its message. */
 export function formatError(error: unknown): string {
-  if (!(error instanceof Error)) return `throw of ${formatValue(error)}`;
+  if (!(error instanceof Error)) return `threw ${formatValue(error)}`;
   const [firstLine = ''] = error.message.split('\n');
   return `${error.name}: ${firstLine}`;
 }
 
-/** A few of many: the first ones and the last ones, and how many are between. */
+/** Keeps the first and last lines, and replaces the rest with a count. */
 export function elideMiddle(lines: readonly string[], headCount: number, tailCount: number): string[] {
   const hidden = lines.length - headCount - tailCount;
   if (hidden <= 1) return [...lines];
   return [...lines.slice(0, headCount), `… ${hidden} more …`, ...lines.slice(-tailCount)];
 }
 
-/** The same thing; in a report it stands as a few words instead of its fields. */
+/** Makes reports show an object as `displayName` instead of its fields. */
 export function withDisplayName<T extends object>(target: T, displayName: string): T {
   return Object.defineProperty(target, inspect.custom, { value: () => displayName });
 }

@@ -22,7 +22,7 @@ npm run lab 11
 | a | ${'long '.repeat(20)}|
 `;
 
-test('text is as wide as the terminal, and lists, code and tables stay what they are', () => {
+test('text wraps to the terminal width, while lists, code and tables keep their structure', () => {
   expect(renderMarkdown(TEXT, paint(false)).join('\n')).toBe(`Lab 11, solved
 
 One bucket for an interval. A timer for each session would
@@ -41,7 +41,7 @@ frequent thing that a server does.
 | a | ${'long '.repeat(20)}|`);
 });
 
-test('what is bold is bold, on whatever lines it stands', () => {
+test('bold text stays bold across line breaks', () => {
   const long = `**${'word '.repeat(15).trim()}** end`;
   const lines = renderMarkdown(long, paint(true));
   expect(lines).toHaveLength(2);

@@ -63,18 +63,18 @@ const FAILED = result({
   checks: [check('u1'), check('u2', { state: 'failed', failure: FAILURE }), check('s1', { state: 'not run' })],
 });
 
-test('what was looked at, when it is not what was sent last', () => {
+test('the checked value is named if it is not the result of the last call', () => {
   const failure = { ...FAILURE, subject: 'the data of /n0' };
   const failed = result({ checks: [check('u2', { state: 'failed', failure })] });
   expect(formatReport(failed, CONTEXT, plain)).toContain(`
-  Looked at     the data of /n0
+  Checked       the data of /n0
   Expected      []
   Got           [ 1 ]
 `);
-  expect(formatReport(FAILED, CONTEXT, plain)).not.toContain('Looked at');
+  expect(formatReport(FAILED, CONTEXT, plain)).not.toContain('Checked');
 });
 
-test('the first failure, with all that is needed to mend it', () => {
+test('the first failure is reported with everything needed to fix it', () => {
   expect(formatReport(FAILED, CONTEXT, plain)).toBe(`
 Lab 11  Session buckets
 
@@ -90,20 +90,20 @@ Lab 11  Session buckets
 ── u2  gap 11.2 ────────────────────────────────────────────────────────────────
 
   Check         check u2
-  Must hold     Nothing is lost.
+  Invariant     Nothing is lost.
 
-  Called        queue = new ExpiryQueue(1000, 0)
+  Calls         queue = new ExpiryQueue(1000, 0)
                 queue.entries()
 
   Expected      []
   Got           [ 1 ]
 
-  Run it again  npm run lab 11 -- --check u2
+  Reproduce     npm run lab 11 -- --check u2
   Next hint     npm run lab 11 hint   (hint 2 of 3 for this gap)
 `);
 });
 
-test('what comes after a pass: a server with the file in it, if one can have it', () => {
+test('after a pass, serve is suggested only for server-side labs', () => {
   const layers = { ...FAILED.layers, unit: 'passed', simulation: 'passed', benchmark: 'none' } as const;
   const passed = result({ state: 'passed', checks: [check('u1'), check('s1')], layers });
   expect(formatReport(passed, CONTEXT, plain)).toContain('npm run lab 11 serve ');
@@ -114,11 +114,11 @@ test('what comes after a pass: a server with the file in it, if one can have it'
   expect(formatReport(passed, { ...CONTEXT, isClientSide: true }, plain)).not.toContain('lab 11 picture');
 });
 
-describe('a report that is told as it comes to be known', () => {
+describe('an incremental report', () => {
   const passed = [check('u1'), check('s1')];
   const layers = { unit: 'passed', simulation: 'not run', comparison: 'not run', benchmark: 'not run' } as const;
 
-  test('goes on as it has begun, with or without the types', () => {
+  test('starts with a prefix of the full report, with or without the type check', () => {
     const done = { ...layers, types: 'passed', simulation: 'passed' } as const;
     const whole = formatReport(result({ checks: passed, layers: done }), CONTEXT, plain);
     for (const types of ['not run', 'passed'] as const) {
@@ -128,7 +128,7 @@ describe('a report that is told as it comes to be known', () => {
     }
   });
 
-  test('says the types behind a failure, and what is wrong with them', () => {
+  test("appends the type check's result after a failure", () => {
     expect(formatTypesReport(FAILED, CONTEXT, plain)).toBe('\n  ✓ types\n');
     const obstacle = {
       layer: 'types',
@@ -142,14 +142,14 @@ describe('a report that is told as it comes to be known', () => {
   });
 });
 
-test('a simulated run is shown as a picture, with its seed', () => {
+test('a simulated run is shown as a diagram with its seed', () => {
   const diagram = [{ atMs: 1, kind: 'packet', from: 'alice', to: 'server', text: 'ping', isLost: false }] as const;
   const failure = { ...FAILURE, seed: 2001, diagram };
   const text = formatReport(result({ checks: [check('s1', { state: 'failed', failure })] }), CONTEXT, plain);
   expect(text).toContain('The run with seed 2001');
   expect(text).toContain('│─ ping ─');
   expect(text).toContain('npm run lab 11 -- --check s1 --seed 2001');
-  expect(text).not.toContain('Called');
+  expect(text).not.toContain('Calls');
 });
 
 describe('a long run', () => {
@@ -161,24 +161,24 @@ describe('a long run', () => {
   const failed = result({ checks: [check('s1', { state: 'failed', failure })] });
   const linesOf = (text: string): number => text.split('\n').filter((line) => line.includes('│─')).length;
 
-  test('is cut, but not where what is wrong is named', () => {
+  test('is shortened, but keeps the entries that the failure names', () => {
     const text = formatReport(failed, CONTEXT, plain);
     expect(linesOf(text)).toBe(17);
     expect(text).toContain('create /n0');
   });
 
-  test('is longer when it was asked for, and whole when all of it was', () => {
+  test('is longer with --check, and complete with --whole', () => {
     const replay = { ...failed, state: 'partial run' } as const;
     const text = formatReport(replay, CONTEXT, plain);
     expect(linesOf(text)).toBe(200);
-    expect(text).toContain('200 of 1000 lines of the run are shown; all of them with --whole.');
+    expect(text).toContain('Showing 200 of 1000 events. Add --whole to see them all.');
     const whole = formatReport(replay, { ...CONTEXT, showsFullRun: true }, plain);
     expect(linesOf(whole)).toBe(1000);
     expect(whole).not.toContain('--whole');
   });
 });
 
-test("a teacher's seeds are not told", () => {
+test("a teacher's seeds are hidden", () => {
   const failure = {
     ...FAILURE,
     seed: 2001,
@@ -192,7 +192,7 @@ test("a teacher's seeds are not told", () => {
   expect(text).not.toContain('2001');
 });
 
-test('an error is shown in the file, and so is what was printed', () => {
+test('an error is shown with a source excerpt and the console output', () => {
   const failure = {
     ...FAILURE,
     kind: 'error',
@@ -204,10 +204,10 @@ test('an error is shown in the file, and so is what was printed', () => {
   const text = formatReport(result({ checks: [check('u1', { state: 'failed', failure })] }), CONTEXT, plain);
   expect(text).toContain('labs/11-session-buckets/expiry-queue.ts:3\n');
   expect(text).toContain('>    3 | three');
-  expect(text).toContain('Printed       hello');
+  expect(text).toContain('Output        hello');
 });
 
-test('an untouched starter is an expected start', () => {
+test('an untouched starter points to the first gap instead of a failure', () => {
   const failure = {
     ...FAILURE,
     kind: 'unwritten',
@@ -218,12 +218,12 @@ test('an untouched starter is an expected start', () => {
     CONTEXT,
     plain,
   );
-  expect(text).toContain('0 of 4 points, the expected start');
-  expect(text).toContain('Begin with    Gap 11.2, a sign of life: ExpiryQueue.update is not written yet.');
-  expect(text).not.toContain('Must hold');
+  expect(text).toContain('0 of 4 points, as expected for the starter');
+  expect(text).toContain('Start with    Gap 11.2 (A sign of life): ExpiryQueue.update is not written yet.');
+  expect(text).not.toContain('Invariant');
 });
 
-test('what stands in the way of all checks comes instead of them', () => {
+test('a blocking error is shown instead of the checks', () => {
   const obstacle = {
     layer: 'types',
     why: 'types',
@@ -244,12 +244,12 @@ test('what stands in the way of all checks comes instead of them', () => {
   expect(text).toContain('    1 | x');
 });
 
-test('a layer that the lab does not have is not named', () => {
+test('a layer that the lab does not have is omitted', () => {
   const layers = { ...FAILED.layers, benchmark: 'none' } as const;
   expect(formatReport({ ...FAILED, layers }, CONTEXT, plain)).not.toContain('benchmark');
 });
 
-test('full marks say which file ran', () => {
+test('a pass names the file that was graded', () => {
   const layers = {
     types: 'passed',
     unit: 'passed',
@@ -262,25 +262,25 @@ test('full marks say which file ran', () => {
     CONTEXT,
     plain,
   );
-  expect(text).toContain('4 of 4 points. All of it ran on labs/11-session-buckets/expiry-queue.ts.');
+  expect(text).toContain('4 of 4 points. Graded file: labs/11-session-buckets/expiry-queue.ts.');
   expect(text).toContain('as fast');
   expect(text).not.toContain('check u1');
 });
 
 describe('in every terminal', () => {
-  test('colour changes nothing but the colour', () => {
+  test('color does not change the text', () => {
     const colored = formatReport(FAILED, CONTEXT, new Theme({ width: 80, hasColor: true, hasUnicode: true }));
     expect(colored).toContain('\x1b[');
     expect(stripVTControlCharacters(colored)).toBe(formatReport(FAILED, CONTEXT, plain));
   });
 
-  test('ASCII is enough', () => {
+  test('the ASCII theme prints only ASCII', () => {
     expect(formatReport(FAILED, CONTEXT, new Theme({ width: 80, hasColor: false, hasUnicode: false }))).toMatch(
       /^[\x20-\x7e\n]*$/,
     );
   });
 
-  test('a line of a source keeps its indentation, and a sign its place', () => {
+  test('a source line keeps its indentation, and the carets stay aligned', () => {
     const details = ['a.ts:1:80', `     1 |     ${'x'.repeat(100)}`, `       |     ${' '.repeat(20)}^^^`];
     const obstacle = { layer: 'types', why: 'types', title: 'no', details, summary: '' } as const;
     const lines = formatReport(result({ obstacle }), CONTEXT, plain).split('\n');

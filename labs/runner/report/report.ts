@@ -1,6 +1,6 @@
 /**
- * A graded run as a learner reads it: where they stand, then the first thing that is wrong, so that it can be mended:
- * what must hold, what was done, what should have come, what came, the run as a picture, how to run it again.
+ * Formats the report that a learner reads: the score, then the first failure with its invariant, the calls made, the
+ * expected and actual results, a sequence diagram, and the command to reproduce it.
  */
 
 import {
@@ -23,33 +23,33 @@ import { type Theme, truncate, wrap } from './theme.js';
 export interface ReportContext {
   /** `Session buckets`. */
   readonly title: string;
-  /** `11`: what is typed. */
+  /** `11`, as typed on the command line. */
   readonly number: string;
   /** `labs/11-session-buckets/expiry-queue.ts`. */
   readonly path: string;
-  /** The learner's file, for the lines around a place. */
+  /** The text of the learner's file, for excerpts. */
   readonly source: string;
-  /** No server has the file in it. */
+  /** Whether the file belongs to the client, so that no server runs it. */
   readonly isClientSide?: boolean | undefined;
-  /** Real servers can show what the file does. */
+  /** Whether the lab has a demo with real servers. */
   readonly hasDemo?: boolean;
-  /** Titles of the gaps, by their ids. */
+  /** Keyed by gap ID. */
   readonly gapTitles: ReadonlyMap<string, string>;
-  /** Hints for the gap of the first failure: how many were shown, and how many there are. */
+  /** The hints for the gap that failed first. */
   readonly hints: { readonly shown: number; readonly total: number };
-  /** Seeds are the teacher's. */
+  /** Set when the seeds are the teacher's, and must stay secret. */
   readonly hidesSeeds?: boolean;
-  /** Nobody is to mend it: what to do next is left out. */
+  /** Omits the next steps, because the reader is not working on this lab. */
   readonly isDemonstration?: boolean;
-  /** A run that was asked for is shown from beginning to end, however long it is. */
+  /** Shows a requested run in full, however long it is. */
   readonly showsFullRun?: boolean;
 }
 
 const INDENT = 13;
 
-/** So much of a run is shown with a failure, */
+/** How much of a run is shown with a failure. */
 const SHORT_DIAGRAM_LIMITS = { first: 3, last: 4, relevant: 10 };
-/** and so much when it was asked for. */
+/** How much of a run is shown with `--check`. */
 const LONG_DIAGRAM_LIMITS = { first: 40, last: 60, relevant: 100 };
 
 export function formatReport(result: GradeResult, context: ReportContext, theme: Theme): string {
@@ -63,7 +63,7 @@ export function formatReport(result: GradeResult, context: ReportContext, theme:
   ]);
 }
 
-/** How the report begins, when the unit checks have passed and the simulation begins. */
+/** The start of the report, printed when the unit checks have passed and the simulation starts. */
 export function formatReportHead(result: GradeResult, context: ReportContext, theme: Theme): string {
   return joinLines([
     '',
@@ -74,7 +74,7 @@ export function formatReportHead(result: GradeResult, context: ReportContext, th
   ]);
 }
 
-/** What follows a report that was shown before the types were known. */
+/** The type check's result, appended to a report that was printed before it finished. */
 export function formatTypesReport(result: GradeResult, context: ReportContext, theme: Theme): string {
   const isObstacle = result.layers.types === 'failed';
   return joinLines([
@@ -94,11 +94,11 @@ const LAYER_LABELS: Record<Layer, string> = {
   types: 'types',
   unit: 'unit checks',
   simulation: 'simulated server',
-  comparison: 'beside our answer',
+  comparison: 'differential test',
   benchmark: 'benchmark',
 };
 
-/** A layer that passed is one line; what fails, and what was measured, is shown check by check. */
+/** A passing layer takes one line. Failing layers and benchmarks list each check. */
 const formatTable = (result: GradeResult, theme: Theme): string[] =>
   LAYERS.flatMap((layer) => formatLayer(layer, result, theme));
 
@@ -149,18 +149,18 @@ function formatVerdict(result: GradeResult, context: ReportContext, theme: Theme
   switch (result.state) {
     case 'passed':
       return [
-        `  ${theme.good(theme.bold(sum))}. All of it ran on ${path}.`,
+        `  ${theme.good(theme.bold(sum))}. Graded file: ${path}.`,
         ...(context.isDemonstration ? [] : ['', ...formatLabeled('Next', nextStepsAfterPass(context), theme)]),
       ];
     case 'expected start': {
       const gaps = new Set(result.checks.map(({ gap }) => gap)).size;
       return [
-        `  ${theme.bold(sum)}, the expected start: ${gaps} ${gaps === 1 ? 'gap is' : 'gaps are'} waiting for you in`,
+        `  ${theme.bold(sum)}, as expected for the starter. Fill the ${gaps === 1 ? 'gap' : `${gaps} gaps`} in`,
         `  ${theme.name(path)}`,
       ];
     }
     case 'refused':
-      return [`  ${theme.bad(theme.bold('0 points'))}: the file was refused.`];
+      return [`  ${theme.bad(theme.bold('0 points'))}: the file was rejected.`];
     case 'partial run':
       return [];
     default:
@@ -169,11 +169,11 @@ function formatVerdict(result: GradeResult, context: ReportContext, theme: Theme
 }
 
 const nextStepsAfterPass = ({ number, isClientSide, hasDemo }: ReportContext): string[] => [
-  `npm run lab ${number} solution   how we did it, and why`,
-  ...(isClientSide ? [] : [`npm run lab ${number} serve      a real server on your file`]),
-  ...(isClientSide && hasDemo ? [`npm run lab ${number} picture    your client with a real server`] : []),
-  `npm run lab ${'finale'.padEnd(number.length + ' solution'.length)}   three servers on all your files`,
-  `npm run lab ${' '.repeat(number.length + ' solution'.length)}   the next lab`,
+  `npm run lab ${number} solution   read the explained solution`,
+  ...(isClientSide ? [] : [`npm run lab ${number} serve      run a real server with your file`]),
+  ...(isClientSide && hasDemo ? [`npm run lab ${number} picture    run your client with a real server`] : []),
+  `npm run lab ${'finale'.padEnd(number.length + ' solution'.length)}   run an ensemble with all your files`,
+  `npm run lab ${' '.repeat(number.length + ' solution'.length)}   choose the next lab`,
 ];
 
 // ------------------------------------------------------------------------------------------------ problem
@@ -189,18 +189,18 @@ function formatProblem(result: GradeResult, context: ReportContext, theme: Theme
     ];
   }
   const check = firstFailure(result);
-  if (check?.failure?.unwritten) return unwritten(check, check.failure.unwritten, result, context, theme);
+  if (check?.failure?.unwritten) return formatUnwritten(check, check.failure.unwritten, result, context, theme);
   if (check?.failure) return formatFailure(result, check, check.failure, context, theme);
   const traced = result.checks.find(({ trace }) => trace !== undefined);
-  return traced?.trace ? shown(traced, traced.trace, context, theme) : [];
+  return traced?.trace ? formatPassingCheck(traced, traced.trace, context, theme) : [];
 }
 
-/** A line of a source is cut rather than broken, so that a sign under it stays under its place. */
+/** Source lines are truncated instead of wrapped, so that the carets under them line up. */
 const formatDetail = (line: string, { terminal }: Theme): string[] =>
   line.startsWith(' ') ? [truncate(line, terminal.width - 2)] : wrap(line, terminal.width - 2);
 
-/** By the function that was reached: of a gap with several, some may be written. */
-function unwritten(
+/** Names the function that was reached, because a gap with several functions may be partly written. */
+function formatUnwritten(
   { name, id }: CheckResult,
   { id: gap, symbol }: UnwrittenGap,
   { state }: GradeResult,
@@ -208,14 +208,14 @@ function unwritten(
   theme: Theme,
 ): string[] {
   const { number, path, gapTitles } = context;
-  const description = `Gap ${gap}, ${(gapTitles.get(gap) ?? '').toLowerCase()}: ${symbol} is not written yet.`;
-  const directions = `Search for "${gap}" in ${path}; the comment above it says what it has to do.`;
-  const label = state === 'expected start' ? 'Begin with' : 'Next';
+  const description = `Gap ${gap} (${gapTitles.get(gap) ?? ''}): ${symbol} is not written yet.`;
+  const directions = `Search for "${gap}" in ${path}. The doc comment there specifies what to implement.`;
+  const label = state === 'expected start' ? 'Start with' : 'Next';
   return [
     '',
     ...formatLabeled(label, [`${description} ${directions}`], theme),
-    ...formatLabeled('It passes', [`when ${name} (${id})`], theme),
-    ...formatLabeled('On every save', [`npm run lab ${number} watch`], theme),
+    ...formatLabeled('Goal', [`${name} (${id})`], theme),
+    ...formatLabeled('Grade on save', [`npm run lab ${number} watch`], theme),
     ...formatHints(context, theme),
   ];
 }
@@ -229,35 +229,35 @@ function formatFailure(
 ): string[] {
   const { id, layer, name, invariant } = check;
   const { subject, expected, got, printed } = failure;
-  // The run was asked for.
+  // A partial run means that the check was requested with --check.
   const isReplay = result.state === 'partial run';
   const suspect = suspectedGap(result);
   return [
     '',
-    formatRule(`${id}  ${suspect?.isGuess ? 'perhaps ' : ''}gap ${suspect?.gap}`, theme),
+    formatRule(`${id}  ${suspect?.isGuess ? 'possibly ' : ''}gap ${suspect?.gap}`, theme),
     '',
     ...formatLabeled('Check', [name], theme),
-    ...formatLabeled('Must hold', [invariant], theme),
+    ...formatLabeled('Invariant', [invariant], theme),
     ...(failure.diagram.length === 0 && failure.sent.length > 0 ? ['', ...formatCalls(check, failure, theme)] : []),
     ...(failure.diagram.length > 0
       ? ['', ...formatRun(failure, [subject, expected, got].join(' '), context, theme, isReplay)]
       : []),
     ...formatExpectedAndGot(failure, theme),
     ...(layer === 'simulation' ? formatMinimalRepro(result, theme) : []),
-    ...place(failure, context, theme),
+    ...formatLocation(failure, context, theme),
     ...(printed === ''
       ? []
-      : ['', ...formatLabeled('Printed', elideMiddle(printed.trimEnd().split('\n'), 6, 4), theme)]),
+      : ['', ...formatLabeled('Output', elideMiddle(printed.trimEnd().split('\n'), 6, 4), theme)]),
     ...(context.isDemonstration
       ? []
-      : ['', ...formatLabeled('Run it again', [replayCommand(check, failure, context)], theme)]),
+      : ['', ...formatLabeled('Reproduce', [replayCommand(check, failure, context)], theme)]),
     ...(context.isDemonstration ? [] : formatHints(context, theme)),
   ];
 }
 
 function formatExpectedAndGot({ subject, expected, got }: Failure, theme: Theme): string[] {
   return [
-    ...(subject === null ? [] : ['', ...formatLabeled('Looked at', [subject], theme)]),
+    ...(subject === null ? [] : ['', ...formatLabeled('Checked', [subject], theme)]),
     ...(expected === null
       ? []
       : [...(subject === null ? [''] : []), ...formatLabeled('Expected', [expected], theme, theme.good)]),
@@ -265,43 +265,43 @@ function formatExpectedAndGot({ subject, expected, got }: Failure, theme: Theme)
   ];
 }
 
-/** The calls by which the same mistake shows, most likely, without a server around it. */
+/** The differential test's shrunk sequence, which probably shows the same bug without a server. */
 function formatMinimalRepro(result: GradeResult, theme: Theme): string[] {
   const compared = failedComparison(result);
   if (compared?.failure == null) return [];
   const { failure } = compared;
-  return ['', ...formatLabeled('In short', failure.sent, theme), ...formatExpectedAndGot(failure, theme)];
+  return ['', ...formatLabeled('Minimal case', failure.sent, theme), ...formatExpectedAndGot(failure, theme)];
 }
 
 const TRACE_LABELS = {
   types: '',
-  unit: 'Called',
-  simulation: 'Done',
-  comparison: 'Called',
+  unit: 'Calls',
+  simulation: 'Steps',
+  comparison: 'Calls',
   benchmark: 'Measured',
 } as const;
 
 const formatCalls = ({ layer }: CheckResult, { sent }: Trace, theme: Theme): string[] =>
   formatLabeled(TRACE_LABELS[layer], sent, theme);
 
-/** A check that passed, and that somebody wants to see. */
-function shown(check: CheckResult, trace: Trace, context: ReportContext, theme: Theme): string[] {
+/** Formats a passing check whose trace was requested. */
+function formatPassingCheck(check: CheckResult, trace: Trace, context: ReportContext, theme: Theme): string[] {
   return [
     '',
     formatRule(`${check.id}  gap ${check.gap}`, theme),
     '',
     ...formatLabeled('Check', [check.name], theme),
-    ...formatLabeled('Must hold', [check.invariant], theme),
+    ...formatLabeled('Invariant', [check.invariant], theme),
     ...(trace.diagram.length > 0
       ? ['', ...formatRun(trace, null, context, theme, true)]
       : ['', ...formatCalls(check, trace, theme)]),
-    ...(trace.printed === '' ? [] : ['', ...formatLabeled('Printed', trace.printed.trimEnd().split('\n'), theme)]),
+    ...(trace.printed === '' ? [] : ['', ...formatLabeled('Output', trace.printed.trimEnd().split('\n'), theme)]),
     '',
-    `  ${theme.good('It passes.')}`,
+    `  ${theme.good('The check passes.')}`,
   ];
 }
 
-/** @param failureText what is said about the failure; null when there is none */
+/** @param failureText the failure message; null if there is no failure */
 function formatRun(
   { diagram, seed }: Trace,
   failureText: string | null,
@@ -314,12 +314,12 @@ function formatRun(
   const indexes = showsFullRun ? [...diagram.keys()] : selectEntries(diagram, failureText, limits);
   const note =
     isReplay && indexes.length < diagram.length
-      ? ['', `  ${indexes.length} of ${diagram.length} lines of the run are shown; all of them with --whole.`]
+      ? ['', `  Showing ${indexes.length} of ${diagram.length} events. Add --whole to see them all.`]
       : [];
   return [`  ${theme.bold(title)}`, '', ...formatSequenceDiagram(diagram, theme, indexes), ...note];
 }
 
-function place({ place }: Failure, { source, path }: ReportContext, theme: Theme): string[] {
+function formatLocation({ place }: Failure, { source, path }: ReportContext, theme: Theme): string[] {
   if (place === null) return [];
   const all = source.split('\n');
   const from = Math.max(0, place.line - 3);

@@ -28,7 +28,7 @@ const RUN = [
   packet(4001, 'server', 'alice', 'event', true),
 ];
 
-test('two machines', () => {
+test('two machines get one lane each', () => {
   expect(`\n${formatSequenceDiagram(RUN, plain(true)).join('\n')}\n`).toBe(`
         ms   alice                                        server
        4.5     │─ connect timeout 3000 session 0x0 ─────────▶│
@@ -40,13 +40,13 @@ test('two machines', () => {
 `);
 });
 
-test('without signs beyond ASCII', () => {
+test('the ASCII theme prints only ASCII', () => {
   const lines = formatSequenceDiagram(RUN, plain(false)).join('\n');
   expect(lines).toMatch(/^[\x20-\x7e\n]*$/);
   expect(lines).toContain('|- connect timeout 3000 session 0x0 --------->|');
 });
 
-test('whoever talks to most is between the others, and long texts stand above their arrows', () => {
+test('the machine with the most peers is in the middle, and long labels go above their arrows', () => {
   const run = [
     packet(1, 'alice', 'server', 'create /a/path/that/is/long "" ephemeral'),
     packet(2, 'bob', 'server', 'ping'),
@@ -62,7 +62,7 @@ test('whoever talks to most is between the others, and long texts stand above th
 `);
 });
 
-test('no line is longer than the terminal is wide', () => {
+test('no line exceeds the terminal width', () => {
   const long = 'word '.repeat(60);
   const run = ['bob', 'carol', 'dave', 'erin'].flatMap((name) => [
     packet(1, name, 'server', long),
@@ -77,7 +77,7 @@ test('no line is longer than the terminal is wide', () => {
   }
 });
 
-test('of a long run some entries are shown, and how many are between', () => {
+test('hidden entries are replaced by a count', () => {
   const run = Array.from({ length: 30 }, (_, index) =>
     packet(index, index === 15 ? 'bob' : 'alice', 'server', `request ${index}`),
   );
@@ -88,7 +88,7 @@ test('of a long run some entries are shown, and how many are between', () => {
   expect(lines.at(-1)).toContain('request 29');
 });
 
-test('a long note goes on in the next line', () => {
+test('a long note wraps', () => {
   const text = 'peer sends a getData that lacks its last byte, and then the rest of the request with a second one';
   expect(formatSequenceDiagram([packet(1, 'peer', 'server', 'ping'), note(8.4, text)], plain(true)).slice(2)).toEqual([
     '       8.4  ── peer sends a getData that lacks its last byte, and then the',
@@ -96,6 +96,6 @@ test('a long note goes on in the next line', () => {
   ]);
 });
 
-test('nothing happened', () => {
+test('an empty run has no diagram', () => {
   expect(formatSequenceDiagram([], plain(true))).toEqual([]);
 });

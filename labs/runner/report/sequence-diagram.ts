@@ -1,26 +1,23 @@
 /**
- * A run as a sequence diagram in text: time goes down, each machine has a lane, a packet is an arrow.
+ * Renders a run as a text sequence diagram. Time runs downward, each machine has a lane, and each packet is an arrow.
  *
- *        ms        alice                    server                     bob
- *                    │                        │                         │
- *      4.574         ├─ connect timeout 4000 ▶│                         │
- *      8.358         ● loses its power
- *   5000.000         │                        ● session expired
- *    ── bob asks for /alice ──
+ *         ms        alice                    server                     bob
+ *                     │                        │                         │
+ *       4.574         ├─ connect timeout 4000 ▶│                         │
+ *       8.358         ● loses power
+ *     5000.000        │                        ● session expired
+ *     ── bob reads /alice ──
  */
 
 import type { DiagramEntry } from '../grading/result.js';
 import { type Theme, truncate, wrap } from './theme.js';
 
 const TIME_WIDTH = 10;
-/** Room before the first lane. */
 const FIRST_LANE_COLUMN = TIME_WIDTH + 5;
-/** Wider than this an arrow is only longer. */
+/** Wider lanes would only make the arrows longer. */
 const MAX_LANE_WIDTH = 46;
 
-/**
- * @param places which of the entries are shown, in order; those between are counted
- */
+/** @param indexes the entries to show, in ascending order; the others are replaced by a count */
 export function formatSequenceDiagram(
   entries: readonly DiagramEntry[],
   theme: Theme,
@@ -42,7 +39,7 @@ export function formatSequenceDiagram(
   return [renderer.heading(), ...lines];
 }
 
-/** Those that talk most in the middle: with one server, its clients are beside it. Members of an ensemble by number. */
+/** Orders the lanes. The machine with the most peers goes between the others, and ensemble members are sorted by ID. */
 function lanesOf(entries: readonly DiagramEntry[]): string[] {
   const partners = new Map<string, Set<string>>();
   for (const { from, to } of entries) {
@@ -67,7 +64,7 @@ function lanesOf(entries: readonly DiagramEntry[]): string[] {
   return [...others.slice(0, 1), hub, ...others.slice(1)];
 }
 
-/** What the members of simulated ensembles call their machines. */
+/** The machine names of simulated ensemble members. */
 const MEMBER_NAME = /^(zoo|zk)\d+$/;
 
 const numberOf = (member: string): number => Number(member.replace(/\D+/, ''));
@@ -100,7 +97,7 @@ class DiagramRenderer {
     return entry.kind === 'packet' ? this.packet(entry) : this.event(entry);
   }
 
-  /** Between two short lines; the text takes as many as it needs. */
+  /** Draws a note between dashes, wrapped as needed. */
   private note({ atMs, text }: DiagramEntry): string[] {
     const { theme } = this;
     const dashes = theme.symbols.line.repeat(2);
@@ -112,7 +109,7 @@ class DiagramRenderer {
     });
   }
 
-  /** With its text on the arrow; above it, when there is no room. */
+  /** Draws an arrow with its label on it, or above it if the label does not fit. */
   private packet({ atMs, from, to, text, isLost }: DiagramEntry): string[] {
     const { symbols, terminal } = this.theme;
     const [start, end] = [this.columnOf(from), this.columnOf(to)];
@@ -120,7 +117,7 @@ class DiagramRenderer {
     const isOnArrow = text.length <= right - left - 5;
     const arrow = this.canvas(isOnArrow ? atMs : null);
     arrow.write(left + 1, symbols.line.repeat(right - left - 1));
-    // The text stands at the sender's end, from where the arrow goes on.
+    // The label goes at the sender's end.
     if (isOnArrow) arrow.write(start < end ? left + 2 : right - 3 - text.length, ` ${text} `);
     if (start < end) arrow.write(right - 1, isLost ? symbols.lost : symbols.right);
     else arrow.write(left + 1, isLost ? symbols.lost : symbols.left);
@@ -132,7 +129,7 @@ class DiagramRenderer {
     return [this.finish(above), this.finish(arrow)];
   }
 
-  /** Its text stands on the side of the lane where there is more room, in as many lines as it takes. */
+  /** Draws an event with its wrapped label on the side of the lane that has more room. */
   private event({ atMs, from, to, text }: DiagramEntry): string[] {
     const { symbols, terminal } = this.theme;
     const column = this.columnOf(from);
@@ -165,7 +162,7 @@ class DiagramRenderer {
 
 const formatTime = (atMs: number): string => atMs.toFixed(1).padStart(TIME_WIDTH);
 
-/** A line that is written on at any place. */
+/** A line of text that can be overwritten at any column. */
 class LineBuffer {
   text: string;
 

@@ -1,4 +1,4 @@
-/** What the terminal can show: colours, signs, and how wide it is. */
+/** Detects the terminal's width and its support for color and Unicode. */
 import { type Terminal, Theme } from './theme.js';
 
 const MIN_WIDTH = 60;
@@ -11,7 +11,10 @@ export function terminalTheme(options: { readonly ascii?: boolean } = {}, stream
   return new Theme(detectTerminal(options, stream));
 }
 
-/** When the reader has seen enough, as `head` does, the program ends without a complaint. What it did not finish is no pass. */
+/**
+ * Exits quietly when the reader closes the pipe, as `head` does. The exit code is 1, because an unfinished run is not a
+ * pass.
+ */
 export function exitOnBrokenPipe(): void {
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE') throw error;
@@ -27,12 +30,12 @@ function detectTerminal({ ascii = false }: { readonly ascii?: boolean }, stream:
     Math.max(MIN_WIDTH, Number.isFinite(columns) && columns > 0 ? columns : DEFAULT_WIDTH),
   );
   const isColorForced = env.FORCE_COLOR !== undefined && env.FORCE_COLOR !== '0';
-  // npm takes --no-color for itself, and says so this way.
+  // npm consumes --no-color and exports it as npm_config_color.
   const isColorDisabled =
     (env.NO_COLOR ?? '') !== '' || env.npm_config_color === 'false' || process.argv.includes('--no-color');
   const hasColor = !isColorDisabled && (isColorForced || (stream.isTTY === true && env.TERM !== 'dumb'));
   const locale = env.LC_ALL || env.LC_CTYPE || env.LANG || '';
-  // No locale at all is how programs run in containers: those show UTF-8, too.
+  // Containers often set no locale, but do display UTF-8.
   const hasUnicode = !ascii && env.TERM !== 'linux' && (locale === '' || /utf-?8/i.test(locale));
   return { width, hasColor, hasUnicode };
 }

@@ -1,10 +1,10 @@
-/** Colours and signs of the terminal. Without colour everything says the same in words. */
+/** Terminal colors and symbols. No information is conveyed by color alone. */
 import { styleText } from 'node:util';
 
 export interface Terminal {
   readonly width: number;
   readonly hasColor: boolean;
-  /** Whether lines and ticks can be shown; otherwise it is + - | and words. */
+  /** Whether box-drawing characters and check marks are available. Otherwise ASCII is used. */
   readonly hasUnicode: boolean;
 }
 
@@ -27,7 +27,7 @@ export class Theme {
   name = (text: string): string => this.style('cyan', text);
 
   private style(style: TextStyle, text: string): string {
-    // Whether there is colour has been decided already.
+    // `hasColor` has already decided, so skip Node's own detection.
     return this.terminal.hasColor ? styleText(style, text, { validateStream: false }) : text;
   }
 }
@@ -72,8 +72,8 @@ const ASCII: Symbols = {
 };
 
 /**
- * Breaks lines between words. A line that begins with spaces keeps them, and what is broken off it has them as well.
- * @param breaksWords whether a word that is longer than a line is broken; a path that somebody wants to copy is not
+ * Wraps text between words. Continuation lines keep the indentation of the original line.
+ * @param breaksWords whether to split a word that is longer than a line; false keeps paths copyable
  */
 export function wrap(text: string, width: number, breaksWords = true): string[] {
   return text.split('\n').flatMap((line) => {
@@ -100,6 +100,6 @@ function wrapLine(text: string, width: number, breaksWords: boolean): string[] {
   return [...lines, line];
 }
 
-/** Cut to a width, with a sign that it was. */
+/** Truncates to a width, ending with an ellipsis. */
 export const truncate = (text: string, width: number): string =>
   text.length <= width ? text : `${text.slice(0, Math.max(0, width - 1))}…`;

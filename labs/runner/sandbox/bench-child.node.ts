@@ -1,4 +1,4 @@
-/** Runs work of a lab's `grade.bench.ts` with the learner's file, and tells how long it took. */
+/** The benchmark process: runs a lab's `grade.bench.ts` with the learner's file and reports the times. */
 import { pathToFileURL } from 'node:url';
 import type { SlopeCheck } from '../checks/bench-checks.js';
 
@@ -8,16 +8,16 @@ export interface BenchRequest {
 }
 
 export type BenchResponse =
-  /** The checks, without what can't be sent; and which file the lab's name stands for. */
+  /** The serializable part of the checks, and the file that the lab's specifier resolves to. */
   | { readonly kind: 'ready'; readonly checks: readonly Omit<SlopeCheck, 'prepare'>[]; readonly module: string }
   | { readonly kind: 'time'; readonly ms: number }
   | { readonly kind: 'error'; readonly message: string; readonly stack: string };
 
 const [benchFile = '', specifier = ''] = process.argv.slice(2);
 
-/** How often the same work is measured; the shortest time counts, since whatever disturbs only adds to it. */
+/** The best of this many measurements counts, since noise only adds time. */
 const REPEATS = 3;
-/** Work that takes this long is not repeated: a garbage collection or a compilation hardly changes its time. */
+/** Work this slow is measured once, because garbage collection and compilation barely affect it. */
 const NO_REPEAT_THRESHOLD_MS = 1000;
 
 const respond = (message: BenchResponse): void => void process.send?.(message);
@@ -54,8 +54,8 @@ function measureBestMs(prepare: () => () => void): number {
     work();
     const wallMs = performance.now() - startMs;
     const { user, system } = process.cpuUsage(startCpu);
-    // The clock runs on while other programs have the processor, and processor time has that of the compiler's threads:
-    // the work took no longer than either says. Where processor time comes in large steps, it may be none.
+    // Wall time includes other processes, and CPU time includes the compiler's threads, so both are upper bounds. CPU
+    // time may be zero where its resolution is coarse.
     bestMs = Math.min(bestMs, wallMs, (user + system) / 1000 || wallMs);
     if (bestMs > NO_REPEAT_THRESHOLD_MS) break;
   }

@@ -1,6 +1,6 @@
 /**
- * The process in which the learner's file runs. It is made ready before it is needed, and runs the checks once: whatever
- * the file leaves behind ends with it.
+ * The process that runs the learner's file. It is started in advance and runs the checks only once, so no state leaks
+ * between runs.
  */
 import { Session } from 'node:inspector';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -16,7 +16,7 @@ process.once('message', (request: RunRequest) => void run(request));
 
 async function run(request: RunRequest): Promise<void> {
   initRun(request);
-  // Nothing is left that could settle what the learner's file waits for.
+  // The event loop is empty, so the promise that the learner's code awaits can never settle.
   process.once('beforeExit', () => {
     emitEvent({ event: 'stuck', place: null, diagnostics: null });
     exitProcess();
@@ -27,13 +27,13 @@ async function run(request: RunRequest): Promise<void> {
   } catch (error) {
     emitEvent({ event: 'unloadable', summary: formatError(error), place: locateInStack(error, request.learnerFile) });
   }
-  // A promise that nobody waits for is known to have failed only now.
+  // Unhandled rejections are reported only on the next turn of the event loop.
   await new Promise((resolve) => setImmediate(resolve));
   emitEvent({ event: 'modules', paths: loadedFiles() });
   exitProcess();
 }
 
-/** V8 itself says what runs here: no import can pass it by. */
+/** Asks V8 for the loaded scripts, which no form of import can evade. */
 function loadedFiles(): string[] {
   const session = new Session();
   const urls: string[] = [];

@@ -1,6 +1,6 @@
 /**
- * Runs the unit and simulated checks of a lab. The learner's code runs in a process of its own, with a limit for memory;
- * what happens there is written to a file line by line, so that it is known even when that process had to be ended.
+ * Runs a lab's checks. The learner's code runs in a child process with a memory limit. That process appends its events
+ * to a file, so they survive even if it has to be killed.
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -16,7 +16,7 @@ import { MEMORY_LIMIT_MB, type TerminationReason, Watchdog } from './watchdog.no
 export interface RunnerOptions {
   /** Default: the sources. */
   readonly program?: CheckProgram;
-  /** Checks the types of the learner's file. Default: a process of the runner's own does. */
+  /** Type-checks the learner's file. Default: in a separate process. */
   readonly checkTypes?: () => Promise<BlockingError | null>;
 }
 
@@ -25,7 +25,7 @@ export interface RunOptions {
   readonly simulations?: readonly string[] | null;
   readonly seeds?: readonly number[] | null;
   readonly isReplay?: boolean;
-  /** Simulated checks run though unit checks fail. */
+  /** Run the simulated checks even if unit checks fail. */
   readonly keepGoing?: boolean;
   /** Called when a check has ended. */
   readonly onCheck?: (check: CheckResult) => void;
@@ -34,9 +34,9 @@ export interface RunOptions {
 }
 
 export interface CheckRun {
-  /** All checks, in the order of the file; none when the file could not be loaded. */
+  /** All checks in file order; empty if the file could not be loaded. */
   readonly checks: readonly CheckResult[];
-  /** Files that were loaded, by absolute path; none when the process ended before it could say so. */
+  /** The absolute paths of the loaded files; empty if the process exited before reporting them. */
   readonly modules: readonly string[];
   /** Why the checks could not be loaded. */
   readonly loadFailure: {
@@ -44,22 +44,22 @@ export interface CheckRun {
     readonly summary: string;
     readonly place: SourceLocation | null;
   } | null;
-  /** Errors that belong to no check: a promise that nobody waits for. */
+  /** Errors outside any check, such as unhandled rejections. */
   readonly strayErrors: readonly string[];
 }
 
 export interface MutantRun {
-  /** Of those that were tried, in their order. One that has only `begun` had to be ended. */
+  /** The mutants that were tried, in order. A status of `begun` means that the process had to be killed. */
   readonly statuses: ReadonlyMap<string, MutantStatus>;
-  /** Why it says nothing: the answer itself fails. */
+  /** Set if the unmutated answer fails, which invalidates the run. */
   readonly baselineError: string | null;
-  /** As those of a `CheckRun`. */
+  /** As in `CheckRun`. */
   readonly modules: readonly string[];
 }
 
-/** Of the limit, when a process that has ended by itself is taken to have reached it. */
+/** A process that crashed above this fraction of the memory limit is considered out of memory. */
 const NEAR_LIMIT_RATIO = 0.75;
-/** Of the limit: more than a heap can be, so that one that was taken to hang was only slow at filling its memory. */
+/** Above this multiple of the limit, which the heap alone cannot reach, an apparent hang counts as out of memory. */
 const OVER_LIMIT_RATIO = 1.5;
 
 /** Runs the checks of one lab in one workspace, each time in a new process. */
@@ -75,7 +75,7 @@ export class CheckRunner {
   private readonly options: RunnerOptions;
   private typeChecker: TypeCheckProcess | null = null;
 
-  /** @param conditions of other labs whose learner's files run as well */
+  /** @param conditions those of other labs for which the learner's file is used too */
   constructor(workspace: Workspace, lab: Lab, conditions: readonly string[], options: RunnerOptions = {}) {
     this.workspace = workspace;
     this.lab = lab;
@@ -84,19 +84,19 @@ export class CheckRunner {
     this.options = options;
   }
 
-  /** Starts the process for the next run, so that it begins at once. */
+  /** Starts the process for the next run in advance. */
   prepare(): void {
     this.standby ??= new CheckProcess(this.workspace, this.program);
   }
 
-  /** To be called while the checks run, or before. @returns null when everything is in order */
+  /** May be called before or during a run. @returns null if there are no errors */
   checkTypes(): Promise<BlockingError | null> {
     if (this.options.checkTypes) return this.options.checkTypes();
     this.typeChecker ??= new TypeCheckProcess(this.workspace, this.lab, this.conditions);
     return this.typeChecker.check();
   }
 
-  /** Ends the run that goes on, if there is one. */
+  /** Kills the current run, if any. */
   abortRun(): void {
     this.running?.kill();
   }
@@ -111,7 +111,7 @@ export class CheckRunner {
     return collector.finish(reason);
   }
 
-  /** Tries mutants that are in the learner's file, up to the first that has to be ended. */
+  /** Tries mutants in the instrumented learner's file, stopping at the first whose process has to be killed. */
   async runMutants(mutants: readonly string[], simulations: RunRequest['simulations']): Promise<MutantRun> {
     const statuses = new Map<string, MutantStatus>();
     let baselineError: string | null = null;
@@ -127,7 +127,7 @@ export class CheckRunner {
     return { statuses, baselineError, modules };
   }
 
-  /** Settles when the process has ended. @returns why it had to be ended; null when it has ended by itself */
+  /** Resolves when the process exits. @returns why it was terminated; null if it exited on its own */
   private async runProcess(
     options: Partial<RunRequest>,
     onEvent: (event: RunEvent) => void,
@@ -143,7 +143,7 @@ export class CheckRunner {
     watchdog.start();
     await process.run(request);
     watchdog.stop();
-    // Node says so when it ends, if there is time for it to be heard.
+    // Node reports a full heap on stderr, but may not get the chance.
     const isHeapFull =
       /heap out of memory/.test(process.stderrTail) || watchdog.peakMb > MEMORY_LIMIT_MB * NEAR_LIMIT_RATIO;
     const isOverLimit = watchdog.peakMb > MEMORY_LIMIT_MB * OVER_LIMIT_RATIO;
@@ -187,9 +187,9 @@ export class CheckRunner {
 
 const MAX_STDERR_CHARS = 20_000;
 
-/** check-child.node.ts, waiting for what it has to do. */
+/** A check-child.node.ts process that waits for its request. */
 class CheckProcess {
-  /** The end of what Node itself has printed. */
+  /** The end of Node's own error output. */
   stderrTail = '';
   private readonly child: ChildProcess;
   private readonly exited: Promise<void>;
@@ -213,7 +213,7 @@ class CheckProcess {
     return this.child.pid as number;
   }
 
-  /** Settles when the process has ended. */
+  /** Resolves when the process exits. */
   run(request: RunRequest): Promise<void> {
     this.child.send(request);
     return this.exited;
@@ -224,7 +224,7 @@ class CheckProcess {
   }
 }
 
-/** What is known of a run by its events. */
+/** Builds the result of a run from its events. */
 class RunCollector {
   readonly checks = new Map<string, CheckResult>();
   private running: RunningCheck | null = null;
@@ -265,7 +265,7 @@ class RunCollector {
     }
   }
 
-  /** @param reason why the process was ended; null when it has ended by itself */
+  /** @param killReason why the process was terminated; null if it exited on its own */
   finish(killReason: TerminationReason | null): CheckRun {
     const { checks, running, stuck, modules } = this;
     const reason = killReason ?? (stuck === null ? 'crash' : 'hang');
@@ -282,7 +282,7 @@ class RunCollector {
   }
 }
 
-/** A check that has no end yet. */
+/** A check that has started but not finished. */
 interface RunningCheck {
   readonly id: string;
   readonly sent: string[];
@@ -290,9 +290,9 @@ interface RunningCheck {
 }
 
 const TERMINATION_MESSAGES: Record<TerminationReason, string> = {
-  hang: 'it does not come back: something in your file goes on for ever',
-  memory: `it needs more than ${MEMORY_LIMIT_MB} MB of memory`,
-  crash: 'its process has ended before it was done',
+  hang: 'it never returns: your code loops or waits forever',
+  memory: `it uses more than ${MEMORY_LIMIT_MB} MB of memory`,
+  crash: 'the process exited unexpectedly',
 };
 
 function terminationFailure(
@@ -311,7 +311,7 @@ function terminationFailure(
     summary,
     sent: sent.slice(-16),
     subject: null,
-    expected: 'it comes back',
+    expected: 'it returns',
     got: TERMINATION_MESSAGES[reason],
     place: stuck?.place ?? null,
     seed,

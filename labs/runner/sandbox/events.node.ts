@@ -1,6 +1,6 @@
 /**
- * What the process in which the learner's file runs tells the grader. It begins before anything of the learner's is
- * loaded, so that nothing is missed, not even what the file does while it is loaded.
+ * Reports events from the check process to the grader. It is initialized before the learner's file is loaded, so that
+ * it also captures what happens during loading.
  */
 import { randomUUID } from 'node:crypto';
 import { appendFileSync } from 'node:fs';
@@ -9,19 +9,19 @@ import { setHangDiagnostics, startHangLocator } from './hang-locator.node.js';
 import { OutputCapture } from './output-capture.node.js';
 import type { HangDiagnostics, RunEvent, RunRequest } from './protocol.js';
 
-/** Null when nobody has asked for a run, and the checks are run by themselves. */
+/** Null if the checks were loaded outside a grader run. */
 export let request: RunRequest | null = null;
 
-/** What the learner's file prints. */
+/** The console output of the learner's file. */
 export let printed: OutputCapture | null = null;
 
-/** With which the address of our answer ends, where it is loaded beside the learner's file. Nobody else knows it. */
+/** An unguessable suffix for the URL from which the differential test loads the reference. */
 export const REFERENCE_URL_SUFFIX = `?${randomUUID()}`;
 
-/** Ends this process. */
+/** The real `process.exit`, saved before `initRun` replaces it. */
 export const exitProcess: () => never = process.exit.bind(process, 0);
 
-/** The learner's file may be deep in a simulation. */
+/** The learner's frames may be deep inside a simulation's stack. */
 const STACK_TRACE_LIMIT = 100;
 
 export function initRun(runRequest: RunRequest): void {
@@ -29,7 +29,7 @@ export function initRun(runRequest: RunRequest): void {
   printed = OutputCapture.start();
   Error.stackTraceLimit = STACK_TRACE_LIMIT;
   process.exit = (code) => {
-    const error = new Error('it would end the whole process, the server and everybody in it');
+    const error = new Error('this would terminate the whole server process');
     throw Object.assign(error, { name: `process.exit(${code ?? ''})` });
   };
   process.on('uncaughtException', reportStrayError);
@@ -42,7 +42,7 @@ export function emitEvent(event: RunEvent): void {
   if (request !== null) appendFileSync(request.eventsFile, `${JSON.stringify(event)}\n`);
 }
 
-/** @param diagram what happened so far in the check that runs now */
+/** @param diagram returns the events of the current check so far */
 export function setDiagramSource(diagram: () => readonly DiagramEntry[]): void {
   if (request !== null) setHangDiagnostics(() => JSON.stringify(collectDiagnostics(diagram)));
 }

@@ -1,6 +1,6 @@
 /**
- * Says where the learner's code is when it does not come back. A loop without end listens to nobody, but a debugger can
- * stop it: one waits in a thread of its own until the watchdog asks for it by making a file.
+ * Finds where the learner's code hangs. An infinite loop blocks the event loop, but a debugger can still pause it. One
+ * waits in a worker thread until the watchdog requests a report by creating a file.
  */
 
 import type { Debugger } from 'node:inspector';
@@ -8,49 +8,53 @@ import { Worker } from 'node:worker_threads';
 import type { SourceLocation } from '../grading/result.js';
 import type { HangEvent, RunEvent, RunRequest } from './protocol.js';
 
-/** Of the process: what the debugger asks for in the stopped thread. */
+/** The key of the global function that the debugger evaluates in the paused thread. */
 const DIAGNOSTICS_KEY = 'zoowalk.lab.story';
 
-/** @param diagnostics what is known of the check that runs, as JSON; asked for only when the check has no end */
+/** @param diagnostics returns the state of the current check as JSON; called only if the check hangs */
 export function setHangDiagnostics(diagnostics: () => string): void {
   Object.assign(globalThis, { [Symbol.for(DIAGNOSTICS_KEY)]: diagnostics });
 }
 
-/** What the compiler calls in the text of functions, so that they keep their names. */
+/** The compiler inserts calls to this helper to preserve function names. */
 const NAME_HELPER_SHIM = 'const __name = (it) => it;';
 
 /**
- * To be called in the main thread.
- * @param unnamedEnd what is loaded from an address that ends so is not named among the files that ran
+ * Must be called on the main thread.
+ * @param hiddenUrlSuffix scripts whose URL has this suffix are omitted from the loaded files
  */
-export function startHangLocator({ stuckFile, eventsFile, learnerFile }: RunRequest, unnamedEnd: string): void {
-  const workerData = { stuckFile, eventsFile, learnerFile, unnamedEnd, storyKey: DIAGNOSTICS_KEY };
+export function startHangLocator({ stuckFile, eventsFile, learnerFile }: RunRequest, hiddenUrlSuffix: string): void {
+  const workerData = { stuckFile, eventsFile, learnerFile, hiddenUrlSuffix, diagnosticsKey: DIAGNOSTICS_KEY };
   new Worker(`${NAME_HELPER_SHIM}(${locatorMain})(require)`, { eval: true, workerData }).unref();
 }
 
-/** Its text alone goes to the other thread, so that nothing has to be compiled there: it uses nothing of this file. */
+/**
+ * Runs in the worker from its source text, which avoids compiling there. It must not reference anything else in this
+ * file.
+ */
 function locatorMain(require: NodeJS.Require): void {
   const { appendFileSync, existsSync } = require('node:fs') as typeof import('node:fs');
   const { Session } = require('node:inspector') as typeof import('node:inspector');
   const { SourceMap } = require('node:module') as typeof import('node:module');
   const { fileURLToPath, pathToFileURL } = require('node:url') as typeof import('node:url');
   const { workerData } = require('node:worker_threads') as typeof import('node:worker_threads');
-  const { stuckFile, eventsFile, learnerFile, unnamedEnd, storyKey } = workerData as Record<string, string>;
+  const { stuckFile, eventsFile, learnerFile, hiddenUrlSuffix, diagnosticsKey } = workerData as Record<string, string>;
 
   const POLL_INTERVAL_MS = 100;
-  /** A loop goes through several places; only where they meet is it itself. */
+  /** A loop passes through many locations. The loop itself is the frame that all samples share. */
   const SAMPLES = 12;
   const SAMPLE_INTERVAL_MS = 7;
-  /** A thread that is not stopped by then waits for something, and runs nothing. */
+  /** A thread that has not paused by then is idle, not looping. */
   const PAUSE_TIMEOUT_MS = 4000;
 
   const session = new Session();
   const scripts = new Map<string, Debugger.ScriptParsedEventDataType>();
   let isRequested = false;
-  // It goes on when it was asked: nothing else keeps this thread alive while the answers of the debugger are under way.
+  // The interval continues after a request, because nothing else keeps this thread alive while debugger replies are
+  // pending.
   const graderPid = process.ppid;
   setInterval(() => {
-    // Without the grader nobody would end a loop that has no end.
+    // If the grader is gone, nothing else would stop an infinite loop.
     if (process.ppid !== graderPid) process.kill(process.pid, 'SIGKILL');
     if (isRequested || !existsSync(stuckFile as string)) return;
     isRequested = true;
@@ -68,10 +72,10 @@ function locatorMain(require: NodeJS.Require): void {
         session.post('Debugger.resume');
         await sleep(SAMPLE_INTERVAL_MS);
       }
-      // Once more: on a machine that is very busy, the time may be over before anything could happen.
+      // Retry once: on a very busy machine, the timeout may fire before the thread gets to run.
       frames = (await pause()) ?? (await pause());
       if (frames === null) break;
-      // The outermost call first: that is where all samples are the same.
+      // Outermost frame first, because that is where the samples agree.
       samples.push(frames.reverse());
     }
     const event: HangEvent = {
@@ -80,7 +84,7 @@ function locatorMain(require: NodeJS.Require): void {
       diagnostics: await readDiagnostics(frames?.at(-1)),
     };
     const files = [...scripts.values()].map(({ url }) => url).filter((url) => url.startsWith('file:'));
-    const urls = files.filter((url) => !url.endsWith(unnamedEnd as string));
+    const urls = files.filter((url) => !url.endsWith(hiddenUrlSuffix as string));
     const modules: RunEvent = { event: 'modules', paths: urls.map((url) => fileURLToPath(url)) };
     for (const each of [modules, event]) appendFileSync(eventsFile as string, `${JSON.stringify(each)}\n`);
   }
@@ -96,7 +100,7 @@ function locatorMain(require: NodeJS.Require): void {
   function readDiagnostics(frame: Debugger.CallFrame | undefined): Promise<string | null> {
     return new Promise((resolve) => {
       if (frame === undefined) return resolve(null);
-      const expression = `globalThis[Symbol.for(${JSON.stringify(storyKey)})]?.()`;
+      const expression = `globalThis[Symbol.for(${JSON.stringify(diagnosticsKey)})]?.()`;
       const request = { callFrameId: frame.callFrameId, expression, returnByValue: true, silent: true };
       const onResult = (error: Error | null, response: Debugger.EvaluateOnCallFrameReturnType): void => {
         const value: unknown = error === null ? response.result.value : null;
@@ -106,7 +110,7 @@ function locatorMain(require: NodeJS.Require): void {
     });
   }
 
-  /** Of the calls that all samples have in common the innermost one in the learner's file; otherwise any call there. */
+  /** The innermost frame in the learner's file that all samples share, or else any frame in that file. */
   function commonLocation(samples: readonly (readonly Debugger.CallFrame[])[]): SourceLocation | null {
     const [firstSample, ...others] = samples;
     if (firstSample === undefined) return null;
@@ -116,7 +120,7 @@ function locatorMain(require: NodeJS.Require): void {
       if (same.length < samples.length || same.some((each) => functionKey(each) !== functionKey(frame))) break;
       const locations = same.flatMap((each) => sourceLocationOf(each) ?? []);
       place = locations.sort((a, b) => a.line - b.line || a.column - b.column)[0] ?? place;
-      // From here on these are different calls, though they may be of the same function.
+      // Deeper frames belong to different calls, even if they are in the same function.
       if (same.some((each) => positionKey(each) !== positionKey(frame))) break;
     }
     return (
@@ -134,7 +138,7 @@ function locatorMain(require: NodeJS.Require): void {
     return [scriptId, lineNumber, columnNumber].join(':');
   }
 
-  /** Null when it is in another file than the learner's. */
+  /** Null if the frame is not in the learner's file. */
   function sourceLocationOf({
     location: { scriptId, lineNumber, columnNumber = 0 },
   }: Debugger.CallFrame): SourceLocation | null {

@@ -1,34 +1,34 @@
 /**
- * Runs the checks on an answer that has mutants in it: Stryker has written all of them into one text, and one at a time
- * is switched on. Only the checks that reach its place are run, until one notices it.
+ * Runs the checks against mutants. Stryker instruments the answer with all of them, and one is activated at a time.
+ * Only the checks that cover a mutant run, until one kills it.
  */
 import { type Check, selectedChecks } from '../checks/checks.node.js';
 import { emitEvent } from './events.node.js';
 import type { MutantStatus } from './protocol.js';
 
-/** How often the place of each mutant was reached. */
+/** Hit counts by mutant ID. */
 type Hits = Readonly<Record<string, number>>;
 
-/** What Stryker's code looks at, and writes to. */
+/** The global state that Stryker's instrumentation reads and writes. */
 interface StrykerState {
   activeMutant?: string;
   currentTestId?: string;
   hitCount?: number;
   hitLimit?: number;
-  /** By the id of the check; `static` without one, as when the file is loaded. */
+  /** `perTest` is keyed by check ID. `static` counts hits outside any check, such as during loading. */
   readonly mutantCoverage?: { readonly static: Hits; readonly perTest: Readonly<Record<string, Hits>> };
 }
 
 const stryker: StrykerState = {};
 Object.assign(globalThis, { __stryker__: stryker });
 
-/** Of what the answer itself does: a mutant that goes round more often has no end. */
+/** A mutant that is hit this many times more often than in the unmutated run is considered an infinite loop. */
 const HIT_LIMIT_FACTOR = 100;
 
 /**
- * @param ids those to try; a single one is on while the file is loaded, too
- * @param load loads the checks, and the answer with them
- * @throws {Error} the answer itself fails
+ * @param ids the mutants to try; a single one is also active while the file loads
+ * @param load loads the checks, and with them the answer
+ * @throws {Error} if the unmutated answer fails
  */
 export async function runMutants(ids: readonly string[], load: () => Promise<unknown>): Promise<void> {
   const [first] = ids;
@@ -52,7 +52,7 @@ export async function runMutants(ids: readonly string[], load: () => Promise<unk
     isAnyKilled ||= killed;
     emitEvent({ event: 'mutant', id, status: killed ? 'noticed' : 'survived' });
   }
-  // One that has spoilt something for those after it would make them look noticed.
+  // Rerun the baseline: a mutant that corrupted shared state would make later ones look killed.
   if (isAnyKilled) for (const check of checks) await expectToPass(check);
 }
 
@@ -78,7 +78,7 @@ async function isKilled(id: string, checks: readonly Check[]): Promise<boolean> 
       Object.assign(stryker, { hitCount: 0, hitLimit: hits * HIT_LIMIT_FACTOR });
       if ((await check.run()).error !== null) return true;
     }
-    // A promise that nobody waits for is known to have failed only now.
+    // Unhandled rejections are reported only on the next turn of the event loop.
     await new Promise((resolve) => setImmediate(resolve));
     return false;
   } finally {

@@ -1,18 +1,15 @@
-/**
- * Catches what is written to the console, from now on. What is kept has a limit, so that code that prints without end
- * costs nobody's memory.
- */
+/** Captures console output up to a limit, so that code that prints endlessly cannot exhaust memory. */
 
 const MAX_CAPTURED_CHARS = 4000;
 
-/** Of the process: a file may be loaded twice. */
+/** A global key, because this module may be loaded twice. */
 const KEY = Symbol.for('zoowalk.lab.printed');
 
 export class OutputCapture {
   private text = '';
   private omittedChars = 0;
 
-  /** Catches from now on; when somebody does already, what they have caught is shared. */
+  /** Starts capturing, or returns the capture that is already active. */
   static start(): OutputCapture {
     const existing = (globalThis as { [KEY]?: OutputCapture })[KEY];
     if (existing) return existing;
@@ -22,7 +19,7 @@ export class OutputCapture {
       stream.write = ((chunk: string | Uint8Array, ...rest: unknown[]): boolean => {
         capture.append(typeof chunk === 'string' ? chunk : Buffer.from(chunk).toString());
         const done = rest.find((value) => typeof value === 'function') as (() => void) | undefined;
-        // At once: in a loop without end nothing that is put off would ever be done.
+        // Call back synchronously: during an infinite loop, deferred callbacks would never run.
         done?.();
         return true;
       }) as typeof stream.write;

@@ -1,11 +1,11 @@
-/** Checks types in a process of its own, beside the checks; it remembers what it has read until it is asked again. */
+/** The type-checking process, which runs in parallel with the checks and caches source files between requests. */
 
 import type { BlockingError } from '../grading/result.js';
 import { checkTypes } from '../grading/types-layer.node.js';
 import { findLab, loadLabs, Workspace } from '../project.node.js';
 
 export interface TypeCheckResponse {
-  /** Null when everything is in order. */
+  /** Null if there are no errors. */
   readonly obstacle: BlockingError | null;
 }
 

@@ -1,4 +1,4 @@
-/** The other end of types-child.node.ts. */
+/** The grader's handle on types-child.node.ts. */
 import { type ChildProcess, fork } from 'node:child_process';
 import type { BlockingError } from '../grading/result.js';
 import { type Lab, LabError, type Workspace } from '../project.node.js';
@@ -11,7 +11,7 @@ interface PendingCheck {
 
 export class TypeCheckProcess {
   private readonly child: ChildProcess;
-  /** It answers one after the other. */
+  /** Responses arrive in request order. */
   private readonly pending: PendingCheck[] = [];
 
   constructor(workspace: Workspace, lab: Lab, conditions: readonly string[]) {
@@ -22,11 +22,11 @@ export class TypeCheckProcess {
     });
     this.child.on('message', ({ obstacle }: TypeCheckResponse) => this.pending.shift()?.resolve(obstacle));
     this.child.once('exit', (code) => {
-      for (const { reject } of this.pending) reject(new LabError(`the types could not be checked: exit code ${code}`));
+      for (const { reject } of this.pending) reject(new LabError(`the type checker exited with code ${code}`));
     });
   }
 
-  /** @returns null when everything is in order */
+  /** @returns null if there are no errors */
   check(): Promise<BlockingError | null> {
     this.child.send('check');
     return new Promise((resolve, reject) => this.pending.push({ resolve, reject }));

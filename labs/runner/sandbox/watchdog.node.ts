@@ -1,7 +1,6 @@
 /**
- * Watches the process in which the learner's code runs, by the events that it writes. One that is silent for too long, or
- * takes too much memory, is ended. It can't be asked to end by itself: code that loops does not listen. But before its
- * end it is asked where it is: hang-locator.node.ts.
+ * Monitors the check process through its events, and kills it if it is silent for too long or uses too much memory.
+ * Looping code cannot be asked to exit, but hang-locator.node.ts reports its location before the kill.
  */
 import { closeSync, fstatSync, openSync, readFileSync, readSync, writeFileSync } from 'node:fs';
 import type { RunEvent, RunRequest } from './protocol.js';
@@ -9,32 +8,32 @@ import type { RunEvent, RunRequest } from './protocol.js';
 export type TerminationReason = 'hang' | 'memory' | 'crash';
 
 export const MEMORY_LIMIT_MB = 512;
-/** With what Node and the tools take outside of the heap. */
+/** Includes the off-heap memory of Node and the tools. */
 const RESIDENT_LIMIT_MB = 1500;
 
-/** How long something may go on without an event: processor time, and time on the clock for what only waits. */
+/** The maximum time between events: CPU time for code that loops, and wall time for code that waits. */
 interface TimeLimit {
   readonly cpuMs: number;
   readonly wallMs: number;
 }
 
 /**
- * Far more than a unit check takes, or one sequence of a comparison. A machine that is busy with others uses up its clock,
- * but not our processor time.
+ * Far more than a unit check or one sequence of a differential test needs. Load on the machine increases wall time, but
+ * not this process's CPU time.
  */
 const CHECK_LIMIT: TimeLimit = { cpuMs: 5000, wallMs: 60_000 };
 const RUN_LIMIT: TimeLimit = { cpuMs: 20_000, wallMs: 120_000 };
 const LOAD_LIMIT: TimeLimit = { cpuMs: 8000, wallMs: 120_000 };
 
-/** How long the answer to where it is may take: the code is stopped a dozen times for it, which a busy machine draws out. */
+/** Locating a hang pauses the code a dozen times, which is slow on a busy machine. */
 const HANG_REPORT_TIMEOUT_MS = 60_000;
 
 const POLL_INTERVAL_MS = 100;
 
 export class Watchdog {
-  /** Why the process was ended; null when it was not. */
+  /** Why the process was killed; null if it was not. */
   reason: TerminationReason | null = null;
-  /** The most memory that it was seen to have. */
+  /** The highest resident memory observed. */
   peakMb = 0;
   private readonly pid: number;
   private readonly request: Pick<RunRequest, 'eventsFile' | 'stuckFile'>;
@@ -47,7 +46,6 @@ export class Watchdog {
   private hangReportRequestedMs: number | null = null;
   private hasHangReport = false;
 
-  /** @param request with the file of the events, and the one that asks where the code is */
   constructor(pid: number, request: Watchdog['request'], onEvent: (event: RunEvent) => void) {
     this.pid = pid;
     this.request = request;
@@ -59,7 +57,7 @@ export class Watchdog {
     this.timer = setInterval(() => this.poll(), POLL_INTERVAL_MS);
   }
 
-  /** To be called when the process has ended. */
+  /** Must be called after the process has exited. */
   stop(): void {
     clearInterval(this.timer ?? undefined);
     this.readEvents();
@@ -81,7 +79,7 @@ export class Watchdog {
   private isUnresponsive(): boolean {
     const wallMs = performance.now() - this.lastEventMs;
     const cpuMs = cpuMsOf(this.pid);
-    // Where nobody tells the processor time, the clock has to do.
+    // Fall back to wall time where CPU time is unavailable.
     const busyMs = cpuMs === null ? wallMs : cpuMs - this.lastEventCpuMs;
     return busyMs > this.limit.cpuMs || wallMs > this.limit.wallMs;
   }
@@ -101,7 +99,7 @@ export class Watchdog {
     const bytes = Buffer.alloc(fstatSync(file).size - this.offset);
     readSync(file, bytes, 0, bytes.length, this.offset);
     closeSync(file);
-    // The last line may be torn.
+    // The last line may be incomplete.
     const completeBytes = bytes.lastIndexOf('\n') + 1;
     this.offset += completeBytes;
     return bytes.toString('utf8', 0, completeBytes).split('\n').slice(0, -1);
@@ -121,10 +119,10 @@ export class Watchdog {
 
 const CLOCK_TICK_MS = 10;
 
-/** Processor time of a process; null when that can't be found out here. */
+/** A process's CPU time; null if this platform does not provide it. */
 function cpuMsOf(pid: number): number | null {
   try {
-    // After the name, which may hold anything, in parentheses: user time and system time are fields 14 and 15.
+    // User and system time are fields 14 and 15. Skip the parenthesized name, which may contain any character.
     const fields = readFileSync(`/proc/${pid}/stat`, 'utf8')
       .replace(/^.*\) /s, '')
       .split(' ');
@@ -134,7 +132,7 @@ function cpuMsOf(pid: number): number | null {
   }
 }
 
-/** Megabytes of memory that a process takes; null when that can't be found out here. */
+/** A process's resident memory; null if this platform does not provide it. */
 function residentMb(pid: number): number | null {
   try {
     const kilobytes = /^VmRSS:\s+(\d+) kB/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1];

@@ -1,6 +1,6 @@
 /**
- * Remembers what was found in order, until something changes that it was found with: the modules that were really
- * loaded, the lab, the runner, and the versions of the packages.
+ * Caches successful verifications until one of their inputs changes: the modules that were actually loaded, the lab,
+ * the runner or the package versions.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
@@ -19,14 +19,14 @@ export class VerifyCache {
   private readonly hashes = new Map<string, string>();
   private readonly toolchainHash: string;
 
-  /** @param loadExisting false to find everything out anew */
+  /** @param loadExisting false to start with an empty cache */
   constructor(loadExisting: boolean) {
     this.entries =
       loadExisting && existsSync(this.path) ? (JSON.parse(readText(this.path)) as Record<string, CacheEntry>) : {};
     this.toolchainHash = this.hashToolchain();
   }
 
-  /** @param text what is verified: another one is another case */
+  /** @param text the verified source, which is part of the key */
   get(name: string, text: string): unknown {
     const entry = this.entries[this.key(name, text)];
     if (entry === undefined) return undefined;
@@ -34,7 +34,7 @@ export class VerifyCache {
     return isFresh ? entry.value : undefined;
   }
 
-  /** @param paths the files that it was found with, by their path in the project */
+  /** @param paths the files that the result depends on, relative to the project root */
   set(name: string, text: string, paths: readonly string[], value: unknown): void {
     const files = Object.fromEntries([...new Set(paths)].sort().map((path) => [path, this.hashOfFile(path)]));
     this.entries[this.key(name, text)] = { files, value };
@@ -59,7 +59,7 @@ export class VerifyCache {
     return hash;
   }
 
-  /** The runner is part of every result, and so is what it stands on. */
+  /** Every result depends on the runner, the packages and the compiler options. */
   private hashToolchain(): string {
     const runner = (readdirSync(join(projectRoot, 'labs/runner'), { recursive: true }) as string[]).filter(
       (name) => name.endsWith('.ts') && !name.endsWith('.test.ts') && !name.startsWith('commands'),

@@ -39,7 +39,7 @@ const result = (state: GradeResult['state'], checks: readonly CheckResult[], poi
   seconds: 0,
 });
 
-test('a starter fails as one', () => {
+test('a starter must fail only on unwritten gaps', () => {
   const unwritten = check('u1', '11.1', 'unwritten', 'gap 11.1 is not written yet');
   expect(checkExpectation({ kind: 'starter' }, result('expected start', [unwritten]))).toBeNull();
   expect(checkExpectation({ kind: 'starter' }, result('failed', [unwritten]))).toBe('the result is "failed"');
@@ -48,7 +48,7 @@ test('a starter fails as one', () => {
   );
 });
 
-test('on the way, what is written passes and what is not is noticed', () => {
+test('a partial answer must pass its written gaps and report the others as unwritten', () => {
   const expectation = { kind: 'on the way', upTo: '11.1' } as const;
   const good = [check('u1', '11.1', 'passed'), check('u2', '11.2', 'unwritten')];
   expect(checkExpectation(expectation, result('failed', good))).toBeNull();
@@ -57,32 +57,34 @@ test('on the way, what is written passes and what is not is noticed', () => {
   );
   expect(
     checkExpectation(expectation, result('failed', [check('u1', '11.1', 'passed'), check('u2', '11.2', 'passed')])),
-  ).toContain('does not notice');
+  ).toContain('does not detect');
 });
 
-test('full marks are all points, and those of the manifest', () => {
+test('full marks require all points, and the total must match the manifest', () => {
   const checks = [check('u1', '11.1', 'passed'), check('s1', '11.1', 'passed')];
   expect(checkExpectation({ kind: 'full marks' }, result('passed', checks, 4))).toBeNull();
   expect(checkExpectation({ kind: 'full marks' }, result('passed', checks, 4, 5))).toBe(
-    'the checks have 4 points, lab.ts says 5',
+    'the checks total 4 points, but lab.ts says 5',
   );
   expect(checkExpectation({ kind: 'full marks' }, result('failed', [check('u1', '11.1', 'failed', 'oh')]))).toBe(
     'check u1 fails: oh',
   );
 });
 
-test('a wrong answer is caught by the check that is named, with its words', () => {
+test('a wrong answer must fail the named check with the given message', () => {
   const expectation = { kind: 'caught', by: 's1', message: 'still there', gap: '11.1' } as const;
   const caught = [check('u1', '11.1', 'passed'), check('s1', '11.1', 'failed', 'it is still there')];
   expect(checkExpectation(expectation, result('failed', caught))).toBeNull();
   expect(checkExpectation({ ...expectation, by: 'u1' }, result('failed', caught))).toContain('caught by s1');
-  expect(checkExpectation({ ...expectation, message: 'gone' }, result('failed', caught))).toContain('not "gone"');
+  expect(checkExpectation({ ...expectation, message: 'gone' }, result('failed', caught))).toContain(
+    'instead of "gone"',
+  );
   expect(checkExpectation(expectation, result('passed', [check('u1', '11.1', 'passed')], 4))).toContain(
     's1 does not catch it',
   );
 });
 
-test('a learner is not sent to another gap, unless the checks only guess', () => {
+test('the report must point to the faulty gap, unless it is marked as a guess', () => {
   const expectation = { kind: 'caught', by: 's1', message: 'still there', gap: '11.2' } as const;
   const guess = [check('s1', '11.1', 'failed', 'it is still there')];
   expect(checkExpectation(expectation, result('failed', guess))).toBeNull();
@@ -91,10 +93,10 @@ test('a learner is not sent to another gap, unless the checks only guess', () =>
     { ...check('c1', gap, 'failed', 'expected 1, got 2'), layer: 'comparison' as const },
   ];
   expect(checkExpectation(expectation, result('failed', known('11.2')))).toBeNull();
-  expect(checkExpectation(expectation, result('failed', known('11.3')))).toContain('sent to gap 11.3');
+  expect(checkExpectation(expectation, result('failed', known('11.3')))).toContain('points to gap 11.3');
 });
 
-test('what does not even compile is never in order', () => {
+test('a file that does not compile never meets an expectation', () => {
   const obstacle = { layer: 'types', why: 'types', title: 'no', details: ['way'], summary: '' } as const;
   expect(checkExpectation({ kind: 'starter' }, { ...result('failed', []), obstacle })).toBe('no: way');
 });

@@ -1,4 +1,4 @@
-/** What has to be so for a lab to be in order: each a file of a learner, and what the grader has to say to it. */
+/** The cases that verify a lab: each is a learner's file with the result that the grader must give. */
 import { firstFailure, type GradeResult, suspectedGap } from '../grading/result.js';
 
 export interface VerifyCase {
@@ -10,9 +10,9 @@ export interface VerifyCase {
 }
 
 export type Expectation =
-  /** Nothing is written, and every check says so. */
+  /** No gap is written, and every check reports that. */
   | { readonly kind: 'starter' }
-  /** Everything up to a gap is written: its checks pass, and the next gap is asked for. */
+  /** The gaps up to `upTo` are written: their checks pass, and the others report an unwritten gap. */
   | { readonly kind: 'on the way'; readonly upTo: string }
   | { readonly kind: 'full marks' }
   | { readonly kind: 'caught'; readonly by: string; readonly message: string; readonly gap: string };
@@ -26,7 +26,7 @@ export function simulationsFor(expectation: Expectation): readonly string[] | nu
   return expectation.by.startsWith('s') ? [expectation.by] : [];
 }
 
-/** @returns what is not so; null when all is */
+/** @returns how the result differs from the expectation; null if it matches */
 export function checkExpectation(expectation: Expectation, result: GradeResult): string | null {
   if (result.obstacle !== null) return `${result.obstacle.title}: ${result.obstacle.details.join(' ')}`;
   switch (expectation.kind) {
@@ -45,7 +45,7 @@ function checkStarter({ state, checks }: GradeResult): string | null {
   if (state !== 'expected start') return `the result is "${state}"`;
   const executed = checks.filter((check) => check.state !== 'not run');
   const unexpected = executed.find(({ state }) => state !== 'unwritten');
-  return unexpected ? `check ${unexpected.id} does not say that its gap is not written` : null;
+  return unexpected ? `check ${unexpected.id} does not report its gap as unwritten` : null;
 }
 
 function checkPartialAnswer(upTo: string, { checks }: GradeResult): string | null {
@@ -53,7 +53,7 @@ function checkPartialAnswer(upTo: string, { checks }: GradeResult): string | nul
   for (const { id, gap, state } of units) {
     const isWritten = gapNumber(gap) <= gapNumber(upTo);
     if (isWritten && state !== 'passed') return `check ${id} of gap ${gap} does not pass, so it needs a later gap`;
-    if (!isWritten && state !== 'unwritten') return `check ${id} does not notice that gap ${gap} is not written`;
+    if (!isWritten && state !== 'unwritten') return `check ${id} does not detect that gap ${gap} is unwritten`;
   }
   return null;
 }
@@ -64,18 +64,18 @@ function checkFullMarks(result: GradeResult): string | null {
   const failed = firstFailure(result);
   if (failed?.failure) return `check ${failed.id} fails: ${failed.failure.summary}`;
   const sum = result.checks.reduce((total, { points }) => total + points, 0);
-  if (sum !== result.of) return `the checks have ${sum} points, lab.ts says ${result.of}`;
+  if (sum !== result.of) return `the checks total ${sum} points, but lab.ts says ${result.of}`;
   return result.points === result.of && result.state === 'passed' ? null : `${result.points} of ${result.of} points`;
 }
 
 function checkCaught({ by, message, gap }: Expectation & { kind: 'caught' }, result: GradeResult): string | null {
   const failed = firstFailure(result);
   if (failed?.failure == null) return `${by} does not catch it`;
-  if (failed.id !== by) return `caught by ${failed.id} (${failed.failure.summary}), and not by ${by}`;
+  if (failed.id !== by) return `caught by ${failed.id} (${failed.failure.summary})instead of ${by}`;
   if (!failed.failure.summary.includes(message))
-    return `${by} catches it, but says "${failed.failure.summary}" and not "${message}"`;
+    return `${by} catches it, but with "${failed.failure.summary}" instead of "${message}"`;
   const suspect = suspectedGap(result);
   return suspect === null || suspect.isGuess || suspect.gap === gap
     ? null
-    : `the learner is sent to gap ${suspect.gap}, and the mistake is in ${gap}`;
+    : `the report points to gap ${suspect.gap}, but the bug is in ${gap}`;
 }

@@ -1,17 +1,17 @@
 /**
- * Answers that are known: right ones beside ours, and wrong ones, each with the misconception behind it.
+ * Reads a lab's known answers: alternative right ones, and wrong ones with the misconception behind each.
  *
- * An answer is a whole file (`right/lazy-buckets.ts`), or a patch on the reference with a few lines before it:
+ * An answer is a whole file (`right/lazy-buckets.ts`), or a patch against the reference with a header:
  *
- *     Misconception: A sign of life can only put the end off.
+ *     Misconception: An update can only postpone expiry.
  *     Gap: 11.2
  *     Caught by: s2
- *     Message: it is still there
+ *     Message: it is still open
  *
  *     --- a/chapters/11-session-buckets/expiry-queue.ts
  *     …
  *
- * So a wrong answer shows what it gets wrong and nothing else, and one that does not fit the reference any more is found.
+ * A patch shows only the mistake, and fails to apply when the reference changes under it.
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, extname, join } from 'node:path';
@@ -23,20 +23,20 @@ export interface Answer {
   readonly name: string;
   /** The learner's file with this answer. */
   readonly text: string;
-  /** What is said before the code: for a right answer, how it differs from ours. */
+  /** The header. For a right answer, it says how the answer differs from the reference. */
   readonly description: string;
 }
 
 export interface WrongAnswer extends Answer {
   readonly misconception: string;
   readonly gap: string;
-  /** A check that it fails: `s2`. */
+  /** The check that must catch it: `s2`. */
   readonly caughtBy: string;
-  /** Words that are in what the check says. */
+  /** A substring of that check's failure message. */
   readonly message: string;
 }
 
-/** @throws {LabError} one of them can't be read, or does not fit the reference */
+/** @throws {LabError} if an answer cannot be read or its patch does not apply */
 export function readRightAnswers(workspace: Workspace, lab: Lab): Answer[] {
   return readAnswers(workspace, lab, 'right');
 }
@@ -47,7 +47,7 @@ export function readWrongAnswers(workspace: Workspace, lab: Lab): WrongAnswer[] 
     const field = (name: string): string => {
       const value = new RegExp(`^${name}: (.+)$`, 'm').exec(answer.description)?.[1];
       if (value !== undefined) return value.trim();
-      throw new LabError(`solutions/${lab.folder}/wrong/${answer.name} has no line "${name}: …" before its code`);
+      throw new LabError(`solutions/${lab.folder}/wrong/${answer.name} has no "${name}: …" line in its header`);
     };
     return {
       ...answer,
@@ -78,8 +78,8 @@ function readAnswer(workspace: Workspace, lab: Lab, path: string): Answer {
   const patched = start < 0 ? false : applyPatch(readText(workspace.referenceFile(lab)), text.slice(start));
   if (patched === false) {
     throw new LabError(
-      `${path} does not fit chapters/${lab.folder}/${lab.manifest.file} any more. Make the change anew in a copy of it, ` +
-        'and write: diff -u REFERENCE COPY',
+      `${path} no longer applies to chapters/${lab.folder}/${lab.manifest.file}. Redo the change in a copy of that file, ` +
+        'and run: diff -u REFERENCE COPY',
     );
   }
   return { name, text: patched, description: text.slice(0, start).trim() };

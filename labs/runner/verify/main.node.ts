@@ -1,9 +1,9 @@
 /**
- * `npm run labs:verify`: proves that every lab is in order, in a copy of the project.
+ * The entry point of `npm run labs:verify`, which verifies every lab in a copy of the project.
  *
- *     npm run labs:verify -- 11              only that lab
- *     npm run labs:verify -- --no-cache      everything anew
- *     npm run labs:verify -- --no-mutants    without the mutants
+ *     npm run labs:verify -- 11              verify only that lab
+ *     npm run labs:verify -- --no-cache      ignore cached results
+ *     npm run labs:verify -- --no-mutants    skip mutation testing
  */
 import { availableParallelism } from 'node:os';
 import { Command, CommanderError } from 'commander';
@@ -14,10 +14,10 @@ import { verifyMutants } from './mutants.node.js';
 import { type Verdict, verifyLab } from './verify-lab.node.js';
 
 const program = new Command('npm run labs:verify --')
-  .description('Proves that every lab is in order: starters, answers, wrong answers, mutants.')
-  .argument('[labs...]', 'only these')
-  .option('--no-cache', 'find everything out anew')
-  .option('--no-mutants', 'without the mutants')
+  .description('Verify every lab: its starter, right answers, wrong answers and mutants.')
+  .argument('[labs...]', 'verify only these labs')
+  .option('--no-cache', 'ignore cached results')
+  .option('--no-mutants', 'skip mutation testing')
   .exitOverride();
 
 try {
@@ -44,7 +44,7 @@ async function verify(
   const all: Verdict[] = [];
   const failures: string[] = [];
   const queue = [...selected];
-  // Each lab has its own file in the copy, so that they don't get in each other's way.
+  // Labs can share the copy, because each writes only its own learner file.
   const worker = async (): Promise<void> => {
     for (let lab = queue.shift(); lab !== undefined; lab = queue.shift()) {
       const { number } = lab;
@@ -52,7 +52,7 @@ async function verify(
         all.push(verdict);
         console.log(formatVerdict(number, verdict));
         if (verdict.problem !== null) failures.push(formatVerdict(number, verdict));
-        // Whoever stops this goes on from here the next time.
+        // Save after every verdict, so that an interrupted run can resume.
         cache.save();
       };
       await verifyLab(workspace, lab, cache, onVerdict);
@@ -63,13 +63,13 @@ async function verify(
   const cachedCount = all.filter(({ isFromCache }) => isFromCache).length;
   if (failures.length > 0) console.log(`\n${failures.join('\n')}`);
   console.log(
-    `\n${all.length - failures.length} passed, ${failures.length} failed${cachedCount > 0 ? ` (${cachedCount} were known already)` : ''}`,
+    `\n${all.length - failures.length} passed, ${failures.length} failed${cachedCount > 0 ? ` (${cachedCount} cached)` : ''}`,
   );
   return failures.length === 0;
 }
 
 function formatVerdict(lab: string, { name, problem, isFromCache, seconds }: Verdict): string {
-  const time = isFromCache ? 'known' : seconds === 0 ? '' : `${seconds.toFixed(1)} s`;
+  const time = isFromCache ? 'cached' : seconds === 0 ? '' : `${seconds.toFixed(1)} s`;
   const line = `lab ${lab}  ${problem === null ? 'ok  ' : 'FAIL'}  ${name.padEnd(60)} ${time}`.trimEnd();
   return problem === null ? line : `${line}\n        ${problem}`;
 }

@@ -1,7 +1,7 @@
 /**
- * Mechanical wrong answers: Stryker changes the bodies of the gaps in small ways (a `<` becomes a `<=`, a call goes), one
- * at a time, and the checks have to notice. One that they do not notice either can't be noticed, and then
- * `solutions/NN-name/mutants.md` says why, or shows what the checks lack.
+ * Mutation testing: Stryker makes one small change at a time to the bodies of the gaps (`<` becomes `<=`, a call is
+ * removed), and the checks must kill each mutant. A survivor either reveals a missing check or is undetectable, in
+ * which case `solutions/NN-name/mutants.md` must explain why.
  */
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,11 +13,11 @@ import type { VerifyCache } from './cache.node.js';
 import { bundleChecks } from './check-bundle.node.js';
 import { sourcesOf, type Verdict } from './verify-lab.node.js';
 
-/** What is remembered, and shown on the lab's page. */
+/** Cached, and shown on the lab's page. */
 export interface MutationScore {
   readonly caught: number;
   readonly all: number;
-  /** Those that nobody noticed. */
+  /** The mutants that no check killed. */
   readonly survivors: readonly Survivor[];
 }
 
@@ -28,7 +28,7 @@ interface Survivor {
 
 type Mutant = Awaited<ReturnType<Instrumenter['instrument']>>['mutants'][number];
 
-/** @param workspace a copy */
+/** @param workspace a copy of the project */
 export async function verifyMutants(workspace: Workspace, lab: Lab, cache: VerifyCache): Promise<Verdict> {
   const startedMs = performance.now();
   const reference = readText(projectWorkspace.referenceFile(lab));
@@ -45,22 +45,22 @@ export async function verifyMutants(workspace: Workspace, lab: Lab, cache: Verif
   const stale = [...explained].filter((change) => !score.survivors.some((survivor) => survivor.change === change));
   const problem =
     unexplained.length > 0
-      ? `nobody notices, and solutions/${lab.folder}/mutants.md does not say why:\n${unexplained.map(({ change }) => `          - \`${change}\``).join('\n')}`
+      ? `these mutants survive, and solutions/${lab.folder}/mutants.md does not explain them:\n${unexplained.map(({ change }) => `          - \`${change}\``).join('\n')}`
       : stale.length > 0
-        ? `these are noticed, so they don't belong in mutants.md: ${stale.join('; ')}`
+        ? `these mutants do not survive, so remove them from mutants.md: ${stale.join('; ')}`
         : readMutantsDoc(lab).includes(formatScore(score))
           ? null
           : `solutions/${lab.folder}/mutants.md does not have the line "${formatScore(score)}"`;
   return {
-    name: `mutants: ${score.caught} of ${score.all} noticed, ${score.survivors.length} that make no difference`,
+    name: `mutants: ${score.caught} of ${score.all} killed, ${score.survivors.length} survived`,
     problem,
     isFromCache,
     seconds: (performance.now() - startedMs) / 1000,
   };
 }
 
-/** What mutants.md has to say, and the lab's page shows. */
-const formatScore = ({ caught, all }: MutationScore): string => `Noticed: ${caught} of ${all}.`;
+/** The line that mutants.md must contain. */
+const formatScore = ({ caught, all }: MutationScore): string => `Killed: ${caught} of ${all}.`;
 
 async function mutate(
   workspace: Workspace,
@@ -83,9 +83,7 @@ async function mutate(
     for (let batch = batches.pop(); batch !== undefined; batch = batches.pop()) {
       const { statuses, baselineError, modules } = await runner.runMutants(batch, simulations);
       if (baselineError !== null || statuses.size === 0) {
-        throw new LabError(
-          `Lab ${lab.number}: the mutants can't be tried: ${baselineError ?? 'the process has ended'}`,
-        );
+        throw new LabError(`Lab ${lab.number}: cannot run the mutants: ${baselineError ?? 'the process exited'}`);
       }
       for (const path of modules) loaded.add(path);
       for (const [id, status] of statuses) {
@@ -111,7 +109,7 @@ async function mutate(
   }
 }
 
-/** The reference with all changes in it, each behind a switch: mutant-checks.node.ts. */
+/** Instruments the reference with every mutant, each behind a switch that mutant-checks.node.ts sets. */
 async function instrument(path: string, reference: string): Promise<{ text: string; mutants: readonly Mutant[] }> {
   const mutate = findGaps(path, reference).map(({ firstLine, lastLine }) => ({
     start: { line: firstLine - 1, column: 0 },
@@ -125,11 +123,11 @@ async function instrument(path: string, reference: string): Promise<{ text: stri
       ignorers: [],
     },
   );
-  // It has a status already when it is one of those that are excluded.
+  // Excluded mutants already have a status.
   return { text: files[0]?.content ?? '', mutants: mutants.filter(({ status }) => status === undefined) };
 }
 
-/** In one line, and without a line number, so that it stays the same when something else changes. */
+/** One line without a line number, so that it is stable under unrelated edits. */
 function formatMutation(source: string, { location: { start, end }, replacement = '' }: Mutant): string {
   const lines = source.split('\n').slice(start.line, end.line + 1);
   const original = lines.map((line) => line.trim()).join(' ');
@@ -143,7 +141,7 @@ function formatMutation(source: string, { location: { start, end }, replacement 
 
 const oneLine = (text: string): string => text.replace(/\s+/g, ' ').trim();
 
-/** The changes that mutants.md explains: each in a line of its own that begins with `- ` and has it in backticks. */
+/** The mutants that mutants.md explains. Each is in backticks at the start of a list item. */
 function readExplainedMutants(lab: Lab): Set<string> {
   return new Set([...readMutantsDoc(lab).matchAll(/^- `(.+)`/gm)].map(([, change]) => change as string));
 }

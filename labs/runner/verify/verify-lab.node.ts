@@ -1,6 +1,6 @@
 /**
- * Proves that a lab is in order: its starter fails as a starter does, its gaps can be filled one after the other, its
- * answers reach full marks, and every known wrong answer is caught by the check that is said to catch it.
+ * Verifies a lab: its starter fails only on unwritten gaps, its gaps can be filled in order, its right answers get full
+ * marks, and each wrong answer is caught by the check that it names.
  */
 import { writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
@@ -21,7 +21,7 @@ import { readRightAnswers, readWrongAnswers } from './known-answers.node.js';
 
 export interface Verdict {
   readonly name: string;
-  /** Null when all is as it should be. */
+  /** Null if the verification passed. */
   readonly problem: string | null;
   readonly isFromCache: boolean;
   readonly seconds: number;
@@ -29,7 +29,7 @@ export interface Verdict {
 
 const REFERENCE_ANSWER = 'answer.patch';
 
-/** @param workspace a copy, in which files come and go */
+/** @param workspace a copy of the project, whose learner file is overwritten */
 export async function verifyLab(
   workspace: Workspace,
   lab: Lab,
@@ -49,7 +49,7 @@ export async function verifyLab(
   const dropIns = dropInAnswers(workspace, lab, texts);
   const fullCheck = async (): Promise<BlockingError | null> => checkTypes(workspace, lab, []);
   for (const each of cases) {
-    // Our answer takes no shortcut: it is graded as a learner's file is.
+    // The reference takes no shortcuts: it is graded exactly like a learner's file.
     const options: RunnerOptions =
       each.name === REFERENCE_ANSWER
         ? { checkTypes: fullCheck }
@@ -73,7 +73,7 @@ async function verifyCase(
   writeFileSync(workspace.learnerFile(lab), testCase.text);
   const result = await grade(workspace, lab, { runner, simulations: simulationsFor(testCase.expectation) });
   const problem = checkExpectation(testCase.expectation, result);
-  // Without its modules nobody would know what it depends on: they are missing when its process had to be ended.
+  // A killed process reports no modules, so its dependencies are unknown and the result cannot be cached.
   if (problem === null && result.modules.length > 0) {
     const labFiles = ['lab.ts', 'grade.test.ts', 'grade.bench.ts'].map((name) => `labs/${lab.folder}/${name}`);
     cache.set(
@@ -86,7 +86,7 @@ async function verifyCase(
   return { name: testCase.name, problem, isFromCache: false, seconds: (performance.now() - startedMs) / 1000 };
 }
 
-/** @returns the files that something was run with, by their path in the project; the learner's own left out */
+/** @returns the loaded files except the learner's, relative to the project root */
 export function sourcesOf(workspace: Workspace, lab: Lab, modules: readonly string[]): string[] {
   return modules
     .filter((path) => path !== workspace.learnerFile(lab) && path.startsWith(workspace.root))
@@ -129,7 +129,7 @@ function casesOf(lab: Lab): VerifyCase[] {
   ];
 }
 
-/** What can be said without running anything. */
+/** The checks that need no run. */
 function staticChecks(lab: Lab): { name: string; problem: string | null }[] {
   const wrong = readWrongAnswers(projectWorkspace, lab);
   const covered = new Set(wrong.map(({ gap }) => gap));
@@ -142,8 +142,8 @@ function staticChecks(lab: Lab): { name: string; problem: string | null }[] {
   const underHinted = lab.manifest.gaps.filter(({ hints }) => hints.length < MIN_HINTS).map(({ id }) => id);
   return [
     {
-      name: 'a right answer beside ours',
-      problem: readRightAnswers(projectWorkspace, lab).length > 0 ? null : 'there is none in right/',
+      name: 'an alternative right answer',
+      problem: readRightAnswers(projectWorkspace, lab).length > 0 ? null : 'right/ is empty',
     },
     {
       name: 'a wrong answer for each gap',
@@ -155,7 +155,7 @@ function staticChecks(lab: Lab): { name: string; problem: string | null }[] {
     },
     {
       name: `${minLines} to ${maxLines} lines to write`,
-      problem: linesToWrite >= minLines && linesToWrite <= maxLines ? null : `it is ${linesToWrite}`,
+      problem: linesToWrite >= minLines && linesToWrite <= maxLines ? null : `found ${linesToWrite}`,
     },
     {
       name: '3 to 6 gaps',
@@ -170,6 +170,6 @@ function staticChecks(lab: Lab): { name: string; problem: string | null }[] {
 
 const MIN_HINTS = 2;
 const LINE_RANGE = [40, 200] as const;
-/** It shows how a lab goes, to somebody who has ten minutes. */
+/** Lab 0 is a ten-minute introduction to the workflow. */
 const FIRST_LAB = '00';
 const FIRST_LAB_LINE_RANGE = [5, 15] as const;

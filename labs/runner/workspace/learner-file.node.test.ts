@@ -29,7 +29,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(workspace.root, { recursive: true, force: true }));
 
-test('the first time the starter is put in its place, and never again', () => {
+test("the starter is installed once and never overwrites the learner's file", () => {
   expect(ensureLearnerFile(workspace, lab)).toBe(true);
   expect(own()).toBe(STARTER);
   write('mine');
@@ -37,14 +37,14 @@ test('the first time the starter is put in its place, and never again', () => {
   expect(own()).toBe('mine');
 });
 
-test('a file of another name is not passed over in silence', () => {
+test('a misnamed file is reported', () => {
   writeFileSync(workspace.labFile(lab, 'lab.ts'), '');
   writeFileSync(workspace.labFile(lab, 'X.ts'), 'mine');
-  expect(() => ensureLearnerFile(workspace, lab)).toThrow('There is labs/11-x/X.ts, but this lab reads labs/11-x/x.ts');
+  expect(() => ensureLearnerFile(workspace, lab)).toThrow('Found labs/11-x/X.ts, but this lab reads labs/11-x/x.ts');
   expect(existsSync(workspace.learnerFile(lab))).toBe(false);
 });
 
-test('beginning anew keeps what was there, each time', () => {
+test('every reset keeps a separate backup', () => {
   expect(reset(workspace, lab)).toBeNull();
   write('first');
   expect(reset(workspace, lab)).toBe('labs/11-x/x.ts.before-1');
@@ -65,7 +65,7 @@ test('a new starter is merged with what the learner wrote', () => {
   expect(update(workspace, lab).kind).toBe('nothing new');
 });
 
-test('an editor may end lines in its own way', () => {
+test('CRLF line endings are ignored when comparing and preserved when merging', () => {
   ensureLearnerFile(workspace, lab);
   const inWindows = (text: string): string => text.replaceAll('\n', '\r\n');
   write(inWindows(STARTER));
@@ -77,7 +77,7 @@ test('an editor may end lines in its own way', () => {
   expect(own()).toBe(inWindows(STARTER.replace('two', 'TWO').replace('six', 'SIX')));
 });
 
-test('where both have changed the same, the learner decides', () => {
+test('overlapping changes produce conflict markers', () => {
   ensureLearnerFile(workspace, lab);
   write(STARTER.replace('two', 'mine'));
   setStarter(STARTER.replace('two', 'theirs'));

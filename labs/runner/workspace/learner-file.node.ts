@@ -1,18 +1,19 @@
-/** The learner's file: how it comes to be, goes back to the start, and takes in a starter that has changed. */
+/** Creates and resets the learner's file, and merges starter updates into it. */
 import { copyFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { extname, relative } from 'node:path';
 import { diff3Merge } from 'node-diff3';
 import { detectEncoding, type Lab, LabError, readText, readWithLineEndings, type Workspace } from '../project.node.js';
 import { readMergeBase, saveMergeBase } from './progress.node.js';
 
-/** As people write it: `labs/11-session-buckets/expiry-queue.ts`. */
+/** Relative to the project root: `labs/11-session-buckets/expiry-queue.ts`. */
 export const displayPath = (workspace: Workspace, path: string): string =>
   relative(workspace.root, path).replaceAll('\\', '/');
 
 /**
- * Puts the starter in its place, unless there is a file of the learner's already.
- * @returns whether it did
- * @throws {LabError} there is one of another name, which would never be looked at; or the learner's file is UTF-16
+ * Creates the learner's file from the starter, unless it already exists.
+ * @returns whether it was created
+ * @throws {LabError} if the directory holds a misnamed file, which would never be graded, or the learner's file is
+ * UTF-16
  */
 export function ensureLearnerFile(workspace: Workspace, lab: Lab): boolean {
   const path = workspace.learnerFile(lab);
@@ -24,8 +25,8 @@ export function ensureLearnerFile(workspace: Workspace, lab: Lab): boolean {
   const stray = findStrayFile(workspace, lab);
   if (stray !== null) {
     throw new LabError(
-      `There is ${displayPath(workspace, workspace.labFile(lab, stray))}, but this lab reads ${displayPath(workspace, path)}.\n` +
-        'Rename it; or move it away, and run the lab again to get the starter.',
+      `Found ${displayPath(workspace, workspace.labFile(lab, stray))}, but this lab reads ${displayPath(workspace, path)}.\n` +
+        'Rename it, or move it away and run the lab again to get the starter.',
     );
   }
   installStarter(workspace, lab);
@@ -39,7 +40,7 @@ export function requireUtf8(workspace: Workspace, lab: Lab): void {
   throw new LabError(`${displayPath(workspace, path)} is encoded as UTF-16. Save it as UTF-8 and try again.`);
 }
 
-/** Begins anew. @returns where the old file is kept; null when there was none */
+/** Restores the starter. @returns the path of the backup; null if there was no file */
 export function reset(workspace: Workspace, lab: Lab): string | null {
   const path = workspace.learnerFile(lab);
   const backup = existsSync(path) ? createBackup(workspace, path) : null;
@@ -49,10 +50,10 @@ export function reset(workspace: Workspace, lab: Lab): string | null {
 
 export type UpdateResult =
   | { readonly kind: 'nothing new' }
-  /** `conflicts` places have to be decided by hand: they stand between <<<<<<< and >>>>>>>. */
+  /** `conflicts` counts the regions between <<<<<<< and >>>>>>> that must be resolved by hand. */
   | { readonly kind: 'merged'; readonly conflicts: number; readonly backup: string };
 
-/** Takes the changes of a starter into the learner's file, which keeps what the learner wrote. */
+/** Applies the starter's changes to the learner's file with a three-way merge. */
 export function update(workspace: Workspace, lab: Lab): UpdateResult {
   const starter = readText(workspace.starterFile(lab));
   const base = readMergeBase(workspace, lab) ?? starter;
@@ -72,14 +73,14 @@ export function update(workspace: Workspace, lab: Lab): UpdateResult {
   return { kind: 'merged', conflicts, backup };
 }
 
-/** Whether the learner's file is the starter, however an editor ends its lines. */
+/** Whether the learner's file equals the starter, ignoring line endings. */
 export function isStarter(workspace: Workspace, lab: Lab): boolean {
   return readText(workspace.learnerFile(lab)) === readText(workspace.starterFile(lab));
 }
 
 const splitLines = (text: string): string[] => text.split(/\r?\n/);
 
-/** Whether the starter is another one than the learner began with. */
+/** Whether the starter has changed since the learner started. */
 export function hasNewStarter(workspace: Workspace, lab: Lab): boolean {
   const base = readMergeBase(workspace, lab);
   return base !== null && base !== readText(workspace.starterFile(lab));
@@ -92,13 +93,13 @@ function installStarter(workspace: Workspace, lab: Lab): void {
   writeFileSync(workspace.labFile(lab, 'tsconfig.json'), editorConfig(lab));
 }
 
-/** So that an editor, too, takes the learner's file for the chapter's. Before there is one, it must not. */
+/** Makes editors resolve the chapter's specifier to the learner's file. It is written only once that file exists. */
 function editorConfig({ condition }: Lab): string {
   const config = { extends: '../tsconfig.json', compilerOptions: { customConditions: [condition] }, include: ['*.ts'] };
   return `${JSON.stringify(config, null, 2)}\n`;
 }
 
-/** A copy beside the file, under the first name that is free. */
+/** Copies a file to the first unused backup name next to it. */
 export function createBackup(workspace: Workspace, path: string): string {
   for (let number = 1; ; number++) {
     const backup = `${path}.before-${number}`;
@@ -110,7 +111,7 @@ export function createBackup(workspace: Workspace, path: string): string {
 
 const LAB_FILE = /^(?:lab|grade[\w.-]*)\.ts$/;
 
-/** A program in the lab's folder that belongs to nobody: most likely the learner's, under a wrong name. */
+/** Finds a source file that is not part of the lab, which is probably the learner's file under a wrong name. */
 function findStrayFile(workspace: Workspace, lab: Lab): string | null {
   const names = readdirSync(workspace.labFile(lab, '.'), { withFileTypes: true });
   const stray = names.find(

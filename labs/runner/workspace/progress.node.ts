@@ -1,6 +1,6 @@
 /**
- * What the runner remembers about the learner, in labs/.progress (not in git): the best result, the hints that were
- * shown, and the starter that they began with, which `update` needs.
+ * The learner's progress in labs/.progress, which git ignores: the best score, the hints shown, and the original
+ * starter, which `update` needs as its merge base.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
@@ -10,11 +10,11 @@ import { ensureDir, type Lab, PROGRESS_DIR, readText, type Workspace } from '../
 export interface Progress {
   /** The best result so far. */
   readonly points: number;
-  /** All checks passed at some time. */
+  /** Whether any run has passed all checks. */
   readonly hasPassed: boolean;
-  /** The fingerprint of the file that has passed last. */
+  /** The fingerprint of the last file that passed. */
   readonly passedFile?: string;
-  /** The gap of the first failure of the last run: what a hint is for. */
+  /** The gap that failed first in the last run, which `hint` defaults to. */
   readonly gap: string | null;
   /** How many hints were shown, by gap. */
   readonly hints: Readonly<Record<string, number>>;
@@ -52,11 +52,11 @@ export function clearProgress(workspace: Workspace, lab: Lab): void {
   rmSync(progressFile(workspace, lab), { force: true });
 }
 
-/** Whether the learner's file was graded, and has not passed yet. One that nobody has graded has not failed. */
+/** Whether the lab was graded but has never passed. An ungraded lab has not failed. */
 export const hasFailed = (workspace: Workspace, lab: Lab): boolean =>
   existsSync(progressFile(workspace, lab)) && !readProgress(workspace, lab).hasPassed;
 
-/** Whether all checks have passed on the file as it is now. */
+/** Whether the current contents of the file have passed all checks. */
 export const isCurrentFilePassing = (workspace: Workspace, lab: Lab): boolean =>
   readProgress(workspace, lab).passedFile === fingerprintOf(workspace, lab);
 
@@ -76,7 +76,7 @@ export function lastLab(workspace: Workspace, labs: readonly Lab[]): Lab | null 
   return last !== undefined && lastRunMs(last) > 0 ? last : null;
 }
 
-/** The starter that the learner's file began as; null when nobody knows. */
+/** The starter that the learner's file was created from; null if unknown. */
 export function readMergeBase(workspace: Workspace, lab: Lab): string | null {
   const path = mergeBaseFile(workspace, lab);
   return existsSync(path) ? readText(path) : null;

@@ -1,0 +1,25 @@
+/** The command line of `npm run bug`, run in a copy of the project. */
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { type RunResult, runProgram } from '#testing/processes/child-process.node.js';
+import { copyWorkspace, loadLabs, projectRoot } from '../project.node.js';
+
+const workspace = copyWorkspace(await loadLabs());
+cpSync(join(projectRoot, 'solutions'), workspace.path('solutions'), { recursive: true });
+afterAll(() => workspace[Symbol.dispose]());
+
+const runCase = (command: string): Promise<RunResult> =>
+  runProgram(process.execPath, ['--import', 'tsx', 'labs/runner/bugs/main.node.ts', '1', command], {
+    cwd: workspace.root,
+  });
+
+test.each([
+  ['mend', 'fix', 'is unchanged'],
+  ['promise', 'invariant', 'Which invariant is violated?'],
+  ['story', 'explain', 'The explanation reveals the bug'],
+])('%s is an alias of %s', async (alias, command, message) => {
+  const { exitCode, stdout, stderr } = await runCase(command);
+  expect(stdout + stderr).toContain(message);
+  expect(await runCase(alias)).toMatchObject({ exitCode, stdout, stderr });
+});
