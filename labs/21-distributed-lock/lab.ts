@@ -1,7 +1,7 @@
 import { defineLab } from '../runner/manifest.js';
 
 export default defineLab({
-  title: 'A distributed lock without the herd effect',
+  title: 'A lock without the herd effect',
   goal: 'One client holds the lock at a time, a release wakes one waiter, and a holder that may have lost the lock is notified.',
   file: 'lock-internals.ts',
   effortMinutes: [60, 120],

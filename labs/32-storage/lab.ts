@@ -1,8 +1,8 @@
 import { defineLab } from '../runner/manifest.js';
 
 export default defineLab({
-  title: 'One truth from a snapshot and a log',
-  goal: 'Bring back exactly what was acknowledged from files that were written while everything changed, or say that it is not there.',
+  title: 'Recovery from a snapshot and a log',
+  goal: 'Recover exactly the acknowledged state from a fuzzy snapshot and the transaction logs, or fail if data is missing.',
   file: 'recovery.ts',
   effortMinutes: [40, 90],
   after: [],
@@ -10,54 +10,54 @@ export default defineLab({
   gaps: [
     {
       id: '32.1',
-      title: 'The newest snapshot that can be used',
+      title: 'Loading the newest usable snapshot',
       hints: [
-        'Go through `files.snapshots` in their order. What `files.load` throws tells you whether to try the next one.',
-        'A disk that says "too many open files" says nothing about the snapshot. Only a `RecoveryError` does.',
-        'Two different endings look alike: there was no snapshot at all, and there were some, none of which can be used.',
+        'Iterate over `files.snapshots` in order. The error that `files.load` throws tells you whether to try the next one.',
+        'A disk error such as "too many open files" does not mean that the snapshot is corrupt. Only a `RecoveryError` does.',
+        'Distinguish two outcomes: there was no snapshot at all, or there were snapshots but none was usable.',
       ],
     },
     {
       id: '32.2',
-      title: 'Is anything missing?',
+      title: 'Detecting gaps in the log',
       hints: [
-        'Write down some numbers as they may follow each other: 5 and 6, 5 and 5, 5 and 7. Which of them is an error?',
-        'The epoch is `zxid >> 32n`. A new leader counts from 1 again.',
-        '`expectedNextZxid` of chapter 20 says which number should come. Is a smaller one an error?',
+        'Consider some pairs of zxids: 5 then 6, 5 then 5, and 5 then 7. Which of them is a gap?',
+        'The epoch is `zxid >> 32n`. A new leader restarts the counter at 1.',
+        '`expectedNextZxid` from chapter 20 returns the zxid that should come next. Is a lower one an error?',
       ],
     },
     {
       id: '32.3',
-      title: 'A transaction, once more',
+      title: 'Replaying a transaction',
       hints: [
-        '`firstZxid` and `upTo` say what is to be repeated. Two of the fields are about the others as well.',
-        '`applyTransaction` does what a transaction says. It tells of errors by its result, and here that is not worth a look. Why?',
-        'Look for the gap before the transaction changes what the data have.',
+        '`firstZxid` and `upTo` bound the transactions to replay. Two fields must also be updated for the others.',
+        '`applyTransaction` applies a transaction and reports errors in its result. Why can you ignore the result here?',
+        'Check for a gap before applying the transaction, which changes the last zxid.',
       ],
     },
     {
       id: '32.4',
-      title: 'From the right log on',
+      title: 'Choosing the logs to replay',
       hints: [
-        '`logsFrom` finds the log that may have a transaction, and those after it.',
-        'Which log is the last one? Ask after the empty ones are gone.',
+        '`logsFrom` returns the log that may contain a zxid, and all later logs.',
+        'Decide which log is the last one only after removing the unwritten logs.',
       ],
     },
     {
       id: '32.5',
-      title: 'Does it lead far enough?',
+      title: 'Detecting a missing log tail',
       hints: [
-        'Any of those that were passed over may tell that there was more, not only the newest.',
-        'The lower half of a zxid is `zxid & 0xffff_ffffn`.',
+        'Any skipped snapshot can prove that transactions are missing, not only the newest.',
+        'The counter of a zxid is `zxid & 0xffff_ffffn`.',
       ],
     },
     {
       id: '32.6',
-      title: 'All of it together',
+      title: 'Full recovery',
       hints: [
-        'The parts are there: `loadNewestSnapshot`, `LogReplay`, `replayLogs` and `checkLogCoversSkippedSnapshots`, in this order.',
-        'Whether there are logs has to be asked before the replay: it removes those in which nothing was ever written.',
-        'For `isComplete`, compare the zxid in the digest of the snapshot with the last transaction that is there.',
+        'Combine `loadNewestSnapshot`, `LogReplay`, `replayLogs` and `checkLogCoversSkippedSnapshots`, in that order.',
+        'Check whether there are logs before the replay, because the replay removes unwritten logs.',
+        'For `isComplete`, compare the zxid in the snapshot’s digest with the last recovered zxid.',
       ],
     },
   ],

@@ -219,7 +219,7 @@ test('an untouched starter points to the first gap instead of a failure', () => 
     plain,
   );
   expect(text).toContain('0 of 4 points, as expected for the starter');
-  expect(text).toContain('Start with    Gap 11.2 (A sign of life): ExpiryQueue.update is not written yet.');
+  expect(text).toMatch(/Start with {4}Gap 11\.2 \(A sign of life\): ExpiryQueue\.update is not written\s+yet\./);
   expect(text).not.toContain('Invariant');
 });
 
