@@ -215,7 +215,7 @@ function counted(values: readonly string[]): string {
 
 test('recovery truncates a torn write at the end of the log', async () => {
   const { zoo } = await ScenarioRun.of(writeOvertakenByPowerCut, { seed: 7 });
-  expect(shown('cutting')).toBe(logged(zoo, 'cutting'));
+  expect(shown('truncating a torn write')).toBe(logged(zoo, 'truncating a torn write'));
 });
 
 test('a client resumes its session after a server restart', async () => {

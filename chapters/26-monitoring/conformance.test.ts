@@ -1,4 +1,4 @@
-/** What the words say of a server that has been used a little: the same of Apache's and of ours. */
+/** Conformance tests for the four-letter words, run against Apache's server and ours after a small workload. */
 import { expect, test } from 'vitest';
 import { NO_ZXID } from '#06-network-protocol/ids.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
@@ -13,19 +13,19 @@ import { describeServers, useSharedServer } from '#testing/harness/describe-serv
 import { proves } from '#testing/harness/proves.js';
 import { HANG_TIMEOUT_MS } from '#testing/processes/child-process.node.js';
 
-describeServers('the words', (server) => {
+describeServers('four-letter words', (server) => {
   const running = useSharedServer(server, { config: { tickTime: '2000', maxClientCnxns: '0' } });
   const ask = (word: string) => sendFourLetterWord(running.port, word);
   const hexId = (session: RawSession) => `0x${BigInt.asUintN(64, session.id).toString(16)}`;
 
-  /** Ends the session, so that the next test begins without it. */
+  /** Runs `run` in a new session and then closes it, so that it does not show up in the next test. */
   async function withSession(run: (session: RawSession) => Promise<void>): Promise<void> {
     using session = await openSession(running.port, { timeoutMs: 10_000 });
     await run(session);
     await session.close();
   }
 
-  test('conf shows the configuration in force, and where the data are', async () => {
+  test('conf shows the effective configuration and the data directories', async () => {
     expect((await ask('conf')).replace(/Size=\d+$/gm, 'Size=N').split('\n')).toEqual([
       `clientPort=${running.port}`,
       'secureClientPort=-1',
@@ -44,7 +44,7 @@ describeServers('the words', (server) => {
     proves('FL-01');
   });
 
-  test('another member understands what it says, and shows it on its page', async () => {
+  test('EnsembleView parses the server’s srvr and mntr replies', async () => {
     const lines = `server.1=127.0.0.1:1:2;127.0.0.1:${running.port}\nserver.2=127.0.0.1:3:4;127.0.0.1:5`;
     const viewer = { server: null, id: serverId(2n), verifier: parseQuorum(lines, 'the configuration') };
     const [seen] = await new EnsembleView(realWorld(), viewer, { words: new Map(), clientPort: 5 }).members();
@@ -58,12 +58,12 @@ describeServers('the words', (server) => {
     });
   });
 
-  test('dirs shows what the data take on the disk', async () => {
+  test('dirs shows the size of the data directories', async () => {
     expect(await ask('dirs')).toMatch(/^datadir_size: [1-9]\d+\nlogdir_size: [1-9]\d+\n$/);
     proves('FL-04');
   });
 
-  test('cons shows of each session its last request, and how long requests took; crst begins anew', async () => {
+  test('cons shows each session’s last request and latencies, and crst resets them', async () => {
     await withSession(async (session) => {
       await createNode(session, '/cons');
       await session.call('ping', null);
@@ -71,7 +71,7 @@ describeServers('the words', (server) => {
       const start = (counts: string) => `^ /127\\.0\\.0\\.1:\\d+\\[\\d\\]\\(queued=0,${counts},sid=${hexId(session)}`;
       const times = (last: string, number: string) =>
         `est=\\d{13},to=10000${last},lresp=${number},llat=${number},minlat=${number},avglat=${number},maxlat=${number}\\)$`;
-      // Apache's counts a reply after it has sent it.
+      // Apache's server counts a reply only after sending it, so poll.
       await expect
         .poll(line, { timeout: HANG_TIMEOUT_MS })
         .toMatch(
@@ -86,7 +86,7 @@ describeServers('the words', (server) => {
     expect(await ask('cons')).toMatch(/^ \/127\.0\.0\.1:\d+\[\d\]\(queued=0,recved=1,sent=0\)\n\n$/);
   });
 
-  test('cons has a short name for each operation', async () => {
+  test('cons abbreviates each operation’s name', async () => {
     await withSession(async (session) => {
       const nameAfter = async <N extends OperationName>(
         name: N,
@@ -120,7 +120,7 @@ describeServers('the words', (server) => {
     });
   });
 
-  test('dump shows when sessions expire, their nodes, and their connections', async () => {
+  test('dump shows session expiry times, ephemeral nodes and connections', async () => {
     await withSession(async (session) => {
       await createNode(session, '/dump', { flags: 1 });
       const date = '\\w{3} \\w{3} \\d\\d \\d\\d:\\d\\d:\\d\\d \\S+ \\d{4}';
@@ -134,7 +134,7 @@ describeServers('the words', (server) => {
       );
       expect(text).toMatch(new RegExp(`\\n\\tip: /127\\.0\\.0\\.1:\\d+ sessionId: ${hexId(session)}\\n`));
       expect(text).toMatch(/\n\tip: \/127\.0\.0\.1:\d+ sessionId: 0x0\n/);
-      // The session goes when nothing has come for as long as its time-out, or a little later.
+      // An idle session expires after its timeout, rounded up to the next tick.
       const expiresMs = Date.parse(/1 expire at (.*):/.exec(text)?.[1] ?? '');
       expect(expiresMs - Date.now()).toBeGreaterThan(0);
       expect(expiresMs - Date.now()).toBeLessThanOrEqual(12_000);
@@ -142,7 +142,7 @@ describeServers('the words', (server) => {
     });
   });
 
-  test('wchs, wchp and wchc show who watches which data', async () => {
+  test('wchs, wchp and wchc list data watches as totals, by path and by session', async () => {
     await withSession(async (first) => {
       await createNode(first, '/watched');
       await first.call('getData', { path: '/watched', watch: true });
@@ -167,7 +167,7 @@ describeServers('the words', (server) => {
     proves('FL-13', 'FL-14');
   });
 
-  test('mntr has the numbers, each behind its name', async () => {
+  test('mntr lists metrics as tab-separated names and values', async () => {
     await withSession(async (session) => {
       await createNode(session, '/mntr', { data: '12345', flags: 1 });
       await session.call('getData', { path: '/mntr', watch: true });
@@ -204,14 +204,14 @@ describeServers('the words', (server) => {
     });
   });
 
-  test('srst begins the numbers of the server anew', async () => {
+  test('srst resets the server statistics', async () => {
     expect(await ask('srst')).toBe('Server stats reset.\n');
     expect(await ask('srvr')).toMatch(/\nLatency min\/avg\/max: 0\/0\.0\/0\nReceived: 1\nSent: 1\n/);
     expect(await ask('mntr')).toMatch(/\nzk_cnt_updatelatency\t0\n/);
     proves('FL-12');
   });
 
-  test('hash has the digest of the tree after each 128th transaction', async () => {
+  test('hash lists the tree digest after every 128th transaction', async () => {
     await withSession(async (session) => {
       for (let i = 0; i < 130; i++) await createNode(session, `/hash-${i}`);
       expect(await ask('hash')).toMatch(/^80: -?\d+\n(100: -?\d+\n)?$/);
@@ -219,7 +219,7 @@ describeServers('the words', (server) => {
     });
   });
 
-  test('isro says whether it writes, and gtmk what it traces', async () => {
+  test('isro reports read-write mode, and gtmk and stmk return the trace mask', async () => {
     expect(await ask('isro')).toBe('rw');
     expect(await ask('gtmk')).toMatch(/^\d+$/);
     expect(await ask(`stmk${'\0'.repeat(8)}`)).toBe('0');

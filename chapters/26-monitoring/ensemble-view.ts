@@ -1,7 +1,8 @@
 /**
- * How all members of an ensemble are, as one of them finds out: it asks the others two four-letter words at their ports for
- * clients. Only members of its own configuration are asked, whoever wants to know; and not more often than once in a second,
- * however many do.
+ * The status of every ensemble member, collected by sending `srvr` and `mntr` to each member's client port.
+ *
+ * An HTTP client cannot use this to probe other hosts or to amplify load: only members of the local configuration are
+ * queried, and the result is cached for a second.
  */
 
 import type { Address, World } from '#00-introduction/world.js';
@@ -13,45 +14,45 @@ import type { ServerId } from '#14-leader-election/server-id.js';
 import { sendFourLetterWord } from '#26-monitoring/four-letter-words/four-letter-word-client.js';
 import { formatAddress, isLoopback, isWildcard } from '#runtime/network-error.js';
 
-/** The member that looks, as far as it is one. */
+/** The server that collects the view. A standalone server has no `id` or `verifier`. */
 export interface LocalMember {
-  /** Who serves the clients; null while nobody does. */
+  /** Null while the member is not serving clients. */
   readonly server: ZooKeeperServer | null;
   readonly id?: ServerId;
-  /** The configuration in force. */
+  /** The committed configuration. */
   readonly verifier?: QuorumVerifier;
 }
 
 export interface EnsembleViewSettings {
-  /** With which this server answers for itself. */
+  /** Used to read the local server's status without a connection. */
   readonly words: FourLetterWords;
-  /** Its own; members may have the same. */
+  /** The local client port, which is assumed for members whose own is not in the configuration. */
   readonly clientPort: number;
 }
 
 export interface MemberView {
-  /** Null: the server is alone. */
+  /** Null for a standalone server. */
   readonly id: ServerId | null;
-  /** Where it was asked, or else where other servers find it; empty for a server alone. */
+  /** The member's client address if known, otherwise its quorum address. Empty for a standalone server. */
   readonly displayAddress: string;
   readonly isSelf: boolean;
-  /** Not where the configuration does not say by which port. */
+  /** False if the member's client port is unknown. */
   readonly isQueried: boolean;
   readonly role: PeerRole;
-  /** Its own word for what it does; null when there is none, and `unavailableReason` says why. */
+  /** The `Mode` that the member reports. Null if it is unavailable, in which case `unavailableReason` is set. */
   readonly mode: string | null;
   readonly unavailableReason: string | null;
-  /** Whether it has what the leader had a moment ago; null when that can't be told. */
+  /** Whether the member has reached the zxid that the leader reported. Null if either zxid is unknown. */
   readonly isSynced: boolean | null;
-  /** What it says of itself, by the names of `srvr` and `mntr`. */
+  /** The member's `srvr` and `mntr` output, by field name. */
   readonly metrics: ReadonlyMap<string, string>;
 }
 
 const QUERY_TIMEOUT_MS = 2000;
 const CACHE_TTL_MS = 1000;
-/** For what the leader has committed to be everywhere. */
+/** Time allowed for an in-flight COMMIT to reach a member. */
 const RECHECK_DELAY_MS = 100;
-const NOT_SERVING = 'it serves nobody: it has found no leader';
+const NOT_SERVING = 'not serving requests: no leader';
 
 type MemberStatus = Pick<MemberView, 'mode' | 'unavailableReason' | 'metrics'>;
 
@@ -67,7 +68,7 @@ export class EnsembleView {
     this.settings = settings;
   }
 
-  /** @returns by their numbers, this server among them */
+  /** Returns all members, including the local one, sorted by server ID. */
   members(): Promise<readonly MemberView[]> {
     const nowMs = this.world.clock.monotonicMs();
     if (this.cached === null || nowMs - this.cached.atMs >= CACHE_TTL_MS)
@@ -103,7 +104,7 @@ export class EnsembleView {
     );
   }
 
-  /** Who is a little behind is asked again: a transaction may have been on its way. */
+  /** A member that is behind is queried a second time, because a transaction may have been in flight. */
   private async hasCaughtUp(
     member: MemberView,
     leaderZxid: bigint,
@@ -123,8 +124,7 @@ export class EnsembleView {
     const displayAddress = formatAddress(address ?? addresses[0]?.quorum ?? NO_ADDRESS);
     const base = { id, role, isSelf, isSynced: null, isQueried: isSelf || address !== null, displayAddress };
     if (isSelf) return { ...base, ...this.localStatus() };
-    if (address === null)
-      return { ...base, ...unavailableStatus('not asked: the configuration has no port for its clients') };
+    if (address === null) return { ...base, ...unavailableStatus('not queried: no client port in the configuration') };
     return { ...base, ...(await this.query(address)) };
   }
 
@@ -132,7 +132,7 @@ export class EnsembleView {
     const query = (command: string): Promise<string> =>
       sendFourLetterWord(this.world, address, command, QUERY_TIMEOUT_MS);
     try {
-      // It may not be allowed to answer the second one, and says that.
+      // `mntr` is optional: it may be missing from the member's `4lw.commands.whitelist`.
       const [srvr, mntr] = await Promise.all([query('srvr'), query('mntr').catch(() => '')]);
       return parseStatus(srvr, mntr);
     } catch (error) {
@@ -142,7 +142,7 @@ export class EnsembleView {
 
   private localStatus(): MemberStatus {
     const { server } = this.localMember;
-    // Neither word needs the disk, so neither answers with a promise.
+    // Neither command reads the disk, so both return synchronously.
     const runLocally = (command: 'srvr' | 'mntr'): string =>
       (this.settings.words.get(command)?.(server) ?? '') as string;
     return parseStatus(runLocally('srvr'), runLocally('mntr'));
@@ -156,25 +156,22 @@ const unavailableStatus = (unavailableReason: string): MemberStatus => ({
   metrics: new Map(),
 });
 
-/**
- * @param localClientPort for clients of the server that asks
- * @returns null when it is not known
- */
+/** Returns the address of a member's client port, or null if it cannot be determined. */
 function clientAddress(server: QuorumServer, all: readonly QuorumServer[], localClientPort: number): Address | null {
   const hostOf = ({ addresses }: QuorumServer): string => addresses[0]?.quorum.host ?? '';
   const host = hostOf(server);
   const { clientAddress: configured } = server;
   if (configured !== null) {
-    // What stands there may be how that machine calls itself.
+    // A wildcard or loopback address is meaningful only on the member's own machine, so use its quorum host instead.
     const isReachable = !isWildcard(configured.host) && (!isLoopback(configured.host) || isLoopback(host));
     return isReachable ? configured : { host, port: configured.port };
   }
-  // Then each has a port of its own zoo.cfg: on machines of their own, mostly the same.
+  // The port is only in the member's own zoo.cfg. Members on separate hosts usually share the same port number.
   const hasOwnHost = all.every((other) => other === server || hostOf(other) !== host);
   return hasOwnHost && localClientPort > 0 ? { host, port: localClientPort } : null;
 }
 
-/** What two answers say. What is not of their form is left out. */
+/** Parses the replies to `srvr` and `mntr`, ignoring malformed lines. */
 function parseStatus(srvr: string, mntr: string): MemberStatus {
   const metrics = new Map<string, string>();
   for (const [, name, value] of `${srvr}\n${mntr}`.matchAll(/^([\w /]{1,60})(?:: |\t)([^\n]{1,200})$/gm)) {

@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, from the runs that it tells of. */
+/** Checks the figures in this chapter's text against the simulated runs that they come from. */
 import { expect, test } from 'vitest';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { metrics } from '#26-monitoring/metrics.js';
@@ -7,15 +7,15 @@ import { chapterText, formatThousands } from '#testing/harness/chapter-text.node
 
 const TEXT = chapterText(import.meta.dirname);
 
-/** What ails an ensemble, from the moment on when its clients begin to work. */
+/** A fault or a misbehaving client, injected when the workload starts. */
 type Ailment = (zoo: SimulatedEnsemble) => void;
 
-/** What the numbers of a server say: as the text has them, without decimals. */
+/** A server's metrics, rounded and formatted as in the text. */
 type Numbers = ReadonlyMap<string, string>;
 
 const WORK_MS = 3000;
 
-/** An ensemble of which all that run serve. */
+/** Starts the specified servers and waits until they are serving. */
 async function ensemble(ids: readonly number[]): Promise<SimulatedEnsemble> {
   const zoo = new SimulatedEnsemble({ seed: 7 });
   await zoo.settle(Promise.all(ids.map((id) => zoo.member(id).start())));
@@ -26,9 +26,9 @@ async function ensemble(ids: readonly number[]): Promise<SimulatedEnsemble> {
 }
 
 /**
- * Three seconds in the life of an ensemble, in which two clients of each server read and write.
- * @param ids the servers that run
- * @returns the numbers of each server; none for one that does not run
+ * Runs a three-second workload in which two clients per server read and write.
+ * @param ids the servers to start
+ * @returns the metrics of each server, empty for one that is down
  */
 async function patient(ails: Ailment = () => {}, ids: readonly number[] = [1, 2, 3]): Promise<Numbers[]> {
   const zoo = await ensemble(ids);
@@ -58,11 +58,11 @@ async function work(zoo: SimulatedEnsemble, client: ZooKeeper, path: string, unt
   }
 }
 
-/** Rows as a table of the text has them: a number, and what each of these says. */
+/** Formats table rows as in the text: the metric name, then its value in each column. */
 const rowsOf = (names: readonly string[], columns: readonly (Numbers | undefined)[]): string[][] =>
   names.map((name) => [`\`${name}\``, ...columns.map((numbers) => numbers?.get(name) ?? '–')]);
 
-// -------------------------------------------------------------------------------------------- ailments
+// ---------------------------------------------------------------------------------------------- faults
 
 const slowDisks =
   (...ids: readonly number[]): Ailment =>
@@ -77,7 +77,7 @@ const farLeader: Ailment = ({ simulation: { network } }) => {
   }
 };
 
-/** A program that does one thing with zoo1, for ever. */
+/** A client that runs an endless loop against zoo1. */
 const program =
   (name: string, live: (connect: () => Promise<ZooKeeper>) => Promise<void>): Ailment =>
   (zoo) => {
@@ -102,7 +102,7 @@ const waiting = program('waiting', async (connect) => {
   for (let job = 0; ; job++) await client.exists(`/payout/job${job}`, { watch: () => {} });
 });
 
-/** After a second, nothing gets from the leader to zoo1 any more, or back. */
+/** Partitions zoo1 from the leader after one second. */
 const cutOff: Ailment = (zoo) => {
   const { clock } = zoo.member(3).machine.world;
   clock.schedule(1000, () => zoo.simulation.network.partition('zoo1', 'zoo3'));
@@ -110,7 +110,7 @@ const cutOff: Ailment = (zoo) => {
 
 // ------------------------------------------------------------------------------------------------ runs
 
-test('what the numbers of one server say', async () => {
+test('one server’s metrics under five different faults', async () => {
   const patients = [
     await patient(),
     await patient(slowDisks(1, 2)),
@@ -127,7 +127,7 @@ test('what the numbers of one server say', async () => {
   expect(TEXT.table('| `zoo1` | healthy | A | B | C | D | E |')).toEqual(rows);
 });
 
-test('which of three has fallen behind', async () => {
+test('the metrics of a follower that is partitioned from the leader', async () => {
   const servers = await patient(cutOff);
   const rows = rowsOf(['avg_updatelatency', 'avg_readlatency', 'outstanding_requests', 'Zxid'], servers);
   expect(TEXT.table('| | `zoo1` | `zoo2` | `zoo3`, which leads |')).toEqual(rows);
@@ -135,7 +135,7 @@ test('which of three has fallen behind', async () => {
   expect(TEXT.prose).toContain(`Its last transaction is ${leaders - zxid} behind`);
 });
 
-test('what one slow disk of three does, and what it does when another server is away', async () => {
+test('write latency with one slow disk, with all servers up and with one down', async () => {
   const leaders = [await patient(slowDisks(1)), await patient(slowDisks(1), [1, 3])].map(([, , zoo3]) => zoo3);
   const rows = rowsOf(['avg_updatelatency', 'avg_1_ack_latency', 'avg_2_ack_latency', 'avg_3_ack_latency'], leaders);
   expect(TEXT.table('| `zoo3` | all three run | `zoo2` is away |')).toEqual(rows);

@@ -1,5 +1,6 @@
 /**
- * The numbers of a server, by Apache's names. A number that is not measured here is left out, not shown as 0.
+ * The server's metrics, under Apache's names. A metric that Zoowalk does not measure is omitted rather than reported as
+ * 0.
  *
  * @apache server.ZooKeeperServer#registerMetrics, server.ServerMetrics
  */
@@ -8,17 +9,17 @@ import type { NamedSummary } from '#12-request-processors/request-chain.js';
 import { formatDecimal } from '#26-monitoring/text-format.js';
 import type { MemberMetrics } from '#29-zab/member/member-metrics.js';
 
-/** Whose numbers they are. */
+/** A standalone server or ensemble member that has metrics. */
 export interface MetricsSource {
-  /** Who serves the clients; null while nobody does. */
+  /** Null while not serving clients. */
   readonly server: MonitoredServer | null;
-  /** Those that a member of an ensemble has then, too. */
+  /** The metrics that an ensemble member has even while it is not serving. */
   readonly metrics?: MemberMetrics | undefined;
 }
 
 type Metrics = readonly (readonly [name: string, value: string | number])[];
 
-/** So many percent of the values are not above `p50_`, `p95_` and so on. */
+/** The name prefix of each reported percentile. */
 const PERCENTILES = [
   ['p50', 50],
   ['p95', 95],
@@ -26,7 +27,7 @@ const PERCENTILES = [
   ['p999', 99.9],
 ] as const;
 
-/** @param processMetrics those of the process, which the server does not know */
+/** Returns all metrics of a serving server, plus `processMetrics`, which the server cannot measure itself. */
 export function metrics(server: MonitoredServer, processMetrics: ReadonlyMap<string, number> = new Map()): Metrics {
   const nowMs = server.world.clock.monotonicMs();
   return [
@@ -37,12 +38,12 @@ export function metrics(server: MonitoredServer, processMetrics: ReadonlyMap<str
   ];
 }
 
-/** What is left of them while a member serves nobody. */
+/** Returns the metrics that remain available while a member is not serving. */
 export function memberMetrics({ counters, summaries, clock }: MemberMetrics): Metrics {
   return [...counters, ...summaries.flatMap((summary) => flattenSummary(summary, clock.monotonicMs()))];
 }
 
-/** How it is now. */
+/** Metrics that describe the current state. */
 export function gauges(server: MonitoredServer): Metrics {
   const { stats, tree, watches, world, sessions } = server;
   const { min, average, max } = stats.latencies;
@@ -69,7 +70,7 @@ export function gauges(server: MonitoredServer): Metrics {
   ];
 }
 
-/** What has happened so far. */
+/** Metrics that count events. */
 export function counters({ stats, database, report }: MonitoredServer): Metrics {
   return [
     ['bytes_received_count', stats.bytesReceived],
@@ -83,13 +84,13 @@ export function counters({ stats, database, report }: MonitoredServer): Metrics 
     ['throttled_ops', stats.throttledOps],
     ['large_requests_rejected', stats.largeRequestsRejected],
     ['digest_mismatches_count', database.digestMismatches],
-    // After the first one it ends.
+    // Always 0, because the server exits on the first unrecoverable error.
     ['unrecoverable_error_count', 0],
     ...(report?.counters ?? []),
   ];
 }
 
-/** What was measured many times: times in milliseconds, and how many. */
+/** Distributions of durations (in milliseconds) and of counts. */
 export function summaries({ stats, database, report }: MonitoredServer): readonly NamedSummary[] {
   const { watchEvents } = stats;
   watchEvents.flush();

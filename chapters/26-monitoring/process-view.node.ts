@@ -1,6 +1,5 @@
 /**
- * What a server shows of the machine and the process, under the names that Apache's server gives them; what only a Java
- * process has is not there.
+ * Information about the host and the process, under Apache's names. JVM-specific properties are omitted.
  *
  * @apache Environment, server.util.OSMXBean
  */
@@ -35,7 +34,7 @@ function environment(): ReadonlyMap<string, string> {
   ]);
 }
 
-/** In a container the number of the user may have no name, and then no home. */
+/** In a container, the UID may have no passwd entry, and therefore no user name or home directory. */
 function tryOrNull(lookup: () => string): string | null {
   try {
     return lookup();
@@ -44,7 +43,7 @@ function tryOrNull(lookup: () => string): string | null {
   }
 }
 
-/** Only Linux tells it. */
+/** Available on Linux only. */
 function fileDescriptorMetrics(): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   try {
@@ -52,7 +51,7 @@ function fileDescriptorMetrics(): ReadonlyMap<string, number> {
     const limit = /^Max open files\s+(\d+)/m.exec(readFileSync('/proc/self/limits', 'latin1'));
     if (limit) counts.set('max_file_descriptor_count', Number(limit[1]));
   } catch {
-    // Elsewhere there are no such files.
+    // Other operating systems have no /proc.
   }
   return counts;
 }

@@ -1,6 +1,6 @@
 /**
- * The metrics of an ensemble: what dashboards and alarms for Apache's server ask for, and what Prometheus makes of it, with the
- * alarms of this chapter.
+ * Tests that an ensemble exports the metrics used by dashboards and alerts for Apache ZooKeeper, and that a real
+ * Prometheus scrapes them and fires this chapter's alerts.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -18,7 +18,7 @@ import { peers, prometheusBinary } from '#testing/peers/peers.node.js';
 import { spawnManaged } from '#testing/processes/child-process.node.js';
 import { eventually } from '#testing/processes/ensemble-under-test.node.js';
 
-/** Of ZooKeeper's dashboard for Grafana (10465), and of the alarms in its guide. */
+/** The metrics used by ZooKeeper's Grafana dashboard (10465) and by the alerts in its monitoring guide. */
 const ASKED_FOR = `
   znode_count ephemerals_count global_sessions local_sessions approximate_data_size packets_received packets_sent
   unrecoverable_error_count digest_mismatches_count startup_txns_loaded_count startup_txns_loaded_sum dbinittime_count
@@ -34,7 +34,7 @@ const ASKED_FOR = `
   .trim()
   .split(/\s+/);
 
-/** The rules in the text. */
+/** The alerting rules in the chapter's text. */
 const ALARMS = chapterText(import.meta.dirname)
   .fenceAfter('For Prometheus they are these rules', 'yaml')
   .join('\n');
@@ -46,7 +46,7 @@ async function threeServers(): Promise<SimulatedEnsemble> {
   return three;
 }
 
-/** An ensemble that has lost these, and has noticed it. */
+/** Returns an ensemble in which these servers have crashed and the others have detected it. */
 async function withoutServers(...lost: readonly number[]): Promise<SimulatedEnsemble> {
   const rest = await threeServers();
   for (const id of lost) rest.member(id).crash();
@@ -63,7 +63,7 @@ beforeAll(async () => {
   await zoo.simulation.runFor(1000);
 });
 
-test('each name is there at one of the members', () => {
+test('every metric used by the dashboard and the alerts is exported by some member', () => {
   const ofProcess = new Map([
     ['open_file_descriptor_count', 20],
     ['max_file_descriptor_count', 1024],
@@ -80,7 +80,7 @@ test('each name is there at one of the members', () => {
   proves('ME-02', 'ME-05');
 });
 
-test('a member without a leader tells of its elections, and not of its tree', async () => {
+test('a member without a leader exports election metrics but no tree metrics', async () => {
   const rest = await withoutServers(1, 2);
   await rest.simulation.runFor(1000);
   const server = new MetricsServer(rest.member(3).peer ?? { server: null });
@@ -95,7 +95,7 @@ test('a member without a leader tells of its elections, and not of its tree', as
 });
 
 describeWithPeers([peers.prometheus], 'Prometheus', () => {
-  test('takes all that three members say, and raises the alarms of the text when one is lost', async () => {
+  test('scrapes three members and fires the chapter’s alerts when servers crash', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'zoowalk-prometheus-'));
     const [one, two] = [await withoutServers(1), await withoutServers(1, 2)];
     let shown = zoo;
@@ -134,15 +134,18 @@ describeWithPeers([peers.prometheus], 'Prometheus', () => {
       const { data } = (await response.json()) as { data: { result: { value: [number, string] }[] } };
       return data.result.map(({ value }) => value[1]);
     };
-    // 0 for a server whose text it does not take.
-    await eventually('all were asked', async () => (await ask('up == 1').catch(() => [])).length === 3);
+    // `up` is 0 for a target whose output Prometheus cannot parse.
+    await eventually(
+      'all three targets have been scraped',
+      async () => (await ask('up == 1').catch(() => [])).length === 3,
+    );
     expect(await ask('max(synced_followers)')).toEqual(['2']);
     expect(await ask('count(election_time_count > 0)')).toEqual(['3']);
-    // One for each server that has a vote, at the leader.
+    // The leader exports one series per voter.
     expect(await ask('ack_latency{quantile="0.99"} > 0')).toHaveLength(3);
     proves('ME-11');
 
-    /** Alarms that would be raised if it stayed like this. */
+    /** Returns the names of the pending and firing alerts. */
     const alarms = async (): Promise<string> => {
       const response = await fetch(`http://127.0.0.1:${port}/api/v1/alerts`);
       const { data } = (await response.json()) as { data: { alerts: { labels: { alertname: string } }[] } };
@@ -151,14 +154,18 @@ describeWithPeers([peers.prometheus], 'Prometheus', () => {
         .sort()
         .join();
     };
-    // What was not there yet when it began to ask is forgotten again.
-    await eventually('there is no alarm', async () => (await alarms()) === '');
+    // Wait for alerts caused by missing data before the first scrape to resolve.
+    await eventually('no alert is active', async () => (await alarms()) === '');
     shown = one;
     await servers[0]?.close();
-    await eventually('one is missed', async () => (await alarms()) === 'FollowerIsMissing,ServerIsGone', alarms);
+    await eventually(
+      'the alerts report one missing server',
+      async () => (await alarms()) === 'FollowerIsMissing,ServerIsGone',
+      alarms,
+    );
     shown = two;
     await servers[1]?.close();
     const expected = 'ServerIsGone,ServerIsGone,ServerServesNobody';
-    await eventually('nobody is served', async () => (await alarms()) === expected, alarms);
+    await eventually('the alerts report the loss of quorum', async () => (await alarms()) === expected, alarms);
   });
 });

@@ -1,6 +1,6 @@
 /**
- * Data folders go back and forth between Apache's server and ours: what one wrote, stopped or killed, the other opens,
- * shows without any difference, and goes on with.
+ * Tests that data directories are interchangeable with Apache ZooKeeper's: after a clean stop or a kill, the other
+ * implementation loads the same state and continues writing.
  */
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -32,11 +32,10 @@ import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js'
 import { writeAllTxnTypes } from '#testing/workloads/all-txn-types.js';
 
 /**
- * Reads the data as a start does, and cuts off what was half written. What the server has written since its last snapshot
- * says which digest the tree must have.
- * @returns how many were compared
+ * Runs recovery, which truncates a torn tail, and checks the digest of each transaction after the last snapshot.
+ * @returns the number of digests compared
  */
-function expectDigestsToMatch(dataDir: string, harmless = /cutting/): number {
+function expectDigestsToMatch(dataDir: string, harmless = /truncating a torn write/): number {
   const warnings: string[] = [];
   const log = { info() {}, warn: (message: string) => void warnings.push(message), error() {} };
   const folder = join(dataDir, 'version-2');
@@ -53,49 +52,52 @@ function expectDigestsToMatch(dataDir: string, harmless = /cutting/): number {
   return digestsCompared;
 }
 
-describeWithPeers([peers.apacheServer], 'a data folder', () => {
+describeWithPeers([peers.apacheServer], 'a data directory', () => {
   test.each<[writer: ServerName, other: ServerName, signal: NodeJS.Signals]>([
     ['zoowalk', 'apache', 'SIGTERM'],
     ['zoowalk', 'apache', 'SIGKILL'],
     ['apache', 'zoowalk', 'SIGKILL'],
-  ])('of %s goes to %s, back, and there again, each ended by %s', async (writer, other, signal) => {
-    const first = await startOnDataDir(writer, null, SNAP_COUNT);
-    const { dataDir } = first;
-    onTestFinished(() => first[Symbol.asyncDispose]());
-    const lives: RawSession[] = [];
-    onTestFinished(() => {
-      for (const live of lives) live[Symbol.dispose]();
-    });
-    using root = await openSession(first.port);
-    await createNode(root, '/queue');
+  ])(
+    'written by %s passes to %s, back, and over again, with each server stopped by %s',
+    async (writer, other, signal) => {
+      const first = await startOnDataDir(writer, null, SNAP_COUNT);
+      const { dataDir } = first;
+      onTestFinished(() => first[Symbol.asyncDispose]());
+      const lives: RawSession[] = [];
+      onTestFinished(() => {
+        for (const live of lives) live[Symbol.dispose]();
+      });
+      using root = await openSession(first.port);
+      await createNode(root, '/queue');
 
-    let server = first;
-    let digests = 0;
-    for (const [round, next] of ([other, writer, other] as const).entries()) {
-      lives.push(await writeAllTxnTypes(server.port, `/round-${round}`, 150));
-      using session = await openSession(server.port);
-      expect(await sequential(session)).toBe(`/queue/n-000000000${round}`);
-      const before = await readVisibleState(server.port);
-      await waitForSnapshot(server);
-      await server.kill(signal);
-      digests += expectDigestsToMatch(dataDir);
+      let server = first;
+      let digests = 0;
+      for (const [round, next] of ([other, writer, other] as const).entries()) {
+        lives.push(await writeAllTxnTypes(server.port, `/round-${round}`, 150));
+        using session = await openSession(server.port);
+        expect(await sequential(session)).toBe(`/queue/n-000000000${round}`);
+        const before = await readVisibleState(server.port);
+        await waitForSnapshot(server);
+        await server.kill(signal);
+        digests += expectDigestsToMatch(dataDir);
 
-      server = await startOnDataDir(next, dataDir, SNAP_COUNT);
-      const { port, [Symbol.asyncDispose]: dispose } = server;
-      onTestFinished(() => dispose());
-      const after = await readVisibleState(port);
-      if (next === 'apache') expect(await sendFourLetterWord(port, 'mntr')).toMatch(/digest_mismatches_count\s+0$/m);
-      if (next === 'zoowalk') expect(server.logText()).not.toContain(' ERROR ');
-      expect(after.tree).toEqual(before.tree);
-      expect(after.zxids[0]).toBe(before.zxids[1]);
-      expect(Object.keys(after.tree).length).toBeGreaterThan(140 * (round + 1));
-    }
-    expect(dataFilesOf(dataDir, parseLogName).length).toBeGreaterThan(6);
-    expect(dataFilesOf(dataDir, parseSnapshotName).length).toBeGreaterThan(5);
-    // How many stand behind the last snapshot is chance: Apache's server rolls its log after a random number.
-    expect(digests).toBeGreaterThan(0);
-    proves('TL-01', 'SN-01', 'SN-11', 'AC-2', 'SE-20', 'DG-1', 'DG-2', 'DG-3', 'DG-4', 'DG-7');
-  });
+        server = await startOnDataDir(next, dataDir, SNAP_COUNT);
+        const { port, [Symbol.asyncDispose]: dispose } = server;
+        onTestFinished(() => dispose());
+        const after = await readVisibleState(port);
+        if (next === 'apache') expect(await sendFourLetterWord(port, 'mntr')).toMatch(/digest_mismatches_count\s+0$/m);
+        if (next === 'zoowalk') expect(server.logText()).not.toContain(' ERROR ');
+        expect(after.tree).toEqual(before.tree);
+        expect(after.zxids[0]).toBe(before.zxids[1]);
+        expect(Object.keys(after.tree).length).toBeGreaterThan(140 * (round + 1));
+      }
+      expect(dataFilesOf(dataDir, parseLogName).length).toBeGreaterThan(6);
+      expect(dataFilesOf(dataDir, parseSnapshotName).length).toBeGreaterThan(5);
+      // The count varies, because Apache's server rolls its log after a random number of transactions.
+      expect(digests).toBeGreaterThan(0);
+      proves('TL-01', 'SN-01', 'SN-11', 'AC-2', 'SE-20', 'DG-1', 'DG-2', 'DG-3', 'DG-4', 'DG-7');
+    },
+  );
 
   const sequential = (session: RawSession) =>
     createNode(session, '/queue/n-', { flags: CreateMode.persistentSequential });
@@ -103,7 +105,7 @@ describeWithPeers([peers.apacheServer], 'a data folder', () => {
   test.each<[from: ServerName, to: ServerName]>([
     ['zoowalk', 'apache'],
     ['apache', 'zoowalk'],
-  ])('takes open sessions with it, from %s to %s', async (from, to) => {
+  ])('preserves open sessions from %s to %s', async (from, to) => {
     await using first = await startOnDataDir(from, null, SNAP_COUNT);
     using before = await openSession(first.port, { timeoutMs: 40_000 });
     await createNode(before, '/mine', { flags: CreateMode.ephemeral });
@@ -124,12 +126,12 @@ describeWithPeers([peers.apacheServer], 'a data folder', () => {
   });
 });
 
-/** So many times the whole load has been written when the server is killed; others are on their way. */
+/** The server is killed after this many complete workloads, while others are in flight. */
 const WHOLE_LOADS = 4;
 
 /**
- * Writes from several sides at once, and kills the server in the midst of it.
- * @returns the nodes below which everything was acknowledged
+ * Kills the server while three clients are writing.
+ * @returns the roots of the subtrees whose writes were all acknowledged
  */
 async function killUnderLoad(server: ServerProcess): Promise<string[]> {
   const whole: string[] = [];
@@ -152,46 +154,49 @@ async function killUnderLoad(server: ServerProcess): Promise<string[]> {
 }
 
 describeWithPeers([peers.apacheServer], 'a server that is killed under load', () => {
-  // Apache's server gives a snapshot its name before it is whole, and a log its name before anything is in it.
-  const harmless = /cutting|passing over a snapshot|nothing was written/;
+  // Apache's server writes a snapshot under its final name, and creates a log file before writing to it.
+  const harmless = /truncating a torn write|skipping an unusable snapshot|removing this log/;
 
   test.each<[writer: ServerName, other: ServerName]>([
     ['apache', 'zoowalk'],
     ['zoowalk', 'apache'],
-  ])('%s leaves a snapshot and a log that %s makes the same tree of as all logs', async (writer, other) => {
-    await using killed = await startOnDataDir(writer, null, SNAP_COUNT);
-    const { dataDir } = killed;
-    const whole = await killUnderLoad(killed);
-    expectDigestsToMatch(dataDir, harmless);
-    const history = mkdtempSync(join(tmpdir(), 'zoowalk-history-'));
-    onTestFinished(() => rmSync(history, { recursive: true, force: true }));
-    cpSync(dataDir, history, { recursive: true });
-    const snapshots = dataFilesOf(history, parseSnapshotName).filter((path) => !path.endsWith('snapshot.0'));
-    expect(snapshots.length).toBeGreaterThan(3);
-    for (const path of snapshots) rmSync(path);
+  ])(
+    '%s leaves a fuzzy snapshot and log from which %s recovers the same tree as a full replay',
+    async (writer, other) => {
+      await using killed = await startOnDataDir(writer, null, SNAP_COUNT);
+      const { dataDir } = killed;
+      const whole = await killUnderLoad(killed);
+      expectDigestsToMatch(dataDir, harmless);
+      const history = mkdtempSync(join(tmpdir(), 'zoowalk-history-'));
+      onTestFinished(() => rmSync(history, { recursive: true, force: true }));
+      cpSync(dataDir, history, { recursive: true });
+      const snapshots = dataFilesOf(history, parseSnapshotName).filter((path) => !path.endsWith('snapshot.0'));
+      expect(snapshots.length).toBeGreaterThan(3);
+      for (const path of snapshots) rmSync(path);
 
-    await using reader = await startOnDataDir(other, dataDir, NO_SNAPSHOTS);
-    const found = await readVisibleState(reader.port);
-    await reader.kill();
-    await using repeated = await startOnDataDir(writer, history, NO_SNAPSHOTS);
-    expect(await readVisibleState(repeated.port)).toEqual(found);
-    const counts = whole.map((root) => Object.keys(found.tree).filter((path) => path.startsWith(`${root}/`)).length);
-    expect(new Set(counts)).toEqual(new Set([counts[0]]));
-    expect(counts[0]).toBeGreaterThan(50);
-  });
+      await using reader = await startOnDataDir(other, dataDir, NO_SNAPSHOTS);
+      const found = await readVisibleState(reader.port);
+      await reader.kill();
+      await using repeated = await startOnDataDir(writer, history, NO_SNAPSHOTS);
+      expect(await readVisibleState(repeated.port)).toEqual(found);
+      const counts = whole.map((root) => Object.keys(found.tree).filter((path) => path.startsWith(`${root}/`)).length);
+      expect(new Set(counts)).toEqual(new Set([counts[0]]));
+      expect(counts[0]).toBeGreaterThan(50);
+    },
+  );
 });
 
-describeWithPeers([peers.apacheServer], 'a packed snapshot', () => {
+describeWithPeers([peers.apacheServer], 'a compressed snapshot', () => {
   test.each<[writer: ServerName, method: string, reader: ServerName]>([
     ['zoowalk', 'gz', 'apache'],
     ['zoowalk', 'snappy', 'apache'],
     ['apache', 'gz', 'zoowalk'],
     ['apache', 'snappy', 'zoowalk'],
-  ])('of %s (%s) is all that %s needs', async (writer, method, reader) => {
+  ])('written by %s (%s) can be loaded by %s as the only snapshot', async (writer, method, reader) => {
     await using first = await startOnDataDir(writer, null, NO_SNAPSHOTS);
     (await writeAllTxnTypes(first.port, '/packed', 100))[Symbol.dispose]();
     await first.kill('SIGTERM');
-    // A start takes a snapshot of all that it has found.
+    // A server takes a snapshot at startup.
     await using second = await startOnDataDir(writer, first.dataDir, NO_SNAPSHOTS, {
       'snapshot.compression.method': method,
     });
@@ -206,13 +211,13 @@ describeWithPeers([peers.apacheServer], 'a packed snapshot', () => {
   });
 });
 
-describeWithPeers([peers.apacheServer], "Apache's server starts on the log of a server of ours", () => {
-  /** Together with this many names, the list is longer than a transaction may be. */
+describeWithPeers([peers.apacheServer], "Apache's server starts from the log of a Zoowalk server", () => {
+  /** With 1000 such names, the list of ephemeral paths exceeds the maximum transaction size. */
   const LONG_NAME = 'n'.repeat(1000);
 
   test.each([
-    ['that writes no lists of ephemeral nodes', { 'closeSessionTxn.enabled': 'false' }, 3],
-    ['whose session had a very long one', {}, 1000],
+    ['with closeSessionTxn disabled', { 'closeSessionTxn.enabled': 'false' }, 3],
+    ['that closed a session with too many ephemeral nodes for one transaction', {}, 1000],
   ])('%s', async (_, config, count) => {
     await using ours = await startZoowalkProcess({ config });
     using other = await openSession(ours.port);

@@ -17,7 +17,7 @@ async function mismatchesOf(zoo: EnsembleUnderTest, id: number): Promise<number>
   return Number(/^zk_digest_mismatches_count\s+(\d+)/m.exec(metrics)?.[1]);
 }
 
-/** One session with every kind of transaction, failing ones included. */
+/** Writes every type of transaction in one session, including failed ones. */
 async function writeEveryKind(connectString: string, path: string): Promise<void> {
   const client = await connect(connectString);
   await client.create(path, 'x'.repeat(100_000));
@@ -43,7 +43,7 @@ const wipe = (zoo: EnsembleUnderTest, id: number): void =>
 
 describeWithPeers([peers.apacheServer], 'a member whose two peers lose their disks', () => {
   test.each<Implementation>(['ours', 'apache'])(
-    'reports that it has diverged, and only then (leader: %s)',
+    'reports a digest mismatch only while it has diverged (leader: %s)',
     async (maker) => {
       await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], SETTINGS);
       const others = zoo.connectStringOf(2, 3);
@@ -67,7 +67,7 @@ describeWithPeers([peers.apacheServer], 'a member whose two peers lose their dis
       await zoo.waitUntilServing();
       expect(await mismatchesOf(zoo, 1)).toBeGreaterThan(0);
 
-      // The remedy that the error names. The snapshot is sent while a client writes, so it is fuzzy.
+      // Apply the remedy that the error recommends. The snapshot is sent while a client writes, so it is fuzzy.
       await zoo.kill(1);
       wipe(zoo, 1);
       let isServing = false;
@@ -82,7 +82,7 @@ describeWithPeers([peers.apacheServer], 'a member whose two peers lose their dis
     },
   );
 
-  test("leaves a directory with discarded history that Apache's server starts on", async () => {
+  test("leaves a directory with discarded history that Apache's server can start from", async () => {
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], SETTINGS);
     await Promise.all([1, 2].map((id) => zoo.startZoowalk(id)));
     await zoo.waitUntilServing();

@@ -1,4 +1,4 @@
-/** The tools of Apache's and ours read the logs and snapshots of both servers, and see the same in them. */
+/** Tests that Apache's file tools and ours report the same contents for the logs and snapshots of both servers. */
 import { beforeAll, describe, expect, test } from 'vitest';
 import { parseLogName, parseSnapshotName } from '#20-data-files/file-names.js';
 import { runFilesCommand } from '#testing/fixtures/run-files-command.node.js';
@@ -19,8 +19,8 @@ import {
 } from '#testing/processes/server-on-data-dir.node.js';
 import { writeAllTxnTypes } from '#testing/workloads/all-txn-types.js';
 
-describeWithPeers([peers.apacheServer], 'the tools of both', () => {
-  describe.each<ServerName>(['zoowalk', 'apache'])('with files of %s', (writer) => {
+describeWithPeers([peers.apacheServer], 'Apache’s file tools and ours', () => {
+  describe.each<ServerName>(['zoowalk', 'apache'])('with files written by %s', (writer) => {
     let logs: string[];
     let snapshots: string[];
     let folder: ServerProcess;
@@ -39,7 +39,7 @@ describeWithPeers([peers.apacheServer], 'the tools of both', () => {
       return () => folder[Symbol.asyncDispose]();
     });
 
-    test('read the same transactions in its logs', async () => {
+    test('report the same transactions in the logs', async () => {
       const kinds = new Set<string>();
       for (const log of logs) {
         const ours = transactionsOf(await runOurs('log', log));
@@ -53,7 +53,7 @@ describeWithPeers([peers.apacheServer], 'the tools of both', () => {
       proves('TL-02', 'TL-03', 'OP-31', 'OP-33');
     });
 
-    test('read the same nodes in its snapshots', async () => {
+    test('report the same nodes in the snapshots', async () => {
       for (const snapshot of snapshots) {
         const ours = nodesOf(await runOurs('snapshot', snapshot));
         expect(ours).toEqual(apachesNodesOf(await runApaches('SnapshotFormatter', snapshot)));
@@ -63,7 +63,7 @@ describeWithPeers([peers.apacheServer], 'the tools of both', () => {
       proves('SN-02', 'SN-03');
     });
 
-    test('find in the snapshot that a start takes what clients were shown', async () => {
+    test('find the state that clients saw in the snapshot taken at startup', async () => {
       const atStart = snapshots.find((path) => parseSnapshotName(path.replace(/.*\//, ''))?.zxid === shown.zxids[1]);
       const inSnapshot = nodesOf(await runOurs('snapshot', atStart ?? 'none'));
       expect(inSnapshot.map(({ path }) => path)).toEqual(Object.keys(shown.tree));
@@ -74,19 +74,19 @@ describeWithPeers([peers.apacheServer], 'the tools of both', () => {
   });
 });
 
-/** @throws {Error} (as a rejection) when it complained */
+/** Runs `zoowalk files`, and rejects if it fails. */
 async function runOurs(kind: 'log' | 'snapshot', file: string): Promise<readonly string[]> {
   const { status, out, errors } = await runFilesCommand([kind, file]);
   if (status !== 0) throw new Error(errors.join('\n'));
   return out;
 }
 
-/** @throws {Error} (as a rejection) when it complained */
+/** Runs one of Apache's tools, and rejects if it fails or reports corruption. */
 async function runApaches(tool: string, ...args: string[]): Promise<string> {
   const java = [...jvmOptions(['/usr/share/java/slf4j-nop.jar']), `org.apache.zookeeper.server.${tool}`];
   const { exitCode, stdout, stderr } = await runProgram(javaBinary, [...java, ...args]);
   const isFine = exitCode === 0 && stderr === '' && !/CRC ERROR|Exception|corrupt/i.test(stdout);
-  if (!isFine) throw new Error(`${tool} ${args.join(' ')} ended with ${exitCode}:\n${stdout}\n${stderr}`);
+  if (!isFine) throw new Error(`${tool} ${args.join(' ')} exited with ${exitCode}:\n${stdout}\n${stderr}`);
   return stdout;
 }
 

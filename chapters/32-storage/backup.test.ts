@@ -1,4 +1,4 @@
-/** A snapshot that is used without its log: a backup, or a fuzzy snapshot whose log is lost. */
+/** Tests snapshots that are used without their log: a backup, or a fuzzy snapshot whose log is lost. */
 import { Buffer } from 'node:buffer';
 import fc from 'fast-check';
 import { beforeEach, describe, expect, test } from 'vitest';
@@ -23,7 +23,7 @@ beforeEach(() => {
 
 const open = (): Promise<Database> => stored.simulation.settle(openDatabase(stored.machine.world, DATABASE_SETTINGS));
 
-test('a backup holds exactly the state at its zxid, whatever is written while it is taken', async () => {
+test('a backup holds exactly the state at its zxid despite concurrent writes', async () => {
   const before = fc.array(operationArbitrary, { minLength: 20, maxLength: 40 });
   const during = fc.array(fc.tuple(operationArbitrary, fc.nat(1)), { minLength: 10, maxLength: 40 });
   // The first node fills a slice, so that transactions are applied before the walk reaches the others.

@@ -1,4 +1,4 @@
-/** A server whose snapshots are packed: for a start, for a purge, and for whoever changes the method, they are what others are. */
+/** Tests that compressed snapshots work like plain ones in recovery and purging, and after the method is changed. */
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
@@ -12,7 +12,7 @@ import { createNode } from '#testing/fixtures/sample-log.js';
 const open = (stored: DataDirFixture, snapshotCompression: SnapshotCompression): Promise<Database> =>
   stored.simulation.settle(openDatabase(stored.machine.world, { ...DATABASE_SETTINGS, snapshotCompression }));
 
-/** Writes nodes, and takes a snapshot of them. */
+/** Creates nodes and then takes a snapshot. */
 async function write(stored: DataDirFixture, database: Database, first: number, last: number): Promise<void> {
   for (let number = first; number <= last; number++) {
     const transaction = createNode(number, Buffer.alloc(50_000, `${number} `), null);
@@ -31,8 +31,8 @@ function restart(stored: DataDirFixture): void {
 const names = (stored: DataDirFixture): string[] =>
   stored.disk.list(SNAPSHOT_DIR).filter((name) => name.startsWith('s'));
 
-describe.each(['gz', 'snappy'] as const)('snapshots with %s', (compression) => {
-  test('are taken, found whole, and started from', async () => {
+describe.each(['gz', 'snappy'] as const)('snapshots compressed with %s', (compression) => {
+  test('are written, pass validation and can be loaded', async () => {
     const stored = new DataDirFixture();
     const database = await open(stored, compression);
     await write(stored, database, 1, 30);
@@ -47,7 +47,7 @@ describe.each(['gz', 'snappy'] as const)('snapshots with %s', (compression) => {
     expect(stored.warnings).toEqual([]);
   });
 
-  test('are passed over when they are torn, with a word about it', async () => {
+  test('are skipped with a warning if they are truncated', async () => {
     const stored = new DataDirFixture();
     const database = await open(stored, 'none');
     await write(stored, database, 1, 5);
@@ -61,11 +61,11 @@ describe.each(['gz', 'snappy'] as const)('snapshots with %s', (compression) => {
     restart(stored);
     const { tree } = await open(stored, compression);
     expect(tree.lastProcessedZxid).toBe(9n);
-    expect(stored.warnings).toEqual([expect.stringContaining(`passing over a snapshot: ${newest}: `)]);
+    expect(stored.warnings).toEqual([expect.stringContaining(`skipping an unusable snapshot: ${newest}: `)]);
   });
 });
 
-test('one that is to take the place of all data is told of when others wrote meanwhile', async () => {
+test('restoring a fuzzy snapshot logs a warning', async () => {
   const stored = new DataDirFixture();
   const database = await open(stored, 'none');
   await write(stored, database, 1, 30);
@@ -80,7 +80,7 @@ test('one that is to take the place of all data is told of when others wrote mea
   database.commitNow();
   database.apply(late);
   await stored.simulation.settle(taken);
-  // Transactions are counted on from the last one, though it is not in there.
+  // The zxid continues from the last transaction, even though the snapshot does not contain it.
   expect(database.readReplacement(exact).tree.lastProcessedZxid).toBe(31n);
-  expect(stored.warnings).toEqual([expect.stringContaining('snapshot.1e was taken while others wrote')]);
+  expect(stored.warnings).toEqual([expect.stringContaining('snapshot.1e is a fuzzy snapshot')]);
 });

@@ -1,6 +1,6 @@
 /**
- * Files that are not as they were written: a disk that grows old changes a bit, a copy lacks a file or its end. A start has all
- * data, or none and says which file it is and what to do about it. It never has less in silence.
+ * Tests recovery from corrupt, truncated and missing files. It must either recover all data, or fail with an error that
+ * names the file and the remedy. It must never lose data silently.
  */
 import { Buffer } from 'node:buffer';
 import { beforeAll, expect, test } from 'vitest';
@@ -21,10 +21,10 @@ const IN_SNAPSHOT = 10;
 const LENGTH = 30;
 
 let machine: SimulatedMachine;
-/** By their paths, as they were written. */
+/** The original contents, by path. */
 let files: ReadonlyMap<string, Buffer>;
 let snapshots: readonly string[];
-/** Those that a start reads, oldest first. */
+/** The logs that recovery reads, oldest first. */
 let logs: readonly string[];
 
 beforeAll(async () => {
@@ -44,7 +44,7 @@ beforeAll(async () => {
   files = new Map([...snapshots, ...logs].map((path) => [path, disk.readFile(path)]));
 });
 
-/** What a start makes of the folders when one file is like this; null: it is gone. */
+/** Runs recovery with one file replaced by `bytes`, or deleted if null, and classifies the outcome. */
 function startWith(path: string, bytes: Uint8Array | null): string {
   const { disk } = machine.world;
   const warnings: string[] = [];
@@ -64,7 +64,7 @@ function startWith(path: string, bytes: Uint8Array | null): string {
     const missing = LENGTH - HISTORY.lengthAt(found.tree.lastProcessedZxid);
     if (missing === 0) return 'all data';
     if (!found.isComplete) return 'refused';
-    return warnings.some((warning) => warning.includes(path)) ? `warned: ${missing} less` : `SILENT: ${missing} less`;
+    return warnings.some((warning) => warning.includes(path)) ? `warned: ${missing} lost` : `SILENT: ${missing} lost`;
   } catch (error) {
     if (!(error instanceof RecoveryError || error instanceof TxnLogError)) throw error;
     return /put|restore|move/i.test(error.message) && error.message.includes(path.slice(0, path.lastIndexOf('/')))
@@ -88,7 +88,7 @@ function write(path: string, bytes: Uint8Array | null): void {
 
 const bytesOf = (path: string): Buffer => files.get(path) as Buffer;
 
-/** What becomes of a start for each place in a file at which something may have happened to it. */
+/** Applies a corruption at each offset of a file in turn, and returns the distinct outcomes. */
 function outcomes(path: string, damage: (bytes: Buffer, at: number) => Uint8Array, stepBytes = 5): string[] {
   const found = new Set<string>();
   for (let at = 0; at < bytesOf(path).length; at += stepBytes)
@@ -102,7 +102,7 @@ const changed = (bytes: Buffer, at: number): Buffer => {
 };
 const cutOff = (bytes: Buffer, at: number): Buffer => bytes.subarray(0, at);
 
-test('a snapshot is not needed, whatever has become of it', () => {
+test('a corrupt, truncated or missing snapshot loses no data', () => {
   expect(snapshots).toHaveLength(2);
   for (const path of snapshots) {
     expect(outcomes(path, changed), path).toEqual(['all data']);
@@ -111,7 +111,7 @@ test('a snapshot is not needed, whatever has become of it', () => {
   }
 });
 
-test('a log that another one follows is whole, or the server does not start', () => {
+test('recovery fails if data is missing from any log but the newest', () => {
   expect(logs.length).toBeGreaterThan(3);
   for (const path of logs.slice(0, -1)) {
     expect(outcomes(path, changed), path).toEqual(['all data', 'refused']);
@@ -120,7 +120,7 @@ test('a log that another one follows is whole, or the server does not start', ()
   }
 });
 
-test('of the newest log, a change may cost the very last transaction, as a power cut may, and that is said', () => {
+test('corruption in the newest log loses at most the last transaction, with a warning, like a torn write', () => {
   const path = logs.at(-1) as string;
-  expect(outcomes(path, changed, 1)).toEqual(['all data', 'refused', 'warned: 1 less']);
+  expect(outcomes(path, changed, 1)).toEqual(['all data', 'refused', 'warned: 1 lost']);
 });

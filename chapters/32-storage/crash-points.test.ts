@@ -1,6 +1,6 @@
 /**
- * What a server has promised is there, whatever befalls it at whichever of its steps with the disk. Some work is done once to
- * count these steps, and then once more for each of them, with something going wrong right there; then the server starts again.
+ * Crash-point tests: acknowledged transactions survive a fault at any disk operation. Each workload is run once per
+ * disk operation, with a fault injected at that operation, and then the server is restarted and checked.
  */
 import { expect, test } from 'vitest';
 import { Epochs } from '#29-zab/epochs.js';
@@ -13,13 +13,13 @@ import { DatabaseWorkload, DataLossError } from '#testing/fixtures/database-work
 import { type DiskCall, interceptDisk, MUTATING_CALLS, READ_CALLS } from '#testing/fixtures/intercepted-disk.js';
 import { ModelHistory } from '#testing/fixtures/model-history.js';
 
-/** Short files, so that there are several, and a snapshot now and then. */
+/** Small limits, so that the log rolls and snapshots are taken often. */
 const SETTINGS = { ...DATABASE_SETTINGS, snapCount: 8, txnLogSizeLimitBytes: 900, preAllocSizeBytes: 512 };
 
 const OURS = ModelHistory.random(1, 60);
 const OTHERS = ModelHistory.random(2, 60);
 const TWO_EPOCHS = OURS.continueWith(OTHERS, 10, true);
-/** More than a slice of a snapshot, so that others come in between. */
+/** Larger than a snapshot slice, so that transactions are applied between slices. */
 const LARGE = ''.padEnd(270_000, '.');
 const LARGE_NODES = new ModelHistory([
   ...['/a', '/b', '/c'].map((path) => ({ does: 'create', path, kind: 'persistent', data: LARGE, acl: 1 }) as const),
@@ -40,11 +40,11 @@ const LARGE_NODES = new ModelHistory([
 interface Scenario {
   /** Default: `OURS`. */
   readonly history?: ModelHistory;
-  /** Whether the server belongs to an ensemble. Default: it is alone. */
+  /** Whether the server is an ensemble member. Default: standalone. */
   readonly isMember?: boolean;
-  /** Nothing goes wrong in it. */
+  /** Setup, which runs without faults. */
   readonly before?: (work: DatabaseWorkload) => Promise<void>;
-  /** What then becomes of what was not synced; the next thing is a start. Default: the power stays, and the work goes on. */
+  /** A power loss after `before`, so that `run` must begin with a restart. Default: none. */
   readonly thenPowerCut?: PowerLossMode;
   readonly run: (work: DatabaseWorkload) => Promise<void>;
 }
@@ -55,7 +55,7 @@ const writeSome = async (work: DatabaseWorkload): Promise<void> => {
 };
 
 const SCENARIOS: Readonly<Record<string, Scenario>> = {
-  'writing, with new logs, snapshots and purges': {
+  'writing with log rolls, snapshots and purges': {
     run: async (work) => {
       await work.start();
       for (let round = 0; round < 4; round++) {
@@ -64,7 +64,7 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
       }
     },
   },
-  'a snapshot while others write': {
+  'a snapshot with concurrent writes': {
     history: LARGE_NODES,
     before: async (work) => {
       await work.start();
@@ -76,7 +76,7 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
       await work.database.close();
     },
   },
-  'a start after a power cut': {
+  'recovery after a power loss': {
     before: writeSome,
     thenPowerCut: 'torn',
     run: async (work) => {
@@ -84,7 +84,7 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
       await work.write([1]);
     },
   },
-  'a start of a member after a power cut': {
+  'recovery of an ensemble member after a power loss': {
     isMember: true,
     before: writeSome,
     thenPowerCut: 'emptied',
@@ -93,14 +93,14 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
       await work.write([1]);
     },
   },
-  'writing what others have written already': {
+  'a slow follower logging transactions that are already committed': {
     isMember: true,
     run: async (work) => {
       await work.start();
       await work.writeAsSlowFollower([1, 3, 2, 4, 4, 1, 3, 2, 4, 4, 2, 6]);
     },
   },
-  'going back to what the leader has': {
+  'truncating to the leader’s zxid': {
     isMember: true,
     before: writeSome,
     run: async (work) => {
@@ -110,7 +110,7 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
   },
   ...Object.fromEntries(
     [10, 24, 40].map((length): [string, Scenario] => [
-      `taking over all data of the leader, ${length} transactions in place of 24`,
+      `replacing 24 transactions with a leader’s snapshot of ${length}`,
       {
         isMember: true,
         before: writeSome,
@@ -133,8 +133,8 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
 };
 
 /**
- * A member does this with the leader of an epoch, whose transactions come next.
- * @throws {EpochFileError} (as a rejection) its log is ahead of its epochs
+ * Joins epoch 1 as a follower would: records the epoch and logs its first transactions.
+ * @throws {EpochFileError} (as a rejection) if the log is ahead of the epoch files
  */
 async function takePart(work: DatabaseWorkload): Promise<void> {
   const epochs = Epochs.load(work.world, SNAPSHOT_DIR, work.database.lastLoggedZxid);
@@ -145,11 +145,11 @@ async function takePart(work: DatabaseWorkload): Promise<void> {
   await work.write([1]);
 }
 
-/** Something that goes wrong right before a step. */
+/** A fault that is injected just before a disk operation. */
 interface Trouble {
   readonly at: ReadonlySet<DiskCall>;
   strike(machine: SimulatedMachine, call: DiskCall): void;
-  /** What becomes of the machine when its server has stopped because of it. Default: it goes on. */
+  /** A power loss after the fault has stopped the server. Default: only the process ends. */
   readonly thenPowerCut?: PowerLossMode;
 }
 
@@ -167,21 +167,21 @@ const failure = (thenPowerCut?: PowerLossMode): Trouble => ({
 });
 
 const TROUBLES: Readonly<Record<string, Trouble>> = {
-  'a power cut that loses what was not synced': powerCut('lost'),
-  'a power cut that leaves names without bytes': powerCut('emptied'),
-  'a power cut in the middle of the last write': powerCut('torn'),
-  'a power cut that has kept only the latest': powerCut('reordered'),
-  'a power cut with any outcome': powerCut('any'),
-  'the end of the process': { at: MUTATING_CALLS, strike: (machine) => machine.kill() },
-  'a step that fails': failure(),
-  'a step that fails, and then a power cut': failure('any'),
+  'a power loss that drops all unsynced writes': powerCut('lost'),
+  'a power loss that leaves empty files': powerCut('emptied'),
+  'a power loss that tears the last write': powerCut('torn'),
+  'a power loss that persists writes out of order': powerCut('reordered'),
+  'a power loss with a random outcome': powerCut('any'),
+  'a process kill': { at: MUTATING_CALLS, strike: (machine) => machine.kill() },
+  'an I/O error': failure(),
+  'an I/O error followed by a power loss': failure('any'),
   'a full disk': {
     at: MUTATING_CALLS,
     strike: ({ disk }) => {
       disk.faults.limitBytes = disk.usedBytes;
     },
   },
-  'a read that fails': {
+  'a read error': {
     at: READ_CALLS,
     strike: ({ disk }) => {
       disk.faults.failReads = 1;
@@ -189,7 +189,7 @@ const TROUBLES: Readonly<Record<string, Trouble>> = {
   },
 };
 
-/** One run. @returns false when the work was done before it came to that step */
+/** Runs the scenario with the fault at the given step. Returns false if the workload has fewer steps. */
 async function play(scenario: Scenario, trouble: Trouble, step: number): Promise<boolean> {
   const simulation = new Simulation({ seed: step });
   const machine = simulation.machine('server');
@@ -219,7 +219,7 @@ async function play(scenario: Scenario, trouble: Trouble, step: number): Promise
   else machine.kill();
   Object.assign(machine.disk.faults, HEALTHY_DISK);
 
-  // What one start has found and mended, the next one finds as well, with all that came in between.
+  // Restart twice: the repairs made by the first recovery, and the writes after it, must be durable too.
   for (let starts = 0; starts < 2; starts++) {
     machine.restart();
     work = begin(work.allowedStates);
@@ -229,7 +229,10 @@ async function play(scenario: Scenario, trouble: Trouble, step: number): Promise
   return wasStruck;
 }
 
-/** Until the work is done, has failed, or its machine is down. A server stops when its disk fails, and says why. */
+/**
+ * Runs until the workload finishes or fails, or the machine is down. Only data loss fails the test: a server may stop
+ * on a disk error.
+ */
 async function untilOver(simulation: Simulation, machine: SimulatedMachine, running: Promise<void>): Promise<void> {
   let failure: unknown = null;
   let isOver = false;
@@ -246,7 +249,7 @@ async function untilOver(simulation: Simulation, machine: SimulatedMachine, runn
   if (failure instanceof DataLossError) throw failure;
 }
 
-test.each(Object.entries(SCENARIOS))('%s, whatever goes wrong at whichever step', async (_, scenario) => {
+test.each(Object.entries(SCENARIOS))('%s survives every fault at every step', async (_, scenario) => {
   let runs = 0;
   for (const [name, trouble] of Object.entries(TROUBLES)) {
     for (let step = 0, isThere = true; isThere; step++) {

@@ -1,6 +1,6 @@
 /**
- * The snapshots and logs of a server as a start reads them: one file at a time. What a power cut has left at the end of the
- * newest log is cut off on the way.
+ * Reads a server's snapshots and transaction logs for recovery, one file at a time, and truncates a torn write at the
+ * end of the newest log.
  */
 import { Buffer } from 'node:buffer';
 import { type Disk, DiskError, type DiskFile, type Log } from '#00-introduction/world.js';
@@ -27,24 +27,24 @@ export interface RecoverySettings {
   readonly snapshotDirectory: string;
   readonly logDirectory: string;
   readonly extendedTypes: boolean;
-  /** Whether digests are kept and compared. */
+  /** Whether to maintain and verify the tree digest. */
   readonly digest: boolean;
   readonly maxElementBytes: number;
   readonly trustEmptySnapshot: boolean;
-  /** What comes after this transaction is passed over, in logs and snapshots. Default: nothing. */
+  /** Ignore transactions and snapshots after this zxid. Default: no limit. */
   readonly upTo?: Zxid;
-  /** Is told how far it is. Default: nobody is. */
+  /** Reports progress while the files are read. Default: none. */
   readonly progress?: StartupProgress;
 }
 
 export const maxStoredBytes = ({ maxElementBytes }: Pick<RecoverySettings, 'maxElementBytes'>): number =>
   Math.max(maxElementBytes, MAX_STORED_BYTES);
 
-/** What is in a snapshot. */
+/** The contents of a snapshot. */
 export interface LoadedSnapshot extends TreeAndSessions {
-  /** What the snapshot says of the tree as it was when the last node was written; null when it does not. */
+  /** The tree's zxid and digest when the last node was written. Null if the snapshot has no digest. */
   readonly digest: ZxidDigest | null;
-  /** The latest time at which a node in it was changed, in milliseconds since 1970; 0 when there is none. */
+  /** The latest mtime of any node, in milliseconds since the Unix epoch, or 0. */
   readonly lastTimeMs: number;
 }
 
@@ -59,7 +59,7 @@ export class DataFiles {
     this.settings = settings;
   }
 
-  /** Newest first. Any of them may be damaged. */
+  /** Newest first. Any of them may be corrupt. */
   get snapshots(): SnapshotFileName[] {
     return sortSnapshotNames(this.disk.list(this.settings.snapshotDirectory));
   }
@@ -69,7 +69,7 @@ export class DataFiles {
     return sortLogNames(this.disk.list(this.settings.logDirectory));
   }
 
-  /** @throws {RecoveryError} the snapshot is damaged, or the disk can't read it any more */
+  /** @throws {RecoveryError} if the snapshot is corrupt or reading it fails with EIO */
   load(snapshot: SnapshotFileName): LoadedSnapshot {
     let file: DiskFile | null = null;
     try {
@@ -82,7 +82,7 @@ export class DataFiles {
     }
   }
 
-  /** The same, but it reads the whole file into memory first, without blocking. */
+  /** Like `load`, but first reads the whole file into memory without blocking. */
   async loadAsync(snapshot: SnapshotFileName): Promise<LoadedSnapshot> {
     let file: DiskFile | null = null;
     try {
@@ -98,10 +98,10 @@ export class DataFiles {
   }
 
   /**
-   * Gives out the transactions of a log, in their order.
-   * @param isLastLog only such a one may end in the middle of a transaction; it is cut behind the last whole one
-   * @param onTransaction is told the path, too, for messages
-   * @throws {TxnLogError} the log is damaged
+   * Passes each transaction of a log to `onTransaction`, in order.
+   * @param isLastLog only the last log may end in a torn write, which is truncated after the last complete transaction
+   * @param onTransaction also receives the log's path, for error messages
+   * @throws {TxnLogError} if the log is corrupt
    */
   replay(
     { name }: LogFileName,
@@ -121,7 +121,7 @@ export class DataFiles {
       }
       if (isLastLog && reader.end.needsTruncation) {
         const { endBytes, reason } = reader.end;
-        this.log.warn(`${path}: cutting what follows the last whole transaction, at ${endBytes} bytes`);
+        this.log.warn(`${path}: truncating a torn write after the last complete transaction, at offset ${endBytes}`);
         if (reason === 'torn-batch') backUpTail(this.disk, this.log, file, endBytes);
         file.truncate(endBytes);
         file.syncNow();
@@ -131,13 +131,16 @@ export class DataFiles {
     }
   }
 
-  /** Logs that were made right before a power cut. Were they left, the log before them would not be the last one. */
+  /**
+   * Removes trailing logs that were created just before a power loss but never written. Otherwise the log before them,
+   * which may have a torn write, would not count as the last one.
+   */
   removeUnwrittenLogs(): void {
     const names = this.logs;
     for (let last = names.pop(); last !== undefined; last = names.pop()) {
       const path = `${this.settings.logDirectory}/${last.name}`;
       if (this.isWritten(path)) return;
-      this.log.warn(`${path}: removing this log, since its beginning is not on the disk`);
+      this.log.warn(`${path}: removing this log, because its header never reached the disk before a crash`);
       this.disk.remove(path);
       this.disk.syncDirectory(this.settings.logDirectory);
     }
@@ -178,7 +181,7 @@ function loadSnapshot(
   const sessionTimeoutsMs = new Map<SessionId, number>();
   let lastTimeMs = 0;
   if (!isPlausibleSnapshot(file, compression))
-    throw new RecoveryError(`${path}: the file is not whole; it is left where it is`);
+    throw new RecoveryError(`${path}: the snapshot is incomplete or corrupt; the file was left in place`);
   const sections = readSnapshot(
     decompress(settings.progress?.track(file) ?? file, compression),
     {
@@ -199,21 +202,23 @@ function loadSnapshot(
   return { tree, sessionTimeoutsMs, digest: sections.digest, lastTimeMs };
 }
 
-/** The checksum is at the end: until then the nodes may be anything. */
+/** The checksum is verified only at the end of the file, so the node may be corrupt. */
 function restoreNode(tree: DataTree, path: string, nodePath: string, node: DataNode): void {
   try {
     tree.restoreNode(nodePath, node);
   } catch (error) {
     if (!(error instanceof KeeperException)) throw error;
-    const problem = error.code === ErrorCode.NodeExists ? 'is there twice' : 'stands before its parent';
-    throw new RecoveryError(`${path}: the node ${nodePath} ${problem}; the file is left where it is`);
+    const problem = error.code === ErrorCode.NodeExists ? 'appears twice' : 'appears before its parent';
+    throw new RecoveryError(
+      `${path}: the snapshot is corrupt: node ${nodePath} ${problem}; the file was left in place`,
+    );
   }
 }
 
-/** To be on the safe side: whole transactions are among what is cut. */
+/** Saves a copy of the tail that is about to be truncated, because it contains complete transactions. */
 function backUpTail(disk: Disk, log: Log, file: DiskFile, fromBytes: number): void {
   const directory = file.path.slice(0, file.path.lastIndexOf('/'));
-  // Apache's servers take whatever begins with `log.` for a log.
+  // Apache's server treats any file named `log.*` as a transaction log.
   const path = `${directory}/cut-off.${file.path.slice(directory.length + 1)}.from-${fromBytes}`;
   const copy = disk.open(path, 'create');
   try {
@@ -228,7 +233,8 @@ function backUpTail(disk: Disk, log: Log, file: DiskFile, fromBytes: number): vo
   }
   disk.syncDirectory(directory);
   log.warn(
-    `${path} keeps what was cut, since whole transactions are in it. After a power cut that is usual: nobody was told that ` +
-      'they were done, and the file can go. If the power did not fail, the disk has lost something: keep it, and restore a backup.',
+    `saved the discarded part of the log as ${path}, because it contains complete transactions. After a power loss this is ` +
+      'expected: they were never acknowledged, and you can delete the file. Otherwise the disk has lost data: keep the file ' +
+      'and restore from a backup.',
   );
 }

@@ -35,14 +35,14 @@ const disk = (): Disk => machine.world.disk;
 const open = (settings: Partial<DatabaseSettings> = {}): Promise<Database> =>
   simulation.settle(openAndSnapshot(settings));
 
-/** As a server does that is alone. */
+/** Opens the database as a standalone server does. */
 async function openAndSnapshot(settings: Partial<DatabaseSettings>): Promise<Database> {
   const database = await openDatabase(machine.world, { ...DATABASE_SETTINGS, ...settings });
   if (!database.isNew) await database.persistRecoveredState();
   return database;
 }
 
-/** Creates a node as a server does. */
+/** Logs and applies the creation of a node. */
 function write(database: Database, dataBytes = 0): void {
   apply(database, createNode(++lastZxid, Buffer.alloc(dataBytes), null));
 }
@@ -52,7 +52,7 @@ async function writeAndRest(database: Database, dataBytes: number): Promise<void
   await simulation.runUntilIdle();
 }
 
-/** Gives the first node other data. */
+/** Logs and applies a setData on the first node. */
 function change(database: Database, dataBytes: number): void {
   const { header } = createNode(++lastZxid, null);
   const record = { path: '/node-1', data: Buffer.alloc(dataBytes), version: lastZxid };
@@ -76,15 +76,15 @@ const logs = (): string[] =>
     .list(LOGS)
     .filter((name) => parseLogName(name));
 
-describe('opening', () => {
-  test('makes the folders, and they last', async () => {
+describe('openDatabase', () => {
+  test('creates the directories durably', async () => {
     await open();
     machine.crash();
     machine.restart();
     expect([snapshots(), logs()]).toEqual([['snapshot.0'], []]);
   });
 
-  test('makes no folder where that is forbidden, and says so', async () => {
+  test('fails on a missing directory if autocreate is off', async () => {
     await expect(open({ autocreateDataDir: false })).rejects.toThrow(DiskError);
     await expect(open({ autocreateDataDir: false })).rejects.toThrow(`${SNAPSHOTS} does not exist`);
     expect(disk().list('/')).toEqual([]);
@@ -92,7 +92,7 @@ describe('opening', () => {
     expect((await open({ autocreateDataDir: false })).tree.lastProcessedZxid).toBe(0n);
   });
 
-  test('takes one folder for both kinds of files', async () => {
+  test('accepts one directory for both logs and snapshots', async () => {
     const database = await open({ dataLogDir: '/data' });
     write(database);
     await simulation.settle(database.close());
@@ -100,21 +100,23 @@ describe('opening', () => {
     expect((await open({ dataLogDir: '/data' })).tree.lastProcessedZxid).toBe(1n);
   });
 
-  test('refuses logs and snapshots that are not where they are looked for, and loses none', async () => {
+  test('rejects logs and snapshots in the wrong directory, without losing them', async () => {
     const database = await open({ dataLogDir: '/data' });
     write(database);
     await simulation.settle(database.close());
     await expect(open()).rejects.toThrow(
-      `${SNAPSHOTS} has a transaction log (log.1), which belongs into ${LOGS} as dataDir and dataLogDir are set.`,
+      `${SNAPSHOTS} contains a transaction log (log.1), but with the current dataDir and dataLogDir it belongs in ${LOGS}.`,
     );
     const swapped = open({ dataDir: '/other', dataLogDir: '/data' });
-    await expect(swapped).rejects.toThrow(`Move all snapshot.* there, or set it as it was.`);
+    await expect(swapped).rejects.toThrow(
+      'Move all snapshot.* files there, or restore the previous dataLogDir setting.',
+    );
     disk().rename(`${SNAPSHOTS}/log.1`, `${LOGS}/log.1`);
     expect((await open()).tree.lastProcessedZxid).toBe(1n);
     proves('TL-12');
   });
 
-  test('writes down what it has read, so that the next start has less to read', async () => {
+  test('takes a snapshot after replaying the log', async () => {
     const database = await open();
     for (let i = 0; i < 5; i++) write(database);
     await simulation.settle(database.close());
@@ -122,12 +124,12 @@ describe('opening', () => {
     expect(snapshots()).toEqual(['snapshot.0', 'snapshot.5']);
   });
 
-  test('lets nobody wait until a large tree is written down', async () => {
+  test('takes the snapshot of a large tree in the background', async () => {
     const database = await open();
     for (let i = 0; i < 20; i++) write(database, MEGABYTE);
     await simulation.settle(database.close());
     const next = await open();
-    // Not one that has to be repeated, either.
+    // The snapshot is still in progress. A later startup with nothing to replay does not take another.
     expect(snapshots()).toEqual(['snapshot.0']);
     await simulation.settle(next.close());
     expect(snapshots()).toEqual(['snapshot.0', 'snapshot.14']);
@@ -135,10 +137,10 @@ describe('opening', () => {
     expect(snapshots()).toEqual(['snapshot.0', 'snapshot.14']);
   });
 
-  test('makes sure of a log that may not be on the disk before anything is built on it', async () => {
+  test('makes an unsynced log durable before building on it', async () => {
     const database = await open({ forceSync: false });
     for (let i = 0; i < 20; i++) write(database, MEGABYTE);
-    // The process is killed: the operating system still has what it wrote.
+    // After a kill, the unsynced writes are still in the page cache.
     machine.kill();
     machine.restart();
     await open();
@@ -147,7 +149,7 @@ describe('opening', () => {
     expect((await open()).tree.lastProcessedZxid).toBe(20n);
   });
 
-  test('clears away what is left of snapshots', async () => {
+  test('removes unfinished snapshots', async () => {
     await open();
     disk().open(`${SNAPSHOTS}/unfinished.snapshot.7`, 'create').close();
     await open();
@@ -155,11 +157,11 @@ describe('opening', () => {
   });
 });
 
-describe('a disk that is slow', () => {
+describe('a slow fsync', () => {
   const warnings = (): string[] =>
     machine.logEntries.filter(({ level }) => level === 'warn').map(({ message }) => message);
 
-  test('is told of', async () => {
+  test('causes a warning', async () => {
     const database = await open({ fsyncWarningThresholdMs: 20 });
     const transaction = createNode(1, null);
     database.append(transaction);
@@ -168,12 +170,12 @@ describe('a disk that is slow', () => {
     machine.disk.faults.syncMs = [30, 30];
     await simulation.settle(database.commit());
     expect(warnings()).toEqual([
-      'fsync of the transaction log took 30 ms, which can delay writes: is the disk busy with other work?',
+      'fsync of the transaction log took 30 ms, which can delay writes; check for other I/O on this disk, or put dataLogDir on a dedicated device',
     ]);
   });
 
-  test('is told of when the whole server waits for it', async () => {
-    // No time goes by for who waits like that in the simulation: so even none is too much here.
+  test('causes a warning in a blocking commit too', async () => {
+    // A blocking call takes no simulated time, so the threshold has to be negative.
     const database = await open({ fsyncWarningThresholdMs: -1 });
     database.commitNow();
     expect(warnings()).toHaveLength(1);
@@ -181,7 +183,7 @@ describe('a disk that is slow', () => {
 });
 
 describe('a snapshot', () => {
-  /** Transactions until the next snapshot is there. */
+  /** Writes until a snapshot appears, and returns the number of transactions. */
   async function untilSnapshot(database: Database, dataBytes: number): Promise<number> {
     const before = snapshots().length;
     for (let count = 1; count < 1000; count++) {
@@ -192,7 +194,7 @@ describe('a snapshot', () => {
     throw new Error('no snapshot was taken');
   }
 
-  test('comes after half of snapCount to all of it, each time another number', async () => {
+  test('is taken after a random count between snapCount / 2 and snapCount', async () => {
     const counts: number[] = [];
     for (let seed = 0; seed < 10; seed++) {
       begin(seed);
@@ -207,7 +209,7 @@ describe('a snapshot', () => {
     proves('FI-4');
   });
 
-  test('comes after half of the bytes to all of them', async () => {
+  test('is taken when the log reaches between half and all of its size limit', async () => {
     const database = await open({ snapSizeLimitBytes: 100_000 });
     const bytes = (await untilSnapshot(database, 1000)) * 1100;
     expect(bytes).toBeGreaterThan(50_000);
@@ -215,7 +217,7 @@ describe('a snapshot', () => {
     proves('FI-4');
   });
 
-  test('begins a new log, with the next transaction', async () => {
+  test('rolls the log at the next transaction', async () => {
     const database = await open({ snapCount: 4 });
     await untilSnapshot(database, 1000);
     const zxid = lastZxid.toString(16);
@@ -224,12 +226,12 @@ describe('a snapshot', () => {
     expect(logs()).toEqual(['log.1', `log.${lastZxid.toString(16)}`]);
   });
 
-  test('of a large tree waits until the log is as long as it will be', async () => {
+  test('of a large tree waits until the log is as large as the snapshot', async () => {
     const database = await open({ snapCount: 2 });
     const sizeOf = (path: string): number => disk().readFile(path).length;
     for (let i = 0; i < 17; i++) await writeAndRest(database, MEGABYTE);
     const early = snapshots();
-    // What only grows would be as long as the log that has made it.
+    // With only creates, the snapshot grows as fast as the log.
     for (let i = 0; i < 10; i++) await writeAndRest(database, MEGABYTE);
     expect(snapshots()).toEqual(early);
     while (snapshots().length === early.length) {
@@ -242,13 +244,13 @@ describe('a snapshot', () => {
     expect(difference).toBeLessThan(MEGABYTE + 2000);
   });
 
-  test('of a large tree comes all the same when the log gets too long', async () => {
+  test('of a large tree is still taken when the log reaches its size limit', async () => {
     const database = await open({ snapCount: 2, snapSizeLimitBytes: 40 * MEGABYTE });
     for (let i = 0; i < 17; i++) await writeAndRest(database, MEGABYTE);
     expect(await untilSnapshot(database, MEGABYTE)).toBeLessThan(41);
   });
 
-  test('is one at a time', async () => {
+  test('does not start while another is in progress', async () => {
     const database = await open({ snapCount: 2 });
     for (let i = 0; i < 50; i++) write(database, 1000);
     await simulation.step();
@@ -261,7 +263,7 @@ describe('a snapshot', () => {
     expect(snapshots()).toHaveLength(2);
   });
 
-  test('that fails is told, and followed by another', async () => {
+  test('that fails is logged and attempted again', async () => {
     const database = await open({ snapCount: 2 });
     write(database, 1000);
     machine.disk.faults.failNameChanges = 1;
@@ -270,11 +272,13 @@ describe('a snapshot', () => {
     write(database, 1000);
     await simulation.runUntilIdle();
     const errors = machine.logEntries.filter(({ level }) => level === 'error').map(({ message }) => message);
-    expect(errors).toEqual(['the snapshot failed; the log keeps everything, and another one follows']);
+    expect(errors).toEqual([
+      'snapshot failed; no data is lost because the transaction log is intact, and another snapshot will be attempted later',
+    ]);
     expect(snapshots()).toEqual(['snapshot.0', 'snapshot.2']);
   });
 
-  test('that is under way is finished before the database is closed', async () => {
+  test('in progress finishes before close returns', async () => {
     const database = await open({ snapCount: 2 });
     for (let i = 0; i < 3; i++) write(database, 1000);
     const closed = database.close();
@@ -284,7 +288,7 @@ describe('a snapshot', () => {
     await expect(database.commit()).rejects.toThrow('closed');
   });
 
-  test('does not begin when the database is closed: the next one may write its own', async () => {
+  test('does not start after close, when another database may own the directory', async () => {
     const database = await open({ snapCount: 2 });
     for (const id of [1, 2]) {
       const transaction = createNode(id, null);
@@ -298,9 +302,9 @@ describe('a snapshot', () => {
   });
 });
 
-/** What a server does with its database, until the power goes. Its history is that of a model. */
+/** One run of a server, from startup to power loss, with transactions generated by a model. */
 class ServerLife {
-  /** All up to this zxid were acknowledged. */
+  /** The highest acknowledged zxid. */
   acknowledged: bigint;
   readonly history: readonly ModelOperation[];
   private readonly model: ModelTree;
@@ -334,7 +338,7 @@ function modelOf(history: readonly ModelOperation[]): ModelTree {
   return model;
 }
 
-test('over many starts and power cuts, what was acknowledged stays, and the tree is exactly what its history makes', async () => {
+test('across repeated power losses, acknowledged writes survive and the tree matches its history', async () => {
   const life = fc.tuple(fc.array(operationArbitrary, { maxLength: 40 }), fc.nat(60));
   await fc.assert(
     fc.asyncProperty(fc.array(life, { minLength: 1, maxLength: 5 }), fc.nat(), async (lives, seed) => {

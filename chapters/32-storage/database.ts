@@ -1,5 +1,5 @@
 /**
- * The data of a server: the tree in memory, and the log and the snapshots that bring it back.
+ * A server's database: the in-memory tree, and the transaction log and snapshots that make it durable.
  *
  * @apache server.ZKDatabase
  */
@@ -56,42 +56,42 @@ export interface DatabaseSettings
   extends TxnLogSettings,
     AutopurgeSettings,
     Pick<RecoverySettings, 'trustEmptySnapshot' | 'maxElementBytes'> {
-  /** Where snapshots lie. */
+  /** The parent of the snapshot directory. */
   readonly dataDir: string;
-  /** Where logs lie. */
+  /** The parent of the transaction log directory. */
   readonly dataLogDir: string;
   readonly autocreateDataDir: boolean;
   readonly extendedTypesEnabled: boolean;
   readonly digestEnabled: boolean;
-  /** Whether a snapshot says which transaction was the last one in it. */
+  /** Whether a snapshot records the zxid of its last transaction. */
   readonly serializeLastProcessedZxid: boolean;
-  /** How snapshots are packed. Default: not at all. */
+  /** Default: no compression. */
   readonly snapshotCompression?: SnapshotCompression;
-  /** A snapshot follows after half as many transactions, or up to this many. */
+  /** A snapshot is due after a random number of transactions between half of this and this. */
   readonly snapCount: number;
-  /** The same for the bytes of the log; 0 or less: no limit. */
+  /** Like `snapCount`, but in log bytes. 0 or less means no limit. */
   readonly snapSizeLimitBytes: number;
-  /** So many transactions are kept in memory for servers that were away. Default: 500. */
+  /** The number of committed transactions kept in memory for syncing learners. Default: 500. */
   readonly commitLogCount?: number;
   /**
-   * The log is read for them as far as it is no longer than this part of a snapshot. Default: a third; 0: as far as there is
-   * room for it; less: not at all.
+   * Limits how much of the log is read to sync a learner, as a fraction of the snapshot size. With 0, only the built-in
+   * maximum applies; a negative value disables reading the log. Default: 0.33.
    */
   readonly snapshotSizeFactor?: number;
-  /** When the disk takes longer than this for the log, a warning says so. */
+  /** A log fsync that takes longer than this causes a warning. */
   readonly fsyncWarningThresholdMs: number;
 }
 
-/** Up to this size, a snapshot costs so little that `snapCount` alone says when one is due. */
+/** Up to this size, a snapshot is so cheap that `snapCount` alone decides when one is due. */
 const SMALL_SNAPSHOT_BYTES = 0x100_0000;
-/** So much of the log is read in any case for a server that was away, and never more than this. */
+/** Bounds on the limit that `snapshotSizeFactor` sets. */
 const MIN_HISTORY_BYTES = 0x10_0000;
 const MAX_HISTORY_BYTES = 0x400_0000;
 const DEFAULT_SNAPSHOT_SIZE_FACTOR = 0.33;
 const SILENT_LOG: Log = { info() {}, warn() {}, error() {} };
 
 /**
- * Brings the data back from the disk.
+ * Recovers the database from disk, or creates an empty one.
  * @throws {DiskError | RecoveryError | TxnLogError} (as a rejection)
  */
 export async function openDatabase(
@@ -118,7 +118,7 @@ export async function openDatabase(
   if (mayLackLog(recovered)) lockNodesWithLostAcl(recovered.tree, log);
   const database = new Database(world, settings, recovery, recovered);
   database.loadTimes.add(world.clock.monotonicMs() - startMs);
-  // Logs without any snapshot would mean that one is missing.
+  // Write snapshot.0 first, because recovery treats logs without a snapshot as data loss.
   if (database.isNew) await database.takeSnapshot();
   database.autopurge.start();
   return database;
@@ -131,19 +131,19 @@ function mayLackLog({ isComplete, replayed, tree }: RecoveryResult): boolean {
 }
 
 /**
- * A folder's name has to be durable before anything is in it.
- * @throws {DiskError} it is missing, and must not be made
+ * Creates a directory and makes its entry in the parent durable, which must happen before it holds any data.
+ * @throws {DiskError} if it is missing and `mayCreate` is false
  */
 export function ensureDirectory(disk: Disk, directory: string, mayCreate: boolean): void {
   const parent = parentDirectory(directory);
   if (disk.exists(directory)) {
-    // An empty one may be left from a start that failed before the name was durable.
+    // An empty directory may be left from a startup that failed before it fsynced the parent.
     if (disk.list(directory).length === 0) syncDirectoryIfPermitted(disk, parent);
     return;
   }
   if (!mayCreate) {
-    const message = `${directory} does not exist, and zookeeper.datadir.autocreate=false forbids to make it`;
-    throw new DiskError('ENOENT', directory, `${message}; make it, or allow it`);
+    const message = `${directory} does not exist and zookeeper.datadir.autocreate is false`;
+    throw new DiskError('ENOENT', directory, `${message}; create the directory or set the property to true`);
   }
   if (parent !== directory) ensureDirectory(disk, parent, mayCreate);
   disk.makeDirectories(directory);
@@ -151,7 +151,7 @@ export function ensureDirectory(disk: Disk, directory: string, mayCreate: boolea
 }
 
 /**
- * What a start does before it reads: it ends what a crash has left half done.
+ * Prepares the directories for recovery by cleaning up or completing operations that a crash interrupted.
  * @throws {DiskError | RecoveryError}
  */
 export function prepareDirectories(disk: Disk, directories: DataDirectories, log: Log = SILENT_LOG): void {
@@ -161,8 +161,8 @@ export function prepareDirectories(disk: Disk, directories: DataDirectories, log
 }
 
 /**
- * When `dataLogDir` is set for data that are there already, the logs are still where they were: a start without them would
- * lose what is in them.
+ * Rejects logs in the snapshot directory and vice versa. This happens when `dataLogDir` is changed for existing data,
+ * and starting without the old logs would lose their transactions.
  */
 export function rejectMisplacedFiles(disk: Disk, { snapshotDirectory, logDirectory }: DataDirectories): void {
   if (snapshotDirectory === logDirectory) return;
@@ -173,12 +173,12 @@ export function rejectMisplacedFiles(disk: Disk, { snapshotDirectory, logDirecto
     ? ['a transaction log', log.name, snapshotDirectory, logDirectory]
     : ['a snapshot', snapshot?.name, logDirectory, snapshotDirectory];
   throw new RecoveryError(
-    `${from} has ${fileKind} (${name}), which belongs into ${to} as dataDir and dataLogDir are set. Was dataLogDir changed? ` +
-      `Move all ${name?.split('.')[0]}.* there, or set it as it was.`,
+    `${from} contains ${fileKind} (${name}), but with the current dataDir and dataLogDir it belongs in ${to}. ` +
+      `Move all ${name?.split('.')[0]}.* files there, or restore the previous dataLogDir setting.`,
   );
 }
 
-/** A folder that we may not read was not made by us, nor what is in it. */
+/** Ignores EACCES: if we cannot read the directory, we created neither it nor its entries. */
 function syncDirectoryIfPermitted(disk: Disk, directory: string): void {
   try {
     disk.syncDirectory(directory);
@@ -188,11 +188,11 @@ function syncDirectoryIfPermitted(disk: Disk, directory: string): void {
 }
 
 export class Database {
-  /** There was nothing in the folders. */
+  /** Whether the directories had neither snapshots nor logs. */
   readonly isNew: boolean;
-  /** False: only a leader can complete them. */
+  /** False if the log ended before the fuzzy snapshot did. Only a leader can supply the missing transactions. */
   readonly isComplete: boolean;
-  /** What the last transactions were, in an ensemble: its leader keeps them for those that were away. */
+  /** The most recent committed transactions, which a leader uses to sync learners. Empty on a standalone server. */
   readonly committedLog: CommittedLog;
   readonly history: TxnHistory;
   /** Runs from `openDatabase` to `close`. */
@@ -200,12 +200,12 @@ export class Database {
 
   private data: TreeAndSessions & Pick<RecoveryResult, 'lastTimeMs' | 'lastSessions'>;
 
-  /** How long commits took, in milliseconds; and of how many transactions they were. */
+  /** The duration of each group commit in milliseconds, and its number of transactions. */
   readonly commitTimes = Summary.spread();
   readonly commitSizes = new Summary();
-  /** How long snapshots took, in milliseconds. */
+  /** The duration of each snapshot in milliseconds. */
   readonly snapshotTimes = Summary.spread();
-  /** How long it took to read the data, in milliseconds; and how many transactions were replayed. */
+  /** The duration of recovery in milliseconds, and the number of transactions that it replayed. */
   readonly loadTimes = new Summary();
   readonly replayedTxns = new Summary();
 
@@ -224,7 +224,7 @@ export class Database {
   private snapshotAfterTxns = 0;
   private snapshotAfterBytes = 0;
   private snapshot: Promise<unknown> | null = null;
-  /** Of the last snapshot that was begun beside other work. */
+  /** The throttle of the most recent background snapshot. */
   private throttle: SnapshotThrottle | null = null;
   private pendingCommit: Promise<void> = Promise.resolve();
   private isClosed = false;
@@ -262,42 +262,41 @@ export class Database {
     return this.data.tree;
   }
 
-  /** The sessions that are open by all transactions that were applied, with their time-outs. */
+  /** The timeouts of the sessions that are open as of the last applied transaction. */
   get sessionTimeoutsMs(): ReadonlyMap<SessionId, number> {
     return this.data.sessionTimeoutsMs;
   }
 
-  /** The latest time in the data that were read, in milliseconds since 1970; 0 when there is none. */
+  /** The latest timestamp in the recovered data, in milliseconds since the Unix epoch, or 0. */
   get lastTimeMs(): number {
     return this.data.lastTimeMs;
   }
 
-  /** The largest number of a session that each server is known to have given, by its top byte. */
+  /** The highest known session ID issued by each server, keyed by server ID (the session ID's top byte). */
   get lastSessions(): ReadonlyMap<number, SessionId> {
     return this.data.lastSessions;
   }
 
-  /** How often the tree's digest differed from the expected one: while the data was loaded, and since. */
+  /** The number of digest mismatches during recovery and since. */
   get digestMismatches(): number {
     return this.divergence.mismatches;
   }
 
-  /** Where its files are. */
   get directories(): DataDirectories {
     return this.recovery;
   }
 
-  /** What a tree has to be made with that is to take the place of this one. */
+  /** The options for creating a tree that will replace this one. */
   get treeOptions(): NodeStoreOptions {
     return this.recovery;
   }
 
-  /** The last transaction that was appended, applied or not. */
+  /** The zxid of the last appended transaction, whether or not it has been applied. */
   get lastLoggedZxid(): Zxid {
     return this.lastLogged;
   }
 
-  /** Adds a transaction to what the next `commit` makes durable. */
+  /** Adds a transaction to the batch that the next `commit` makes durable. */
   append(transaction: Transaction): void {
     this.txnsSinceSnapshot++;
     this.uncommittedTxns++;
@@ -305,7 +304,7 @@ export class Database {
     this.txnLog.append(transaction);
   }
 
-  /** The same for one that is in serialized form already. */
+  /** Like `append`, for a transaction that is already serialized. */
   appendSerialized(txn: LoggedTxn): void {
     this.txnsSinceSnapshot++;
     this.uncommittedTxns++;
@@ -313,7 +312,7 @@ export class Database {
     this.txnLog.appendSerialized(txn);
   }
 
-  /** Bytes that the next `commit` writes. */
+  /** The number of bytes that the next `commit` will write. */
   get pendingBytes(): number {
     return this.txnLog.pendingBytes;
   }
@@ -337,9 +336,9 @@ export class Database {
     this.recordCommit(startMs);
   }
 
-  /** Does what a transaction says. */
+  /** Applies a transaction to the tree and the session table. */
   apply(transaction: Transaction): TxnResult {
-    // Whoever gives numbers to sessions next over these data must not give one again.
+    // The next session tracker that uses this database must not reuse the ID.
     if (transaction.body.type === OpCode.createSession)
       recordSessionId(this.data.lastSessions, transaction.header.clientId);
     return applyTransaction(this.data, transaction);
@@ -353,15 +352,15 @@ export class Database {
     return result;
   }
 
-  /** Starts a snapshot when enough transactions have come since the last one. It is written while the server goes on. */
+  /** Starts a background snapshot if enough transactions have been logged since the last one. */
   snapshotIfDue(): void {
     if (this.isClosed || this.snapshot || !this.isSnapshotDue()) return;
     this.beginSnapshot();
   }
 
   /**
-   * To be called after a start, before anybody is served: the next start need not replay the log again. With a large tree
-   * nobody waits for that.
+   * Call after recovery and before serving clients. Takes a snapshot, so that the next startup does not replay the same
+   * log. For a large tree, it only makes the log durable and takes the snapshot in the background.
    * @throws {DiskError} (as a rejection)
    */
   async persistRecoveredState(): Promise<void> {
@@ -377,15 +376,20 @@ export class Database {
     this.resetSnapshotThresholds();
     this.txnLog.roll();
     this.snapshot = this.takeThrottledSnapshot()
-      .catch((error) => this.log.error('the snapshot failed; the log keeps everything, and another one follows', error))
+      .catch((error) =>
+        this.log.error(
+          'snapshot failed; no data is lost because the transaction log is intact, and another snapshot will be attempted later',
+          error,
+        ),
+      )
       .finally(() => {
         this.snapshot = null;
       });
   }
 
   /**
-   * Writes down the data as they are, beside other work. What was decided and may not last must not be in them.
-   * @returns the path
+   * Writes a fuzzy snapshot, without throttling, and returns its path. The tree must not contain transactions that may
+   * still be rolled back.
    */
   takeSnapshot(): Promise<string> {
     return this.writeSnapshot(this.data);
@@ -403,7 +407,7 @@ export class Database {
     return result;
   }
 
-  /** Clients come first. */
+  /** Throttled, so that client requests take priority. */
   private takeThrottledSnapshot(options: Pick<SnapshotSettings, 'isPointInTime'> = {}): Promise<string> {
     this.throttle = new SnapshotThrottle(this.clock);
     return this.writeSnapshot(this.data, { ...options, throttle: this.throttle });
@@ -427,7 +431,8 @@ export class Database {
   // ---------------------------------------------------------------------------------------- in an ensemble
 
   /**
-   * To be called before this server says what it has: others count on it then.
+   * Makes the recovered state durable. Call this before reporting the last zxid to other servers, which then rely on
+   * it.
    * @throws {DiskError} (as a rejection)
    */
   async makeDurable(): Promise<void> {
@@ -437,9 +442,9 @@ export class Database {
   }
 
   /**
-   * Everything that was committed from a transaction on, for a server that was away.
-   * @param from the list begins with this transaction, or with the last one before it
-   * @returns null when it is not in memory. To include the log, call this from the callback of `history.load`
+   * Returns the committed transactions for syncing a learner.
+   * @param from the list starts with this zxid or, if it is absent, with the last one before it
+   * @returns null if the range is not in memory. To include the log, call this from the callback of `history.load`
    */
   historyFrom(from: Zxid): LoggedTxn[] | null {
     return this.history.from(from);
@@ -452,7 +457,7 @@ export class Database {
     return { disk, logDirectory, snapshotDirectory, index: txnLog.index, lastZxid: tree.lastProcessedZxid, ...limits };
   }
 
-  /** How much of the log may be read for another server; below 0: nothing. */
+  /** The limit on log bytes read to sync a learner. Negative if the log must not be read. */
   private maxHistoryBytes(): number {
     const { snapshotSizeFactor: factor = DEFAULT_SNAPSHOT_SIZE_FACTOR } = this.settings;
     if (factor < 0) return -1;
@@ -461,9 +466,9 @@ export class Database {
   }
 
   /**
-   * A role is over that had logged transactions without being told that they are committed. Whether they are is for the
-   * next leader to say, who has to know of them: they are made durable, and take effect.
-   * @param uncommitted the oldest first; those that are not in the log are passed over
+   * Call when leading or following ends with logged proposals that were never committed. Makes them durable and applies
+   * them, so that they are part of the history that this server reports. The next leader decides whether they are kept.
+   * @param uncommitted oldest first; proposals that were not logged are skipped
    * @throws {DiskError} (as a rejection)
    */
   async applyUncommitted(uncommitted: readonly LoggedTxn[]): Promise<void> {
@@ -475,15 +480,15 @@ export class Database {
   }
 
   /**
-   * Forgets all transactions after `last`: they were never committed.
-   * @returns false when that can't be done, since no snapshot is that old, or `last` itself is not here. Then nothing has
-   *   changed, and only another server's data help
+   * Discards all transactions after `last`, which were never committed (TRUNC).
+   * @returns false if the state at `last` cannot be rebuilt, because no snapshot is old enough or `last` is not in the
+   * log. Nothing has changed in that case, and the server needs a snapshot from the leader
    * @throws {DiskError} (as a rejection)
    */
   async truncateTo(last: Zxid): Promise<boolean> {
     await this.quiesce();
     const earlier = this.recoverUpTo(last);
-    // A fuzzy snapshot that was finished after `last` may hold effects of the transactions that have to go.
+    // A fuzzy snapshot that was finished after `last` may hold effects of the transactions being discarded.
     if (earlier?.tree.lastProcessedZxid !== last || !earlier.isComplete) return false;
     this.txnLog.close();
     truncateLog(this.disk, this.log, this.recovery, last, maxStoredBytes(this.recovery));
@@ -496,14 +501,17 @@ export class Database {
       return recover(this.disk, this.log, { ...this.recovery, upTo: last, trustEmptySnapshot: false });
     } catch (error) {
       if (!(error instanceof RecoveryError) && !(error instanceof TxnLogError)) throw error;
-      this.log.warn(`what was there at transaction 0x${hex(last)} can't be read any more`, error);
+      this.log.warn(
+        `cannot truncate to zxid 0x${hex(last)}: the state at that zxid cannot be recovered from the files on disk`,
+        error,
+      );
       return null;
     }
   }
 
   /**
-   * Another server's data take the place of these, on the disk as well. Until they are durable there, the old ones stay: a
-   * member of a quorum must not forget what it has said it knows.
+   * Replaces all data, in memory and on disk (SNAP or restore). The old files stay until the new snapshot is durable,
+   * because a quorum member must never lose what it has acknowledged.
    * @throws {DiskError} (as a rejection)
    */
   async replaceWith(data: TreeAndSessions): Promise<void> {
@@ -517,16 +525,16 @@ export class Database {
   }
 
   /**
-   * Reads a snapshot that is to take the place of these data. Transactions are counted on from the last one, of here or there:
-   * a client that has seen it would be turned away otherwise.
-   * @param file in the folder of the snapshots, under any name
-   * @throws {RecoveryError} it is damaged
+   * Reads a snapshot for a restore. Its last zxid is set to the highest one in the snapshot or in the current log,
+   * because a server rejects clients that have seen a higher zxid than its own.
+   * @param file a file of any name in the snapshot directory
+   * @throws {RecoveryError} if the snapshot is corrupt
    */
   readReplacement(file: SnapshotFileName): TreeAndSessions {
     return this.prepareReplacement(file, new DataFiles(this.disk, this.log, this.recovery).load(file));
   }
 
-  /** The same, without blocking on the disk. The file is held in memory until it has been parsed. */
+  /** Like `readReplacement`, but without blocking on the disk. The file is held in memory until it has been parsed. */
   async readReplacementAsync(file: SnapshotFileName): Promise<TreeAndSessions> {
     return this.prepareReplacement(file, await new DataFiles(this.disk, this.log, this.recovery).loadAsync(file));
   }
@@ -535,7 +543,7 @@ export class Database {
     const { digest, tree } = data;
     if (digest?.version === DIGEST_VERSION && digest.zxid !== NO_ZXID && tree.digest?.value !== digest.digest) {
       this.log.warn(
-        `${file.name} was taken while others wrote, and without the log after it: it has a state that never was`,
+        `${file.name} is a fuzzy snapshot, taken during writes: without its transaction log, the restored state may be inconsistent`,
       );
     }
     lockNodesWithLostAcl(tree, this.log);
@@ -551,7 +559,10 @@ export class Database {
     return data;
   }
 
-  /** What a snapshot holds is taken to be committed, and a file that is being synced can't be closed. */
+  /**
+   * Waits for the snapshot and the commit in progress: a snapshot must hold only committed data, and a file cannot be
+   * closed during its fsync.
+   */
   private async quiesce(): Promise<void> {
     this.throttle?.disable();
     await Promise.allSettled([this.snapshot, this.pendingCommit]);
@@ -573,7 +584,7 @@ export class Database {
     this.txnLog.close();
   }
 
-  /** @returns when it begins */
+  /** Records the batch size and returns the start time. */
   private beginCommit(): number {
     if (this.uncommittedTxns > 0) this.commitSizes.add(this.uncommittedTxns);
     this.uncommittedTxns = 0;
@@ -586,14 +597,14 @@ export class Database {
     this.commitTimes.add(elapsedMs, nowMs);
     if (elapsedMs <= this.settings.fsyncWarningThresholdMs) return;
     this.log.warn(
-      `fsync of the transaction log took ${Math.round(elapsedMs)} ms, which can delay writes: is the disk busy with other work?`,
+      `fsync of the transaction log took ${Math.round(elapsedMs)} ms, which can delay writes; check for other I/O on this disk, or put dataLogDir on a dedicated device`,
     );
   }
 
   /**
-   * A large tree waits until the log has grown as long as its snapshot will be. So writing snapshots never costs more than
-   * writing the log does; and one that comes earlier would save the next start nothing, which has to read either the nodes
-   * or the transactions that made them.
+   * For a large tree, a snapshot is not due until the log is as large as the snapshot will be. Snapshots then never
+   * cost more I/O than the log does. An earlier one would not speed up recovery, which has to read either the nodes or
+   * the transactions that created them.
    */
   private isSnapshotDue(): boolean {
     const { sizeBytes } = this.txnLog;
@@ -603,7 +614,7 @@ export class Database {
     return snapshotBytes <= SMALL_SNAPSHOT_BYTES || sizeBytes >= snapshotBytes;
   }
 
-  /** Random, so that the servers of an ensemble don't all write at once. */
+  /** The thresholds are random, so that the servers of an ensemble do not all take a snapshot at once. */
   private resetSnapshotThresholds(): void {
     const { snapCount, snapSizeLimitBytes } = this.settings;
     this.txnsSinceSnapshot = 0;

@@ -1,4 +1,4 @@
-/** A learner compares digests while it serves: it reports a tree that has diverged, and nothing else. */
+/** Tests that a learner reports a digest mismatch if, and only if, its tree has diverged. */
 import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
@@ -24,7 +24,7 @@ async function write(zoo: SimulatedEnsemble, name: string, count: number): Promi
 test.each([
   ['follower', 3],
   ['observer', 4],
-])('the %s that returns with another history of the same epoch reports it', async (_, id) => {
+])('the %s that rejoins with a different history of the same epoch reports a mismatch', async (_, id) => {
   const zoo = new SimulatedEnsemble({ seed: 1, observers: 1 });
   await zoo.settle(zoo.startAll());
   await write(zoo, 'old', 3);
@@ -36,7 +36,7 @@ test.each([
   const returning = zoo.member(id);
   await zoo.settle(returning.start());
   await zoo.simulation.runUntil(() => Boolean(returning.peer?.server));
-  // The DIFF has two creates and the end of the session.
+  // The DIFF contains two creates and a closeSession.
   expect(mismatches(returning)).toBe(3);
   await write(zoo, 'more', 2);
   expect(mismatches(returning)).toBe(7);

@@ -11,7 +11,7 @@ import { DIGEST_VERSION } from '#01-data-model/digest/tree-digest.js';
 import { hex } from '#06-network-protocol/ids.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
 
-/** Once the trees differ, every transaction is a mismatch. */
+/** Limits logging, because every transaction is a mismatch once the trees differ. */
 const LOG_INTERVAL_MS = 60_000;
 
 export class DivergenceCheck {
@@ -25,7 +25,7 @@ export class DivergenceCheck {
     this.log = log;
   }
 
-  /** To be called right after the transaction is applied to the tree. */
+  /** Call immediately after applying the transaction to the tree. */
   onApplied({ digest: actual }: DataTree, { header, digest: expected }: Transaction): void {
     if (actual === null || expected?.version !== DIGEST_VERSION || header.zxid <= actual.fuzzyUntilZxid) return;
     if (actual.value === expected.treeDigest) return;
@@ -35,9 +35,9 @@ export class DivergenceCheck {
     this.nextLogMs = nowMs + LOG_INTERVAL_MS;
     this.log.error(
       `digest mismatch at zxid 0x${hex(header.zxid)}: the leader's tree has digest 0x${hex(expected.treeDigest)}, this server's ` +
-        `has 0x${hex(actual.value)} (mismatches so far: ${this.mismatches}). Their data has diverged, and clients see different ` +
-        "data on each. Back up both and decide which is right. To take the leader's, stop this server, move its version-2 " +
-        'directories away and start it again.',
+        `has 0x${hex(actual.value)} (mismatches so far: ${this.mismatches}). The replicas have diverged, and clients see different ` +
+        "data on each. Back up both and decide which is correct. To adopt the leader's data, stop this server, move its " +
+        'version-2 directories aside and restart it.',
     );
   }
 }

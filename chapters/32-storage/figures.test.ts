@@ -1,4 +1,4 @@
-/** The figures of this chapter's text, from the runs that it tells of. */
+/** Checks the figures in this chapter's text against the simulated runs that they come from. */
 import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import type { DataTree } from '#01-data-model/data-tree.js';
@@ -14,7 +14,7 @@ import { chapterText } from '#testing/harness/chapter-text.node.js';
 const TEXT = chapterText(import.meta.dirname);
 const WRITES_EACH = 20;
 
-test('one sync for many', async () => {
+test('group commit: writes per fsync', async () => {
   const rows: string[][] = [];
   for (const count of [1, 10, 100]) {
     const zoo = new SimulatedServer({ seed: 7 });
@@ -43,7 +43,7 @@ test('one sync for many', async () => {
   expect(TEXT.table(header)).toEqual(rows);
 });
 
-test('a snapshot of no moment', async () => {
+test('a fuzzy snapshot holds a state that never existed', async () => {
   const stored = new DataDirFixture();
   let last = 0n;
   const txn = (body: TxnBody): Transaction => {
@@ -54,7 +54,7 @@ test('a snapshot of no moment', async () => {
     txn({ type: OpCode.create, record: { path, data, acl: [], ephemeral: false, parentCVersion: 1 } });
   const set = (path: string, text: string) =>
     ({ type: OpCode.setData, record: { path, data: Buffer.from(text), version: 1 } }) as const;
-  // A node between them that fills a slice.
+  // The large node fills a slice, so w1 and w2 are written in different slices.
   const before = [
     create('/payout', null),
     create('/payout/w1', Buffer.from('100')),
@@ -84,7 +84,7 @@ test('a snapshot of no moment', async () => {
 
 const FOLDER = '/data/version-2';
 
-/** A server that has written fifty batches, and is down. */
+/** Returns a crashed server that has logged fifty writes. */
 async function fiftyWrites(): Promise<{ zoo: SimulatedServer; names: string[]; newest: string }> {
   const zoo = new SimulatedServer({ seed: 7, config: { snapCount: 20 } });
   await zoo.settle(zoo.start());
@@ -107,7 +107,7 @@ function damage(zoo: SimulatedServer, name: string): void {
   file.close();
 }
 
-test('what is in the folder, and a snapshot that is damaged', async () => {
+test('the directory listing, and recovery from a corrupt snapshot', async () => {
   const { zoo, names, newest } = await fiftyWrites();
   expect(TEXT.fenceAfter('### How often').join(' ').split(/\s+/)).toEqual(names);
   damage(zoo, newest);
@@ -120,7 +120,7 @@ test('what is in the folder, and a snapshot that is damaged', async () => {
   expect((await zoo.settle(w2.getData('/payout'))).data?.toString()).toBe('batch=50');
 });
 
-test('a log that is gone', async () => {
+test('recovery fails with a corrupt snapshot and a missing log', async () => {
   const { zoo, names, newest } = await fiftyWrites();
   damage(zoo, newest);
   const lastLog = names.findLast((name) => name.startsWith('log.'));

@@ -1,4 +1,7 @@
-/** What only members of an ensemble do with their data: remember for others, go back, take over those of another server. */
+/**
+ * Tests the database operations that only ensemble members use: history for DIFF, truncation for TRUNC and replacement
+ * for SNAP.
+ */
 import { Buffer } from 'node:buffer';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { DataTree } from '#01-data-model/data-tree.js';
@@ -18,7 +21,7 @@ import { DATABASE_SETTINGS } from '#testing/fixtures/data-dir-fixture.js';
 import { createNode } from '#testing/fixtures/sample-log.js';
 import { proves } from '#testing/harness/proves.js';
 
-/** Several logs: a file has room for three of the transactions below. */
+/** A log file holds three of the transactions below, so there are several files. */
 const SETTINGS = { ...DATABASE_SETTINGS, txnLogSizeLimitBytes: 300 };
 
 let simulation: Simulation;
@@ -33,7 +36,7 @@ function begin(seed: number): void {
 const open = (settings: Partial<DatabaseSettings> = {}): Promise<Database> =>
   simulation.settle(openDatabase(machine.world, { ...SETTINGS, ...settings }));
 
-/** The server starts again after a power cut. */
+/** Restarts the server after a power loss. */
 function reopen(settings?: Partial<DatabaseSettings>): Promise<Database> {
   machine.crash();
   machine.restart();
@@ -47,7 +50,7 @@ const logged = (id: number, dataBytes?: number): LoggedTxn => ({
 });
 const numbers = (from: number, to: number): number[] => Array.from({ length: to - from + 1 }, (_, i) => from + i);
 
-/** Transactions that are proposed, committed, and remembered. */
+/** Logs, commits and applies a range of transactions. */
 function write(database: Database, from: number, to: number, dataBytes?: number): void {
   for (const id of numbers(from, to)) {
     database.appendSerialized(logged(id, dataBytes));
@@ -56,7 +59,7 @@ function write(database: Database, from: number, to: number, dataBytes?: number)
   }
 }
 
-/** Which nodes there are, beside those that are always there. */
+/** Returns the numbers of the test nodes in the tree. */
 const nodesOf = ({ tree }: Pick<Database, 'tree'>): number[] =>
   [...tree.require('/').children]
     .flatMap((name) => /^node-(\d+)$/.exec(name)?.[1] ?? [])
@@ -64,9 +67,9 @@ const nodesOf = ({ tree }: Pick<Database, 'tree'>): number[] =>
     .sort((a, b) => a - b);
 
 test.each([
-  ['ended before a sync', 0],
-  ['ended because a sync had failed', 1],
-])('what a process left that %s is durable before anybody counts on it', async (_, failSyncs) => {
+  ['before an fsync', 0],
+  ['after a failed fsync', 1],
+])('makeDurable persists the log of a process that exited %s', async (_, failSyncs) => {
   for (let seed = 1; seed <= 10; seed++) {
     begin(seed);
     const database = await open();
@@ -89,8 +92,8 @@ function history(database: Database, from: number): Promise<number[] | undefined
   return database.history.load(first, () => database.historyFrom(first)?.map(({ zxid: id }) => Number(id)));
 }
 
-describe('what a server that was away lacks', () => {
-  test('is in memory: the last 500 transactions', async () => {
+describe('the history for a lagging learner', () => {
+  test('comes from the last 500 transactions in memory', async () => {
     const database = await open();
     write(database, 1, 510);
     expect(database.committedLog.length).toBe(500);
@@ -99,7 +102,7 @@ describe('what a server that was away lacks', () => {
     proves('SY-4', 'SY-13');
   });
 
-  test('is read from the log when memory does not reach back, as after a start', async () => {
+  test('is read from the log if it is not in memory, as after a restart', async () => {
     write(await open(), 1, 20);
     const database = await reopen();
     expect(await history(database, 8)).toEqual(numbers(8, 20));
@@ -110,8 +113,8 @@ describe('what a server that was away lacks', () => {
   });
 
   test.each([
-    ['leads into an epoch of which the log has the beginning', 0x2_0000_0001, [2, 0x2_0000_0001]],
-    ['is not to be had when only a snapshot has the beginning of an epoch', 0x2_0000_0008, undefined],
+    ['crosses into an epoch whose first transaction is in the log', 0x2_0000_0001, [2, 0x2_0000_0001]],
+    ['is unavailable if the start of an epoch is only in a snapshot', 0x2_0000_0008, undefined],
   ])('%s', async (_what, next, expected) => {
     const database = await open();
     write(database, 1, 2);
@@ -124,12 +127,13 @@ describe('what a server that was away lacks', () => {
     expect(await history(await reopen(), 2)).toEqual(expected);
   });
 
-  test('is not to be had when the log begins later, lacks some, or would take longer than the tree', async () => {
+  test('is unavailable if the log starts later, has a gap, or exceeds the size limit', async () => {
     const database = await open();
     await simulation.settle(database.replaceWith(otherData(4)));
     write(database, 5, 9);
     expect(await history(await reopen(), 4)).toBeUndefined();
-    // Committed by others, and in the snapshot, before this server's own log was synced: a power cut takes them from the log.
+    // The quorum commits these and they reach the snapshot before the local fsync, so a power loss drops them from the
+    // log.
     const next = await reopen();
     for (const id of [10, 11]) {
       next.appendSerialized(logged(id));
@@ -149,17 +153,17 @@ describe('what a server that was away lacks', () => {
   });
 });
 
-describe('how much is kept for a server that was away', () => {
+describe('the amount of history available', () => {
   const reaches = async (database: Database, from: number): Promise<boolean> =>
     (await history(database, from)) !== undefined;
 
-  test('in memory, is as many transactions as commitLogCount says', async () => {
+  test('in memory is set by commitLogCount', async () => {
     const database = await open({ commitLogCount: 700 });
     write(database, 1, 1500);
     expect([database.committedLog.length, database.committedLog.first?.zxid]).toEqual([700, 801n]);
   });
 
-  test('in the log, is what snapshotSizeFactor allows', async () => {
+  test('from the log is limited by snapshotSizeFactor', async () => {
     write(await open(), 1, 30, 100_000);
     expect(await reaches(await reopen({ snapshotSizeFactor: 0.33 }), 1)).toBe(false);
     expect(await reaches(await reopen({ snapshotSizeFactor: 1 }), 2)).toBe(true);
@@ -168,12 +172,12 @@ describe('how much is kept for a server that was away', () => {
   });
 });
 
-describe('when a role ends', () => {
-  test('what was logged and not committed takes effect, and is durable', async () => {
+describe('applyUncommitted', () => {
+  test('applies logged proposals and makes them durable', async () => {
     const database = await open();
     write(database, 1, 3);
     for (const id of [4, 5]) database.appendSerialized(logged(id));
-    // 6 was proposed when the log could take nothing any more.
+    // Transaction 6 was proposed but never logged.
     await simulation.settle(database.applyUncommitted([4, 5, 6].map((id) => logged(id))));
     expect([nodesOf(database), database.lastLoggedZxid]).toEqual([[1, 2, 3, 4, 5], 5n]);
     expect(nodesOf(await reopen())).toEqual([1, 2, 3, 4, 5]);
@@ -181,11 +185,11 @@ describe('when a role ends', () => {
   });
 });
 
-describe('going back to an earlier transaction', () => {
+describe('truncateTo', () => {
   const cutBackTo = (database: Database, id: number): Promise<boolean> =>
     simulation.settle(database.truncateTo(zxid(BigInt(id))));
 
-  test('forgets what came after it, on the disk and in memory, and goes on from there', async () => {
+  test('discards later transactions on disk and in memory, and allows new writes', async () => {
     const database = await open();
     write(database, 1, 20);
     expect(await cutBackTo(database, 8)).toBe(true);
@@ -195,7 +199,7 @@ describe('going back to an earlier transaction', () => {
     proves('LS-1');
   });
 
-  test('passes over snapshots that know too much', async () => {
+  test('ignores snapshots taken after the target zxid', async () => {
     const database = await open();
     write(database, 1, 9);
     await simulation.settle(database.takeSnapshot());
@@ -205,8 +209,8 @@ describe('going back to an earlier transaction', () => {
   });
 
   test.each([
-    ['no snapshot is that old', 4, 3],
-    ['that transaction is not here', 4, 15],
+    ['no snapshot is old enough', 4, 3],
+    ['the target zxid is not in the log', 4, 15],
   ])('changes nothing when %s', async (_what, first, last) => {
     const database = await open();
     await simulation.settle(database.replaceWith(otherData(first)));
@@ -219,7 +223,7 @@ describe('going back to an earlier transaction', () => {
   });
 });
 
-/** What another server has: its nodes are 101 to 104, and the last transaction has this number. */
+/** Another server's data, with nodes 101 to 104 and the specified last zxid. */
 function otherData(last: number): TreeAndSessions {
   const data = { tree: DataTree.fresh({ extendedTypes: true }), sessionTimeoutsMs: new Map([[sessionId(7n), 4000]]) };
   for (const id of numbers(1, 4)) {
@@ -230,8 +234,8 @@ function otherData(last: number): TreeAndSessions {
   return data;
 }
 
-describe("another server's data", () => {
-  test('take the place of the old ones, which leave nothing behind', async () => {
+describe('replaceWith', () => {
+  test('leaves nothing of the old data in the database', async () => {
     const database = await open();
     write(database, 1, 9);
     await simulation.settle(database.replaceWith(otherData(5)));

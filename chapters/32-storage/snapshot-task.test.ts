@@ -13,7 +13,7 @@ import { proves } from '#testing/harness/proves.js';
 
 const WITH_LAST_ZXID = { lastZxid: true };
 
-/** As much as is written before others get their turn. */
+/** The amount written before other transactions can run. */
 const SLICE_BYTES = 0x4_0000;
 
 let stored: DataDirFixture;
@@ -22,7 +22,7 @@ beforeEach(() => {
   stored = new DataDirFixture();
 });
 
-/** A transaction of its own. Its data fill a slice, so that each node is written alone. */
+/** Creates a node whose data fills a slice, so that each node is written in a slice of its own. */
 function create(tree: DataTree, path: string, text = path): void {
   const id = next(tree);
   tree.createNode(path, Buffer.alloc(SLICE_BYTES, text), null, newStat(zxid(id), 0, NO_SESSION), -1);
@@ -33,7 +33,7 @@ const next = (tree: DataTree): bigint => {
   return tree.lastProcessedZxid;
 };
 
-/** The nodes that a server finds that has no log, with the first letters of their data. */
+/** Recovers without a log, and returns each node's path and the start of its data. */
 function found(): Record<string, string> {
   const { tree } = stored.recoverAfterCrash();
   return Object.fromEntries(
@@ -45,7 +45,7 @@ function found(): Record<string, string> {
 
 const names = (): string[] => stored.disk.list(SNAPSHOT_DIR);
 
-/** Takes a snapshot; after as many slices as `changes` has keys, the tree is changed. */
+/** Takes a snapshot, and runs `changes[n]` after the nth slice. */
 async function takeWhile(tree: DataTree, changes: Record<number, () => void>): Promise<void> {
   let slices = 0;
   const stop = stored.simulation.onEvent((event) => {
@@ -57,7 +57,7 @@ async function takeWhile(tree: DataTree, changes: Record<number, () => void>): P
 }
 
 describe('a snapshot', () => {
-  test('is the tree and the sessions, under the name of the last zxid', async () => {
+  test('holds the tree and the sessions, and is named after the last zxid', async () => {
     const tree = newTree();
     create(tree, '/a');
     create(tree, '/a/b');
@@ -69,14 +69,14 @@ describe('a snapshot', () => {
     proves('SE-20');
   });
 
-  test('is as long as was reckoned, but for its frame', async () => {
+  test('has the estimated size, apart from its header and trailer', async () => {
     const tree = newTree();
     for (let i = 0; i < 1000; i++) create(tree, `/node-${i}`);
     const bytes = stored.disk.readFile(await stored.writeSnapshot(tree)).length;
     expect(Math.abs(bytes - approximateSnapshotBytes(tree))).toBeLessThan(300);
   });
 
-  test('replaces an older one of the same name in one step', async () => {
+  test('atomically replaces an older one with the same name', async () => {
     const tree = newTree();
     await stored.writeSnapshot(tree);
     const before = stored.disk.readFile(`${SNAPSHOT_DIR}/snapshot.0`);
@@ -97,8 +97,8 @@ describe('while a snapshot is taken', () => {
     for (const path of ['/a', '/b', '/b/c']) create(tree, path);
   });
 
-  // A slice ends after each of them.
-  test('the nodes stand in the file as they were when their turn came', async () => {
+  // Each node ends a slice.
+  test('each node is written in the state that it has when it is reached', async () => {
     await takeWhile(tree, {
       1: () => {
         tree.setData('/a', Buffer.alloc(SLICE_BYTES, 'late'), 1, zxid(next(tree)), 0);
@@ -109,17 +109,17 @@ describe('while a snapshot is taken', () => {
     expect(names()).toEqual(['snapshot.3']);
   });
 
-  test('a node that is deleted before its turn is not in it', async () => {
+  test('a node deleted before it is reached is omitted', async () => {
     await takeWhile(tree, { 1: () => tree.deleteNode('/b/c', zxid(next(tree))) });
     expect(found()).toEqual({ '/a': '/a', '/b': '/b' });
   });
 
-  test('a node that is deleted after its turn is', async () => {
+  test('a node deleted after it was written remains', async () => {
     await takeWhile(tree, { 1: () => tree.deleteNode('/a', zxid(next(tree))) });
     expect(found()).toEqual({ '/a': '/a', '/b': '/b', '/b/c': '/b/c' });
   });
 
-  test('a node that is created is left to the log, wherever it is', async () => {
+  test('a new node is omitted, wherever it is in the tree', async () => {
     await takeWhile(tree, {
       1: () => {
         create(tree, '/a/new');
@@ -129,7 +129,7 @@ describe('while a snapshot is taken', () => {
     expect(found()).toEqual({ '/a': '/a', '/b': '/b', '/b/c': '/b/c' });
   });
 
-  test('so is one that is deleted and made again before its turn', async () => {
+  test('a node deleted and recreated before it is reached is omitted', async () => {
     await takeWhile(tree, {
       1: () => {
         tree.deleteNode('/b/c', zxid(next(tree)));
@@ -166,7 +166,7 @@ describe('while a snapshot is taken', () => {
     expect(Object.values(named).filter((id) => id !== -1n && !lists.has(id))).toEqual([]);
   });
 
-  test('a whole branch may go', async () => {
+  test('a whole subtree may be deleted', async () => {
     await takeWhile(tree, {
       1: () => {
         tree.deleteNode('/b/c', zxid(next(tree)));
@@ -177,13 +177,13 @@ describe('while a snapshot is taken', () => {
   });
 });
 
-/** Some nodes fill a slice, so that other transactions come in between. */
+/** Makes some nodes fill a slice, so that transactions are applied between slices. */
 const enlarge = (choice: ModelOperation): ModelOperation => {
   if (choice.does !== 'create' && choice.does !== 'setData') return choice;
   return choice.data.length > 1 ? { ...choice, data: choice.data.padEnd(SLICE_BYTES, '.') } : choice;
 };
 
-test('with the log since it was begun, it gives the exact tree back after a power cut, wherever others came in between', async () => {
+test('a fuzzy snapshot plus its log recovers the exact tree for any interleaving of writes', async () => {
   const choices = fc.array(operationArbitrary.map(enlarge), { maxLength: 15 });
   const later = fc.array(fc.tuple(operationArbitrary.map(enlarge), fc.nat(3)), { maxLength: 25 });
   let digests = 0;
@@ -209,7 +209,7 @@ test('with the log since it was begun, it gives the exact tree back after a powe
       const recovered = stored.recoverAfterCrash();
       expect(describeTree(recovered.tree)).toEqual(describeTree(tree));
       expect(recovered.replayed).toBe(during.length);
-      // Up to the transaction that the snapshot ends with, nothing can be compared; from there on everything.
+      // Digests are compared only from the snapshot's last transaction onward.
       expect(recovered.digestMismatches).toBe(0);
       digests += recovered.digestsCompared;
       expect(stored.warnings).toEqual([]);
@@ -220,14 +220,14 @@ test('with the log since it was begun, it gives the exact tree back after a powe
   proves('SN-13', 'DG-5');
 });
 
-describe('a snapshot that comes to nothing', () => {
+describe('an interrupted snapshot', () => {
   const large = (): DataTree => {
     const tree = newTree();
     for (const path of ['/a', '/b', '/c']) create(tree, path);
     return tree;
   };
 
-  test('for a power cut at any moment leaves nothing that a server takes for one', async () => {
+  test('is never loaded after a power loss at any step', async () => {
     const whole = new Set<boolean>();
     for (let seed = 0; seed < 60; seed++) {
       stored = new DataDirFixture(seed);
@@ -243,7 +243,7 @@ describe('a snapshot that comes to nothing', () => {
     expect(whole).toEqual(new Set([true, false]));
   });
 
-  test.each(['failWrites', 'failSyncs', 'failNameChanges'] as const)('for %s leaves nothing at all', async (fault) => {
+  test.each(['failWrites', 'failSyncs', 'failNameChanges'] as const)('leaves no file after %s', async (fault) => {
     await stored.writeSnapshot(newTree());
     stored.machine.disk.faults[fault] = 1;
     await expect(stored.writeSnapshot(large())).rejects.toMatchObject({ code: 'EIO' });
@@ -251,7 +251,7 @@ describe('a snapshot that comes to nothing', () => {
     expect(found()).toEqual({});
   });
 
-  test('for a full disk gives its room back', async () => {
+  test('frees its space if the disk is full', async () => {
     await stored.writeSnapshot(newTree());
     const { usedBytes } = stored.machine.disk;
     stored.machine.disk.faults.limitBytes = usedBytes + 2 * SLICE_BYTES;
@@ -259,7 +259,7 @@ describe('a snapshot that comes to nothing', () => {
     expect(stored.machine.disk.usedBytes).toBe(usedBytes);
   });
 
-  test('is cleared away at the next start', () => {
+  test('is removed at the next startup', () => {
     for (const name of ['unfinished.snapshot.5', 'snapshot.2', 'log.1', 'notes']) {
       stored.disk.open(`${SNAPSHOT_DIR}/${name}`, 'create').close();
     }
@@ -267,7 +267,7 @@ describe('a snapshot that comes to nothing', () => {
     expect(names()).toEqual(['log.1', 'notes', 'snapshot.2']);
   });
 
-  test('is no reason not to start when it can not be cleared away', () => {
+  test('does not prevent startup if it cannot be removed', () => {
     stored.disk.open(`${SNAPSHOT_DIR}/unfinished.snapshot.5`, 'create').close();
     stored.machine.disk.faults.failNameChanges = 1;
     removeUnfinishedSnapshots(stored.disk, SNAPSHOT_DIR);

@@ -1,9 +1,10 @@
 /**
- * Takes a snapshot while the server goes on: a slice of the tree at a time, with the writes of others in between. What
- * comes out is fuzzy: it may hold effects of transactions after the one that it is named after. Replaying those on
- * top does no harm, and makes it exact. A backup has no log, so it is a point-in-time snapshot instead: see tree-view.ts.
+ * Writes a snapshot while the server keeps running, one slice of the tree at a time, with transactions applied in
+ * between. The result is a fuzzy snapshot: it may hold effects of transactions after the zxid in its name. Replaying
+ * those is idempotent and makes the state exact. A backup has no log, so it is a point-in-time snapshot instead: see
+ * tree-view.ts.
  *
- * The file appears under its name only when it is whole and synced.
+ * The file gets its final name only after it is complete and fsynced.
  */
 import { type Disk, DiskError, type DiskFile } from '#00-introduction/world.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
@@ -18,31 +19,31 @@ import type { SnapshotThrottle } from '#32-storage/snapshot-throttle.js';
 import { FuzzyView, PointInTimeView, type TreeView } from '#32-storage/tree-view.js';
 
 const SLICE_BYTES = 0x4_0000;
-/** All at once at the end would keep the disk busy for so long that every write of a client has to wait for it. */
+/** A single fsync at the end would keep the disk busy for long enough to stall client writes. */
 const FSYNC_INTERVAL_BYTES = 0x10_0000;
-/** What a node takes beside its path and its data: their lengths, the number of its list, and its stat. */
+/** The size of a node without its path and data: their length fields, the ACL ID and the stat. */
 const NODE_OVERHEAD_BYTES = 76;
-/** Before the name of a file that is not whole. A start removes it. */
+/** The name prefix of a file that is still being written. Startup removes such files. */
 export const UNFINISHED_PREFIX = 'unfinished.';
 
 export interface SnapshotSettings {
-  /** Whether the snapshot says which transaction was the last one in it, as from 3.9 on; only with a digest. */
+  /** Whether to record the last zxid, as ZooKeeper 3.9 does. Applies only if digests are enabled. */
   readonly lastZxid: boolean;
-  /** Default: it is written as it is. */
+  /** Default: no compression. */
   readonly compression?: SnapshotCompression;
-  /** Default: as quickly as the disk takes it. */
+  /** Default: no throttling. */
   readonly throttle?: SnapshotThrottle;
-  /** Whether the file holds exactly the state at the zxid in its name. Default: it is fuzzy. */
+  /** Whether the file holds exactly the state at the zxid in its name. Default: a fuzzy snapshot. */
   readonly isPointInTime?: boolean;
 }
 
-/** How long a snapshot of the tree would be; exact but for the lists and sessions, and for paths that are not ASCII. */
+/** Estimates the size of a snapshot. It ignores ACLs and sessions, and assumes ASCII paths. */
 export const approximateSnapshotBytes = (tree: DataTree): number =>
   tree.approximateDataSizeBytes + tree.nodeCount * NODE_OVERHEAD_BYTES;
 
 /**
- * @param directory the version-2 folder
- * @returns the path of the snapshot: its name is the usual one, behind `prefix`
+ * Writes a snapshot durably and returns its path, which is the usual file name preceded by `prefix`.
+ * @param directory the version-2 directory
  */
 export async function takeSnapshot(
   disk: Disk,
@@ -65,7 +66,7 @@ export async function takeSnapshot(
   }
 }
 
-/** What a crash has left of snapshots; on a full disk, the room for the log may depend on it. */
+/** Removes snapshots that a crash interrupted. On a full disk, the log may need their space. */
 export function removeUnfinishedSnapshots(disk: Disk, directory: string): void {
   for (const name of disk.list(directory)) {
     if (name.startsWith(UNFINISHED_PREFIX)) tryRemove(disk, `${directory}/${name}`);
@@ -113,17 +114,17 @@ async function writeSnapshot(
   }
 }
 
-/** Where a tree is written to: a file, or another server. */
+/** The destination of a serialized tree: a file or a learner. */
 export interface TreeWriter {
-  /** How much has been written and was not taken yet. */
+  /** The number of bytes written but not yet drained. */
   readonly pendingBytes: number;
   writeHeader(sessionTimeoutsMs: ReadonlyMap<SessionId, number>, acls: ReadonlyMap<bigint, readonly ACL[]>): void;
   writeNode(path: string, data: Uint8Array | null, aclId: bigint, stat: StatPersisted): void;
 }
 
 /**
- * Writes sessions, lists and nodes, a slice at a time; others change the tree in between.
- * @param afterSlice takes what is pending. The last slice is left to the caller
+ * Writes the sessions, ACLs and nodes one slice at a time. The tree may change between slices.
+ * @param afterSlice must drain the writer. The caller drains the last slice
  */
 export async function writeTree(
   tree: DataTree,
@@ -141,8 +142,8 @@ export async function writeTree(
 }
 
 /**
- * A function that does not wait for anything: only such a one is compiled once, and then fast for all slices.
- * @returns false when there are no more nodes
+ * Writes one slice, and returns false if there are no more nodes. This is a separate, synchronous function so that V8
+ * optimizes it once for all slices.
  */
 function writeSlice(writer: TreeWriter, view: TreeView): boolean {
   while (writer.pendingBytes < SLICE_BYTES) {
@@ -154,9 +155,9 @@ function writeSlice(writer: TreeWriter, view: TreeView): boolean {
 }
 
 /**
- * The digest is that of the tree as it is now, after the last transaction whose effects may be in the file: whoever
- * replays the log up to there has exactly this tree. Without digests nothing is added, so that every version can read
- * the file: see snapshot-format.ts.
+ * The digest describes the tree as it is now, after the last transaction whose effects may be in the file. Replaying
+ * the log up to that zxid yields exactly this tree. With digests disabled there is no trailer, so that every ZooKeeper
+ * version can read the file: see snapshot-format.ts.
  */
 function trailerOf(tree: DataTree, { lastZxid }: SnapshotSettings): SnapshotTrailer {
   if (tree.digest === null) return {};
@@ -165,7 +166,7 @@ function trailerOf(tree: DataTree, { lastZxid }: SnapshotSettings): SnapshotTrai
   return lastZxid ? { digest, lastProcessedZxid: zxid } : { digest };
 }
 
-/** What can't be removed does no harm but for the room that it takes. */
+/** A file that cannot be removed only wastes space. */
 function tryRemove(disk: Disk, path: string): void {
   try {
     if (disk.exists(path)) disk.remove(path);

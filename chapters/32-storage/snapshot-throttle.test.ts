@@ -20,16 +20,16 @@ beforeEach(() => {
   rests = [];
 });
 
-/** The server works for so long, and writes what came of it. */
+/** Simulates a slice that takes `ms` to serialize and is then written. */
 function work(pace: SnapshotThrottle, ms: number): Promise<void> {
   nowMs += ms;
   const { sliceElapsedMs } = pace;
-  // The disk takes its time, in which the server does other things.
+  // The disk write does not count, because the server does other work meanwhile.
   nowMs += 500;
   return pace.pauseAfterSlice(sliceElapsedMs);
 }
 
-test('after its work, a snapshot leaves the others nine times as long', async () => {
+test('the pause is nine times as long as the slice', async () => {
   const pace = new SnapshotThrottle(clock);
   const first = work(pace, 2);
   expect(rests.map(({ delayMs }) => delayMs)).toEqual([18]);
@@ -40,12 +40,12 @@ test('after its work, a snapshot leaves the others nine times as long', async ()
   expect(rests.map(({ delayMs }) => delayMs)).toEqual([18, 9]);
 });
 
-test('on a machine that is very busy it comes to an end, too', () => {
+test('the pause is capped at 50 ms', () => {
   void work(new SnapshotThrottle(clock), 1000);
   expect(rests.map(({ delayMs }) => delayMs)).toEqual([50]);
 });
 
-test('once somebody waits for it there is no more rest', async () => {
+test('disable ends the current pause and prevents further ones', async () => {
   const pace = new SnapshotThrottle(clock);
   const resting = work(pace, 2);
   pace.disable();

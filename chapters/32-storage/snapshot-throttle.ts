@@ -1,12 +1,11 @@
 /**
- * Leaves the server to its clients while a snapshot is written: after each slice of the work there is a rest that is nine times
- * as long. So a snapshot of a million nodes takes ten seconds in place of one, which nobody waits for, and those who write
- * lose a tenth of their speed.
+ * Throttles a background snapshot by pausing after each slice for nine times as long as the slice took. A snapshot of a
+ * million nodes then takes ten seconds instead of one, but costs clients only a tenth of their write throughput.
  */
 import type { Clock, Timer } from '#00-introduction/world.js';
 
 const PAUSE_FACTOR = 9;
-/** When the whole machine is busy, a slice seems to take long. */
+/** Caps the pause, because a slice appears slow when the whole machine is overloaded. */
 const MAX_PAUSE_MS = 50;
 
 export class SnapshotThrottle {
@@ -20,12 +19,12 @@ export class SnapshotThrottle {
     this.sliceStartMs = clock.monotonicMs();
   }
 
-  /** How long the server has worked on the current slice, and done nothing else. */
+  /** The time since the current slice started. Read it before yielding, so that it covers only the snapshot's work. */
   get sliceElapsedMs(): number {
     return this.clock.monotonicMs() - this.sliceStartMs;
   }
 
-  /** To be awaited after a slice. The next one begins right after it. */
+  /** Await this after each slice. The next slice starts when it resolves. */
   async pauseAfterSlice(sliceElapsedMs: number): Promise<void> {
     const pauseMs = Math.min(PAUSE_FACTOR * sliceElapsedMs, MAX_PAUSE_MS);
     if (pauseMs > 0 && !this.isDisabled) {
@@ -37,7 +36,7 @@ export class SnapshotThrottle {
     this.sliceStartMs = this.clock.monotonicMs();
   }
 
-  /** Somebody waits for the snapshot now. */
+  /** Ends throttling, because a caller is waiting for the snapshot. */
   disable(): void {
     this.isDisabled = true;
     this.pause?.timer.cancel();

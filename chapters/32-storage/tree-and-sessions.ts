@@ -1,17 +1,17 @@
-/** What transactions change: the nodes, and the sessions that are open. */
+/** The state that transactions modify: the tree and the open sessions. */
 import { applyTxn, type TxnResult } from '#01-data-model/apply-txn.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
 import type { SessionId } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
 
-/** A tree, and the sessions that were open when it was like this, with their time-outs. */
+/** A tree, and the timeouts of the sessions that were open at the same zxid. */
 export interface TreeAndSessions {
   readonly tree: DataTree;
   readonly sessionTimeoutsMs: Map<SessionId, number>;
 }
 
-/** Does what a transaction says. */
+/** Applies a transaction to the tree and the session table. */
 export function applyTransaction(
   { tree, sessionTimeoutsMs }: TreeAndSessions,
   { header, body }: Transaction,
@@ -21,7 +21,7 @@ export function applyTransaction(
   return applyTxn(tree, header, body);
 }
 
-/** @param lastSessions the largest number that each server has given, by its top byte */
+/** Records `id` if it is the highest session ID so far from its server, whose ID is the top byte. */
 export function recordSessionId(lastSessions: Map<number, SessionId>, id: SessionId): void {
   const serverId = Number(BigInt.asUintN(8, id >> 56n));
   if (id > (lastSessions.get(serverId) ?? id - 1n)) lastSessions.set(serverId, id);

@@ -1,5 +1,5 @@
 /**
- * What a snapshot sees of a tree that keeps changing while the snapshot is written.
+ * Views of a tree that keeps changing while a snapshot is written: fuzzy, and point-in-time.
  *
  * Both views hold only nodes that existed when the view was opened, and each node is in a state that it really had. In
  * particular, its ACL is the one that protected this data, and is in the ACL table at the start of the snapshot.
@@ -38,7 +38,7 @@ export abstract class TreeView implements NodeObserver {
     tree.observers.add(this);
   }
 
-  /** Parents come before their children. @returns undefined after the last node */
+  /** Returns the next node, parents before children, or undefined after the last one. */
   next(): NodeImage | undefined {
     const node = this.nextNode();
     if (node === undefined || this.copies.size === 0) return node;
@@ -62,7 +62,10 @@ export abstract class TreeView implements NodeObserver {
   abstract beforeAclChange(node: DataNode, newAclId: number): void;
   protected abstract nextNode(): DataNode | undefined;
 
-  /** Copies the node's current state, unless there is a copy already. The data is shared: it is replaced, never modified. */
+  /**
+   * Copies the node's current state, unless there is already a copy. The data is shared: it is replaced, never
+   * modified.
+   */
   protected preserve(node: DataNode): void {
     if (node.czxid > this.startZxid || this.copies.has(node)) return;
     const { path, data, aclId, czxid, mzxid, pzxid, ctime, mtime, version, cversion, aversion, ephemeralOwner } = node;
@@ -103,7 +106,7 @@ export class FuzzyView extends TreeView {
   }
 }
 
-/** From this size on, remembering that a node is written costs far less than keeping its old data alive. */
+/** From this size on, tracking that a node has been written costs far less than keeping its old data alive. */
 const LARGE_DATA_BYTES = 1024;
 
 /**

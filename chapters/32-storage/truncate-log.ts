@@ -1,8 +1,8 @@
 /**
- * Takes back the end of a history. A member of an ensemble may have logged transactions that no quorum ever had; when its
- * leader has gone on without them, they must go, and nothing of them may come back with the next start.
+ * Truncates or replaces a server's history on disk. An ensemble member may have logged transactions that never reached
+ * a quorum. If the new leader does not have them, they must be removed and must not reappear after a restart.
  *
- * What is taken back or replaced is set aside, not deleted: see discarded-history.ts.
+ * Truncated and replaced files are set aside, not deleted: see discarded-history.ts.
  *
  * @apache server.persistence.FileTxnSnapLog#truncateLog
  */
@@ -35,8 +35,8 @@ const RECOVERY_ADVICE =
   '(chapter 27, "Discarded history")';
 
 /**
- * Removes every transaction after `last` from the folders, durably. After a crash in the middle some of them may be there
- * again, and are taken back like the first time.
+ * Durably removes every transaction after `last`. After a crash partway through, some of them may remain, and the next
+ * sync with the leader truncates them again.
  */
 export function truncateLog(
   disk: Disk,
@@ -53,13 +53,13 @@ export function truncateLog(
   const baseLogs = logsFrom(logs, zxid((base?.zxid ?? NO_ZXID) + 1n)).filter((file) => file.zxid <= last);
   const baseNames = [...(base ? [base] : []), ...baseLogs].map(({ name }) => name).join(', ');
   log.warn(
-    `the leader does not have the transactions after 0x${hex(last)}, so they are set aside as ${formatSetLocation(set, directories)}. ` +
-      `That is normal after a failover, unless a quorum has lost its data. They follow on ${baseNames}. ` +
-      `To recover them, ${RECOVERY_ADVICE}.`,
+    `truncating the log to zxid 0x${hex(last)}: the leader does not have the later transactions, so they are set aside as ` +
+      `${formatSetLocation(set, directories)}. This is normal after a failover, unless a quorum has lost its data. ` +
+      `They continue from ${baseNames}. To recover them, ${RECOVERY_ADVICE}.`,
   );
   for (const file of snapshots) if (file.zxid > last) moveToDiscardedSet(disk, snapshotDirectory, file.name, set);
   disk.syncDirectory(snapshotDirectory);
-  // The newest first, and each durably: what is left is a history without a gap at any moment.
+  // Newest first, with an fsync after each, so that the remaining history never has a gap.
   for (const file of logs.toReversed()) {
     if (file.zxid <= last) {
       truncateLogFile(disk, logDirectory, file.name, { last, maxEntryBytes, set });
@@ -70,9 +70,11 @@ export function truncateLog(
   }
 }
 
-/** Before the name of a snapshot that is to take the place of everything else in the folders. */
+/** The name prefix of a snapshot that will replace all other logs and snapshots. */
 export const REPLACEMENT_PREFIX = 'replacement.';
-/** An empty file of this name belongs to a set while files are moved into it, so that a start after a crash continues that set. */
+/**
+ * An empty marker file that exists while files are moved into a set, so that startup after a crash continues that set.
+ */
 const INCOMPLETE_MARKER = 'incomplete';
 
 const REPLACEMENT_REASONS: Readonly<Partial<Record<DiscardKind, string>>> = {
@@ -82,9 +84,9 @@ const REPLACEMENT_REASONS: Readonly<Partial<Record<DiscardKind, string>>> = {
 };
 
 /**
- * Decides where the current files will go. To be called before the replacement is written, so that a start after a crash
- * finds the decision.
- * @returns null when there is no history to keep, as on a new server
+ * Chooses the discarded set for the current files. Call this before writing the replacement, so that startup after a
+ * crash finds the choice.
+ * @returns null if there is no history to keep, as on a new server
  */
 export function beginReplacement(
   disk: Disk,
@@ -103,18 +105,18 @@ export function beginReplacement(
 }
 
 /**
- * Puts a replacement in its place, if there is one. Until it is there, old logs and snapshots make no whole; so a start
- * after a crash does this before it reads them.
+ * Installs a pending replacement, if there is one. Until that is done the old logs and snapshots may be inconsistent,
+ * so startup calls this before reading them.
  */
 export function finishReplacement(disk: Disk, log: Log, directories: DataDirectories): void {
   const { snapshotDirectory } = directories;
   const replacement = disk.list(snapshotDirectory).find((name) => name.startsWith(REPLACEMENT_PREFIX));
   if (replacement !== undefined) {
-    // An earlier version that crashed here has left no marker.
+    // Earlier Zoowalk versions did not write a marker.
     const set = findMarkers(disk, directories).at(-1) ?? beginReplacement(disk, log, directories, 'diverged');
     if (set) {
       log.warn(
-        `this server's data is replaced, and its previous history is set aside as ${formatSetLocation(set, directories)}. ` +
+        `replacing this server's data with a snapshot; its previous history is set aside as ${formatSetLocation(set, directories)}. ` +
           `${REPLACEMENT_REASONS[set.kind]}. To recover it, ${RECOVERY_ADVICE}.`,
       );
     }
@@ -168,7 +170,7 @@ interface TruncateOptions {
   readonly set: DiscardedSet;
 }
 
-/** Truncates a log after `last`, once the transactions behind it are durable in a log of their own. */
+/** Truncates a log after `last`, once the later transactions are durable in a separate log. */
 function truncateLogFile(
   disk: Disk,
   directory: string,
@@ -194,7 +196,7 @@ function truncateLogFile(
 }
 
 const COPY_BYTES = 0x4_0000;
-/** Readers take a checksum and a length of zero for the end of a log. */
+/** A zero checksum and a zero length mark the end of a log. */
 const END_OF_LOG = new Uint8Array(12);
 
 function copyAsLog(disk: Disk, source: DiskFile, startBytes: number, endBytes: number, path: string): void {

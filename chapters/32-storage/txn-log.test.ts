@@ -40,7 +40,7 @@ async function write(...transactions: Transaction[]): Promise<void> {
 
 const transaction = (zxid: number, dataBytes = 10): Transaction => createNode(zxid, Buffer.alloc(dataBytes, 0x61));
 
-/** What is in each file, by name: the zxids. */
+/** Returns the zxids in each log file, by file name. */
 function files(from: Disk = disk): Record<string, number[]> {
   const names = sortLogNames(from.list(DIRECTORY)).map(({ name }) => name);
   return Object.fromEntries(names.map((name) => [name, read(from, name).map(({ header }) => Number(header.zxid))]));
@@ -56,7 +56,7 @@ function read(from: Disk, name: string): Transaction[] {
 const sizeOf = (name: string): number => disk.readFile(`${DIRECTORY}/${name}`).length;
 
 describe('a commit', () => {
-  test('writes what was appended, to a file that is named after the first of it', async () => {
+  test('writes the appended transactions to a file named after the first zxid', async () => {
     const transactions = sampleTransactions(20);
     await write(...transactions.slice(0, 7));
     await write(...transactions.slice(7));
@@ -65,13 +65,13 @@ describe('a commit', () => {
     proves('TL-01');
   });
 
-  test('makes it durable, and its file too', async () => {
+  test('makes the transactions and the directory entry durable', async () => {
     await write(transaction(0x2a));
     machine.crash();
     expect(files(machine.restart().disk)).toEqual({ 'log.2a': [0x2a] });
   });
 
-  test('that waits for the disk does the same', () => {
+  test('is also durable when it blocks', () => {
     log.append(transaction(1));
     log.commitNow();
     log.append(transaction(2));
@@ -80,7 +80,7 @@ describe('a commit', () => {
     expect(files(machine.restart().disk)).toEqual({ 'log.1': [1, 2] });
   });
 
-  test('does not sync where that is switched off', async () => {
+  test('does not fsync if forceSync is off', async () => {
     begin({ forceSync: false });
     machine.disk.faults.failSyncs = Number.POSITIVE_INFINITY;
     await write(transaction(1));
@@ -89,24 +89,24 @@ describe('a commit', () => {
     expect(files()).toEqual({ 'log.1': [1, 2] });
   });
 
-  test('of nothing makes no file', async () => {
+  test('with no transactions creates no file', async () => {
     await commit();
     log.commitNow();
     expect(disk.list(DIRECTORY)).toEqual([]);
   });
 
-  test('is the first that touches the disk', () => {
+  test('is needed before anything reaches the disk', () => {
     log.append(transaction(1));
     expect(disk.list(DIRECTORY)).toEqual([]);
   });
 
-  test('takes over what a start that came to nothing has left under the same name', async () => {
+  test('overwrites a leftover file with the same name', async () => {
     disk.open(`${DIRECTORY}/log.1`, 'create').writeNow(Buffer.alloc(9000, 0xff), 0);
     await write(transaction(1));
     expect(files()).toEqual({ 'log.1': [1] });
   });
 
-  test('does not mix up what is appended while it syncs', async () => {
+  test('leaves transactions appended during its fsync to the next commit', async () => {
     log.append(transaction(1));
     const first = log.commit();
     log.append(transaction(2));
@@ -116,7 +116,7 @@ describe('a commit', () => {
     expect(files()).toEqual({ 'log.1': [1, 2] });
   });
 
-  test('of more than is kept in memory is no trouble', async () => {
+  test('handles a batch larger than the reusable buffer', async () => {
     const large = [transaction(1, 5_000_000), transaction(2, 1_000_000), transaction(3)];
     await write(...large);
     await write(transaction(4));
@@ -126,8 +126,8 @@ describe('a commit', () => {
   });
 });
 
-describe('a new file', () => {
-  test('is begun by the first commit after it was asked for', async () => {
+describe('rolling the log', () => {
+  test('starts a new file at the next commit', async () => {
     await write(transaction(1), transaction(2));
     log.roll();
     log.append(transaction(3));
@@ -139,7 +139,7 @@ describe('a new file', () => {
     proves('TL-01');
   });
 
-  test('holds what was pending when it was asked for', async () => {
+  test('puts the pending transactions into the new file', async () => {
     await write(transaction(1));
     log.append(transaction(2));
     log.roll();
@@ -148,7 +148,7 @@ describe('a new file', () => {
     expect(files()).toEqual({ 'log.1': [1], 'log.2': [2, 3] });
   });
 
-  test('does not come while nothing is written', async () => {
+  test('creates no file until there is a transaction', async () => {
     await write(transaction(1));
     log.roll();
     await commit();
@@ -157,14 +157,14 @@ describe('a new file', () => {
     expect(disk.list(DIRECTORY)).toEqual(['log.1']);
   });
 
-  test('asked for at first is the first one', async () => {
+  test('has no effect before the first commit', async () => {
     log.roll();
     await write(transaction(1));
     await write(transaction(2));
     expect(files()).toEqual({ 'log.1': [1, 2] });
   });
 
-  test('asked for while the last one syncs leaves that sync alone', async () => {
+  test('does not disturb an fsync in flight', async () => {
     log.append(transaction(1));
     const first = log.commit();
     log.roll();
@@ -175,7 +175,7 @@ describe('a new file', () => {
     expect(files()).toEqual({ 'log.1': [1], 'log.2': [2] });
   });
 
-  test('is begun when the last one is longer than it may be, and all of them count', async () => {
+  test('happens at the file size limit, without resetting sizeBytes', async () => {
     begin({ txnLogSizeLimitBytes: 3000 });
     for (let zxid = 1; zxid <= 6; zxid++) await write(transaction(zxid, 1000));
     expect(files()).toEqual({ 'log.1': [1, 2, 3], 'log.4': [4, 5, 6] });
@@ -190,7 +190,7 @@ describe('a new file', () => {
     proves('TL-07');
   });
 
-  test('begins to count its bytes anew', async () => {
+  test('explicitly resets sizeBytes', async () => {
     expect(log.sizeBytes).toBe(0);
     log.append(transaction(1));
     const pendingBytes = log.sizeBytes;
@@ -206,8 +206,8 @@ describe('a new file', () => {
   });
 });
 
-describe('the zeroes ahead', () => {
-  test('fill the file up to a whole step, and again before they are used up', async () => {
+describe('preallocation', () => {
+  test('pads the file to a full step, and extends it before the padding runs out', async () => {
     await write(transaction(1));
     expect(sizeOf('log.1')).toBe(8192);
     const bytes = disk.readFile(`${DIRECTORY}/log.1`);
@@ -220,7 +220,7 @@ describe('the zeroes ahead', () => {
     expect(sizeOf('log.1')).toBe(16_384);
   });
 
-  test('come behind a commit that is longer than they are', async () => {
+  test('resumes after a commit that is larger than a step', async () => {
     await write(transaction(1));
     await write(transaction(2, 50_000));
     await write(transaction(3));
@@ -229,28 +229,28 @@ describe('the zeroes ahead', () => {
     expect(files()).toEqual({ 'log.1': [1, 2, 3] });
   });
 
-  test.each([0, -1])('are left out where the step is %i', async (preAllocSizeBytes) => {
+  test.each([0, -1])('is disabled by a step of %i', async (preAllocSizeBytes) => {
     begin({ preAllocSizeBytes });
     await write(transaction(1), transaction(2));
     expect(sizeOf('log.1')).toBe(log.sizeBytes);
     expect(files()).toEqual({ 'log.1': [1, 2] });
   });
 
-  test('are 128 KiB at a time at most', async () => {
+  test('is capped at 128 KiB per step', async () => {
     begin({ preAllocSizeBytes: 64 * 0x10_0000 });
     await write(transaction(1));
     expect(sizeOf('log.1')).toBe(0x2_0000);
   });
 });
 
-/** What a commit is rejected with. */
+/** Returns the commit's rejection reason, or null if it succeeds. */
 async function failureOf(commits: Promise<void>): Promise<unknown> {
   const [result] = await simulation.settle(Promise.allSettled([commits]));
   return result?.status === 'rejected' ? result.reason : null;
 }
 
 describe('on a full disk', () => {
-  test('entries are written as long as they themselves find room', async () => {
+  test('entries are written for as long as they fit without preallocation', async () => {
     machine.disk.faults.limitBytes = 1000;
     let zxid = 0;
     let failure: unknown = null;
@@ -266,7 +266,7 @@ describe('on a full disk', () => {
     expect(files(machine.restart().disk)).toEqual({ 'log.1': written });
   });
 
-  test('nothing is written any more after that, though there is room again', async () => {
+  test('the log stays failed even after space is freed', async () => {
     await write(transaction(1));
     machine.disk.faults.limitBytes = 0;
     log.append(transaction(2, 100_000));
@@ -280,10 +280,10 @@ describe('on a full disk', () => {
   });
 });
 
-describe('a disk that fails', () => {
+describe('a disk error', () => {
   const faults = ['failSyncs', 'failWrites', 'failNameChanges', 'failDirectorySyncs'] as const;
 
-  test.each(faults)('at first, by %s, fails this commit and all that follow', async (fault) => {
+  test.each(faults)('(%s) in the first commit fails that commit and all later ones', async (fault) => {
     machine.disk.faults[fault] = 1;
     log.append(transaction(1));
     const failure = await failureOf(log.commit());
@@ -295,7 +295,7 @@ describe('a disk that fails', () => {
     expect(disk.list(DIRECTORY).length).toBeLessThanOrEqual(1);
   });
 
-  test.each(faults)('when a new file is begun, by %s, fails too', async (fault) => {
+  test.each(faults)('(%s) during a roll fails that commit and all later ones', async (fault) => {
     await write(transaction(1));
     log.roll();
     machine.disk.faults[fault] = 1;
@@ -311,7 +311,7 @@ describe('a disk that fails', () => {
     expect(read(disk, 'log.1').map(({ header }) => header.zxid)).toEqual([1n]);
   });
 
-  test('fails a commit that comes while the sync that will fail is under way', async () => {
+  test('in an fsync also fails the transactions appended meanwhile', async () => {
     await write(transaction(1));
     machine.disk.faults.failSyncs = 1;
     log.append(transaction(2));
@@ -325,7 +325,7 @@ describe('a disk that fails', () => {
 });
 
 describe('a closed log', () => {
-  test('commits nothing: not what was pending, and not what comes after', async () => {
+  test('commits neither pending nor later transactions', async () => {
     await write(transaction(1));
     log.append(transaction(2));
     log.close();
@@ -335,7 +335,7 @@ describe('a closed log', () => {
     expect(files()).toEqual({ 'log.1': [1] });
   });
 
-  test('finishes the sync that is under way', async () => {
+  test('completes the fsync in flight', async () => {
     log.append(transaction(1));
     const commits = log.commit();
     log.close();
@@ -348,14 +348,14 @@ describe('a closed log', () => {
 
 type Action = 'commit' | 'commitNow' | 'roll' | number;
 
-/** How many bytes of data the next transaction has, or what else is done. */
+/** A call to make, or the data size of a transaction to append. */
 const action: fc.Arbitrary<Action> = fc.oneof(
   { arbitrary: fc.nat(3000), weight: 4 },
   { arbitrary: fc.constantFrom<Action>('commit', 'commitNow'), weight: 3 },
   fc.constant<Action>('roll'),
 );
 
-test('whatever is appended, committed and rolled, all that was committed is there, each file named after its first', async () => {
+test('any sequence of appends, commits and rolls keeps all committed transactions in correctly named files', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(action, { maxLength: 40 }), fc.constantFrom(0, 1000, 8192), async (actions, step) => {
       begin({ preAllocSizeBytes: step });
@@ -424,7 +424,7 @@ describe('a non-blocking log', () => {
   });
 });
 
-test('after a power cut at any moment, all that was acknowledged is there, and nothing out of order', async () => {
+test('after a power loss at any moment, the log is a prefix that includes every acknowledged transaction', async () => {
   for (let seed = 0; seed < 300; seed++) {
     begin({ preAllocSizeBytes: 1024, isNonBlocking: seed >= 150 }, seed);
     let acknowledged = 0;

@@ -1,4 +1,4 @@
-/** Where the data of a server lie, for the tools that are told of them on a command line. */
+/** Finds a server's data directories from the command-line arguments of a tool. */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Disk, DiskError } from '#00-introduction/world.js';
@@ -9,9 +9,9 @@ import type { DataDirectories } from '#32-storage/truncate-log.js';
 import { absolutePath } from '#runtime/node/real-disk.node.js';
 
 /**
- * Of a zoo.cfg only the two folders count: whatever else is in it may be for another server, or for another version.
- * @param configOrDataDir a zoo.cfg, or the folder that dataDir names there
- * @param logDirOverride the folder that dataLogDir names, if it is another one
+ * Reads only the two directory keys of a zoo.cfg, because the rest may be meant for another implementation or version.
+ * @param configOrDataDir the path of a zoo.cfg, or the dataDir itself
+ * @param logDirOverride the dataLogDir, if it differs
  * @throws {ConfigError | DiskError}
  */
 export function resolveDataDirectories(
@@ -27,16 +27,18 @@ export function resolveDataDirectories(
     });
     const configuredDir = entries.get('dataDir')?.value;
     if (!configuredDir)
-      throw new ConfigError(
-        `${configOrDataDir}: dataDir is not set, so this is no zoo.cfg; name one, or a data folder`,
-      );
+      throw new ConfigError(`${configOrDataDir}: dataDir is not set; pass a server's zoo.cfg or its data directory`);
     dataDir = configuredDir;
     dataLogDir = logDirOverride ?? entries.get('dataLogDir')?.value;
   }
   const [snapshotDirectory, logDirectory] = [dataDir, dataLogDir || dataDir].map((parentDir) => {
     const directory = absolutePath(join(parentDir, VERSION_DIR));
     if (disk.exists(directory)) return directory;
-    throw new DiskError('ENOENT', directory, `${directory} does not exist: ${parentDir} is no data folder of a server`);
+    throw new DiskError(
+      'ENOENT',
+      directory,
+      `${directory} does not exist: ${parentDir} is not a ZooKeeper data directory`,
+    );
   }) as [string, string];
   return { snapshotDirectory, logDirectory };
 }

@@ -1,17 +1,17 @@
 /**
- * What the program `zoowalk` tells the shell at its end; the same as Apache ZooKeeper's server.
+ * The exit codes of `zoowalk`, which match those of Apache ZooKeeper's server.
  *
  * @apache server.ExitCode
  */
 export const ExitCode = {
-  /** It was told to stop, and did. */
+  /** Normal completion or a graceful shutdown. */
   success: 0,
-  /** Anything that is not below, such as a port that is taken. */
+  /** Any failure not listed below, such as a client port that is in use. */
   unexpectedError: 1,
-  /** A wrong command line or configuration. */
+  /** An invalid command line or configuration. */
   invalidInvocation: 2,
-  /** A data folder that can't be used. */
+  /** The data directory is unusable. */
   unableToAccessDataDir: 3,
-  /** A port for votes that other servers can't reach it by. */
+  /** The server cannot listen on its election port. */
   unableToBindQuorumPort: 14,
 } as const;

@@ -1,4 +1,4 @@
-/** The command. How it is packed is in packaging.test.ts. */
+/** Tests the `zoowalk` command as a process. packaging.test.ts covers the published package. */
 
 import type { ChildProcess } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -25,12 +25,12 @@ const zoowalk = (...own: string[]): Promise<RunResult> =>
 interface Started {
   readonly child: ChildProcess;
   readonly port: number;
-  /** What it has printed before it served clients. */
+  /** The output up to and including the startup banner. */
   readonly greeting: string;
   readonly exitCode: Promise<number | null>;
 }
 
-/** Starts `zoowalk server`, and waits until it says that it serves clients. */
+/** Starts `zoowalk server` and waits for its startup banner. */
 function startZoowalk(...own: string[]): Promise<Started> {
   const child = spawnManaged(process.execPath, [...args, 'server', ...own], {
     cwd: folder,
@@ -46,12 +46,12 @@ function startZoowalk(...own: string[]): Promise<Started> {
         if (port !== undefined) resolve({ child, port: Number(port), greeting: printed, exitCode });
       });
     }
-    void exitCode.then((code) => reject(new Error(`it ended with ${code}:\n${printed}`)));
+    void exitCode.then((code) => reject(new Error(`the server exited with ${code}:\n${printed}`)));
   });
 }
 
 describe('zoowalk server', { timeout: HANG_TIMEOUT_MS }, () => {
-  test('without anything: keeps its data in ./zoowalk-data, says so, and stops when told to', async () => {
+  test('without a zoo.cfg, uses ./zoowalk-data, prints a banner and stops on SIGTERM', async () => {
     const { child, port, greeting, exitCode } = await startZoowalk(
       '-DclientPort=0',
       '-D',
@@ -66,7 +66,7 @@ describe('zoowalk server', { timeout: HANG_TIMEOUT_MS }, () => {
     expect(await exitCode).toBe(exitStatusAfter('SIGTERM').exitCode);
   });
 
-  test('with a zoo.cfg, which is read as ISO 8859-1', async () => {
+  test('reads a zoo.cfg as ISO 8859-1', async () => {
     const file = join(folder, 'zoo.cfg');
     writeFileSync(file, `dataDir=d\\u00e4t\xe4\nclientPort=0\nclientPortAddress=127.0.0.1\n`, 'latin1');
     const { child, greeting, exitCode } = await startZoowalk(file);
@@ -77,21 +77,21 @@ describe('zoowalk server', { timeout: HANG_TIMEOUT_MS }, () => {
     expect(await exitCode).toBe(exitStatusAfter('SIGINT').exitCode);
   });
 
-  test.skipIf(isWindows)('takes two signals at once for one, as npm sends them', async () => {
+  test.skipIf(isWindows)('treats two signals in quick succession, as npm sends them, as one', async () => {
     const { child, exitCode } = await startZoowalk('-DclientPort=0');
-    // Two of the same kind might reach the process as one.
+    // Use different signals, because identical ones may be coalesced.
     child.kill('SIGINT');
     child.kill('SIGTERM');
     expect(await exitCode).toBe(0);
   });
 
-  test('stays away from a folder that another server uses, and from no other', async () => {
+  test('refuses a data directory only while another server is using it', async () => {
     const first = await startZoowalk('-DclientPort=0');
     const second = await zoowalk('server', '-DclientPort=0');
     expect(second).toEqual({
       exitCode: 3,
       stdout: '',
-      stderr: `${diskPath(folder, 'zoowalk-data')} is in use by another server, process ${first.child.pid} on ${hostname()}; stop that one, or choose another dataDir\n`,
+      stderr: `${diskPath(folder, 'zoowalk-data')} is in use by another server, process ${first.child.pid} on ${hostname()}; stop that server or choose a different dataDir\n`,
     });
     first.child.kill('SIGKILL');
     await first.exitCode;
@@ -101,14 +101,14 @@ describe('zoowalk server', { timeout: HANG_TIMEOUT_MS }, () => {
     expect(readdirSync(join(folder, 'zoowalk-data')).sort()).toEqual(['.gitignore', 'version-2']);
   });
 
-  test.skipIf(isWindows)('outlives the terminal that it was not started from', async () => {
+  test.skipIf(isWindows)('ignores SIGHUP when it has no terminal', async () => {
     const { child, exitCode } = await startZoowalk('-DclientPort=0');
     child.kill('SIGHUP');
     child.kill('SIGTERM');
     expect(await exitCode).toBe(0);
   });
 
-  test('says what it ignores', async () => {
+  test('warns about unknown configuration keys', async () => {
     writeFileSync(join(folder, 'zoo.cfg'), 'dataDir=data\nclientPort=0\nticktime=5\n');
     const { child, greeting, exitCode } = await startZoowalk('zoo.cfg');
     expect(greeting).toMatch(/WARN {2}zoo\.cfg, line 3: ticktime has no effect: unknown or unsupported key\n/);
@@ -116,7 +116,7 @@ describe('zoowalk server', { timeout: HANG_TIMEOUT_MS }, () => {
     await exitCode;
   });
 
-  test('--log-format json: all that it says is for programs', async () => {
+  test('--log-format json makes all output JSON', async () => {
     const { child, greeting, exitCode } = await startZoowalk('--log-format', 'json', '-DclientPort=0', '-Dticktime=5');
     const entries = greeting.trimEnd().split('\n');
     expect(entries.map((line) => JSON.parse(line))).toMatchObject([
@@ -130,29 +130,25 @@ describe('zoowalk server', { timeout: HANG_TIMEOUT_MS }, () => {
     expect(JSON.parse(refused.stderr)).toMatchObject({ level: 'error', message: expect.stringContaining('tickTime') });
   });
 
-  test('--list-keys prints what can be set', async () => {
+  test('--list-keys prints the configuration keys', async () => {
     const { exitCode, stdout } = await zoowalk('server', '--list-keys');
     expect(exitCode).toBe(0);
     expect(stdout).toContain('\ntickTime=3000\n');
   });
 });
 
-describe('what goes wrong is one line, and an exit code', { timeout: HANG_TIMEOUT_MS }, () => {
+describe('a startup failure prints one line and sets the exit code', { timeout: HANG_TIMEOUT_MS }, () => {
   test.each<[args: string[], exitCode: number, message: RegExp]>([
     [['server', 'nowhere.cfg'], 2, /^cannot read .+nowhere\.cfg: no such file or directory \(ENOENT\)\n$/],
     [['server', '-DtickTime=x'], 2, /^-DtickTime is "x", but must be an integer from 1 to 107374182\n$/],
-    [
-      ['server', '-D', '=x'],
-      2,
-      /^error: option '-D <key=value>' argument '=x' is invalid\. It has to be -Dkey=value\.\n$/,
-    ],
+    [['server', '-D', '=x'], 2, /^error: option '-D <key=value>' argument '=x' is invalid\. Expected -Dkey=value\.\n$/],
     [['server', 'a.cfg', 'b.cfg'], 2, /^error: too many arguments for 'server'/],
     [['server', '--port=1'], 2, /^error: unknown option '--port=1'\n$/],
     [['serve'], 2, /^error: unknown command 'serve'\n\(Did you mean server\?\)\n$/],
     [
       ['server', '-DclientPort=0', '-Dzookeeper.datadir.autocreate=false'],
       3,
-      /^.+\/zoowalk-data\S* does not exist, and zookeeper\.datadir\.autocreate=false forbids to make it; make it, or allow it\n$/,
+      /^.+\/zoowalk-data\S* does not exist and zookeeper\.datadir\.autocreate is false; create the directory or set the property to true\n$/,
     ],
     [['server', '-DclientPort=0', '-DdataDir=file/data'], 3, /^cannot list .+\/file: not a directory \(ENOTDIR\)\n$/],
   ])('%j', async (own, exitCode, message) => {
@@ -161,7 +157,7 @@ describe('what goes wrong is one line, and an exit code', { timeout: HANG_TIMEOU
     expect(result).toMatchObject({ exitCode, stdout: '', stderr: expect.stringMatching(message) });
   });
 
-  test('a port that is taken', async () => {
+  test('a client port that is in use', async () => {
     const other = createServer();
     const port = await new Promise<number>((resolve) => {
       other.listen(0, '127.0.0.1', () => resolve((other.address() as { port: number }).port));
@@ -172,7 +168,7 @@ describe('what goes wrong is one line, and an exit code', { timeout: HANG_TIMEOU
       expect(result).toEqual({
         exitCode: 1,
         stdout: '',
-        stderr: `cannot listen on 127.0.0.1:${port}: address already in use (EADDRINUSE); choose another one with clientPort\n`,
+        stderr: `cannot listen on 127.0.0.1:${port}: address already in use (EADDRINUSE); set clientPort to a free port\n`,
       });
       await zoowalk('server', `-DclientPort=${port}`, '-DclientPortAddress=127.0.0.1');
       expect(existsSync(join(folder, 'zoowalk-data'))).toBe(false);

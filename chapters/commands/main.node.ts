@@ -1,4 +1,4 @@
-/** The program `zoowalk`. Each of its subcommands belongs to a chapter. */
+/** The entry point of the `zoowalk` command, which dispatches to its subcommands. */
 import { Command, CommanderError } from 'commander';
 import { FULL_VERSION } from '#07-standalone-startup/version.js';
 import { ExitCode } from '#commands/exit-code.js';
@@ -11,13 +11,13 @@ import { cliCommand } from '#commands/shell/cli-command.node.js';
 import { isolateLookups } from '#runtime/dns/system-resolver.node.js';
 
 /**
- * @param args what follows `zoowalk`
- * @param version what `--version` prints
+ * @param args the arguments after `zoowalk`
+ * @param version the output of `--version`
  */
 export async function main(args: readonly string[], version: string): Promise<void> {
   isolateLookups();
   const program = new Command('zoowalk')
-    .description('A ZooKeeper server, its client and its tools.')
+    .description('A ZooKeeper server, client and tools.')
     .version(version)
     .enablePositionalOptions()
     .exitOverride();
@@ -37,7 +37,7 @@ export async function main(args: readonly string[], version: string): Promise<vo
     await program.parseAsync(args, { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
-    // It has said what is wrong, or printed the help that was asked for.
+    // Commander has already printed the error or the requested help.
     process.exitCode = error.exitCode === 0 ? ExitCode.success : ExitCode.invalidInvocation;
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The packed library, loaded in each way in which programs and tests load a package, from a folder that knows nothing of
- * this project: as CommonJS and as an ES module, by Node, test runners and bundlers, and with its types.
+ * Tests that the packed library loads in an unrelated project: as CommonJS and as an ES module, in Node.js, test
+ * runners and bundlers, and with its type declarations.
  */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,7 +16,7 @@ const scratch = mkdtempSync(join(tmpdir(), 'zoowalk-loaders-'));
 let packed: PackedPackage;
 beforeAll(async () => {
   packed = await installPacked(scratch);
-  // The tools of this project, for programs that import them.
+  // Link this project's copies of the packages that the test programs import.
   mkdirSync(join(packed.consumer, 'node_modules/@types'));
   for (const name of ['vitest', '@types/node']) {
     symlinkSync(join(project, 'node_modules', name), join(packed.consumer, 'node_modules', name));
@@ -26,7 +26,7 @@ afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
 const tool = (name: string): string => join(project, 'node_modules/.bin', name);
 
-/** Makes a folder in the project that has installed the package. @returns its path */
+/** Creates a directory with these files in the consumer project, and returns its path. */
 function folderWith(files: Readonly<Record<string, string>>): string {
   const folder = mkdtempSync(join(packed.consumer, 'case-'));
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
@@ -35,26 +35,28 @@ function folderWith(files: Readonly<Record<string, string>>): string {
 
 const IMPORT = "import { connect, DiskError, KeeperException, startServer } from 'zoowalk';\n";
 const REQUIRE = "const { connect, DiskError, KeeperException, startServer } = require('zoowalk');\n";
-/** What each program does: both halves of the package, and errors, which have to be of its classes. */
+/**
+ * The body of each test program. It uses the server and the client, and checks that errors have the exported classes.
+ */
 const USE = `
 async function use() {
   const server = await startServer();
   const client = await connect(server.connectString);
   await client.create('/a', 'b');
   const exists = await client.create('/a').catch((error) => error);
-  if (!(exists instanceof KeeperException)) throw new Error('of another class: ' + exists);
-  const noFolder = await startServer({ dataDir: process.execPath + '/data' }).catch((error) => error);
-  if (!(noFolder instanceof DiskError)) throw new Error('of another class: ' + noFolder);
+  if (!(exists instanceof KeeperException)) throw new Error('unexpected error class: ' + exists);
+  const diskError = await startServer({ dataDir: process.execPath + '/data' }).catch((error) => error);
+  if (!(diskError instanceof DiskError)) throw new Error('unexpected error class: ' + diskError);
   await client.close();
   await server.close();
 }
 `;
 
-/** A test as the page "Use it in your tests" shows it. */
+/** Extracts an example from the page "Use it in your tests". */
 function shownTest(file: string): string {
   const page = readFileSync(join(project, 'site/use-it-in-your-tests.md'), 'utf8');
   const [, text] = page.split(` title="${file}"\n`)[1]?.match(/^([\s\S]*?)```/) ?? [];
-  if (text === undefined) throw new Error(`the page has no ${file}`);
+  if (text === undefined) throw new Error(`the page has no example named ${file}`);
   return text;
 }
 
@@ -73,23 +75,23 @@ describe('the package loads in', () => {
       'a.test.mjs',
     ],
     ['vitest', 'a.test.ts', `import { test } from 'vitest';\n${IMPORT}${USE}test('a', use);`, tool('vitest'), 'run'],
-    ['vitest, as the site shows it', 'a.test.ts', shownTest('leader.test.ts'), tool('vitest'), 'run'],
-    ['node:test, as the site shows it', 'a.mjs', shownTest('leader.test.mjs'), process.execPath, '--test', 'a.mjs'],
+    ['vitest, with the site’s example', 'a.test.ts', shownTest('leader.test.ts'), tool('vitest'), 'run'],
+    ['node:test, with the site’s example', 'a.mjs', shownTest('leader.test.mjs'), process.execPath, '--test', 'a.mjs'],
   ])('%s', async (_, file, program, command, ...args) => {
     const { stdout, stderr } = await runOrThrow(command, args, folderWith({ [file]: program }));
     expect(`${stdout}${stderr}`).not.toMatch(/warning/i);
   });
 
-  test('an ES module that esbuild has made of a whole program', async () => {
+  test('an ES module bundled by esbuild', async () => {
     const folder = folderWith({ 'a.ts': `${IMPORT}${USE}await use();` });
     const options = ['--bundle', '--platform=node', '--format=esm', '--outfile=whole.mjs'];
     await runOrThrow(tool('esbuild'), ['a.ts', ...options], folder);
     await runOrThrow(process.execPath, ['whole.mjs'], folder);
   });
 
-  test('Jest, as it comes', async (context) => {
+  test('Jest with its default configuration', async (context) => {
     const jest = await installJest();
-    if (jest.missing !== null && !peersAreRequired()) context.skip(`npm can't install Jest here: ${jest.missing}`);
+    if (jest.missing !== null && !peersAreRequired()) context.skip(`npm cannot install Jest here: ${jest.missing}`);
     expect(jest.missing).toBeNull();
     const folder = folderWith({
       'a.test.js': `${REQUIRE}${USE}test('a', use);`,
@@ -103,13 +105,13 @@ describe('the package loads in', () => {
 });
 
 /**
- * Jest is larger than all else that the project needs, so it is no dependency of it: it is installed when it is first
- * asked for, beside what other tools keep.
+ * Installs Jest into node_modules/.cache on first use. It is not a dev dependency, because it is larger than all the
+ * others together.
  */
 async function installJest(): Promise<{ program: string; missing: string | null }> {
   const folder = join(project, 'node_modules/.cache/zoowalk-jest');
   const program = join(folder, 'node_modules/jest/bin/jest.js');
-  // What npm writes last.
+  // npm writes this file last, so it marks a complete installation.
   if (existsSync(join(folder, 'node_modules/.package-lock.json'))) return { program, missing: null };
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, 'package.json'), '{ "private": true }');
@@ -119,12 +121,12 @@ async function installJest(): Promise<{ program: string; missing: string | null 
   return { program, missing: exitCode === 0 ? null : stderr };
 }
 
-describe('the program that README.md shows', () => {
+describe('the example in README.md', () => {
   const [program = ''] =
     readFileSync(join(project, 'README.md'), 'utf8').match(/(?<=```js\n)import[\s\S]*?(?=```)/) ?? [];
 
-  describeServers('runs on several machines, with the server of', (server) => {
-    test('each worker pays with ids and settings of its own time', async () => {
+  describeServers('runs as several workers against', (server) => {
+    test('payments get unique IDs and use the current settings', async () => {
       await using running = await server.start();
       const address = `127.0.0.1:${running.port}`;
       const folder = folderWith({ 'payout.mjs': program });
@@ -147,7 +149,7 @@ describe('the program that README.md shows', () => {
   });
 });
 
-test('an ensemble runs in processes that are made of the package', async () => {
+test('startEnsemble runs its members from the installed package', async () => {
   const program = `
     import { connect, startEnsemble } from 'zoowalk';
     const zoo = await startEnsemble(3);
@@ -159,7 +161,7 @@ test('an ensemble runs in processes that are made of the package', async () => {
   expect(stdout).toBe('/a\n');
 });
 
-test('import and require give the same classes, and every name', async () => {
+test('import and require expose the same objects for every export', async () => {
   const program = `
     import { createRequire } from 'node:module';
     import * as imported from 'zoowalk';
@@ -169,7 +171,7 @@ test('import and require give the same classes, and every name', async () => {
   expect(stdout.trim().split(',').sort()).toEqual(Object.keys(sources).sort());
 });
 
-/** As a program of somebody else would have it. */
+/** A typical consumer of the type declarations. */
 const PROGRAM = `
 import { type ConnectOptions, connect, CreateMode, ErrorCode, KeeperException, type RunningServer, startServer, type ZooKeeper } from 'zoowalk';
 
@@ -193,7 +195,7 @@ async function main() {
 void main();
 `;
 
-describe('its types satisfy a strict program, which runs, in TypeScript with', () => {
+describe('a strict TypeScript program compiles and runs with', () => {
   const STRICT = {
     strict: true,
     exactOptionalPropertyTypes: true,
@@ -215,11 +217,12 @@ describe('its types satisfy a strict program, which runs, in TypeScript with', (
   const folderOf = ({ moduleResolution, extension }: (typeof cases)[number]) =>
     join(packed.consumer, `${moduleResolution}-${extension}`);
 
-  // All of them at once: most of the time goes into reading the declarations of Node and of the language.
+  // Build all cases in one run, because most of the time goes into loading the Node.js and standard library
+  // declarations.
   beforeAll(async () => {
     for (const options of cases) {
       const { extension, ...own } = options;
-      // The declarations of the package are checked too, once, since those of Node are checked with them.
+      // Check the package's own declarations only once, because that also checks those of Node.js.
       const skipLibCheck = options !== cases[1];
       const config = { compilerOptions: { ...STRICT, ...own, skipLibCheck }, files: [`a.${extension}`] };
       mkdirSync(folderOf(options));
@@ -236,7 +239,7 @@ describe('its types satisfy a strict program, which runs, in TypeScript with', (
   });
 });
 
-test('its types hide what is private to the project', () => {
+test('the type declarations contain no internal # imports', () => {
   for (const path of packed.files.filter((name) => name.endsWith('.d.cts'))) {
     expect(readFileSync(join(packed.installed, path), 'utf8'), path).not.toMatch(/['"]#/);
   }

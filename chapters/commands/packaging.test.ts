@@ -1,6 +1,6 @@
 /**
- * What `npm publish` would ship, as somebody gets it who installs it, and the command in it. How programs load the
- * library is in package-loaders.test.ts.
+ * Tests the contents of the published package and its `zoowalk` executable after installation. package-loaders.test.ts
+ * covers loading the library.
  */
 import {
   cpSync,
@@ -30,13 +30,13 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
-/** Of the package.json that is packed. */
+/** The package.json that is published. */
 const manifest = JSON.parse(readFileSync(join(project, 'package.json'), 'utf8')) as {
   version: string;
   scripts: Record<string, string>;
 };
 
-test('ships the two bundles, their types, and the papers', () => {
+test('ships only the two bundles, their types, the README and the license files', () => {
   const others = packed.files.filter((path) => !path.startsWith('dist/types/'));
   expect(others.sort()).toEqual([
     'LICENSE',
@@ -53,13 +53,13 @@ test('ships the two bundles, their types, and the papers', () => {
   expect(types.filter((path) => !path.endsWith('.d.cts'))).toEqual([]);
 });
 
-test('brings no other package with it', () => {
+test('installs no dependencies', () => {
   expect(readdirSync(join(packed.consumer, 'node_modules')).sort()).toEqual(['.bin', '.package-lock.json', 'zoowalk']);
 });
 
-test('installs without a script to run, and without a warning', () => {
+test('installs without install scripts or warnings', () => {
   expect(packed.warnings).toBe('');
-  // Not every npm warns of them.
+  // Not every npm version warns about install scripts.
   for (const script of ['preinstall', 'install', 'postinstall', 'prepare']) {
     expect(Object.keys(manifest.scripts)).not.toContain(script);
   }
@@ -77,13 +77,13 @@ test('npm ci builds dist/ in a checkout', async () => {
   expect(existsSync(join(checkout, 'dist'))).toBe(true);
 });
 
-test('the command can be executed by its path, from any folder', async () => {
+test('the executable runs by path from any directory', async () => {
   const bundle = join(packed.installed, 'dist/zoowalk.js');
   expect(statSync(bundle).mode & 0o111).toBe(0o111);
   expect((await runOrThrow(bundle, ['--version'], tmpdir())).stdout).toBe(`${manifest.version}\n`);
 });
 
-test('npx zoowalk server serves, and stops when npx is ended', async () => {
+test('npx zoowalk server accepts connections, and stops when npx is terminated', async () => {
   const child = spawnManaged('npx', ['zoowalk', 'server', '-DclientPort=0'], {
     cwd: packed.consumer,
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -96,7 +96,7 @@ test('npx zoowalk server serves, and stops when npx is ended', async () => {
       const found = /localhost:(\d+)/.exec(printed);
       if (found) resolve(Number(found[1]));
     });
-    void exited.then(() => reject(new Error(`it ended:\n${printed}`)));
+    void exited.then(() => reject(new Error(`npx exited:\n${printed}`)));
   });
   const socket = connect(port, '127.0.0.1');
   // A server that stops before it has accepted the connection resets it.
@@ -104,12 +104,12 @@ test('npx zoowalk server serves, and stops when npx is ended', async () => {
   const closed = new Promise((resolve) => socket.once('close', resolve));
   await new Promise((resolve) => socket.once('connect', resolve));
   expect(readdirSync(join(packed.consumer, 'zoowalk-data'))).toContain('version-2');
-  // The server is a grandchild of npx, which passes the signal on to a shell only.
+  // The server is a grandchild of npx, which forwards the signal only to its shell.
   child.kill('SIGTERM');
   await Promise.all([exited, closed]);
 });
 
-test('in a checkout, the command runs the sources when they are newer, or for a lab', async () => {
+test('in a checkout, the executable runs the sources if they are newer or a lab is selected', async () => {
   const checkout = join(scratch, 'checkout');
   const bundle = join(checkout, 'dist/zoowalk.js');
   const source = join(checkout, 'chapters/commands/main.node.ts');

@@ -1,4 +1,4 @@
-/** Folders and histories of any kind, for what can be asked about them. */
+/** Generates random directories and histories, for comparing the learner's recovery functions with the reference. */
 
 import { DiskError } from '#00-introduction/world.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
@@ -20,35 +20,35 @@ const GAPS = {
   recover: '32.6',
 } as const;
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
-/** It reads files, which takes its time. */
+/** `recover` is chosen rarely, because it reads real files and is slow. */
 const RECOVER_ONE_IN = 12;
 
-/** Of every fourth transaction there may be something; the last two are of the next epoch. */
+/** The zxids that file names can have: every fourth one, and two from the next epoch. */
 const NUMBERS = [0, 4, 8, 12, 16, 2 ** 32, 2 ** 32 + 4].map((number) => number.toString(16));
 
 interface Step {
   readonly call: keyof typeof GAPS;
   readonly files: readonly string[];
   readonly damaged: readonly string[];
-  /** The disk does not open the newest one. */
+  /** Opening the newest snapshot fails with EMFILE. */
   readonly isDiskBusy: boolean;
   readonly unwritten: readonly string[];
-  /** After which transaction the snapshot is named, and how many later ones are in it. */
+  /** The snapshot's zxid, and how many later transactions it also contains. */
   readonly last: number;
   readonly ahead: number;
   readonly isLoaded: boolean;
   readonly upTo: number | null;
-  /** How many transactions are in the log, from which one on, and how many are missing in the middle. */
+  /** The log's first zxid, its number of transactions, and the size of the gap in the middle. */
   readonly first: number;
   readonly count: number;
   readonly missing: number;
   readonly isNewEpoch: boolean;
-  /** Files that were removed from a whole folder. */
+  /** The files that are deleted from the complete directory. */
   readonly gone: readonly string[];
   readonly isTrusting: boolean;
 }
 
-/** One of each kind now and then, or all of a kind. */
+/** Chooses the files to delete: for snapshots and for logs, either all of them or a random subset. */
 function drawGone(random: SeededRandom): string[] {
   const kinds = [
     ['snapshot.0', 'snapshot.4', 'snapshot.8'],
@@ -118,11 +118,13 @@ export const RECOVERY_GAME: ComparisonSpec<RecoveryModule, Table, Step> = {
 
 const PLAYS: Readonly<Record<Step['call'], (table: Table, step: Step) => unknown>> = {
   loadNewestSnapshot: ({ module, attempt }, { files, damaged, isDiskBusy, upTo }) => {
-    const troubles: Record<string, Trouble> = Object.fromEntries(damaged.map((name) => [name, 'damaged']));
+    const troubles: Record<string, Trouble> = Object.fromEntries(damaged.map((name) => [name, 'corrupt']));
     const listed = new ListedFiles(attempt, files, troubles);
     const [newest] = listed.snapshots;
     const folder =
-      isDiskBusy && newest ? new ListedFiles(attempt, files, { ...troubles, [newest.name]: 'disk busy' }) : listed;
+      isDiskBusy && newest
+        ? new ListedFiles(attempt, files, { ...troubles, [newest.name]: 'cannot be opened' })
+        : listed;
     attempt.record(`loadNewestSnapshot(files, log, { upTo: ${upTo} })`);
     const found = module.loadNewestSnapshot(
       folder,
@@ -130,8 +132,8 @@ const PLAYS: Readonly<Record<Step['call'], (table: Table, step: Step) => unknown
       upTo === null ? SETTINGS : { ...SETTINGS, upTo: at(upTo) },
     );
     return {
-      loaded: found && `that of 0x${found.lastTimeMs.toString(16)}`,
-      'passed over': found?.skipped.map(({ name }) => name),
+      loaded: found && `the snapshot at zxid 0x${found.lastTimeMs.toString(16)}`,
+      skipped: found?.skipped.map(({ name }) => name),
       warnings: folder.warnings.length,
     };
   },
@@ -144,7 +146,7 @@ const PLAYS: Readonly<Record<Step['call'], (table: Table, step: Step) => unknown
   add: replay,
   recover: async ({ module, attempt }, { gone, upTo, isTrusting }) => {
     const folder = await StoredFolder.get();
-    attempt.record(`there are ${folder.names.filter((name) => !gone.includes(name)).join(', ') || 'no files'}`);
+    attempt.record(`files: ${folder.names.filter((name) => !gone.includes(name)).join(', ') || 'none'}`);
     attempt.record(`recover(disk, log, { upTo: ${upTo}, trustEmptySnapshot: ${isTrusting} })`);
     return folder.recover(module.recover, gone, {
       trustEmptySnapshot: isTrusting,
@@ -154,14 +156,14 @@ const PLAYS: Readonly<Record<Step['call'], (table: Table, step: Step) => unknown
   replayLogs: ({ module, attempt }, { files, unwritten, last, isLoaded }) => {
     const folder = new ListedFiles(attempt, files, {}, unwritten);
     const data = fuzzyData(2 * last, 0);
-    attempt.record(`replayLogs(files, …) onto a snapshot of 0x${(2 * last).toString(16)}`);
+    attempt.record(`replayLogs(files, …) onto a snapshot at zxid 0x${(2 * last).toString(16)}`);
     const silent = { onTxnApplied() {} };
-    // What is in the logs is the business of other gaps.
+    // Stub out `add`, which belongs to another gap.
     const taker = new module.LogReplay(data, isLoaded, silent);
     const taken: string[] = [];
     taker.add = (_transaction, path) => void taken.push(path);
     module.replayLogs(folder, taker);
-    return { 'logs that were read': folder.read, 'those whose transactions were given to the replay': taken };
+    return { 'logs that were read': folder.read, 'logs whose transactions were passed to replay.add': taken };
   },
   checkLogCoversSkippedSnapshots: ({ module, attempt }, { files, last }) => {
     const passedOver = files
@@ -181,7 +183,9 @@ function replay({ module, attempt }: Table, step: Step): unknown {
   const data = fuzzyData(isLoaded ? last : 0, isLoaded ? ahead : 0);
   const told: string[] = [];
   const digests = { onTxnApplied: (id: bigint) => void told.push(id.toString(16)) };
-  attempt.record(`the data are ${isLoaded ? `a snapshot of 0x${last}, with ${ahead} later transactions` : 'new'}`);
+  attempt.record(
+    `the data is ${isLoaded ? `a snapshot at zxid 0x${last} that includes ${ahead} later transactions` : 'a fresh tree'}`,
+  );
   const replaying = new module.LogReplay(data, isLoaded, digests, upTo === null ? undefined : at(upTo));
   const middle = first + Math.floor(count / 2);
   const ids = Array.from({ length: count }, (_, index) => {
@@ -204,9 +208,9 @@ function replay({ module, attempt }: Table, step: Step): unknown {
   }
   const { lastTimeMs, lastSessions } = replaying;
   return {
-    'the data': inWords(data),
-    'how many were repeated': replaying.count,
-    'the digests that were compared': told,
+    data: inWords(data),
+    'transactions replayed': replaying.count,
+    'zxids reported to digests': told,
     lastTimeMs,
     lastSessions: [...lastSessions].map(String),
     error,

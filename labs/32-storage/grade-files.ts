@@ -1,4 +1,4 @@
-/** Snapshots and logs in memory, for the unit checks: what is in them, and a note of what is done with them. */
+/** In-memory fakes of snapshots and logs for the unit checks, which record the calls made on them. */
 import { Buffer } from 'node:buffer';
 import { DiskError, type Log } from '#00-introduction/world.js';
 import { DataTree } from '#01-data-model/data-tree.js';
@@ -31,7 +31,7 @@ export const snapshot = (name: string): SnapshotFileName => parseSnapshotName(na
 export const log = (name: string): LogFileName => parseLogName(name) as LogFileName;
 export const at = (id: number | bigint): Zxid => zxid(BigInt(id));
 
-/** The n-th transaction of the checks: they write to few nodes, so that each of them changes what others have made. */
+/** Returns the test transaction with this zxid. They all use the same three nodes, so that their effects overlap. */
 export function txn(id: number | bigint): Transaction {
   const n = Number(BigInt(id) & 0xffff_ffffn);
   const path = `/w${n % 3}`;
@@ -56,9 +56,9 @@ export function txn(id: number | bigint): Transaction {
 }
 
 /**
- * Data as a snapshot gives them that was taken while others wrote.
- * @param last after which transaction it is named
- * @param ahead so many later ones are in it as well
+ * Returns the data of a fuzzy snapshot.
+ * @param last the zxid in its name
+ * @param ahead the number of later transactions that it also contains
  */
 export function fuzzyData(last: number, ahead: number): TreeAndSessions {
   const data = { tree: DataTree.fresh(SETTINGS), sessionTimeoutsMs: new Map<SessionId, number>() };
@@ -67,18 +67,18 @@ export function fuzzyData(last: number, ahead: number): TreeAndSessions {
   return data;
 }
 
-/** `/w0=3 /w1=7, sessions 2` */
+/** Formats the data for a failure message: `/w0=3 /w1=7, 2 sessions`. */
 export function inWords({ tree, sessionTimeoutsMs }: TreeAndSessions): string {
   const names = ['w0', 'w1', 'w2'].filter((name) => tree.get(`/${name}`));
   const nodes = names.map((name) => `/${name}=${tree.get(`/${name}`)?.data}`);
   return `${nodes.join(' ') || 'no nodes'}, ${sessionTimeoutsMs.size} sessions`;
 }
 
-/** What `load` does with a snapshot that is not as it should be. */
-export type Trouble = 'damaged' | 'disk busy';
+/** How `load` fails for a snapshot. */
+export type Trouble = 'corrupt' | 'cannot be opened';
 
 export class ListedFiles {
-  /** `log.5`, or `log.5 (the last)`, for each log that was read. */
+  /** One entry per log read: `log.5`, or `log.5 (as the last log)`. */
   readonly read: string[] = [];
   readonly warnings: string[] = [];
   private readonly attempt: Pick<Attempt, 'record'>;
@@ -86,7 +86,7 @@ export class ListedFiles {
   private readonly troubles: ReadonlyMap<string, Trouble>;
   private readonly unwritten: readonly string[];
 
-  /** @param unwritten logs that a power cut has left, with nothing in them */
+  /** @param unwritten empty logs left by a power loss */
   constructor(
     attempt: Pick<Attempt, 'record'>,
     names: readonly string[],
@@ -99,9 +99,9 @@ export class ListedFiles {
     this.unwritten = unwritten;
     const notes = [
       ...Object.entries(troubles).map(([name, trouble]) => `${name}: ${trouble}`),
-      ...unwritten.map((name) => `${name}: nothing was written to it`),
+      ...unwritten.map((name) => `${name}: never written`),
     ];
-    attempt.record(`there are ${[...this.names].join(', ')}${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`);
+    attempt.record(`files: ${[...this.names].join(', ')}${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`);
   }
 
   get snapshots(): SnapshotFileName[] {
@@ -119,8 +119,8 @@ export class ListedFiles {
   load({ name, zxid: last }: SnapshotFileName): LoadedSnapshot {
     this.attempt.record(`files.load(${name})`);
     const trouble = this.troubles.get(name);
-    if (trouble === 'damaged') throw new RecoveryError(`${name} is damaged`);
-    if (trouble === 'disk busy') throw new DiskError('EMFILE', name, 'too many open files');
+    if (trouble === 'corrupt') throw new RecoveryError(`${name} is corrupt`);
+    if (trouble === 'cannot be opened') throw new DiskError('EMFILE', name, 'too many open files');
     return { ...fuzzyData(0, 0), digest: null, lastTimeMs: Number(last) };
   }
 
@@ -129,10 +129,10 @@ export class ListedFiles {
     for (const name of this.unwritten) this.names.delete(name);
   }
 
-  /** Each log has the transaction after which it is named. */
+  /** Each log contains only the transaction that it is named after. */
   replay({ name, zxid: first }: LogFileName, isLastLog: boolean, take: (txn: Transaction, path: string) => void): void {
     this.attempt.record(`files.replay(${name}, ${isLastLog}, …)`);
-    this.read.push(isLastLog ? `${name} (the last)` : name);
+    this.read.push(isLastLog ? `${name} (as the last log)` : name);
     take(txn(first), name);
   }
 }

@@ -1,4 +1,4 @@
-/** A real folder on a simulated disk, which is made once. Files can be missing from it. */
+/** A real data directory on a simulated disk. It is built once, and each recovery can run with some files deleted. */
 
 import type { Disk, Log } from '#00-introduction/world.js';
 import { DataTree } from '#01-data-model/data-tree.js';
@@ -22,7 +22,7 @@ export class StoredFolder {
     return StoredFolder.folder;
   }
 
-  /** Ten transactions, and snapshots after 0, 4 and 8. That of 4 was finished when 6 was done. */
+  /** Writes ten transactions, with snapshots at zxids 0, 4 and 8. The one at 4 is fuzzy and finishes after 6. */
   private static async make(): Promise<StoredFolder> {
     const stored = new DataDirFixture();
     const data = { tree: DataTree.fresh({ extendedTypes: true, digest: true }), sessionTimeoutsMs: new Map() };
@@ -54,7 +54,7 @@ export class StoredFolder {
     this.names = [SNAPSHOT_DIR, LOG_DIR].flatMap((folder) => disk.list(folder));
   }
 
-  /** What a start finds, by the name of each thing. */
+  /** Runs recovery without the files in `gone`, and returns the results with labels for failure messages. */
   recover(
     recover: Recover,
     gone: readonly string[],
@@ -68,11 +68,11 @@ export class StoredFolder {
     const found = recover(disk, log, { ...SETTINGS, ...folders, ...settings });
     const { replayed, lastTimeMs, lastSessions, digestsCompared, digestMismatches, isNew, isComplete } = found;
     return {
-      'the data': inWords(found),
-      'how many were replayed': replayed,
+      data: inWords(found),
+      replayed,
       warnings,
       isNew,
-      isWhole: isComplete,
+      isComplete,
       lastTimeMs,
       lastSessions: [...lastSessions].map(String),
       digestsCompared,

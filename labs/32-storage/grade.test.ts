@@ -1,4 +1,4 @@
-/** The checks of lab 32, in the order of the text. Each unit check needs only gaps up to its own. */
+/** The checks of lab 32, in the order of the text. Each unit check depends only on its own gap and earlier ones. */
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { sortSnapshotNames } from '#20-data-files/file-names.js';
 import { corruptSnapshot } from '#27-log-purging/simulation/log-gap-check.js';
@@ -17,13 +17,13 @@ import { RECOVERY_GAME } from './grade-calls.js';
 import { at, fuzzyData, inWords, ListedFiles, SETTINGS, snapshot, txn } from './grade-files.js';
 import { StoredFolder } from './grade-folder.js';
 
-const ALL_THERE = 'A start finds everything that was acknowledged, or says that it is missing.';
-const EXACT = 'The tree after the replay is that of the last transaction, whatever moment the snapshot shows.';
-const AS_PROMISED = 'Each function does what the comment above it says.';
+const ALL_THERE = 'Recovery restores every acknowledged transaction, or fails with an error.';
+const EXACT = 'After replay, the tree is exactly the state at the last transaction, however fuzzy the snapshot was.';
+const AS_PROMISED = 'Each function behaves as its doc comment specifies.';
 
 const SILENT = { onTxnApplied() {} };
 
-/** @returns the message of the `RecoveryError` that a call has to throw */
+/** Expects the call to throw a `RecoveryError`, and returns its message. */
 function refused(attempt: Attempt, call: () => unknown): string {
   try {
     call();
@@ -31,70 +31,80 @@ function refused(attempt: Attempt, call: () => unknown): string {
     if (error instanceof RecoveryError) return error.message;
     throw error;
   }
-  return attempt.fail('a RecoveryError', 'none');
+  return attempt.fail('a RecoveryError', 'no error');
 }
 
-// ------------------------------------------------------------------- 32.1 the newest snapshot that can be used
+// ---------------------------------------------------------------------- 32.1 loading the newest usable snapshot
 
-unit({ gap: '32.1', name: 'the newest is loaded, and no other', invariant: ALL_THERE }, (attempt) => {
+unit({ gap: '32.1', name: 'the newest snapshot is loaded', invariant: ALL_THERE }, (attempt) => {
   const files = new ListedFiles(attempt, ['snapshot.0', 'snapshot.10', 'snapshot.20']);
   const found = loadNewestSnapshot(files, files.log, SETTINGS);
-  attempt.equal(found?.lastTimeMs, 0x20, 'the number of the snapshot that was loaded');
+  attempt.equal(found?.lastTimeMs, 0x20, 'the zxid of the loaded snapshot');
   attempt.equal(found?.skipped, [], 'skipped');
   attempt.equal(loadNewestSnapshot(new ListedFiles(attempt, ['log.1']), files.log, SETTINGS), null);
 });
 
-unit({ gap: '32.1', name: 'a damaged one is passed over, and told of', invariant: ALL_THERE }, (attempt) => {
-  const files = new ListedFiles(attempt, ['snapshot.0', 'snapshot.10', 'snapshot.20'], { 'snapshot.20': 'damaged' });
+unit({ gap: '32.1', name: 'a corrupt snapshot is skipped with a warning', invariant: ALL_THERE }, (attempt) => {
+  const files = new ListedFiles(attempt, ['snapshot.0', 'snapshot.10', 'snapshot.20'], { 'snapshot.20': 'corrupt' });
   const found = loadNewestSnapshot(files, files.log, SETTINGS);
-  attempt.equal(found?.lastTimeMs, 0x10, 'the number of the snapshot that was loaded');
+  attempt.equal(found?.lastTimeMs, 0x10, 'the zxid of the loaded snapshot');
   attempt.equal(
     found?.skipped.map(({ name }) => name),
     ['snapshot.20'],
     'skipped',
   );
-  attempt.equal(files.warnings.length, 1, 'how many warnings there are');
+  attempt.equal(files.warnings.length, 1, 'the number of warnings');
 });
 
-// ------------------------------------------------------------------------------------ 32.2 is anything missing?
+// ------------------------------------------------------------------------------- 32.2 detecting gaps in the log
 
-unit({ gap: '32.2', name: 'one transaction follows the other', invariant: ALL_THERE }, (attempt) => {
-  const check = attempt.function('checkNoGap', checkNoGap);
-  check(at(5), at(6), 'log.6');
-  check(null, at(9), 'log.9');
-  const message = refused(attempt, () => check(at(6), at(9), 'log.9'));
-  attempt.assert(message.includes('between 0x6 and 0x9'), 'the error says between which two', message);
-  refused(attempt, () => check(at(6), at(0x2_0000_0008), 'log.200000008'));
-});
+unit(
+  { gap: '32.2', name: 'consecutive zxids are accepted, and a gap is an error', invariant: ALL_THERE },
+  (attempt) => {
+    const check = attempt.function('checkNoGap', checkNoGap);
+    check(at(5), at(6), 'log.6');
+    check(null, at(9), 'log.9');
+    const message = refused(attempt, () => check(at(6), at(9), 'log.9'));
+    attempt.assert(
+      message.includes('between 0x6 and 0x9'),
+      'the error names the zxids on both sides of the gap',
+      message,
+    );
+    refused(attempt, () => check(at(6), at(0x2_0000_0008), 'log.200000008'));
+  },
+);
 
-// ------------------------------------------------------------------------------- 32.3 a transaction, once more
+// --------------------------------------------------------------------------------- 32.3 replaying a transaction
 
-unit({ gap: '32.3', name: 'what comes after the snapshot is repeated', invariant: EXACT }, (attempt) => {
+unit({ gap: '32.3', name: 'only transactions after the snapshot are replayed', invariant: EXACT }, (attempt) => {
   const data = fuzzyData(5, 0);
-  attempt.record('the data are those of a snapshot of 0x5');
+  attempt.record('the data comes from a snapshot at zxid 0x5');
   const replay = new LogReplay(data, true, SILENT);
   for (const id of [4, 5, 6, 7]) {
     attempt.record(`replay.add(0x${id}, …)`);
     replay.add(txn(id), 'log.4');
   }
   attempt.equal(replay.count, 2, 'replay.count');
-  attempt.equal(inWords(data), inWords(fuzzyData(7, 0)), 'the data');
+  attempt.equal(inWords(data), inWords(fuzzyData(7, 0)), 'the recovered data');
 });
 
-// --------------------------------------------------------------------------------- 32.4 from the right log on
+// ----------------------------------------------------------------------------- 32.4 choosing the logs to replay
 
-unit({ gap: '32.4', name: 'the log in use is read, and older ones are not', invariant: ALL_THERE }, (attempt) => {
-  const files = new ListedFiles(attempt, ['log.1', 'log.4', 'log.8']);
-  const replay = new LogReplay(fuzzyData(5, 0), true, SILENT);
-  replay.add = () => {};
-  attempt.record('replayLogs(files, …) onto a snapshot of 0x5');
-  replayLogs(files, replay);
-  attempt.equal(files.read, ['log.4', 'log.8 (the last)'], 'the logs that were read');
-});
+unit(
+  { gap: '32.4', name: 'replay starts with the log that spans the snapshot’s zxid', invariant: ALL_THERE },
+  (attempt) => {
+    const files = new ListedFiles(attempt, ['log.1', 'log.4', 'log.8']);
+    const replay = new LogReplay(fuzzyData(5, 0), true, SILENT);
+    replay.add = () => {};
+    attempt.record('replayLogs(files, …) onto a snapshot at zxid 0x5');
+    replayLogs(files, replay);
+    attempt.equal(files.read, ['log.4', 'log.8 (as the last log)'], 'the logs that were read');
+  },
+);
 
-// --------------------------------------------------------------------------------- 32.5 does it lead far enough?
+// ---------------------------------------------------------------------------- 32.5 detecting a missing log tail
 
-unit({ gap: '32.5', name: 'a snapshot that was passed over knows of more', invariant: ALL_THERE }, (attempt) => {
+unit({ gap: '32.5', name: 'the logs must reach the zxid of a skipped snapshot', invariant: ALL_THERE }, (attempt) => {
   const passedOver = [snapshot('snapshot.20')];
   attempt.record('checkLogCoversSkippedSnapshots(settings, [snapshot.20], 0x25)');
   checkLogCoversSkippedSnapshots(SETTINGS, passedOver, at(0x25));
@@ -103,26 +113,29 @@ unit({ gap: '32.5', name: 'a snapshot that was passed over knows of more', invar
   attempt.assert(message.includes('snapshot.20'), 'the error names the snapshot', message);
 });
 
-// ------------------------------------------------------------------------------------- 32.6 all of it together
+// ------------------------------------------------------------------------------------------ 32.6 full recovery
 
-unit({ gap: '32.6', name: 'a snapshot and the logs make one tree', invariant: EXACT }, async (attempt) => {
-  const folder = await StoredFolder.get();
-  attempt.record(`recover(disk, log, settings): there are ${folder.names.join(', ')}`);
-  const found = folder.recover(recover, []);
-  attempt.equal(found['the data'], inWords(fuzzyData(10, 0)), 'the data after the transactions 1 to 10');
-  attempt.equal(found['how many were replayed'], 2, 'replayed, onto a snapshot of 0x8');
-});
+unit(
+  { gap: '32.6', name: 'recover rebuilds the tree from a snapshot and the logs', invariant: EXACT },
+  async (attempt) => {
+    const folder = await StoredFolder.get();
+    attempt.record(`recover(disk, log, settings) with the files ${folder.names.join(', ')}`);
+    const found = folder.recover(recover, []);
+    attempt.equal(found.data, inWords(fuzzyData(10, 0)), 'the data after transactions 1 to 10');
+    attempt.equal(found.replayed, 2, 'the number of transactions replayed onto the snapshot at zxid 0x8');
+  },
+);
 
-// -------------------------------------------------------------------------------------- a server, simulated
+// ------------------------------------------------------------------------------------------ a simulated server
 
 const FOLDERS = { snapshotDirectory: '/data/version-2', logDirectory: '/data/version-2' };
-/** More than a slice of a snapshot, so that others write while it is written. */
+/** Larger than a snapshot slice, so that writes are applied during the snapshot. */
 const LARGE = 'x'.repeat(300_000);
 
 simulated(
   {
     gap: '32.3',
-    name: 'after power cuts, on damaged snapshots, every node is as it was',
+    name: 'every node survives power losses and corrupt snapshots',
     invariant: EXACT,
     points: 3,
     seeds: 8,
@@ -132,7 +145,7 @@ simulated(
     await zoo.settle(zoo.start());
     for (let round = 1; round <= 3; round++) {
       const workers = await zoo.settle(Promise.all(['w1', 'w2', 'w3'].map((name) => zoo.connect(`${name}-${round}`))));
-      attempt.record('w1, w2 and w3 write at the same time');
+      attempt.record('w1, w2 and w3 write concurrently');
       const work = workers.map(async (worker, index) => {
         const path = await worker.create('/payout-', LARGE, { mode: CreateMode.persistentSequential });
         for (let batch = 1; batch <= 15; batch++) {
@@ -143,22 +156,22 @@ simulated(
       });
       await zoo.settle(Promise.all(work));
       const expected = nodesOf(zoo);
-      attempt.record('the power fails');
+      attempt.record('the server loses power');
       zoo.crash();
       zoo.machine.restart();
       const { disk } = zoo.machine.world;
       const [newest, ...others] = sortSnapshotNames(disk.list(FOLDERS.snapshotDirectory));
       if (newest && others.length > 0 && attempt.random.integer(2) === 0) {
-        attempt.record(`a bit of ${newest.name} has changed on the disk`);
+        attempt.record(`a bit flips in ${newest.name}`);
         corruptSnapshot(disk, FOLDERS, newest, attempt.random.integer(2 ** 20));
       }
       await zoo.settle(zoo.start());
-      attempt.equal(nodesOf(zoo), expected, 'the nodes after the next start');
+      attempt.equal(nodesOf(zoo), expected, 'the nodes after the restart');
     }
   },
 );
 
-/** Path, data and version of all that clients have made. */
+/** Returns the path, data and version of every node that the clients created. */
 const nodesOf = (zoo: { nodes(): readonly { path: string; data: unknown; stat: { version: number } }[] }): string[] =>
   zoo
     .nodes()
@@ -166,4 +179,7 @@ const nodesOf = (zoo: { nodes(): readonly { path: string; data: unknown; stat: {
     .map(({ path, data, stat }) => `${path} ${String(data).slice(0, 20)} ${stat.version}`)
     .sort();
 
-compared({ gap: '32.3', name: 'whatever is in the files', invariant: AS_PROMISED, points: 3 }, RECOVERY_GAME);
+compared(
+  { gap: '32.3', name: 'matches the reference on random files and histories', invariant: AS_PROMISED, points: 3 },
+  RECOVERY_GAME,
+);

@@ -1,6 +1,5 @@
 /**
- * What the admin server answers. Each command is a row of a table: its names, who may ask, and how it is answered. What is
- * the same for all of them is here.
+ * The admin server's command interface, and the dispatch and authorization that all commands share.
  *
  *     GET /commands/snapshot?streaming=false     Authorization: digest root:secret
  *     { "command": "snapshot", "error": null }
@@ -14,43 +13,43 @@ import type { MonitoredServer } from '#07-standalone-startup/four-letter-words.j
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 
 export interface AdminCommand {
-  /** The first one stands in the answer. */
+  /** The primary name, which appears in the response, followed by its aliases. */
   readonly names: readonly [string, ...string[]];
   readonly method: 'GET' | 'POST';
-  /** Whether only those may ask who have all rights on the root. Default: everybody may. */
+  /** Whether the caller needs ALL permissions on the root node. Default: false. */
   readonly requiresAuth?: boolean;
   run(server: ZooKeeperServer, request: AdminRequest): CommandResponse | Promise<CommandResponse>;
-  /** In the place of `run` while no clients are served, for everybody. Default: an error that says so. */
+  /** Replaces `run` while the server is not serving, without an authorization check. Default: an error response. */
   readonly runWhenNotServing?: () => CommandResponse;
 }
 
 export interface AdminRequest {
   readonly method: string;
   readonly parameters: URLSearchParams;
-  /** What stands in the header of that name: `digest root:secret`. */
+  /** The `Authorization` header, such as `digest root:secret`. */
   readonly authorization: string | null;
-  /** The address of who asks. */
+  /** The caller's IP address. */
   readonly host: string;
-  /** By which he has proved who he is, if he has. */
+  /** The caller's verified TLS client certificate, if any. */
   readonly certificate: Buffer | null;
   readonly body: AsyncIterable<Uint8Array>;
 }
 
 export interface CommandResponse {
-  /** Of HTTP. Default: 200 */
+  /** The HTTP status. Default: 200. */
   readonly status?: number;
   readonly headers?: Readonly<Record<string, string>>;
-  /** What is wrong; null when all is well, which is the default. */
+  /** The error message. Default: null, which means success. */
   readonly error?: string | null;
-  /** What there is to say beside that, under names such as `last_zxid`. */
+  /** The other fields of the JSON response, such as `last_zxid`. */
   readonly fields?: Fields;
-  /** Is sent in place of all that, and closed. */
+  /** Streamed as the body instead of JSON, and then closed. */
   readonly file?: DiskFile;
 }
 
 export type Fields = Readonly<Record<string, unknown>>;
 
-/** One that everybody may ask, and that can't go wrong. */
+/** Defines a GET command that needs no authorization and cannot fail. */
 export const command = (
   names: AdminCommand['names'],
   getFields: (server: MonitoredServer) => Fields | Promise<Fields>,
@@ -61,9 +60,10 @@ export const command = (
 });
 
 /**
- * @param name as it was asked for
- * @param server who serves the clients; null while nobody does
- * @returns the answer, with the name that stands in it
+ * Looks up a command, authorizes the request and runs it.
+ * @param name the name or alias in the URL
+ * @param server null while not serving clients
+ * @returns the response, with the command name to report in it
  */
 export async function runCommand(
   commands: readonly AdminCommand[],
@@ -79,15 +79,20 @@ export async function runCommand(
   if (authError !== null) return { command: name, ...authError };
   const [primary] = command.names;
   if (command.method !== request.method) {
-    return { command: primary, status: 405, headers: { Allow: command.method }, error: `Ask by ${command.method}` };
+    return {
+      command: primary,
+      status: 405,
+      headers: { Allow: command.method },
+      error: `This command requires ${command.method}`,
+    };
   }
   return { command: primary, ...(await run()) };
 }
 
-/** One right after the other: another entry of the root's list may give each. */
+/** Checked one at a time, because a different entry of the root's ACL may grant each. */
 const ALL_PERMS = [Perms.read, Perms.write, Perms.create, Perms.delete, Perms.admin];
 
-/** @returns null for who may do everything with the root */
+/** Returns an error response, or null if the caller has ALL permissions on the root node. */
 async function checkAuthorization(
   { access, tree }: ZooKeeperServer,
   { authorization, host, certificate: peerCertificate }: AdminRequest,

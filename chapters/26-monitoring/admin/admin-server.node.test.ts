@@ -1,4 +1,4 @@
-/** The admin server: who may ask, what it answers, and what becomes of clients when their data are replaced. */
+/** Tests the admin server: authorization, command responses, and the effect of a restore on connected clients. */
 import { Buffer } from 'node:buffer';
 import { once } from 'node:events';
 import { readdirSync, utimesSync } from 'node:fs';
@@ -27,13 +27,13 @@ interface Answer {
   readonly status: number;
   readonly headers: Headers;
   readonly body: Buffer;
-  /** What stands in the body, if that is JSON. */
+  /** The parsed body, or null if it is not JSON. */
   readonly json: unknown;
 }
 
 type Ask = (path: string, request?: RequestInit & { readonly user?: string | null }) => Promise<Answer>;
 
-/** Asks as `root:secret` unless another user is named; null for nobody. */
+/** Sends requests as `root:secret` unless `user` is specified. Null sends no credentials. */
 const askAt =
   (port: number): Ask =>
   async (path, { user = ROOT, ...request } = {}) => {
@@ -65,15 +65,15 @@ async function client(server: { readonly connectString: string }): Promise<ZooKe
   return connected;
 }
 
-/** Its connection was closed; it may not know yet. */
+/** Waits for a client to reconnect. The first request may fail if the client has not yet noticed the disconnect. */
 const reconnected = (zk: ZooKeeper): Promise<void> => zk.sync().catch(() => {});
 
 const restore = (body: Uint8Array): RequestInit => ({ method: 'POST', body: new Uint8Array(body) });
 
-test('there is none unless it is asked for, nor without the keys that HTTPS needs', async () => {
+test('the admin server does not start unless enabled, or if HTTPS has no key store', async () => {
   const port = await freePort();
   const given = { dataDir: '/nowhere', clientPort: 0 };
-  const nobody = { server: null, restore: () => Promise.reject(new Error('nobody has data')) };
+  const nobody = { server: null, restore: () => Promise.reject(new Error('restore is not expected in this test')) };
   for (const config of [
     {},
     { adminServerPort: port, adminEnableServer: false },
@@ -83,7 +83,7 @@ test('there is none unless it is asked for, nor without the keys that HTTPS need
   }
 });
 
-test('a snapshot that it hands out takes the place of all data again', async () => {
+test('restoring a downloaded snapshot replaces all data', async () => {
   const { server, ask } = await start();
   const w1 = await client(server);
   await w1.create('/payout', 'batch=7');
@@ -96,12 +96,12 @@ test('a snapshot that it hands out takes the place of all data again', async () 
   const w2 = await client(server);
   await w2.create('/payout/w2', '', { mode: CreateMode.ephemeral });
   const { status, json } = await ask('/commands/restore', restore(taken.body));
-  // Transactions are counted on, so that clients who have seen the last one are still served.
+  // The zxid keeps increasing, so that clients that saw the latest transaction can still connect.
   expect([status, json]).toEqual([200, { last_zxid: 6, command: 'restore', error: null }]);
   await reconnected(w1);
   expect(String((await w1.getData('/payout')).data)).toBe('batch=7');
   expect((await w1.getChildren('/payout')).children).toEqual(['w1']);
-  // The session of w2 is younger than the snapshot.
+  // w2's session was created after the snapshot, so it is gone.
   if (!w2.lost.aborted) await once(w2.lost, 'abort');
 
   await w1.create('/payout/later');
@@ -111,7 +111,7 @@ test('a snapshot that it hands out takes the place of all data again', async () 
   proves('FI-11');
 });
 
-test('only who has all rights on the root may ask', async () => {
+test('the snapshot command requires ALL permissions on the root node', async () => {
   const { server, ask } = await start();
   const owner = await client(server);
   const acl = (perms: number) => [{ perms, id: { scheme: 'digest', id: generateDigest(ROOT) } }];
@@ -125,7 +125,7 @@ test('only who has all rights on the root may ask', async () => {
   proves('AD-29');
 });
 
-test('what is no whole snapshot changes nothing', async () => {
+test('restoring an invalid, truncated or corrupt snapshot changes nothing', async () => {
   const { server, ask } = await start();
   const w1 = await client(server);
   await w1.create('/payout', 'batch=7');
@@ -140,7 +140,7 @@ test('what is no whole snapshot changes nothing', async () => {
   expect(readdirSync(join(server.dataDir, 'version-2')).filter((name) => name.startsWith('unfinished'))).toEqual([]);
 });
 
-test('a packed snapshot is handed out as it is, and taken back', async () => {
+test('a compressed snapshot is downloaded compressed and can be restored', async () => {
   const { server, ask } = await start({ 'snapshot.compression.method': 'gz' });
   const w1 = await client(server);
   await w1.create('/payout', 'batch=7');
@@ -152,7 +152,7 @@ test('a packed snapshot is handed out as it is, and taken back', async () => {
   expect(String((await w1.getData('/payout')).data)).toBe('batch=7');
 });
 
-test('who asks too often, in a wrong way, or for what is switched off is told so', async () => {
+test('rate-limited, disabled, unknown and wrong-method requests get the matching error', async () => {
   const { ask } = await start({ 'admin.rateLimiterIntervalInMS': 300_000, 'admin.restore.enabled': false });
   expect((await ask('/commands/snapshot')).status).toBe(200);
   expect((await ask('/commands/snapshot')).status).toBe(429);
@@ -165,7 +165,7 @@ test('who asks too often, in a wrong way, or for what is switched off is told so
   expect((await askOther('/commands/snapshot')).status).toBe(500);
 });
 
-test('a member of an ensemble hands out snapshots and its page, and takes a snapshot as its leader', async () => {
+test('an ensemble leader serves snapshots and the status page, and accepts a restore', async () => {
   const [port, quorum, election] = [await freePort(), await freePort(), await freePort()];
   const ensemble = {
     'server.1': `127.0.0.1:${quorum}:${election}`,
@@ -175,7 +175,7 @@ test('a member of an ensemble hands out snapshots and its page, and takes a snap
   };
   const admin = { 'admin.serverPort': String(port), 'admin.serverAddress': '127.0.0.1' };
   await using member = await startZoowalkProcess({ myId: 1, config: { ...ensemble, ...admin } });
-  // Connected means that there is a leader.
+  // The client can connect only after a leader has been elected.
   await client({ connectString: `127.0.0.1:${member.port}` });
   const ask = askAt(port);
   const { status, body } = await ask('/commands/snapshot');
@@ -186,11 +186,11 @@ test('a member of an ensemble hands out snapshots and its page, and takes a snap
   });
   const page = await ask('/');
   expect(page.headers.get('content-security-policy')).toContain("default-src 'none'");
-  expect(page.body.toString()).toContain('Server 1 leads, and all are in step');
+  expect(page.body.toString()).toContain('Server 1 is the leader, and all servers are in sync');
 });
 
 describeWithPeers([peers.apacheServer], "Apache's servers", () => {
-  test('take over what their leader of ours was sent, and go on with it alone', async () => {
+  test('sync a snapshot restored on a Zoowalk leader, and keep it after that leader is gone', async () => {
     const port = await freePort();
     const settings = { 'admin.serverPort': String(port), 'admin.serverAddress': '127.0.0.1', initLimit: '40' };
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], { ...settings, syncLimit: '20' });
@@ -222,7 +222,7 @@ describeWithPeers([peers.apacheServer], "Apache's servers", () => {
   });
 });
 
-test('tells how the server is, under the names of Apache’s fields', async () => {
+test('the state commands use Apache’s field names', async () => {
   const { server, ask } = await start();
   const w1 = await client(server);
   await w1.create('/payout', 'batch=7', { mode: CreateMode.ephemeral });
@@ -241,7 +241,7 @@ test('tells how the server is, under the names of Apache’s fields', async () =
     connections: [{ remote_socket_address: expect.stringMatching(/^127\.0\.0\.1:\d+$/), last_operation: 'EXIS' }],
     secure_connections: [],
   });
-  // Numbers of 64 bits are written in full.
+  // 64-bit integers keep their full precision.
   const { body } = await ask('/commands/watches_by_path', { user: null });
   expect(body.toString()).toContain(`"/payout": [\n      ${w1.sessionId}\n    ]`);
   expect(await tell('dump')).toMatchObject({
@@ -250,7 +250,7 @@ test('tells how the server is, under the names of Apache’s fields', async () =
   proves('AD-02', 'AD-03', 'AD-06', 'AD-10', 'AD-13', 'AD-15', 'AD-16', 'AD-23');
 });
 
-test('names its newest snapshot, and when that was written', async () => {
+test('last_snapshot reports the zxid and modification time of the newest snapshot', async () => {
   const { server, ask } = await start();
   const w1 = await client(server);
   for (let i = 0; i < 10; i++) await w1.create(`/job-${i}`);
@@ -265,7 +265,7 @@ test('names its newest snapshot, and when that was written', async () => {
   proves('AD-11');
 });
 
-test('a server alone answers what is asked about an ensemble', async () => {
+test('a standalone server answers the ensemble commands', async () => {
   const { ask } = await start();
   for (const [command, fields] of Object.entries({
     leader: { error: 'server is not initialized' },
@@ -279,7 +279,7 @@ test('a server alone answers what is asked about an ensemble', async () => {
   proves('AD-12', 'AD-14', 'AD-19', 'AD-21', 'AD-25');
 });
 
-test('says why it shows no passwords and traces nothing', async () => {
+test('unsupported commands explain why they are unsupported', async () => {
   const { ask } = await start();
   const tell = async (name: string): Promise<unknown> => (await ask(`/commands/${name}`)).json;
   const error = expect.stringMatching(/passwords.*configuration/);
@@ -287,13 +287,13 @@ test('says why it shows no passwords and traces nothing', async () => {
   expect(await tell('sysp')).toEqual({ command: 'system_properties', error });
   expect(await tell('stmk?traceMask=306')).toEqual({
     command: 'set_trace_mask',
-    error: expect.stringContaining('no traces'),
+    error: expect.stringContaining('no trace logging'),
   });
   expect(await tell('gtmk')).toEqual({ tracemask: 0, command: 'get_trace_mask', error: null });
   proves('AD-08', 'AD-09', 'AD-20');
 });
 
-test('Prometheus finds the numbers under the names that dashboards for Apache’s server ask for', async () => {
+test('/metrics exports the names that dashboards for Apache ZooKeeper use', async () => {
   const port = await freePort();
   const metricsProvider = {
     'metricsProvider.className': 'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider',
@@ -306,7 +306,7 @@ test('Prometheus finds the numbers under the names that dashboards for Apache’
   const { status, headers, body } = await ask('/metrics');
   expect([status, headers.get('content-type')]).toEqual([200, 'text/plain; version=0.0.4; charset=utf-8']);
   const lines = body.toString().trimEnd().split('\n');
-  // Each line is one of these, or Prometheus takes none of them.
+  // Prometheus rejects the whole scrape if one line is malformed.
   for (const line of lines) {
     expect(line).toMatch(
       /^(# TYPE \w+ (gauge|counter|summary)|\w+(\{quantile="0\.\d+"\})? (NaN|-?[\d.]+(e[-+]?\d+)?))$/,
@@ -327,7 +327,7 @@ test('Prometheus finds the numbers under the names that dashboards for Apache’
   proves('ME-11');
 });
 
-test('counts those who could not prove who they are', async () => {
+test('auth_failed_count counts failed authentications', async () => {
   const { server, ask } = await start();
   const stranger = await connect(server.connectString, { auth: [{ scheme: 'unknown', auth: 'x' }] });
   await expect(stranger.exists('/')).rejects.toThrow('AuthFailed');

@@ -1,10 +1,12 @@
 /**
- * The admin server: answers by HTTP at a port of its own. There is none unless zoo.cfg asks for it: several servers share a
- * machine, in tests above all, and a port that answers strangers should be opened on purpose.
+ * The admin server: an HTTP interface on a separate port.
  *
- *     /            a page for people, about the whole ensemble
- *     /commands    what programs ask for, as with Apache's server
- *     /ready       for those who send clients to it: 200, or 503 while these should go elsewhere
+ * It is off unless zoo.cfg enables it, because several servers often share a machine, especially in tests, and an
+ * unauthenticated port should be opened deliberately.
+ *
+ *     /            an HTML status page for the whole ensemble
+ *     /commands    the JSON commands of Apache's AdminServer
+ *     /ready       a readiness probe for load balancers: 200, or 503 if clients should go elsewhere
  *
  * @apache server.admin.JettyAdminServer
  */
@@ -37,11 +39,11 @@ import { TlsKeys } from '#security/tls/tls-keys.node.js';
 
 const DEFAULT_PORT = 8080;
 const MAX_CONNECTIONS = 100;
-/** For all that a client sends at a time: a large snapshot takes a while. */
+/** The time limit for receiving a whole request, long enough to upload a large snapshot. */
 const MAX_REQUEST_MS = 3_600_000;
 const CHUNK_BYTES = 0x1_0000;
 
-/** The page loads nothing, and no other page shows it. */
+/** The page may not load external resources or be embedded in a frame. */
 const PAGE_HEADERS = {
   'Content-Type': 'text/html; charset=utf-8',
   'Cache-Control': 'no-store',
@@ -50,19 +52,20 @@ const PAGE_HEADERS = {
     "base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
 };
 
-/** Whose admin server it is. */
+/** The standalone server or ensemble member that the admin server reports on. */
 export interface AdminTarget extends LocalMember, QuorumPeerView, Pick<MetricsSource, 'metrics'> {}
 
-/** What a configuration says of it. */
+/** The parts of the configuration that the admin server uses. */
 export interface AdminConfiguration {
   readonly server: ServerConfig;
-  /** Null or not there: it goes without. */
+  /** Null or absent if TLS is not configured. */
   readonly adminTls?: TlsConfig | null;
 }
 
 /**
- * Starts the admin server that the configuration asks for. If that fails, clients are served without it, and the log says why.
- * @returns null when there is none
+ * Starts the admin server if the configuration enables it. A failure is logged and does not stop the server from
+ * serving clients.
+ * @returns null if the admin server is disabled or failed to start
  */
 export async function startAdminServer(
   world: World,
@@ -89,18 +92,24 @@ export async function startAdminServer(
     });
     await server.listen(port, adminServerAddress);
     const tlsSuffix = tls === null ? '' : ' with TLS';
-    log.info(`the admin server answers on port ${port}${tlsSuffix}, at / and ${config.adminCommandUrl}`);
+    log.info(
+      `admin server listening on port ${port}${tlsSuffix}: status page at /, commands at ${config.adminCommandUrl}`,
+    );
     return server;
   } catch (error) {
-    if (error instanceof KeyStoreError) log.error(`there is no admin server: ${error.message}`);
-    else log.error(`there is no admin server: its port ${port} can't be used`, error);
+    if (error instanceof KeyStoreError) log.error(`admin server not started: ${error.message}`);
+    else
+      log.error(
+        `admin server not started: cannot listen on port ${port}; check admin.serverPort and admin.serverAddress`,
+        error,
+      );
     return null;
   }
 }
 
 /**
- * @returns null when it goes without TLS
- * @throws {KeyStoreError} it could not tell who is who
+ * Returns the admin server's TLS options, or null for plain HTTP.
+ * @throws {KeyStoreError} if a required key store or trust store is missing or unusable
  */
 function createTlsAcceptor(
   { adminForceHttps, adminPortUnification, adminNeedClientAuth }: ServerConfig,
@@ -109,16 +118,16 @@ function createTlsAcceptor(
 ): TlsAcceptorOptions | null {
   if (!adminForceHttps && !adminPortUnification) {
     if (!adminNeedClientAuth) return null;
-    throw new KeyStoreError('admin.needClientAuth=true needs TLS: set admin.forceHttps=true as well');
+    throw new KeyStoreError('admin.needClientAuth=true requires TLS: also set admin.forceHttps=true');
   }
   if (tls === null || tls.keyStore.path === '') {
     throw new KeyStoreError(
-      'admin.forceHttps and admin.portUnification need ssl.quorum.keyStore.location, a file with its key and certificate',
+      "admin.forceHttps and admin.portUnification require ssl.quorum.keyStore.location: set it to the file with this server's key and certificate",
     );
   }
   if (adminNeedClientAuth && tls.trustStore.path === '') {
     throw new KeyStoreError(
-      'admin.needClientAuth needs ssl.quorum.trustStore.location, a file with the certificates of those who sign for clients',
+      'admin.needClientAuth requires ssl.quorum.trustStore.location: set it to the file with the CA certificates that sign client certificates',
     );
   }
   const clientAuth = adminNeedClientAuth ? 'need' : 'none';
@@ -136,7 +145,7 @@ interface AdminServerDependencies {
   readonly log: Log;
   readonly config: Pick<ServerConfig, 'adminCommandUrl' | 'adminIdleTimeoutMs'>;
   readonly target: AdminTarget;
-  /** Null: it goes without TLS. */
+  /** Null for plain HTTP. */
   readonly tls: TlsAcceptorOptions | null;
   readonly commands: readonly AdminCommand[];
   readonly view: Pick<EnsembleView, 'members'>;
@@ -144,10 +153,10 @@ interface AdminServerDependencies {
 
 export class AdminServer {
   private readonly dependencies: AdminServerDependencies;
-  /** What the paths of the commands begin with. */
+  /** The URL prefix of the commands. */
   private readonly root: string;
   private readonly http: HttpListener;
-  /** Those whose command is being run: it may take longer than a connection may be silent. */
+  /** Sockets with a command in progress, which may take longer than the idle timeout. */
   private readonly busy = new Set<Socket>();
 
   constructor(dependencies: AdminServerDependencies) {
@@ -167,7 +176,7 @@ export class AdminServer {
     );
   }
 
-  /** @param host empty: all addresses of this machine */
+  /** An empty `host` listens on all interfaces. */
   listen(port: number, host: string): Promise<void> {
     return this.http.listen(port, host);
   }
@@ -188,8 +197,8 @@ export class AdminServer {
       else if (path === '/ready') this.serveReadiness(response);
       else response.writeHead(404).end();
     } catch (error) {
-      // Who has gone away needs no answer.
-      if (!request.socket.destroyed) this.dependencies.log.warn(`the admin server could not answer ${path}`, error);
+      // A client that disconnected is not worth a warning.
+      if (!request.socket.destroyed) this.dependencies.log.warn(`admin server request for ${path} failed`, error);
       if (!response.headersSent) response.writeHead(500);
       response.end();
     }
@@ -200,12 +209,12 @@ export class AdminServer {
     response.writeHead(200, PAGE_HEADERS).end(renderEnsemblePage({ members, commandUrl: this.root }));
   }
 
-  /** One that answers reads only is not: clients can't write there, and it does not count for the majority. */
+  /** A read-only server is not ready: it rejects writes and is not part of a quorum. */
   private serveReadiness(response: ServerResponse): void {
     const { server } = this.dependencies.target;
     const isReady = server !== null && !server.isReadOnly;
     const headers = { 'Content-Type': 'text/plain; charset=utf-8', 'Cache-Control': 'no-store' };
-    response.writeHead(isReady ? 200 : 503, headers).end(`${server?.mode ?? 'serves nobody'}\n`);
+    response.writeHead(isReady ? 200 : 503, headers).end(`${server?.mode ?? 'not serving'}\n`);
   }
 
   private async serveCommand(
@@ -223,7 +232,7 @@ export class AdminServer {
       this.dependencies.target.server,
       { ...commandRequest, host: socket.remoteAddress ?? '', certificate: certificateOf(socket) },
     ).finally(() => this.busy.delete(socket));
-    // Nobody reads the rest of what is sent.
+    // The rest of the request body will not be read, so the connection cannot be reused.
     if (!request.complete) response.shouldKeepAlive = false;
     const contentHeaders = file
       ? { 'Content-Type': 'application/octet-stream', 'Content-Length': file.sizeBytes() }
@@ -239,7 +248,7 @@ export class AdminServer {
   }
 }
 
-/** Closes the file also when nobody is there any more to take it. */
+/** Streams the file and closes it, even if the client disconnects. */
 async function sendFile(file: DiskFile, response: ServerResponse): Promise<void> {
   try {
     await pipeline(Readable.from(readChunks(file)), response);

@@ -1,4 +1,4 @@
-/** The admin server with TLS: by which ways it is reached, and by whom. */
+/** Tests the admin server with TLS: HTTPS only, port unification and client certificates. */
 import { Buffer } from 'node:buffer';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import http from 'node:http';
@@ -31,7 +31,7 @@ interface Way {
   readonly body?: Buffer;
 }
 
-/** @returns asks the admin server: the status and the body of what it answers */
+/** Starts a server. The returned `ask` sends an admin request and resolves to its status and body. */
 async function start(config: Readonly<Record<string, string | number | boolean>>) {
   const port = await freePort();
   const admin = { 'admin.serverPort': port, 'admin.serverAddress': '127.0.0.1', 'admin.rateLimiterIntervalInMS': 0 };
@@ -51,14 +51,14 @@ async function start(config: Readonly<Record<string, string | number | boolean>>
   return { server, ask };
 }
 
-test('answers by HTTPS only, or by both at one port', async () => {
+test('admin.forceHttps accepts only HTTPS, and admin.portUnification accepts HTTP too', async () => {
   const secure = await start({ ...KEY_STORE, 'admin.forceHttps': true });
   expect((await secure.ask('/commands/ruok', { scheme: 'https' }))[0]).toBe(200);
   await expect(secure.ask('/commands/ruok', { scheme: 'http' })).rejects.toThrow();
 
   const { server, ask } = await start({ ...KEY_STORE, 'admin.portUnification': true });
   const client = await connect(server.connectString);
-  // More than comes in one piece, there and back.
+  // Large enough to span several chunks in both directions.
   const data = Buffer.alloc(0x8_0000, 'x');
   await client.create('/payout', data);
   const headers = { Authorization: 'digest root:secret' };
@@ -67,14 +67,14 @@ test('answers by HTTPS only, or by both at one port', async () => {
     expect([status, body.length > data.length]).toEqual([200, true]);
     await client.delete('/payout');
     expect((await ask('/commands/restore', { scheme, options: { headers }, body }))[0]).toBe(200);
-    // Its connection was closed; it may not know yet.
+    // The restore closed the connection, and the client may not have noticed yet.
     await client.sync().catch(() => {});
     expect((await client.getData('/payout')).data?.length).toBe(data.length);
   }
   await client.close();
 });
 
-test('knows by their certificates who may ask', async () => {
+test('x509 authorization uses the client certificate', async () => {
   const ofClients = { 'ssl.keyStore.location': file('clients.pem', own.key + own.cert), 'ssl.clientAuth': 'want' };
   const trust = { ...TRUST_STORE, 'ssl.trustStore.location': file('clients-ca.pem', authority.cert) };
   const needed = { 'admin.forceHttps': true, 'admin.needClientAuth': true, secureClientPort: 0, clientPort: 0 };
@@ -92,7 +92,7 @@ test('knows by their certificates who may ask', async () => {
   await expect(ask('/commands/ruok', as('CN=admin', new CertificateAuthority('CN=another')))).rejects.toThrow();
 });
 
-test('is not there, and does not keep clients from being served, when it lacks what TLS needs', async () => {
+test('an incomplete TLS configuration disables the admin server but not the client port', async () => {
   for (const config of [
     { 'admin.forceHttps': true },
     { 'admin.portUnification': true, ...KEY_STORE, 'admin.needClientAuth': true },

@@ -1,4 +1,4 @@
-/** What the admin server of a member answers, in each role. */
+/** Tests the admin server's ensemble commands on a leader, a follower and an observer. */
 import { expect, test } from 'vitest';
 import { startAdminServer } from '#26-monitoring/admin/admin-server.node.js';
 import { freePort } from '#runtime/node/free-port.node.js';
@@ -9,7 +9,7 @@ import {
 } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { proves } from '#testing/harness/proves.js';
 
-/** Server 3 leads and server 4 observes; a client of that one has begun its session and made a node. */
+/** Starts an ensemble with server 3 as leader and server 4 as observer. A client of the observer creates one node. */
 async function ensemble(options: Partial<SimulatedEnsembleOptions> = {}): Promise<SimulatedEnsemble> {
   const zoo = new SimulatedEnsemble({ seed: 7, observers: 1, ...options });
   await zoo.settle(zoo.startAll());
@@ -21,7 +21,7 @@ async function ensemble(options: Partial<SimulatedEnsembleOptions> = {}): Promis
 }
 
 async function ask({ peer }: SimulatedMember, command: string, method = 'GET'): Promise<Record<string, unknown>> {
-  if (!peer) throw new Error('the member does not run');
+  if (!peer) throw new Error('the member is not running');
   const port = await freePort();
   const server = { ...peer.configuration.server, adminServerPort: port, adminServerAddress: '127.0.0.1' };
   const admin = await startAdminServer(peer.world, { server }, peer);
@@ -36,14 +36,14 @@ async function ask({ peer }: SimulatedMember, command: string, method = 'GET'): 
   }
 }
 
-test('a member that does not lead says where a snapshot has to be sent', async () => {
+test('restore on a follower or observer names the leader', async () => {
   const zoo = await ensemble();
   for (const id of [1, 4]) {
     expect((await ask(zoo.member(id), 'restore', 'POST')).error).toContain('Server 3 is the leader');
   }
 });
 
-test('each member says who leads, who votes, and how far it is', async () => {
+test('every member reports the leader, the voters and its Zab state', async () => {
   const zoo = await ensemble();
   const voter = (host: string) => ({
     server_addresses: [`${host}:2888`],
@@ -75,7 +75,7 @@ test('each member says who leads, who votes, and how far it is', async () => {
   proves('AD-12', 'AD-21', 'AD-25');
 });
 
-test('the leader alone has the sizes of proposals', async () => {
+test('only the leader reports proposal sizes', async () => {
   const zoo = await ensemble();
   const { last_proposal_size: bytes } = await ask(zoo.member(3), 'monitor');
   expect(await ask(zoo.member(3), 'server_stats')).toMatchObject({
@@ -88,7 +88,7 @@ test('the leader alone has the sizes of proposals', async () => {
 test.each([
   ['leader', {}],
   ['follower', { observerMasterPort: 2191 }],
-])('the %s that an observer learns from lists it, and counts anew when told to', async (mode, peer) => {
+])('the %s that serves an observer lists it, and orst resets its statistics', async (mode, peer) => {
   const zoo = await ensemble({ peer });
   const master = zoo.member(Number((await ask(zoo.member(4), 'leader')).leader_id));
   expect(master.peer?.server?.mode).toBe(mode);
@@ -117,7 +117,7 @@ test.each([
   proves('AD-14', 'AD-19');
 });
 
-test('a member that answers reads only names no leader', async () => {
+test('a read-only member reports no leader', async () => {
   const zoo = new SimulatedEnsemble({ seed: 7, server: { readOnlyModeEnabled: true } });
   const member = zoo.member(1);
   await zoo.settle(member.start());
@@ -127,7 +127,7 @@ test('a member that answers reads only names no leader', async () => {
   proves('AD-12', 'AD-25');
 });
 
-test('a member without a leader answers what needs none', async () => {
+test('a member without a leader answers the commands that do not need one', async () => {
   const zoo = await ensemble();
   const member = zoo.member(1);
   for (const id of [2, 3]) zoo.member(id).crash();
@@ -138,7 +138,7 @@ test('a member without a leader answers what needs none', async () => {
   expect(await ask(member, 'environment')).toMatchObject({ 'node.version': process.version });
   expect(await ask(member, 'zabstate')).toEqual({ voting: false, zabstate: '', command: 'zabstate', error: null });
   expect(await ask(member, 'gtmk')).toMatchObject({ tracemask: 0 });
-  expect((await ask(member, 'stmk')).error).toContain('no traces');
+  expect((await ask(member, 'stmk')).error).toContain('no trace logging');
   expect((await ask(member, 'sysp')).error).toContain('passwords');
   for (const name of ['ruok', 'leader', 'voting_view', 'observers', 'snapshot']) {
     expect((await ask(member, name)).error).toContain('not currently serving');

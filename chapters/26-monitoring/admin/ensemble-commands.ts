@@ -1,6 +1,6 @@
 /**
- * The commands of the admin server that tell of the ensemble, as this member sees it: no other one is asked. A member that answers
- * reads only is a part of none, and says what a server alone says.
+ * Admin commands that report this member's view of the ensemble, without querying other members. A read-only member is
+ * not part of a quorum and responds like a standalone server.
  *
  * @apache server.admin.Commands
  */
@@ -16,11 +16,11 @@ import type { Vote } from '#14-leader-election/vote.js';
 import { type AdminCommand, type CommandResponse, command, type Fields } from '#26-monitoring/admin/admin-command.js';
 import { epochOf } from '#29-zab/epochs.js';
 
-/** A server alone has neither. */
+/** Both fields are absent on a standalone server. */
 export interface QuorumPeerView {
-  /** The configuration in force. */
+  /** The committed configuration. */
   readonly verifier?: QuorumVerifier;
-  /** Under whom it is; null while it is looking. */
+  /** The vote for the current leader. Null in the LOOKING state. */
   readonly currentVote?: Vote | null;
 }
 
@@ -47,7 +47,7 @@ export function ensembleCommands(member: QuorumPeerView): readonly AdminCommand[
 
 function leader({ mode, report }: MonitoredServer, { verifier, currentVote }: QuorumPeerView): CommandResponse {
   if (!verifier || !currentVote) return { error: 'server is not initialized' };
-  // An observer names the server that it learns from, also when that is a follower.
+  // An observer reports the server that it syncs from, which may be a follower (its observer master).
   const id = serverId(BigInt(report?.metrics?.get('observer_master_id') ?? currentVote.leader));
   const hosts = verifier.allMembers.get(id)?.addresses.map(({ quorum }) => quorum.host) ?? [];
   return { fields: { is_leader: mode === 'leader', leader_id: id, leader_ip: [...new Set(hosts)].join('|') } };
@@ -69,7 +69,7 @@ function zabState(server: MonitoredServer, { verifier, currentVote }: QuorumPeer
   if (!verifier || !currentVote) return EMPTY_ZAB_STATE;
   const { config, clientPort: port, mode, tree } = server;
   const id = serverId(server.serverId);
-  // One that was taken out of the ensemble has no line any more.
+  // A server that a reconfiguration has removed has no entry.
   const { addresses = [], clientAddress } = verifier.allMembers.get(id) ?? {};
   const client = clientAddress ?? { host: config.clientPortAddress, port };
   return {
@@ -82,7 +82,7 @@ function zabState(server: MonitoredServer, { verifier, currentVote }: QuorumPeer
     last_zxid: `0x${hex(tree.lastProcessedZxid)}`,
     zab_epoch: epochOf(tree.lastProcessedZxid),
     zab_counter: BigInt.asUintN(32, tree.lastProcessedZxid),
-    // In the phases before this one, no clients are served.
+    // The command runs only while the server is serving, which implies the broadcast phase.
     zabstate: 'broadcast',
   };
 }

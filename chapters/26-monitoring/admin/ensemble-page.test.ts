@@ -1,4 +1,4 @@
-/** What one member finds out about all of them, and the page that shows it. */
+/** Tests `EnsembleView` and the status page that displays it. */
 import { Buffer } from 'node:buffer';
 import { chromium } from 'playwright-core';
 import { expect, onTestFinished, test } from 'vitest';
@@ -29,32 +29,32 @@ async function start(): Promise<SimulatedEnsemble> {
 const untilAllServe = (zoo: SimulatedEnsemble): Promise<void> =>
   zoo.simulation.runUntil(() => zoo.members.every(({ peer }) => peer === null || peer.server !== null));
 
-/** What one member sees. */
+/** Collects the ensemble view on one member. */
 function seenBy(zoo: SimulatedEnsemble, id: number): Promise<readonly MemberView[]> {
   const { machine, peer } = zoo.member(id);
-  if (peer === null) throw new Error(`server ${id} does not run`);
+  if (peer === null) throw new Error(`server ${id} is not running`);
   const view = new EnsembleView(machine.world, peer, { words: createFourLetterWords(), clientPort: CLIENT_PORT });
   return zoo.settle(view.members());
 }
 
-/** The sentence on top of the page, and whether it is a good one. */
+/** Returns the CSS class and the text of the page's health summary. */
 function verdictOf(members: readonly MemberView[]): string[] {
   const page = renderEnsemblePage({ members, commandUrl: '/commands' });
   return /<p id="verdict" role="status" class="(\w+)">([^<]*)</.exec(page)?.slice(1) ?? [];
 }
 
-test('each member sees who leads, and that all are in step', async () => {
+test('every member sees the leader and that all servers are in sync', async () => {
   const zoo = await start();
   for (const id of [1, 3, 4]) {
     const members = await seenBy(zoo, id);
     expect(members.map(({ mode }) => mode)).toEqual(['follower', 'follower', 'leader', 'observer']);
     expect(members.map(({ isSynced }) => isSynced)).toEqual([true, true, true, true]);
     expect(members.map(({ metrics }) => metrics.get('zk_znode_count'))).toEqual(['6', '6', '6', '6']);
-    expect(verdictOf(members)).toEqual(['well', 'Server 3 leads, and all are in step']);
+    expect(verdictOf(members)).toEqual(['healthy', 'Server 3 is the leader, and all servers are in sync']);
   }
 });
 
-test('it sees who is dead, who is cut off, and who is behind', async () => {
+test('the view shows crashed, partitioned and lagging members', async () => {
   const zoo = await start();
   const { network } = zoo.simulation;
   zoo.member(3).crash();
@@ -63,25 +63,28 @@ test('it sees who is dead, who is cut off, and who is behind', async () => {
   const members = await seenBy(zoo, 1);
   expect(members.map(({ mode }) => mode)).toEqual(['follower', 'leader', null, 'observer']);
   expect(members[2]?.unavailableReason).toMatch(/zoo3:2181/);
-  expect(verdictOf(members)).toEqual(['ill', 'Server 2 leads, server 3 does not serve']);
+  expect(verdictOf(members)).toEqual(['unhealthy', 'Server 2 is the leader, server 3 is not serving']);
 
-  // For a while, the observer takes the silence of the leader for peace.
+  // The observer keeps serving until its read timeout detects the partition.
   network.partition('zoo2', 'zoo4');
   const client = await zoo.settle(zoo.connect('w1', { to: 1 }));
   await zoo.settle(client.setData('/payout', 'batch=8'));
   const torn = await seenBy(zoo, 1);
   expect(torn.map(({ isSynced }) => isSynced)).toEqual([true, true, null, false]);
-  expect(verdictOf(torn)).toEqual(['ill', 'Server 2 leads, server 3 does not serve, server 4 is behind']);
+  expect(verdictOf(torn)).toEqual([
+    'unhealthy',
+    'Server 2 is the leader, server 3 is not serving, server 4 is lagging',
+  ]);
 
   for (const other of ['zoo2', 'zoo3', 'zoo4']) network.partition('zoo1', other);
   await zoo.simulation.runUntil(() => zoo.member(1).peer?.server === null);
   const alone = await seenBy(zoo, 1);
   expect(alone.map(({ mode }) => mode)).toEqual([null, null, null, null]);
-  expect(alone[0]?.unavailableReason).toBe('it serves nobody: it has found no leader');
-  expect(verdictOf(alone)).toEqual(['ill', 'No leader is known here, servers 1 and 2 and 3 and 4 do not serve']);
+  expect(alone[0]?.unavailableReason).toBe('not serving requests: no leader');
+  expect(verdictOf(alone)).toEqual(['unhealthy', 'No known leader, servers 1 and 2 and 3 and 4 are not serving']);
 });
 
-/** Answers for a member whose process has ended. */
+/** Replaces a member with a fake that answers on its client port. */
 async function standIn(zoo: SimulatedEnsemble, id: number, answer: (connection: Connection) => void): Promise<void> {
   const { machine } = zoo.member(id);
   zoo.member(id).kill();
@@ -92,7 +95,7 @@ async function standIn(zoo: SimulatedEnsemble, id: number, answer: (connection: 
   await zoo.settle(listening);
 }
 
-test('what another one says stays text, and has an end', async () => {
+test('another member’s reply is HTML-escaped and limited in size', async () => {
   const zoo = await start();
   const evil = '<img src=x onerror="alert(1)">';
   await standIn(zoo, 1, (connection) => {
@@ -112,11 +115,11 @@ test('what another one says stays text, and has an end', async () => {
   });
   const [, endless] = await seenBy(zoo, 3);
   expect(sentBytes).toBeGreaterThan(0);
-  expect([endless?.mode, endless?.unavailableReason]).toEqual([null, 'its answer has no end']);
+  expect([endless?.mode, endless?.unavailableReason]).toEqual([null, 'response is larger than 65536 bytes']);
 });
 
 describeWithPeers([peers.chromium], 'Chromium', () => {
-  test('shows the page, and by itself what has changed; what others say is no markup', async () => {
+  test('displays the page, refreshes it automatically, and does not interpret replies as HTML', async () => {
     const zoo = await start();
     const { log } = zoo.member(1).machine.world;
     let members = await seenBy(zoo, 1);
@@ -132,7 +135,7 @@ describeWithPeers([peers.chromium], 'Chromium', () => {
     await server.listen(port, '127.0.0.1');
     onTestFinished(() => server.close());
 
-    // A browser that root starts has no sandbox; it sees nothing but our own page.
+    // Chromium cannot use its sandbox as root. It loads only our own page.
     const args = process.getuid?.() === 0 ? ['--no-sandbox'] : [];
     const browser = await chromium.launch({ executablePath: chromiumBinary, args });
     onTestFinished(() => browser.close());
@@ -143,14 +146,14 @@ describeWithPeers([peers.chromium], 'Chromium', () => {
     page.on('pageerror', (error) => complaints.push(String(error)));
     await page.goto(`http://127.0.0.1:${port}/`);
     const verdict = page.getByRole('status');
-    expect(await verdict.textContent()).toBe('Server 3 leads, and all are in step');
+    expect(await verdict.textContent()).toBe('Server 3 is the leader, and all servers are in sync');
 
     const evil = '<img src=x onerror="document.title=1">';
     members = members.map((member, index) =>
       index === 1 ? { ...member, mode: null, unavailableReason: evil } : member,
     );
-    await verdict.filter({ hasText: 'Server 3 leads, server 2 does not serve' }).waitFor();
-    expect(await page.locator('section.ill').innerText()).toContain(evil);
+    await verdict.filter({ hasText: 'Server 3 is the leader, server 2 is not serving' }).waitFor();
+    expect(await page.locator('section.unhealthy').innerText()).toContain(evil);
     expect(await page.locator('img').count()).toBe(0);
     expect(complaints).toEqual([]);
   });

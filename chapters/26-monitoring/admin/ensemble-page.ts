@@ -1,8 +1,8 @@
 /**
- * The page that a browser shows of an ensemble: whole HTML, made by the server, and a few lines of script that fetch the same
- * page again and take over what has changed. Without script, the browser does that itself.
+ * The admin server's HTML status page. It is rendered on the server, and a short script polls the same URL and swaps in
+ * the changes. Without JavaScript, the page reloads itself.
  *
- * Whatever others have a say in, such as a host's name or an answer, goes through `escapeHtml`.
+ * Untrusted text, such as host names and other members' replies, must go through `escapeHtml`.
  */
 import type { MemberView } from '#26-monitoring/ensemble-view.js';
 
@@ -10,7 +10,7 @@ const REFRESH_MS = 2000;
 
 export interface EnsemblePage {
   readonly members: readonly MemberView[];
-  /** Where the commands of the admin server are. */
+  /** The URL of the admin server's command list. */
   readonly commandUrl: string;
 }
 
@@ -28,14 +28,14 @@ export function renderEnsemblePage({ members, commandUrl }: EnsemblePage): strin
 <body>
 <header>
 <h1>ZooKeeper</h1>
-<p id="verdict" role="status" class="${isHealthy ? 'well' : 'ill'}">${escapeHtml(text)}</p>
+<p id="verdict" role="status" class="${isHealthy ? 'healthy' : 'unhealthy'}">${escapeHtml(text)}</p>
 </header>
 <main id="members">
 ${members.map(renderMemberCard).join('\n')}
 </main>
 <footer>
 <button id="pause" type="button" hidden>Pause</button>
-<a href="${escapeHtml(commandUrl)}">All that this server tells</a>
+<a href="${escapeHtml(commandUrl)}">Admin commands</a>
 </footer>
 <script>${SCRIPT}</script>
 </body>
@@ -43,31 +43,31 @@ ${members.map(renderMemberCard).join('\n')}
 `;
 }
 
-// ------------------------------------------------------------------------------------------- in one sentence
+// -------------------------------------------------------------------------------------------- health summary
 
-/** What matters most comes first: whether there is a leader, then who is missing. */
+/** Summarizes the ensemble in one line: the leader first, then the members that have a problem. */
 function summarizeHealth(members: readonly MemberView[]): { readonly text: string; readonly isHealthy: boolean } {
   const [first] = members;
   if (first?.id === null) {
     return first.mode === null
-      ? { text: 'It serves nobody', isHealthy: false }
-      : { text: 'It serves, alone', isHealthy: true };
+      ? { text: 'Standalone server is not serving', isHealthy: false }
+      : { text: 'Standalone server is serving', isHealthy: true };
   }
   const leader = members.find(({ mode }) => mode === 'leader');
   const unqueried = members.filter(({ isQueried }) => !isQueried);
   const notServing = members.filter(({ mode, isQueried }) => isQueried && mode === null);
   const lagging = members.filter(({ isSynced }) => isSynced === false);
-  // It may be one of those that can't be asked.
+  // The leader may be a member that cannot be queried, but a serving follower or observer implies that there is one.
   const hasLeader = members.some(({ mode }) => mode !== null && QUORUM_MODES.has(mode));
   const sentences = [
-    leader ? `Server ${leader.id} leads` : hasLeader ? 'There is a leader' : 'No leader is known here',
-    ...describeMembers(notServing, 'does not serve', 'do not serve'),
-    ...describeMembers(lagging, 'is behind', 'are behind'),
-    ...describeMembers(unqueried, 'could not be asked', 'could not be asked'),
+    leader ? `Server ${leader.id} is the leader` : hasLeader ? 'A leader is elected' : 'No known leader',
+    ...describeMembers(notServing, 'is not serving', 'are not serving'),
+    ...describeMembers(lagging, 'is lagging', 'are lagging'),
+    ...describeMembers(unqueried, 'was not queried', 'were not queried'),
   ];
   const isHealthy = hasLeader && notServing.length + lagging.length === 0;
   return {
-    text: sentences.length === 1 && isHealthy ? `${sentences[0]}, and all are in step` : sentences.join(', '),
+    text: sentences.length === 1 && isHealthy ? `${sentences[0]}, and all servers are in sync` : sentences.join(', '),
     isHealthy,
   };
 }
@@ -79,24 +79,25 @@ function describeMembers(members: readonly MemberView[], singular: string, plura
   return members.length === 0 ? [] : [members.length === 1 ? `server ${ids} ${singular}` : `servers ${ids} ${plural}`];
 }
 
-// ------------------------------------------------------------------------------------------------ each member
+// ----------------------------------------------------------------------------------------------- member cards
 
 const MODE_DESCRIPTIONS: Readonly<Record<string, string>> = {
-  leader: 'leads',
-  follower: 'follows',
-  observer: 'observes',
-  standalone: 'serves alone',
-  'read-only': 'has lost the others, and answers reads only',
+  leader: 'leader',
+  follower: 'follower',
+  observer: 'observer',
+  standalone: 'standalone',
+  'read-only': 'read-only: no quorum',
 };
 
 function renderMemberCard(member: MemberView): string {
   const { id, displayAddress, isSelf, isQueried, mode, unavailableReason, isSynced } = member;
   const name = id === null ? 'This server' : `Server ${id}`;
   const state = mode === null ? (unavailableReason ?? '') : (MODE_DESCRIPTIONS[mode] ?? mode);
-  const syncStatus = isSynced === null || mode === 'leader' ? '' : isSynced ? ', in step' : ', behind the leader';
+  const syncStatus =
+    isSynced === null || mode === 'leader' ? '' : isSynced ? ', in sync' : ', lagging behind the leader';
   const isUnhealthy = (mode === null && isQueried) || mode === 'read-only' || isSynced === false;
-  return `<section class="${isUnhealthy ? 'ill' : 'well'}">
-<h2>${escapeHtml(name)} <small>${escapeHtml(displayAddress)}${isSelf && id !== null ? ', this one' : ''}</small></h2>
+  return `<section class="${isUnhealthy ? 'unhealthy' : 'healthy'}">
+<h2>${escapeHtml(name)} <small>${escapeHtml(displayAddress)}${isSelf && id !== null ? ', this server' : ''}</small></h2>
 <p>${escapeHtml(state + syncStatus)}</p>
 ${mode === null ? '' : renderMetrics(member)}</section>`;
 }
@@ -106,16 +107,16 @@ function renderMetrics({ metrics }: MemberView): string {
   const metric = (name: string): string | undefined => metrics.get(name);
   const sizeBytes = metric('zk_approximate_data_size');
   const rows: readonly (readonly [string, string | undefined])[] = [
-    ['Latency, average', average && `${average} ms`],
-    ['Latency, longest', max && `${max} ms`],
-    ['Requests in work', metric('Outstanding')],
+    ['Average latency', average && `${average} ms`],
+    ['Max latency', max && `${max} ms`],
+    ['Outstanding requests', metric('Outstanding')],
     ['Connections', metric('Connections')],
     ['Sessions', metric('zk_global_sessions')],
     ['Nodes', metric('Node count')],
-    ['Data', sizeBytes && formatBytes(Number(sizeBytes))],
-    ['Last transaction', metric('Zxid')],
+    ['Data size', sizeBytes && formatBytes(Number(sizeBytes))],
+    ['Last zxid', metric('Zxid')],
   ];
-  // A server that may not answer mntr does not say all of it.
+  // Some values are missing if `mntr` is not in the member's whitelist.
   const availableRows = rows.filter(([, value]) => value !== undefined);
   return `<dl>${availableRows.map(([name, value]) => `<div><dt>${name}</dt><dd>${escapeHtml(value ?? '')}</dd></div>`).join('')}</dl>\n`;
 }
@@ -134,16 +135,16 @@ const HTML_ENTITIES: Readonly<Record<string, string>> = {
   "'": '&#39;',
 };
 
-/** Text as HTML that shows it, between tags and in quotes. */
+/** Escapes text for use in element content and quoted attributes. */
 export const escapeHtml = (text: string): string =>
   text.replace(/[&<>"']/g, (character) => HTML_ENTITIES[character] as string);
 
 // ------------------------------------------------------------------------------------------ style and script
 
 export const STYLE = `
-:root { color-scheme: light dark; --ink: #1d2327; --paper: #f6f7f8; --card: #fff; --line: #d5dade; --well: #1a7f4b; --ill: #b3261e; }
+:root { color-scheme: light dark; --ink: #1d2327; --paper: #f6f7f8; --card: #fff; --line: #d5dade; --healthy: #1a7f4b; --unhealthy: #b3261e; }
 @media (prefers-color-scheme: dark) {
-  :root { --ink: #e7eaec; --paper: #14181b; --card: #1e2429; --line: #39424a; --well: #5fd39a; --ill: #ff9d94; }
+  :root { --ink: #e7eaec; --paper: #14181b; --card: #1e2429; --line: #39424a; --healthy: #5fd39a; --unhealthy: #ff9d94; }
 }
 * { box-sizing: border-box; margin: 0; }
 body { font: 1rem/1.45 system-ui, sans-serif; color: var(--ink); background: var(--paper); max-width: 75rem; margin: auto; padding: 1rem; }
@@ -152,11 +153,11 @@ h1 { font-size: 1rem; font-weight: 500; }
 h2 { font-size: 1.1rem; }
 small { font-weight: 400; overflow-wrap: anywhere; }
 #verdict { font-size: 1.6rem; font-weight: 650; line-height: 1.25; }
-.well { --state: var(--well); }
-.ill { --state: var(--ill); }
+.healthy { --state: var(--healthy); }
+.unhealthy { --state: var(--unhealthy); }
 #verdict, section > p { color: var(--state); }
 main { display: grid; gap: 1rem; grid-template-columns: repeat(auto-fit, minmax(min(100%, 18rem), 1fr)); }
-.old section { --state: var(--ink); border-style: dashed; }
+.stale section { --state: var(--ink); border-style: dashed; }
 section { background: var(--card); border: 1px solid var(--line); border-top: .3rem solid var(--state); border-radius: .4rem; padding: .8rem 1rem; }
 dl { margin-top: .5rem; font-variant-numeric: tabular-nums; }
 dl div { display: flex; justify-content: space-between; gap: 1rem; border-top: 1px solid var(--line); padding: .25rem 0; }
@@ -167,15 +168,15 @@ button { background: var(--card); border: 1px solid currentColor; border-radius:
 :focus-visible { outline: .2rem solid currentColor; outline-offset: .2rem; }
 `;
 
-/** Only what has changed is put in its place: a reader of the screen says the verdict again when it is another one. */
+/** Sets the summary only when it has changed, because a screen reader announces every update of a live region. */
 export const SCRIPT = `
-const at = (id, page = document) => page.getElementById(id);
-const button = at('pause');
+const byId = (id, page = document) => page.getElementById(id);
+const button = byId('pause');
 let isPaused = false;
-let answeredAt = new Date();
-const say = (text, kind) => {
-  const verdict = at('verdict');
-  verdict.className = kind;
+let lastResponseAt = new Date();
+const setVerdict = (text, className) => {
+  const verdict = byId('verdict');
+  verdict.className = className;
   if (verdict.textContent !== text) verdict.textContent = text;
   document.title = text + ' – ZooKeeper';
 };
@@ -184,22 +185,22 @@ const refresh = async () => {
     const response = await fetch(location.href, { cache: 'no-store', signal: AbortSignal.timeout(10000) });
     if (!response.ok) throw new Error(response.statusText);
     const page = new DOMParser().parseFromString(await response.text(), 'text/html');
-    answeredAt = new Date();
-    say(at('verdict', page).textContent, at('verdict', page).className);
-    at('members').replaceWith(document.adoptNode(at('members', page)));
+    lastResponseAt = new Date();
+    setVerdict(byId('verdict', page).textContent, byId('verdict', page).className);
+    byId('members').replaceWith(document.adoptNode(byId('members', page)));
   } catch {
-    say('This server has not answered since ' + answeredAt.toLocaleTimeString(), 'ill');
-    at('members').className = 'old';
+    setVerdict('No response from this server since ' + lastResponseAt.toLocaleTimeString(), 'unhealthy');
+    byId('members').className = 'stale';
   }
 };
-const goOn = async () => {
+const poll = async () => {
   if (!isPaused && !document.hidden) await refresh();
-  setTimeout(goOn, ${REFRESH_MS});
+  setTimeout(poll, ${REFRESH_MS});
 };
 button.hidden = false;
 button.onclick = () => {
   isPaused = !isPaused;
-  button.textContent = isPaused ? 'Go on' : 'Pause';
+  button.textContent = isPaused ? 'Resume' : 'Pause';
 };
-setTimeout(goOn, ${REFRESH_MS});
+setTimeout(poll, ${REFRESH_MS});
 `;

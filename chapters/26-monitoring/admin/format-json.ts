@@ -1,4 +1,4 @@
-/** JSON as people read it, with numbers of 64 bits in full: `JSON.stringify` can't write those. */
+/** Pretty-prints JSON. Unlike `JSON.stringify`, it writes a bigint as a number with full precision. */
 export function formatJson(value: unknown, indent = ''): string {
   const inner = `${indent}  `;
   if (typeof value === 'bigint') return String(value);

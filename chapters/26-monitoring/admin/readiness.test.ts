@@ -1,10 +1,10 @@
-/** Whether clients should be sent to a member, in each state that it can be in. */
+/** Tests the `/ready` probe in each state of an ensemble member. */
 import { expect, onTestFinished, test } from 'vitest';
 import { AdminServer } from '#26-monitoring/admin/admin-server.node.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { SimulatedEnsemble, type SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 
-/** What the admin server says of the process that is this member now. */
+/** Returns the status and body of `/ready` for the member's current state. */
 async function readiness({ machine, peer }: SimulatedMember): Promise<string> {
   const server = new AdminServer({
     log: machine.world.log,
@@ -21,12 +21,12 @@ async function readiness({ machine, peer }: SimulatedMember): Promise<string> {
   return `${response.status} ${await response.text()}`;
 }
 
-test('a member is ready while it is a part of the whole', async () => {
+test('a member is ready only while it is part of a quorum', async () => {
   const zoo = new SimulatedEnsemble({ seed: 7, server: { readOnlyModeEnabled: true } });
   const [first, second, third] = zoo.members as [SimulatedMember, SimulatedMember, SimulatedMember];
   const until = (isSo: () => boolean): Promise<void> => zoo.simulation.runUntil(isSo);
   await zoo.settle(first.start());
-  expect(await readiness(first)).toBe('503 serves nobody\n');
+  expect(await readiness(first)).toBe('503 not serving\n');
   await until(() => first.peer?.server?.isReadOnly === true);
   expect(await readiness(first)).toBe('503 read-only\n');
 
@@ -40,5 +40,5 @@ test('a member is ready while it is a part of the whole', async () => {
   for (const member of zoo.members) if (member !== first) member.crash();
   expect(leader).not.toBe(first);
   await until(() => first.peer?.server == null);
-  expect(await readiness(first)).toBe('503 serves nobody\n');
+  expect(await readiness(first)).toBe('503 not serving\n');
 });

@@ -1,10 +1,11 @@
 /**
- * The commands of the admin server that hand out a snapshot, and take one for all data.
+ * The admin commands for backup and restore: `snapshot` downloads a snapshot, and `restore` replaces all data with one.
  *
  *     curl -H 'Authorization: digest root:secret' localhost:8080/commands/snapshot -o payout.snapshot
  *     curl -H 'Authorization: digest root:secret' localhost:8080/commands/restore --data-binary @payout.snapshot
  *
- * No log comes with this snapshot, so it is not fuzzy: it holds exactly the state at `last_zxid` (chapter 32).
+ * A backup comes without a transaction log, so it cannot be fuzzy: it holds exactly the state at `last_zxid` (chapter
+ * 32).
  *
  * @apache server.admin.Commands.SnapshotCommand, server.admin.Commands.RestoreCommand
  */
@@ -27,9 +28,9 @@ type Settings = Pick<
 >;
 
 export interface Restorable {
-  /** Puts a snapshot in the place of all data. */
+  /** Replaces all data with the snapshot, and returns the zxid of the restored state. */
   restore(snapshot: SnapshotFileName): Promise<Zxid>;
-  /** Why it would not, as a member of an ensemble that does not lead. */
+  /** Set if a restore would be rejected, for example because this member is not the leader. */
   readonly restoreRejectionReason?: string | null;
 }
 
@@ -40,7 +41,7 @@ export function snapshotCommands(settings: Settings, clock: Clock, restorable: R
     (server, request) => {
       if (!isEnabled) return { status: 503, error: 'This command is disabled' };
       if (settings.serializeLastProcessedZxid) return run(server, request);
-      return { status: 500, error: 'This command needs serializeLastProcessedZxid.enabled=true' };
+      return { status: 500, error: 'This command requires serializeLastProcessedZxid.enabled=true' };
     };
   const restore = rateLimited(clock, intervalMs, createRestoreHandler(restorable));
   return [
@@ -63,14 +64,17 @@ export function snapshotCommands(settings: Settings, clock: Clock, restorable: R
   ];
 }
 
-/** Who asks too often is told so, and also who asks while another one is still served. */
+/** Responds with 429 if the previous call is still running or started less than `intervalMs` ago. */
 function rateLimited(clock: Clock, intervalMs: number, run: AdminCommand['run']): AdminCommand['run'] {
   let nextAllowedMs = Number.NEGATIVE_INFINITY;
   let isInFlight = false;
   return async (server, request) => {
     const nowMs = clock.monotonicMs();
     if (isInFlight || nowMs < nextAllowedMs)
-      return { status: 429, error: 'This command was used a moment ago; try again later' };
+      return {
+        status: 429,
+        error: `Rate limit exceeded: this command is still running or ran less than ${intervalMs} ms ago (admin.rateLimiterIntervalInMS)`,
+      };
     nextAllowedMs = nowMs + intervalMs;
     isInFlight = true;
     try {
@@ -102,15 +106,16 @@ const createRestoreHandler =
     try {
       await saveUpload(disk, path, body);
       const compression = await detectCompression(disk, path);
-      if (compression === undefined) return { status: 500, error: `What was sent is no whole snapshot; ${UNCHANGED}` };
+      if (compression === undefined)
+        return { status: 500, error: `The request body is not a complete snapshot; ${UNCHANGED}` };
       const last = await restorable.restore({ name, zxid: zxid(0n), compression });
-      log.info(`a snapshot that somebody has sent has taken the place of all data, from transaction 0x${hex(last)} on`);
+      log.info(`restore complete: replaced all data with an uploaded snapshot, last zxid is 0x${hex(last)}`);
       return { fields: { last_zxid: Number(last) } };
     } catch (error) {
       if (!(error instanceof RecoveryError || error instanceof RestoreError || error instanceof DiskError)) throw error;
-      log.warn('a snapshot that somebody has sent could not be restored', error);
+      log.warn('restore from an uploaded snapshot failed', error);
       const isCorrupt = error instanceof RecoveryError;
-      return { status: 500, error: isCorrupt ? `The snapshot is damaged; ${UNCHANGED}` : error.message };
+      return { status: 500, error: isCorrupt ? `The snapshot is corrupt; ${UNCHANGED}` : error.message };
     } finally {
       await disk.removeAsync(path).catch(ignoreMissingFile);
     }
@@ -131,7 +136,7 @@ async function saveUpload(disk: Disk, path: string, body: AsyncIterable<Uint8Arr
   }
 }
 
-/** A server that packs its snapshots hands them out like that. */
+/** A downloaded snapshot has the compression of the server that wrote it. Returns undefined if no format matches. */
 async function detectCompression(disk: Disk, path: string): Promise<SnapshotFileName['compression'] | undefined> {
   const file = await disk.openAsync(path, 'read');
   try {

@@ -1,6 +1,5 @@
 /**
- * The commands of the admin server that tell how a server is: what the four-letter words say, as JSON, under the names that Apache's
- * server gives its fields.
+ * Admin commands that report a server's state: the content of the four-letter words as JSON, with Apache's field names.
  *
  * @apache server.admin.Commands
  */
@@ -22,8 +21,8 @@ import { type MetricsSource, memberMetrics, metrics } from '#26-monitoring/metri
 import { formatAddress } from '#runtime/network-error.js';
 
 const EXPOSES_PASSWORDS_ERROR =
-  'This would show passwords to whoever asks: the command configuration has settings without them';
-const NO_TRACING_ERROR = 'The log of this server has no traces to choose from: the mask stays 0';
+  'Not supported, because it would expose passwords without authentication: use the configuration command instead';
+const NO_TRACING_ERROR = 'Not supported: this server has no trace logging, so the trace mask is always 0';
 
 export function stateCommands(process: ProcessView, source: MetricsSource): readonly AdminCommand[] {
   return [
@@ -77,7 +76,7 @@ export function stateCommands(process: ProcessView, source: MetricsSource): read
   ];
 }
 
-/** One that a member without a leader answers, too. */
+/** Defines a command that also works while the server is not serving. */
 const alwaysAvailable = (names: AdminCommand['names'], run: () => CommandResponse): AdminCommand => ({
   names,
   method: 'GET',
@@ -93,7 +92,7 @@ function monitor({ server, metrics: peerMetrics }: MetricsSource, process: Proce
   return { version: FULL_VERSION, ...Object.fromEntries(all.map(toNumericEntry)) };
 }
 
-/** Some are written with a decimal point, for those who read texts. */
+/** Converts decimals, which `metrics` formats as strings for text output, back to JSON numbers. */
 const toNumericEntry = ([name, value]: readonly [string, string | number]): [string, string | number] => [
   name,
   typeof value === 'string' && value.trim() !== '' && !Number.isNaN(Number(value)) ? Number(value) : value,
@@ -136,7 +135,7 @@ const proposalStats = ({ report }: MonitoredServer): Fields => ({
   max_buffer_size: report?.metrics?.get('max_proposal_size'),
 });
 
-/** What is not known is -1, in hex as well. */
+/** An unknown value is reported as -1, which for the zxid is in hex. */
 async function lastSnapshot({ config, world }: MonitoredServer, process: ProcessView): Promise<Fields> {
   const { data } = dataDirs(config);
   const [newest] = sortSnapshotNames(await world.disk.listAsync(data));
@@ -162,7 +161,7 @@ function configuration({ config, clientPort, mode, serverId }: MonitoredServer):
   };
 }
 
-/** Those with TLS stand by themselves. */
+/** Lists the connections to the secure client port separately. */
 function connections(server: MonitoredServer, describe: (connection: MonitoredConnection) => Fields): Fields {
   const isSecure = ({ localPort }: MonitoredConnection): boolean => localPort === server.secureClientPort;
   const plain = server.connections.filter((connection) => !isSecure(connection));

@@ -1,4 +1,4 @@
-/** Four-letter words: the answers as text, what counts as a word on a connection, and the answers of Apache's server beside ours. */
+/** Tests the four-letter words: reply text, framing on the connection, and comparison with Apache's replies. */
 import { beforeAll, describe, expect, test } from 'vitest';
 import { DataTree } from '#01-data-model/data-tree.js';
 import { TreeWatches } from '#02-watch/watch-manager.js';
@@ -31,7 +31,7 @@ import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js'
 
 const { world } = new Simulation({ seed: 1 }).machine('server');
 
-/** A server that has nothing to say but what a test gives it. */
+/** A fake server with empty state, plus the specified overrides. */
 function monitored(shown: Partial<MonitoredServer> = {}): MonitoredServer {
   return {
     world,
@@ -62,7 +62,7 @@ function monitored(shown: Partial<MonitoredServer> = {}): MonitoredServer {
   };
 }
 
-/** Of requests that took so long, whose replies left together. */
+/** Statistics for requests with these latencies, whose replies were flushed together. */
 function statsOf(...latenciesMs: number[]): ServerStats {
   const stats = new ServerStats();
   for (const latencyMs of latenciesMs) stats.readLatencies.onReplyWritten(100 - latencyMs);
@@ -94,8 +94,8 @@ function connection(shown: Partial<MonitoredConnection> = {}): MonitoredConnecti
 const answer = (word: string, shown?: Partial<MonitoredServer>, allowed: readonly string[] = ['*']) =>
   runFourLetterWord(createFourLetterWords(), allowed, word, monitored(shown));
 
-describe('the answer to a word', () => {
-  test('needs the word in the whitelist, or a star there', () => {
+describe('runFourLetterWord', () => {
+  test('requires the command or * in the whitelist', () => {
     expect(answer('ruok', {}, ['srvr', 'ruok'])).toBe('imok');
     expect(answer('ruok', {}, ['*'])).toBe('imok');
     expect(answer('ruok', {}, ['srvr'])).toBe('ruok is not executed because it is not in the whitelist.\n');
@@ -103,20 +103,20 @@ describe('the answer to a word', () => {
     proves('CF-20');
   });
 
-  test('is none when there is no such word, whatever the whitelist says', () => {
+  test('returns null for an unknown command, even a whitelisted one', () => {
     expect(answer('what', {}, ['*', 'what'])).toBeNull();
     expect(answer('RUOK')).toBeNull();
     expect(answer('')).toBeNull();
   });
 
-  test('may come from a table with more words', () => {
+  test('accepts a table with additional commands', () => {
     const mode: FourLetterWord = (server) => server?.mode ?? 'none';
     const words = new Map([...createFourLetterWords(), ['mode', mode]]);
     expect(runFourLetterWord(words, ['mode'], 'mode', monitored())).toBe('standalone');
     expect(runFourLetterWord(words, ['mode'], 'mode', null)).toBe('none');
   });
 
-  test('srvr shows numbers, those of latency rounded away from its mean', () => {
+  test('srvr rounds the minimum latency down and the maximum up', () => {
     const stats = statsOf(0.6, 1.2, 2.3);
     stats.packetsReceived = 12;
     stats.packetsSent = 11;
@@ -128,12 +128,12 @@ describe('the answer to a word', () => {
     );
   });
 
-  test('srvr shows a latency of 0 before there was a request, and whole means with a decimal', () => {
+  test('srvr shows zero latency before the first request, and always a decimal in the average', () => {
     expect(answer('srvr')).toContain('\nLatency min/avg/max: 0/0.0/0\n');
     expect(answer('srvr', { stats: statsOf(2) })).toContain('\nLatency min/avg/max: 2/2.0/2\n');
   });
 
-  test('stat shows the connections as well', () => {
+  test('stat also lists the connections', () => {
     const numbers = String(answer('srvr'))
       .split('\n')
       .slice(1)
@@ -152,7 +152,7 @@ describe('the answer to a word', () => {
     );
   });
 
-  test('srvr and stat, conf and mntr show what the role of the server adds', async () => {
+  test('srvr, stat, conf and mntr include the lines specific to the server’s role', async () => {
     const report = {
       statistics: ['Proposal sizes last/min/max: 48/32/129'],
       configuration: ['initLimit=10', 'membership: ', 'server.1=a:2888:3888:participant'],
@@ -173,14 +173,14 @@ describe('the answer to a word', () => {
     );
   });
 
-  test('tells that a server only answers reads', () => {
+  test('isro and srvr report read-only mode', () => {
     expect(answer('isro', { isReadOnly: true })).toBe('ro');
     expect(answer('srvr', { isReadOnly: true, mode: 'read-only' })).toMatch(
       /^.*\nREAD-ONLY mode; serving only read-only clients\nLatency/,
     );
   });
 
-  test('of a server that serves nobody is that, but for the few words that need no server', () => {
+  test('only ruok, envi, isro, gtmk and stmk work while the server is not serving', () => {
     const words = createFourLetterWords();
     const answers = [...words.keys()].map((word) => [word, runFourLetterWord(words, ['*'], word, null)]);
     const others = answers.filter(([, text]) => text !== 'This ZooKeeper instance is not currently serving requests\n');
@@ -194,7 +194,7 @@ describe('the answer to a word', () => {
     expect(answers).toHaveLength(18);
   });
 
-  test('envi shows what the server was told of its surroundings, in that order', () => {
+  test('envi lists the environment properties in order', () => {
     const environment = new Map([
       ['host.name', 'here'],
       ['user.dir', '/srv/a=b'],
@@ -205,35 +205,35 @@ describe('the answer to a word', () => {
   });
 });
 
-/** Apache's shows no interest as long as one of its threads is busy with a connection, even after the reply. */
+/** Removes the interest ops. Apache clears them while a thread is handling the connection, even after the reply. */
 const withoutInterest = (line: string) => line.replace(/\[\d\]/, '');
 
-describeServers('a word on a connection', (server) => {
+describeServers('a four-letter word on a connection', (server) => {
   const running = useSharedServer(server);
 
-  /** Everything that comes back until the server closes the connection. */
+  /** Sends the bytes and returns everything received until the server closes the connection. */
   async function answerTo(bytes: string | Buffer): Promise<string> {
     using connection = await connectRaw(running.port);
     connection.sendBytes(Buffer.from(bytes));
     return (await connection.receiveRemaining()).toString();
   }
 
-  /** Other words are answered: by then the server has read what was sent before. */
+  /** A round trip on another connection, by the end of which the server has read the bytes sent earlier. */
   const untilRead = () => sendFourLetterWord(running.port, 'ruok');
 
-  test('is answered, and the connection closed', async () => {
+  test('is answered, and then the connection is closed', async () => {
     expect(await answerTo('ruok')).toBe('imok');
     proves('FL-09', 'FR-01');
   });
 
-  test('may be followed by the end of a line, as telnet sends it, and by more', async () => {
+  test('may be followed by a newline or other bytes', async () => {
     expect(await answerTo('ruok\r\n')).toBe('imok');
     expect(await answerTo('ruok\n')).toBe('imok');
     expect(await answerTo('ruokruok')).toBe('imok');
     expect(await answerTo(`ruok${'x'.repeat(100_000)}`)).toBe('imok');
   });
 
-  test('may come in pieces', async () => {
+  test('may be split across several packets', async () => {
     using connection = await connectRaw(running.port);
     for (const piece of ['r', 'uo', 'k']) {
       connection.sendBytes(Buffer.from(piece));
@@ -242,29 +242,29 @@ describeServers('a word on a connection', (server) => {
     expect((await connection.receiveRemaining()).toString()).toBe('imok');
   });
 
-  test('that there is not closes the connection without an answer', async () => {
+  test('closes the connection without a reply if it is unknown', async () => {
     expect(await answerTo('what')).toBe('');
     expect(await answerTo('RUOK')).toBe('');
-    // What telnet sends at Ctrl-C.
+    // Telnet sends these bytes for Ctrl-C.
     expect(await answerTo(Buffer.from([0xff, 0xf4, 0xff, 0xfd]))).toBe('');
     proves('FL-18');
   });
 
-  test('is no word after the handshake: it is the length of a frame that nobody sends', async () => {
+  test('is parsed as an oversized frame length after the handshake', async () => {
     using session = await openSession(running.port);
     session.connection.sendBytes(Buffer.from('ruok'));
     expect((await session.connection.receiveRemaining()).toString()).toBe('');
     proves('FR-01', 'FR-02');
   });
 
-  test('counts as a packet that came and one that was sent', async () => {
+  test('counts as one packet received and one sent', async () => {
     const countsOf = (text: string) => [/Received: (\d+)/, /Sent: (\d+)/].map((line) => Number(line.exec(text)?.[1]));
     const before = countsOf(await answerTo('srvr'));
     const after = countsOf(await answerTo('srvr'));
     expect(after.map((count, i) => count - (before[i] as number))).toEqual([1, 1]);
   });
 
-  test('stat shows each connection: what came, what was sent, and that nothing is read from the one that asks', async () => {
+  test('stat lists each connection’s packet counts, and no read interest for its own', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/counted');
     await session.call('ping', null);
@@ -272,7 +272,7 @@ describeServers('a word on a connection', (server) => {
       const lines = (await answerTo('stat')).split('\n').filter((line) => line.startsWith(' /'));
       return lines.map((line) => line.replace(/127\.0\.0\.1:\d+/, 'client')).sort();
     };
-    // Apache's counts a reply after it has sent it: it may be asked before it has counted the last one.
+    // Apache's server counts a reply only after sending it, so poll.
     await expect
       .poll(async () => (await connections()).map(withoutInterest), { timeout: HANG_TIMEOUT_MS })
       .toEqual([' /client(queued=0,recved=1,sent=0)', ' /client(queued=0,recved=3,sent=3)']);
@@ -285,7 +285,7 @@ describeServers('a word on a connection', (server) => {
 describeServers('the whitelist', (server) => {
   const running = useSharedServer(server, { config: { '4lw.commands.whitelist': 'ruok, envi' } });
 
-  test('lets its words pass, and srvr always', async () => {
+  test('allows the listed commands, and always srvr', async () => {
     expect(await sendFourLetterWord(running.port, 'ruok')).toBe('imok');
     expect(await sendFourLetterWord(running.port, 'envi')).toMatch(/^Environment:\n/);
     expect(await sendFourLetterWord(running.port, 'srvr')).toMatch(/^Zookeeper version: /);
@@ -296,7 +296,7 @@ describeServers('the whitelist', (server) => {
   });
 });
 
-describeWithPeers([peers.apacheServer], "beside Apache's server", () => {
+describeWithPeers([peers.apacheServer], "compared with Apache's server", () => {
   const words = ['envi', 'stat', 'srvr', 'ruok'] as const;
   type Answers = Record<(typeof words)[number], string>;
   let ours: Answers;
@@ -305,7 +305,7 @@ describeWithPeers([peers.apacheServer], "beside Apache's server", () => {
     [ours, apaches] = await Promise.all([answersOf(startZoowalkProcess), answersOf(startApacheServer)]);
   });
 
-  /** What a server says after the same requests of one session. */
+  /** Starts a server, runs a fixed workload, and returns its replies. */
   async function answersOf(start: typeof startZoowalkProcess | typeof startApacheServer): Promise<Answers> {
     await using running = await start();
     using session = await openSession(running.port);
@@ -319,7 +319,7 @@ describeWithPeers([peers.apacheServer], "beside Apache's server", () => {
     return answers as Answers;
   }
 
-  test('envi has the same keys in the same order, but for those of Java', () => {
+  test('envi has the same keys in the same order, except for the JVM’s', () => {
     const keysOf = (text: string) => text.split('\n').map((line) => line.replace(/=.*/, ''));
     const ourKeys = keysOf(ours.envi);
     const apacheKeys = keysOf(apaches.envi);
@@ -332,7 +332,7 @@ describeWithPeers([peers.apacheServer], "beside Apache's server", () => {
       'java.library.path',
       'java.io.tmpdir',
       'java.compiler',
-      // The most that the Java machine may take. What we say of memory is of the whole machine.
+      // The JVM's heap limit. Our memory properties describe the whole machine.
       'os.memory.max',
     ]);
     const inBoth = apacheKeys.filter((key) => ourKeys.includes(key));
@@ -341,7 +341,7 @@ describeWithPeers([peers.apacheServer], "beside Apache's server", () => {
     proves('FL-06');
   });
 
-  test('envi has values of the same kind', () => {
+  test('envi values have the same format', () => {
     const values = [
       /^zookeeper\.version=\d+\.\d+\.\d+-\S/m,
       /^host\.name=\S+$/m,
@@ -355,12 +355,12 @@ describeWithPeers([peers.apacheServer], "beside Apache's server", () => {
     }
   });
 
-  /** Without what is different in every run, and with connections in one order. */
+  /** Removes the values that differ between runs, and sorts the connections. */
   function leveled(text: string): string[] {
     const lines = text
       .replace(/^Zookeeper version: \d+\.\d+\.\d+-.*$/m, 'Zookeeper version')
       .replace(/^Latency min\/avg\/max: \d+\/\d+\.\d+\/\d+$/m, 'Latency')
-      // Apache's was asked until it served.
+      // Apache's counts include the polling while it started.
       .replace(/^(Received|Sent): \d+$/gm, '$1')
       .replace(/^ \/127\.0\.0\.1:\d+/gm, ' /client')
       .split('\n');
@@ -368,11 +368,11 @@ describeWithPeers([peers.apacheServer], "beside Apache's server", () => {
     return [...lines.filter((line) => !isConnection(line)), ...lines.filter(isConnection).map(withoutInterest).sort()];
   }
 
-  test.each(words.slice(1))('%s is the same, line by line', (word) => {
+  test.each(words.slice(1))('%s has the same lines', (word) => {
     expect(leveled(ours[word])).toEqual(leveled(apaches[word]));
   });
 
-  test('srvr has a line for each number', () => {
+  test('srvr has one line per statistic', () => {
     expect(leveled(ours.srvr)).toEqual([
       'Zookeeper version',
       'Latency',

@@ -1,5 +1,5 @@
 /**
- * The four-letter words that a server answers: all that Apache ZooKeeper 3.9 has.
+ * The table of four-letter words, covering every command in Apache ZooKeeper 3.9.
  *
  * @apache server.command.CommandExecutor
  */
@@ -26,13 +26,13 @@ import {
 import { metrics } from '#26-monitoring/metrics.js';
 import { joinLines } from '#26-monitoring/text-format.js';
 
-/** What the words say of the process and its machine; each is asked anew every time. */
+/** Information about the process and its host. The functions are called for every request. */
 export interface ProcessView {
-  /** Names and values for `envi`. */
+  /** The properties for `envi`. */
   readonly environment?: () => ReadonlyMap<string, string>;
-  /** Names and values for `mntr`. */
+  /** The process metrics for `mntr`. */
   readonly metrics?: () => ReadonlyMap<string, number>;
-  /** When a file was last written to, if it is there: the disk of a world keeps no times. */
+  /** A file's modification time, or undefined if it does not exist. `Disk` does not track times. */
   readonly modifiedMs?: (path: string) => Promise<number | undefined>;
 }
 
@@ -54,13 +54,13 @@ export function createFourLetterWords(process: ProcessView = {}): FourLetterWord
     ['wchs', whenServing(formatWatchSummary)],
     ['wchp', whenServing(formatWatchesByPath)],
     ['wchc', whenServing(formatWatchesBySession)],
-    // The mask says what is traced in the log. Here nothing is, and nobody can change that.
+    // Zoowalk has no trace logging, so the trace mask is always 0.
     ['gtmk', () => '0'],
     ['stmk', () => '0'],
   ]);
 }
 
-/** A member of an ensemble that has no leader yet has nothing to say to most words. */
+/** Wraps a command that needs a serving server, which a member without a leader does not have. */
 function whenServing(handler: (server: MonitoredServer) => FourLetterResponse): FourLetterWord {
   return (server) =>
     server === null ? 'This ZooKeeper instance is not currently serving requests\n' : handler(server);
@@ -71,7 +71,7 @@ function environment({ environment: entries }: ProcessView): string {
   return joinLines('Environment:', ...all.map(([name, value]) => `${name}=${value}`));
 }
 
-/** The best known come first: collectd reads 4096 bytes, and no more. */
+/** The most widely used metrics come first, because collectd reads only the first 4096 bytes. */
 function formatMntr(server: MonitoredServer, process: ProcessView): string {
   const all = [
     ['version', FULL_VERSION],

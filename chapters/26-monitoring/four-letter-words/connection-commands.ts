@@ -1,5 +1,5 @@
 /**
- * A line for each connection: `cons` shows all that is known of it, `stat` the beginning of that.
+ * Formats one line per connection: the full form for `cons`, and a brief form for `stat`.
  *
  * @apache server.ServerCnxn#dumpConnectionInfo
  */
@@ -29,7 +29,7 @@ function formatConnectionPrefix(connection: MonitoredConnection): string {
   return `/${formatAddress(remote)}[${interestOps(connection)}](${counts}`;
 }
 
-/** What a selector of Java waits for: 1 is bytes to read, 4 is room to write. */
+/** The interest set of a Java `SelectionKey`: 1 is OP_READ, and 4 is OP_WRITE. */
 export const interestOps = ({ isReading, hasUnsentBytes }: MonitoredConnection): number =>
   (isReading ? 1 : 0) | (hasUnsentBytes ? 4 : 0);
 
@@ -51,7 +51,8 @@ function formatSessionInfo(connection: MonitoredConnection, { id, timeoutMs }: S
 }
 
 /**
- * Mostly how its name begins: `GETD` for getData.
+ * Abbreviates an operation, usually to its first four letters: `GETD` for getData.
+ *
  * @apache server.FinalRequestProcessor
  */
 export function operationName(opcode: number | null): string {

@@ -1,5 +1,5 @@
 /**
- * `formatDump`: which sessions there are and when they expire, what nodes go with them, and who speaks for them.
+ * The `dump` command: sessions by expiry time, their ephemeral nodes, and their connections.
  *
  * @apache server.command.DumpCommand
  */
@@ -27,7 +27,7 @@ export function formatDump(server: MonitoredServer): string {
   );
 }
 
-/** What expires together, by the text of the time when it does. */
+/** Elements grouped by their formatted expiry time. */
 type ExpirySets<T> = readonly (readonly [date: string, elements: readonly T[]])[];
 
 function formatExpirySets<T>(label: string, sets: ExpirySets<T>, format: (element: T) => string): string {
@@ -44,7 +44,7 @@ const groupByExpiryDate = (
   wallMs: (monotonicMs: number) => number,
 ): ExpirySets<Session> => buckets.map(([dueMs, sessions]) => [formatJavaDate(wallMs(dueMs)), [...sessions]]);
 
-/** A connection goes with its session. One without a session goes when it has had none for too long. */
+/** A connection expires with its session or, if it has none, after the sessionless connection timeout. */
 function connectionSets(
   server: MonitoredServer,
   wallMs: (monotonicMs: number) => number,

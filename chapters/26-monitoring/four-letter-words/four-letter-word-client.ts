@@ -1,11 +1,14 @@
-/** Asks another server a four-letter word. Apache's servers answer these, too. */
+/** A client that sends a four-letter word to another server, Zoowalk's or Apache's. */
 import { Buffer } from 'node:buffer';
 import { type Address, NetworkError, type World } from '#00-introduction/world.js';
 
-/** No word that is asked for here has a longer answer. */
+/** Larger than any reply to the commands that we send. */
 const MAX_RESPONSE_BYTES = 0x1_0000;
 
-/** @throws {NetworkError} (as a rejection) there is no whole answer in time, or it is too long */
+/**
+ * Sends the command and resolves to the reply.
+ * @throws {NetworkError} (as a rejection) if the reply is empty, too large, or not complete within `timeoutMs`
+ */
 export function sendFourLetterWord(
   { clock, network }: Pick<World, 'clock' | 'network'>,
   address: Address,
@@ -24,21 +27,22 @@ export function sendFourLetterWord(
     const connection = network.connect(address, {
       data(chunk) {
         sizeBytes += chunk.length;
-        if (sizeBytes > MAX_RESPONSE_BYTES) return abort(new NetworkError('EMSGSIZE', 'its answer has no end'));
+        if (sizeBytes > MAX_RESPONSE_BYTES)
+          return abort(new NetworkError('EMSGSIZE', `response is larger than ${MAX_RESPONSE_BYTES} bytes`));
         chunks.push(Buffer.from(chunk));
       },
       closed(error) {
         timer.cancel();
         failure ??= error;
-        // Some servers break the connection behind their answer.
+        // A connection error alone is not a failure: some servers reset the connection after replying.
         if (sizeBytes === 0 || sizeBytes > MAX_RESPONSE_BYTES || isTimedOut) {
-          reject(failure ?? new NetworkError('ECONNRESET', 'it has said nothing'));
+          reject(failure ?? new NetworkError('ECONNRESET', 'connection closed without a response'));
         } else resolve(Buffer.concat(chunks).toString('utf8'));
       },
     });
     const timer = clock.schedule(timeoutMs, () => {
       isTimedOut = true;
-      abort(new NetworkError('ETIMEDOUT', `no answer within ${timeoutMs / 1000} s`));
+      abort(new NetworkError('ETIMEDOUT', `timeout: no response within ${timeoutMs / 1000} s`));
     });
     connection.write(Buffer.from(command));
   });

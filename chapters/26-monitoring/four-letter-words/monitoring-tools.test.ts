@@ -1,4 +1,4 @@
-/** Programs that look after servers read the words, each in its own way: what they look for is there. */
+/** Tests that the four-letter words' output satisfies the parsers of popular monitoring tools. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,18 +10,18 @@ import { describeServers, describeWithPeers, useSharedServer } from '#testing/ha
 import { collectdBinary, collectdPlugins, peers } from '#testing/peers/peers.node.js';
 import { spawnManaged } from '#testing/processes/child-process.node.js';
 
-describeServers('what others read', (server) => {
+describeServers('monitoring tools', (server) => {
   const running = useSharedServer(server);
 
-  test('srvr, as go-zookeeper and Metricbeat take it apart', async () => {
+  test('srvr matches the patterns of go-zookeeper and Metricbeat', async () => {
     const text = await sendFourLetterWord(running.port, 'srvr');
-    // Debian's package has `${mvngit.commit.id}` where Apache's own builds have a number.
+    // Debian's package has a literal `${mvngit.commit.id}` where Apache's builds have the commit hash.
     expect(text.replace(/\$\{[a-z.]+\}/, '0')).toMatch(
       /^Zookeeper version: [A-Za-z0-9.-]+, built on \d{4}-\d\d-\d\d \d\d:\d\d [A-Z]{3}\nLatency min\/avg\/max: \d+\/[0-9.]+\/\d+\nReceived: \d+\nSent: \d+\nConnections: \d+\nOutstanding: \d+\nZxid: 0x[0-9a-f]+\nMode: \w+\nNode count: \d+\n$/,
     );
   });
 
-  test('each line of mntr, as Telegraf takes it apart, and all that Metricbeat must have', async () => {
+  test('mntr matches Telegraf’s line pattern and has every field that Metricbeat requires', async () => {
     const lines = (await sendFourLetterWord(running.port, 'mntr\n')).trimEnd().split('\n');
     const names = lines.map((line) => /^(zk_\w+)\s+[\w.-]+/.exec(line)?.[1]);
     expect(names).not.toContain(undefined);
@@ -34,7 +34,7 @@ describeServers('what others read', (server) => {
   });
 
   describeWithPeers([peers.collectd], 'collectd', () => {
-    test('finds every number that it looks for in mntr', async () => {
+    test('reads all of its metrics from mntr', async () => {
       using session = await openSession(running.port);
       await createNode(session, '/collected', { flags: 1 });
       const folder = mkdtempSync(join(tmpdir(), 'zoowalk-collectd-'));
@@ -48,7 +48,7 @@ describeServers('what others read', (server) => {
           text += chunk;
           const values = [...text.matchAll(/^PUTVAL here\/zookeeper\/(\S+) \S+ [\d.]+:(\S+)\n/gm)];
           for (const [, name, value] of values) seen.set(name as string, Number(value));
-          // Each server has an order of its own; between two of the same there was a whole round.
+          // The order of metrics differs between servers. A repeated name means that one full round has been read.
           if (values.length > seen.size) break;
         }
       } finally {
@@ -75,7 +75,7 @@ describeServers('what others read', (server) => {
   });
 });
 
-/** What it reads, it prints at once: to `stdout` it would come in blocks. */
+/** Writes to stderr, because stdout would be block-buffered. */
 const collectdConfig = (folder: string, port: number): string => `
 Hostname "here"
 BaseDir "${folder}"

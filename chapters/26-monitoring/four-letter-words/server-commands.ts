@@ -1,4 +1,4 @@
-/** The words about a server as a whole: how it does, how it is configured, and what it takes on the disk. */
+/** The four-letter words for server statistics, configuration, disk usage and digests. */
 import type { Disk } from '#00-introduction/world.js';
 import { hex } from '#06-network-protocol/ids.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
@@ -10,7 +10,8 @@ import { formatDecimal, joinLines } from '#26-monitoring/text-format.js';
 import { isMissingFile } from '#runtime/missing-file.js';
 
 /**
- * `srvr`, and `stat` with a line for each client.
+ * Formats the reply to `srvr`, or with `withClients` to `stat`.
+ *
  * @apache server.command.StatCommand
  */
 export function formatServerStats(server: MonitoredServer, { withClients = false } = {}): string {
@@ -39,7 +40,7 @@ export async function formatConfiguration(server: MonitoredServer): Promise<stri
   const { config, clientPort, secureClientPort, mode, report } = server;
   const { data, log } = dataDirs(config);
   const { dataBytes, logBytes } = await directorySizes(server);
-  // Alone it has no number, though its sessions do as if it were 1.
+  // A standalone server reports ID 0, although its session IDs use server ID 1.
   const serverId = mode === 'standalone' ? 0 : server.serverId;
   return joinLines(
     `clientPort=${clientPort}`,
@@ -65,7 +66,8 @@ export async function formatDirectorySizes(server: MonitoredServer): Promise<str
 }
 
 /**
- * The digests of the tree after every 128th transaction, to find out when two servers parted.
+ * Formats the reply to `hash`: the tree digest after every 128th transaction, which shows when two replicas diverged.
+ *
  * @apache server.command.DigestCommand
  */
 export function formatDigests({ tree }: MonitoredServer): string {
@@ -93,7 +95,7 @@ async function directorySizeBytes(disk: Disk, dir: string): Promise<number> {
   return sum;
 }
 
-/** One that has just been removed counts no more. */
+/** Returns 0 for a file that was deleted after the directory was listed. */
 async function fileSizeBytes(disk: Disk, path: string): Promise<number> {
   try {
     return await disk.sizeAsync(path);

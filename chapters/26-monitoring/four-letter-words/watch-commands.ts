@@ -1,6 +1,6 @@
 /**
- * Who watches what: `wchs` in numbers, `wchp` by path, `wchc` by session. Of the two sets of watches, they show that of
- * the nodes' data.
+ * The four-letter words for watches: `wchs` (totals), `wchp` (by path) and `wchc` (by session). They report data
+ * watches only, not child watches.
  *
  * @apache server.command.WatchCommand
  */
@@ -24,7 +24,7 @@ export function formatWatchesBySession(server: MonitoredServer): string {
   return formatGroups([...watches(server)].map(([path, session]) => [`0x${hex(session)}`, path]));
 }
 
-/** Each path with each session that watches it. */
+/** Yields a pair for every data watch. */
 export function* watches({
   watches: { data },
   connections,

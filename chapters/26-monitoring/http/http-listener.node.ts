@@ -1,27 +1,27 @@
 /**
- * An HTTP server at a port of its own, with a limit on all that those who connect can make it hold. Somebody may stand at its
- * door, and let in those who get through with TLS, or both kinds.
+ * An HTTP server with limits on connections and idle time. An optional acceptor sees each socket first, which is how
+ * TLS and port unification are added.
  */
 import http from 'node:http';
 import type net from 'node:net';
 
 export interface HttpLimits {
   readonly maxConnections: number;
-  /** A connection that is silent for longer is closed, unless `isBusy` says that its request is being answered. */
+  /** An idle connection is closed after this time, unless `isBusy` reports a request in progress. */
   readonly idleTimeoutMs: number;
-  /** For all that a client sends at a time. Default: Node's. */
+  /** The time limit for receiving a whole request. Default: Node's. */
   readonly requestTimeoutMs?: number;
   readonly isBusy?: (socket: net.Socket) => boolean;
 }
 
-/** @param admit takes the sockets that get in */
+/** Creates a connection listener that passes each socket that it accepts to `admit`. */
 export type SocketAcceptor = (admit: (socket: net.Socket) => void) => (socket: net.Socket) => void;
 
 export class HttpListener {
   private readonly http: http.Server;
   private readonly sockets = new Set<net.Socket>();
 
-  /** @param acceptor default: everybody gets in */
+  /** Without an `acceptor`, every connection is served as plain HTTP. */
   constructor(
     handler: http.RequestListener,
     { maxConnections, idleTimeoutMs, requestTimeoutMs, isBusy }: HttpLimits,
@@ -40,13 +40,13 @@ export class HttpListener {
     });
   }
 
-  /** @param host empty: all addresses of this machine */
+  /** An empty `host` listens on all interfaces. */
   listen(port: number, host: string): Promise<void> {
     return new Promise((resolve, reject) => {
       this.http.once('error', reject);
       this.http.listen(host === '' ? { port } : { port, host }, () => {
         this.http.off('error', reject);
-        // A connection that could not be accepted, for want of files perhaps, must not end the server that serves clients.
+        // A failed accept, such as EMFILE, must not crash the process that serves ZooKeeper clients.
         this.http.on('error', () => {});
         resolve();
       });
@@ -56,12 +56,12 @@ export class HttpListener {
   close(): Promise<void> {
     return new Promise((resolve) => {
       this.http.close(() => resolve());
-      // Also those that have not got in yet.
+      // This includes sockets that are still in the acceptor.
       for (const socket of this.sockets) socket.destroy();
     });
   }
 
-  /** Node's HTTP server serves whatever socket its first listener is handed. */
+  /** Wraps the built-in `connection` listener of Node's HTTP server, which serves any socket passed to it. */
   private installAcceptor(acceptor: SocketAcceptor): void {
     const [serve] = this.http.listeners('connection') as [(socket: net.Socket) => void];
     this.http.removeAllListeners('connection');

@@ -25,7 +25,9 @@ const FORCE_ABOVE = 0.95;
 /** Long strings pack badly, so V8 may abort well below its limit. A small heap is quick to collect, and is checked earlier. */
 const FORCE_SMALL_HEAP_ABOVE = 0.75;
 const SMALL_HEAP_BYTES = 0x1000_0000;
-/** V8 aborts when collections of a nearly full heap take most of the time, so a forced one is followed by a longer break. */
+/**
+ * V8 aborts when collections of a nearly full heap take most of the time, so a forced one is followed by a cooldown.
+ */
 const FORCED_GC_COOLDOWN_FACTOR = 3;
 
 export class LiveHeap {

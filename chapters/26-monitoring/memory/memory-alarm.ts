@@ -1,6 +1,6 @@
 /**
- * Decides when the server's memory use deserves a log line, and what the line says. V8 aborts the process when the heap is
- * full, and the kernel kills it at the container's limit. Neither says what to do, so the server has to say it first.
+ * Logs warnings as the server approaches its memory limits. V8 aborts the process when the heap is full, and the kernel
+ * kills it at the container's limit. Neither explains the remedy, so the server logs it in advance.
  */
 import type { Clock, Log } from '#00-introduction/world.js';
 
@@ -8,7 +8,7 @@ import type { Clock, Log } from '#00-introduction/world.js';
 export const HEAP_WARNING = 0.7;
 const HEAP_ERROR = 0.85;
 const HEAP_EXHAUSTED = 0.92;
-/** From here on, an ensemble member has no room for the second tree that a SNAP or TRUNC builds. */
+/** Above this, an ensemble member has no room for the second tree that a SNAP or TRUNC builds. */
 const SECOND_TREE_WARNING = HEAP_EXHAUSTED / 2;
 /** A fraction of the container's limit. */
 const CONTAINER_WARNING = 0.85;
@@ -52,7 +52,7 @@ export class MemoryAlarm {
     const fraction = liveBytes / this.limits.heapBytes;
     if (fraction < SECOND_TREE_WARNING || fraction >= HEAP_WARNING || !this.isDue('second tree warning')) return;
     this.log.warn(
-      `${this.formatHeapUsage(liveBytes)}. Synchronizing with a leader can take a second copy of the tree, which would not fit. ` +
+      `${this.formatHeapUsage(liveBytes)}. Synchronizing with a leader can require a second copy of the tree, which would not fit. ` +
         this.formatHeapAdvice(),
     );
   }

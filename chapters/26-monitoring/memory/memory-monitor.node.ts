@@ -40,7 +40,7 @@ export function monitorMemory({ clock, log }: Pick<World, 'clock' | 'log'>, moni
   setInterval(check, CHECK_INTERVAL_MS, false).unref();
 }
 
-/** For `mntr` and Prometheus. */
+/** Returns the memory metrics for `mntr` and Prometheus. */
 export function memoryMetrics(): ReadonlyMap<string, number> {
   const { heapBytes, containerBytes } = memoryLimits();
   const { arrayBuffers, rss } = process.memoryUsage();

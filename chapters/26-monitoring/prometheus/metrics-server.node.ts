@@ -1,5 +1,5 @@
 /**
- * Answers Prometheus, at a port of its own, when zoo.cfg names the provider that Apache's server has for it:
+ * The Prometheus `/metrics` endpoint. It listens on a separate port if zoo.cfg names Apache's Prometheus provider:
  *
  *     metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider
  *     metricsProvider.httpPort=7000
@@ -17,8 +17,8 @@ const MAX_CONNECTIONS = 20;
 const IDLE_TIMEOUT_MS = 30_000;
 
 /**
- * If its port can't be used, clients are served without it, and the log says why.
- * @returns null when nobody wants it
+ * Starts the endpoint if it is configured. A failure is logged and does not stop the server from serving clients.
+ * @returns null if the endpoint is disabled or failed to start
  */
 export async function startMetricsServer(
   { log }: { readonly log: Log },
@@ -30,10 +30,13 @@ export async function startMetricsServer(
   try {
     await server.listen(metricsHttpPort, metricsHttpHost);
   } catch (error) {
-    log.error(`there are no metrics for Prometheus: port ${metricsHttpPort} can't be used`, error);
+    log.error(
+      `Prometheus metrics endpoint not started: cannot listen on port ${metricsHttpPort}; check metricsProvider.httpPort and metricsProvider.httpHost`,
+      error,
+    );
     return null;
   }
-  log.info(`Prometheus finds the metrics on port ${metricsHttpPort}, at /metrics`);
+  log.info(`Prometheus metrics endpoint listening on port ${metricsHttpPort} at /metrics`);
   return server;
 }
 
@@ -49,7 +52,7 @@ export class MetricsServer extends HttpListener {
   }
 }
 
-/** Under the names that the libraries of Prometheus have for them. */
+/** Uses the standard names of the Prometheus client libraries. */
 function collectProcessMetrics(): ReadonlyMap<string, number> {
   const { user, system } = process.cpuUsage();
   return new Map([

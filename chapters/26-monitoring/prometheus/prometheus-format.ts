@@ -1,5 +1,5 @@
 /**
- * The numbers of a server as Prometheus collects them: a line each, behind one that says of which kind they are.
+ * Formats a server's metrics in the Prometheus text exposition format.
  *
  *     # TYPE znode_count gauge
  *     znode_count 17
@@ -16,7 +16,7 @@ import type { MemberMetrics } from '#29-zab/member/member-metrics.js';
 
 const QUANTILES = [0.5, 0.9, 0.99];
 
-/** @param processMetrics those of the process, which the server does not know */
+/** `processMetrics` holds the metrics that the server cannot measure itself. */
 export function formatPrometheus(
   { server, metrics }: MetricsSource,
   processMetrics: ReadonlyMap<string, number>,
@@ -25,7 +25,7 @@ export function formatPrometheus(
     formatFamily(name, name.endsWith('_total') ? 'counter' : 'gauge', [[name, value]]),
   );
   if (server === null) return [...(metrics ? memberFamilies(metrics) : []), ...families].join('');
-  // What is no number, such as the state of a member, is for people.
+  // Prometheus accepts only numbers, so values such as the peer state are omitted.
   const numericGauges = [...gauges(server), ...(server.report?.metrics ?? [])].filter(
     ([, value]) => !Number.isNaN(Number(value)),
   );
@@ -37,13 +37,13 @@ export function formatPrometheus(
   ].join('');
 }
 
-/** Nothing of the tree: an alarm knows a member that serves nobody by the lack of `znode_count`. */
+/** Omits the tree metrics: an alert detects a member that is not serving by the absence of `znode_count`. */
 const memberFamilies = (member: MemberMetrics): string[] => [
   ...member.counters.map((metric) => formatFamily(metric[0], 'counter', [metric])),
   ...summaryFamilies(member.summaries, member.clock.monotonicMs()),
 ];
 
-/** Those of one name stand together, with the server that each is of as its `key`. */
+/** Groups summaries with the same name into one family. The `key` label holds the server ID. */
 function summaryFamilies(all: readonly NamedSummary[], nowMs: number): string[] {
   const names = [...new Set(all.map(({ name }) => name))];
   return names.map((name) => {

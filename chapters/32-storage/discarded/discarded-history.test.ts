@@ -1,4 +1,6 @@
-/** History that a SNAP, a TRUNC or a restore discards is set aside, can be recovered, and takes bounded space. */
+/**
+ * Tests that history discarded by a SNAP, a TRUNC or a restore is set aside, can be recovered, and uses bounded space.
+ */
 import { Buffer } from 'node:buffer';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
@@ -71,7 +73,7 @@ function expectAllOfOurs(recovered: RecoveryResult): void {
 }
 
 describe('replacing the data', () => {
-  test('sets the old history aside and says where', async () => {
+  test('sets the old history aside and logs its location', async () => {
     await settle((await withOurHistory()).replaceWith(THEIRS.dataAfter(1)));
     expect(stored.warnings).toEqual([
       expect.stringContaining(`${LOG_DIR}/discarded.1.unrelated.* and ${SNAPSHOT_DIR}/discarded.1.unrelated.*`),
@@ -86,7 +88,7 @@ describe('replacing the data', () => {
     expect([stored.disk.list(SNAPSHOT_DIR), stored.warnings]).toEqual([['snapshot.100000003'], []]);
   });
 
-  test('keeps only the last state of a follower that had fallen behind, and only once', async () => {
+  test('keeps only the most recent state of a follower that had fallen behind', async () => {
     const database = await withOurHistory();
     await settle(database.replaceWith(THEIRS.dataAfter(1)));
     for (let length = 1; length < 37; length += 4) {
@@ -109,14 +111,19 @@ describe('replacing the data', () => {
 });
 
 describe('truncating the log', () => {
-  test.each([2, 4, 10])('after transaction %i sets the rest aside and names the files it follows on', async (last) => {
-    const database = await withOurHistory();
-    expect(await settle(database.truncateTo(zxid(BigInt(last))))).toBe(true);
-    const [warning = ''] = stored.warnings;
-    expect(warning).toContain(`${LOG_DIR}/discarded.1.truncated.*`);
-    expectAllOfOurs(recoverSets(['discarded.1.truncated.'], /follow on (.*?)\. /.exec(warning)?.[1]?.split(', ')));
-    expect(stored.recoverAfterCrash().tree.lastProcessedZxid).toBe(BigInt(last));
-  });
+  test.each([2, 4, 10])(
+    'after transaction %i sets the rest aside and names the files that precede it',
+    async (last) => {
+      const database = await withOurHistory();
+      expect(await settle(database.truncateTo(zxid(BigInt(last))))).toBe(true);
+      const [warning = ''] = stored.warnings;
+      expect(warning).toContain(`${LOG_DIR}/discarded.1.truncated.*`);
+      expectAllOfOurs(
+        recoverSets(['discarded.1.truncated.'], /continue from (.*?)\. /.exec(warning)?.[1]?.split(', ')),
+      );
+      expect(stored.recoverAfterCrash().tree.lastProcessedZxid).toBe(BigInt(last));
+    },
+  );
 
   test('keeps ten sets', async () => {
     const database = await withOurHistory();
@@ -128,8 +135,8 @@ describe('truncating the log', () => {
   });
 });
 
-describe.each<PowerLossMode>(['lost', 'reordered', 'any'])('a power cut (%s) at any step loses nothing', (fate) => {
-  /** Runs `discard` once per disk call, with a power cut at that call, and restarts the server before `check`. */
+describe.each<PowerLossMode>(['lost', 'reordered', 'any'])('a power loss (%s) loses nothing at any step', (fate) => {
+  /** Runs `discard` once per disk call, with a power loss at that call, and restarts the server before `check`. */
   async function atEveryStep(discard: (database: Database) => Promise<unknown>, check: (database: Database) => void) {
     for (let step = 0; ; step++) {
       stored = new DataDirFixture(step);
@@ -174,7 +181,7 @@ describe.each<PowerLossMode>(['lost', 'reordered', 'any'])('a power cut (%s) at 
     ));
 });
 
-describe('the relation of two histories', () => {
+describe('compareHistories', () => {
   const relate = (old: ModelHistory, next: ModelHistory, oldLength = old.transactions.length): Promise<string> =>
     compareHistories(old.dataAfter(oldLength).tree, next.dataAfter(next.transactions.length).tree, async () => {});
   const base: ModelOperation[] = [create('/a'), create('/b')];
@@ -188,9 +195,9 @@ describe('the relation of two histories', () => {
 
   test.each<[string, ModelOperation[], ModelOperation[]]>([
     ['a create', [create('/c')], []],
-    ['a create, behind a later create', [create('/c')], [create('/d')]],
+    ['a create, masked by a later create', [create('/c')], [create('/d')]],
     ['a setData', [setData('/a')], []],
-    ['a setData, behind a later setData', [setData('/a')], [setData('/a')]],
+    ['a setData, masked by a later setData', [setData('/a')], [setData('/a')]],
     ['a setACL', [{ does: 'setAcl', path: '/a', acl: 2 }], []],
     ['a delete', [{ does: 'delete', path: '/b' }], []],
   ])('a history that has lost %s has diverged', async (_, lost, later) => {

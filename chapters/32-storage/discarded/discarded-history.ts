@@ -1,11 +1,12 @@
 /**
- * History that a SNAP, a TRUNC or a restore discards may be the only copy of some data, so its files are set aside instead of
- * deleted. They stay in their directory, under a prefix that neither this server nor Apache's takes for a log or a snapshot:
+ * Names and retention for discarded history. The history that a SNAP, a TRUNC or a restore discards may be the only
+ * copy of some data, so its files are set aside instead of deleted. They stay in their directory, under a prefix that
+ * neither this server nor Apache's recognizes as a log or a snapshot:
  *
  *     discarded.1.unrelated.snapshot.0  discarded.1.unrelated.log.1  discarded.2.truncated.log.200000007
  *
- * The files with one prefix are a set. Each kind of set has its own limit, so routine synchronization never evicts the rare
- * set that matters.
+ * The files with one prefix form a set. Each kind of set has its own limit, so routine synchronization never evicts the
+ * rare set that matters.
  */
 import type { Disk, Log } from '#00-introduction/world.js';
 import type { HistoryRelation } from '#32-storage/discarded/history-relation.js';
@@ -17,7 +18,10 @@ export interface DataDirectories {
 
 export type DiscardKind = HistoryRelation | 'truncated';
 
-/** How many sets of each kind are kept: the oldest, because the first accident is what later ones follow from, and the newest. */
+/**
+ * How many of the oldest and newest sets of each kind are kept. The oldest matters because later incidents often follow
+ * from the first.
+ */
 const RETENTION: Readonly<Record<DiscardKind, { readonly oldest: number; readonly newest: number }>> = {
   superseded: { oldest: 0, newest: 1 },
   diverged: { oldest: 1, newest: 2 },
@@ -45,7 +49,7 @@ export const distinctDirectories = ({ snapshotDirectory, logDirectory }: DataDir
   ...new Set([logDirectory, snapshotDirectory]),
 ];
 
-/** @returns the files of the oldest set first */
+/** Lists the discarded files, oldest set first. */
 export function listDiscardedFiles(disk: Disk, directories: DataDirectories): DiscardedFile[] {
   const files: DiscardedFile[] = [];
   for (const directory of distinctDirectories(directories)) {
@@ -72,12 +76,12 @@ export function allocateDiscardedSet(
     for (const file of files) {
       if (prefixOf(file) === prefix) disk.remove(`${file.directory}/${prefix}${file.originalName}`);
     }
-    log.info(`removed ${prefix}*: only ${oldest + newest} of that kind of discarded history can be kept`);
+    log.info(`removed ${prefix}*: the retention limit for ${kind} history is ${oldest + newest}`);
   }
   return { number: (files.at(-1)?.number ?? 0) + 1, kind };
 }
 
-/** Where the files of a set are, for a log message. */
+/** Formats the location of a set's files for a log message. */
 export const formatSetLocation = (set: DiscardedSet, directories: DataDirectories): string =>
   distinctDirectories(directories)
     .map((directory) => `${directory}/${prefixOf(set)}*`)

@@ -1,9 +1,9 @@
 /**
- * Estimates whether a tree is a later state of another one. Zxids cannot tell: an ensemble that starts again from empty
- * disks reuses them. The stats can, because a zxid together with its timestamp identifies a transaction, and because creates
+ * Estimates whether one tree is a later state of another. Zxids alone are not enough, because an ensemble that restarts
+ * from empty disks reuses them. Node stats are: a zxid and its timestamp together identify a transaction, and creates
  * and deletes leave traces in the parent.
  *
- * The answer only decides how long discarded files are kept, so a wrong one never changes what a server serves.
+ * The result only determines how long discarded files are kept, so a wrong one never changes what a server serves.
  */
 import type { DataNode } from '#01-data-model/data-node.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
@@ -13,14 +13,14 @@ import { CONFIG_PATH, isReservedPath } from '#01-data-model/reserved-paths.js';
 export type HistoryRelation =
   /** The new tree accounts for everything in the old one: this server had only fallen behind. */
   | 'superseded'
-  /** The old tree has changes that the new one lacks, or nothing shows that it has none. */
+  /** The old tree has changes that the new one lacks, or that cannot be ruled out. */
   | 'diverged'
   /** The old tree has changes that the new one lacks, and the two have no znode in common. */
   | 'unrelated';
 
 const NODES_PER_SLICE = 20_000;
 
-/** @param pause is awaited between slices of a large tree; neither tree may change meanwhile */
+/** @param pause awaited between slices of a large tree; neither tree may change meanwhile */
 export async function compareHistories(
   old: DataTree,
   next: DataTree,
@@ -62,13 +62,13 @@ function isLaterState(node: DataNode, successor: DataNode, old: DataTree, next: 
   if (!(hasSameData || hasLaterData) || successor.aversion < node.aversion) return false;
   if (successor.pzxid <= old.lastProcessedZxid) return successor.pzxid === node.pzxid;
   if (node.cversion === 0) return true;
-  // The stored cversion counts creates: those that the old tree knows, and at least one for each newer child.
+  // The stored cversion counts creates: those in the old tree, plus at least one for each newer child.
   const prefix = node.path === '/' ? '/' : `${node.path}/`;
   const newer = successor.children.filter((name) => next.require(prefix + name).czxid > old.lastProcessedZxid);
   return successor.cversion >= node.cversion + newer.length;
 }
 
-/** A later delete sets the parent's pzxid. If the parent is gone too, the question has been asked about the parent. */
+/** A later delete sets the parent's pzxid. If the parent is gone too, its own check covers this node. */
 function mayBeDeleted(node: DataNode, old: DataTree, next: DataTree): boolean {
   const parent = successorOf(old.require(parentPath(node.path)), next);
   return parent === undefined || parent.pzxid > old.lastProcessedZxid;

@@ -1,4 +1,7 @@
-/** Orders go from one worker to the other while a snapshot is written. Then the power fails, and perhaps the log is gone. */
+/**
+ * A scenario in which orders move between two workers during a fuzzy snapshot, followed by a power loss with or without
+ * the log.
+ */
 
 import { sortLogNames, sortSnapshotNames, VERSION_DIR } from '#20-data-files/file-names.js';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
@@ -7,18 +10,18 @@ import type { SimulatedServer } from '#simulator/cluster/server/simulated-server
 import type { Scenario } from '#simulator/player/scenario.js';
 
 const NODES = ['/payout/w1', '/payout/w2'] as const;
-/** It stands between the two, and fills a slice of the snapshot. */
+/** Is written between the two nodes and fills a snapshot slice. */
 const LARGE_NODE = { path: '/payout/w1-notes', data: 'x'.repeat(300_000) };
-/** So long each slice takes: time enough for a write in between. */
+/** The time to write a slice, long enough for a transaction to run in between. */
 const SLICE_MS = 20;
 
 export const snapshotOfNoMoment: Scenario = {
-  title: 'A snapshot of no moment',
+  title: 'A fuzzy snapshot',
   description:
-    'w1 has 100 orders to pay, w2 has none. A snapshot is being written when 60 of them go to w2, in one transaction. Then the power fails. Is the log needed?',
+    'w1 has 100 orders to pay and w2 has none. While a snapshot is being written, one transaction moves 60 of them to w2. Then the server loses power. Can it recover without the transaction log?',
   clients: ['w1', 'w2'],
-  choices: { 'the log is': ['there', 'gone'] },
-  // The first snapshot comes with the seventh write, or later: when the nodes are there.
+  choices: { 'transaction log': ['intact', 'deleted'] },
+  // The first snapshot starts at the seventh write or later, after the nodes have been created.
   config: () => ({ snapCount: 14 }),
   shows: { disk: true },
   async run({ zoo, choice, connect, narrate }) {
@@ -36,15 +39,15 @@ export const snapshotOfNoMoment: Scenario = {
       { op: 'setData', path: NODES[1], data: '60' },
     ]);
     await snapshot.finished;
-    narrate('server', `the snapshot has ${formatSnapshotOrders(zoo)}`);
+    narrate('server', `the snapshot contains ${formatSnapshotOrders(zoo)}`);
     zoo.crash();
     zoo.machine.restart();
-    if (choice('the log is') === 'gone') removeLogs(zoo);
+    if (choice('transaction log') === 'deleted') removeLogs(zoo);
     try {
       await zoo.start();
     } catch (error) {
       narrate('server', (error as Error).message);
-      return 'the server does not start';
+      return 'the server refuses to start';
     }
     const w2 = await connect('w2');
     const [first, second] = await Promise.all(NODES.map((path) => w2.getData(path)));
@@ -60,7 +63,7 @@ function nextSnapshot(zoo: SimulatedServer): { readonly isStarted: boolean; read
     const stop = zoo.simulation.onEvent((event) => {
       if (event.kind === 'create' && event.path.includes('snapshot')) snapshot.isStarted = true;
       if (event.kind === 'rename') isRenamed = true;
-      // The new name survives a power cut only after its directory is synced.
+      // The rename survives a power loss only after the directory is fsynced.
       if (!isRenamed || event.kind !== 'sync' || !event.path.endsWith(VERSION_DIR)) return;
       stop();
       resolve();
@@ -82,7 +85,7 @@ function formatSnapshotOrders(zoo: SimulatedServer): string {
   return NODES.map((name) => `${name}=${orders.get(name)}`).join(' and ');
 }
 
-/** Somebody has tidied up. */
+/** Simulates an operator who deletes the logs by mistake. */
 function removeLogs(zoo: SimulatedServer): void {
   const { disk } = zoo.machine.world;
   const dir = `${zoo.config.dataLogDir}/${VERSION_DIR}`;

@@ -1,6 +1,7 @@
 /**
- * Earlier Zoowalk versions wrote a node without any ACL into a snapshot if the node was given a new ACL meanwhile, and relied
- * on the log to repair it. A node without an ACL is open to everyone, so such nodes are locked when the log is missing.
+ * Locks nodes whose ACL is missing from a fuzzy snapshot. If a node's ACL changed during a snapshot, earlier Zoowalk
+ * versions wrote it without any ACL and relied on the log to repair it. A node without an ACL is open to everyone, so
+ * such nodes are locked when the log is missing.
  */
 import type { Log } from '#00-introduction/world.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
@@ -22,7 +23,7 @@ export function lockNodesWithLostAcl(tree: DataTree, log: Pick<Log, 'warn'>): vo
   if (paths.length === 0) return;
   const more = paths.length > MAX_LOGGED_PATHS ? ` and ${paths.length - MAX_LOGGED_PATHS} more` : '';
   log.warn(
-    `the snapshot lacks the ACL of ${paths.slice(0, MAX_LOGGED_PATHS).join(', ')}${more}, so all access is denied there. ` +
-      'Set the ACL again as the super user (DigestAuthenticationProvider.superDigest).',
+    `the snapshot lacks the ACL of ${paths.slice(0, MAX_LOGGED_PATHS).join(', ')}${more}, so all access to these nodes is denied. ` +
+      'Set their ACLs again as the superuser (DigestAuthenticationProvider.superDigest).',
   );
 }

@@ -5,7 +5,7 @@ import { openDatabase } from '#32-storage/database.js';
 import { DATABASE_SETTINGS, DataDirFixture, newTree } from '#testing/fixtures/data-dir-fixture.js';
 import { createNode } from '#testing/fixtures/sample-log.js';
 
-/** @param readMs how long the disk takes for each piece of a file */
+/** Returns the messages that recovery logs when each read takes `readMs`. */
 async function startLines(readMs: number): Promise<string[]> {
   const stored = new DataDirFixture();
   await stored.writeSnapshot(newTree());
@@ -23,16 +23,16 @@ async function startLines(readMs: number): Promise<string[]> {
   return stored.machine.logEntries.map(({ message }) => message);
 }
 
-test('a start that takes long tells every few seconds how far it is, and at last what it has found', async () => {
+test('a slow recovery logs its progress every few seconds, and then a summary', async () => {
   expect(await startLines(1000)).toEqual([
     'reading /logs/version-2/log.1: 0 of 2 MB',
     'reading /logs/version-2/log.1: 1 of 2 MB',
     'reading /logs/version-2/log.1: 1 of 2 MB',
     'reading /logs/version-2/log.1: 2 of 2 MB',
-    'read 25 nodes and 20 transactions after the snapshot in 14.0 s',
+    'loaded 25 nodes and 20 transactions after the snapshot in 14.0 s',
   ]);
 });
 
-test('a quick one tells nothing', async () => {
+test('a fast recovery logs nothing', async () => {
   expect(await startLines(1)).toEqual([]);
 });

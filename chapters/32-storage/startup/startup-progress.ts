@@ -1,8 +1,8 @@
-/** Tells in the server's log how far a start is. A quick one says nothing. */
+/** Logs the progress of a slow recovery. A fast one logs nothing. */
 import type { Clock, DiskFile, Log } from '#00-introduction/world.js';
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
 
-/** Between two lines, and before the first one. */
+/** The time before the first message, and between messages. */
 const INTERVAL_MS = 3000;
 
 export class StartupProgress {
@@ -18,7 +18,7 @@ export class StartupProgress {
     this.lastLoggedMs = this.startMs;
   }
 
-  /** The same file. Whoever reads it from front to back is watched. */
+  /** Wraps a file so that sequential reads report their progress. */
   track(file: Pick<DiskFile, 'path' | 'sizeBytes' | 'read'>): ByteSource {
     const sizeBytes = file.sizeBytes();
     return {
@@ -34,11 +34,11 @@ export class StartupProgress {
     };
   }
 
-  /** @param summary what was read, in the end */
+  /** Logs a summary of what was loaded, but only if progress was logged. */
   finish(summary: string): void {
     if (this.lastLoggedMs === this.startMs) return;
     const seconds = (this.clock.monotonicMs() - this.startMs) / 1000;
-    this.log.info(`read ${summary} in ${seconds.toFixed(1)} s`);
+    this.log.info(`loaded ${summary} in ${seconds.toFixed(1)} s`);
   }
 }
 

@@ -18,14 +18,14 @@ interface IndexEntry {
 export class LogIndex {
   private readonly entries: IndexEntry[] = [];
 
-  /** An entry with this zxid starts at this position. To be called in the order of the log. */
+  /** Records that the entry with this zxid starts at this position. Call in log order. */
   add(path: string, zxid: Zxid, positionBytes: number): void {
     const last = this.entries.at(-1);
     if (positionBytes - (last?.path === path ? last.positionBytes : 0) < SPACING_BYTES) return;
     if (this.entries.push({ path, zxid, positionBytes }) > MAX_ENTRIES) this.entries.shift();
   }
 
-  /** The position of an entry at or before this zxid; that of the file's first entry if none is known. */
+  /** Returns the position of an entry at or before this zxid, or of the file's first entry if none is indexed. */
   positionBefore(path: string, zxid: Zxid): number {
     return (
       this.entries.findLast((entry) => entry.path === path && entry.zxid <= zxid)?.positionBytes ?? FILE_HEADER_BYTES

@@ -1,8 +1,8 @@
 /**
- * The log entries that wait for the next write.
+ * The buffer of log entries that are waiting for the next write.
  *
- * Serialized transactions are encoded only when their turn comes, a slice at a time. Behind a hung disk they then take no
- * memory beyond the bytes that the server holds anyway.
+ * Serialized transactions are encoded as entries lazily, one slice at a time. While the disk is hung, they therefore
+ * use no memory beyond the bytes that the server already holds.
  */
 import type { Buffer } from 'node:buffer';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
@@ -19,7 +19,7 @@ const MAX_REUSED_BUFFER_BYTES = 0x40_0000;
 
 export class PendingEntries {
   private encoded = new BinaryOutputArchive(INITIAL_BYTES);
-  /** Holds the result of the last `drainSlice`, which may still be on its way to the disk. */
+  /** Holds the result of the last `drainSlice`, whose write may still be in flight. */
   private inFlight = new BinaryOutputArchive(INITIAL_BYTES);
   private firstEncoded: Zxid | null = null;
   /** These come after the encoded ones. */
@@ -31,7 +31,7 @@ export class PendingEntries {
     return this.firstEncoded ?? this.serialized.peek()?.zxid ?? null;
   }
 
-  /** How much the entries will take in the file. */
+  /** The size that the entries will have in the file. */
   get sizeBytes(): number {
     return this.encoded.position + this.serializedBytes;
   }
@@ -47,7 +47,7 @@ export class PendingEntries {
     this.serializedBytes += ENTRY_OVERHEAD_BYTES + txn.bytes.length;
   }
 
-  /** Removes the oldest entries: at least one, but not necessarily all. @returns their bytes, valid until the next call */
+  /** Removes at least one of the oldest entries and returns their bytes, which are valid until the next call. */
   drainSlice(): Buffer {
     this.encodeUpTo(SLICE_BYTES);
     const { encoded, inFlight } = this;

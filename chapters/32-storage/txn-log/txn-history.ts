@@ -1,6 +1,6 @@
 /**
- * What was committed lately, for a server that was away: from memory, and where that does not reach back far enough, from
- * the log. The log is read without blocking the event loop, so the server keeps committing meanwhile.
+ * Recently committed transactions for a DIFF sync, from memory or, if they are older, from the log. The log is read
+ * without blocking the event loop, so the server keeps committing meanwhile.
  *
  * @apache server.ZKDatabase#getProposalsFromTxnLog
  */
@@ -24,13 +24,13 @@ export interface LogSources {
 
 /** What `TxnHistory` needs of its database. The values change over time. */
 export interface HistorySources extends LogSources {
-  /** The last transaction that was committed. */
+  /** The last committed zxid. */
   readonly lastZxid: Zxid;
-  /** The limit for the transactions that are read from the log. */
+  /** The size limit for the transactions read from the log. */
   readonly maxBytes: number;
 }
 
-/** The limit for the transactions that are committed while the log is being read. */
+/** The size limit for the transactions committed while the log is being read. */
 const MAX_LATER_BYTES = 0x400_0000;
 
 export class TxnHistory {
@@ -46,9 +46,9 @@ export class TxnHistory {
   }
 
   /**
-   * Everything that was committed from a transaction on, as far as it is in memory.
-   * @param first the list begins with this transaction, or with the last one before it
-   * @returns null when memory does not reach back that far
+   * Returns the committed transactions from a zxid onward, using only memory.
+   * @param first the list starts with this zxid or, if it is absent, with the last one before it
+   * @returns null if the range is not in memory
    */
   from(first: Zxid): LoggedTxn[] | null {
     const txns = this.loaded ?? this.committedLog.toArray();
@@ -56,7 +56,7 @@ export class TxnHistory {
     return start === -1 ? null : txns.slice(start);
   }
 
-  /** Whether a learner with this last transaction needs no `load`, and would not overtake one that does. */
+  /** Whether a learner with this last zxid needs no `load`, and would not overtake one that does. */
   isReadyFor(last: Zxid): boolean {
     return this.loading === null && !this.needsLog(last);
   }
@@ -67,8 +67,8 @@ export class TxnHistory {
   }
 
   /**
-   * Reads the log from a transaction on, and then calls `use`. During that call, `from` reaches back to the transaction, unless
-   * the log does not or the history is too long. Loads run one at a time, which bounds their memory.
+   * Reads the log from `first` onward and then calls `use`. During that call, `from` covers `first`, unless the log
+   * does not or the history is too large. Loads run one at a time, which bounds their memory.
    * @throws {DiskError} (as a rejection)
    */
   async load<T>(first: Zxid, use: () => T): Promise<T> {
@@ -85,7 +85,7 @@ export class TxnHistory {
     const sources = this.sources();
     const [oldest, ...later] = this.committedLog.toArray();
     let laterBytes = 0;
-    // The committed log may drop these before the read has finished.
+    // The committed log may evict these before the read finishes.
     const unsubscribe = this.committedLog.subscribe((txn) => {
       laterBytes += txn.bytes.length;
       if (laterBytes <= MAX_LATER_BYTES) later.push(txn);
@@ -115,7 +115,7 @@ export async function readHistory(
   if (maxBytes < 0) return null;
   const { disk, snapshotDirectory } = sources;
   try {
-    // First, because a purge may remove the snapshot that reveals a gap.
+    // List the snapshots first, because a purge may remove the one that reveals a gap.
     const snapshots = sortSnapshotNames(await disk.listAsync(snapshotDirectory));
     const ranges = await locateRanges(sources, from, until, maxBytes);
     if (ranges === null) return null;
@@ -127,7 +127,7 @@ export async function readHistory(
     }
     return hasGap(snapshots, txns) ? null : txns;
   } catch (error) {
-    // A purge has removed the log meanwhile.
+    // A concurrent purge removed the log.
     if (isMissingFile(error)) return null;
     throw error;
   }

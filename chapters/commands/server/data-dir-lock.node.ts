@@ -1,7 +1,9 @@
 /**
- * Two servers on one folder would each acknowledge writes that the next start does not find. So a server locks the folders
- * with its logs and snapshots before it reads them, and writes into each, for others to tell, who it is. A name that
- * was left by a killed server means nothing, and goes with the next start. (Apache's server has no such lock.)
+ * Locks a server's data directories. Two servers that shared a directory would both acknowledge writes that the next
+ * recovery could not find. (Apache's server has no such lock.)
+ *
+ * Each locked directory also gets an owner file, which is used only for error messages. A stale one from a killed
+ * server is harmless, and the next startup replaces it.
  */
 
 import { existsSync, readFileSync, realpathSync, rmdirSync, rmSync } from 'node:fs';
@@ -22,9 +24,9 @@ interface Startable {
 type DataDirSettings = Pick<DatabaseSettings, 'dataDir' | 'dataLogDir' | 'autocreateDataDir'>;
 
 /**
- * Starts a server on its data folders, unless another one uses them.
- * @returns where it listens, and what to call when it has stopped
- * @throws {DiskError} (as a rejection) EBUSY: another server uses a folder; and whatever `start` throws
+ * Locks the data directories and starts the server.
+ * @returns the server's address, and a function to call after it has stopped
+ * @throws {DiskError} (as a rejection) EBUSY if another server holds a lock; also anything that `start` throws
  */
 export async function startWithDataDirLock(
   server: Startable,
@@ -44,7 +46,7 @@ async function lockDataDirs(
   world: World,
   { dataDir, dataLogDir, autocreateDataDir }: DataDirSettings,
 ): Promise<Unlock> {
-  /** What to do at the end, the last one first. */
+  /** Run in reverse order. */
   const cleanups: Unlock[] = [];
   const unlock = (): void => {
     for (const cleanup of cleanups.splice(0).reverse()) cleanup();
@@ -53,12 +55,13 @@ async function lockDataDirs(
     const locked = new Set<string>();
     for (const parent of new Set([dataDir, dataLogDir])) {
       const dir = absolutePath(join(parent, VERSION_DIR));
-      // Two names may lead to the same folder.
+      // Both paths may resolve to the same directory.
       if (existsSync(dir) && locked.has(realpathSync(dir))) continue;
       cleanups.push(await createAndLock(world, parent, autocreateDataDir));
       locked.add(realpathSync(dir));
       cleanups.push(writeOwnerFile(world.disk, dir));
-      // Earlier versions had a socket there. It is left where one was killed, and stops programs that copy the folder.
+      // Earlier versions used a socket as the lock. A killed server leaves it behind, and it breaks tools that copy the
+      // directory.
       rmSync(join(parent, 'zoowalk.sock'), { force: true });
     }
     return unlock;
@@ -69,9 +72,9 @@ async function lockDataDirs(
 }
 
 /**
- * @returns ends the lock, and removes the folders that were made for it and are still empty: a server that does not get its
- *          port leaves nothing behind
- * @throws {DiskError} (as a rejection) EBUSY: another server uses the folder; or it can't be made
+ * Creates and locks a version-2 directory. The returned function releases the lock and removes the directories created
+ * here if they are still empty, so that a failed startup leaves nothing behind.
+ * @throws {DiskError} (as a rejection) if the directory cannot be created, or EBUSY if another server holds the lock
  */
 async function createAndLock(world: World, parent: string, autocreate: boolean): Promise<Unlock> {
   const dir = absolutePath(join(parent, VERSION_DIR));
@@ -81,10 +84,12 @@ async function createAndLock(world: World, parent: string, autocreate: boolean):
   try {
     unlock = await lockDirectory(dir);
   } catch (error) {
-    // Another server made it, did not get its port, and has just tidied up.
+    // Another server created the directory, failed to start, and has just removed it.
     if (!existsSync(dir)) return createAndLock(world, parent, autocreate);
     const reason = (error as Error).message;
-    world.log.warn(`${parent} can't be locked (${reason}): see to it that no other server is started on it`);
+    world.log.warn(
+      `cannot lock ${parent} (${reason}); continuing without a lock, so make sure that no other server uses this directory`,
+    );
     unlock = () => {};
   }
   if (unlock === null) throw createInUseError(parent, await readOwner(world.clock, dir));
@@ -94,7 +99,7 @@ async function createAndLock(world: World, parent: string, autocreate: boolean):
   };
 }
 
-/** From the inside out. */
+/** Returns the path and its ancestors that do not exist, innermost first. */
 function missingDirs(path: string): string[] {
   return existsSync(path) || dirname(path) === path ? [] : [path, ...missingDirs(dirname(path))];
 }
@@ -107,18 +112,18 @@ function removeIfEmpty(dir: string): void {
 
 function createInUseError(parent: string, owner: string | null): DiskError {
   const ownerSuffix = owner === null ? '' : `, ${owner}`;
-  const message = `${parent} is in use by another server${ownerSuffix}; stop that one, or choose another dataDir`;
+  const message = `${parent} is in use by another server${ownerSuffix}; stop that server or choose a different dataDir`;
   return new DiskError('EBUSY', parent, message);
 }
 
-// --------------------------------------------------------------------------------------- who has the lock
+// ------------------------------------------------------------------------------------------------ owner file
 
 const OWNER_FILE = 'in-use-by';
 const OWNER_PATTERN = /^process (\d+) on ([\w.-]{1,255})$/m;
 
 function writeOwnerFile(disk: Disk, dir: string): Unlock {
   const path = `${dir}/${OWNER_FILE}`;
-  // It may be another user's, who lets nobody write to it.
+  // Remove it instead of overwriting it, because it may belong to another user.
   if (disk.exists(path)) disk.remove(path);
   const file = disk.open(path, 'create');
   file.writeNow(Buffer.from(`process ${process.pid} on ${hostname()}\n`), 0);
@@ -130,8 +135,9 @@ const OWNER_READ_ATTEMPTS = 50;
 const OWNER_RETRY_MS = 20;
 
 /**
- * Whoever has just got the lock still has to write its name: until then there is none, or that of a server that was killed.
- * The processes of another container, which has a name of its own, can't be seen from here: then the last name counts.
+ * Polls until the owner file names a running process, because a server that has just acquired the lock may not have
+ * written it yet. Processes in another container, which has its own host name, are not visible; in that case the last
+ * value read is returned.
  */
 async function readOwner(clock: Clock, dir: string): Promise<string | null> {
   let match: RegExpExecArray | null = null;

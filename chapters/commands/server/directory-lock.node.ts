@@ -1,37 +1,39 @@
 /**
- * A lock on a folder that the operating system itself holds: it goes with the process, however that ends, and is given to
- * one of those who ask at the same moment. No file stands for it, so none can be left behind, or be removed by mistake.
+ * An exclusive lock on a directory, held by the operating system. It is acquired atomically and released when the
+ * process exits for any reason. There is no lock file that could go stale or be deleted by mistake.
  *
- * It is seen by every process of the machine, of whatever user, also from containers that share the folder. It is not seen by
- * other machines that have the folder over a network; a virtual machine is another machine, Docker Desktop's too.
+ * The lock is visible to all processes on the machine, across users and containers that share the directory. It is not
+ * visible to other machines that mount the directory over a network, and that includes virtual machines such as Docker
+ * Desktop's.
  */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { closeSync, constants, fstatSync, openSync, realpathSync, statSync } from 'node:fs';
 import { createServer } from 'node:net';
 
-/** Ends the lock. */
+/** Releases the lock. */
 export type Unlock = () => void;
 
 /**
- * @returns null when another process has the lock, or this one already
- * @throws {Error} (as a rejection) the folder can't be opened, or this system has no such lock
+ * Tries to lock the directory without waiting.
+ * @returns null if this or another process already holds the lock
+ * @throws {Error} (as a rejection) if the directory cannot be opened or the system does not support the lock
  */
 export function lockDirectory(directory: string): Promise<Unlock | null> {
   return process.platform === 'win32' ? lockByPipe(directory) : Promise.resolve(lockByDescriptor(directory));
 }
 
-/** The lock of flock(2) belongs to the open folder, and ends when that is closed. */
+/** A flock(2) lock belongs to the open file description, and is released when that is closed. */
 function lockByDescriptor(directory: string): Unlock | null {
   const fd = openLocked(directory);
   if (fd === null) return null;
   if (statSync(directory, { throwIfNoEntry: false })?.ino === fstatSync(fd).ino) return () => closeSync(fd);
-  // It was removed, or replaced, between opening and locking.
+  // The directory was removed or replaced between opening and locking.
   closeSync(fd);
   return lockByDescriptor(directory);
 }
 
-/** These call it O_EXLOCK; Node does not name it. */
+/** These platforms support O_EXLOCK, for which Node.js has no constant. */
 const O_EXLOCK_PLATFORMS: readonly NodeJS.Platform[] = ['darwin', 'freebsd', 'openbsd', 'netbsd'];
 const O_EXLOCK = 0x20;
 
@@ -56,9 +58,9 @@ function openLocked(directory: string): number | null {
 }
 
 /**
- * Node can't call flock(2), but the program `flock` can, for whoever shares an open folder with it. Every Linux has it that
- * has a shell: from util-linux, or from BusyBox.
- * @returns false when another process has the lock
+ * Node.js cannot call flock(2), but the `flock` program can lock a descriptor that it inherits from us. Every Linux
+ * system with a shell has it, from util-linux or BusyBox.
+ * @returns false if another process holds the lock
  */
 function flock(fd: number): boolean {
   const { PATH = '' } = process.env;
@@ -69,10 +71,10 @@ function flock(fd: number): boolean {
   });
   if (status === 0) return true;
   if (status === 1 && stderr === '') return false;
-  throw error ?? new Error(`flock ended with ${status}: ${stderr.trim()}`);
+  throw error ?? new Error(`flock exited with ${status}: ${stderr.trim()}`);
 }
 
-/** On Windows a named pipe has one first owner, and is gone with it. */
+/** On Windows, only one process can create a named pipe, and the pipe disappears when that process exits. */
 function lockByPipe(directory: string): Promise<Unlock | null> {
   const name = createHash('sha256').update(realpathSync.native(directory).toLowerCase()).digest('hex');
   return new Promise((resolve, reject) => {

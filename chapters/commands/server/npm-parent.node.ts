@@ -1,13 +1,15 @@
 /**
- * npm starts a program through a shell, and a signal that ends npm ends that shell, but does not get further. A server
- * that stayed would hold its port until somebody finds it. The shell alone may go (on Linux): a script can put the server
- * in the background for the script after it.
+ * Detects that the npm process that started this one has exited. npm runs a program through a shell, and a signal to
+ * npm kills that shell but not the program, which would leave an orphaned server holding its port.
+ *
+ * On Linux, the exit of the shell alone is ignored, so that one npm script can start a server in the background for the
+ * next.
  */
 import { readFileSync } from 'node:fs';
 
 const CHECK_INTERVAL_MS = 500;
 
-/** Settles when the npm that has started this process is gone; never, when none has. */
+/** Resolves when npm exits. Never resolves if this process was not started by npm. */
 export function waitForNpmExit(): Promise<null> {
   return new Promise((resolve) => {
     if (process.env.npm_lifecycle_event === undefined) return;
@@ -26,7 +28,8 @@ function createParentCheck(): () => boolean {
 function createLinuxNpmCheck(): () => boolean {
   const parent = readProcessStatus(process.ppid);
   const isShell = parent !== null && /^(?:ba|da|k|z)?sh$/.test(parent.name);
-  // When the shell was quicker, the parent is whoever takes orphans; all that npm starts is in one group.
+  // If the shell has already exited, init is the parent. npm is then found through the process group that its children
+  // share.
   const isOrphan = process.ppid === 1;
   const pid = isOrphan ? readProcessStatus(process.pid)?.groupPid : isShell ? parent.parentPid : process.ppid;
   const startedAt = readProcessStatus(pid)?.startedAt;
@@ -37,15 +40,15 @@ interface ProcessStatus {
   readonly name: string;
   readonly parentPid: number;
   readonly groupPid: number;
-  /** Tells it from a later process with the same number. */
+  /** Distinguishes the process from a later one with the same PID. */
   readonly startedAt: string | undefined;
 }
 
-/** @returns null when it does not run */
+/** Returns null if the process does not exist. */
 function readProcessStatus(pid: number | undefined): ProcessStatus | null {
   try {
     const line = readFileSync(`/proc/${pid}/stat`, 'latin1');
-    // The name stands in brackets, and may have brackets itself.
+    // The name is in parentheses and may itself contain parentheses.
     const nameEnd = line.lastIndexOf(')');
     const fields = line.slice(nameEnd + 2).split(' ');
     const name = line.slice(line.indexOf('(') + 1, nameEnd);

@@ -1,4 +1,4 @@
-/** `zoowalk purge`, on a folder that a server has written; beside Apache's tool, on a copy of it. */
+/** Tests `zoowalk purge` on a directory written by a real server, and compares it with Apache's tool. */
 
 import { cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -41,7 +41,7 @@ function copyTo(name: string): string {
 }
 
 describe('zoowalk purge', () => {
-  test('says what would go, removes it, and leaves what a start needs', async () => {
+  test('removes what --dry-run lists, and keeps what recovery needs', async () => {
     const data = copyTo('data');
     writeFileSync(join(folder, 'zoo.cfg'), `dataDir=${escapeProperty(join(folder, data))}\nsecureClientPort=2182\n`);
     const planned = await purge('zoo.cfg', '--dry-run');
@@ -49,20 +49,20 @@ describe('zoowalk purge', () => {
     const { stdout, exitCode } = await purge('zoo.cfg');
     const removed = [...stdout.matchAll(/^removed (.+)$/gm)].map(([, name]) => name);
     expect(removed.length).toBeGreaterThan(5);
-    expect([...planned.stdout.matchAll(/^(\S+) {2}goes/gm)].map(([, name]) => name)).toEqual(removed);
+    expect([...planned.stdout.matchAll(/^(\S+) {2}remove:/gm)].map(([, name]) => name)).toEqual(removed);
     expect([...filesIn(data), ...removed].sort()).toEqual(filesIn('written'));
     expect(exitCode).toBe(0);
-    expect((await purge(data)).stdout).toBe('Nothing can go; --dry-run says why.\n');
+    expect((await purge(data)).stdout).toBe('Nothing to remove. Run with --dry-run to see why.\n');
     await using server = await startServer({ dataDir: join(folder, data), quiet: true });
     const client = await connect(server.connectString);
     expect((await client.getChildren('/')).children).toHaveLength(201);
     await client.close();
   });
 
-  test('says what is wrong with what it is given', async () => {
+  test('reports invalid arguments', async () => {
     expect(await purge('nowhere')).toMatchObject({
       exitCode: 3,
-      stderr: expect.stringContaining('nowhere is no data folder'),
+      stderr: expect.stringContaining('nowhere is not a ZooKeeper data directory'),
     });
     writeFileSync(join(folder, 'notes.txt'), 'data=here\n');
     expect(await purge('notes.txt')).toMatchObject({
@@ -71,14 +71,14 @@ describe('zoowalk purge', () => {
     });
     expect(await purge('written', '-n', '2')).toMatchObject({
       exitCode: 2,
-      stderr: expect.stringContaining('from 3 on'),
+      stderr: expect.stringContaining('at least 3'),
     });
-    expect((await purge('written', '-n', '1000', '--dry-run')).stdout).toContain('fewer than 1000 snapshots are whole');
+    expect((await purge('written', '-n', '1000', '--dry-run')).stdout).toContain('fewer than 1000 valid snapshots');
   });
 });
 
-describeWithPeers([peers.apacheServer], "beside Apache's PurgeTxnLog", () => {
-  test.each(['3', '5'])('the same files stay (%s snapshots)', async (count) => {
+describeWithPeers([peers.apacheServer], "compared with Apache's PurgeTxnLog", () => {
+  test.each(['3', '5'])('keeps the same files (%s snapshots)', async (count) => {
     const [ours, theirs] = [copyTo(`ours-${count}`), copyTo(`theirs-${count}`)];
     await purge(ours, '-n', count);
     const main = 'org.apache.zookeeper.server.PurgeTxnLog';

@@ -1,6 +1,6 @@
 /**
- * `zoowalk purge`: removes what `autopurge` would, once, for a cron table or a disk that is full. The server may be running,
- * and may be Apache's.
+ * `zoowalk purge`: runs one `autopurge` pass, from cron or when a disk is full. It is safe while a server is running,
+ * whether Zoowalk or Apache ZooKeeper.
  *
  * @apache zkCleanup.sh
  */
@@ -22,10 +22,10 @@ import { realWorld } from '#runtime/node/real-world.node.js';
 const DEFAULT_DATA_DIR = 'zoowalk-data';
 
 const REASONS: Readonly<Record<PurgeReason, string>> = {
-  outdated: 'goes, since no start needs it any more',
-  retained: 'stays, for a start to begin with',
-  'not-whole': 'stays, though it is not whole: it may be being written',
-  replayed: 'stays: it may have what came after those snapshots',
+  outdated: 'remove: not needed for recovery',
+  retained: 'keep: one of the newest valid snapshots',
+  'not-whole': 'keep: incomplete, but may still be being written',
+  replayed: 'keep: may contain transactions after a retained snapshot',
 };
 
 interface Options {
@@ -33,22 +33,22 @@ interface Options {
   readonly dryRun?: true;
 }
 
-/** @param exit is told the exit code */
+/** @param exit called with the exit code */
 export function purgeCommand(exit: (code: number) => void): Command {
   return new Command('purge')
     .summary('remove old snapshots and logs')
     .description(
-      'Removes the snapshots and logs that no start can need any more. The server may be running, and may be Apache ZooKeeper.',
+      'Removes the snapshots and transaction logs that recovery no longer needs. Safe to run while a Zoowalk or Apache ZooKeeper server is using the directory.',
     )
-    .argument('[data]', `a zoo.cfg, or the folder that dataDir names there (default: ./${DEFAULT_DATA_DIR})`)
-    .argument('[logs]', 'the folder that dataLogDir names, if it is another one')
+    .argument('[data]', `a zoo.cfg, or the dataDir itself (default: ./${DEFAULT_DATA_DIR})`)
+    .argument('[logs]', 'the dataLogDir, if it differs from dataDir')
     .option(
       '-n, --retain <count>',
-      `so many snapshots stay; at least ${MIN_RETAIN_COUNT}`,
+      `number of snapshots to keep, at least ${MIN_RETAIN_COUNT}`,
       parseRetainCount,
       MIN_RETAIN_COUNT,
     )
-    .option('--dry-run', 'remove nothing, and say what would go and why')
+    .option('--dry-run', 'show what would be removed and why, without removing anything')
     .action(async (data: string = DEFAULT_DATA_DIR, logs: string | undefined, options: Options) => {
       exit(await runPurge(data, logs, options));
     });
@@ -57,7 +57,7 @@ export function purgeCommand(exit: (code: number) => void): Command {
 /** @throws {InvalidArgumentError} */
 function parseRetainCount(text: string): number {
   const count = /^\d+$/.test(text) ? Number(text) : 0;
-  if (count < MIN_RETAIN_COUNT) throw new InvalidArgumentError(`It has to be a number from ${MIN_RETAIN_COUNT} on.`);
+  if (count < MIN_RETAIN_COUNT) throw new InvalidArgumentError(`Expected an integer of at least ${MIN_RETAIN_COUNT}.`);
   return count;
 }
 
@@ -74,7 +74,7 @@ async function runPurge(data: string, logs: string | undefined, { retain, dryRun
     } else {
       const removed = await purge(dirs, retain);
       for (const { name } of removed) process.stdout.write(`removed ${name}\n`);
-      if (removed.length === 0) process.stdout.write('Nothing can go; --dry-run says why.\n');
+      if (removed.length === 0) process.stdout.write('Nothing to remove. Run with --dry-run to see why.\n');
     }
     return ExitCode.success;
   } catch (error) {
@@ -85,4 +85,4 @@ async function runPurge(data: string, logs: string | undefined, { retain, dryRun
 }
 
 const formatTooFewSnapshots = (retain: number): string =>
-  `Nothing can go: fewer than ${retain} snapshots are whole, and so many are to stay.\n`;
+  `Nothing to remove: there are fewer than ${retain} valid snapshots, which is the number to keep.\n`;

@@ -1,5 +1,5 @@
 /**
- * `zoowalk server [-Dkey=value …] [zoo.cfg]`: runs a server until it is told to stop.
+ * `zoowalk server [-Dkey=value …] [zoo.cfg]`: runs a server until it receives a shutdown signal.
  *
  * @apache server.ZooKeeperServerMain
  */
@@ -38,8 +38,8 @@ const DEFAULT_PORT = '2181';
 const DEFAULT_DATA_DIR = 'zoowalk-data';
 
 /**
- * A request goes through many small functions. By its own limits the compiler puts only some of them into their callers; with
- * these, a create takes a tenth less time.
+ * A request passes through many small functions, and V8's default limits inline only some of them. These limits make a
+ * create about 10% faster.
  */
 const V8_INLINING_FLAGS = ['--max-inlined-bytecode-size=1000', '--max-inlined-bytecode-size-cumulative=4000'];
 
@@ -51,21 +51,21 @@ interface ServerOptions {
   readonly logFormat: LogFormat;
 }
 
-/** @param exit is told the exit code when the server has stopped, or could not start */
+/** @param exit called with the exit code when the server has stopped or failed to start */
 export function serverCommand(exit: (code: number) => void): Command {
   return new Command('server')
     .summary('run a server')
     .description(
-      `Runs a server until it is told to stop (SIGINT or SIGTERM).\n\nWithout a zoo.cfg it listens on port ${DEFAULT_PORT}, and keeps its data in ./${DEFAULT_DATA_DIR}.`,
+      `Runs a server until it receives SIGINT or SIGTERM.\n\nWithout a zoo.cfg, it listens on port ${DEFAULT_PORT} and stores its data in ./${DEFAULT_DATA_DIR}.`,
     )
-    .argument('[zoo.cfg]', 'a configuration file, the same as for Apache ZooKeeper')
-    .option('-D <key=value>', 'sets one key; may be given again', addProperty)
+    .argument('[zoo.cfg]', 'configuration file, in Apache ZooKeeper format')
+    .option('-D <key=value>', 'set a configuration key (repeatable)', addProperty)
     .addOption(
-      new Option('--log-format <format>', 'lines for people, or an object of JSON in each for programs')
+      new Option('--log-format <format>', 'plain text, or one JSON object per line')
         .choices(LOG_FORMATS)
         .default('text'),
     )
-    .option('--list-keys', 'print every key with its default, and exit')
+    .option('--list-keys', 'print every configuration key with its default, and exit')
     .action(async (path: string | undefined, options: ServerOptions) => {
       if (options.listKeys) {
         process.stdout.write(formatSettingsHelp([...allTlsSettings(), ...peerSettings()]));
@@ -76,16 +76,16 @@ export function serverCommand(exit: (code: number) => void): Command {
     });
 }
 
-/** @throws {InvalidArgumentError} when there is no key */
+/** @throws {InvalidArgumentError} if the key is empty */
 function addProperty(text: string, previous: Properties = {}): Properties {
   const equals = text.indexOf('=');
-  // As for Java, a property without a value is an empty one; without a name it is nothing.
+  // As in Java, a property without a value is the empty string.
   const [key, value] = equals < 0 ? [text, ''] : [text.slice(0, equals), text.slice(equals + 1)];
-  if (key === '') throw new InvalidArgumentError('It has to be -Dkey=value.');
+  if (key === '') throw new InvalidArgumentError('Expected -Dkey=value.');
   return { ...previous, [key]: value };
 }
 
-/** @returns the exit code, once the server has stopped */
+/** Runs the server until it stops, and returns the exit code. */
 async function runServer(
   path: string | undefined,
   { D: properties = {}, logFormat: format }: ServerOptions,
@@ -94,8 +94,8 @@ async function runServer(
   const world = realWorld({ log });
   const { printBanner, printError } = createStartupReporter(log, format);
   const npmExited = waitForNpmExit();
-  // Until the server has started, a signal may end the process as it is, whatever it is doing. But the first process of a
-  // container gets no signal that it does not ask for.
+  // During startup, the default signal action may kill the process at any point. PID 1 in a container has no default
+  // action, so it needs a handler from the start.
   const earlyShutdownSignal = process.pid === 1 ? waitForShutdownSignal() : null;
   let shutdownSignal: Promise<null>;
   let server: StandaloneServer | QuorumPeer;
@@ -121,10 +121,10 @@ async function runServer(
     await startAdminServer(world, configuration, server);
     await startMetricsServer(world, configuration.server, server);
     shutdownSignal = earlyShutdownSignal ?? waitForShutdownSignal();
-    // Only now: a server that does not get its port leaves nothing behind.
+    // Wait until startup has succeeded, so that a failed one leaves nothing behind.
     if (isNewDataDir && path === undefined && properties.dataDir === undefined) writeGitignore(dataDir);
     printBanner(formatBanner(address, configuration));
-    // Not before: Node compiles its own modules anew that are loaded after a flag has changed.
+    // Set the flags last, because Node.js recompiles any built-in module that is loaded after a flag has changed.
     for (const flag of V8_INLINING_FLAGS) setFlagsFromString(flag);
   } catch (error) {
     return reportStartupFailure(error, log, printError);
@@ -133,26 +133,26 @@ async function runServer(
   if (failure instanceof NetworkError) {
     const advice =
       failure.code === 'EADDRNOTAVAIL'
-        ? 'the server line has it: correct the line, or set quorumListenOnAllIPs=true if others reach this machine by it'
-        : 'the port is one of the server line';
+        ? "the address comes from this server's server.N line: correct it, or set quorumListenOnAllIPs=true if other servers reach this machine at that address"
+        : "the port comes from this server's server.N line: free the port or change that line";
     printError(`${failure.message}; ${advice}`);
     return ExitCode.unableToBindQuorumPort;
   }
   if (failure !== null) {
-    log.error('the server has stopped, because it could not go on', failure);
+    log.error('the server stopped after an unrecoverable error', failure);
     return ExitCode.unexpectedError;
   }
   await server.stop();
   return ExitCode.success;
 }
 
-/** How it speaks to whoever has started it. */
+/** Prints the startup banner and startup errors. */
 interface StartupReporter {
   printBanner(text: string): void;
   printError(text: string): void;
 }
 
-/** Where programs read along, all that is said is an entry of the log. */
+/** With JSON logging, all output must be log entries, so that it stays machine-readable. */
 function createStartupReporter(log: Log, format: LogFormat): StartupReporter {
   if (format === 'json') {
     return { printBanner: (text) => log.info(text.split('\n', 1)[0] ?? ''), printError: (text) => log.error(text) };
@@ -179,7 +179,7 @@ async function loadConfiguration(
   return configuration;
 }
 
-/** @throws {ConfigError} it can't be read */
+/** @throws {ConfigError} if the file cannot be read */
 function readConfigFile(world: World, path: string): ConfigFile {
   try {
     return { name: path, text: decodeConfigFile(world.disk.readFile(absolutePath(path))) };
@@ -189,7 +189,7 @@ function readConfigFile(world: World, path: string): ConfigFile {
   }
 }
 
-/** The folder appears where the command was given, which may well be somebody's project. */
+/** The default data directory is created in the working directory, which may be a git repository. */
 function writeGitignore(dir: string): void {
   writeFileSync(join(dir, '.gitignore'), '*\n');
 }
@@ -210,8 +210,8 @@ function formatBanner(address: Address, configuration: Configuration): string {
   const { myId, quorum } = configuration;
   const others = [...quorum.allMembers.keys()].filter((id) => id !== myId);
   return (
-    `Server ${myId}, beside ${others.length === 0 ? 'no others' : `servers ${others.join(', ')}`}, looks for a leader.\n` +
-    `Clients: ${clientAddress}${suffix}, as soon as there is a leader.\n${data}Stop: Ctrl-C\n`
+    `Server ${myId} is starting leader election (${others.length === 0 ? 'no peers' : `peers: ${others.join(', ')}`}).\n` +
+    `Clients: ${clientAddress}${suffix}, once a leader is elected.\n${data}Stop: Ctrl-C\n`
   );
 }
 
@@ -225,10 +225,10 @@ function reportStartupFailure(error: unknown, log: Log, printError: StartupRepor
     return ExitCode.unableToAccessDataDir;
   }
   if (error instanceof NetworkError) {
-    const advice = error.code === 'EADDRINUSE' ? '; choose another one with clientPort' : '';
+    const advice = error.code === 'EADDRINUSE' ? '; set clientPort to a free port' : '';
     printError(`${error.message}${advice}`);
     return ExitCode.unexpectedError;
   }
-  log.error('the server could not start', error);
+  log.error('the server failed to start', error);
   return ExitCode.unexpectedError;
 }

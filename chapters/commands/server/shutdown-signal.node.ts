@@ -1,9 +1,9 @@
-/** The signals that ask a program to stop. */
+/** Handles the signals that request a graceful shutdown. */
 
-/** npm passes on the Ctrl-C that the terminal has sent to us already: two signals in so short a time are one. */
+/** npm forwards the Ctrl-C that the terminal has already delivered, so signals within this window count as one. */
 const DUPLICATE_SIGNAL_WINDOW_MS = 500;
 
-/** Settles at the first signal that asks to stop. A second one, when stopping takes too long, ends the process at once. */
+/** Resolves at the first SIGINT or SIGTERM. A later one exits immediately, in case the shutdown hangs. */
 export function waitForShutdownSignal(): Promise<null> {
   return new Promise((resolve) => {
     let firstMs: number | null = null;
@@ -15,7 +15,7 @@ export function waitForShutdownSignal(): Promise<null> {
     };
     process.on('SIGINT', onSignal);
     process.on('SIGTERM', onSignal);
-    // Node forgets that `nohup` has told it to ignore this one; without a terminal there is nothing to hang up.
+    // Node.js resets the SIGHUP disposition that `nohup` sets, so ignore the signal when there is no terminal.
     if (![process.stdin, process.stdout, process.stderr].some(({ isTTY }) => isTTY)) process.on('SIGHUP', () => {});
   });
 }

@@ -12,7 +12,7 @@ import { proves } from '#testing/harness/proves.js';
 
 const QUIET = { config: { tickTime: 500 } };
 
-/** Writes again when the answer was lost. */
+/** Retries the write on connection loss. */
 async function write(client: ZooKeeper, data: string): Promise<void> {
   for (;;) {
     try {
@@ -36,7 +36,7 @@ async function dataOfAll(zoo: RunningEnsemble): Promise<string[]> {
   );
 }
 
-test('an ensemble goes on when its leader is killed or cut off, and has everything on all members in the end', async () => {
+test('an ensemble survives a killed leader and a partitioned leader, and all members converge', async () => {
   await using zoo = await startEnsemble(3, QUIET);
   const client = await connect(zoo.connectString);
   await client.create('/a', 'first');
@@ -59,7 +59,7 @@ test('an ensemble goes on when its leader is killed or cut off, and has everythi
   await client.close();
 });
 
-test('a session expires, and clients are dropped, as the test wants it', async () => {
+test('dropClients disconnects clients, and expireSession expires a session', async () => {
   await using zoo = await startEnsemble(3, QUIET);
   await using client = await connect(zoo.connectString, { retryDelayMs: 20 });
   await using other = await connect(zoo.connectString, { retryDelayMs: 20 });
@@ -75,14 +75,14 @@ test('a session expires, and clients are dropped, as the test wants it', async (
   expect(await other.exists('/mine')).toBeNull();
 });
 
-test('fewer than a majority have no leader', async () => {
+test('leader() rejects when there is no quorum', async () => {
   await using zoo = await startEnsemble(3, QUIET);
   await zoo.members[0]?.kill();
   await zoo.members[1]?.cutOff();
-  await expect(zoo.leader()).rejects.toThrow('of 3 members 2 are needed to have a leader, and 1 is there');
+  await expect(zoo.leader()).rejects.toThrow('no quorum: a leader needs 2 of 3 members, but only 1 is reachable');
 });
 
-test('data in a folder that was named are there the next time, for as many members', async () => {
+test('an explicit dataDir is kept, and can be reused with the same number of members', async () => {
   const dataDir = temporaryDirectory('zoowalk Jürgen 测试 ');
   onTestFinished(() => rmSync(dataDir, { recursive: true }));
   {
@@ -92,20 +92,20 @@ test('data in a folder that was named are there the next time, for as many membe
     await client.close();
   }
   await expect(startEnsemble(5, { dataDir })).rejects.toThrow(
-    `${dataDir} has the data of 3 members, not of 5: start 3, or choose another folder`,
+    `${dataDir} holds the data of a 3-member ensemble and cannot be used for 5; start 3 members or choose a different directory`,
   );
   await using zoo = await startEnsemble(3, { ...QUIET, dataDir });
   expect(await dataOfAll(zoo)).toEqual(['kept', 'kept', 'kept']);
 });
 
-test('what can not be started says why', async () => {
+test('invalid options and startup failures are reported with the reason', async () => {
   const start = startEnsemble as (...args: unknown[]) => Promise<RunningEnsemble>;
   await expect(start(1)).rejects.toThrow(new ConfigError('startEnsemble: count must be an integer from 2 to 9, not 1'));
   await expect(start(3, { dir: '/tmp' })).rejects.toThrow('unknown option "dir"; valid options are dataDir, config');
-  await expect(start(3, { config: { tickTime: 'soon' } })).rejects.toThrow(/member \d has not started: .*tickTime/);
+  await expect(start(3, { config: { tickTime: 'soon' } })).rejects.toThrow(/member \d failed to start: .*tickTime/);
 });
 
-test('each member answers by HTTP at ports of its own, from those that are named', async () => {
+test('members use consecutive admin and metrics ports', async () => {
   const [first, admin] = [await freePort([1]), await freePort([1])];
   const config = {
     'admin.serverPort': admin,

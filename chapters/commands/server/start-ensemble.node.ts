@@ -1,11 +1,11 @@
 /**
- * Several servers that are one ZooKeeper, for tests of what programs do when a server is lost:
+ * `startEnsemble`: runs a local ensemble, for testing how applications handle server failures.
  *
  *     await using zoo = await startEnsemble(3);
  *     const client = await connect(zoo.connectString);
  *     await (await zoo.leader()).kill();
  *
- * Each member is a process, so it dies as servers do.
+ * Each member is a separate process, so killing one is a real crash.
  */
 
 import { type ConfigValue, checkOptions, toConfigProperties } from '#07-standalone-startup/config/embedded-config.js';
@@ -22,68 +22,75 @@ import { anything, integerInRange, type OptionSchema, type OptionValidator } fro
 
 export interface StartEnsembleOptions {
   /**
-   * The folder for the data of all members, kept afterwards. Default: a new folder that is removed at the end; since nobody
-   * can read it later, writes are then not synced to the disk (`forceSync=no`).
+   * The parent directory for all members' data, which is kept after `close`. Default: a temporary directory that
+   * `close` removes, with fsync disabled (`forceSync=no`).
    */
   readonly dataDir?: string;
-  /** Keys of zoo.cfg, for all members. `admin.serverPort` and `metricsProvider.httpPort` are the first one's; others have the next ones. */
+  /**
+   * zoo.cfg keys for all members. `admin.serverPort` and `metricsProvider.httpPort` apply to the first member, and the
+   * others use the following ports.
+   */
   readonly config?: Readonly<Record<string, ConfigValue>>;
 }
 
 const directoryOption: OptionValidator = {
-  expected: 'the path of a folder',
+  expected: 'a directory path',
   matches: (value) => typeof value === 'string' && value !== '',
 };
 const OPTIONS: OptionSchema<StartEnsembleOptions> = { dataDir: directoryOption, config: anything };
-/** Of one member, `startServer` is the better one; more than nine are no test. */
+/** For a single server, use `startServer`. Tests have no need for more than nine. */
 const COUNT = integerInRange(2, 9);
 
 export interface RunningEnsemble {
   readonly members: readonly RunningMember[];
-  /** All members, for a client. */
+  /** The connect string that lists all members. */
   readonly connectString: string;
   /** An absolute path. */
   readonly dataDir: string;
   /**
-   * Waits until one member leads, and all others that run and are not cut off follow it.
-   * @throws {Error} (as a rejection) when these are no majority: they will have no leader
+   * Waits until a leader is elected and all running, unpartitioned members follow it.
+   * @throws {Error} (as a rejection) if those members are too few for a quorum
    */
   leader(): Promise<RunningMember>;
   /**
-   * Ends the session of a client as if that had been silent for too long: its ephemeral nodes go, and it is told that it has
-   * expired when it connects again.
-   * @param client one of `connect`, or the id and the password of another library's
+   * Expires a client's session as if it had timed out. Its ephemeral nodes are deleted, and the client learns of the
+   * expiry when it reconnects.
+   * @param client a client from `connect`, or the session ID and password of another library's client
    */
   expireSession(client: SessionOwner): Promise<void>;
-  /** Ends all members, and removes the data folder unless the caller named it. */
+  /** Stops all members, and removes the data directory if it is temporary. */
   close(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
 }
 
 export interface RunningMember {
-  /** From 1. */
+  /** The server ID, starting at 1. */
   readonly id: number;
-  /** `host:port`, for a client that is to talk to this member. */
+  /** `host:port`, for connecting to this member only. */
   readonly connectString: string;
-  /** Null while it does not run. */
+  /** Null while the member is not running. */
   readonly pid: number | null;
-  /** Ends its process without a warning, as `kill -9` does. Its data stay. */
+  /** Kills the process with SIGKILL. Its data is kept. */
   kill(): Promise<void>;
-  /** Starts a killed member with the data that it had. */
+  /** Restarts a killed member with its existing data. */
   restart(): Promise<void>;
-  /** Breaks its connections to the other members, and keeps new ones from coming about. Clients still reach it. */
+  /**
+   * Partitions the member from the others by closing its connections to them and blocking new ones. Clients can still
+   * reach it.
+   */
   cutOff(): Promise<void>;
   /** Undoes `cutOff`. */
   heal(): Promise<void>;
-  /** Breaks the connections of its clients. Nothing keeps them from connecting again at once, to this member or another. */
+  /** Closes all client connections. The clients may reconnect immediately, to this member or another. */
   dropClients(): Promise<void>;
 }
 
 /**
- * Starts an ensemble, and waits until all members serve clients.
- * @param count how many members, from 2 to 9. Default: 3
- * @throws {ConfigError} (as a rejection) for an option that is not as it should be
- * @throws {Error} a member has not started, because of a key of zoo.cfg, or of its folder: the message says why
+ * Starts an ensemble and waits until all members are serving clients.
+ * @param count the number of members, from 2 to 9. Default: 3
+ * @throws {ConfigError} (as a rejection) if an option is invalid
+ * @throws {Error} if a member fails to start, for example because of a zoo.cfg key or its directory; the message has
+ * the reason
  */
 export async function startEnsemble(count = 3, options: StartEnsembleOptions = {}): Promise<RunningEnsemble> {
   checkOptions('startEnsemble', { count }, { count: COUNT });

@@ -11,7 +11,7 @@ import { type StartServerOptions, startServer } from '#commands/server/start-ser
 import { diskPath, isWindows, temporaryDirectory } from '#testing/harness/platform.node.js';
 import { spawnManaged } from '#testing/processes/child-process.node.js';
 
-/** Where temporary files go, so that only those of this test are there. */
+/** A private temporary directory, so that a test sees only its own files. */
 let folder: string;
 beforeEach(() => {
   folder = temporaryDirectory('start-server-');
@@ -22,7 +22,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-test('a server on a free port, with data that goes with it', async () => {
+test('by default, uses a free port and a temporary data directory', async () => {
   let dataDir: string;
   {
     await using server = await startServer({ quiet: true });
@@ -37,7 +37,7 @@ test('a server on a free port, with data that goes with it', async () => {
   expect(existsSync(dataDir)).toBe(false);
 });
 
-test('works in a test that has replaced its timers', async () => {
+test('works with fake timers', async () => {
   vi.useFakeTimers();
   try {
     await using server = await startServer({ quiet: true });
@@ -49,14 +49,14 @@ test('works in a test that has replaced its timers', async () => {
   }
 });
 
-test('two servers do not meet', async () => {
+test('two servers get different ports and directories', async () => {
   await using one = await startServer({ quiet: true });
   await using other = await startServer({ quiet: true });
   expect(one.port).not.toBe(other.port);
   expect(one.dataDir).not.toBe(other.dataDir);
 });
 
-test('a data folder that the caller names is kept, and read again', async () => {
+test('an explicit dataDir is kept and can be reused', async () => {
   const dataDir = diskPath(folder, 'data');
   {
     await using server = await startServer({ dataDir, quiet: true });
@@ -71,8 +71,8 @@ test('a data folder that the caller names is kept, and read again', async () => 
   await client.close();
 });
 
-describe('what a test does to it', () => {
-  test('it restarts with its data at its port, and the session goes on', async () => {
+describe('fault injection', () => {
+  test('restart keeps the data, the port and the sessions', async () => {
     await using server = await startServer({ quiet: true });
     await using client = await connect(server.connectString, { retryDelayMs: 20 });
     await client.create('/mine', '', { mode: CreateMode.ephemeral });
@@ -84,7 +84,7 @@ describe('what a test does to it', () => {
     expect((await client.exists('/mine'))?.ephemeralOwner).toBe(client.sessionId);
   });
 
-  test('after the end it does not', async () => {
+  test('restart fails after close', async () => {
     const server = await startServer({ quiet: true });
     const restarting = server.restart();
     await server.close();
@@ -93,7 +93,7 @@ describe('what a test does to it', () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  test('it drops its clients: they come back', async () => {
+  test('clients reconnect after dropClients', async () => {
     await using server = await startServer({ quiet: true });
     await using client = await connect(server.connectString, { retryDelayMs: 20 });
     const statuses: string[] = [];
@@ -104,7 +104,7 @@ describe('what a test does to it', () => {
     expect(statuses).toEqual(['suspended', 'connected']);
   });
 
-  test('it lets a session expire', async () => {
+  test('expireSession expires the session and deletes its ephemeral nodes', async () => {
     await using server = await startServer({ quiet: true });
     await using client = await connect(server.connectString, { retryDelayMs: 20 });
     await using other = await connect(server.connectString);
@@ -118,7 +118,7 @@ describe('what a test does to it', () => {
   });
 });
 
-test("a packed snapshot of Apache's server is read", async () => {
+test("loads a compressed snapshot written by Apache's server", async () => {
   const golden = new URL('../../20-data-files/golden/', import.meta.url);
   const dataDir = diskPath(folder, 'data');
   mkdirSync(join(dataDir, 'version-2'), { recursive: true });
@@ -130,7 +130,7 @@ test("a packed snapshot of Apache's server is read", async () => {
   await client.close();
 });
 
-test('two servers in one folder are one too many', async () => {
+test('a second server on the same directory is rejected', async () => {
   const dataDir = diskPath(folder, 'data');
   {
     await using _ = await startServer({ dataDir, quiet: true });
@@ -140,7 +140,7 @@ test('two servers in one folder are one too many', async () => {
   expect(again.dataDir).toBe(dataDir);
 });
 
-test('closing it twice is closing it once', async () => {
+test('close is idempotent', async () => {
   const server = await startServer({ quiet: true });
   await Promise.all([server.close(), server.close()]);
   await server.close();
@@ -148,15 +148,15 @@ test('closing it twice is closing it once', async () => {
   expect(again.port).toBe(server.port);
 });
 
-test('a wrong key is named, and leaves nothing behind', async () => {
+test('an invalid key is named in the error, and no files are left', async () => {
   const starting = startServer({ config: { tickTime: 'soon' }, quiet: true });
   await expect(starting).rejects.toThrow(ConfigError);
   await expect(starting).rejects.toThrow('config.tickTime is "soon", but must be an integer from 1 to 107374182');
   expect(readdirSync(folder)).toEqual([]);
 });
 
-test('keys of zoo.cfg may be numbers and booleans', async () => {
-  // One of these keys says yes and no in zoo.cfg, the other true and false.
+test('zoo.cfg values may be numbers and booleans', async () => {
+  // In zoo.cfg, skipACL takes yes or no, and extendedTypesEnabled takes true or false.
   const config = { tickTime: 20_000, skipACL: true, extendedTypesEnabled: true, snapCount: undefined as never };
   await using server = await startServer({ config, quiet: true });
   const client = await connect(server.connectString);
@@ -173,19 +173,19 @@ test.each([
     { prot: 2181 },
     'startServer: unknown option "prot"; valid options are port, host, dataDir, config, authSchemes, quiet, log',
   ],
-  [{ dataDir: '' }, 'dataDir must be the path of a folder'],
+  [{ dataDir: '' }, 'dataDir must be a directory path'],
   [{ port: {} }, 'port must be a string, a number, true or false, not an object'],
   [{ config: 'zoo.cfg' }, 'config: expected an object, not a string'],
   [{ config: { tickTime: null } }, 'config: tickTime must be a string, a number, true or false, not null'],
   [{ config: { tickTime: true } }, 'config.tickTime is "true", but must be an integer'],
-])('%j is refused, and leaves nothing behind', async (options, message) => {
+])('%j is rejected, and no files are left', async (options, message) => {
   const starting = startServer(options as StartServerOptions);
   await expect(starting).rejects.toThrow(ConfigError);
   await expect(starting).rejects.toThrow(message);
   expect(readdirSync(folder)).toEqual([]);
 });
 
-test('a port that is taken is said so, and leaves nothing behind', async () => {
+test('a port in use is reported, and no files are left', async () => {
   await using server = await startServer({ quiet: true });
   const before = readdirSync(folder);
   const starting = startServer({ port: server.port, quiet: true });
@@ -194,17 +194,17 @@ test('a port that is taken is said so, and leaves nothing behind', async () => {
   expect(readdirSync(folder)).toEqual(before);
 });
 
-test('its options go before its keys of zoo.cfg', async () => {
+test('options take precedence over zoo.cfg keys', async () => {
   const config = { clientPort: '1', dataDir: '/nowhere', clientPortAddress: '192.0.2.1' };
   await using server = await startServer({ port: 0, host: 'localhost', dataDir: folder, config, quiet: true });
   expect(server.dataDir).toBe(folder);
 });
 
-describe.skipIf(isWindows)('a program that is told to stop', () => {
+describe.skipIf(isWindows)('a program with an embedded server', () => {
   const tsx = pathToFileURL(fileURLToPath(import.meta.resolve('tsx'))).href;
   const source = new URL('./start-server.node.ts', import.meta.url).href;
 
-  /** Runs a program that starts a server and then `more`, and sends it the signal. */
+  /** Runs a program that starts a server and then executes `more`, and sends it the signal. */
   function endBy(
     signal: NodeJS.Signals,
     more: string,
@@ -226,15 +226,15 @@ describe.skipIf(isWindows)('a program that is told to stop', () => {
     });
   }
 
-  /** Without those of tsx. */
+  /** Excludes tsx's cache directory. */
   const ownFolders = (): string[] => readdirSync(folder).filter((name) => name.startsWith('zoowalk-'));
 
-  test.each(['SIGINT', 'SIGTERM'] as const)('by %s ends by it, and leaves no folder behind', async (signal) => {
+  test.each(['SIGINT', 'SIGTERM'] as const)('is terminated by %s and leaves no directory behind', async (signal) => {
     expect(await endBy(signal, '')).toEqual({ code: null, signal, text: expect.stringContaining(folder) });
     expect(ownFolders()).toEqual([]);
   });
 
-  test('has the folder for as long as it takes, and ends as it likes', async () => {
+  test('keeps the directory until its own signal handler exits', async () => {
     const own = `process.on('SIGTERM', () => setTimeout(() => {
       console.log(existsSync(server.dataDir));
       process.exit(7);

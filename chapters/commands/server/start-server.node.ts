@@ -1,5 +1,5 @@
 /**
- * A server inside another program, above all inside its tests:
+ * `startServer`: runs a server embedded in another program, typically its tests.
  *
  *     await using server = await startServer();
  *     const client = await connect(server.connectString);
@@ -43,24 +43,24 @@ import {
 } from '#runtime/option-validation.js';
 import type { TlsConfig } from '#security/tls/tls-config.js';
 
-/** Where a server of `startServer` listens, where its data are, how it is configured. */
+/** The options of `startServer`. */
 export interface StartServerOptions {
-  /** The port for clients. Default: any free one. */
+  /** The client port. Default: any free port. */
   readonly port?: number;
   /** The address to listen on. Default: 127.0.0.1, so that no other machine can connect. */
   readonly host?: string;
   /**
-   * The folder for its data, kept afterwards. Default: a new folder that is removed at the end; since nobody can read
-   * it later, writes are then not synced to the disk (`forceSync=no`).
+   * The data directory, which is kept after `close`. Default: a temporary directory that `close` removes, with fsync
+   * disabled (`forceSync=no`).
    */
   readonly dataDir?: string;
-  /** Keys of zoo.cfg. `port`, `host` and `dataDir` go before them. */
+  /** zoo.cfg keys. The `port`, `host` and `dataDir` options take precedence. */
   readonly config?: Readonly<Record<string, ConfigValue>>;
-  /** Ways of your own to say who a client is, beside those that every server has. */
+  /** Custom authentication schemes, in addition to the built-in ones. */
   readonly authSchemes?: readonly AuthScheme[];
-  /** Logs nothing. Default: warnings and errors go to `log`. */
+  /** Disables logging, even to `log`. Default: false. */
   readonly quiet?: boolean;
-  /** Where it logs. Default: warnings and errors go to standard error. */
+  /** The logger. Default: warnings and errors go to standard error. */
   readonly log?: Log;
 }
 
@@ -73,10 +73,10 @@ const logOption: OptionValidator = {
 };
 
 const OPTIONS: OptionSchema<StartServerOptions> = {
-  // What number and address they may be is for their keys of zoo.cfg to say.
+  // The port and the address are validated later, as zoo.cfg keys.
   port: configValueOption,
   host: aString,
-  dataDir: { expected: 'the path of a folder', matches: (value) => typeof value === 'string' && value !== '' },
+  dataDir: { expected: 'a directory path', matches: (value) => typeof value === 'string' && value !== '' },
   config: anything,
   authSchemes: anArray,
   quiet: aBoolean,
@@ -85,38 +85,38 @@ const OPTIONS: OptionSchema<StartServerOptions> = {
 
 /** A server in this process. `await using` closes it at the end of the block. */
 export interface RunningServer {
-  /** Where clients of this machine reach it. */
+  /** The address at which local clients can reach the server. */
   readonly host: string;
   readonly port: number;
   /** `host:port`, for a client. */
   readonly connectString: string;
-  /** The port for clients with TLS, if `secureClientPort` is configured; -1 if it is not. */
+  /** The TLS client port, or -1 if `secureClientPort` is not configured. */
   readonly securePort: number;
   /** An absolute path. */
   readonly dataDir: string;
-  /** Settles when the server had to stop itself: its disk failed, or it found itself wrong. */
+  /** Resolves if the server stops on a fatal error, such as a disk failure or a violated invariant. */
   readonly failed: Promise<Error>;
-  /** Stops it, and starts it again with the same data at the same port. Settles when it serves clients. */
+  /** Restarts the server with the same data and port. Resolves when it is serving clients. */
   restart(): Promise<void>;
-  /** Stops it until `restart`: clients find nobody there. Its data stay. */
+  /** Stops the server until `restart`, so that connections are refused. Its data is kept. */
   stop(): Promise<void>;
-  /** Breaks the connections of all clients. Nothing keeps them from connecting again at once. */
+  /** Closes all client connections. The clients may reconnect immediately. */
   dropClients(): void;
   /**
-   * Ends the session of a client as if that had been silent for too long: its ephemeral nodes go, and it is told that it has
-   * expired when it connects again.
-   * @param client one of `connect`, or the id and the password of another library's
+   * Expires a client's session as if it had timed out. Its ephemeral nodes are deleted, and the client learns of the
+   * expiry when it reconnects.
+   * @param client a client from `connect`, or the session ID and password of another library's client
    */
   expireSession(client: SessionOwner): Promise<void>;
-  /** Closes all connections and the files, and removes the data folder unless the caller named it. */
+  /** Closes all connections and files, and removes the data directory if it is temporary. */
   close(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
 }
 
 /**
- * Starts a ZooKeeper server in this process, and waits until it serves clients. Without options it listens on a free port
- * of 127.0.0.1, and its data go with it.
- * @param options where it listens, where its data are, and keys of zoo.cfg
+ * Starts a ZooKeeper server in this process and waits until it is serving clients. By default it listens on a free port
+ * of 127.0.0.1 and uses a temporary data directory.
+ * @param options the address, the data directory and zoo.cfg keys
  * @example
  * ```ts
  * const server = await startServer();
@@ -125,9 +125,9 @@ export interface RunningServer {
  * await client.close();
  * await server.close();
  * ```
- * @throws {ConfigError} (as a rejection) for a key of zoo.cfg that is not as it should be
- * @throws {NetworkError} when the port is taken
- * @throws {DiskError} when the data folder can't be used, or another server uses it
+ * @throws {ConfigError} (as a rejection) if an option or a zoo.cfg key is invalid
+ * @throws {NetworkError} if the port is in use
+ * @throws {DiskError} if the data directory is unusable or locked by another server
  */
 export async function startServer(options: StartServerOptions = {}): Promise<RunningServer> {
   checkOptions('startServer', options, OPTIONS);
@@ -145,7 +145,9 @@ export async function startServer(options: StartServerOptions = {}): Promise<Run
     const configuration = readConfiguration(sources, { disk: world.disk, absolutePath, authProviders });
     for (const warning of configuration.warnings) log.warn(warning);
     if (configuration.kind === 'peer') {
-      throw new ConfigError('config has the servers of an ensemble, but startServer starts a server alone');
+      throw new ConfigError(
+        'config describes an ensemble, but startServer runs a standalone server; remove the server.N keys or use startEnsemble',
+      );
     }
     const server = new EmbeddedServer(world, configuration);
     const address = await withCallerStack(() => server.start());
@@ -170,25 +172,25 @@ export async function startServer(options: StartServerOptions = {}): Promise<Run
   }
 }
 
-/** The server behind a `RunningServer`: again and again a new one, over the same data. */
+/** Implements `RunningServer`. Each restart creates a new `StandaloneServer` on the same data. */
 class EmbeddedServer {
-  /** Where clients of this machine reach it, from the first start on. */
+  /** The address for local clients. Null before the first start. */
   address: Address | null = null;
   readonly failed: Promise<Error>;
   private readonly world: World;
   private readonly config: ServerConfig;
   private readonly clientNetworks: ClientNetworks;
   private readonly adminTls: TlsConfig | null;
-  /** From the first start on. */
+  /** The configured port until the first start, and the bound port afterward. */
   securePort: number;
   private reportFailure!: (error: Error) => void;
   private running: {
     readonly server: StandaloneServer;
     readonly unlock: () => void;
-    /** Others who answer for it, by HTTP. */
+    /** The admin server and the metrics endpoint, each null if it is not running. */
     readonly httpServers: readonly ({ close(): Promise<void> } | null)[];
   } | null = null;
-  /** One change waits for the other. */
+  /** Serializes stops and restarts. */
   private lastTransition: Promise<void> = Promise.resolve();
   private closing: Promise<void> | null = null;
 
@@ -205,7 +207,7 @@ class EmbeddedServer {
 
   async start(): Promise<Address> {
     const { world } = this;
-    // From the second time on, at the port that it had.
+    // A restart reuses the ports of the first start.
     const { clientNetworks, adminTls, securePort: secureClientPort } = this;
     const config = { ...this.config, clientPort: this.address?.port ?? this.config.clientPort, secureClientPort };
     const server = new StandaloneServer(world, config, { words: createFourLetterWords(processView), clientNetworks });
@@ -223,7 +225,7 @@ class EmbeddedServer {
   }
 
   restart(): Promise<void> {
-    if (this.closing) return Promise.reject(new Error('the server is closed, and its data may be gone'));
+    if (this.closing) return Promise.reject(new Error('cannot restart: the server is closed'));
     return this.enqueueTransition(async () => {
       await this.shutdown();
       await this.start();
@@ -267,7 +269,7 @@ function toProperties(
   return {
     clientPort: '0',
     clientPortAddress: '127.0.0.1',
-    // Nobody can read the data later.
+    // Temporary data does not need to survive a power loss.
     ...(isTemporary ? { forceSync: 'no' } : {}),
     ...config,
     ...(options.port === undefined ? {} : { clientPort: String(options.port) }),

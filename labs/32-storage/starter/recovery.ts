@@ -1,8 +1,8 @@
 /**
- * What a server does before it serves: loads the newest snapshot that is whole, and replays the logs on top of it.
+ * Crash recovery: loads the newest valid snapshot and replays the transaction logs on top of it.
  *
- * What comes out has everything that was ever acknowledged, and each transaction whole or not at all. Where the files don't
- * give that, there is an error, and no smaller truth.
+ * The result contains every acknowledged transaction, and each transaction is applied completely or not at all. If the
+ * files cannot guarantee that, recovery fails rather than returning partial data.
  *
  * @apache server.persistence.FileTxnSnapLog#restore
  */
@@ -25,20 +25,21 @@ import {
 import { applyTransaction, recordSessionId, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 
 export interface RecoveryResult extends TreeAndSessions {
-  /** The latest time in the data, in milliseconds since 1970: no transaction is known to be younger. 0 when there is none. */
+  /** The latest timestamp in the snapshot or the logs, in milliseconds since the Unix epoch, or 0. */
   readonly lastTimeMs: number;
-  /** Of the sessions that began or ended in the logs, the largest number that each server has given, by its top byte. */
+  /** The highest session ID created or closed in the logs, per issuing server (the ID's top byte). */
   readonly lastSessions: Map<number, SessionId>;
-  /** How many transactions were replayed. */
+  /** The number of transactions replayed. */
   readonly replayed: number;
-  /** How many digests of the tree were compared, and how many of them were not what they should be. */
+  /** The number of tree digests compared, and how many of them did not match. */
   readonly digestsCompared: number;
   readonly digestMismatches: number;
-  /** Neither snapshot nor log was there. */
+  /** True if there was neither a snapshot nor a log. */
   readonly isNew: boolean;
   /**
-   * False: the snapshot was finished after the last transaction that is in the logs, so it may hold half of what later ones did.
-   * A member of an ensemble may have this after a power cut, and gets them from its leader; a server that is alone has lost them.
+   * False if the snapshot was finished after the last transaction in the logs, so that it may hold partial effects of
+   * later ones. This can happen to an ensemble member after a power loss, and its leader supplies the rest. On a
+   * standalone server it means data loss.
    */
   readonly isComplete: boolean;
 }
@@ -46,31 +47,31 @@ export interface RecoveryResult extends TreeAndSessions {
 const MAX_ZXID = zxid(2n ** 63n - 1n);
 
 /**
- * Brings the data of a server back. They begin with the newest snapshot, or with a fresh tree without sessions when there is
- * none. The logs are replayed on top of it, and at last there is the question whether that was all. The digests are compared
- * meanwhile, by one `DigestVerifier`, which wants to know when the replay is over (`finish`).
- * @throws {RecoveryError} `noSnapshotError`: there are logs and no snapshot, and `trustEmptySnapshot` does not say that there never
- *   was one. No snapshot of several is whole, or a transaction is missing
- * @throws {TxnLogError} a log is damaged
+ * Recovers a server's data. Starts from the newest usable snapshot or, if there is none, from a fresh tree without
+ * sessions. Then replays the logs and checks that they reach as far as any skipped snapshot. A single `DigestVerifier`
+ * compares the digests during the replay, and its `finish` must be called afterward.
+ * @throws {RecoveryError} `noSnapshotError` if there are logs but no snapshot, unless `trustEmptySnapshot` is set. Also
+ * thrown if there are snapshots but none is usable, or if a transaction is missing
+ * @throws {TxnLogError} if a log is corrupt
  * @lab 32.6
  */
 export function recover(disk: Disk, log: Log, settings: RecoverySettings): RecoveryResult {
   throw new Error('lab 32.6 is not written yet: recover');
 }
 
-/** The snapshot that a start begins with. */
+/** The snapshot that recovery starts from. */
 export interface NewestSnapshot extends LoadedSnapshot {
-  /** Newer ones that can't be used. */
+  /** The newer snapshots that were unusable, newest first. */
   readonly skipped: readonly SnapshotFileName[];
 }
 
 /**
- * Loads the newest snapshot that can be used. One that can't is passed over with a warning: an older one makes the same tree,
- * with more of the logs. `files.load` says by a `RecoveryError` that it is one of those, and why; any other error is none of
- * the snapshot's.
- * @param settings snapshots of a later transaction than `upTo` don't count, if it is there
- * @returns null when there is no snapshot
- * @throws {RecoveryError} `noValidSnapshotError`: there are some, and none can be used
+ * Loads the newest usable snapshot. Each unusable one is skipped with a warning, because an older snapshot plus more of
+ * the log yields the same tree. `files.load` reports an unusable snapshot, and the reason, by throwing a
+ * `RecoveryError`. Any other error says nothing about the snapshot and must propagate.
+ * @param settings if `upTo` is set, snapshots with a higher zxid are treated as if they did not exist
+ * @returns null if there is no snapshot
+ * @throws {RecoveryError} `noValidSnapshotError` if there are snapshots but none is usable
  * @lab 32.1
  */
 export function loadNewestSnapshot(
@@ -82,25 +83,28 @@ export function loadNewestSnapshot(
 }
 
 /**
- * Looks whether a transaction is missing. Within an epoch, which is the upper half of a zxid, one follows the other; a number may
- * also come again. A later epoch, which need not be the next one, begins with 1 in the lower half.
- * @param last the last transaction that the data have; null when nobody knows, since there never was a snapshot
- * @param next the next one in the logs
- * @param path of the log that has it
- * @throws {RecoveryError} `logGapError`
+ * Checks that no transaction is missing between `last` and `next`. Within an epoch (the high 32 bits of a zxid), zxids
+ * are consecutive, and a zxid that was already covered may appear again. A later epoch, not necessarily the next one,
+ * starts with a counter (the low 32 bits) of 1.
+ * @param last the last zxid in the data; null if it is unknown because there never was a snapshot
+ * @param next the next zxid in the logs
+ * @param path the log that contains `next`
+ * @throws {RecoveryError} `logGapError` if there is a gap
  * @lab 32.2
  */
 export function checkNoGap(last: Zxid | null, next: Zxid, path: string): void {
   throw new Error('lab 32.2 is not written yet: checkNoGap');
 }
 
-/** Transactions of the logs, done once more. */
+/** Replays logged transactions onto the data from a snapshot. */
 export class LogReplay {
-  /** The first that the snapshot may lack. It may have this one and later ones in part. */
+  /**
+   * The first zxid that the snapshot may lack. A fuzzy snapshot may hold some effects of this and later transactions.
+   */
   readonly firstZxid: Zxid;
-  /** How many were repeated. */
+  /** The number of transactions replayed. */
   count = 0;
-  /** Of all transactions in the logs, also those that the snapshot has. */
+  /** Covers every transaction passed to `add`, including those that are not replayed. */
   lastTimeMs = 0;
   readonly lastSessions = new Map<number, SessionId>();
   private readonly data: TreeAndSessions;
@@ -109,9 +113,9 @@ export class LogReplay {
   private readonly upTo: Zxid;
 
   /**
-   * @param data are changed
-   * @param hasSnapshot whether they are those of a snapshot. If not, nobody knows which transaction was the first
-   * @param upTo those after this one are not repeated. Default: all are
+   * @param data modified in place
+   * @param hasSnapshot whether `data` comes from a snapshot. If not, the log may start at any zxid
+   * @param upTo the last zxid to replay. Default: no limit
    */
   constructor(
     data: TreeAndSessions,
@@ -127,29 +131,32 @@ export class LogReplay {
   }
 
   /**
-   * Takes the next transaction of the logs, and repeats it if the snapshot may lack it, and it is not after `upTo`: as long as
-   * none is missing before it. What the snapshot has of it already does no harm, and a step that fails for that reason is no
-   * error. Of each that was repeated, `digests` is told.
+   * Processes the next transaction from the logs. Replays it if the snapshot may lack it and it is not after `upTo`,
+   * provided that no transaction is missing before it. A fuzzy snapshot may already contain its effects: that is
+   * harmless, and an operation that fails for this reason is not an error. Each replayed transaction is counted and
+   * reported to `digests`.
    *
-   * `lastTimeMs` and `lastSessions` (by `recordSessionId`, where a session begins or ends) are of all that are in the logs.
-   * @param path of the log, for messages
-   * @throws {RecoveryError} something is missing before it
+   * `lastTimeMs` and `lastSessions` cover every transaction, whether replayed or not. Update `lastSessions` with
+   * `recordSessionId` when a session is created or closed.
+   * @param path the log that contains the transaction, for messages
+   * @throws {RecoveryError} if a transaction is missing before this one
    * @lab 32.3
    */
   add(transaction: Transaction, path: string): void {
     throw new Error('lab 32.3 is not written yet: LogReplay.add');
   }
 
-  /** The last transaction that the data have; null when nobody knows. */
+  /** The last zxid in the data, or null if it is unknown. */
   private get last(): Zxid | null {
     return this.hasSnapshot || this.count > 0 ? this.data.tree.lastProcessedZxid : null;
   }
 }
 
 /**
- * Gives the logs to `replay`, from the one on that may have its first transaction. A log is named after the first that is in
- * it, and goes on until the next one begins. Only the last log may end in the middle of a transaction, and after a power cut
- * there may be others behind it in which nothing was ever written: `files` can remove them.
+ * Feeds the logs to `replay`, starting with the one that may contain its first transaction. A log is named after its
+ * first zxid and extends to the start of the next log. Only the last log may end in a torn write. A power loss can
+ * leave further logs after it that were never written; `files` can remove those.
+ *
  * @lab 32.4
  */
 export function replayLogs(files: Pick<DataFiles, 'logs' | 'replay' | 'removeUnwrittenLogs'>, replay: LogReplay): void {
@@ -157,11 +164,12 @@ export function replayLogs(files: Pick<DataFiles, 'logs' | 'replay' | 'removeUnw
 }
 
 /**
- * Snapshots that were passed over tell how far the logs have to lead: what was in them was acknowledged. Only one whose
- * number ends with 32 zero bits tells nothing, since an epoch begins without a transaction.
+ * Checks that the logs reach at least as far as every skipped snapshot: the zxid in a snapshot's name was acknowledged,
+ * even if the file is corrupt. The exception is a zxid whose low 32 bits are zero, which marks the start of an epoch
+ * and is not a transaction.
  * @param skipped newest first
- * @param lastZxid the last transaction that is there now
- * @throws {RecoveryError} `missingLogTailError`, with the name of the newest that was made after that
+ * @param lastZxid the last zxid that was recovered
+ * @throws {RecoveryError} `missingLogTailError`, naming the newest snapshot that proves that transactions are missing
  * @lab 32.5
  */
 export function checkLogCoversSkippedSnapshots(

@@ -22,7 +22,7 @@ function newFolder(): string {
   return folder;
 }
 
-/** The command without a terminal, with what it has printed. */
+/** Starts the command without a terminal and collects its output. */
 async function startCommand() {
   const port = await freePort(PORT_OFFSETS);
   const child = spawnManaged(process.execPath, [program, 'ensemble', '--port', String(port)], {
@@ -40,7 +40,7 @@ async function startCommand() {
     const from = lines.length;
     const found = () => lines.slice(from).find((one) => line.test(one));
     return eventually(
-      `it says ${line}`,
+      `the output matches ${line}`,
       () => found() !== undefined,
       () => lines.join('\n'),
     ).then(() => found() ?? '');
@@ -48,13 +48,15 @@ async function startCommand() {
   return { port, child, lines, ended, says };
 }
 
-test('without a terminal it prints changes, obeys lines, and leaves nothing behind', async ({ skip }) => {
+test('without a terminal, prints state changes, reads commands from stdin, and stops its servers on exit', async ({
+  skip,
+}) => {
   const { port, child, lines, ended, says } = await startCommand();
-  const page = says(/^Look: /);
+  const page = says(/^Page: /);
   const leader = /^server (\d): leader, epoch 1$/.exec(await says(/leader, epoch 1/))?.[1];
-  const shown = async (): Promise<string> => (await fetch((await page).replace('Look: ', ''))).text();
-  await eventually('the page shows them', async () =>
-    (await shown()).includes(`Server ${leader} leads, and all are in step`),
+  const shown = async (): Promise<string> => (await fetch((await page).replace('Page: ', ''))).text();
+  await eventually('the status page shows a healthy ensemble', async () =>
+    (await shown()).includes(`Server ${leader} is the leader, and all servers are in sync`),
   );
   const down = says(new RegExp(`^server ${leader}: down$`));
   const next = says(/leader, epoch 2/);
@@ -64,7 +66,9 @@ test('without a terminal it prints changes, obeys lines, and leaves nothing behi
   const follows = says(new RegExp(`^server ${leader}: follower, epoch 2$`));
   child.stdin?.write(`start ${leader}\nfeed 1\n`);
   await follows;
-  expect(lines).toContain('a command is one of kill, start, cut, heal, and a number from 1 to 3');
+  expect(lines).toContain(
+    'invalid command: expected one of kill, start, cut, heal, followed by a server ID from 1 to 3',
+  );
   const client = await connect(`127.0.0.1:${port}`);
   await client.create('/a');
   await client.close();
@@ -74,13 +78,13 @@ test('without a terminal it prints changes, obeys lines, and leaves nothing behi
   for (const offset of [0, 1, 2]) expect(await isRefused(port + offset)).toBe(true);
 });
 
-test('its servers end with it, however it ends', async () => {
+test('the servers exit even if the command is killed', async () => {
   const { port, child, ended, says } = await startCommand();
   await says(/leader, epoch 1/);
   child.kill('SIGKILL');
   await ended;
   for (const offset of [0, 1, 2])
-    await eventually(`server ${offset + 1} has ended`, async () => isRefused(port + offset));
+    await eventually(`server ${offset + 1} has exited`, async () => isRefused(port + offset));
 });
 
 const isRefused = (port: number): Promise<boolean> =>
@@ -89,14 +93,14 @@ const isRefused = (port: number): Promise<boolean> =>
     (error: Error) => error.message.includes('ECONNREFUSED'),
   );
 
-test('a port that is taken, and a number that is none, are named', async () => {
+test('reports a port in use and an invalid count', async () => {
   const { port, says } = await startCommand();
   await says(/leader, epoch 1/);
   const second = await runProgram(process.execPath, [program, 'ensemble', '--port', String(port)], {
     cwd: newFolder(),
   });
   expect(second).toMatchObject({ exitCode: 1, stderr: expect.stringMatching(/127.0.0.1:\d+: address already in use/) });
-  expect(second.stderr).toContain('Are its ports taken? Choose others with --port.');
+  expect(second.stderr).toContain('If a port is already in use, choose a different range with --port.');
   const wrong = await runProgram(process.execPath, [program, 'ensemble', 'three']);
-  expect(wrong).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('It has to be a number from 2 to 9.') });
+  expect(wrong).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('Expected an integer from 2 to 9.') });
 });

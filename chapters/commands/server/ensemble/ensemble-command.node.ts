@@ -1,4 +1,4 @@
-/** `zoowalk ensemble [count]`: several servers on this machine that are one ZooKeeper, to look at, and to take apart. */
+/** `zoowalk ensemble [count]`: runs a local ensemble that can be watched, killed and partitioned interactively. */
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
@@ -12,27 +12,27 @@ import { absolutePath } from '#runtime/node/real-disk.node.js';
 
 const DEFAULT_PORT = 2181;
 const DEFAULT_DATA_DIR = 'zoowalk-ensemble';
-/** From the ports for clients to the others, as in many a zoo.cfg: 2181, 2888, 3888; and 4888, for browsers. */
+/** Offsets from the client port that give the conventional 2181, 2888 and 3888, and 4888 for the admin server. */
 const QUORUM_PORT_OFFSET = 707;
 const ELECTION_PORT_OFFSET = 1707;
 const ADMIN_PORT_OFFSET = 2707;
 
-/** @param exit is told the exit code when all servers have stopped, or one could not start */
+/** @param exit called with the exit code when all servers have stopped or one has failed to start */
 export function ensembleCommand(exit: (code: number) => void): Command {
   return new Command('ensemble')
-    .summary('run several servers that are one ZooKeeper, and watch them')
+    .summary('run a local ensemble and watch its servers')
     .description(
-      'Runs several servers on this machine that are one ZooKeeper, and shows how they are. From there they can be killed, ' +
-        'started again, and cut off from each other.',
+      'Runs an ensemble on this machine and shows the state of each server. You can kill, restart and partition the servers ' +
+        'interactively.',
     )
-    .argument('[count]', 'how many servers', integerInRange(2, 9), 3)
+    .argument('[count]', 'number of servers', integerInRange(2, 9), 3)
     .option(
       '-p, --port <number>',
-      'the port for clients of the first; the others have the next ones',
+      'client port of the first server; the others use the following ports',
       integerInRange(1, 60_000),
       DEFAULT_PORT,
     )
-    .option('-d, --data <folder>', 'where they keep their data', DEFAULT_DATA_DIR)
+    .option('-d, --data <directory>', "directory for the servers' data", DEFAULT_DATA_DIR)
     .action(async (count: number, options: { port: number; data: string }) => {
       exit(await runEnsemble(count, options.port, absolutePath(options.data)));
     });
@@ -42,7 +42,7 @@ function integerInRange(min: number, max: number): (text: string) => number {
   return (text) => {
     const number = /^\d+$/.test(text) ? Number(text) : Number.NaN;
     if (number >= min && number <= max) return number;
-    throw new InvalidArgumentError(`It has to be a number from ${min} to ${max}.`);
+    throw new InvalidArgumentError(`Expected an integer from ${min} to ${max}.`);
   };
 }
 
@@ -62,7 +62,7 @@ async function runEnsemble(count: number, firstPort: number, dir: string): Promi
   let ensemble: LocalEnsemble;
   try {
     ensemble = new LocalEnsemble(createEnsembleLayout(dir, ports, {}));
-    // It appears where the command was given, which may well be somebody's project.
+    // The directory is created in the working directory, which may be a git repository.
     if (isNew) writeFileSync(join(dir, '.gitignore'), '*\n');
   } catch (error) {
     process.stderr.write(`${(error as Error).message}\n`);
@@ -72,11 +72,13 @@ async function runEnsemble(count: number, firstPort: number, dir: string): Promi
     await ensemble.start();
     const servers = ports.map(({ client }) => `${HOST}:${client}`).join(',');
     const adminUrl = `http://${HOST}:${firstPort + ADMIN_PORT_OFFSET}/`;
-    process.stdout.write(`Data: ${dir}\nLook: ${adminUrl}\nTry:  npx zoowalk cli -server ${servers}\n`);
+    process.stdout.write(`Data: ${dir}\nPage: ${adminUrl}\nTry:  npx zoowalk cli -server ${servers}\n`);
     await Promise.race([stopSignal, waitForNpmExit(), runEnsembleConsole(ensemble)]);
     return ExitCode.success;
   } catch (error) {
-    process.stderr.write(`${(error as Error).message}\nAre its ports taken? Choose others with --port.\n`);
+    process.stderr.write(
+      `${(error as Error).message}\nIf a port is already in use, choose a different range with --port.\n`,
+    );
     return ExitCode.unexpectedError;
   } finally {
     await ensemble.stop('SIGTERM');

@@ -1,6 +1,6 @@
 /**
- * A local ensemble under somebody's hands. In a terminal a table shows how the servers are, and keys kill them and start
- * them again. Elsewhere each change is a line, and commands are read as lines: `kill 2`.
+ * The interactive console of `zoowalk ensemble`. On a terminal, it shows a live table and accepts single-key commands.
+ * Otherwise it prints one line per state change and reads commands such as `kill 2` from standard input.
  */
 import { createInterface, emitKeypressEvents, type Key } from 'node:readline';
 import { formatEnsembleTable, formatMemberState, type MemberRow } from '#commands/server/ensemble/ensemble-table.js';
@@ -14,20 +14,19 @@ const ACTIONS: Readonly<Record<string, (member: LocalMember) => Promise<void>>> 
   heal: (member) => member.sendCommand('heal'),
 };
 const KEYS: Readonly<Record<string, string>> = { k: 'kill', s: 'start', c: 'cut', h: 'heal' };
-const HELP =
-  'Keys: a number chooses a server; k kills it (-9), s starts it, c cuts it off, h heals that; Ctrl-C stops all.';
+const HELP = 'Keys: 1-9 select a server, k kill -9, s start, c cut off (partition), h heal, Ctrl-C stop all';
 
-/** @returns settles when somebody at the terminal has had enough; never without one */
+/** Resolves when the user quits. Without a terminal, it never resolves. */
 export function runEnsembleConsole(ensemble: LocalEnsemble): Promise<null> {
   return process.stdin.isTTY && process.stdout.isTTY ? showTable(ensemble) : printChanges(ensemble);
 }
 
-/** @returns what could not be done, in a line; null when all is well */
+/** Returns an error message, or null on success. */
 async function runAction(ensemble: LocalEnsemble, action: string, id: number): Promise<string | null> {
   const member = ensemble.members[id - 1];
   const run = ACTIONS[action];
   if (member === undefined || run === undefined) {
-    return `a command is one of ${Object.keys(ACTIONS).join(', ')}, and a number from 1 to ${ensemble.members.length}`;
+    return `invalid command: expected one of ${Object.keys(ACTIONS).join(', ')}, followed by a server ID from 1 to ${ensemble.members.length}`;
   }
   return run(member).then(
     () => null,
@@ -54,7 +53,7 @@ function showTable(ensemble: LocalEnsemble): Promise<null> {
     isRedrawScheduled = false;
     const table = formatEnsembleTable(ensemble.members.map(toMemberRow), selectedId);
     const lines = ['', ...table.split('\n'), '', HELP, ...(errorMessage === '' ? [] : errorMessage.split('\n'))];
-    // Over the last one: up by its height, and everything below is gone.
+    // Overwrite the previous table: move the cursor up by its height and clear everything below.
     stdout.write(
       `${height === 0 ? '' : `\x1b[${height}A`}\x1b[J${lines.map((line) => cut(line, stdout.columns)).join('\n')}\n`,
     );
@@ -88,10 +87,10 @@ function showTable(ensemble: LocalEnsemble): Promise<null> {
   });
 }
 
-/** A line that went on in the next one would make the table higher than it knows. */
+/** Truncates a line, because wrapping would make the table taller than `height`. */
 const cut = (line: string, columns: number): string => line.slice(0, Math.max(columns - 1, 1));
 
-// --------------------------------------------------------------------------------------------- without one
+// ---------------------------------------------------------------------------------------- without a terminal
 
 function printChanges(ensemble: LocalEnsemble): Promise<null> {
   const lastPrinted = new Map<number, string>();

@@ -1,8 +1,8 @@
 /**
- * The folder of a local ensemble. Each member has one of its own there, with which any ZooKeeper can be this member:
+ * The directory layout of a local ensemble. Each member has a subdirectory that Apache ZooKeeper can also run from:
  *
  *     zoowalk-ensemble/2/zoo.cfg     zkServer.sh start-foreground zoowalk-ensemble/2/zoo.cfg
- *     zoowalk-ensemble/2/data/       with the file myid
+ *     zoowalk-ensemble/2/data/       contains the myid file
  *     zoowalk-ensemble/2/server.log
  */
 
@@ -17,7 +17,7 @@ export interface MemberPorts {
   readonly client: number;
   readonly quorum: number;
   readonly election: number;
-  /** Of its admin server. Not there: it has none. */
+  /** The admin server's port. If absent, the admin server is off unless the configuration enables it. */
   readonly admin?: number;
 }
 
@@ -29,16 +29,17 @@ export interface MemberLayout {
   readonly logFile: string;
 }
 
-/** Few enough time for people who look on; a slow machine still has enough. */
+/** Short enough to watch a failover, and long enough for a slow machine. */
 const TIMING_DEFAULTS = { tickTime: '1000', initLimit: '20', syncLimit: '10', maxSessionTimeout: '40000' };
 
 const DEFAULT_METRICS_PORT = '7000';
 
 /**
- * Makes the folders of all members, or takes those that are there, and writes their configuration.
+ * Creates or reuses the members' directories, and writes their configuration.
  * @param dir an absolute path
- * @param config keys of zoo.cfg for all of them
- * @throws {ConfigError} there are data of more members, or of fewer: a majority would not know what the old one has written
+ * @param config zoo.cfg keys for all members
+ * @throws {ConfigError} if the directory holds an ensemble of a different size, whose writes a new quorum might not
+ * have
  */
 export function createEnsembleLayout(
   dir: string,
@@ -48,7 +49,7 @@ export function createEnsembleLayout(
   const existingCount = existsSync(dir) ? readdirSync(dir).filter((name) => /^\d+$/.test(name)).length : 0;
   if (existingCount !== 0 && existingCount !== ports.length) {
     throw new ConfigError(
-      `${dir} has the data of ${existingCount} members, not of ${ports.length}: start ${existingCount}, or choose another folder`,
+      `${dir} holds the data of a ${existingCount}-member ensemble and cannot be used for ${ports.length}; start ${existingCount} members or choose a different directory`,
     );
   }
   const servers = ports.map(({ quorum, election, client }, index) => {
@@ -82,11 +83,11 @@ export function createEnsembleLayout(
   });
 }
 
-/** They share a machine: a port for HTTP that is asked for is that of the first member, and the others have the next ones. */
+/** The members share a machine, so the first gets each configured HTTP port and the others get the following ports. */
 function httpAddresses(config: Readonly<Record<string, string>>, index: number): Record<string, string> {
   const address = (hostKey: string, portKey: string, basePort: string): Record<string, string> => ({
     [hostKey]: config[hostKey] ?? HOST,
-    // 0 is any port, and what is no number is for the member to refuse.
+    // Pass through 0, which means any port, and invalid values, which the member will reject.
     [portKey]: Number(basePort) > 0 ? String(Number(basePort) + index) : basePort,
   });
   const { 'admin.serverPort': admin, 'metricsProvider.httpPort': metrics = DEFAULT_METRICS_PORT } = config;

@@ -4,7 +4,7 @@ import { formatEnsembleTable } from '#commands/server/ensemble/ensemble-table.js
 
 const status = { isServing: true, epoch: 2n, connections: 0, isPartitioned: false, commandCount: 0 };
 
-test('the table shows who leads, who lags behind, and who is down', () => {
+test('the table shows the leader and lagging, stopped and partitioned servers', () => {
   const rows = [
     {
       id: 1,
@@ -35,11 +35,11 @@ test('the table shows who leads, who lags behind, and who is down', () => {
   ];
   expect(formatEnsembleTable(rows, 2)).toBe(
     [
-      '  server  is                epoch  last change  behind    clients  port  process',
-      '  1       leader            2      0x200000009            12       2181  4711',
-      '> 2       follower          2      0x200000007  2         0        2182  4712',
-      '  3       down                                                     2183',
-      '  4       looking, cut off  1      0x100000003  an epoch  0        2184  4714',
+      '  server  state                 epoch  last zxid    lag        clients  port  pid',
+      '  1       leader                2      0x200000009             12       2181  4711',
+      '> 2       follower              2      0x200000007  2          0        2182  4712',
+      '  3       down                                                          2183',
+      '  4       looking, partitioned  1      0x100000003  old epoch  0        2184  4714',
     ].join('\n'),
   );
 });

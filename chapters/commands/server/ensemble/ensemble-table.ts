@@ -1,28 +1,27 @@
-/** A local ensemble as people watch it: a line for each server. */
+/** Formats the status table of a local ensemble, with one row per server. */
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
 import type { MemberStatus } from '#08-cluster-startup/member-status.js';
 
 export interface MemberRow {
   readonly id: number;
   readonly clientPort: number;
-  /** Null when no process runs. */
+  /** Null if the process is not running. */
   readonly pid: number | null;
-  /** Null when it has said nothing yet. */
+  /** Null until the first status report. */
   readonly status: MemberStatus | null;
 }
 
-const HEADERS = ['server', 'is', 'epoch', 'last change', 'behind', 'clients', 'port', 'process'];
+const HEADERS = ['server', 'state', 'epoch', 'last zxid', 'lag', 'clients', 'port', 'pid'];
 const ROLES = { looking: 'looking', leading: 'leader', following: 'follower', observing: 'observer' } as const;
 
-/** What it is, in a word or two. */
 export function formatMemberState({ pid, status }: MemberRow): string {
   if (pid === null) return 'down';
   if (status === null) return 'starting';
-  const role = status.state === 'looking' || status.isServing ? ROLES[status.state] : 'catching up';
-  return status.isPartitioned ? `${role}, cut off` : role;
+  const role = status.state === 'looking' || status.isServing ? ROLES[status.state] : 'syncing';
+  return status.isPartitioned ? `${role}, partitioned` : role;
 }
 
-/** @param selectedId the one that commands are for */
+/** @param selectedId the server that key commands apply to */
 export function formatEnsembleTable(rows: readonly MemberRow[], selectedId: number): string {
   const latestZxid = rows.reduce(
     (zxid, { status }) => (status !== null && status.zxid > zxid ? status.zxid : zxid),
@@ -57,8 +56,8 @@ function cellsOf(row: MemberRow, latestZxid: Zxid): string[] {
   ];
 }
 
-/** How many changes others have that it has not. Between two epochs nobody can say. */
+/** The number of transactions that a server is behind. It cannot be computed across epochs. */
 function formatLag(zxid: Zxid, latestZxid: Zxid): string {
   if (zxid === latestZxid) return '';
-  return zxid >> 32n === latestZxid >> 32n ? String(latestZxid - zxid) : 'an epoch';
+  return zxid >> 32n === latestZxid >> 32n ? String(latestZxid - zxid) : 'old epoch';
 }

@@ -1,4 +1,4 @@
-/** Members that run on this machine, and what can be said of all of them together. */
+/** Manages the member processes of a local ensemble and tracks its leader. */
 import type { MemberLayout } from '#commands/server/ensemble/ensemble-layout.node.js';
 import { LocalMember } from '#commands/server/ensemble/local-member.node.js';
 
@@ -10,7 +10,7 @@ export class LocalEnsemble {
     this.members = layouts.map((layout) => new LocalMember(layout, () => this.notify()));
   }
 
-  /** @throws {Error} (as a rejection) a member has not started */
+  /** @throws {Error} (as a rejection) if a member fails to start */
   async start(): Promise<void> {
     await Promise.all(this.members.map((member) => member.start()));
   }
@@ -19,16 +19,15 @@ export class LocalEnsemble {
     await Promise.all(this.members.map((member) => member.kill(signal)));
   }
 
-  /** @returns ends it */
+  /** Calls `notify` on every status change. Returns an unsubscribe function. */
   watch(notify: () => void): () => void {
     this.listeners.add(notify);
     return () => this.listeners.delete(notify);
   }
 
   /**
-   * Waits until one leads, and all that run and are not cut off follow it.
-   * @returns the leader
-   * @throws {Error} (as a rejection) they are no majority
+   * Waits until all running, unpartitioned members follow one leader, and returns it.
+   * @throws {Error} (as a rejection) if those members are too few for a quorum
    */
   async leader(): Promise<LocalMember> {
     return new Promise((resolve, reject) => {
@@ -50,7 +49,7 @@ export class LocalEnsemble {
     const needed = Math.floor(this.members.length / 2) + 1;
     if (count >= needed) return null;
     return new Error(
-      `of ${this.members.length} members ${needed} are needed to have a leader, and ${count} ${count === 1 ? 'is' : 'are'} there`,
+      `no quorum: a leader needs ${needed} of ${this.members.length} members, but only ${count} ${count === 1 ? 'is' : 'are'} reachable`,
     );
   }
 
@@ -62,7 +61,7 @@ export class LocalEnsemble {
     return isAgreed ? (leader ?? null) : null;
   }
 
-  /** Those that run, and that others can reach. */
+  /** The members that are running and not partitioned. */
   private get reachableMembers(): readonly LocalMember[] {
     return this.members.filter(({ pid, status }) => pid !== null && !status?.isPartitioned);
   }

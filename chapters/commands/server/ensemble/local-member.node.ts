@@ -1,4 +1,4 @@
-/** A member of a local ensemble, as the program sees it that has started it: a process that it can kill and start again. */
+/** The parent's handle on a member of a local ensemble: a child process that can be killed and restarted. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -11,30 +11,30 @@ export class LocalMember {
   private readonly onChange: () => void;
   private child: ChildProcess | null = null;
   private lastStatus: MemberStatus | null = null;
-  /** How many it was given since it was started. */
+  /** The number of commands sent to the current process. */
   private commandCount = 0;
-  /** Settles when the process has ended; settled when there is none. */
+  /** Resolves when the process exits. Already resolved if there is none. */
   private exited: Promise<void> = Promise.resolve();
 
-  /** @param onChange is called when it says something new of itself, and when it has ended */
+  /** @param onChange called when the member reports a new status or exits */
   constructor(layout: MemberLayout, onChange: () => void) {
     this.layout = layout;
     this.onChange = onChange;
   }
 
-  /** Null when no process runs. */
+  /** Null if the process is not running. */
   get pid(): number | null {
     return this.child?.pid ?? null;
   }
 
-  /** Null when no process runs, or it has said nothing yet. */
+  /** Null if the process is not running or has not reported yet. */
   get status(): MemberStatus | null {
     return this.lastStatus;
   }
 
   /**
-   * Starts it with the data that it has, and waits until it takes part. It may have no leader yet.
-   * @throws {Error} (as a rejection) it has ended instead: with the last lines of its log
+   * Starts the member with its existing data and waits for its first status report. It may not have a leader yet.
+   * @throws {Error} (as a rejection) with the last error from its log, if it exits first
    */
   async start(): Promise<void> {
     if (this.child !== null) return;
@@ -64,16 +64,16 @@ export class LocalMember {
     });
     await Promise.race([firstStatus, this.exited]);
     if (this.lastStatus === null)
-      throw new Error(`member ${this.layout.id} has not started: ${readLastError(logFile)}`);
+      throw new Error(`member ${this.layout.id} failed to start: ${readLastError(logFile)}`);
   }
 
-  /** Sends a signal, and waits for the end. */
+  /** Sends a signal and waits for the process to exit. */
   async kill(signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {
     this.child?.kill(signal);
     await this.exited;
   }
 
-  /** Settles when it has obeyed, or does not run. */
+  /** Resolves when the member has executed the command or is not running. */
   async sendCommand(command: MemberCommand): Promise<void> {
     const { child } = this;
     if (child === null) return;
@@ -91,20 +91,22 @@ export class LocalMember {
   }
 }
 
-/** The command `zoowalk`: beside the library, or where the checkout has it built. */
+/** Finds the `zoowalk` executable, next to the bundled library or in a checkout's dist/. */
 function findExecutable(): string {
   const moduleDir = dirname(fileURLToPath(import.meta.url));
   const candidates = [join(moduleDir, 'zoowalk.js'), join(moduleDir, '../../../../dist/zoowalk.js')];
   const executable = candidates.find((path) => existsSync(path));
   if (executable === undefined)
-    throw new Error(`${candidates[0]} is missing: an ensemble runs in processes of its own, made of it`);
+    throw new Error(
+      `cannot start ensemble members: the executable ${candidates[0]} is missing; in a checkout, run npm run build`,
+    );
   return executable;
 }
 
-/** With `--conditions=lab-15`, a learner's file runs in the place of ours: in the members, too. */
+/** Passes on flags such as `--conditions=lab-15`, so that the members also run the learner's file. */
 const conditionFlags = (): string[] => process.execArgv.filter((argument) => /^(?:--conditions|-C)=/.test(argument));
 
-/** Why it has ended: the last error in its log. */
+/** Returns the last error in the log, which explains why the member exited. */
 function readLastError(logFile: string): string {
   const text = readFileSync(logFile, 'utf8').trimEnd();
   return text.slice(text.lastIndexOf(' ERROR ') + 1).replace(/^ERROR\s+/, '');

@@ -1,6 +1,6 @@
 /**
- * `zoowalk member <zoo.cfg>`: a server that another program has started as a part of a local ensemble (local-member.node.ts).
- * It tells that program how it is, can be cut off from the others, and ends with it.
+ * `zoowalk member <zoo.cfg>`: the hidden command that runs one member of a local ensemble (see local-member.node.ts).
+ * It reports its status to the parent process, can be partitioned on request, and exits when the parent does.
  */
 import { Command } from 'commander';
 import { DiskError, NetworkError } from '#00-introduction/world.js';
@@ -25,7 +25,7 @@ import { PartitionableNetwork } from '#runtime/partitionable-network.js';
 
 const REPORT_INTERVAL_MS = 50;
 
-/** @param exit is told the exit code when the member has stopped, or could not start */
+/** @param exit called with the exit code when the member has stopped or failed to start */
 export function memberCommand(exit: (code: number) => void): Command {
   return new Command('member').argument('<zoo.cfg>').action(async (path: string) => {
     const { log } = realWorld();
@@ -33,9 +33,9 @@ export function memberCommand(exit: (code: number) => void): Command {
       await runMember(path);
       exit(0);
     } catch (error) {
-      // What is wrong with its surroundings is said in a line; a mistake of ours needs its stack.
+      // An operational error needs only its message, but a bug needs a stack trace.
       if (isOperationalError(error)) log.error(error.message);
-      else log.error('this member has failed', error);
+      else log.error('the member stopped after an unexpected error', error);
       exit(1);
     }
   });
@@ -44,7 +44,7 @@ export function memberCommand(exit: (code: number) => void): Command {
 const isOperationalError = (error: unknown): error is Error =>
   error instanceof ConfigError || error instanceof DiskError || error instanceof NetworkError;
 
-/** Settles when it was told to stop. */
+/** Resolves after a graceful shutdown. */
 async function runMember(path: string): Promise<void> {
   const stopSignal = new Promise<null>((resolve) => {
     for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => resolve(null));
@@ -55,7 +55,8 @@ async function runMember(path: string): Promise<void> {
   const sources = { file, properties: systemPropertiesOf(file) };
   const authProviders = await loadAuthSchemes(sources, world);
   const configuration = readConfiguration(sources, { disk: world.disk, absolutePath, authProviders });
-  if (configuration.kind !== 'peer') throw new ConfigError(`${path} has no servers of an ensemble`);
+  if (configuration.kind !== 'peer')
+    throw new ConfigError(`${path} does not describe an ensemble: it needs server.N lines`);
   const network = new PartitionableNetwork(createQuorumNetwork(world, configuration, () => serversOf(peer.membership)));
   const peer: QuorumPeer = new QuorumPeer({ ...world, network }, configuration, {
     words: createFourLetterWords(processView),
@@ -81,7 +82,7 @@ async function runMember(path: string): Promise<void> {
   await peer.stop();
 }
 
-/** A program that starts an ensemble gives one list of keys; some of them would count only on a command line. */
+/** Extracts the keys that are valid only as system properties, because the parent writes all keys to zoo.cfg. */
 function systemPropertiesOf(file: ConfigFile): Record<string, string> {
   const propertyOnlyKeys = settings().flatMap(([, { key, property }]) =>
     key === null && property !== null ? property : [],
@@ -90,7 +91,9 @@ function systemPropertiesOf(file: ConfigFile): Record<string, string> {
   return Object.fromEntries(entries.map(({ key, value }) => [key, value]));
 }
 
-/** @returns reports at once, whether something has changed or not */
+/**
+ * Reports status changes to the parent. Returns a function that sends a report immediately, even if nothing changed.
+ */
 function startStatusReports(status: () => MemberStatus): () => void {
   let last = '';
   const report = (force: boolean): void => {
