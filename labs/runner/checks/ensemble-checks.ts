@@ -81,6 +81,8 @@ const GUARANTEE_DESCRIPTIONS: Readonly<Record<string, string>> = {
   agreement: 'a transaction committed on one server is committed on all',
   'one-leader-per-epoch': 'an epoch has one leader',
   'only-disk-errors-stop-a-server': 'the servers keep running',
+  'read-your-writes': 'a session sees its own writes',
+  'monotonic-reads': 'a session never sees an older state than it has already seen',
 };
 
 /** Uses the diagram's names for servers. */
