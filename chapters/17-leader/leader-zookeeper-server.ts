@@ -5,8 +5,6 @@
  *     write from a client or a REQUEST → PrepRequestProcessor → PROPOSAL to the followers, append to the local log
  *     ACKs from a quorum               → COMMIT, INFORM       → FinalRequestProcessor
  *
- * It asserts the invariants that `proposals.ts` lists.
- *
  * @apache server.quorum.LeaderZooKeeperServer, server.quorum.ProposalRequestProcessor
  */
 import type { Buffer } from 'node:buffer';
@@ -144,7 +142,7 @@ export class LeaderZooKeeperServer {
     const startBarrier = (): void => {
       const barrierZxid = this.lastProposedZxid;
       this.proposals.readBarrier(() => {
-        invariant('sync-is-answered-between-earlier-and-later-commits', this.lastCommittedZxid === barrierZxid);
+        invariant('sync-is-answered-after-all-earlier-commits', this.lastCommittedZxid >= barrierZxid);
         callback();
       });
     };

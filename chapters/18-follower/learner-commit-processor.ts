@@ -130,10 +130,14 @@ export class LearnerCommitProcessor implements RequestChain {
     if (request.awaitsCommit) {
       requester.order.add(request);
       const isSync = request.operation.kind === 'read';
-      (isSync ? this.pendingSyncs : this.forwardedWrites).push(request);
+      if (isSync) this.pendingSyncs.push(request);
+      else this.forwardedWrites.push(request);
       this.leader.send(encodePacket(toRequestPacket(request)));
-    } else if (requester.order.isIdle) this.finalProcessor.processRead(request);
-    else requester.order.add(request);
+    } else if (requester.order.isIdle) {
+      this.finalProcessor.processRead(request);
+    } else {
+      requester.order.add(request);
+    }
   }
 
   /**

@@ -7,11 +7,13 @@ import { EPOCH_ALREADY_ACCEPTED } from '#29-zab/quorum-packets.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
 import {
+  ack,
   ackEpoch,
   byNow,
   ENSEMBLE,
   knows,
   leaderInfo,
+  newLeader,
   OtherSide,
   ServerUnderTest,
   STILL_WAITS,
@@ -156,7 +158,7 @@ function ask(table: Table, step: Step): Asked | null {
     }
     case 'admit': {
       const promise = ackEpoch(knowledge.zxid, hasPromisedBefore ? EPOCH_ALREADY_ACCEPTED : Number(knowledge.epoch));
-      const other = new OtherSide(attempt, `server ${id}`, isConfused ? leaderInfo(epoch) : promise, () => {
+      const other = new OtherSide(attempt, `server ${id}`, isConfused ? ack(knowledge.zxid) : promise, () => {
         const [accepted] = leader.epochsText.split(',');
         return `, while the leader's disk says ${accepted}`;
       });
@@ -167,7 +169,7 @@ function ask(table: Table, step: Step): Asked | null {
       };
     }
     case 'acceptEpoch': {
-      const says = isConfused ? ackEpoch(knowledge.zxid, epoch) : leaderInfo(epoch);
+      const says = isConfused ? newLeader(epoch) : leaderInfo(epoch);
       const other = new OtherSide(attempt, 'the leader', says, () => `, while this disk says ${learner.epochsText}`);
       const promiseEpoch = attempt.function('acceptEpoch', module.acceptEpoch);
       return {

@@ -131,6 +131,10 @@ export const leaderInfo = (epoch: number): Buffer =>
 export const ackEpoch = (last: Zxid, epoch: number): Buffer =>
   encodeRawPacket(PacketType.ackEpoch, last, encodeInt(epoch));
 
+/** Valid packets of a later phase, which only the type check of the code under test can reject. */
+export const newLeader = (epoch: number): Buffer => encodeRawPacket(PacketType.newLeader, epochZxid(BigInt(epoch)));
+export const ack = (last: Zxid): Buffer => encodeRawPacket(PacketType.ack, last);
+
 export const STILL_WAITS = 'pending';
 
 /** Returns the result of a call once all microtasks have run, or `STILL_WAITS`. */

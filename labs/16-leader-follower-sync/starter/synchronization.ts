@@ -109,7 +109,7 @@ export async function beginSync(
 /**
  * Processes the leader's packets up to and including the first one of type `untilType`. A proposed transaction waits in
  * `pendingTxns`, and is added to `target` only when it is committed. An observer gets both steps in one INFORM.
- * COMMITANDACTIVATE and INFORMANDACTIVATE count as COMMIT and INFORM, and all other packets are ignored.
+ * COMMITANDACTIVATE and INFORMANDACTIVATE count as COMMIT and INFORM, and a leader's other packets are ignored.
  * @throws {ChannelError | OutOfOrderError} (as a rejection)
  * @lab 16.4
  */
