@@ -44,7 +44,7 @@ interface DecodedRequest {
   readonly record: AnyRequest | null;
 }
 
-const openToAll = [{ perms: 31, id: { scheme: 'world', id: 'anyone' } }];
+const OPEN_ACL = [{ perms: 31, id: { scheme: 'world', id: 'anyone' } }];
 
 describe('workloads', () => {
   test.each(['get', 'exists'])('%s reads 100 existing nodes without setting a watch', (name) => {
@@ -92,7 +92,7 @@ describe('workloads', () => {
     for (const parent of new Set(parents)) expect(nodesOf('create').has(parent)).toBe(true);
     for (const { name, record } of requests) {
       expect(name).toBe('create');
-      expect(record).toMatchObject({ flags: 0, acl: openToAll });
+      expect(record).toMatchObject({ flags: 0, acl: OPEN_ACL });
       expect(record?.data).toHaveLength(100);
     }
   });
@@ -105,10 +105,10 @@ describe('workloads', () => {
   });
 
   test('delete removes exactly the node that was seeded with the same sequence number', () => {
-    const fed = decode(workload('delete').seed?.(12) ?? [], 1500).map(({ record }) => record?.path);
+    const seeded = decode(workload('delete').seed?.(12) ?? [], 1500).map(({ record }) => record?.path);
     const deleted = requestsOf('delete', 12, 1500);
-    expect(new Set(fed).size).toBe(1500);
-    expect(deleted.map(({ record }) => record)).toEqual(fed.map((path) => ({ path, version: -1 })));
+    expect(new Set(seeded).size).toBe(1500);
+    expect(deleted.map(({ record }) => record)).toEqual(seeded.map((path) => ({ path, version: -1 })));
     expect(new Set(deleted.map(({ name }) => name))).toEqual(new Set(['delete']));
   });
 
@@ -120,7 +120,7 @@ describe('workloads', () => {
     const nodes = nodesOf('multi');
     expect(paths.every((path) => nodes.has(path.slice(0, path.lastIndexOf('/'))))).toBe(true);
     expect(new Set(created.flat().map(({ type }) => type))).toEqual(new Set([OpCode.create]));
-    for (const { record } of created[0] ?? []) expect(record).toMatchObject({ flags: 0, acl: openToAll });
+    for (const { record } of created[0] ?? []) expect(record).toMatchObject({ flags: 0, acl: OPEN_ACL });
     const undone = [0, 1, 11].flatMap((session) => stepsOf(workload('multi').undo?.(session) ?? [], 300));
     expect(undone.flat().map(({ record }) => record)).toEqual(paths.map((path) => ({ path, version: -1 })));
     expect(new Set(undone.flat().map(({ type }) => type))).toEqual(new Set([OpCode.delete]));
@@ -144,18 +144,18 @@ describe('workloads', () => {
   });
 
   test.each([...workloads.keys()])('%s creates parents before their children', (name) => {
-    const made = new Set(['']);
+    const created = new Set(['']);
     for (const path of nodesOf(name).keys()) {
-      expect(made.has(path.slice(0, path.lastIndexOf('/'))), path).toBe(true);
-      made.add(path);
+      expect(created.has(path.slice(0, path.lastIndexOf('/'))), path).toBe(true);
+      created.add(path);
     }
   });
 });
 
 function workload(name: string): Workload {
-  const found = workloads.get(name);
-  if (!found) throw new Error(`unknown workload ${name}`);
-  return found;
+  const entry = workloads.get(name);
+  if (!entry) throw new Error(`unknown workload ${name}`);
+  return entry;
 }
 
 function requestsOf(name: string, session: number, count: number): DecodedRequest[] {

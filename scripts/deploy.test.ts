@@ -21,12 +21,12 @@ const load = createRequire(import.meta.url);
 const { validate } = load('dockerfile-utils') as { validate(text: string, settings: object): unknown[] };
 const { parseAllDocuments } = load('yaml') as { parseAllDocuments(text: string): { toJS(): unknown }[] };
 
-const textOf = (name: string): string => readFileSync(join(project, 'deploy', name), 'utf8');
+const readDeployFile = (name: string): string => readFileSync(join(project, 'deploy', name), 'utf8');
 
 let scratch: string;
 /** An environment with `zoowalk` on the PATH, as in the image. */
 let env: NodeJS.ProcessEnv;
-const running: (() => Promise<void>)[] = [];
+const stopFunctions: (() => Promise<void>)[] = [];
 
 beforeAll(async () => {
   scratch = mkdtempSync(join(tmpdir(), 'zoowalk-deploy-'));
@@ -38,7 +38,7 @@ beforeAll(async () => {
   env = { ...process.env, PATH: `${join(prefix, 'bin')}:${process.env.PATH}` };
 });
 afterAll(async () => {
-  for (const end of running) await end();
+  for (const stop of stopFunctions) await stop();
   rmSync(scratch, { recursive: true, force: true });
 });
 
@@ -46,19 +46,19 @@ afterAll(async () => {
  * Starts a program that runs until the tests end.
  * @returns a function that kills it earlier
  */
-function start(command: string, args: readonly string[], more: NodeJS.ProcessEnv = {}): () => Promise<void> {
-  const child = spawnManaged(command, args, { stdio: 'ignore', cwd: scratch, env: { ...env, ...more } });
+function start(command: string, args: readonly string[], extraEnv: NodeJS.ProcessEnv = {}): () => Promise<void> {
+  const child = spawnManaged(command, args, { stdio: 'ignore', cwd: scratch, env: { ...env, ...extraEnv } });
   const exited = new Promise<void>((resolve) => child.once('close', () => resolve()));
-  const end = (): Promise<void> => {
+  const stop = (): Promise<void> => {
     child.kill('SIGKILL');
     return exited;
   };
-  running.push(end);
-  return end;
+  stopFunctions.push(stop);
+  return stop;
 }
 
 describe('the Dockerfile', () => {
-  const text = textOf('Dockerfile');
+  const text = readDeployFile('Dockerfile');
 
   test('passes its linter', () => {
     expect(validate(text, {})).toEqual([]);
@@ -66,13 +66,13 @@ describe('the Dockerfile', () => {
   });
 
   test('has an entry point that starts a standalone server', async () => {
-    const words = (name: string): string[] =>
+    const execForm = (name: string): string[] =>
       JSON.parse(new RegExp(`^${name} (\\[.*\\])$`, 'm').exec(text)?.[1] ?? '[]');
     const port = await freePort();
-    const [program, ...args] = [...words('ENTRYPOINT'), ...words('CMD')];
-    const here = args.map((arg) => arg.replace('=/data', `=${scratch}/data`).replace('=2181', `=${port}`));
-    expect(here.join()).not.toBe(args.join());
-    start(program as string, here);
+    const [program, ...args] = [...execForm('ENTRYPOINT'), ...execForm('CMD')];
+    const localArgs = args.map((arg) => arg.replace('=/data', `=${scratch}/data`).replace('=2181', `=${port}`));
+    expect(localArgs.join()).not.toBe(args.join());
+    start(program as string, localArgs);
     await eventually('the server is serving', async () =>
       (await sendFourLetterWord(port, 'srvr').catch(() => '')).includes('Mode: standalone'),
     );
@@ -96,7 +96,7 @@ interface Container {
 }
 
 describe('the Kubernetes manifest', () => {
-  const manifests = parseAllDocuments(textOf('kubernetes.yaml')).map((document) => document.toJS() as Manifest);
+  const manifests = parseAllDocuments(readDeployFile('kubernetes.yaml')).map((document) => document.toJS() as Manifest);
   const ofKind = (kind: string): Manifest => manifests.find((manifest) => manifest.kind === kind) as Manifest;
 
   test.each(manifests.map((manifest) => [manifest.kind, manifest] as const))(
@@ -127,12 +127,12 @@ describe('the Kubernetes manifest', () => {
       const atRoot = (text: string): string => text.replace(/\/(data|conf)\b/g, `${root}/$1`);
       writeFileSync(join(root, 'conf/zoo.cfg'), atRoot(zooCfg));
       // Read-only mode must not count as ready.
-      const reading = 'zoowalk server -Dreadonlymode.enabled=true';
+      const readOnlyCommand = 'zoowalk server -Dreadonlymode.enabled=true';
       const [program, ...args] = [...container.command, ...container.args].map((text) =>
-        atRoot(text).replace('zoowalk server', reading),
+        atRoot(text).replace('zoowalk server', readOnlyCommand),
       );
-      const set = Object.fromEntries(container.env.map(({ name, value }) => [name, value]));
-      return start(program as string, args, { ...set, HOSTNAME: `zoowalk-${ordinal}` });
+      const podEnv = Object.fromEntries(container.env.map(({ name, value }) => [name, value]));
+      return start(program as string, args, { ...podEnv, HOSTNAME: `zoowalk-${ordinal}` });
     };
     const isReady = async (ordinal: number): Promise<boolean> => {
       const probe = container.readinessProbe.exec.command;
@@ -142,15 +142,15 @@ describe('the Kubernetes manifest', () => {
     const chapter = readFileSync(join(project, 'chapters/26-monitoring/index.mdx'), 'utf8');
     expect(chapter).toContain(container.readinessProbe.exec.command.join('\n    - '));
 
-    const ends = [startPod(0)];
+    const stops = [startPod(0)];
     await eventually('the first pod answers reads', async () =>
       (await sendFourLetterWord(pods[0]?.port ?? 0, 'srvr').catch(() => '')).includes('Mode: read-only'),
     );
     expect(await isReady(0)).toBe(false);
-    for (let ordinal = 1; ordinal < replicas; ordinal++) ends.push(startPod(ordinal));
+    for (let ordinal = 1; ordinal < replicas; ordinal++) stops.push(startPod(ordinal));
     for (const ordinal of pods.keys()) await eventually(`pod ${ordinal} is ready`, () => isReady(ordinal));
     // Kill two of the three pods, so the third loses its quorum.
-    for (const end of ends.slice(1)) await end();
+    for (const stop of stops.slice(1)) await stop();
     await eventually('the last pod is no longer ready', async () => !(await isReady(0)));
   });
 });
@@ -167,7 +167,7 @@ describeWithPeers([peers.systemd], 'the systemd unit', () => {
   };
 
   test('passes systemd-analyze without warnings', () => {
-    expect(verify(textOf('zoowalk.service'))).toBe('');
-    expect(verify(textOf('zoowalk.service').replace('/usr/bin/env', 'env/is/nowhere'))).not.toBe('');
+    expect(verify(readDeployFile('zoowalk.service'))).toBe('');
+    expect(verify(readDeployFile('zoowalk.service').replace('/usr/bin/env', 'env/is/nowhere'))).not.toBe('');
   });
 });

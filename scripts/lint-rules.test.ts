@@ -164,10 +164,12 @@ test('Biome forbids nondeterministic and Node.js APIs outside *.node.ts files', 
   );
   // Each finding begins with the file's path.
   const findings = stderr.split(/\n(?=chapters\/)/);
-  const saidOf = (path: string) => findings.filter((finding) => finding.startsWith(`${path}:`)).join('\n');
+  const diagnosticsFor = (path: string) => findings.filter((finding) => finding.startsWith(`${path}:`)).join('\n');
   LINES.forEach(([line, advice, inNodeFiles], index) => {
     const expected = (forbidden: boolean) => (forbidden && advice !== null ? expect.stringContaining(advice) : '');
-    expect.soft(saidOf(`chapters/06-lines/${index}.ts`), line).toEqual(expected(true));
-    expect.soft(saidOf(`chapters/06-lines/${index}.node.ts`), line).toEqual(expected(inNodeFiles === 'everywhere'));
+    expect.soft(diagnosticsFor(`chapters/06-lines/${index}.ts`), line).toEqual(expected(true));
+    expect
+      .soft(diagnosticsFor(`chapters/06-lines/${index}.node.ts`), line)
+      .toEqual(expected(inNodeFiles === 'everywhere'));
   });
 });

@@ -12,7 +12,7 @@ import { frontMatterOf } from './front-matter';
 import api from './plugins/api';
 import referencePages from './plugins/reference-pages';
 import remarkApiAnchors from './plugins/remark-api-anchors';
-import remarkChapterFoot from './plugins/remark-chapter-footer';
+import remarkChapterFooter from './plugins/remark-chapter-footer';
 import remarkChapters from './plugins/remark-chapters';
 import remarkFacts from './plugins/remark-facts';
 import remarkGlossary from './plugins/remark-glossary';
@@ -68,7 +68,7 @@ const config: Config = {
           remarkFacts,
           remarkChapters,
           remarkGlossary,
-          remarkChapterFoot,
+          remarkChapterFooter,
           remarkApiAnchors,
         ],
       },

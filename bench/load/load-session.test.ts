@@ -24,7 +24,7 @@ afterEach(() => {
 
 describe('LoadSession', () => {
   test('sends requests up to the limit and counts every reply', async () => {
-    const { session, counts, received } = await openTo(({ socket, xids }) => reply(socket, xids));
+    const { session, counts, received } = await openSessionWithFakeServer(({ socket, xids }) => reply(socket, xids));
     await session.loop(get, 16, 1000);
     expect(received).toEqual(Array.from({ length: 1000 }, (_, i) => i + 1));
     expect(counts.operations).toBe(1000);
@@ -36,36 +36,36 @@ describe('LoadSession', () => {
   test('works over TLS and rejects a certificate from an unknown CA', async () => {
     const authority = new CertificateAuthority();
     const tls = { ...authority.issue('CN=zoo1'), authority: authority.cert };
-    const { session, counts } = await openTo(({ socket, xids }) => reply(socket, xids), { tls });
+    const { session, counts } = await openSessionWithFakeServer(({ socket, xids }) => reply(socket, xids), { tls });
     await session.loop(get, 16, 1000);
     expect(counts.operations).toBe(1000);
     session.destroy();
-    const stranger = { ...tls, authority: new CertificateAuthority().cert };
-    await expect(openTo(() => {}, { tls: stranger })).rejects.toThrow('certificate');
+    const untrusted = { ...tls, authority: new CertificateAuthority().cert };
+    await expect(openSessionWithFakeServer(() => {}, { tls: untrusted })).rejects.toThrow('certificate');
   });
 
   test('never has more than K requests in flight', async () => {
     const waiting: number[] = [];
-    let most = 0;
-    const { session } = await openTo(({ socket, xids }) => {
+    let maxInFlight = 0;
+    const { session } = await openSessionWithFakeServer(({ socket, xids }) => {
       waiting.push(...xids);
-      most = Math.max(most, waiting.length);
+      maxInFlight = Math.max(maxInFlight, waiting.length);
       // Reply to only some requests, so that the next ones are sent in groups of varying size.
-      const answerSome = () => {
+      const replyToSome = () => {
         reply(socket, waiting.splice(0, 1 + (waiting.length >> 1)));
-        if (waiting.length > 0) setImmediate(answerSome);
+        if (waiting.length > 0) setImmediate(replyToSome);
       };
-      setImmediate(answerSome);
+      setImmediate(replyToSome);
     });
     await session.loop(get, 7, 500);
-    expect(most).toBe(7);
+    expect(maxInFlight).toBe(7);
     session.destroy();
   });
 
   test('parses replies that are split across chunks', async () => {
     // Serialize the writes, because new requests arrive while earlier replies are still being sent.
     let written = Promise.resolve();
-    const { session, counts } = await openTo(({ socket, xids }) => {
+    const { session, counts } = await openSessionWithFakeServer(({ socket, xids }) => {
       written = written.then(async () => {
         const bytes = Buffer.concat(xids.map((xid) => replyFrame(xid)));
         for (let at = 0; at < bytes.length; at += 5) {
@@ -80,7 +80,9 @@ describe('LoadSession', () => {
   });
 
   test('counts only errors while recording is off', async () => {
-    const { session, counts } = await openTo(({ socket, xids }) => reply(socket, xids, ErrorCode.NoNode));
+    const { session, counts } = await openSessionWithFakeServer(({ socket, xids }) =>
+      reply(socket, xids, ErrorCode.NoNode),
+    );
     counts.recording = false;
     await session.loop(get, 2, 10);
     expect(counts.operations).toBe(0);
@@ -90,7 +92,9 @@ describe('LoadSession', () => {
   });
 
   test('does not count the allowed error code as an error', async () => {
-    const { session, counts } = await openTo(({ socket, xids }) => reply(socket, xids, ErrorCode.NodeExists));
+    const { session, counts } = await openSessionWithFakeServer(({ socket, xids }) =>
+      reply(socket, xids, ErrorCode.NodeExists),
+    );
     await session.loop(get, 2, 10, ErrorCode.NodeExists);
     expect(counts.errors).toEqual(new Map());
     session.destroy();
@@ -98,7 +102,7 @@ describe('LoadSession', () => {
 
   test('stop drains outstanding requests and sends no new ones', async () => {
     let stop = () => {};
-    const { session, received } = await openTo(({ socket, xids }) => {
+    const { session, received } = await openSessionWithFakeServer(({ socket, xids }) => {
       if (xids.includes(50)) stop();
       reply(socket, xids);
     });
@@ -109,27 +113,29 @@ describe('LoadSession', () => {
     session.destroy();
   });
 
-  test.each<[string, Misbehaviour, string]>([
+  test.each<[string, RequestHandler, string]>([
     ['a reply with the wrong xid', ({ socket }) => reply(socket, [2]), 'reply has xid 2, expected 1'],
     ['an extra reply', ({ socket }) => reply(socket, [1, 2]), 'unexpected reply with xid 2'],
     ['a reply that is too short', ({ socket }) => socket.write(framed(() => {})), 'reply too short: 0 bytes'],
     ['a closed connection', ({ socket }) => socket.end(), 'the server closed the connection'],
-  ])('%s fails the loop', async (_, misbehave, message) => {
-    const { session } = await openTo(misbehave);
+  ])('%s fails the loop', async (_, onRequests, message) => {
+    const { session } = await openSessionWithFakeServer(onRequests);
     await expect(session.loop(get, 1)).rejects.toThrow(message);
     await expect(session.loop(get, 1), 'later loops fail too').rejects.toThrow(message);
   });
 
   test('fails if the server rejects the session', async () => {
-    await expect(openTo(() => {}, { sessionTimeoutMs: 0 })).rejects.toThrow('the server rejected the session');
+    await expect(openSessionWithFakeServer(() => {}, { sessionTimeoutMs: 0 })).rejects.toThrow(
+      'the server rejected the session',
+    );
   });
 });
 
-type Misbehaviour = (at: { socket: Socket; xids: readonly number[] }) => unknown;
+type RequestHandler = (at: { socket: Socket; xids: readonly number[] }) => unknown;
 
-/** @param answer called once per chunk with the xids of its requests */
-async function openTo(
-  answer: Misbehaviour,
+/** @param onRequests called once per chunk with the xids of its requests */
+async function openSessionWithFakeServer(
+  onRequests: RequestHandler,
   { sessionTimeoutMs = 40_000, tls }: { sessionTimeoutMs?: number; tls?: KeyAndCert & { authority: string } } = {},
 ) {
   const received: number[] = [];
@@ -147,7 +153,7 @@ async function openTo(
       }
       parser.saveRemainder();
       received.push(...xids);
-      if (xids.length > 0) answer({ socket, xids });
+      if (xids.length > 0) onRequests({ socket, xids });
     });
   };
   const server = tls ? createTlsServer(tls, serve) : createServer(serve);

@@ -10,7 +10,7 @@ const get = (path: string) => requestTemplate(OpCode.getData, GetDataRequest, { 
 describe('RequestRing', () => {
   test('repeats the templates in order, with xids from 1, across many wraparounds', () => {
     const ring = new RequestRing([get('/a'), get('/longer'), get('/b')], 1);
-    const requests = takeInPieces(ring, 1000, 7);
+    const requests = prepareInBatches(ring, 1000, 7);
     expect(requests.map(({ xid }) => xid)).toEqual(Array.from({ length: 1000 }, (_, i) => i + 1));
     expect(requests.map(({ path }) => path)).toEqual(
       Array.from({ length: 1000 }, (_, i) => ['/a', '/longer', '/b'][i % 3]),
@@ -20,13 +20,13 @@ describe('RequestRing', () => {
 
   test('xidOf returns the xid of the request with a given sequence number', () => {
     const ring = new RequestRing([get('/a'), get('/b')], 4);
-    const requests = takeInPieces(ring, 500, 3);
+    const requests = prepareInBatches(ring, 500, 3);
     expect(requests.every(({ xid }, number) => xid === ring.xidOf(number))).toBe(true);
   });
 
   test('replaces each run of # with the last digits of the sequence number', () => {
     const ring = new RequestRing([get('/p/##/x-####')], 1);
-    const paths = takeInPieces(ring, 1235, 10).map(({ path }) => path);
+    const paths = prepareInBatches(ring, 1235, 10).map(({ path }) => path);
     expect(paths[0]).toBe('/p/00/x-0000');
     expect(paths[7]).toBe('/p/07/x-0007');
     expect(paths[1234]).toBe('/p/34/x-1234');
@@ -58,10 +58,10 @@ describe('RequestRing', () => {
   });
 });
 
-function takeInPieces(ring: RequestRing, total: number, piece: number): { xid: number; path: string | null }[] {
+function prepareInBatches(ring: RequestRing, total: number, batchSize: number): { xid: number; path: string | null }[] {
   const bytes: Buffer[] = [];
-  for (let left = total; left > 0; left -= piece) {
-    ring.prepare(Math.min(piece, left));
+  for (let remaining = total; remaining > 0; remaining -= batchSize) {
+    ring.prepare(Math.min(batchSize, remaining));
     bytes.push(Buffer.from(ring.first));
     if (ring.second) bytes.push(Buffer.from(ring.second));
   }

@@ -91,7 +91,7 @@ describe('formatReport', () => {
 
   test('shows storage results and leaves a cell empty if a server lacks that tool', () => {
     const tool = (seconds: number) => ({ seconds, cpuSeconds: seconds / 2 });
-    const oursThen = (startSeconds: number) => ({
+    const oursStartingIn = (startSeconds: number) => ({
       startSeconds,
       startCpuSeconds: 3,
       startRssBytes: 480e6,
@@ -109,7 +109,7 @@ describe('formatReport', () => {
       duringSnapshots: apache,
       tools: { 'files log': tool(2) },
     };
-    const rounds = [2, 2.5, 3].map((seconds) => [oursThen(seconds), theirs]);
+    const rounds = [2, 2.5, 3].map((seconds) => [oursStartingIn(seconds), theirs]);
     const text = formatReport({ ...results, loads: [], startUp: null, storage: { name: '1000000 nodes', rounds } });
     expect(text.split('\n').slice(3, -1)).toEqual([
       'A server with 1000000 nodes. Medians of all rounds.',
@@ -154,7 +154,7 @@ describe('formatReport', () => {
   });
 
   test('omits the ratio for a single server', () => {
-    const alone: BenchResults = {
+    const singleServer: BenchResults = {
       ...results,
       machine: { ...results.machine, java: null, apacheVersion: null },
       servers: ['ours'],
@@ -162,8 +162,8 @@ describe('formatReport', () => {
       startUp: null,
       failover: null,
     };
-    expect(formatReport(alone)).not.toContain('(');
-    expect(formatReport(alone)).not.toMatch(/apache|java/i);
+    expect(formatReport(singleServer)).not.toContain('(');
+    expect(formatReport(singleServer)).not.toMatch(/apache|java/i);
   });
 });
 

@@ -17,10 +17,10 @@ afterEach(() => rmSync(dataDir, { recursive: true, force: true }));
 test('a server recovers the generated snapshot and replays the generated log', async () => {
   await writeSampleDataDir(dataDir, { nodes: 3000, loggedTxns: 400 });
   const directory = absolutePath(join(dataDir, VERSION_DIR));
-  const told: string[] = [];
-  const tell = (message: string): void => void told.push(message);
-  const log: Log = { info: tell, warn: tell, error: tell };
-  const found = recover(new RealDisk(), log, {
+  const messages: string[] = [];
+  const record = (message: string): void => void messages.push(message);
+  const log: Log = { info: record, warn: record, error: record };
+  const recovered = recover(new RealDisk(), log, {
     snapshotDirectory: directory,
     logDirectory: directory,
     extendedTypes: false,
@@ -28,8 +28,8 @@ test('a server recovers the generated snapshot and replays the generated log', a
     maxElementBytes: 0,
     trustEmptySnapshot: false,
   });
-  expect(told).toEqual([]);
-  expect(found).toMatchObject({ replayed: 400, digestsCompared: 400, digestMismatches: 0 });
+  expect(messages).toEqual([]);
+  expect(recovered).toMatchObject({ replayed: 400, digestsCompared: 400, digestMismatches: 0 });
   // Creates and deletes cancel out. Add 4 parents and the 5 nodes of an empty tree.
-  expect(found.tree.nodeCount).toBe(3000 + 4 + 5);
+  expect(recovered.tree.nodeCount).toBe(3000 + 4 + 5);
 });

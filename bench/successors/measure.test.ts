@@ -24,8 +24,8 @@ describeWithPeers([peers.etcd, peers.h2load], 'etcd under load', () => {
     expect(await etcd.ctl('get', '/bench/data')).toBe(`/bench/data\n${'zoowalk '.repeat(12)}zoow\n`);
     // h2load does not see gRPC errors, so check etcd's metrics. Only requests in flight at the end of a run may fail.
     const metrics = await (await fetch(`http://127.0.0.1:${etcd.members[0]?.clientPort}/metrics`)).text();
-    const refused = [...metrics.matchAll(/^grpc_server_handled_total\{grpc_code="(?!OK).* (\d+)$/gm)];
-    expect(refused.reduce((sum, [, count]) => sum + Number(count), 0)).toBeLessThanOrEqual(3 * 2 * 4);
+    const failures = [...metrics.matchAll(/^grpc_server_handled_total\{grpc_code="(?!OK).* (\d+)$/gm)];
+    expect(failures.reduce((sum, [, count]) => sum + Number(count), 0)).toBeLessThanOrEqual(3 * 2 * 4);
 
     await fillEtcd(etcd, 300);
     const keys = await etcd.ctl('get', '--prefix', '--keys-only', '/bench/keys/');

@@ -28,7 +28,7 @@ async function startedServer(seed: number): Promise<SimulatedServer> {
 }
 
 /** Counts each distinct outcome, most frequent first. */
-function counted(outcomes: readonly string[]): [outcome: string, count: number][] {
+function countOutcomes(outcomes: readonly string[]): [outcome: string, count: number][] {
   const counts = new Map<string, number>();
   for (const outcome of outcomes) counts.set(outcome, (counts.get(outcome) ?? 0) + 1);
   return [...counts].sort(([, one], [, other]) => other - one);
@@ -50,31 +50,34 @@ test('electing a leader by wall-clock time', () => {
 });
 
 describe('detecting a failure with a ping', () => {
-  const QUESTION_MS = 1000;
+  const PING_AT_MS = 1000;
 
   /** @returns what `w1` observes, and when `w2` received the ping */
-  async function ask(fault: (simulation: Simulation, w2: SimulatedMachine) => void) {
+  async function ping(fault: (simulation: Simulation, w2: SimulatedMachine) => void) {
     const simulation = new Simulation({ seed: 7 });
     Object.assign(simulation.network.conditions, IDEAL_NETWORK);
     const [w1, w2] = [simulation.machine('w1'), simulation.machine('w2')];
-    const run = { atOnce: 'nothing', later: '', askedMs: 0 };
-    const see = (what: string): void => {
-      const ms = Math.round(simulation.nowMs - QUESTION_MS);
-      if (ms <= 5000) run.atOnce = `${what}, after ${ms} ms`;
-      else run.later = `${what}, ${ms} ms after the question`;
+    const run = { immediate: 'nothing', later: '', receivedMs: 0 };
+    const observe = (description: string): void => {
+      const ms = Math.round(simulation.nowMs - PING_AT_MS);
+      if (ms <= 5000) run.immediate = `${description}, after ${ms} ms`;
+      else run.later = `${description}, ${ms} ms after the question`;
     };
-    const answer = (connection: { write(bytes: Buffer): void }): void => {
-      run.askedMs = Math.round(simulation.nowMs);
+    const reply = (connection: { write(bytes: Buffer): void }): void => {
+      run.receivedMs = Math.round(simulation.nowMs);
       connection.write(Buffer.from('yes'));
     };
     await w2.world.network.listen({ host: '', port: 1 }, (connection) =>
-      connection.setHandler({ data: () => answer(connection), closed: () => {} }),
+      connection.setHandler({ data: () => reply(connection), closed: () => {} }),
     );
     const connection = w1.world.network.connect(
       { host: 'w2', port: 1 },
-      { data: () => see('the answer'), closed: (error) => see(`"${/: ([^:]*) \(/.exec(`${error?.message}`)?.[1]}"`) },
+      {
+        data: () => observe('the answer'),
+        closed: (error) => observe(`"${/: ([^:]*) \(/.exec(`${error?.message}`)?.[1]}"`),
+      },
     );
-    await simulation.runFor(QUESTION_MS);
+    await simulation.runFor(PING_AT_MS);
     fault(simulation, w2);
     connection.write(Buffer.from('are you there?'));
     await simulation.runFor(8000);
@@ -85,23 +88,23 @@ describe('detecting a failure with a ping', () => {
 
   test('five scenarios, as observed by the sender', async () => {
     const runs = [
-      await ask(() => {}),
-      await ask((_, w2) => w2.crash()),
-      await ask((_, w2) => w2.freeze(8000)),
-      await ask(({ network }) => network.partition('w1', 'w2')),
-      await ask(({ network }) => network.partitionOneWay('w2', 'w1')),
+      await ping(() => {}),
+      await ping((_, w2) => w2.crash()),
+      await ping((_, w2) => w2.freeze(8000)),
+      await ping(({ network }) => network.partition('w1', 'w2')),
+      await ping(({ network }) => network.partitionOneWay('w2', 'w1')),
     ];
     const rows = table(
       '| what happens to `w2` just before the question | what `w1` has seen after five seconds | what comes later |',
     );
-    expect(rows.map((row) => row.slice(1))).toEqual(runs.map(({ atOnce, later }) => [atOnce, later]));
-    expect(prose).toContain(`its log says that it was asked at ${runs[4]?.askedMs} ms, a millisecond after`);
+    expect(rows.map((row) => row.slice(1))).toEqual(runs.map(({ immediate, later }) => [immediate, later]));
+    expect(prose).toContain(`its log says that it was asked at ${runs[4]?.receivedMs} ms, a millisecond after`);
   });
 });
 
 describe('recording the leader in a file', () => {
   /** The file's contents after a power loss, for each seed; null if the file does not exist. */
-  function afterPowerCut(before: string, write: (file: DiskFile, machine: SimulatedMachine) => void) {
+  function contentsAfterPowerLoss(before: string, write: (file: DiskFile, machine: SimulatedMachine) => void) {
     return seeds(1000).map((seed) => {
       const machine = new Simulation({ seed }).machine('w1');
       const file = machine.world.disk.open('/leader', 'create');
@@ -118,27 +121,29 @@ describe('recording the leader in a file', () => {
   }
 
   test('without fsync', () => {
-    const contents = afterPowerCut('w3\n', () => {}).map((content) => `${content}`);
-    const rows = counted(contents.map((content) => content.replaceAll('\n', '\\n').replaceAll('\0', '\\0')));
+    const contents = contentsAfterPowerLoss('w3\n', () => {}).map((content) => `${content}`);
+    const rows = countOutcomes(contents.map((content) => content.replaceAll('\n', '\\n').replaceAll('\0', '\\0')));
     expect(table('| content | runs |')).toEqual(rows.map(([content, runs]) => [`\`${content}\``, `${runs}`]));
     expect(prose).toContain(`seeds 0 to 999, gave ${rows.length} different contents`);
   });
 
   test('with an fsync of the file, with and without one of its directory', () => {
-    expect(counted(afterPowerCut('w3\n', (file) => file.syncNow()).map(String))).toEqual([['w3\nw1\n', 1000]]);
-    const missing = afterPowerCut('', (file) => file.syncNow()).filter((content) => content === null);
+    expect(countOutcomes(contentsAfterPowerLoss('w3\n', (file) => file.syncNow()).map(String))).toEqual([
+      ['w3\nw1\n', 1000],
+    ]);
+    const missing = contentsAfterPowerLoss('', (file) => file.syncNow()).filter((content) => content === null);
     expect(prose).toContain(`the file itself is missing in ${missing.length} of the thousand runs`);
   });
 
   test('with a failed fsync followed by a successful one', () => {
-    const contents = afterPowerCut('w3\n', (file, { disk }) => {
+    const contents = contentsAfterPowerLoss('w3\n', (file, { disk }) => {
       disk.faults.failSyncs = 1;
       expect(() => file.syncNow()).toThrow('i/o error');
       file.syncNow();
       expect(disk.currentBytes('/leader')?.toString()).toBe('w3\nw1\n');
     });
-    const whole = contents.filter((content) => content === 'w3\nw1\n');
-    expect(prose).toContain(`After a power cut it was whole in ${whole.length} of them.`);
+    const intact = contents.filter((content) => content === 'w3\nw1\n');
+    expect(prose).toContain(`After a power cut it was whole in ${intact.length} of them.`);
   });
 });
 
@@ -151,76 +156,94 @@ describe('scenario outcomes over 100 seeds', () => {
     for (const seed of seeds(100)) {
       const zoo = new SimulatedServer({ seed, ...options });
       const connect = (name: string) => zoo.connect(name, { sessionTimeoutMs: 10_000 });
-      const play = scenario.run({ zoo, choice, connect, wait: () => Promise.reject(), narrate: () => {} });
-      results.push(await zoo.settle(play));
+      const result = scenario.run({ zoo, choice, connect, wait: () => Promise.reject(), narrate: () => {} });
+      results.push(await zoo.settle(result));
     }
     return results;
   }
 
   test('how often each worker becomes the leader', async () => {
-    const times = new Map(counted(await outcomes(threeWorkers)));
+    const times = new Map(countOutcomes(await outcomes(threeWorkers)));
     const [w1, w2, w3] = ['w1', 'w2', 'w3'].map((name) => times.get(`${name} is the leader`));
     expect(times.size).toBe(3);
     expect(prose).toContain(`\`w1\` got it ${w1} times, \`w2\` ${w2} times, \`w3\` ${w3} times.`);
   });
 
   test('how often a crash loses an acknowledged write', async () => {
-    const gone = (await outcomes(crashLosesUnsyncedWrite, 'no')).filter((outcome) => outcome.endsWith('lost')).length;
-    expect(prose).toContain(`it was gone ${gone} times with \`forceSync=no\`, and never with \`forceSync=yes\``);
-    expect(prose).toContain(`In each of the ${gone} runs`);
-    expect(counted(await outcomes(crashLosesUnsyncedWrite, 'yes'))).toEqual([['/payout/config exists', 100]]);
+    const lostCount = (await outcomes(crashLosesUnsyncedWrite, 'no')).filter((outcome) =>
+      outcome.endsWith('lost'),
+    ).length;
+    expect(prose).toContain(`it was gone ${lostCount} times with \`forceSync=no\`, and never with \`forceSync=yes\``);
+    expect(prose).toContain(`In each of the ${lostCount} runs`);
+    expect(countOutcomes(await outcomes(crashLosesUnsyncedWrite, 'yes'))).toEqual([['/payout/config exists', 100]]);
   });
 });
 
 describe('leader failure', () => {
-  type Hear = (what: string) => void;
+  type RecordEvent = (description: string) => void;
 
   /**
    * Injects a fault after `w1` has been the leader for five seconds.
    * @returns each event that follows, with the seconds since the fault
    */
-  async function afterFault(fault: (zoo: SimulatedServer, hear: Hear) => void, seed = 7): Promise<[string, string][]> {
+  async function afterFault(
+    fault: (zoo: SimulatedServer, record: RecordEvent) => void,
+    seed = 7,
+  ): Promise<[string, string][]> {
     const zoo = await startedServer(seed);
     const { simulation } = zoo;
-    const heard: [string, string][] = [];
+    const observed: [string, string][] = [];
     let faultMs = 0;
-    const hear: Hear = (what) => heard.push([((simulation.nowMs - faultMs) / 1000).toFixed(1), what]);
+    const record: RecordEvent = (description) =>
+      observed.push([((simulation.nowMs - faultMs) / 1000).toFixed(1), description]);
     const connect = (name: string) =>
-      zoo.connect(name, { sessionTimeoutMs: 10_000, watcher: ({ state }) => hear(`${name}: ${state}`) });
+      zoo.connect(name, { sessionTimeoutMs: 10_000, watcher: ({ state }) => record(`${name}: ${state}`) });
     const [w1, w2] = await zoo.settle(Promise.all([connect('w1'), connect('w2')]));
     await zoo.settle(w1.create('/payout'));
     await zoo.settle(w1.create('/payout/leader', 'w1', EPHEMERAL));
-    const takeOver = (): void => void w2.create('/payout/leader', 'w2', EPHEMERAL).then(() => hear('w2 leads'));
+    const takeOver = (): void => void w2.create('/payout/leader', 'w2', EPHEMERAL).then(() => record('w2 leads'));
     await zoo.settle(w2.exists('/payout/leader', { watch: takeOver }));
     await simulation.runFor(5000);
-    heard.length = 0;
+    observed.length = 0;
     faultMs = simulation.nowMs;
     simulation.onEvent((event) => {
-      if (event.kind === 'log' && event.machine === 'server') hear('session expired');
+      if (event.kind === 'log' && event.machine === 'server') record('session expired');
     });
-    fault(zoo, hear);
+    fault(zoo, record);
     await simulation.runFor(30_500);
-    return heard;
+    return observed;
   }
 
   test.each([1, 7, 8])('network partition, seed %i', async (seed) => {
-    const heard = await afterFault(({ simulation }) => simulation.network.isolate('w1'), seed);
-    expect(heard.map(([, what]) => what)).toEqual(['w1: Disconnected', 'session expired', 'w2 leads', 'w1: Expired']);
-    const times = heard.map(([seconds]) => seconds);
+    const observed = await afterFault(({ simulation }) => simulation.network.isolate('w1'), seed);
+    expect(observed.map(([, description]) => description)).toEqual([
+      'w1: Disconnected',
+      'session expired',
+      'w2 leads',
+      'w1: Expired',
+    ]);
+    const times = observed.map(([seconds]) => seconds);
     expect(table('| time | |').map(([time]) => time)).toEqual(times);
-    const [lost, , led] = times.map((seconds) => Math.round(Number(seconds)));
-    expect(prose).toContain(`"w1 hears of it after about ${lost} s, w2 becomes the leader after about ${led} s."`);
+    const [lost, , electedAt] = times.map((seconds) => Math.round(Number(seconds)));
+    expect(prose).toContain(
+      `"w1 hears of it after about ${lost} s, w2 becomes the leader after about ${electedAt} s."`,
+    );
   });
 
   test('process pause', async () => {
-    const heard = await afterFault(({ simulation }, hear) => {
+    const observed = await afterFault(({ simulation }, record) => {
       const w1 = simulation.machine('w1');
-      w1.world.clock.schedule(1000, () => hear('w1 works'));
+      w1.world.clock.schedule(1000, () => record('w1 works'));
       w1.freeze(30_000);
     });
-    const [, [led] = [], [woke] = []] = heard;
-    expect(heard.slice(1).map(([, what]) => what)).toEqual(['w2 leads', 'w1 works', 'w1: Disconnected', 'w1: Expired']);
-    expect(prose).toContain(`\`w2\` leads after ${led} s again. After ${Number(woke)} s \`w1\` wakes up`);
+    const [, [electedAt] = [], [resumedAt] = []] = observed;
+    expect(observed.slice(1).map(([, description]) => description)).toEqual([
+      'w2 leads',
+      'w1 works',
+      'w1: Disconnected',
+      'w1: Expired',
+    ]);
+    expect(prose).toContain(`\`w2\` leads after ${electedAt} s again. After ${Number(resumedAt)} s \`w1\` wakes up`);
   });
 });
 
@@ -261,8 +284,8 @@ describe('the simulator', () => {
     await zoo.settle(Promise.all(['w1', 'w2', 'w3'].map((name) => zoo.connect(name))));
     const before = zoo.simulation.eventCount;
     await zoo.simulation.runFor(3_600_000);
-    const aDay = 24 * (zoo.simulation.eventCount - before);
-    expect(prose).toContain(`one simulated day, some ${Math.round(aDay / 10_000)}0 000 events`);
+    const eventsPerDay = 24 * (zoo.simulation.eventCount - before);
+    expect(prose).toContain(`one simulated day, some ${Math.round(eventsPerDay / 10_000)}0 000 events`);
   });
 
   test('has the stated fsync latency', () => {

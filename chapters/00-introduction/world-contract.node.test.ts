@@ -11,45 +11,45 @@ import { realWorld } from '#runtime/node/real-world.node.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import { isLinux } from '#testing/harness/platform.node.js';
 
-interface Place {
+interface Environment {
   readonly world: World;
   /** An empty directory. */
-  readonly folder: string;
+  readonly dir: string;
   /** Runs the world until the promise settles. */
   readonly settle: <T>(promise: Promise<T>) => Promise<T>;
 }
 
-const PLACES: Record<string, () => Place> = {
+const ENVIRONMENTS: Record<string, () => Environment> = {
   'the real world': () => {
-    const folder = fs.mkdtempSync(join(os.tmpdir(), 'zoowalk-world-'));
-    onTestFinished(() => fs.rmSync(folder, { recursive: true }));
-    return { world: realWorld({ log: new RealLog({ write: () => {} }) }), folder, settle: (promise) => promise };
+    const dir = fs.mkdtempSync(join(os.tmpdir(), 'zoowalk-world-'));
+    onTestFinished(() => fs.rmSync(dir, { recursive: true }));
+    return { world: realWorld({ log: new RealLog({ write: () => {} }) }), dir, settle: (promise) => promise };
   },
   'the simulated world': () => {
     const simulation = new Simulation({ seed: 11 });
     const { world } = simulation.machine('a');
     world.disk.makeDirectories('/folder');
-    return { world, folder: '/folder', settle: (promise) => simulation.settle(promise) };
+    return { world, dir: '/folder', settle: (promise) => simulation.settle(promise) };
   },
 };
 
 /** Returns the message of the `DiskError` that `run` throws, with the test directory removed from it. */
-function failureOf({ folder }: Place, run: () => unknown): string {
+function failureOf({ dir }: Environment, run: () => unknown): string {
   try {
     run();
   } catch (error) {
-    if (error instanceof DiskError) return error.message.replaceAll(folder, '');
+    if (error instanceof DiskError) return error.message.replaceAll(dir, '');
     throw error;
   }
   return 'no failure';
 }
 
-describe.each(Object.entries(PLACES))('in %s', (_name, makePlace) => {
+describe.each(Object.entries(ENVIRONMENTS))('in %s', (_name, createEnvironment) => {
   test('echoes data, and reports the close exactly once on each side', async () => {
-    const { world, settle } = makePlace();
-    const told: string[] = [];
-    const { address, close } = await settle(listenForEcho(world, told));
-    const answer = await settle(
+    const { world, settle } = createEnvironment();
+    const events: string[] = [];
+    const { address, close } = await settle(listenForEcho(world, events));
+    const reply = await settle(
       new Promise<string>((resolve) => {
         let text = '';
         const connection: Connection = world.network.connect(address, {
@@ -59,20 +59,20 @@ describe.each(Object.entries(PLACES))('in %s', (_name, makePlace) => {
             if (text.length === 5) connection.end();
           },
           closed: (error) => {
-            told.push(`client ${error}`);
-            if (told.length === 2) resolve(text);
+            events.push(`client ${error}`);
+            if (events.length === 2) resolve(text);
             else world.clock.schedule(50, () => resolve(text));
           },
         });
       }),
     );
     await settle(close());
-    expect(answer).toBe('hello');
-    expect(told.sort()).toEqual(['client null', 'server null']);
+    expect(reply).toBe('hello');
+    expect(events.sort()).toEqual(['client null', 'server null']);
   });
 
   test('signals back-pressure while the peer does not read, and drained when it does', async () => {
-    const { world, settle } = makePlace();
+    const { world, settle } = createEnvironment();
     const total = 4 << 20;
     let received = 0;
     let reader: Connection | undefined;
@@ -107,20 +107,20 @@ describe.each(Object.entries(PLACES))('in %s', (_name, makePlace) => {
     );
     expect(drainedWith).toBe(0);
     const allReceived = new Promise<void>((resolve) => {
-      const look = (): void => {
+      const poll = (): void => {
         if (received === total) resolve();
-        else world.clock.schedule(1, look);
+        else world.clock.schedule(1, poll);
       };
-      look();
+      poll();
     });
     await settle(allReceived);
     await settle(listener.close());
   });
 
   test('`end` flushes pending writes and stops delivering data', async () => {
-    const { world, settle } = makePlace();
+    const { world, settle } = createEnvironment();
     const total = 8 << 20;
-    const told: string[] = [];
+    const events: string[] = [];
     let received = 0;
     const listener = await settle(
       world.network.listen({ host: '127.0.0.1', port: 0 }, (connection) =>
@@ -129,7 +129,7 @@ describe.each(Object.entries(PLACES))('in %s', (_name, makePlace) => {
             received += chunk.length;
             connection.write(Buffer.from('answer'));
           },
-          closed: () => told.push(`server has ${received}`),
+          closed: () => events.push(`server has ${received}`),
         }),
       ),
     );
@@ -140,26 +140,26 @@ describe.each(Object.entries(PLACES))('in %s', (_name, makePlace) => {
             connection.write(Buffer.alloc(total));
             connection.end();
           },
-          data: () => told.push('data'),
-          drained: () => told.push('drained'),
+          data: () => events.push('data'),
+          drained: () => events.push('drained'),
           closed: () => resolve(),
         });
       }),
     );
     const serverClosed = new Promise<void>((resolve) => {
-      const look = (): void => {
-        if (told.length > 0) resolve();
-        else world.clock.schedule(1, look);
+      const poll = (): void => {
+        if (events.length > 0) resolve();
+        else world.clock.schedule(1, poll);
       };
-      look();
+      poll();
     });
     await settle(serverClosed);
     await settle(listener.close());
-    expect(told).toEqual([`server has ${total}`]);
+    expect(events).toEqual([`server has ${total}`]);
   });
 
   test('a side that has paused reading still delivers its final write when it ends the connection', async () => {
-    const { world, settle } = makePlace();
+    const { world, settle } = createEnvironment();
     const listener = await settle(
       world.network.listen({ host: '127.0.0.1', port: 0 }, (connection) => {
         connection.setHandler({ data: () => {}, closed: () => {} });
@@ -188,10 +188,10 @@ describe.each(Object.entries(PLACES))('in %s', (_name, makePlace) => {
   });
 
   test('network errors have the same codes and messages', async () => {
-    const { world, settle } = makePlace();
+    const { world, settle } = createEnvironment();
     const listener = await settle(world.network.listen({ host: '127.0.0.1', port: 0 }, () => {}));
-    const again = world.network.listen({ ...listener.address }, () => {});
-    await expect(settle(again)).rejects.toMatchObject({ name: 'NetworkError', code: 'EADDRINUSE' });
+    const secondListen = world.network.listen({ ...listener.address }, () => {});
+    await expect(settle(secondListen)).rejects.toMatchObject({ name: 'NetworkError', code: 'EADDRINUSE' });
     await settle(listener.close());
     const error = await settle(
       new Promise<Error | null>((resolve) => {
@@ -205,7 +205,7 @@ describe.each(Object.entries(PLACES))('in %s', (_name, makePlace) => {
   });
 
   test('runs promises first, then end-of-turn callbacks, then timers', async () => {
-    const { world, settle } = makePlace();
+    const { world, settle } = createEnvironment();
     const order: string[] = [];
     await settle(
       new Promise<void>((resolve) => {
@@ -223,10 +223,10 @@ describe.each(Object.entries(PLACES))('in %s', (_name, makePlace) => {
   });
 
   test('reads back what was written, across truncate and rename', async () => {
-    const { world, folder, settle } = makePlace();
+    const { world, dir, settle } = createEnvironment();
     const { disk } = world;
-    disk.makeDirectories(`${folder}/a/b`);
-    const file: DiskFile = disk.open(`${folder}/a/b/f`, 'create');
+    disk.makeDirectories(`${dir}/a/b`);
+    const file: DiskFile = disk.open(`${dir}/a/b/f`, 'create');
     file.writeNow(Buffer.from('hello'), 0);
     await settle(file.write(Buffer.from('world'), 7));
     await settle(file.sync());
@@ -237,36 +237,32 @@ describe.each(Object.entries(PLACES))('in %s', (_name, makePlace) => {
     file.truncate(12);
     file.syncNow();
     file.close();
-    disk.rename(`${folder}/a/b/f`, `${folder}/a/g`);
-    disk.syncDirectory(`${folder}/a`);
-    expect(disk.readFile(`${folder}/a/g`).toString('latin1')).toBe('hello\0\0wor\0\0');
-    disk.open(`${folder}/a/g`, 'create').close();
-    expect(disk.readFile(`${folder}/a/g`)).toHaveLength(0);
-    expect([disk.list(`${folder}/a`), disk.list(`${folder}/a/b`)]).toEqual([['b', 'g'], []]);
-    disk.remove(`${folder}/a/g`);
-    expect([disk.exists(`${folder}/a/g`), disk.exists(`${folder}/a/b`), disk.exists(folder)]).toEqual([
-      false,
-      true,
-      true,
-    ]);
+    disk.rename(`${dir}/a/b/f`, `${dir}/a/g`);
+    disk.syncDirectory(`${dir}/a`);
+    expect(disk.readFile(`${dir}/a/g`).toString('latin1')).toBe('hello\0\0wor\0\0');
+    disk.open(`${dir}/a/g`, 'create').close();
+    expect(disk.readFile(`${dir}/a/g`)).toHaveLength(0);
+    expect([disk.list(`${dir}/a`), disk.list(`${dir}/a/b`)]).toEqual([['b', 'g'], []]);
+    disk.remove(`${dir}/a/g`);
+    expect([disk.exists(`${dir}/a/g`), disk.exists(`${dir}/a/b`), disk.exists(dir)]).toEqual([false, true, true]);
   });
 
   test('opens, renames and removes files without blocking, and fails as the blocking calls do', async () => {
-    const { world, folder, settle } = makePlace();
+    const { world, dir, settle } = createEnvironment();
     const { disk } = world;
-    const file = await settle(disk.openAsync(`${folder}/f`, 'create'));
+    const file = await settle(disk.openAsync(`${dir}/f`, 'create'));
     await settle(file.write(Buffer.from('x'), 0));
     file.close();
-    await settle(disk.renameAsync(`${folder}/f`, `${folder}/g`));
-    await settle(disk.syncDirectoryAsync(folder));
-    expect([disk.list(folder), disk.readFile(`${folder}/g`).toString()]).toEqual([['g'], 'x']);
-    await settle(disk.removeAsync(`${folder}/g`));
-    expect(disk.list(folder)).toEqual([]);
+    await settle(disk.renameAsync(`${dir}/f`, `${dir}/g`));
+    await settle(disk.syncDirectoryAsync(dir));
+    expect([disk.list(dir), disk.readFile(`${dir}/g`).toString()]).toEqual([['g'], 'x']);
+    await settle(disk.removeAsync(`${dir}/g`));
+    expect(disk.list(dir)).toEqual([]);
 
-    const missing = `${folder}/x`;
+    const missing = `${dir}/x`;
     for (const [action, run] of [
       [`open ${missing}`, () => disk.openAsync(missing, 'read')],
-      [`rename ${missing} to ${folder}/y`, () => disk.renameAsync(missing, `${folder}/y`)],
+      [`rename ${missing} to ${dir}/y`, () => disk.renameAsync(missing, `${dir}/y`)],
       [`remove ${missing}`, () => disk.removeAsync(missing)],
       [`sync directory ${missing}`, () => disk.syncDirectoryAsync(missing)],
     ] as const) {
@@ -275,22 +271,22 @@ describe.each(Object.entries(PLACES))('in %s', (_name, makePlace) => {
   });
 
   test('lists and reads without blocking, and fails as the blocking calls do', async () => {
-    const { world, folder, settle } = makePlace();
+    const { world, dir, settle } = createEnvironment();
     const { disk } = world;
-    const path = `${folder}/f`;
+    const path = `${dir}/f`;
     const file = disk.open(path, 'create');
     file.writeNow(Buffer.from('abcdef'), 0);
     const into = Buffer.alloc(4, '.');
     expect([await settle(file.readAsync(into, 4)), String(into)]).toEqual([2, 'ef..']);
     file.close();
     await expect(settle(file.readAsync(into, 0))).rejects.toMatchObject({ code: 'EBADF' });
-    expect(await settle(disk.listAsync(folder))).toEqual(['f']);
+    expect(await settle(disk.listAsync(dir))).toEqual(['f']);
     expect(await settle(disk.sizeAsync(path))).toBe(6);
     const ranges = [undefined, ...[1, 4, 9].map((startBytes) => ({ startBytes, endBytes: startBytes + 3 }))];
     const parts = await settle(Promise.all(ranges.map((range) => disk.readFileAsync(path, range))));
     expect(parts.map(String)).toEqual(['abcdef', 'bcd', 'ef', '']);
 
-    const missing = `${folder}/x`;
+    const missing = `${dir}/x`;
     await expect(settle(disk.sizeAsync(missing))).rejects.toThrow(`cannot look up ${missing}: no such file`);
     await expect(settle(disk.listAsync(missing))).rejects.toThrow(`cannot list ${missing}: no such file`);
     await expect(settle(disk.readFileAsync(missing, ranges[1]))).rejects.toThrow(
@@ -299,13 +295,13 @@ describe.each(Object.entries(PLACES))('in %s', (_name, makePlace) => {
   });
 
   test('closing a file completes the in-flight write and rejects later operations', async () => {
-    const { world, folder, settle } = makePlace();
-    const file = world.disk.open(`${folder}/f`, 'create');
+    const { world, dir, settle } = createEnvironment();
+    const file = world.disk.open(`${dir}/f`, 'create');
     const written = file.write(Buffer.from('x'), 0);
     file.close();
     file.close();
     await settle(written);
-    expect(world.disk.readFile(`${folder}/f`).toString()).toBe('x');
+    expect(world.disk.readFile(`${dir}/f`).toString()).toBe('x');
     await expect(settle(file.sync())).rejects.toMatchObject({ name: 'DiskError', code: 'EBADF' });
     await expect(settle(file.write(Buffer.from('x'), 0))).rejects.toMatchObject({ code: 'EBADF' });
     expect(() => file.sizeBytes()).toThrow(DiskError);
@@ -313,32 +309,32 @@ describe.each(Object.entries(PLACES))('in %s', (_name, makePlace) => {
 
   // The simulator uses Linux error codes.
   test.skipIf(!isLinux)('disk errors have the same codes and messages', () => {
-    const place = makePlace();
-    const { world, folder } = place;
+    const environment = createEnvironment();
+    const { world, dir } = environment;
     const { disk } = world;
-    disk.open(`${folder}/f`, 'create').close();
-    disk.makeDirectories(`${folder}/d`);
+    disk.open(`${dir}/f`, 'create').close();
+    disk.makeDirectories(`${dir}/d`);
     const failures = [
-      () => disk.open(`${folder}/x`, 'read'),
-      () => disk.open(`${folder}/x`, 'write'),
-      () => disk.open(`${folder}/x/y`, 'create'),
-      () => disk.open(`${folder}/f/y`, 'create'),
-      () => disk.open(`${folder}/d`, 'create'),
-      () => disk.readFile(`${folder}/x`),
-      () => disk.readFile(`${folder}/d`),
-      () => disk.list(`${folder}/x`),
-      () => disk.list(`${folder}/f`),
-      () => disk.rename(`${folder}/x`, `${folder}/y`),
-      () => disk.rename(`${folder}/f`, `${folder}/x/y`),
-      () => disk.rename(`${folder}/f`, `${folder}/d`),
-      () => disk.remove(`${folder}/x`),
-      () => disk.remove(`${folder}/d`),
-      () => disk.syncDirectory(`${folder}/x`),
-      () => disk.makeDirectories(`${folder}/f`),
-      () => disk.makeDirectories(`${folder}/f/g`),
-      () => disk.open(`${folder}/f`, 'read').writeNow(Buffer.from('x'), 0),
+      () => disk.open(`${dir}/x`, 'read'),
+      () => disk.open(`${dir}/x`, 'write'),
+      () => disk.open(`${dir}/x/y`, 'create'),
+      () => disk.open(`${dir}/f/y`, 'create'),
+      () => disk.open(`${dir}/d`, 'create'),
+      () => disk.readFile(`${dir}/x`),
+      () => disk.readFile(`${dir}/d`),
+      () => disk.list(`${dir}/x`),
+      () => disk.list(`${dir}/f`),
+      () => disk.rename(`${dir}/x`, `${dir}/y`),
+      () => disk.rename(`${dir}/f`, `${dir}/x/y`),
+      () => disk.rename(`${dir}/f`, `${dir}/d`),
+      () => disk.remove(`${dir}/x`),
+      () => disk.remove(`${dir}/d`),
+      () => disk.syncDirectory(`${dir}/x`),
+      () => disk.makeDirectories(`${dir}/f`),
+      () => disk.makeDirectories(`${dir}/f/g`),
+      () => disk.open(`${dir}/f`, 'read').writeNow(Buffer.from('x'), 0),
     ];
-    expect(failures.map((run) => failureOf(place, run))).toEqual([
+    expect(failures.map((run) => failureOf(environment, run))).toEqual([
       'cannot open /x: no such file or directory (ENOENT)',
       'cannot open /x: no such file or directory (ENOENT)',
       'cannot open /x/y: no such file or directory (ENOENT)',
@@ -358,18 +354,18 @@ describe.each(Object.entries(PLACES))('in %s', (_name, makePlace) => {
       'cannot make directory /f/g: not a directory (ENOTDIR)',
       'cannot write /f: bad file descriptor (EBADF)',
     ]);
-    expect([disk.exists(`${folder}/f/y`), disk.exists(`${folder}/x/y`)]).toEqual([false, false]);
+    expect([disk.exists(`${dir}/f/y`), disk.exists(`${dir}/x/y`)]).toEqual([false, false]);
   });
 });
 
 async function listenForEcho(
   world: World,
-  told: string[],
+  events: string[],
 ): Promise<{ readonly address: Address; readonly close: () => Promise<void> }> {
   const listener = await world.network.listen({ host: '127.0.0.1', port: 0 }, (connection) =>
     connection.setHandler({
       data: (chunk) => void connection.write(Buffer.from(chunk)),
-      closed: (error) => told.push(`server ${error}`),
+      closed: (error) => events.push(`server ${error}`),
     }),
   );
   return { address: listener.address, close: () => listener.close() };

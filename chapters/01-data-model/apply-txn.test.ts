@@ -25,11 +25,11 @@ const apply = (tree: DataTree, { header, body }: Transaction) => applyTxn(tree, 
 describe('a sequence of transactions', () => {
   test('produces the same tree as the reference model after every transaction', () => {
     fc.assert(
-      fc.property(fc.array(operationArbitrary, { maxLength: 40 }), (choices) => {
+      fc.property(fc.array(operationArbitrary, { maxLength: 40 }), (operations) => {
         const model = new ModelTree();
         const tree = DataTree.fresh(EXTENDED);
-        for (const choice of choices) {
-          apply(tree, model.next(choice));
+        for (const operation of operations) {
+          apply(tree, model.next(operation));
           expect(describeTree(tree)).toEqual(model.describe());
         }
       }),
@@ -45,7 +45,7 @@ class FuzzySnapshot {
   readonly zxid: DataTree['lastProcessedZxid'];
   private readonly acls: { id: number; acl: ACL[] }[];
   private readonly nodes: [string, DataNode][] = [];
-  private readonly waiting = ['/'];
+  private readonly pendingPaths = ['/'];
 
   constructor(tree: DataTree) {
     this.tree = tree;
@@ -54,20 +54,20 @@ class FuzzySnapshot {
   }
 
   /** Copies up to `count` more nodes, parents before children. */
-  goOn(count: number): void {
+  advance(count: number): void {
     for (let i = 0; i < count; ) {
-      const path = this.waiting.pop();
+      const path = this.pendingPaths.pop();
       if (path === undefined) return;
       const node = this.tree.get(path);
       if (!node) continue;
-      for (const name of node.children) this.waiting.push(path === '/' ? `/${name}` : `${path}/${name}`);
+      for (const name of node.children) this.pendingPaths.push(path === '/' ? `/${name}` : `${path}/${name}`);
       this.nodes.push([path, new DataNode(node.data, node.aclId, node)]);
       i++;
     }
   }
 
   restore(): DataTree {
-    this.goOn(Number.POSITIVE_INFINITY);
+    this.advance(Number.POSITIVE_INFINITY);
     const tree = new DataTree(EXTENDED);
     for (const { id, acl } of this.acls) tree.acls.restore(id, acl);
     for (const [path, node] of this.nodes) tree.restoreNode(path, node);
@@ -85,16 +85,16 @@ describe('a fuzzy snapshot', () => {
     readonly tree = DataTree.fresh(EXTENDED);
     private readonly transactions: Transaction[] = [];
 
-    does(...choices: ModelOperation[]): void {
-      for (const choice of choices) {
-        const transaction = this.model.next(choice);
+    execute(...operations: ModelOperation[]): void {
+      for (const operation of operations) {
+        const transaction = this.model.next(operation);
         apply(this.tree, transaction);
         this.transactions.push(transaction);
       }
     }
 
     /** Asserts that replaying the later transactions over the snapshot reproduces the live tree. */
-    expectExact(snapshot: FuzzySnapshot): void {
+    expectReplayMatches(snapshot: FuzzySnapshot): void {
       const restored = snapshot.restore();
       for (const transaction of this.transactions) {
         if (transaction.header.zxid > snapshot.zxid) apply(restored, transaction);
@@ -118,14 +118,14 @@ describe('a fuzzy snapshot', () => {
     fc.assert(
       fc.property(fc.array(operationArbitrary, { maxLength: 20 }), later, fc.nat(4), (before, during, firstCount) => {
         const run = new Run();
-        run.does(...before);
+        run.execute(...before);
         const snapshot = new FuzzySnapshot(run.tree);
-        snapshot.goOn(firstCount);
-        for (const [choice, count] of during) {
-          run.does(choice);
-          snapshot.goOn(count);
+        snapshot.advance(firstCount);
+        for (const [operation, count] of during) {
+          run.execute(operation);
+          snapshot.advance(count);
         }
-        run.expectExact(snapshot);
+        run.expectReplayMatches(snapshot);
       }),
       { numRuns: 2000 },
     );
@@ -135,36 +135,36 @@ describe('a fuzzy snapshot', () => {
   test('preserves the ACLs of nodes created while it was in progress', () => {
     const run = new Run();
     const snapshot = new FuzzySnapshot(run.tree);
-    run.does(create('/a', 'persistent', 2), create('/b', 'persistent', 3), create('/c', 'persistent', 2));
-    run.expectExact(snapshot);
+    run.execute(create('/a', 'persistent', 2), create('/b', 'persistent', 3), create('/c', 'persistent', 2));
+    run.expectReplayMatches(snapshot);
   });
 
   test('may contain a node whose ACL id is assigned to a different ACL during replay', () => {
     const run = new Run();
-    run.does(create('/a'));
+    run.execute(create('/a'));
     const snapshot = new FuzzySnapshot(run.tree);
-    run.does(create('/b', 'persistent', 2), { does: 'setAcl', path: '/a', acl: 3 }, { does: 'delete', path: '/b' });
-    snapshot.goOn(Number.POSITIVE_INFINITY);
-    run.does({ does: 'setAcl', path: '/a', acl: 4 }, create('/b', 'persistent', 3));
-    run.expectExact(snapshot);
+    run.execute(create('/b', 'persistent', 2), { does: 'setAcl', path: '/a', acl: 3 }, { does: 'delete', path: '/b' });
+    snapshot.advance(Number.POSITIVE_INFINITY);
+    run.execute({ does: 'setAcl', path: '/a', acl: 4 }, create('/b', 'persistent', 3));
+    run.expectReplayMatches(snapshot);
   });
 
   test('may contain children of a node that the replay deletes and recreates', () => {
     const run = new Run();
-    run.does(create('/a'));
+    run.execute(create('/a'));
     const snapshot = new FuzzySnapshot(run.tree);
-    snapshot.goOn(1);
-    run.does({ does: 'delete', path: '/a' }, create('/a'), create('/a/b'), create('/a/b/c', ephemeral));
-    run.expectExact(snapshot);
+    snapshot.advance(1);
+    run.execute({ does: 'delete', path: '/a' }, create('/a'), create('/a/b'), create('/a/b/c', ephemeral));
+    run.expectReplayMatches(snapshot);
   });
 
   test('may lack an ephemeral node whose deletion is not yet reflected in its parent', () => {
     const run = new Run();
-    run.does(create('/a', ephemeral));
+    run.execute(create('/a', ephemeral));
     const snapshot = new FuzzySnapshot(run.tree);
-    snapshot.goOn(1);
-    run.does(closeSession);
-    run.expectExact(snapshot);
+    snapshot.advance(1);
+    run.execute(closeSession);
+    run.expectReplayMatches(snapshot);
     expect(run.tree.require('/').pzxid).toBe(2n);
   });
 });
@@ -267,8 +267,8 @@ describe('lastProcessedZxid', () => {
   test('advances only after the whole transaction has been applied', () => {
     const tree = DataTree.fresh(EXTENDED);
     const seen: bigint[] = [];
-    const note = () => seen.push(tree.lastProcessedZxid);
-    tree.listener = { nodeCreated: note, nodeDeleted: note, dataChanged: note };
+    const recordZxid = () => seen.push(tree.lastProcessedZxid);
+    tree.listener = { nodeCreated: recordZxid, nodeDeleted: recordZxid, dataChanged: recordZxid };
     applyBody(tree, 1n, multiBody(createBody('/a'), createBody('/b', 2)));
     expect([...seen, tree.lastProcessedZxid]).toEqual([0n, 0n, 1n]);
   });

@@ -138,8 +138,13 @@ describeServers('the stat of a node', (server) => {
     using session = await openSession(running.port);
     await createNode(session, '/parent');
     const created = await statOf(session, '/parent');
-    const { zxid: childAt } = await session.call('create', createRequest('/parent/child'));
-    expect(await statOf(session, '/parent')).toEqual({ ...created, cversion: 1, pzxid: childAt, numChildren: 1 });
+    const { zxid: childCreateZxid } = await session.call('create', createRequest('/parent/child'));
+    expect(await statOf(session, '/parent')).toEqual({
+      ...created,
+      cversion: 1,
+      pzxid: childCreateZxid,
+      numChildren: 1,
+    });
     await session.ok('setData', setDataRequest('/parent/child', 'x'));
     await createNode(session, '/parent/child/grandchild');
     expect(
@@ -148,12 +153,17 @@ describeServers('the stat of a node', (server) => {
     ).toEqual({
       ...created,
       cversion: 1,
-      pzxid: childAt,
+      pzxid: childCreateZxid,
       numChildren: 1,
     });
     await session.ok('delete', deleteRequest('/parent/child/grandchild'));
-    const { zxid: deletedAt } = await session.call('delete', deleteRequest('/parent/child'));
-    expect(await statOf(session, '/parent')).toEqual({ ...created, cversion: 2, pzxid: deletedAt, numChildren: 0 });
+    const { zxid: childDeleteZxid } = await session.call('delete', deleteRequest('/parent/child'));
+    expect(await statOf(session, '/parent')).toEqual({
+      ...created,
+      cversion: 2,
+      pzxid: childDeleteZxid,
+      numChildren: 0,
+    });
     proves('ST-1', 'ST-2', 'ST-5', 'ST-6', 'ST-7', 'ST-10');
   });
 
@@ -236,127 +246,132 @@ describeServers('sequential nodes', (server) => {
 describeServers('errors from node operations', (server) => {
   const running = useSharedServer(server);
 
-  const refusals: {
-    what: string;
+  const rejections: {
+    description: string;
     err: number;
-    rows: string[];
-    ask: (session: RawSession, base: string) => Promise<{ err: number }>;
+    factIds: string[];
+    send: (session: RawSession, base: string) => Promise<{ err: number }>;
   }[] = [
     {
-      what: 'create of an existing node',
+      description: 'create of an existing node',
       err: -110,
-      rows: ['ER-18'],
-      ask: (s, base) => s.call('create', createRequest(base)),
+      factIds: ['ER-18'],
+      send: (s, base) => s.call('create', createRequest(base)),
     },
-    { what: 'create of the root', err: -110, rows: ['ER-18'], ask: (s) => s.call('create', createRequest('/')) },
     {
-      what: 'create without a parent',
+      description: 'create of the root',
+      err: -110,
+      factIds: ['ER-18'],
+      send: (s) => s.call('create', createRequest('/')),
+    },
+    {
+      description: 'create without a parent',
       err: -101,
-      rows: ['ER-14'],
-      ask: (s, base) => s.call('create', createRequest(`${base}/no/x`)),
+      factIds: ['ER-14'],
+      send: (s, base) => s.call('create', createRequest(`${base}/no/x`)),
     },
     {
-      what: 'create under an ephemeral node',
+      description: 'create under an ephemeral node',
       err: -108,
-      rows: ['ER-17', 'DT-03'],
-      ask: (s, base) => s.call('create', createRequest(`${base}/brief/x`)),
+      factIds: ['ER-17', 'DT-03'],
+      send: (s, base) => s.call('create', createRequest(`${base}/brief/x`)),
     },
     {
-      what: 'create with an empty ACL',
+      description: 'create with an empty ACL',
       err: -114,
-      rows: ['ER-22', 'AL-03'],
-      ask: (s, base) => s.call('create', createRequest(`${base}/x`, { acl: [] })),
+      factIds: ['ER-22', 'AL-03'],
+      send: (s, base) => s.call('create', createRequest(`${base}/x`, { acl: [] })),
     },
     {
-      what: 'create with a null ACL',
+      description: 'create with a null ACL',
       err: -114,
-      rows: ['ER-22', 'AL-03'],
-      ask: (s, base) => s.call('create', createRequest(`${base}/x`, { acl: null })),
+      factIds: ['ER-22', 'AL-03'],
+      send: (s, base) => s.call('create', createRequest(`${base}/x`, { acl: null })),
     },
     {
-      what: 'create with an unknown ACL scheme',
+      description: 'create with an unknown ACL scheme',
       err: -114,
-      rows: ['AL-03'],
-      ask: (s, base) =>
+      factIds: ['AL-03'],
+      send: (s, base) =>
         s.call('create', createRequest(`${base}/x`, { acl: [{ perms: 31, id: { scheme: 'nonsense', id: 'x' } }] })),
     },
     {
-      what: 'setData on a missing node',
+      description: 'setData on a missing node',
       err: -101,
-      rows: ['ER-14'],
-      ask: (s, base) => s.call('setData', setDataRequest(`${base}/no`, '')),
+      factIds: ['ER-14'],
+      send: (s, base) => s.call('setData', setDataRequest(`${base}/no`, '')),
     },
     {
-      what: 'setData with the wrong version',
+      description: 'setData with the wrong version',
       err: -103,
-      rows: ['ER-16', 'ST-3'],
-      ask: (s, base) => s.call('setData', setDataRequest(base, '', 1)),
+      factIds: ['ER-16', 'ST-3'],
+      send: (s, base) => s.call('setData', setDataRequest(base, '', 1)),
     },
     {
-      what: 'delete of a missing node',
+      description: 'delete of a missing node',
       err: -101,
-      rows: ['ER-14'],
-      ask: (s, base) => s.call('delete', deleteRequest(`${base}/no`)),
+      factIds: ['ER-14'],
+      send: (s, base) => s.call('delete', deleteRequest(`${base}/no`)),
     },
     {
-      what: 'delete with the wrong version',
+      description: 'delete with the wrong version',
       err: -103,
-      rows: ['ER-16', 'DT-04'],
-      ask: (s, base) => s.call('delete', deleteRequest(`${base}/brief`, 1)),
+      factIds: ['ER-16', 'DT-04'],
+      send: (s, base) => s.call('delete', deleteRequest(`${base}/brief`, 1)),
     },
     {
-      what: 'delete of a node with children',
+      description: 'delete of a node with children',
       err: -111,
-      rows: ['ER-19', 'DT-04'],
-      ask: (s, base) => s.call('delete', deleteRequest(base)),
+      factIds: ['ER-19', 'DT-04'],
+      send: (s, base) => s.call('delete', deleteRequest(base)),
     },
     {
-      what: 'delete of a node with children and the wrong version',
+      description: 'delete of a node with children and the wrong version',
       err: -103,
-      rows: ['DT-04'],
-      ask: (s, base) => s.call('delete', deleteRequest(base, 5)),
+      factIds: ['DT-04'],
+      send: (s, base) => s.call('delete', deleteRequest(base, 5)),
     },
     {
-      what: 'getData on a missing node',
+      description: 'getData on a missing node',
       err: -101,
-      rows: ['ER-14'],
-      ask: (s, base) => s.call('getData', { path: `${base}/no`, watch: false }),
+      factIds: ['ER-14'],
+      send: (s, base) => s.call('getData', { path: `${base}/no`, watch: false }),
     },
     {
-      what: 'getChildren on a missing node',
+      description: 'getChildren on a missing node',
       err: -101,
-      rows: ['ER-14'],
-      ask: (s, base) => s.call('getChildren', { path: `${base}/no`, watch: false }),
+      factIds: ['ER-14'],
+      send: (s, base) => s.call('getChildren', { path: `${base}/no`, watch: false }),
     },
     {
-      what: 'getACL on a missing node',
+      description: 'getACL on a missing node',
       err: -101,
-      rows: ['ER-14'],
-      ask: (s, base) => s.call('getACL', { path: `${base}/no` }),
+      factIds: ['ER-14'],
+      send: (s, base) => s.call('getACL', { path: `${base}/no` }),
     },
     {
-      what: 'setACL on a missing node',
+      description: 'setACL on a missing node',
       err: -101,
-      rows: ['ER-14'],
-      ask: (s, base) => s.call('setACL', { path: `${base}/no`, acl: [...OPEN_ACL], version: -1 }),
+      factIds: ['ER-14'],
+      send: (s, base) => s.call('setACL', { path: `${base}/no`, acl: [...OPEN_ACL], version: -1 }),
     },
     {
-      what: 'setACL with the wrong version',
+      description: 'setACL with the wrong version',
       err: -103,
-      rows: ['ER-16', 'AL-14'],
-      ask: (s, base) => s.call('setACL', { path: base, acl: [...OPEN_ACL], version: 4 }),
+      factIds: ['ER-16', 'AL-14'],
+      send: (s, base) => s.call('setACL', { path: base, acl: [...OPEN_ACL], version: 4 }),
     },
   ];
-  for (const [number, { what, err, rows, ask }] of refusals.entries()) {
-    test(`${what}: ${err}`, async () => {
+  for (const [number, { description, err, factIds, send }] of rejections.entries()) {
+    test(`${description}: ${err}`, async () => {
       using session = await openSession(running.port);
       const base = `/refused-${number}`;
       await createNode(session, base);
       await createNode(session, `${base}/brief`, { flags: CreateMode.ephemeral });
       const before = await statOf(session, base);
-      expect((await ask(session, base)).err).toBe(err);
+      expect((await send(session, base)).err).toBe(err);
       expect(await statOf(session, base)).toEqual(before);
-      proves(...rows);
+      proves(...factIds);
     });
   }
 });
@@ -365,34 +380,34 @@ describeServers('paths', (server) => {
   const running = useSharedServer(server);
 
   // Paths that fail validation, as opposed to failing the parent lookup.
-  const bad: { path: string; rows: string[] }[] = [
-    { path: '', rows: ['PA-1'] },
-    { path: 'a', rows: ['PA-1'] },
-    { path: '//', rows: ['PA-1', 'PA-2'] },
-    { path: '//a', rows: ['PA-2'] },
-    { path: '/there/', rows: ['PA-1'] },
-    { path: '/there/.', rows: ['PA-2'] },
-    { path: '/there/..', rows: ['PA-2'] },
-    { path: '/.', rows: ['PA-2'] },
-    { path: '/..', rows: ['PA-2'] },
-    { path: '/a\u0000', rows: ['PA-3', 'PA-4'] },
-    { path: '/no\u0000parent/a', rows: ['PA-4'] },
-    { path: '/a\u0001', rows: ['PA-3'] },
-    { path: '/a\u001f', rows: ['PA-3'] },
-    { path: '/a\u007f', rows: ['PA-3'] },
-    { path: '/a\u009f', rows: ['PA-3'] },
-    { path: '/a\uf8ff', rows: ['PA-3'] },
-    { path: '/a\ue000', rows: ['PA-3'] },
-    { path: '/a\ufff0', rows: ['PA-3'] },
-    { path: '/a\uffff', rows: ['PA-3'] },
+  const invalidPaths: { path: string; factIds: string[] }[] = [
+    { path: '', factIds: ['PA-1'] },
+    { path: 'a', factIds: ['PA-1'] },
+    { path: '//', factIds: ['PA-1', 'PA-2'] },
+    { path: '//a', factIds: ['PA-2'] },
+    { path: '/there/', factIds: ['PA-1'] },
+    { path: '/there/.', factIds: ['PA-2'] },
+    { path: '/there/..', factIds: ['PA-2'] },
+    { path: '/.', factIds: ['PA-2'] },
+    { path: '/..', factIds: ['PA-2'] },
+    { path: '/a\u0000', factIds: ['PA-3', 'PA-4'] },
+    { path: '/no\u0000parent/a', factIds: ['PA-4'] },
+    { path: '/a\u0001', factIds: ['PA-3'] },
+    { path: '/a\u001f', factIds: ['PA-3'] },
+    { path: '/a\u007f', factIds: ['PA-3'] },
+    { path: '/a\u009f', factIds: ['PA-3'] },
+    { path: '/a\uf8ff', factIds: ['PA-3'] },
+    { path: '/a\ue000', factIds: ['PA-3'] },
+    { path: '/a\ufff0', factIds: ['PA-3'] },
+    { path: '/a\uffff', factIds: ['PA-3'] },
   ];
-  for (const { path, rows } of bad) {
+  for (const { path, factIds } of invalidPaths) {
     test(`create ${JSON.stringify(path)} is rejected with -8`, async () => {
       using session = await openSession(running.port);
       await session.call('create', createRequest('/there'));
       expect((await session.call('create', createRequest(path))).err).toBe(-8);
       expect((await session.call('ping', null)).err).toBe(0);
-      proves(...rows);
+      proves(...factIds);
     });
   }
 

@@ -25,12 +25,12 @@ test.each(['/', '/payout'])('the children of %s stay in insertion order when any
       parent.addChild(child);
       expected.push(child);
     } else {
-      const at = random.integer(expected.length);
-      const [child] = expected.splice(at, 1);
+      const index = random.integer(expected.length);
+      const [child] = expected.splice(index, 1);
       parent.removeChild(child as DataNode);
       if (expected.length === 0) reached.only++;
-      else if (at === 0) reached.first++;
-      else if (at === expected.length) reached.last++;
+      else if (index === 0) reached.first++;
+      else if (index === expected.length) reached.last++;
       else reached.middle++;
     }
     expect(parent.children).toEqual(expected.map((child) => child.path.slice(prefix.length)));
@@ -66,7 +66,7 @@ const statOf = (node: DataNode): StatPersisted => {
 const bufferOf = (data: Uint8Array | null): Buffer | null => (data === null ? null : Buffer.from(data));
 
 test('a node returns the stat and data that were set last, and does not affect other nodes', () => {
-  const change = fc.record({ at: fc.nat(9), stat: anyStat, data: anyData });
+  const change = fc.record({ index: fc.nat(9), stat: anyStat, data: anyData });
   fc.assert(
     fc.property(fc.array(change, { maxLength: 40 }), (changes) => {
       const nodes = Array.from({ length: 10 }, () => nodeAt('/payout'));
@@ -74,17 +74,17 @@ test('a node returns the stat and data that were set last, and does not affect o
         stat: statOf(node),
         data: null,
       }));
-      const given: [Buffer | null, string | undefined][] = [];
-      for (const { at, stat, data } of changes) {
-        const node = nodes[at] as DataNode;
+      const returnedBuffers: [Buffer | null, string | undefined][] = [];
+      for (const { index, stat, data } of changes) {
+        const node = nodes[index] as DataNode;
         Object.assign(node, stat);
         node.data = bufferOf(data);
-        expected[at] = { stat, data: bufferOf(data) };
-        given.push([node.data, node.data?.toString('hex')]);
+        expected[index] = { stat, data: bufferOf(data) };
+        returnedBuffers.push([node.data, node.data?.toString('hex')]);
         expect(nodes.map((node) => ({ stat: statOf(node), data: node.data }))).toEqual(expected);
       }
       // A buffer that is still referenced, for example by an in-flight reply, must not change.
-      expect(given.map(([data]) => data?.toString('hex'))).toEqual(given.map(([, hex]) => hex));
+      expect(returnedBuffers.map(([data]) => data?.toString('hex'))).toEqual(returnedBuffers.map(([, hex]) => hex));
     }),
   );
 });

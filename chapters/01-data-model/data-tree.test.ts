@@ -18,7 +18,7 @@ const BOB = sessionId(0x0100_0000_0000_0002n);
 const SECRET: ACL[] = [{ perms: 31, id: { scheme: 'digest', id: 'alice:x' } }];
 
 /** Builds a tree, using the zxids 1, 2, 3 and so on. */
-class Grower {
+class TreeBuilder {
   readonly tree: DataTree;
   lastZxid = 0n;
 
@@ -63,35 +63,35 @@ describe('a fresh tree', () => {
   });
 
   test('tracks the total size of paths and data', () => {
-    const grower = new Grower();
-    const empty = grower.tree.approximateDataSizeBytes;
-    grower.create('/a', { data: '12345' });
-    expect(grower.tree.approximateDataSizeBytes - empty).toBe(7);
-    grower.tree.setData('/a', null, 1, zxid(9n), 0);
-    expect(grower.tree.approximateDataSizeBytes - empty).toBe(2);
-    grower.tree.setData('/a', Buffer.alloc(100), 2, zxid(10n), 0);
-    grower.delete('/a');
-    expect(grower.tree.approximateDataSizeBytes).toBe(empty);
+    const builder = new TreeBuilder();
+    const empty = builder.tree.approximateDataSizeBytes;
+    builder.create('/a', { data: '12345' });
+    expect(builder.tree.approximateDataSizeBytes - empty).toBe(7);
+    builder.tree.setData('/a', null, 1, zxid(9n), 0);
+    expect(builder.tree.approximateDataSizeBytes - empty).toBe(2);
+    builder.tree.setData('/a', Buffer.alloc(100), 2, zxid(10n), 0);
+    builder.delete('/a');
+    expect(builder.tree.approximateDataSizeBytes).toBe(empty);
     proves('DT-11');
   });
 
   test('tracks the size of quota stats nodes, although they change without a transaction', () => {
-    const grower = new Grower();
-    const before = grower.tree.approximateDataSizeBytes;
+    const builder = new TreeBuilder();
+    const before = builder.tree.approximateDataSizeBytes;
     const quota = '/zookeeper/quota/a';
-    for (const path of ['/a', quota]) grower.create(path);
-    grower.create(`${quota}/zookeeper_limits`, { data: 'count=5,bytes=-1' });
-    grower.create(`${quota}/zookeeper_stats`, { data: '' });
-    for (let i = 0; i < 20; i++) grower.create(`/a/${i}`, { data: 'x'.repeat(100) });
-    const { tree } = grower;
+    for (const path of ['/a', quota]) builder.create(path);
+    builder.create(`${quota}/zookeeper_limits`, { data: 'count=5,bytes=-1' });
+    builder.create(`${quota}/zookeeper_stats`, { data: '' });
+    for (let i = 0; i < 20; i++) builder.create(`/a/${i}`, { data: 'x'.repeat(100) });
+    const { tree } = builder;
     const stats = tree.require(`${quota}/zookeeper_stats`);
     expect(stats.data?.toString()).toBe('count=21,bytes=2000');
     let sizeBytes = 0;
     for (const [path, { data }] of tree.entries()) sizeBytes += path.length + (data?.length ?? 0);
     expect(tree.approximateDataSizeBytes).toBe(sizeBytes);
-    for (let i = 0; i < 20; i++) grower.delete(`/a/${i}`);
-    for (const path of ['zookeeper_limits', 'zookeeper_stats']) grower.delete(`${quota}/${path}`);
-    for (const path of [quota, '/a']) grower.delete(path);
+    for (let i = 0; i < 20; i++) builder.delete(`/a/${i}`);
+    for (const path of ['zookeeper_limits', 'zookeeper_stats']) builder.delete(`${quota}/${path}`);
+    for (const path of [quota, '/a']) builder.delete(path);
     expect(tree.approximateDataSizeBytes).toBe(before);
   });
 
@@ -103,91 +103,91 @@ describe('a fresh tree', () => {
 
 describe('creating a node', () => {
   test('requires that the parent exists and the node does not', () => {
-    const grower = new Grower();
-    grower.create('/a');
-    expect(errorOf(() => grower.create('/b/c'))).toBe(ErrorCode.NoNode);
-    expect(errorOf(() => grower.create('/a'))).toBe(ErrorCode.NodeExists);
-    expect(errorOf(() => grower.create('/'))).toBe(ErrorCode.NodeExists);
-    expect(errorOf(() => grower.tree.require('/b'))).toBe(ErrorCode.NoNode);
+    const builder = new TreeBuilder();
+    builder.create('/a');
+    expect(errorOf(() => builder.create('/b/c'))).toBe(ErrorCode.NoNode);
+    expect(errorOf(() => builder.create('/a'))).toBe(ErrorCode.NodeExists);
+    expect(errorOf(() => builder.create('/'))).toBe(ErrorCode.NodeExists);
+    expect(errorOf(() => builder.tree.require('/b'))).toBe(ErrorCode.NoNode);
   });
 
   test('does not add its ACL to the cache if it fails', () => {
-    const grower = new Grower();
-    const before = [...grower.tree.acls.entries()];
-    expect(errorOf(() => grower.create('/b/c', { acl: SECRET }))).toBe(ErrorCode.NoNode);
-    expect([...grower.tree.acls.entries()]).toEqual(before);
+    const builder = new TreeBuilder();
+    const before = [...builder.tree.acls.entries()];
+    expect(errorOf(() => builder.create('/b/c', { acl: SECRET }))).toBe(ErrorCode.NoNode);
+    expect([...builder.tree.acls.entries()]).toEqual(before);
   });
 
   test("advances the parent's cversion and pzxid, and never rolls them back", () => {
-    const grower = new Grower();
-    const root = grower.tree.require('/');
-    grower.create('/a', { parentCVersion: 5 });
+    const builder = new TreeBuilder();
+    const root = builder.tree.require('/');
+    builder.create('/a', { parentCVersion: 5 });
     expect(root).toMatchObject({ cversion: 5, pzxid: 1n });
-    grower.create('/b', { parentCVersion: 3 });
+    builder.create('/b', { parentCVersion: 3 });
     expect(root).toMatchObject({ cversion: 5, pzxid: 1n });
-    grower.create('/c', { parentCVersion: 6 });
+    builder.create('/c', { parentCVersion: 6 });
     expect(root).toMatchObject({ cversion: 6, pzxid: 3n });
     proves('ST-5', 'ST-7');
   });
 
   test('that already exists replaces its ACL, as replay requires', () => {
-    const grower = new Grower();
-    const node = grower.create('/a', { acl: SECRET });
-    expect(errorOf(() => grower.create('/a', { acl: [...READ_ACL_UNSAFE] }))).toBe(ErrorCode.NodeExists);
-    expect(grower.tree.acl(node)).toEqual(READ_ACL_UNSAFE);
-    expect([...grower.tree.acls.entries()].map(({ acl }) => acl)).toEqual([READ_ACL_UNSAFE]);
+    const builder = new TreeBuilder();
+    const node = builder.create('/a', { acl: SECRET });
+    expect(errorOf(() => builder.create('/a', { acl: [...READ_ACL_UNSAFE] }))).toBe(ErrorCode.NodeExists);
+    expect(builder.tree.acl(node)).toEqual(READ_ACL_UNSAFE);
+    expect([...builder.tree.acls.entries()].map(({ acl }) => acl)).toEqual([READ_ACL_UNSAFE]);
     proves('DT-08', 'DV-18');
   });
 });
 
 describe('deleting a node', () => {
   test("updates the parent's pzxid even if the node is already gone", () => {
-    const grower = new Grower();
-    grower.create('/a');
-    grower.create('/a/b');
-    grower.delete('/a/b');
-    const parent = grower.tree.require('/a');
+    const builder = new TreeBuilder();
+    builder.create('/a');
+    builder.create('/a/b');
+    builder.delete('/a/b');
+    const parent = builder.tree.require('/a');
     expect(parent).toMatchObject({ cversion: 1, pzxid: 3n, childCount: 0 });
-    expect(errorOf(() => grower.delete('/a/b'))).toBe(ErrorCode.NoNode);
+    expect(errorOf(() => builder.delete('/a/b'))).toBe(ErrorCode.NoNode);
     expect(parent.pzxid).toBe(4n);
-    expect(errorOf(() => grower.tree.deleteNode('/a/b', zxid(2n)))).toBe(ErrorCode.NoNode);
+    expect(errorOf(() => builder.tree.deleteNode('/a/b', zxid(2n)))).toBe(ErrorCode.NoNode);
     expect(parent.pzxid).toBe(4n);
-    expect(errorOf(() => grower.delete('/none/b'))).toBe(ErrorCode.NoNode);
+    expect(errorOf(() => builder.delete('/none/b'))).toBe(ErrorCode.NoNode);
     proves('ST-5', 'ST-7');
   });
 
   test('with children, which happens only during replay, removes the whole subtree', () => {
-    const grower = new Grower();
-    const bytesBefore = grower.tree.approximateDataSizeBytes;
-    grower.create('/a', { acl: SECRET });
-    grower.create('/a/b', { data: 'xyz' });
-    grower.create('/a/b/c', { owner: ALICE });
-    grower.create('/a/d', { owner: CONTAINER_OWNER });
-    grower.delete('/a');
-    expect(grower.tree.nodeCount).toBe(5);
-    expect(grower.tree.approximateDataSizeBytes).toBe(bytesBefore);
-    expect([...grower.tree.ephemeralOwners()]).toEqual([]);
-    expect([...grower.tree.selfDeletingPaths()]).toEqual([]);
-    expect([...grower.tree.acls.entries()]).toHaveLength(1);
+    const builder = new TreeBuilder();
+    const bytesBefore = builder.tree.approximateDataSizeBytes;
+    builder.create('/a', { acl: SECRET });
+    builder.create('/a/b', { data: 'xyz' });
+    builder.create('/a/b/c', { owner: ALICE });
+    builder.create('/a/d', { owner: CONTAINER_OWNER });
+    builder.delete('/a');
+    expect(builder.tree.nodeCount).toBe(5);
+    expect(builder.tree.approximateDataSizeBytes).toBe(bytesBefore);
+    expect([...builder.tree.ephemeralOwners()]).toEqual([]);
+    expect([...builder.tree.selfDeletingPaths()]).toEqual([]);
+    expect([...builder.tree.acls.entries()]).toHaveLength(1);
   });
 });
 
 describe('modifying a node', () => {
   test('versions the data and the ACL separately', () => {
-    const grower = new Grower();
-    const node = grower.create('/a');
-    grower.tree.setData('/a', Buffer.from('new'), 4, zxid(8n), 80);
+    const builder = new TreeBuilder();
+    const node = builder.create('/a');
+    builder.tree.setData('/a', Buffer.from('new'), 4, zxid(8n), 80);
     expect(node).toMatchObject({ version: 4, aversion: 0, mzxid: 8n, mtime: 80, czxid: 1n, ctime: 1, pzxid: 1n });
-    grower.tree.setAcl('/a', SECRET, 6);
+    builder.tree.setAcl('/a', SECRET, 6);
     expect(node).toMatchObject({ version: 4, aversion: 6, mzxid: 8n, mtime: 80 });
-    expect(grower.tree.acl(node)).toEqual(SECRET);
-    grower.tree.setAcl('/a', null, 7);
-    expect([grower.tree.acl(node), node.aclId]).toEqual([null, OPEN_UNSAFE_ACL_ID]);
+    expect(builder.tree.acl(node)).toEqual(SECRET);
+    builder.tree.setAcl('/a', null, 7);
+    expect([builder.tree.acl(node), node.aclId]).toEqual([null, OPEN_UNSAFE_ACL_ID]);
     proves('ST-2', 'ST-3', 'ST-4');
   });
 
   test('that does not exist fails with NoNode', () => {
-    const { tree } = new Grower();
+    const { tree } = new TreeBuilder();
     expect(errorOf(() => tree.setData('/a', null, 1, zxid(1n), 0))).toBe(ErrorCode.NoNode);
     expect(errorOf(() => tree.setAcl('/a', SECRET, 1))).toBe(ErrorCode.NoNode);
     expect([...tree.acls.entries()]).toHaveLength(1);
@@ -196,21 +196,21 @@ describe('modifying a node', () => {
 
 describe('the stat that clients see', () => {
   test('cversion counts both creates and deletes of children', () => {
-    const grower = new Grower();
-    const node = grower.create('/a', { data: 'four' });
-    for (const name of ['x', 'y', 'z']) grower.create(`/a/${name}`);
-    grower.delete('/a/y');
+    const builder = new TreeBuilder();
+    const node = builder.create('/a', { data: 'four' });
+    for (const name of ['x', 'y', 'z']) builder.create(`/a/${name}`);
+    builder.delete('/a/y');
     expect(node.cversion).toBe(3);
-    expect(grower.tree.stat(node)).toMatchObject({ cversion: 4, numChildren: 2, dataLength: 4 });
-    expect(grower.tree.stat(grower.tree.setData('/a', null, 1, zxid(9n), 0)).dataLength).toBe(0);
+    expect(builder.tree.stat(node)).toMatchObject({ cversion: 4, numChildren: 2, dataLength: 4 });
+    expect(builder.tree.stat(builder.tree.setData('/a', null, 1, zxid(9n), 0)).dataLength).toBe(0);
     proves('ST-6', 'ST-9', 'ST-10');
   });
 
   test('cversion wraps around as a signed 32-bit integer', () => {
-    const grower = new Grower();
-    const node = grower.create('/a');
+    const builder = new TreeBuilder();
+    const node = builder.create('/a');
     node.cversion = 0x4000_0000;
-    expect(grower.tree.stat(node).cversion).toBe(-0x8000_0000);
+    expect(builder.tree.stat(node).cversion).toBe(-0x8000_0000);
   });
 
   test.each<[string, SessionId, boolean, SessionId]>([
@@ -221,96 +221,96 @@ describe('the stat that clients see', () => {
     ['a container without extended types', CONTAINER_OWNER, false, NO_SESSION],
     ['a TTL node', ttlOwner(MAX_TTL_MS), true, NO_SESSION],
     ['a TTL node without extended types', ttlOwner(1), false, ttlOwner(1)],
-  ])('the ephemeralOwner of %s', (_name, owner, extendedTypes, shown) => {
-    const grower = new Grower({ extendedTypes });
-    const node = grower.create('/a', { owner });
-    expect(grower.tree.stat(node).ephemeralOwner).toBe(shown);
+  ])('the ephemeralOwner of %s', (_name, owner, extendedTypes, expectedOwner) => {
+    const builder = new TreeBuilder({ extendedTypes });
+    const node = builder.create('/a', { owner });
+    expect(builder.tree.stat(node).ephemeralOwner).toBe(expectedOwner);
     proves('EO-5', 'ST-8');
   });
 });
 
 describe('the ephemeral nodes of a session', () => {
   test('are indexed until deleted, and a session with none left is dropped from the index', () => {
-    const grower = new Grower();
-    for (const path of ['/a', '/b']) grower.create(path, { owner: ALICE });
-    grower.create('/c', { owner: BOB });
-    expect([...grower.tree.ephemerals(ALICE)]).toEqual(['/a', '/b']);
-    expect([grower.tree.ephemeralCount, [...grower.tree.ephemeralOwners()]]).toEqual([3, [ALICE, BOB]]);
-    for (const path of ['/a', '/b']) grower.delete(path);
-    expect([...grower.tree.ephemerals(ALICE)]).toEqual([]);
-    expect([...grower.tree.ephemeralOwners()]).toEqual([BOB]);
+    const builder = new TreeBuilder();
+    for (const path of ['/a', '/b']) builder.create(path, { owner: ALICE });
+    builder.create('/c', { owner: BOB });
+    expect([...builder.tree.ephemerals(ALICE)]).toEqual(['/a', '/b']);
+    expect([builder.tree.ephemeralCount, [...builder.tree.ephemeralOwners()]]).toEqual([3, [ALICE, BOB]]);
+    for (const path of ['/a', '/b']) builder.delete(path);
+    expect([...builder.tree.ephemerals(ALICE)]).toEqual([]);
+    expect([...builder.tree.ephemeralOwners()]).toEqual([BOB]);
     proves('DT-09');
   });
 
   test('are deleted by killSession in the listed order', () => {
-    const grower = new Grower();
-    for (const path of ['/a', '/b', '/c']) grower.create(path, { owner: ALICE });
+    const builder = new TreeBuilder();
+    for (const path of ['/a', '/b', '/c']) builder.create(path, { owner: ALICE });
     const deleted: string[] = [];
-    grower.tree.listener = { ...deaf, nodeDeleted: (path) => deleted.push(path) };
-    expect(grower.tree.killSession(ALICE, ['/c', '/a', '/b'], zxid(9n))).toEqual([]);
+    builder.tree.listener = { ...noopListener, nodeDeleted: (path) => deleted.push(path) };
+    expect(builder.tree.killSession(ALICE, ['/c', '/a', '/b'], zxid(9n))).toEqual([]);
     expect(deleted).toEqual(['/c', '/a', '/b']);
-    expect([...grower.tree.ephemeralOwners()]).toEqual([]);
-    expect(grower.tree.require('/').pzxid).toBe(9n);
+    expect([...builder.tree.ephemeralOwners()]).toEqual([]);
+    expect(builder.tree.require('/').pzxid).toBe(9n);
     proves('DT-09', 'WM-3');
   });
 
   test('are deleted by killSession even if unlisted, and the unlisted paths are returned', () => {
-    const grower = new Grower();
-    for (const path of ['/a', '/b']) grower.create(path, { owner: ALICE });
-    expect(grower.tree.killSession(ALICE, ['/b', '/never', '/none/x'], zxid(9n))).toEqual(['/a']);
-    expect([grower.tree.get('/a'), grower.tree.get('/b')]).toEqual([undefined, undefined]);
+    const builder = new TreeBuilder();
+    for (const path of ['/a', '/b']) builder.create(path, { owner: ALICE });
+    expect(builder.tree.killSession(ALICE, ['/b', '/never', '/none/x'], zxid(9n))).toEqual(['/a']);
+    expect([builder.tree.get('/a'), builder.tree.get('/b')]).toEqual([undefined, undefined]);
     proves('DT-09');
   });
 
   test('are not affected when another session is killed', () => {
-    const grower = new Grower();
-    grower.create('/a', { owner: BOB });
-    expect(grower.tree.killSession(ALICE, null, zxid(9n))).toEqual([]);
-    expect([...grower.tree.ephemerals(BOB)]).toEqual(['/a']);
+    const builder = new TreeBuilder();
+    builder.create('/a', { owner: BOB });
+    expect(builder.tree.killSession(ALICE, null, zxid(9n))).toEqual([]);
+    expect([...builder.tree.ephemerals(BOB)]).toEqual(['/a']);
   });
 });
 
 test('containers are always indexed, and TTL nodes only with extended types', () => {
   for (const extendedTypes of [true, false]) {
-    const grower = new Grower({ extendedTypes });
-    grower.create('/container', { owner: CONTAINER_OWNER });
-    grower.create('/ttl', { owner: ttlOwner(5) });
-    expect([...grower.tree.selfDeletingPaths()]).toEqual(extendedTypes ? ['/container', '/ttl'] : ['/container']);
-    expect(grower.tree.ephemerals(ttlOwner(5)).size).toBe(extendedTypes ? 0 : 1);
-    grower.delete('/container');
-    grower.delete('/ttl');
-    expect([[...grower.tree.selfDeletingPaths()], grower.tree.ephemeralCount]).toEqual([[], 0]);
+    const builder = new TreeBuilder({ extendedTypes });
+    builder.create('/container', { owner: CONTAINER_OWNER });
+    builder.create('/ttl', { owner: ttlOwner(5) });
+    expect([...builder.tree.selfDeletingPaths()]).toEqual(extendedTypes ? ['/container', '/ttl'] : ['/container']);
+    expect(builder.tree.ephemerals(ttlOwner(5)).size).toBe(extendedTypes ? 0 : 1);
+    builder.delete('/container');
+    builder.delete('/ttl');
+    expect([[...builder.tree.selfDeletingPaths()], builder.tree.ephemeralCount]).toEqual([[], 0]);
   }
 });
 
 test('countDescendants counts every node below a path', () => {
-  const grower = new Grower();
-  for (const path of ['/a', '/a/b', '/a/b/c', '/a/d', '/ab']) grower.create(path);
-  expect(['/a', '/a/b', '/ab', '/none', '/'].map((path) => grower.tree.countDescendants(path))).toEqual([
+  const builder = new TreeBuilder();
+  for (const path of ['/a', '/a/b', '/a/b/c', '/a/d', '/ab']) builder.create(path);
+  expect(['/a', '/a/b', '/ab', '/none', '/'].map((path) => builder.tree.countDescendants(path))).toEqual([
     3, 1, 0, 0, 8,
   ]);
 });
 
-const deaf: TreeListener = { nodeCreated() {}, nodeDeleted() {}, dataChanged() {} };
+const noopListener: TreeListener = { nodeCreated() {}, nodeDeleted() {}, dataChanged() {} };
 
 test('the listener is notified after each change, with the ACLs of the node and its parent', () => {
-  const grower = new Grower();
-  const { tree } = grower;
-  const heard: unknown[] = [];
+  const builder = new TreeBuilder();
+  const { tree } = builder;
+  const events: unknown[] = [];
   tree.listener = {
     nodeCreated: (path, id, acl, parentAcl) =>
-      heard.push(['created', path, id, acl, parentAcl, tree.get(path) != null]),
+      events.push(['created', path, id, acl, parentAcl, tree.get(path) != null]),
     nodeDeleted: (path, id, acl, parentAcl) =>
-      heard.push(['deleted', path, id, acl, parentAcl, tree.get(path) != null]),
-    dataChanged: (path, id, acl) => heard.push(['changed', path, id, acl, tree.require(path).version]),
+      events.push(['deleted', path, id, acl, parentAcl, tree.get(path) != null]),
+    dataChanged: (path, id, acl) => events.push(['changed', path, id, acl, tree.require(path).version]),
   };
-  grower.create('/a', { acl: SECRET });
-  grower.create('/a/b');
+  builder.create('/a', { acl: SECRET });
+  builder.create('/a/b');
   tree.setData('/a', null, 7, zxid(5n), 0);
   tree.setAcl('/a', [...READ_ACL_UNSAFE], 1);
-  grower.delete('/a/b');
-  grower.delete('/a');
-  expect(heard).toEqual([
+  builder.delete('/a/b');
+  builder.delete('/a');
+  expect(events).toEqual([
     ['created', '/a', 1n, SECRET, null, true],
     ['created', '/a/b', 2n, null, SECRET, true],
     ['changed', '/a', 5n, SECRET, 7],

@@ -61,7 +61,7 @@ test('the Stat after each step, and the names of sequential nodes', async () => 
 
   const before = new Map<string, string[]>();
   /** The stat fields of a node, in bold where they changed. */
-  const numbersOf = async (path: string): Promise<string[]> => {
+  const statCellsOf = async (path: string): Promise<string[]> => {
     const { czxid, mzxid, pzxid, version, cversion, aversion, dataLength, numChildren } = await statOf(path);
     const numbers = [czxid, mzxid, pzxid, version, cversion, aversion, dataLength, numChildren].map(String);
     const old = before.get(path) ?? numbers.map(() => '0');
@@ -80,10 +80,11 @@ test('the Stat after each step, and the names of sequential nodes', async () => 
     ['set `/payout`', () => w1.setData(payout, 'x'), [payout]],
   ];
   const rows: string[][] = [];
-  for (const [name, act, shown] of steps) {
-    await zoo.settle(act());
+  for (const [name, action, displayedPaths] of steps) {
+    await zoo.settle(action());
     const step = `\`0x${hex(zoo.server?.tree.lastProcessedZxid ?? zxid(0n))}\` ${name}`;
-    for (const path of shown) rows.push([path === shown[0] ? step : '', `\`${path}\``, ...(await numbersOf(path))]);
+    for (const path of displayedPaths)
+      rows.push([path === displayedPaths[0] ? step : '', `\`${path}\``, ...(await statCellsOf(path))]);
   }
   const header = '| step | node | czxid | mzxid | pzxid | version | cversion | aversion | dataLength | numChildren |';
   expect(TEXT.table(header)).toEqual(rows);
@@ -97,18 +98,18 @@ test('the Stat after each step, and the names of sequential nodes', async () => 
   expect(TEXT.source).toContain(`log: zxid ${id}, time, CreateTxn: path, data, acl, ephemeral, ${parent}\n`);
 
   const { persistent, persistentSequential, ephemeralSequential } = CreateMode;
-  const make = (path: string, mode: CreateMode) => (): Promise<unknown> => w1.create(path, '', { mode });
+  const createAction = (path: string, mode: CreateMode) => (): Promise<unknown> => w1.create(path, '', { mode });
   const requests: [string, () => Promise<unknown>][] = [
-    ['create `/payout/order-`, sequential', make('/payout/order-', persistentSequential)],
-    ['create `/payout/order-`, sequential', make('/payout/order-', persistentSequential)],
+    ['create `/payout/order-`, sequential', createAction('/payout/order-', persistentSequential)],
+    ['create `/payout/order-`, sequential', createAction('/payout/order-', persistentSequential)],
     ['delete `/payout/order-0000000003`', () => w1.delete('/payout/order-0000000003')],
-    ['create `/payout/note`, not sequential', make('/payout/note', persistent)],
-    ['create `/payout/job-`, ephemeral and sequential', make('/payout/job-', ephemeralSequential)],
-    ['create `/payout/`, sequential', make('/payout/', persistentSequential)],
+    ['create `/payout/note`, not sequential', createAction('/payout/note', persistent)],
+    ['create `/payout/job-`, ephemeral and sequential', createAction('/payout/job-', ephemeralSequential)],
+    ['create `/payout/`, sequential', createAction('/payout/', persistentSequential)],
   ];
   const paths: string[][] = [];
-  for (const [request, act] of requests) {
-    const path = await zoo.settle(act());
+  for (const [request, action] of requests) {
+    const path = await zoo.settle(action());
     paths.push([request, typeof path === 'string' ? `\`${path}\`` : '']);
   }
   expect(TEXT.table('| request | path of the node |')).toEqual(paths);
@@ -143,14 +144,14 @@ test('the deletion times of container and TTL nodes', async () => {
   for (const path of ['/cache', '/cache2', '/cache3']) await zoo.settle(w1.create(path, '', ttl));
   for (const path of ['/locks/lock', '/cache3/child']) await zoo.settle(w1.create(path));
   /** When each node was deleted, in seconds. */
-  const gone = new Map<string, number>();
+  const deletedAtSeconds = new Map<string, number>();
   let paths = zoo.nodes().map(({ path }) => path);
   const runUntil = async (untilMs: number): Promise<void> => {
     while (simulation.nowMs < untilMs) {
       await simulation.runFor(1000);
       const now = zoo.nodes().map(({ path }) => path);
       for (const path of paths.filter((each) => !now.includes(each))) {
-        gone.set(path, Math.round(simulation.nowMs / 10_000) * 10);
+        deletedAtSeconds.set(path, Math.round(simulation.nowMs / 10_000) * 10);
       }
       paths = now;
     }
@@ -162,10 +163,12 @@ test('the deletion times of container and TTL nodes', async () => {
   await runUntil(140_000);
   await zoo.settle(w1.delete('/cache3/child'));
   await runUntil(700_000);
-  const times = `At ${gone.get('/cache')}, ${gone.get('/cache2')} and ${gone.get('/cache3')} s`;
+  const times = `At ${deletedAtSeconds.get('/cache')}, ${deletedAtSeconds.get('/cache2')} and ${deletedAtSeconds.get('/cache3')} s`;
   expect(TEXT.answerTo('/cache has a time to live of 90 s')).toBe(times);
   expect(TEXT.prose).toContain(`${times}, on a run with seed 1.`);
-  expect(TEXT.prose).toContain(`A container whose last child was deleted at 50 s went at ${gone.get('/locks')} s.`);
+  expect(TEXT.prose).toContain(
+    `A container whose last child was deleted at 50 s went at ${deletedAtSeconds.get('/locks')} s.`,
+  );
   expect(paths).toContain('/unused');
 });
 
@@ -190,14 +193,14 @@ test('the quota example', async () => {
     ['/payout/c', 10],
   ] as const) {
     const from = zoo.transcript.entries.length;
-    const answer = await zoo.settle(w1.create(path, 'x'.repeat(size))).then(
+    const outcome = await zoo.settle(w1.create(path, 'x'.repeat(size))).then(
       () => 'ok',
       (error: KeeperException) => `${formatSigned(error.code)} ${errorCodeName(error.code)}`,
     );
     const logged = zoo.transcript.entries.slice(from).filter(({ kind }) => kind === 'log');
     const lines = logged.map(({ text }) => `, and a line in the log: \`${text.replace('log warn: ', '')}\``);
     const bytes = size === 1 ? '1 byte' : `${size} bytes`;
-    rows.push([`\`${path}\`, ${bytes}`, answer + lines.join(''), `\`${await dataOf('zookeeper_stats')}\``]);
+    rows.push([`\`${path}\`, ${bytes}`, outcome + lines.join(''), `\`${await dataOf('zookeeper_stats')}\``]);
   }
   expect(TEXT.table('| create | answer | usage |')).toEqual(rows);
 });

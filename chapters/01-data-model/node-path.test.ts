@@ -35,7 +35,7 @@ test.each(['/a', '/a/b', '/a/b/c', '//'])('the parent of %j has the same hash wh
  * Pairs of names that collide under plain FNV-1a regardless of the upper 25 bits of the seed. There is one pair for
  * each value of the low seven bits, the only ones that an ASCII character interacts with. Found by brute force.
  */
-const ALIKE_BY_PLAIN_FNV = `
+const FNV_COLLISIONS = `
   05pvu=0c3ea 13yzx=1a6ad 01pfs=0ivja 005zx=0bpcd 036vu=0ayea 04uzx=0f2ad 053zx=0cpad 04pf8=0lrj6 01pwu=0c5fa
   026wu=0dwfa 015zx=0cpcd 046vu=0fyea 0k40p=1c04a 06rnw=0npba 05vl8=0mpd6 0mf9r=1ab3a 03pfs=0kvja 093vu=0gtea
   07wzx=0a6cd 135zx=1apcd 07rnw=0opba 06pf8=0nrj6 01ya8=0yki6 06pwu=0d5fa 032vu=0auea 04pvu=0b3ea 09rnw=0apba
@@ -54,7 +54,7 @@ const ALIKE_BY_PLAIN_FNV = `
 `;
 
 test('precomputed FNV-1a collisions do not collide in pathHash', () => {
-  const pairs = ALIKE_BY_PLAIN_FNV.trim()
+  const pairs = FNV_COLLISIONS.trim()
     .split(/\s+/)
     .map((pair) => pair.split('=') as [string, string]);
   expect(pairs).toHaveLength(128);

@@ -7,50 +7,50 @@ import { SeededRandom } from '#simulator/world/seeded-random.js';
 const KEYS = 500;
 const pathOf = (key: number): string => `/locks/${key}`;
 
-const aKey = fc.nat(KEYS - 1);
-const aStep = fc.record({ key: aKey, isDelete: fc.boolean() });
-const someSteps = fc.array(aStep, { minLength: 1000, maxLength: 4000, size: 'max' });
+const keyArbitrary = fc.nat(KEYS - 1);
+const stepArbitrary = fc.record({ key: keyArbitrary, isDelete: fc.boolean() });
+const stepsArbitrary = fc.array(stepArbitrary, { minLength: 1000, maxLength: 4000, size: 'max' });
 
 /** Shrinking thousands of steps takes minutes, and the seed is enough to reproduce a failure. */
 const RUNS = { numRuns: 15, endOnFailure: true };
 
 /** Runs a `PathMap` and a `Map` side by side. Uses `assert` because `expect` is too slow for a million comparisons. */
-class Twins {
-  readonly ours = new PathMap<object>();
+class MapPair {
+  readonly actual = new PathMap<object>();
   readonly model = new Map<string, object>();
 
-  do({ key, isDelete }: { key: number; isDelete: boolean }): void {
+  apply({ key, isDelete }: { key: number; isDelete: boolean }): void {
     const path = pathOf(key);
     if (isDelete) {
-      assert.equal(this.ours.delete(path), this.model.delete(path));
+      assert.equal(this.actual.delete(path), this.model.delete(path));
     } else {
       const value = { key };
-      this.ours.set(path, value);
+      this.actual.set(path, value);
       this.model.set(path, value);
     }
     this.compare(path);
   }
 
   compare(path: string): void {
-    assert.equal(this.ours.get(path), this.model.get(path));
-    assert.equal(this.ours.has(path), this.model.has(path));
-    assert.equal(this.ours.size, this.model.size);
+    assert.equal(this.actual.get(path), this.model.get(path));
+    assert.equal(this.actual.has(path), this.model.has(path));
+    assert.equal(this.actual.size, this.model.size);
   }
 }
 
 test('behaves like a Map, including iteration order', () => {
   fc.assert(
-    fc.property(someSteps, someSteps, (mixed, later) => {
-      const twins = new Twins();
-      for (const step of mixed) twins.do(step);
-      for (let key = 0; key < KEYS; key++) twins.compare(pathOf(key));
-      expect([...twins.ours]).toEqual([...twins.model]);
+    fc.property(stepsArbitrary, stepsArbitrary, (mixed, later) => {
+      const maps = new MapPair();
+      for (const step of mixed) maps.apply(step);
+      for (let key = 0; key < KEYS; key++) maps.compare(pathOf(key));
+      expect([...maps.actual]).toEqual([...maps.model]);
       // Grow the map, then delete most of it.
-      for (const { key } of later) twins.do({ key, isDelete: false });
-      for (const { key } of later) twins.do({ key, isDelete: key % 10 !== 0 });
-      for (let key = 0; key < KEYS; key++) twins.compare(pathOf(key));
-      expect([...twins.ours]).toEqual([...twins.model]);
-      expect([...twins.ours.values()]).toEqual([...twins.model.values()]);
+      for (const { key } of later) maps.apply({ key, isDelete: false });
+      for (const { key } of later) maps.apply({ key, isDelete: key % 10 !== 0 });
+      for (let key = 0; key < KEYS; key++) maps.compare(pathOf(key));
+      expect([...maps.actual]).toEqual([...maps.model]);
+      expect([...maps.actual.values()]).toEqual([...maps.model.values()]);
     }),
     RUNS,
   );
@@ -58,15 +58,15 @@ test('behaves like a Map, including iteration order', () => {
 
 test('iterates like a Map while entries are added and deleted', () => {
   fc.assert(
-    fc.property(someSteps, fc.integer({ min: 1, max: 8 }), (steps, stepsBetween) => {
-      const twins = new Twins();
-      for (let key = 0; key < KEYS; key += 2) twins.do({ key, isDelete: false });
-      const [ours, theirs] = [twins.ours[Symbol.iterator](), twins.model[Symbol.iterator]()];
-      for (let at = 0; at < steps.length; at += stepsBetween) {
-        expect(ours.next()).toEqual(theirs.next());
-        for (const step of steps.slice(at, at + stepsBetween)) twins.do(step);
+    fc.property(stepsArbitrary, fc.integer({ min: 1, max: 8 }), (steps, stepsBetween) => {
+      const maps = new MapPair();
+      for (let key = 0; key < KEYS; key += 2) maps.apply({ key, isDelete: false });
+      const [actual, expected] = [maps.actual[Symbol.iterator](), maps.model[Symbol.iterator]()];
+      for (let offset = 0; offset < steps.length; offset += stepsBetween) {
+        expect(actual.next()).toEqual(expected.next());
+        for (const step of steps.slice(offset, offset + stepsBetween)) maps.apply(step);
       }
-      expect([...ours]).toEqual([...theirs]);
+      expect([...actual]).toEqual([...expected]);
     }),
     RUNS,
   );
@@ -74,33 +74,33 @@ test('iterates like a Map while entries are added and deleted', () => {
 
 test('a large map stays correct during an incremental rehash', () => {
   const random = new SeededRandom('moving');
-  const [ours, model] = [new PathMap<object>(), new Map<string, object>()];
-  let checkedWhileMoving = 0;
+  const [actual, model] = [new PathMap<object>(), new Map<string, object>()];
+  let checksDuringRehash = 0;
   // Grow, shrink, and grow again.
-  for (const [steps, chanceOfDelete] of [
+  for (const [steps, deleteProbability] of [
     [200_000, 0.1],
     [200_000, 0.9],
     [100_000, 0.1],
   ] as const) {
     for (let step = 0; step < steps; step++) {
       const path = pathOf(random.integer(50_000));
-      if (random.withProbability(chanceOfDelete)) {
-        if (ours.delete(path) !== model.delete(path)) throw new Error(`only one of the maps contained ${path}`);
+      if (random.withProbability(deleteProbability)) {
+        if (actual.delete(path) !== model.delete(path)) throw new Error(`only one of the maps contained ${path}`);
       } else {
         const value = { step };
-        ours.set(path, value);
+        actual.set(path, value);
         model.set(path, value);
       }
       const other = pathOf(random.integer(50_000));
-      if (ours.get(other) !== model.get(other)) throw new Error(`the maps disagree on ${other}`);
-      if (Reflect.get(ours, 'oldSlots') !== null) checkedWhileMoving++;
+      if (actual.get(other) !== model.get(other)) throw new Error(`the maps disagree on ${other}`);
+      if (Reflect.get(actual, 'oldSlots') !== null) checksDuringRehash++;
     }
-    expect(ours.size).toBe(model.size);
-    const theirs = model.values();
-    for (const value of ours.values())
-      if (value !== theirs.next().value) throw new Error('the iteration order differs');
+    expect(actual.size).toBe(model.size);
+    const expected = model.values();
+    for (const value of actual.values())
+      if (value !== expected.next().value) throw new Error('the iteration order differs');
   }
-  expect(checkedWhileMoving).toBeGreaterThan(500);
+  expect(checksDuringRehash).toBeGreaterThan(500);
 });
 
 test('distinguishes paths with the same hash', () => {

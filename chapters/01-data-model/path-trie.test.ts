@@ -9,13 +9,14 @@ const path = fc
 
 /** The reference implementation, which walks up through the ancestors. */
 function nearest(members: ReadonlySet<string>, from: string): string | null {
-  for (let at = from; at !== '/'; at = parentPath(at)) if (members.has(at)) return at;
+  for (let ancestor = from; ancestor !== '/'; ancestor = parentPath(ancestor))
+    if (members.has(ancestor)) return ancestor;
   return null;
 }
 
 test('longestPrefix returns the nearest stored ancestor after any sequence of adds and deletes', () => {
   fc.assert(
-    fc.property(fc.array(fc.tuple(fc.boolean(), path)), fc.array(path), (changes, asked) => {
+    fc.property(fc.array(fc.tuple(fc.boolean(), path)), fc.array(path), (changes, queries) => {
       const trie = new PathTrie();
       const members = new Set<string>();
       for (const [isAdded, member] of changes) {
@@ -24,7 +25,7 @@ test('longestPrefix returns the nearest stored ancestor after any sequence of ad
         if (isAdded) members.add(member);
         else members.delete(member);
       }
-      for (const from of [...asked, ...members, '/']) expect(trie.longestPrefix(from)).toBe(nearest(members, from));
+      for (const from of [...queries, ...members, '/']) expect(trie.longestPrefix(from)).toBe(nearest(members, from));
     }),
   );
 });

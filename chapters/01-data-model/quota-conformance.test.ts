@@ -18,13 +18,13 @@ const QUOTA_EXCEEDED = -125;
 
 /** Sets a quota as Apache's clients do: creates the parent nodes, then the limits node, then the stats node. */
 async function setQuota(session: RawSession, path: string, limits: string): Promise<void> {
-  let at = '/zookeeper/quota';
+  let quotaPath = '/zookeeper/quota';
   for (const name of path.slice(1).split('/')) {
-    at += `/${name}`;
-    await session.call('create', createRequest(at));
+    quotaPath += `/${name}`;
+    await session.call('create', createRequest(quotaPath));
   }
-  await createNode(session, `${at}/zookeeper_limits`, { data: limits });
-  await createNode(session, `${at}/zookeeper_stats`, { data: 'count=0,bytes=0' });
+  await createNode(session, `${quotaPath}/zookeeper_limits`, { data: limits });
+  await createNode(session, `${quotaPath}/zookeeper_stats`, { data: 'count=0,bytes=0' });
 }
 
 async function usage(session: RawSession, path: string): Promise<string> {
@@ -58,10 +58,10 @@ describeServers('quota usage', (server) => {
     using session = await openSession(running.port);
     await createNode(session, '/eph');
     await setQuota(session, '/eph', 'count=100,bytes=1000');
-    using brief = await openSession(running.port);
-    await createNode(brief, '/eph/x', { flags: CreateMode.ephemeral, data: '1234' });
+    using shortLived = await openSession(running.port);
+    await createNode(shortLived, '/eph/x', { flags: CreateMode.ephemeral, data: '1234' });
     expect(await usage(session, '/eph')).toBe('count=2,bytes=4');
-    await brief.close();
+    await shortLived.close();
     expect(await usage(session, '/eph')).toBe('count=1,bytes=0');
     proves('QU-4');
   });

@@ -20,7 +20,7 @@ import { createNode, createRequest, deleteRequest, statOf } from '#testing/clien
 import { describeServers } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 
-const LAST = 2 ** 31 - 1;
+const MAX_SEQUENCE = 2 ** 31 - 1;
 
 /** Writes a snapshot in which /orders has had `cversion` children, all since deleted. */
 async function writeSnapshot(dataDir: string, cversion: number): Promise<void> {
@@ -42,7 +42,7 @@ describeServers('the maximum sequence number', (server) => {
   afterAll(() => rmSync(dataDir, { recursive: true, force: true }));
 
   test('is reused by every later create, and wraps to negative numbers within a multi', async () => {
-    await writeSnapshot(dataDir, LAST - 1);
+    await writeSnapshot(dataDir, MAX_SEQUENCE - 1);
     await using running = await server.start({
       dataDir,
       properties: { 'zookeeper.snapshot.trust.empty': 'true' },

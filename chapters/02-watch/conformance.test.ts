@@ -35,7 +35,7 @@ const ANY = 3;
 type Event = [type: number, path: string | null];
 
 /** The notifications that a session has received since the last call, in order. */
-async function told(session: RawSession): Promise<Event[]> {
+async function drainEvents(session: RawSession): Promise<Event[]> {
   return (await session.drainNotifications()).map(({ type, path }) => [type, path]);
 }
 
@@ -48,139 +48,139 @@ const addWatch = (session: RawSession, path: string, mode: number) => session.ok
 describeServers('a standard watch', (server) => {
   const running = useSharedServer(server);
 
-  type Act = (session: RawSession, path: string) => Promise<unknown>;
-  const makeIt: Act = (session, path) => createNode(session, path);
-  const setIt: Act = (session, path) => setData(session, path, 'x');
-  const deleteIt: Act = (session, path) => deleteNode(session, path);
-  const protectIt: Act = (session, path) => session.ok('setACL', { path, acl: [...OPEN_ACL], version: -1 });
-  const makeChild: Act = (session, path) => createNode(session, `${path}/kid`);
-  const makeBoth: Act = async (session, path) => {
-    await makeIt(session, path);
-    await makeChild(session, path);
+  type Action = (session: RawSession, path: string) => Promise<unknown>;
+  const createTarget: Action = (session, path) => createNode(session, path);
+  const setTargetData: Action = (session, path) => setData(session, path, 'x');
+  const deleteTarget: Action = (session, path) => deleteNode(session, path);
+  const setTargetAcl: Action = (session, path) => session.ok('setACL', { path, acl: [...OPEN_ACL], version: -1 });
+  const createChild: Action = (session, path) => createNode(session, `${path}/kid`);
+  const createTargetAndChild: Action = async (session, path) => {
+    await createTarget(session, path);
+    await createChild(session, path);
   };
-  const nothing: Act = async () => {};
+  const noop: Action = async () => {};
 
-  const cases: { title: string; before: Act; watch: Act; change: Act; events: (path: string) => Event[] }[] = [
+  const cases: { title: string; before: Action; watch: Action; change: Action; events: (path: string) => Event[] }[] = [
     {
       title: 'set by getData fires on setData',
-      before: makeIt,
+      before: createTarget,
       watch: watchData,
-      change: setIt,
+      change: setTargetData,
       events: (path) => [[NodeDataChanged, path]],
     },
     {
       title: 'set by getData fires on delete',
-      before: makeIt,
+      before: createTarget,
       watch: watchData,
-      change: deleteIt,
+      change: deleteTarget,
       events: (path) => [[NodeDeleted, path]],
     },
     {
       title: 'set by getData does not fire on a child create',
-      before: makeIt,
+      before: createTarget,
       watch: watchData,
-      change: makeChild,
+      change: createChild,
       events: () => [],
     },
     {
       title: 'set by getData does not fire on setACL',
-      before: makeIt,
+      before: createTarget,
       watch: watchData,
-      change: protectIt,
+      change: setTargetAcl,
       events: () => [],
     },
     {
       title: 'set by exists fires on setData',
-      before: makeIt,
+      before: createTarget,
       watch: watchExists,
-      change: setIt,
+      change: setTargetData,
       events: (path) => [[NodeDataChanged, path]],
     },
     {
       title: 'set by exists fires on delete',
-      before: makeIt,
+      before: createTarget,
       watch: watchExists,
-      change: deleteIt,
+      change: deleteTarget,
       events: (path) => [[NodeDeleted, path]],
     },
     {
       title: 'set by exists fires on create',
-      before: nothing,
+      before: noop,
       watch: watchExists,
-      change: makeIt,
+      change: createTarget,
       events: (path) => [[NodeCreated, path]],
     },
     {
       title: 'set by getChildren fires on a child create',
-      before: makeIt,
+      before: createTarget,
       watch: watchChildren,
-      change: makeChild,
+      change: createChild,
       events: (path) => [[NodeChildrenChanged, path]],
     },
     {
       title: 'set by getChildren fires on a child delete',
-      before: makeBoth,
+      before: createTargetAndChild,
       watch: watchChildren,
       change: (session, path) => deleteNode(session, `${path}/kid`),
       events: (path) => [[NodeChildrenChanged, path]],
     },
     {
       title: 'set by getChildren fires on delete',
-      before: makeIt,
+      before: createTarget,
       watch: watchChildren,
-      change: deleteIt,
+      change: deleteTarget,
       events: (path) => [[NodeDeleted, path]],
     },
     {
       title: 'set by getChildren does not fire on setData',
-      before: makeIt,
+      before: createTarget,
       watch: watchChildren,
-      change: setIt,
+      change: setTargetData,
       events: () => [],
     },
     {
       title: "set by getChildren does not fire on a child's setData",
-      before: makeBoth,
+      before: createTargetAndChild,
       watch: watchChildren,
       change: (session, path) => setData(session, `${path}/kid`, 'x'),
       events: () => [],
     },
     {
       title: 'set by getChildren does not fire on a grandchild create',
-      before: makeBoth,
+      before: createTargetAndChild,
       watch: watchChildren,
       change: (session, path) => createNode(session, `${path}/kid/kid`),
       events: () => [],
     },
     {
       title: 'set by getChildren2 fires on a child create',
-      before: makeIt,
+      before: createTarget,
       watch: watchChildren2,
-      change: makeChild,
+      change: createChild,
       events: (path) => [[NodeChildrenChanged, path]],
     },
     {
       title: 'on both data and children fires once on delete',
-      before: makeIt,
+      before: createTarget,
       watch: async (session, path) => [await watchData(session, path), await watchChildren(session, path)],
-      change: deleteIt,
+      change: deleteTarget,
       events: (path) => [[NodeDeleted, path]],
     },
     {
       title: 'that is set twice fires once',
-      before: makeIt,
+      before: createTarget,
       watch: async (session, path) => [await watchData(session, path), await watchExists(session, path)],
-      change: setIt,
+      change: setTargetData,
       events: (path) => [[NodeDataChanged, path]],
     },
     {
       title: 'fires only once for several changes',
-      before: makeIt,
+      before: createTarget,
       watch: watchData,
       change: async (session, path) => [
-        await setIt(session, path),
-        await setIt(session, path),
-        await deleteIt(session, path),
+        await setTargetData(session, path),
+        await setTargetData(session, path),
+        await deleteTarget(session, path),
       ],
       events: (path) => [[NodeDataChanged, path]],
     },
@@ -193,7 +193,7 @@ describeServers('a standard watch', (server) => {
       await before(other, path);
       await watch(watcher, path);
       await change(other, path);
-      expect(await told(watcher)).toEqual(events(path));
+      expect(await drainEvents(watcher)).toEqual(events(path));
       proves('WM-1', 'WM-2', 'WM-3', 'WM-4', 'WE-1');
     });
   }
@@ -202,7 +202,7 @@ describeServers('a standard watch', (server) => {
     using session = await openSession(running.port);
     expect((await session.call('getData', { path: '/unset', watch: true })).err).toBe(-101);
     await createNode(session, '/unset');
-    expect(await told(session)).toEqual([]);
+    expect(await drainEvents(session)).toEqual([]);
     proves('WM-1');
   });
 
@@ -213,14 +213,14 @@ describeServers('a standard watch', (server) => {
     await watchChildren(watcher, '/order');
     await watchExists(watcher, '/order/kid');
     await createNode(other, '/order/kid');
-    expect(await told(watcher)).toEqual([
+    expect(await drainEvents(watcher)).toEqual([
       [NodeCreated, '/order/kid'],
       [NodeChildrenChanged, '/order'],
     ]);
     await watchChildren(watcher, '/order');
     await watchData(watcher, '/order/kid');
     await deleteNode(other, '/order/kid');
-    expect(await told(watcher)).toEqual([
+    expect(await drainEvents(watcher)).toEqual([
       [NodeDeleted, '/order/kid'],
       [NodeChildrenChanged, '/order'],
     ]);
@@ -294,7 +294,7 @@ describeServers('a standard watch', (server) => {
       { type: OpCode.setData, record: setDataRequest('/multi/a', 'x') },
       { type: OpCode.delete, record: deleteRequest('/multi/b') },
     ]);
-    expect(await told(watcher)).toEqual([
+    expect(await drainEvents(watcher)).toEqual([
       [NodeCreated, '/multi/b'],
       [NodeChildrenChanged, '/multi'],
       [NodeDataChanged, '/multi/a'],
@@ -305,7 +305,7 @@ describeServers('a standard watch', (server) => {
       { type: OpCode.delete, record: deleteRequest('/multi/none') },
     ]);
     expect(failed.map((result) => result.type)).toEqual([OpCode.error, OpCode.error]);
-    expect(await told(watcher)).toEqual([]);
+    expect(await drainEvents(watcher)).toEqual([]);
     proves('WM-2', 'PR-04');
   });
 
@@ -315,7 +315,7 @@ describeServers('a standard watch', (server) => {
     await watchData(before, '/gone');
     using after = await openSession(running.port, { sessionId: before.id, password: before.password });
     await setData(after, '/gone', 'x');
-    expect(await told(after)).toEqual([]);
+    expect(await drainEvents(after)).toEqual([]);
     proves('WM-11');
   });
 
@@ -327,7 +327,7 @@ describeServers('a standard watch', (server) => {
     await watchData(watcher, '/home/brief');
     await watchChildren(watcher, '/home');
     await closing.close();
-    expect(await told(watcher)).toEqual([
+    expect(await drainEvents(watcher)).toEqual([
       [NodeDeleted, '/home/brief'],
       [NodeChildrenChanged, '/home'],
     ]);
@@ -350,7 +350,7 @@ describeServers('addWatch', (server) => {
     await deleteNode(other, '/p/kid');
     await deleteNode(other, '/p');
     await createNode(other, '/p');
-    expect(await told(watcher)).toEqual([
+    expect(await drainEvents(watcher)).toEqual([
       [NodeCreated, '/p'],
       [NodeDataChanged, '/p'],
       [NodeDataChanged, '/p'],
@@ -373,7 +373,7 @@ describeServers('addWatch', (server) => {
     await deleteNode(other, '/r/a/b');
     await createNode(other, '/right-beside');
     await deleteNode(other, '/r/a');
-    expect(await told(watcher)).toEqual([
+    expect(await drainEvents(watcher)).toEqual([
       [NodeCreated, '/r'],
       [NodeCreated, '/r/a'],
       [NodeCreated, '/r/a/b'],
@@ -398,7 +398,7 @@ describeServers('addWatch', (server) => {
     await watchData(watcher, '/both');
     await setData(other, '/both', '1');
     await setData(other, '/both', '2');
-    const events = await told(watcher);
+    const events = await drainEvents(watcher);
     // Before 3.9, the later watch replaces the earlier one.
     const times = server.has('3.9.0') ? 2 : 1;
     expect(events).toEqual(Array.from({ length: times }, () => [NodeDataChanged, '/both']));
@@ -412,7 +412,7 @@ describeServers('addWatch', (server) => {
     const allButRead = [{ perms: 31 & ~1, id: { scheme: 'world', id: 'anyone' } }];
     await createNode(other, '/secret', { acl: allButRead });
     await setData(other, '/secret', 'x');
-    expect(await told(watcher)).toEqual([]);
+    expect(await drainEvents(watcher)).toEqual([]);
     // The fix is in 3.8.4 and 3.9.2, and Debian's 3.8.0 backports it.
     proves('WE-6', 'DV-02');
   });
@@ -430,7 +430,7 @@ describeServers('addWatch', (server) => {
 describeServers('checkWatches and removeWatches', (server) => {
   const running = useSharedServer(server);
   const kinds = [CHILDREN, DATA, ANY];
-  const found = async (session: RawSession, path: string): Promise<number[]> => {
+  const matchingTypes = async (session: RawSession, path: string): Promise<number[]> => {
     const types: number[] = [];
     for (const type of kinds) if ((await session.call('checkWatches', { path, type })).err === 0) types.push(type);
     return types;
@@ -442,15 +442,15 @@ describeServers('checkWatches and removeWatches', (server) => {
     await createNode(session, '/check');
     expect((await session.call('checkWatches', { path: '/check', type: ANY })).err).toBe(-121);
     await watchData(session, '/check');
-    expect(await found(session, '/check')).toEqual([DATA, ANY]);
+    expect(await matchingTypes(session, '/check')).toEqual([DATA, ANY]);
     await watchChildren(session, '/check');
-    expect(await found(session, '/check')).toEqual([CHILDREN, DATA, ANY]);
+    expect(await matchingTypes(session, '/check')).toEqual([CHILDREN, DATA, ANY]);
     // Before 3.9, the check also finds other clients' watches.
-    expect(await found(other, '/check')).toEqual(server.has('3.9.0') ? [] : [CHILDREN, DATA, ANY]);
+    expect(await matchingTypes(other, '/check')).toEqual(server.has('3.9.0') ? [] : [CHILDREN, DATA, ANY]);
     proves('OP-17', 'WE-3', 'ER-27', 'JR-48');
   });
 
-  for (const [type, left] of [
+  for (const [type, remainingTypes] of [
     [CHILDREN, [DATA, ANY]],
     [DATA, [CHILDREN, ANY]],
     [ANY, []],
@@ -462,14 +462,14 @@ describeServers('checkWatches and removeWatches', (server) => {
       await watchData(session, path);
       await watchChildren(session, path);
       expect((await session.call('removeWatches', { path, type })).err).toBe(0);
-      expect(await found(session, path)).toEqual(left);
+      expect(await matchingTypes(session, path)).toEqual(remainingTypes);
       expect((await session.call('removeWatches', { path, type })).err).toBe(-121);
       await setData(session, path, 'x');
       await createNode(session, `${path}/kid`);
       const events: Event[] = [];
-      if (left.includes(DATA as never)) events.push([NodeDataChanged, path]);
-      if (left.includes(CHILDREN as never)) events.push([NodeChildrenChanged, path]);
-      expect(await told(session)).toEqual(events);
+      if (remainingTypes.includes(DATA as never)) events.push([NodeDataChanged, path]);
+      if (remainingTypes.includes(CHILDREN as never)) events.push([NodeChildrenChanged, path]);
+      expect(await drainEvents(session)).toEqual(events);
       proves('OP-18', 'WE-3', 'WM-6', 'ER-27', 'JR-49');
     });
   }
@@ -495,7 +495,7 @@ describeServers('checkWatches and removeWatches', (server) => {
 
 describeServers('setWatches', (server) => {
   const running = useSharedServer(server);
-  const none = { dataWatches: [], existWatches: [], childWatches: [] };
+  const noWatches = { dataWatches: [], existWatches: [], childWatches: [] };
 
   /** Builds a tree with nodes that are unchanged, changed, deleted and created after the returned zxid. */
   async function prepare(session: RawSession, base: string): Promise<Zxid> {
@@ -514,14 +514,14 @@ describeServers('setWatches', (server) => {
     using other = await openSession(running.port);
     const relativeZxid = await prepare(other, '/d');
     const dataWatches = ['/d/same', '/d/changed', '/d/gone'];
-    expect((await watcher.call('setWatches', { ...none, relativeZxid, dataWatches })).err).toBe(0);
-    expect(await told(watcher)).toEqual([
+    expect((await watcher.call('setWatches', { ...noWatches, relativeZxid, dataWatches })).err).toBe(0);
+    expect(await drainEvents(watcher)).toEqual([
       [NodeDataChanged, '/d/changed'],
       [NodeDeleted, '/d/gone'],
     ]);
     await setData(other, '/d/changed', 'y');
     await setData(other, '/d/same', 'y');
-    expect(await told(watcher), 'a watch that fired immediately must not be registered again').toEqual([
+    expect(await drainEvents(watcher), 'a watch that fired immediately must not be registered again').toEqual([
       [NodeDataChanged, '/d/same'],
     ]);
     proves('WE-5', 'OP-24', 'JR-08');
@@ -532,10 +532,10 @@ describeServers('setWatches', (server) => {
     using other = await openSession(running.port);
     const relativeZxid = await prepare(other, '/e');
     const existWatches = ['/e/new', '/e/gone'];
-    expect((await watcher.call('setWatches', { ...none, relativeZxid, existWatches })).err).toBe(0);
-    expect(await told(watcher)).toEqual([[NodeCreated, '/e/new']]);
+    expect((await watcher.call('setWatches', { ...noWatches, relativeZxid, existWatches })).err).toBe(0);
+    expect(await drainEvents(watcher)).toEqual([[NodeCreated, '/e/new']]);
     await createNode(other, '/e/gone');
-    expect(await told(watcher)).toEqual([[NodeCreated, '/e/gone']]);
+    expect(await drainEvents(watcher)).toEqual([[NodeCreated, '/e/gone']]);
     proves('WE-5');
   });
 
@@ -544,13 +544,13 @@ describeServers('setWatches', (server) => {
     using other = await openSession(running.port);
     const relativeZxid = await prepare(other, '/c');
     const childWatches = ['/c/same', '/c/changed', '/c/gone'];
-    expect((await watcher.call('setWatches', { ...none, relativeZxid, childWatches })).err).toBe(0);
-    expect(await told(watcher)).toEqual([
+    expect((await watcher.call('setWatches', { ...noWatches, relativeZxid, childWatches })).err).toBe(0);
+    expect(await drainEvents(watcher)).toEqual([
       [NodeChildrenChanged, '/c/changed'],
       [NodeDeleted, '/c/gone'],
     ]);
     await createNode(other, '/c/same/kid');
-    expect(await told(watcher)).toEqual([[NodeChildrenChanged, '/c/same']]);
+    expect(await drainEvents(watcher)).toEqual([[NodeChildrenChanged, '/c/same']]);
     proves('WE-5');
   });
 
@@ -564,7 +564,7 @@ describeServers('setWatches', (server) => {
       version: -1,
     });
     const dataWatches = ['/z/changed', '/z/gone'];
-    expect((await watcher.call('setWatches', { ...none, relativeZxid, dataWatches })).err).toBe(0);
+    expect((await watcher.call('setWatches', { ...noWatches, relativeZxid, dataWatches })).err).toBe(0);
     const events = await watcher.drainNotifications();
     expect(events.map(({ header }) => header.zxid)).toEqual(events.map(() => -1n));
     const paths = server.name === 'zoowalk' ? ['/z/gone'] : ['/z/changed', '/z/gone'];
@@ -576,7 +576,7 @@ describeServers('setWatches', (server) => {
     using watcher = await openSession(running.port);
     using other = await openSession(running.port);
     const relativeZxid = await prepare(other, '/o');
-    const { err } = await watcher.call('setWatches', { ...none, relativeZxid, dataWatches: ['/o/changed'] });
+    const { err } = await watcher.call('setWatches', { ...noWatches, relativeZxid, dataWatches: ['/o/changed'] });
     expect(err).toBe(0);
     expect(watcher.transcript).toEqual(['event /o/changed', 'reply 1']);
     proves('WE-5', 'FR-05');
@@ -587,18 +587,18 @@ describeServers('setWatches', (server) => {
     using other = await openSession(running.port);
     const relativeZxid = await prepare(other, '/2');
     const request = {
-      ...none,
+      ...noWatches,
       relativeZxid,
       dataWatches: ['/2/changed'],
       persistentWatches: ['/2/changed', '/2/same', '/2/gone'],
       persistentRecursiveWatches: ['/2/new'],
     };
     expect((await watcher.call('setWatches2', request)).err).toBe(0);
-    expect(await told(watcher)).toEqual([[NodeDataChanged, '/2/changed']]);
+    expect(await drainEvents(watcher)).toEqual([[NodeDataChanged, '/2/changed']]);
     for (let i = 0; i < 2; i++) await setData(other, '/2/same', 'y');
     await createNode(other, '/2/new/kid');
     await createNode(other, '/2/gone');
-    expect(await told(watcher)).toEqual([
+    expect(await drainEvents(watcher)).toEqual([
       [NodeDataChanged, '/2/same'],
       [NodeDataChanged, '/2/same'],
       [NodeCreated, '/2/new/kid'],
@@ -625,7 +625,7 @@ describeServers('setWatches', (server) => {
       watcher = await openSession(running.port, { sessionId: id, password, lastZxidSeen: relativeZxid });
       // Like a real client, send setWatches first and pipeline the reads behind it.
       const dataWatches = [...armed];
-      watcher.send('setWatches', { ...none, relativeZxid, dataWatches }, 1);
+      watcher.send('setWatches', { ...noWatches, relativeZxid, dataWatches }, 1);
       for (const [i, path] of dataWatches.entries()) watcher.send('getData', { path, watch: true }, 2 + i);
       for (let i = 0; i <= dataWatches.length; i++) await watcher.reply();
       const missed = dataWatches.filter((path) => changed.includes(path));
@@ -634,11 +634,11 @@ describeServers('setWatches', (server) => {
         ...[0, ...dataWatches.keys()].slice(0, dataWatches.length + 1).map((_, i) => `reply ${1 + i}`),
       ]);
       // The reads have set the watches again.
-      await told(watcher);
+      await drainEvents(watcher);
     }
     for (const path of names) await setData(other, path, 'last');
-    expect(await told(watcher)).toEqual(names.map((path) => [NodeDataChanged, path]));
-    expect(await told(watcher)).toEqual([]);
+    expect(await drainEvents(watcher)).toEqual(names.map((path) => [NodeDataChanged, path]));
+    expect(await drainEvents(watcher)).toEqual([]);
     watcher[Symbol.dispose]();
     proves('WE-5', 'WM-11', 'FR-05', 'HS-6');
   });

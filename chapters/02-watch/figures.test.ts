@@ -8,7 +8,7 @@ import { ScenarioRun } from '#simulator/player/scenario-run.js';
 import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
 
-type Act = (client: ZooKeeper) => Promise<unknown>;
+type Action = (client: ZooKeeper) => Promise<unknown>;
 
 const TEXT = chapterText(import.meta.dirname);
 const NUMBERS = ['no', 'one', 'two', 'three', 'four', 'five', 'six'];
@@ -34,7 +34,7 @@ const eventsTo = (zoo: SimulatedServer, name: string, from: number): string[] =>
 test('the table of which change triggers which watch', async () => {
   const zoo = await start(1);
   const leader = '/payout/leader';
-  const changes: Act[] = [
+  const changes: Action[] = [
     (w1) => w1.create(leader),
     (w1) => w1.setData(leader, 'x'),
     (w1) => w1.setACL(leader, [{ perms: 31, id: { scheme: 'world', id: 'anyone' } }]),
@@ -42,34 +42,34 @@ test('the table of which change triggers which watch', async () => {
     (w1) => w1.delete(`${leader}/x`),
     (w1) => w1.delete(leader),
   ];
-  const oneShot: Record<string, Act> = {
+  const oneShot: Record<string, Action> = {
     'exists `/payout/leader`': (client) => client.exists(leader, { watch }),
     'getChildren `/payout/leader`': (client) => client.getChildren(leader, { watch }),
     'getData `/payout`': (client) => client.getData('/payout', { watch }),
     'getChildren `/payout`': (client) => client.getChildren('/payout', { watch }),
   };
-  const staying: Record<string, Act> = {
+  const persistentWatches: Record<string, Action> = {
     'persistent `/payout/leader`': (client) => client.addWatch(leader, { watch }),
     'persistent `/payout`': (client) => client.addWatch('/payout', { watch }),
     'recursive `/payout`': (client) => client.addWatch('/payout', { watch, recursive: true }),
   };
   const w1 = await zoo.settle(zoo.connect('w1'));
   await zoo.settle(w1.create('/payout'));
-  const rows = Object.keys({ ...oneShot, ...staying }).map((name) => [name]);
+  const rows = Object.keys({ ...oneShot, ...persistentWatches }).map((name) => [name]);
   const clients = new Map<string, ZooKeeper>();
   for (const [name = ''] of rows) clients.set(name, await zoo.settle(zoo.connect(name)));
-  const set = (name: string, act: Act): Promise<unknown> => zoo.settle(act(clients.get(name) as ZooKeeper));
-  for (const [name, act] of Object.entries(staying)) await set(name, act);
+  const set = (name: string, action: Action): Promise<unknown> => zoo.settle(action(clients.get(name) as ZooKeeper));
+  for (const [name, action] of Object.entries(persistentWatches)) await set(name, action);
   for (const change of changes) {
     const notSet = new Set<string>();
-    for (const [name, act] of Object.entries(oneShot)) await set(name, act).catch(() => notSet.add(name));
+    for (const [name, action] of Object.entries(oneShot)) await set(name, action).catch(() => notSet.add(name));
     const from = zoo.transcript.entries.length;
     await zoo.settle(change(w1));
     for (const row of rows) {
       const [name = ''] = row;
       // The table shows a path only if it differs from the row's own.
-      const about = name.startsWith('recursive') ? leader : name.split('`')[1];
-      const events = eventsTo(zoo, name, from).map((event) => event.replace(new RegExp(` ${about}$`), ''));
+      const rowPath = name.startsWith('recursive') ? leader : name.split('`')[1];
+      const events = eventsTo(zoo, name, from).map((event) => event.replace(new RegExp(` ${rowPath}$`), ''));
       row.push(notSet.has(name) ? "(can't be set)" : events.join().replace(` ${leader}/x`, ' `x`'));
     }
   }
@@ -81,14 +81,14 @@ test('the table of which change triggers which watch', async () => {
  */
 function outcome(seed: number, kind: string): Promise<string> {
   const zoo = new SimulatedServer({ seed, network: { ...IDEAL_NETWORK, ...watchAndReadAgain.network } });
-  const play = watchAndReadAgain.run({
+  const run = watchAndReadAgain.run({
     zoo,
     choice: () => kind,
     connect: (name) => zoo.connect(name),
     wait: (durationMs) => new Promise((resolve) => void zoo.simulation.schedule(durationMs, resolve)),
     narrate() {},
   });
-  return zoo.settle(play);
+  return zoo.settle(run);
 }
 
 /** The event count and the values read, for each of the seeds 0 to 99. */
@@ -132,10 +132,11 @@ test('rereading after each event with a persistent watch', async () => {
 
 test('the event is sent before the reply', async () => {
   const { entries } = await ScenarioRun.of(watchAndReadAgain, { seed: 7 });
-  const at = (begin: string): string | undefined => entries.find(({ text }) => text.startsWith(begin))?.atMs.toFixed(3);
+  const sentAt = (prefix: string): string | undefined =>
+    entries.find(({ text }) => text.startsWith(prefix))?.atMs.toFixed(3);
   expect(TEXT.prose).toContain(
-    `\`w2\` was sent the event at ${at('event NodeDataChanged')} ms, ` +
-      `and \`w1\` the reply to the same setData at ${at('reply #3 setData ok')} ms.`,
+    `\`w2\` was sent the event at ${sentAt('event NodeDataChanged')} ms, ` +
+      `and \`w1\` the reply to the same setData at ${sentAt('reply #3 setData ok')} ms.`,
   );
 });
 
@@ -177,19 +178,21 @@ test('the events that a client receives when it reconnects', async () => {
   await zoo.simulation.runUntil(() => packets(zoo, from, 'w2').some(({ text }) => text.includes('setWatches2 ok')));
 
   const lines = packets(zoo, from, 'w2').map(({ text }) => text);
-  const hello = lines
+  const handshake = lines
     .slice(0, 3)
     .join('\n')
     .replace(' child ', `\n${' '.repeat(12)}child `);
-  expect(TEXT.source).toContain(`\`\`\`text\n${hello}\n\`\`\``);
+  expect(TEXT.source).toContain(`\`\`\`text\n${handshake}\n\`\`\``);
   const events = eventsTo(zoo, 'w2', from);
   expect(lines.slice(3, -1)).toEqual(events.map((event) => `event Node${event}`));
   expect(TEXT.prose).toContain(`these ${NUMBERS[events.length]} events came, and then the reply to setWatches2.`);
-  const told = TEXT.table('| watch | what the server finds | so |').flatMap(([watched = '', , so = '']) => {
-    const type = /^Node(\w+)/.exec(so)?.[1];
-    return type === undefined ? [] : [`${type} ${watched.split('`')[1]}`];
-  });
-  expect(told).toEqual(events);
+  const documentedEvents = TEXT.table('| watch | what the server finds | so |').flatMap(
+    ([watched = '', , consequence = '']) => {
+      const type = /^Node(\w+)/.exec(consequence)?.[1];
+      return type === undefined ? [] : [`${type} ${watched.split('`')[1]}`];
+    },
+  );
+  expect(documentedEvents).toEqual(events);
   expect(TEXT.answerTo('While w2 was away')).toBe(events.join(', ').replaceAll('/payout/', ''));
 });
 

@@ -33,7 +33,7 @@ function create(path: string, acl: ACL[] | null = null): void {
 const setData = (path: string) => tree.setData(path, null, 1, zxid(next()), 0);
 const remove = (path: string): void => tree.deleteNode(path, zxid(next()));
 
-const list = (id: string): ACL[] => [{ perms: 31, id: { scheme: 'digest', id } }];
+const digestAcl = (id: string): ACL[] => [{ perms: 31, id: { scheme: 'digest', id } }];
 
 describe('which change triggers which watch', () => {
   beforeEach(() => {
@@ -44,7 +44,7 @@ describe('which change triggers which watch', () => {
   test('a data watch fires on setData and delete', () => {
     watches.data.add('/a', watcher);
     create('/a/c');
-    tree.setAcl('/a', list('x'), 1);
+    tree.setAcl('/a', digestAcl('x'), 1);
     expect(watcher.drainEvents()).toEqual([]);
     setData('/a');
     expect(watcher.drainEvents()).toEqual(['NodeDataChanged /a']);
@@ -149,11 +149,11 @@ describe('which change triggers which watch', () => {
 });
 
 test("a node's event carries its own ACL, and NodeChildrenChanged carries the parent's", () => {
-  create('/a', list('parent'));
+  create('/a', digestAcl('parent'));
   watches.data.add('/a/b', watcher);
   watches.children.add('/a', watcher);
-  create('/a/b', list('child'));
-  expect(watcher.acls).toEqual([list('child'), list('parent')]);
+  create('/a/b', digestAcl('child'));
+  expect(watcher.acls).toEqual([digestAcl('child'), digestAcl('parent')]);
   expect(watcher.zxids).toEqual([2n, 2n]);
   proves('WE-6');
 });
@@ -166,11 +166,12 @@ describe('checking and removing watches by type', () => {
     persistent: () => watches.addPersistent('/a', watcher),
     persistentRecursive: () => watches.addRecursive('/a', watcher),
   };
-  const found = (): string[] => kinds.filter(([, type]) => watches.contains('/a', type, watcher)).map(([name]) => name);
+  const matchingTypes = (): string[] =>
+    kinds.filter(([, type]) => watches.contains('/a', type, watcher)).map(([name]) => name);
 
   test.each(Object.keys(set) as (keyof typeof set)[])('a %s watch matches its own type and the type any', (kind) => {
     set[kind]();
-    expect(found().sort()).toEqual(['any', kind].sort());
+    expect(matchingTypes().sort()).toEqual(['any', kind].sort());
     expect(watches.contains('/b', WatcherType.any, watcher)).toBe(false);
     expect(watches.contains('/a', WatcherType.any, new WatchRecorder())).toBe(false);
   });
@@ -179,7 +180,7 @@ describe('checking and removing watches by type', () => {
     for (const add of Object.values(set)) add();
     expect(watches.remove('/a', WatcherType[kind], watcher)).toBe(true);
     expect(watches.remove('/a', WatcherType[kind], watcher)).toBe(false);
-    expect(found().sort()).toEqual(['any', ...Object.keys(set).filter((other) => other !== kind)].sort());
+    expect(matchingTypes().sort()).toEqual(['any', ...Object.keys(set).filter((other) => other !== kind)].sort());
     proves('WM-6');
   });
 
@@ -187,45 +188,45 @@ describe('checking and removing watches by type', () => {
     for (const add of Object.values(set)) add();
     expect(watches.remove('/a', WatcherType.any, watcher)).toBe(true);
     expect(watches.remove('/a', WatcherType.any, watcher)).toBe(false);
-    expect([found(), watches.data.watchCount, watches.children.watchCount]).toEqual([[], 0, 0]);
+    expect([matchingTypes(), watches.data.watchCount, watches.children.watchCount]).toEqual([[], 0, 0]);
   });
 
   test("removeWatcher removes all of a connection's watches", () => {
     for (const add of Object.values(set)) add();
     watches.removeWatcher(watcher);
-    expect([found(), watches.data.watcherCount, watches.children.watcherCount]).toEqual([[], 0, 0]);
+    expect([matchingTypes(), watches.data.watcherCount, watches.children.watcherCount]).toEqual([[], 0, 0]);
   });
 });
 
 describe('a reconnecting client', () => {
-  const lost = (seen: bigint, given: Partial<SetWatchesRequest>): SetWatchesRequest => ({
-    relativeZxid: zxid(seen),
+  const buildRequest = (lastZxidSeen: bigint, overrides: Partial<SetWatchesRequest>): SetWatchesRequest => ({
+    relativeZxid: zxid(lastZxidSeen),
     dataWatches: [],
     existWatches: [],
     childWatches: [],
-    ...given,
+    ...overrides,
   });
-  const comesBack = (seen: bigint, given: Partial<SetWatchesRequest>) =>
-    setWatches(tree, watches, lost(seen, given), watcher);
+  const reconnect = (lastZxidSeen: bigint, overrides: Partial<SetWatchesRequest>) =>
+    setWatches(tree, watches, buildRequest(lastZxidSeen, overrides), watcher);
 
   test('is notified of missed changes, and its other watches are registered again', () => {
     for (const path of ['/same', '/changed', '/gone']) create(path);
-    const seen = lastZxid;
+    const lastZxidSeen = lastZxid;
     setData('/changed');
     create('/changed/kid');
     remove('/gone');
     create('/new');
     const paths = ['/same', '/changed', '/gone', '/new', '/never'];
-    comesBack(seen, { dataWatches: paths });
+    reconnect(lastZxidSeen, { dataWatches: paths });
     expect(watcher.drainEvents()).toEqual([
       'NodeDataChanged /changed',
       'NodeDeleted /gone',
       'NodeDataChanged /new',
       'NodeDeleted /never',
     ]);
-    comesBack(seen, { existWatches: paths });
+    reconnect(lastZxidSeen, { existWatches: paths });
     expect(watcher.drainEvents()).toEqual(['NodeCreated /same', 'NodeCreated /changed', 'NodeCreated /new']);
-    comesBack(seen, { childWatches: paths });
+    reconnect(lastZxidSeen, { childWatches: paths });
     expect(watcher.drainEvents()).toEqual([
       'NodeChildrenChanged /changed',
       'NodeDeleted /gone',
@@ -241,18 +242,18 @@ describe('a reconnecting client', () => {
     create('/a');
     create('/a/b');
     setData('/a');
-    comesBack(lastZxid, { dataWatches: ['/a'], childWatches: ['/a'] });
+    reconnect(lastZxid, { dataWatches: ['/a'], childWatches: ['/a'] });
     expect(watcher.drainEvents()).toEqual([]);
-    comesBack(lastZxid - 1n, { dataWatches: ['/a'] });
+    reconnect(lastZxid - 1n, { dataWatches: ['/a'] });
     expect(watcher.drainEvents()).toEqual(['NodeDataChanged /a']);
   });
 
   test("is notified with the node's ACL and without a zxid", () => {
-    create('/a', list('x'));
+    create('/a', digestAcl('x'));
     create('/b');
-    comesBack(0n, { dataWatches: ['/a'], childWatches: ['/none'] });
+    reconnect(0n, { dataWatches: ['/a'], childWatches: ['/none'] });
     expect([watcher.acls, watcher.zxids]).toEqual([
-      [list('x'), null],
+      [digestAcl('x'), null],
       [-1n, -1n],
     ]);
   });
@@ -260,7 +261,7 @@ describe('a reconnecting client', () => {
   test('gets its persistent watches back, but not the events that they missed', () => {
     create('/a');
     setData('/a');
-    comesBack(0n, { persistentWatches: ['/a'], persistentRecursiveWatches: ['/b'] });
+    reconnect(0n, { persistentWatches: ['/a'], persistentRecursiveWatches: ['/b'] });
     expect(watcher.drainEvents()).toEqual([]);
     create('/b');
     create('/b/c');
@@ -270,12 +271,12 @@ describe('a reconnecting client', () => {
   });
 
   test('gets MarshallingError for a null path or a null list', () => {
-    const given: Partial<SetWatchesRequest>[] = [
+    const overrides: Partial<SetWatchesRequest>[] = [
       { dataWatches: [null] },
       { childWatches: null },
       { persistentWatches: null },
     ];
-    for (const wrong of given) expect(() => comesBack(0n, wrong)).toThrow('MarshallingError');
+    for (const malformed of overrides) expect(() => reconnect(0n, malformed)).toThrow('MarshallingError');
     expect(watcher.drainEvents()).toEqual([]);
     expect([watches.data.watchCount, watches.children.watchCount]).toEqual([0, 0]);
   });

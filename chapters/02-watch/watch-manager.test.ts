@@ -53,25 +53,25 @@ describe('a standard watch', () => {
 
 test('watchers are notified in registration order, with the zxid and the ACL', () => {
   const manager = new WatchManager();
-  const told: string[] = [];
+  const notified: string[] = [];
   const watchers = ['a', 'b', 'c'].map((name) => new WatchRecorder(name));
   for (const watcher of watchers) {
-    watcher.onEvent = () => told.push(watcher.name);
+    watcher.onEvent = () => notified.push(watcher.name);
     manager.add('/x', watcher);
   }
   const acl = [{ perms: 1, id: { scheme: 'world', id: 'anyone' } }];
   manager.trigger('/x', NodeDeleted, zxid(77n), acl);
-  expect(told).toEqual(['a', 'b', 'c']);
+  expect(notified).toEqual(['a', 'b', 'c']);
   expect(watchers[1]).toMatchObject({ zxids: [77n], acls: [acl] });
 });
 
 test('suppressed watchers are not notified, but their standard watches are removed', () => {
   const manager = new WatchManager();
-  const [knowing, other] = [new WatchRecorder(), new WatchRecorder()];
-  manager.add('/a', knowing);
+  const [suppressed, other] = [new WatchRecorder(), new WatchRecorder()];
+  manager.add('/a', suppressed);
   manager.add('/a', other);
-  manager.trigger('/a', NodeDeleted, zxid(1n), null, new Set([knowing]));
-  expect([knowing.drainEvents(), other.drainEvents()]).toEqual([[], ['NodeDeleted /a']]);
+  manager.trigger('/a', NodeDeleted, zxid(1n), null, new Set([suppressed]));
+  expect([suppressed.drainEvents(), other.drainEvents()]).toEqual([[], ['NodeDeleted /a']]);
   expect(manager.watchCount).toBe(0);
 });
 
@@ -152,15 +152,15 @@ describe('removing', () => {
 
   test('a watcher removes all of its watches and no others', () => {
     const manager = new WatchManager();
-    const [gone, stays] = [new WatchRecorder(), new WatchRecorder()];
+    const [removed, remaining] = [new WatchRecorder(), new WatchRecorder()];
     for (const path of ['/a', '/a/b', '/c']) {
-      for (const mode of [standard, persistent, recursive]) manager.add(path, gone, mode);
+      for (const mode of [standard, persistent, recursive]) manager.add(path, removed, mode);
     }
-    manager.add('/a', stays);
-    manager.removeWatcher(gone);
+    manager.add('/a', remaining);
+    manager.removeWatcher(removed);
     expect(counts(manager)).toEqual([1, 1, 1]);
     for (const path of ['/a', '/a/b', '/c', '/a/b/c']) change(manager, path);
-    expect([gone.drainEvents(), stays.drainEvents()]).toEqual([[], ['NodeDataChanged /a']]);
+    expect([removed.drainEvents(), remaining.drainEvents()]).toEqual([[], ['NodeDataChanged /a']]);
   });
 
   test('a watcher during a notification keeps the tables consistent', () => {
@@ -178,7 +178,7 @@ describe('removing', () => {
   });
 });
 
-type Action = readonly [does: 'add' | 'remove' | 'change' | 'close', path: string, watcher: number, modes: number];
+type Action = readonly [operation: 'add' | 'remove' | 'change' | 'close', path: string, watcher: number, modes: number];
 
 test('any sequence of operations matches a model that is a list of (path, watcher, mode)', () => {
   const path = fc.constantFrom('/', '/a', '/a/a', '/a/a/a', '/b');
@@ -192,38 +192,41 @@ test('any sequence of operations matches a model that is a list of (path, watche
     fc.property(fc.array(action), (actions) => {
       const manager = new WatchManager();
       const watchers = [new WatchRecorder(), new WatchRecorder(), new WatchRecorder()];
-      let list: { at: string; watcher: WatchRecorder; mode: number }[] = [];
-      for (const [does, at, index, modes] of actions) {
+      let list: { watchPath: string; watcher: WatchRecorder; mode: number }[] = [];
+      for (const [operation, watchPath, index, modes] of actions) {
         const watcher = watchers[index] as WatchRecorder;
         const kinds = [standard, persistent, recursive].filter((mode) => (modes & mode) !== 0);
-        const isMeant = (each: (typeof list)[number]): boolean =>
-          each.at === at && each.watcher === watcher && kinds.includes(each.mode as never);
+        const isTargeted = (each: (typeof list)[number]): boolean =>
+          each.watchPath === watchPath && each.watcher === watcher && kinds.includes(each.mode as never);
         const expected = new Set<WatchRecorder>();
-        if (does === 'add') {
+        if (operation === 'add') {
           for (const mode of kinds) {
-            manager.add(at, watcher, mode);
-            if (!list.some((each) => isMeant(each) && each.mode === mode)) list.push({ at, watcher, mode });
+            manager.add(watchPath, watcher, mode);
+            if (!list.some((each) => isTargeted(each) && each.mode === mode)) list.push({ watchPath, watcher, mode });
           }
-        } else if (does === 'remove') {
-          expect(manager.contains(at, watcher, modes)).toBe(list.some(isMeant));
-          expect(manager.remove(at, watcher, modes)).toBe(list.some(isMeant));
-          list = list.filter((each) => !isMeant(each));
-        } else if (does === 'close') {
+        } else if (operation === 'remove') {
+          expect(manager.contains(watchPath, watcher, modes)).toBe(list.some(isTargeted));
+          expect(manager.remove(watchPath, watcher, modes)).toBe(list.some(isTargeted));
+          list = list.filter((each) => !isTargeted(each));
+        } else if (operation === 'close') {
           manager.removeWatcher(watcher);
           list = list.filter((each) => each.watcher !== watcher);
         } else {
           for (const each of list) {
-            if (each.at === at || (each.mode === recursive && pathsAbove(at).includes(each.at)))
+            if (
+              each.watchPath === watchPath ||
+              (each.mode === recursive && ancestorsOf(watchPath).includes(each.watchPath))
+            )
               expected.add(each.watcher);
           }
-          list = list.filter((each) => each.mode !== standard || each.at !== at);
-          change(manager, at);
+          list = list.filter((each) => each.mode !== standard || each.watchPath !== watchPath);
+          change(manager, watchPath);
         }
         for (const each of watchers) expect(each.drainEvents().length).toBe(expected.has(each) ? 1 : 0);
         expect(manager.watchCount).toBe(
-          new Set(list.map((each) => `${each.at} ${watchers.indexOf(each.watcher)}`)).size,
+          new Set(list.map((each) => `${each.watchPath} ${watchers.indexOf(each.watcher)}`)).size,
         );
-        expect(manager.pathCount).toBe(new Set(list.map((each) => each.at)).size);
+        expect(manager.pathCount).toBe(new Set(list.map((each) => each.watchPath)).size);
         expect(manager.watcherCount).toBe(new Set(list.map((each) => each.watcher)).size);
       }
     }),
@@ -231,5 +234,5 @@ test('any sequence of operations matches a model that is a list of (path, watche
   );
 });
 
-const pathsAbove = (path: string): string[] =>
-  path === '/' ? [] : [parentPath(path), ...pathsAbove(parentPath(path))];
+const ancestorsOf = (path: string): string[] =>
+  path === '/' ? [] : [parentPath(path), ...ancestorsOf(parentPath(path))];

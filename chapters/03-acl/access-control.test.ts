@@ -12,8 +12,8 @@ const entry = (scheme: string, id: string, perms: number = Perms.all): ACL => ({
 const IDENTITIES = ['a:1', 'b:2'].map((id) => ({ scheme: 'digest', id }));
 
 test('an auth entry expands to every authenticated identity, once per distinct set of permissions', () => {
-  const asked = [entry('auth', ''), entry('auth', 'x'), entry('digest', 'a:1'), entry('auth', '', Perms.read)];
-  expect(access.normalize(asked, IDENTITIES)).toEqual([
+  const requested = [entry('auth', ''), entry('auth', 'x'), entry('digest', 'a:1'), entry('auth', '', Perms.read)];
+  expect(access.normalize(requested, IDENTITIES)).toEqual([
     entry('digest', 'a:1'),
     entry('digest', 'b:2'),
     entry('digest', 'a:1', Perms.read),
@@ -23,13 +23,13 @@ test('an auth entry expands to every authenticated identity, once per distinct s
 
 test('the size of an ACL in bytes is limited to the maximum request size', () => {
   // Invalid UTF-8 in a request is decoded as U+FFFD, which takes three bytes.
-  const letters = (count: number): ACL[] => [entry('digest', `${'\ufffd'.repeat(count)}:a`)];
-  expect(access.normalize(letters(326), [])).toHaveLength(1);
-  expect(() => access.normalize(letters(328), [])).toThrow(KeeperException.of(ErrorCode.InvalidACL));
+  const aclWithCharacters = (count: number): ACL[] => [entry('digest', `${'\ufffd'.repeat(count)}:a`)];
+  expect(access.normalize(aclWithCharacters(326), [])).toHaveLength(1);
+  expect(() => access.normalize(aclWithCharacters(328), [])).toThrow(KeeperException.of(ErrorCode.InvalidACL));
 });
 
 test('a small request cannot expand to an oversized ACL', () => {
   const identities = Array.from({ length: 20 }, (_, index) => ({ scheme: 'digest', id: `client${index}:hash` }));
-  const asked = Array.from({ length: 100 }, (_, perms) => entry('auth', '', perms));
-  expect(() => access.normalize(asked, identities)).toThrow(KeeperException.of(ErrorCode.InvalidACL));
+  const requested = Array.from({ length: 100 }, (_, perms) => entry('auth', '', perms));
+  expect(() => access.normalize(requested, identities)).toThrow(KeeperException.of(ErrorCode.InvalidACL));
 });

@@ -7,10 +7,10 @@ const entry = (perms: number, scheme: string, id: string): ACL => ({ perms, id: 
 
 const ALICE = [entry(31, 'digest', 'alice:x')];
 const BOB = [entry(31, 'digest', 'bob:y')];
-const NOBODY = [entry(0, 'world', 'anyone')];
+const DENY_ALL = [entry(0, 'world', 'anyone')];
 
 /** All cached ACLs with their ids. */
-const numbers = (cache: AclCache): [number, ACL[]][] => [...cache.entries()].map(({ id, acl }) => [id, acl]);
+const entriesOf = (cache: AclCache): [number, ACL[]][] => [...cache.entries()].map(({ id, acl }) => [id, acl]);
 
 const copyOf = (acl: readonly ACL[]): ACL[] => structuredClone([...acl]);
 
@@ -53,12 +53,12 @@ describe('ACLs', () => {
     cache.addUsage(OPEN_UNSAFE_ACL_ID);
     cache.release(OPEN_UNSAFE_ACL_ID);
     expect([cache.list(OPEN_UNSAFE_ACL_ID), cache.has(OPEN_UNSAFE_ACL_ID)]).toEqual([null, true]);
-    expect(numbers(cache)).toEqual([]);
+    expect(entriesOf(cache)).toEqual([]);
   });
 
   test('that are missing from the cache deny all access', () => {
     const cache = new AclCache();
-    expect([cache.has(5), cache.list(5)]).toEqual([false, NOBODY]);
+    expect([cache.has(5), cache.list(5)]).toEqual([false, DENY_ALL]);
   });
 });
 
@@ -68,9 +68,9 @@ describe('an ACL', () => {
     const id = cache.acquire(ALICE);
     cache.acquire(ALICE);
     cache.release(id);
-    expect(numbers(cache)).toEqual([[id, ALICE]]);
+    expect(entriesOf(cache)).toEqual([[id, ALICE]]);
     cache.release(id);
-    expect(numbers(cache)).toEqual([]);
+    expect(entriesOf(cache)).toEqual([]);
     cache.release(id);
     expect(cache.acquire(BOB)).toBe(id + 1);
     expect(cache.acquire(ALICE)).toBe(id + 2);
@@ -97,7 +97,7 @@ describe('a restored cache', () => {
     const cache = restored([1, ALICE], [2, BOB]);
     cache.addUsage(2);
     cache.purgeUnused();
-    expect(numbers(cache)).toEqual([[2, BOB]]);
+    expect(entriesOf(cache)).toEqual([[2, BOB]]);
     expect(cache.acquire(ALICE)).toBe(3);
   });
 
@@ -126,7 +126,7 @@ describe('a restored cache', () => {
     cache.addUsage(2);
     cache.release(1);
     expect(cache.acquire(ALICE)).toBe(2);
-    expect(numbers(cache)).toEqual([[2, ALICE]]);
+    expect(entriesOf(cache)).toEqual([[2, ALICE]]);
   });
 });
 
@@ -141,7 +141,7 @@ test('after any sequence of acquires and releases, ids in use resolve correctly 
         else if (used.length > 0) cache.release((used.splice(index % used.length, 1)[0] as [number, number])[0]);
         for (const [id, listIndex] of used) expect(cache.list(id)).toEqual(lists[listIndex]);
         const inUse = new Set(used.map(([id]) => id).filter((id) => id !== OPEN_UNSAFE_ACL_ID));
-        expect(numbers(cache).map(([id]) => id)).toEqual([...inUse].sort((a, b) => a - b));
+        expect(entriesOf(cache).map(([id]) => id)).toEqual([...inUse].sort((a, b) => a - b));
       }
     }),
   );

@@ -68,8 +68,8 @@ describe('a permission check', () => {
     fc.assert(
       fc.property(fc.array(entry, { maxLength: 20, size: 'max' }), fc.array(client), (acl, clients) => {
         for (const identities of clients) {
-          for (const needed of [Perms.read, Perms.write, Perms.read | Perms.admin]) {
-            expect(bounded.permits(acl, needed, identities)).toBe(plain.permits(acl, needed, identities));
+          for (const requiredPerms of [Perms.read, Perms.write, Perms.read | Perms.admin]) {
+            expect(bounded.permits(acl, requiredPerms, identities)).toBe(plain.permits(acl, requiredPerms, identities));
           }
         }
       }),
@@ -117,10 +117,10 @@ describe('a new ACL', () => {
   });
 
   test('expands a repeated auth entry once', () => {
-    using meaningOf = vi.spyOn(access, 'expandEntry');
+    using expandEntry = vi.spyOn(access, 'expandEntry');
     const repeated = listOf(1000, () => auth(Perms.all));
     expect(access.normalize(repeated, listOf(5, user))).toHaveLength(5);
-    expect(meaningOf.mock.calls.length).toBe(1);
+    expect(expandEntry.mock.calls.length).toBe(1);
   });
 
   test('in a multi is not expanded for the remaining steps once the total is too large', () => {

@@ -27,7 +27,7 @@ const digest = (perms: number, id: string): ACL => ({ perms, id: { scheme: 'dige
 const ip = (perms: number, id: string): ACL => ({ perms, id: { scheme: 'ip', id } });
 const auth: ACL = { perms: ALL, id: { scheme: 'auth', id: '' } };
 
-const prove = (session: RawSession, scheme: string, text: string) =>
+const authenticate = (session: RawSession, scheme: string, text: string) =>
   session.call('auth', { type: 0, scheme, auth: Buffer.from(text) });
 const aclOf = async (session: RawSession, path: string): Promise<ACL[] | null> =>
   (await session.ok('getACL', { path })).acl;
@@ -38,21 +38,24 @@ describeServers('the digest scheme', (server) => {
   test('a node created with an auth entry is accessible only to its creator', async () => {
     using w1 = await openSession(running.port);
     using w2 = await openSession(running.port);
-    expect((await prove(w1, 'digest', 'w1:secret')).err).toBe(0);
+    expect((await authenticate(w1, 'digest', 'w1:secret')).err).toBe(0);
     await createNode(w1, '/private', { acl: [auth], data: 'x' });
     expect((await w2.call('getData', { path: '/private', watch: false })).err).toBe(NO_AUTH);
     expect((await w1.ok('getData', { path: '/private', watch: false })).data?.toString()).toBe('x');
     expect(await aclOf(w1, '/private')).toEqual([digest(ALL, generateDigest('w1:secret'))]);
-    expect((await prove(w2, 'digest', 'w1:wrong')).err, 'a wrong password authenticates a different identity').toBe(0);
+    expect(
+      (await authenticate(w2, 'digest', 'w1:wrong')).err,
+      'a wrong password authenticates a different identity',
+    ).toBe(0);
     expect((await w2.call('getData', { path: '/private', watch: false })).err).toBe(NO_AUTH);
-    expect((await prove(w2, 'digest', 'w1:secret')).err).toBe(0);
+    expect((await authenticate(w2, 'digest', 'w1:secret')).err).toBe(0);
     expect((await w2.call('getData', { path: '/private', watch: false })).err).toBe(0);
     proves('AU-1', 'AU-2', 'SC-2', 'SC-3', 'AL-02', 'XID-4', 'OP-23', 'JR-05');
   });
 
   test('the hash covers the UTF-8 bytes of the user name and password', async () => {
     using session = await openSession(running.port);
-    await prove(session, 'digest', 'jürgen:pässwörd:with:colons');
+    await authenticate(session, 'digest', 'jürgen:pässwörd:with:colons');
     await createNode(session, '/umlauts', { acl: [auth] });
     expect(await aclOf(session, '/umlauts')).toEqual([digest(ALL, generateDigest('jürgen:pässwörd:with:colons'))]);
     proves('AL-02');
@@ -60,15 +63,15 @@ describeServers('the digest scheme', (server) => {
 
   test('a client with several identities has the permissions of all of them, and auth expands to each', async () => {
     using session = await openSession(running.port);
-    await prove(session, 'digest', 'a:1');
-    await prove(session, 'digest', 'b:2');
+    await authenticate(session, 'digest', 'a:1');
+    await authenticate(session, 'digest', 'b:2');
     await createNode(session, '/two', { acl: [auth] });
     expect(await aclOf(session, '/two')).toEqual([
       digest(ALL, generateDigest('a:1')),
       digest(ALL, generateDigest('b:2')),
     ]);
     using other = await openSession(running.port);
-    await prove(other, 'digest', 'b:2');
+    await authenticate(other, 'digest', 'b:2');
     expect((await other.call('getData', { path: '/two', watch: false })).err).toBe(0);
     proves('AU-2', 'SC-2');
   });
@@ -78,7 +81,7 @@ describeServers('the digest scheme', (server) => {
     const entries = [digest(ALL, generateDigest('boss:1')), world(READ)];
     await createNode(session, '/masked', { acl: entries });
     expect(await aclOf(session, '/masked')).toEqual([digest(ALL, 'boss:x'), world(READ)]);
-    await prove(session, 'digest', 'boss:1');
+    await authenticate(session, 'digest', 'boss:1');
     expect(await aclOf(session, '/masked')).toEqual(entries);
     proves('AL-06');
   });
@@ -109,7 +112,7 @@ describeServers('failed authentication', (server) => {
   for (const scheme of ['world', 'kerberos', '']) {
     test(`scheme "${scheme}" fails with −115 and closes the connection`, async () => {
       using session = await openSession(running.port);
-      expect((await prove(session, scheme, 'anyone')).err).toBe(-115);
+      expect((await authenticate(session, scheme, 'anyone')).err).toBe(-115);
       await session.connection.closed;
       proves('AU-1', 'ER-21');
     });
@@ -117,7 +120,7 @@ describeServers('failed authentication', (server) => {
 
   test('the ip scheme succeeds, because every connection has an ip identity', async () => {
     using session = await openSession(running.port);
-    expect((await prove(session, 'ip', '')).err).toBe(0);
+    expect((await authenticate(session, 'ip', '')).err).toBe(0);
     expect((await session.call('whoAmI', null)).response?.clientInfo).toEqual([
       { authScheme: 'ip', user: running.host },
     ]);
@@ -158,7 +161,7 @@ describeServers('the ip scheme', (server) => {
 
 describeServers('ACL validation', (server) => {
   const running = useSharedServer(server);
-  const invalid: [what: string, acl: ACL[] | null][] = [
+  const invalid: [description: string, acl: ACL[] | null][] = [
     ['a null ACL', null],
     ['an empty ACL', []],
     ['an unknown scheme', [{ perms: ALL, id: { scheme: 'nobody', id: 'x' } }]],
@@ -167,8 +170,8 @@ describeServers('ACL validation', (server) => {
     ['a digest without a colon', [digest(ALL, 'user')]],
     ['an auth entry from an unauthenticated client', [auth]],
   ];
-  for (const [what, acl] of invalid) {
-    test(`${what} is rejected`, async () => {
+  for (const [description, acl] of invalid) {
+    test(`${description} is rejected`, async () => {
       using session = await openSession(running.port);
       expect((await session.call('create', createRequest('/refused', { acl }))).err).toBe(INVALID_ACL);
       await createNode(session, '/is-there').catch(() => undefined);
@@ -211,74 +214,79 @@ describeServers('the permission that each operation requires', (server) => {
   const node = '/needs/node';
   const operations: {
     name: string;
-    needs: number;
-    of: 'node' | 'parent';
+    requiredPerms: number;
+    target: 'node' | 'parent';
     run: (session: RawSession) => Promise<number>;
   }[] = [
     {
       name: 'getData',
-      needs: READ,
-      of: 'node',
+      requiredPerms: READ,
+      target: 'node',
       run: async (s) => (await s.call('getData', { path: node, watch: false })).err,
     },
     {
       name: 'getChildren',
-      needs: READ,
-      of: 'node',
+      requiredPerms: READ,
+      target: 'node',
       run: async (s) => (await s.call('getChildren', { path: node, watch: false })).err,
     },
     {
       name: 'getChildren2',
-      needs: READ,
-      of: 'node',
+      requiredPerms: READ,
+      target: 'node',
       run: async (s) => (await s.call('getChildren2', { path: node, watch: false })).err,
     },
     {
       name: 'getAllChildrenNumber',
-      needs: READ,
-      of: 'node',
+      requiredPerms: READ,
+      target: 'node',
       run: async (s) => (await s.call('getAllChildrenNumber', { path: node })).err,
     },
     {
       name: 'setData',
-      needs: WRITE,
-      of: 'node',
+      requiredPerms: WRITE,
+      target: 'node',
       run: async (s) => (await s.call('setData', setDataRequest(node, ''))).err,
     },
-    { name: 'getACL', needs: READ | ADMIN, of: 'node', run: async (s) => (await s.call('getACL', { path: node })).err },
+    {
+      name: 'getACL',
+      requiredPerms: READ | ADMIN,
+      target: 'node',
+      run: async (s) => (await s.call('getACL', { path: node })).err,
+    },
     {
       name: 'create',
-      needs: CREATE,
-      of: 'parent',
+      requiredPerms: CREATE,
+      target: 'parent',
       run: async (s) => (await s.call('create', createRequest('/needs/new'))).err,
     },
     {
       name: 'delete',
-      needs: DELETE,
-      of: 'parent',
+      requiredPerms: DELETE,
+      target: 'parent',
       run: async (s) => (await s.call('delete', deleteRequest(node))).err,
     },
     {
       name: 'addWatch',
-      needs: 0,
-      of: 'node',
+      requiredPerms: 0,
+      target: 'node',
       run: async (s) => (await s.call('addWatch', { path: node, mode: 0 })).err,
     },
-    { name: 'sync', needs: 0, of: 'node', run: async (s) => (await s.call('sync', { path: node })).err },
+    { name: 'sync', requiredPerms: 0, target: 'node', run: async (s) => (await s.call('sync', { path: node })).err },
   ];
   const bits = [READ, WRITE, CREATE, DELETE, ADMIN];
 
-  for (const { name, needs, of, run } of operations) {
-    test(`${name} requires ${needs === 0 ? 'no permission' : `permission ${needs} on the ${of}`}`, async () => {
+  for (const { name, requiredPerms, target, run } of operations) {
+    test(`${name} requires ${requiredPerms === 0 ? 'no permission' : `permission ${requiredPerms} on the ${target}`}`, async () => {
       using session = await openSession(running.port);
-      await prove(session, 'digest', 'owner:1');
+      await authenticate(session, 'digest', 'owner:1');
       const owner = digest(ALL, generateDigest('owner:1'));
       using anyone = await openSession(running.port);
       for (const bit of bits) {
-        const list = (kind: 'node' | 'parent') => [owner, world(of === kind ? bit : ALL)];
+        const list = (kind: 'node' | 'parent') => [owner, world(target === kind ? bit : ALL)];
         await createNode(session, '/needs', { acl: list('parent') });
         await createNode(session, node, { acl: list('node') });
-        const allowed = needs === 0 || (needs & bit) !== 0;
+        const allowed = requiredPerms === 0 || (requiredPerms & bit) !== 0;
         expect(await run(anyone), `permission ${bit}`).toBe(allowed ? 0 : NO_AUTH);
         for (const path of [node, '/needs/new', '/needs']) await session.call('delete', deleteRequest(path));
       }
@@ -327,9 +335,9 @@ describeServers('the super user', (server) => {
     using session = await openSession(running.port);
     await createNode(session, '/locked', { acl: [digest(READ, generateDigest('nobody:1'))] });
     expect((await session.call('setData', setDataRequest('/locked', 'x'))).err).toBe(NO_AUTH);
-    await prove(session, 'digest', 'super:wrong');
+    await authenticate(session, 'digest', 'super:wrong');
     expect((await session.call('setData', setDataRequest('/locked', 'x'))).err).toBe(NO_AUTH);
-    await prove(session, 'digest', 'super:admin');
+    await authenticate(session, 'digest', 'super:admin');
     expect((await session.call('setData', setDataRequest('/locked', 'x'))).err).toBe(0);
     expect((await session.call('setACL', { path: '/locked', acl: [world(ALL)], version: -1 })).err).toBe(0);
     proves('SC-7', 'AL-13', 'AL-04');
@@ -354,7 +362,7 @@ describeServers('a non-default digest algorithm', (server) => {
 
   test('is used to hash passwords', async () => {
     using session = await openSession(running.port);
-    await prove(session, 'digest', 'w1:secret');
+    await authenticate(session, 'digest', 'w1:secret');
     await createNode(session, '/hashed', { acl: [auth] });
     expect(await aclOf(session, '/hashed')).toEqual([digest(ALL, generateDigest('w1:secret', 'SHA3-256'))]);
     proves('AL-02');
@@ -370,7 +378,7 @@ describeServers('a server without the digest scheme', (server) => {
     using session = await openSession(running.port);
     const request = createRequest('/by-digest', { acl: [digest(ALL, generateDigest('w1:secret'))] });
     expect((await session.call('create', request)).err).toBe(INVALID_ACL);
-    expect((await prove(session, 'digest', 'w1:secret')).err).toBe(-115);
+    expect((await authenticate(session, 'digest', 'w1:secret')).err).toBe(-115);
     proves('AL-12');
   });
 });
@@ -384,16 +392,16 @@ describeServers('a server that enforces authentication', (server) => {
     ['a read', (session) => session.call('getData', { path: '/', watch: false })],
     ['a write', (session) => session.call('create', createRequest('/by-nobody'))],
     ['a ping', (session) => session.call('ping', null)],
-  ])('rejects %s from an unauthenticated client and closes the connection', async (_what, ask) => {
+  ])('rejects %s from an unauthenticated client and closes the connection', async (_description, send) => {
     using session = await openSession(running.port);
-    expect((await ask(session)).err).toBe(-124);
+    expect((await send(session)).err).toBe(-124);
     await session.connection.closed;
     proves('AU-6');
   });
 
   test('serves an authenticated client', async () => {
     using session = await openSession(running.port);
-    expect((await prove(session, 'digest', 'w1:secret')).err).toBe(0);
+    expect((await authenticate(session, 'digest', 'w1:secret')).err).toBe(0);
     await createNode(session, '/by-w1');
     proves('AU-6');
   });

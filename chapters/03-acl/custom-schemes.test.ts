@@ -66,18 +66,18 @@ describe('a custom auth scheme', () => {
       expect((await alice.call('getData', { path, watch: false })).err).toBe(0);
       expect((await guest.call('getData', { path, watch: false })).err).toBe(ErrorCode.NoAuth);
     }
-    const strange = createRequest('/strange', { acl: [entry('not a name')] });
-    expect((await alice.call('create', strange)).err).toBe(ErrorCode.InvalidACL);
+    const invalidRequest = createRequest('/strange', { acl: [entry('not a name')] });
+    expect((await alice.call('create', invalidRequest)).err).toBe(ErrorCode.InvalidACL);
     proves('SC-10');
   });
 
   test('may be asynchronous: earlier requests lack the new identity, and later ones wait for it', async () => {
-    let tell: (ids: string[] | null) => void = () => {};
-    const isAsked = new Promise<void>((resolve) => {
+    let resolveIds: (ids: string[] | null) => void = () => {};
+    const lookupStarted = new Promise<void>((resolve) => {
       directory = () => {
         resolve();
-        return new Promise((answer) => {
-          tell = answer;
+        return new Promise((resolveLookup) => {
+          resolveIds = resolveLookup;
         });
       };
     });
@@ -86,11 +86,11 @@ describe('a custom auth scheme', () => {
     session.send('setData', setDataRequest('/hers', 'too early'));
     session.send('auth', { type: 0, scheme: 'badge', auth: Buffer.from('alice') });
     session.send('setData', setDataRequest('/hers', 'in time'));
-    await isAsked;
+    await lookupStarted;
     expect((await session.reply()).header.err).toBe(ErrorCode.NoAuth);
     using other = await openSession(server.port);
     expect((await other.call('exists', { path: '/', watch: false })).err, 'other clients must still be served').toBe(0);
-    tell(['alice']);
+    resolveIds(['alice']);
     expect((await session.reply()).header).toMatchObject({ xid: -4, err: 0 });
     expect((await session.reply()).header.err).toBe(0);
   });
@@ -154,11 +154,11 @@ describe('an invalid auth scheme', () => {
 
 describe('an auth provider module named in zoo.cfg', () => {
   const text = chapterText(import.meta.dirname);
-  const folder = mkdtempSync(join(tmpdir(), 'zoowalk-schemes-'));
-  afterAll(() => rmSync(folder, { recursive: true }));
+  const tempDir = mkdtempSync(join(tmpdir(), 'zoowalk-schemes-'));
+  afterAll(() => rmSync(tempDir, { recursive: true }));
   const module = (name: string, source: string): string => {
-    writeFileSync(join(folder, name), source);
-    return join(folder, name);
+    writeFileSync(join(tempDir, name), source);
+    return join(tempDir, name);
   };
 
   test('works exactly as printed in the chapter', async () => {
@@ -179,7 +179,7 @@ describe('an auth provider module named in zoo.cfg', () => {
 
   test('prevents startup if it cannot be loaded', async () => {
     const start = (path: string) => startServer({ config: { 'authProvider.ldap': path } });
-    await expect(start(join(folder, 'none.mjs'))).rejects.toThrow(
+    await expect(start(join(tempDir, 'none.mjs'))).rejects.toThrow(
       /^config\.authProvider\.ldap is ".*none\.mjs", but .* cannot be/,
     );
     await expect(start(module('empty.mjs', ''))).rejects.toThrow('an auth scheme must be an object, not undefined');

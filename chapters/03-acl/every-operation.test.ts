@@ -29,20 +29,24 @@ import { proves } from '#testing/harness/proves.js';
 
 interface Operation {
   /** Any one of these permissions is enough. 0 means that no ACL is checked. */
-  readonly needs: number;
+  readonly requiredPerms: number;
   /** The node whose ACL is checked. */
-  readonly of: 'node' | 'parent';
+  readonly target: 'node' | 'parent';
   /** @returns the error code that the client receives */
-  readonly ask: (session: RawSession, path: string) => Promise<number>;
+  readonly send: (session: RawSession, path: string) => Promise<number>;
   /** The error code that a permitted client receives. Defaults to OK. */
   readonly allowed?: ErrorCode;
 }
 
-const err = async (answer: Promise<{ readonly err: number }>): Promise<number> => (await answer).err;
-const onNode = (needs: number, ask: Operation['ask']): Operation => ({ needs, of: 'node', ask });
-const onParent = (needs: number, ask: Operation['ask']): Operation => ({ needs, of: 'parent', ask });
-const free = (ask: Operation['ask'], allowed?: ErrorCode): Operation => ({
-  ...onNode(0, ask),
+const err = async (reply: Promise<{ readonly err: number }>): Promise<number> => (await reply).err;
+const onNode = (requiredPerms: number, send: Operation['send']): Operation => ({ requiredPerms, target: 'node', send });
+const onParent = (requiredPerms: number, send: Operation['send']): Operation => ({
+  requiredPerms,
+  target: 'parent',
+  send,
+});
+const unchecked = (send: Operation['send'], allowed?: ErrorCode): Operation => ({
+  ...onNode(0, send),
   ...(allowed && { allowed }),
 });
 
@@ -61,9 +65,9 @@ const watches = (path: string) => ({
 const membership = { joiningServers: null, leavingServers: '9', newMembers: null, curConfigId: -1n };
 
 /** Excludes the operations that concern the connection instead of a node. */
-type AboutNodes = Exclude<OperationName, 'ping' | 'auth' | 'sasl' | 'whoAmI' | 'closeSession'>;
+type NodeOperationName = Exclude<OperationName, 'ping' | 'auth' | 'sasl' | 'whoAmI' | 'closeSession'>;
 
-const operationsOf = (server: Pick<ServerUnderTest, 'has'>): Readonly<Record<AboutNodes, Operation>> => ({
+const operationsOf = (server: Pick<ServerUnderTest, 'has'>): Readonly<Record<NodeOperationName, Operation>> => ({
   create: onParent(Perms.create, (s, path) => err(s.call('create', createRequest(`${path}-2`)))),
   create2: onParent(Perms.create, (s, path) => err(s.call('create2', createRequest(`${path}-2`)))),
   createContainer: onParent(Perms.create, (s, path) =>
@@ -90,27 +94,27 @@ const operationsOf = (server: Pick<ServerUnderTest, 'has'>): Readonly<Record<Abo
   multiRead: onNode(Perms.read, (s, path) =>
     inMulti(s, 'multiRead', { type: OpCode.getData, record: { path, watch: false } }),
   ),
-  sync: free((s, path) => err(s.call('sync', { path }))),
-  addWatch: free((s, path) => err(s.call('addWatch', { path, mode: 0 }))),
-  setWatches: free((s, path) => err(s.call('setWatches', watches(path)))),
-  setWatches2: free((s, path) =>
+  sync: unchecked((s, path) => err(s.call('sync', { path }))),
+  addWatch: unchecked((s, path) => err(s.call('addWatch', { path, mode: 0 }))),
+  setWatches: unchecked((s, path) => err(s.call('setWatches', watches(path)))),
+  setWatches2: unchecked((s, path) =>
     err(s.call('setWatches2', { ...watches(path), persistentWatches: [path], persistentRecursiveWatches: [] })),
   ),
-  checkWatches: free((s, path) => err(s.call('checkWatches', { path, type: 3 })), ErrorCode.NoWatcher),
-  removeWatches: free((s, path) => err(s.call('removeWatches', { path, type: 3 })), ErrorCode.NoWatcher),
-  getEphemerals: free((s, path) => err(s.call('getEphemerals', { prefixPath: path }))),
-  reconfig: free((s) => err(s.call('reconfig', membership)), ErrorCode.ReconfigDisabled),
+  checkWatches: unchecked((s, path) => err(s.call('checkWatches', { path, type: 3 })), ErrorCode.NoWatcher),
+  removeWatches: unchecked((s, path) => err(s.call('removeWatches', { path, type: 3 })), ErrorCode.NoWatcher),
+  getEphemerals: unchecked((s, path) => err(s.call('getEphemerals', { prefixPath: path }))),
+  reconfig: unchecked((s) => err(s.call('reconfig', membership)), ErrorCode.ReconfigDisabled),
 });
 
 // ----------------------------------------------------------------------------------------------- the schemes
 
 const authority = new CertificateAuthority();
-const folder = mkdtempSync(join(tmpdir(), 'zoowalk-every-operation-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const tempDir = mkdtempSync(join(tmpdir(), 'zoowalk-every-operation-'));
+afterAll(() => rmSync(tempDir, { recursive: true }));
 
-function store(name: string, text: string): string {
-  writeFileSync(join(folder, name), text);
-  return join(folder, name);
+function writeTempFile(name: string, text: string): string {
+  writeFileSync(join(tempDir, name), text);
+  return join(tempDir, name);
 }
 
 const W1 = 'CN=w1,OU=payout,O=Example';
@@ -127,91 +131,100 @@ async function loggedInBySasl(port: number, username: string, password: string):
   const session = await openSession(port);
   const client = new DigestMd5Client(CLIENT_SERVICE, { username, password }, new RealRandom());
   for (let token: Buffer | null = Buffer.alloc(0); token !== null; ) {
-    const answer = await session.ok('sasl', { token });
-    token = client.next(answer.token ?? Buffer.alloc(0));
+    const reply = await session.ok('sasl', { token });
+    token = client.next(reply.token ?? Buffer.alloc(0));
   }
   return session;
 }
 
 const digest = (userAndPassword: string): Id => ({ scheme: 'digest', id: generateDigest(userAndPassword) });
-const NOBODY: ACL = { perms: Perms.all, id: digest('nobody:here') };
+const UNKNOWN_USER_ENTRY: ACL = { perms: Perms.all, id: digest('nobody:here') };
 
 interface Scheme {
   readonly name: string;
-  readonly enter: (port: number) => Promise<RawSession>;
+  readonly connect: (port: number) => Promise<RawSession>;
   /** The client's identity. */
-  readonly own: Id;
+  readonly ownId: Id;
   /** A different identity of the same scheme. */
   readonly other?: Id;
 }
 
 const schemes: readonly Scheme[] = [
-  { name: 'world', enter: (port) => openSession(port), own: ANYONE_ID_UNSAFE },
+  { name: 'world', connect: (port) => openSession(port), ownId: ANYONE_ID_UNSAFE },
   {
     name: 'ip',
-    enter: (port) => openSession(port),
-    own: { scheme: 'ip', id: '127.0.0.0/8' },
+    connect: (port) => openSession(port),
+    ownId: { scheme: 'ip', id: '127.0.0.0/8' },
     other: { scheme: 'ip', id: '10.0.0.0/8' },
   },
   {
     name: 'digest',
-    enter: (port) => loggedIn(port, 'w1:secret'),
-    own: digest('w1:secret'),
+    connect: (port) => loggedIn(port, 'w1:secret'),
+    ownId: digest('w1:secret'),
     other: digest('w1:another'),
   },
   {
     name: 'auth',
-    enter: (port) => loggedIn(port, 'w1:secret'),
-    own: { scheme: 'auth', id: '' },
+    connect: (port) => loggedIn(port, 'w1:secret'),
+    ownId: { scheme: 'auth', id: '' },
     other: digest('w2:secret'),
   },
   {
     name: 'x509',
-    enter: (port) => openSession(port, { tls: { ...authority.issue(W1), ca: authority.cert } }),
-    own: { scheme: 'x509', id: W1 },
+    connect: (port) => openSession(port, { tls: { ...authority.issue(W1), ca: authority.cert } }),
+    ownId: { scheme: 'x509', id: W1 },
     other: { scheme: 'x509', id: W1.replace('w1', 'w2') },
   },
   {
     name: 'sasl',
-    enter: (port) => loggedInBySasl(port, 'w1', 'secret'),
-    own: { scheme: 'sasl', id: 'w1' },
+    connect: (port) => loggedInBySasl(port, 'w1', 'secret'),
+    ownId: { scheme: 'sasl', id: 'w1' },
     other: { scheme: 'sasl', id: 'w2' },
   },
 ];
 
 test("the chapter's table lists the correct permission for each operation", () => {
   const rows = chapterText(import.meta.dirname).table('| operation | needs | of |');
-  const told = rows.flatMap(([names = '', ...what]) => [...names.matchAll(/`(\w+)`/g)].map(([, name]) => [name, what]));
-  const permission = (needs: number): string =>
+  const documented = rows.flatMap(([names = '', ...columns]) =>
+    [...names.matchAll(/`(\w+)`/g)].map(([, name]) => [name, columns]),
+  );
+  const permission = (requiredPerms: number): string =>
     Object.entries(Perms)
-      .filter(([name, bit]) => name !== 'all' && (needs & bit) !== 0)
+      .filter(([name, bit]) => name !== 'all' && (requiredPerms & bit) !== 0)
       .map(([name]) => name.toUpperCase())
       .join(' or ');
   const own = Object.entries(operationsOf({ has: () => true }))
     // The text after the table covers these two.
     .filter(([name]) => name !== 'multi' && name !== 'reconfig')
-    .map(([name, { needs, of }]) => [name, needs === 0 ? ['nothing', ''] : [permission(needs), `the ${of}`]]);
-  expect(Object.fromEntries(told)).toEqual(Object.fromEntries(own));
+    .map(([name, { requiredPerms, target }]) => [
+      name,
+      requiredPerms === 0 ? ['nothing', ''] : [permission(requiredPerms), `the ${target}`],
+    ]);
+  expect(Object.fromEntries(documented)).toEqual(Object.fromEntries(own));
 });
 
 let cells = 0;
 
 /** Creates a parent and a child. The one whose ACL the operation checks gets `entries`, and the other denies access. */
-async function nodeWith(session: RawSession, { of }: Operation, entries: readonly ACL[]): Promise<string> {
+async function createNodeWithAcl(session: RawSession, { target }: Operation, entries: readonly ACL[]): Promise<string> {
   const parent = `/cell-${++cells}`;
   await createNode(session, parent);
-  await createNode(session, `${parent}/node`, { acl: of === 'node' ? entries : [NOBODY] });
-  await session.ok('setACL', { path: parent, acl: of === 'parent' ? [...entries] : [NOBODY], version: -1 });
+  await createNode(session, `${parent}/node`, { acl: target === 'node' ? entries : [UNKNOWN_USER_ENTRY] });
+  await session.ok('setACL', {
+    path: parent,
+    acl: target === 'parent' ? [...entries] : [UNKNOWN_USER_ENTRY],
+    version: -1,
+  });
   return `${parent}/node`;
 }
 
-type Table = Record<string, { readonly allowed: number; readonly refused: number }>;
+type Table = Record<string, { readonly allowed: number; readonly denied: number }>;
 
 const expected = (operations: Readonly<Record<string, Operation>>): Table =>
   Object.fromEntries(
-    Object.entries(operations).map(([name, { needs, allowed = ErrorCode.OK }]) => [
+    Object.entries(operations).map(([name, { requiredPerms, allowed = ErrorCode.OK }]) => [
       name,
-      { allowed, refused: needs === 0 ? allowed : ErrorCode.NoAuth },
+      { allowed, denied: requiredPerms === 0 ? allowed : ErrorCode.NoAuth },
     ]),
   );
 
@@ -224,28 +237,31 @@ describeServers('every operation', (server) => {
       'client.portUnification': 'true',
       'authProvider.sasl': 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider',
       'authProvider.x509': 'org.apache.zookeeper.server.auth.X509AuthenticationProvider',
-      'ssl.keyStore.location': store('zoo1.pem', zoo1.key + zoo1.cert),
-      'ssl.trustStore.location': store('ca.pem', authority.cert),
+      'ssl.keyStore.location': writeTempFile('zoo1.pem', zoo1.key + zoo1.cert),
+      'ssl.trustStore.location': writeTempFile('ca.pem', authority.cert),
       'DigestAuthenticationProvider.superDigest': generateDigest('super:admin'),
     },
     properties: {
       'zookeeper.serverCnxnFactory': 'org.apache.zookeeper.server.NettyServerCnxnFactory',
-      'java.security.auth.login.config': store('jaas.conf', JAAS),
+      'java.security.auth.login.config': writeTempFile('jaas.conf', JAAS),
     },
   });
 
   test.each(schemes)(
     'checks permissions for a client authenticated with the scheme $name',
-    async ({ enter, own, other }) => {
-      using session = await enter(running.port);
+    async ({ connect, ownId, other }) => {
+      using session = await connect(running.port);
       const table: Table = {};
       for (const [name, operation] of Object.entries(operations)) {
-        const { needs, ask } = operation;
-        const just = [{ perms: needs || Perms.read, id: own }];
-        const others = [{ perms: Perms.all & ~needs, id: own }, other ? { perms: Perms.all, id: other } : NOBODY];
+        const { requiredPerms, send } = operation;
+        const requiredOnly = [{ perms: requiredPerms || Perms.read, id: ownId }];
+        const allButRequired = [
+          { perms: Perms.all & ~requiredPerms, id: ownId },
+          other ? { perms: Perms.all, id: other } : UNKNOWN_USER_ENTRY,
+        ];
         table[name] = {
-          allowed: await ask(session, await nodeWith(session, operation, just)),
-          refused: await ask(session, await nodeWith(session, operation, others)),
+          allowed: await send(session, await createNodeWithAcl(session, operation, requiredOnly)),
+          denied: await send(session, await createNodeWithAcl(session, operation, allButRequired)),
         };
       }
       expect(table).toEqual(expected(operations));
@@ -258,9 +274,9 @@ describeServers('every operation', (server) => {
     using mistyped = await loggedIn(running.port, 'super:adnim');
     const table: Table = {};
     for (const [name, operation] of Object.entries(operations)) {
-      const path = await nodeWith(mistyped, operation, [NOBODY]);
-      const refused = await operation.ask(mistyped, path);
-      table[name] = { allowed: await operation.ask(admin, path), refused };
+      const path = await createNodeWithAcl(mistyped, operation, [UNKNOWN_USER_ENTRY]);
+      const denied = await operation.send(mistyped, path);
+      table[name] = { allowed: await operation.send(admin, path), denied };
     }
     expect(table).toEqual(expected(operations));
     proves('SC-7', 'AL-04', 'AL-13');

@@ -35,7 +35,7 @@ async function client(name: string, ...logins: readonly string[]): Promise<ZooKe
 }
 
 /** @returns `yes` on success, or the name of the error */
-async function tried(request: Promise<unknown>): Promise<string> {
+async function outcomeOf(request: Promise<unknown>): Promise<string> {
   try {
     await zoo.settle(request);
     return 'yes';
@@ -55,10 +55,10 @@ test('two teams share a node', async () => {
   const w1 = await client('w1', 'payout:tonight');
   const auditor = await client('auditor', 'audit:ledger');
   // The permitted client goes last, so that its writes do not affect the others' results.
-  const askers = [await client('guest'), auditor, w1];
+  const clients = [await client('guest'), auditor, w1];
   await zoo.settle(w1.create('/payout', 'batch=7', { acl: [...CREATOR_ALL_ACL, forAudit] }));
   const { acl } = await zoo.settle(w1.getACL('/payout'));
-  const asked: Record<string, (one: ZooKeeper) => Promise<unknown>> = {
+  const requests: Record<string, (one: ZooKeeper) => Promise<unknown>> = {
     'getData, getChildren, exists `/payout`': async (one) =>
       Promise.all([one.getData('/payout'), one.getChildren('/payout'), one.exists('/payout')]),
     'setData `/payout`': (one) => one.setData('/payout', 'batch=8'),
@@ -68,9 +68,9 @@ test('two teams share a node', async () => {
     'setACL `/payout`': (one) => one.setACL('/payout', acl),
   };
   const rows: string[][] = [];
-  for (const [what, ask] of Object.entries(asked)) {
-    const row = [what];
-    for (const one of askers) row.push(await tried(ask(one)));
+  for (const [description, send] of Object.entries(requests)) {
+    const row = [description];
+    for (const one of clients) row.push(await outcomeOf(send(one)));
     rows.push(row);
   }
   expect(TEXT.table('| | nobody | audit | payout |')).toEqual(rows);
@@ -85,14 +85,17 @@ test('an open node below a protected node', async () => {
   await zoo.settle(w1.create('/payout', '', { acl: CREATOR_ALL_ACL }));
   await zoo.settle(w1.create('/payout/orders', '17 orders'));
   const rows = [
-    ['getChildren `/payout`', await tried(guest.getChildren('/payout'))],
-    ['getData `/payout/orders`', await tried(guest.getData('/payout/orders'))],
-    ['setData `/payout/orders`', await tried(guest.setData('/payout/orders', '0 orders'))],
-    ['delete `/payout/orders`', await tried(guest.delete('/payout/orders'))],
-    ['setACL `/payout/orders`, to a list with another in it', await tried(guest.setACL('/payout/orders', [forAudit]))],
+    ['getChildren `/payout`', await outcomeOf(guest.getChildren('/payout'))],
+    ['getData `/payout/orders`', await outcomeOf(guest.getData('/payout/orders'))],
+    ['setData `/payout/orders`', await outcomeOf(guest.setData('/payout/orders', '0 orders'))],
+    ['delete `/payout/orders`', await outcomeOf(guest.delete('/payout/orders'))],
+    [
+      'setACL `/payout/orders`, to a list with another in it',
+      await outcomeOf(guest.setACL('/payout/orders', [forAudit])),
+    ],
   ];
   expect(TEXT.table('| the guest asks for | |')).toEqual(rows);
-  expect(await tried(w1.getData('/payout/orders'))).toBe('NoAuth');
+  expect(await outcomeOf(w1.getData('/payout/orders'))).toBe('NoAuth');
   expect(TEXT.answerTo('Somebody who has logged in nowhere')).toMatch(/^Read it, change it, and lock w1 out/);
 });
 
@@ -103,7 +106,7 @@ test('a client with two identities', async () => {
   expect(TEXT.fenceAfter('it has logged in under two names')).toEqual(
     lines((await zoo.settle(w1.getACL('/notes'))).acl),
   );
-  expect(await tried((await client('w2', 'payout:tonight')).getData('/notes'))).toBe('yes');
+  expect(await outcomeOf((await client('w2', 'payout:tonight')).getData('/notes'))).toBe('yes');
 });
 
 test('a wrong password', async () => {
@@ -111,9 +114,9 @@ test('a wrong password', async () => {
   const w1 = await client('w1', 'w1:mine');
   await zoo.settle(w1.create('/notes', '', { acl: CREATOR_ALL_ACL }));
   const mistyped = await client('w1 again', 'w1:mime');
-  expect(await tried(mistyped.getData('/notes'))).toBe('NoAuth');
-  const who = (await zoo.settle(mistyped.whoAmI())).map(({ authScheme, user }) => `${authScheme}: ${user}`);
-  expect(who).toContain('digest: w1');
+  expect(await outcomeOf(mistyped.getData('/notes'))).toBe('NoAuth');
+  const identities = (await zoo.settle(mistyped.whoAmI())).map(({ authScheme, user }) => `${authScheme}: ${user}`);
+  expect(identities).toContain('digest: w1');
   expect(TEXT.answerTo('w1 mistypes its password')).toBe('OK, and then NoAuth for its own node');
 });
 
@@ -132,15 +135,15 @@ test('a lock node that its holder cannot delete', async () => {
   const acl = [...CREATOR_ALL_ACL, { perms: Perms.read | Perms.create, id: { scheme: 'world', id: 'anyone' } }];
   await zoo.settle(w1.create('/lock', '', { acl }));
   const w2 = await client('w2');
-  const mine = await zoo.settle(w2.create('/lock/w2', '', { mode: CreateMode.ephemeral }));
-  expect(await tried(w2.delete(mine))).toBe('NoAuth');
+  const lockNode = await zoo.settle(w2.create('/lock/w2', '', { mode: CreateMode.ephemeral }));
+  expect(await outcomeOf(w2.delete(lockNode))).toBe('NoAuth');
   await zoo.settle(w2.close());
   expect((await zoo.settle(w1.getChildren('/lock'))).children).toEqual([]);
 });
 
 test('the audit log', async () => {
-  const told: string[] = [];
-  const log = new RealLog({ level: 'error', write: (entry) => told.push(entry) });
+  const logEntries: string[] = [];
+  const log = new RealLog({ level: 'error', write: (entry) => logEntries.push(entry) });
   await using server = await startServer({ log, config: { 'audit.enable': true } });
   const w1 = await connect(server.connectString, { auth: [{ scheme: 'digest', auth: 'payout:tonight' }] });
   const guest = await connect(server.connectString);
@@ -151,8 +154,10 @@ test('the audit log', async () => {
     { perms: Perms.all, id: { scheme: 'digest', id: generateDigest('guest:mine') } },
   ]);
   await expect(w1.setData('/payout/orders', '18 orders')).rejects.toThrow(KeeperException);
-  const ofClients = told.flatMap((entry) => / AUDIT (session=.*)\n$/.exec(entry)?.[1]?.replaceAll('\t', '  ') ?? []);
-  expect(withoutIds(TEXT.fenceAfter('Each write has a line in it'))).toEqual(withoutIds(ofClients));
+  const auditLines = logEntries.flatMap(
+    (entry) => / AUDIT (session=.*)\n$/.exec(entry)?.[1]?.replaceAll('\t', '  ') ?? [],
+  );
+  expect(withoutIds(TEXT.fenceAfter('Each write has a line in it'))).toEqual(withoutIds(auditLines));
   await Promise.all([w1.close(), guest.close()]);
 });
 
@@ -168,8 +173,8 @@ function withoutIds(entries: readonly string[]): string[] {
 }
 
 test('the limits and their defaults', () => {
-  for (const [key, standard] of TEXT.table('| key | default | what has a limit | who is above it |')) {
-    expect(settings().find(([, setting]) => `\`${setting.key}\`` === key)?.[1].default, key).toBe(standard);
+  for (const [key, defaultValue] of TEXT.table('| key | default | what has a limit | who is above it |')) {
+    expect(settings().find(([, setting]) => `\`${setting.key}\`` === key)?.[1].default, key).toBe(defaultValue);
   }
 });
 
@@ -180,7 +185,7 @@ test('the super user recovers from a lockout', async () => {
   await start(superDigest);
   const w1 = await client('w1');
   await zoo.settle(w1.create('/payout', '', { acl: [{ perms: Perms.all, id: { scheme: 'digest', id: 'w1:typo' } }] }));
-  expect(await tried(w1.getData('/payout'))).toBe('NoAuth');
+  expect(await outcomeOf(w1.getData('/payout'))).toBe('NoAuth');
   const operator = await client('operator', 'super:way-back');
-  expect(await tried(operator.setACL('/payout', CREATOR_ALL_ACL))).toBe('yes');
+  expect(await outcomeOf(operator.setACL('/payout', CREATOR_ALL_ACL))).toBe('yes');
 });

@@ -24,9 +24,9 @@ const REQUIRES_SASL = -124;
 const EMPTY = Buffer.alloc(0);
 const md5 = (text: string): string => createHash('md5').update(text).digest('hex');
 
-const folder = mkdtempSync(join(tmpdir(), 'zoowalk-sasl-'));
-afterAll(() => rmSync(folder, { recursive: true }));
-const jaasFile = join(folder, 'jaas.conf');
+const tempDir = mkdtempSync(join(tmpdir(), 'zoowalk-sasl-'));
+afterAll(() => rmSync(tempDir, { recursive: true }));
+const jaasFile = join(tempDir, 'jaas.conf');
 writeFileSync(
   jaasFile,
   `/* Who may log in. */
@@ -76,8 +76,8 @@ describeServers('SASL authentication', (server) => {
     using bob = await openSession(running.port);
     using other = await openSession(running.port);
     expect(await logIn(bob, 'bob', 'secret')).toBe(0);
-    const who = (await bob.ok('whoAmI', null)).clientInfo ?? [];
-    expect(who).toContainEqual({ authScheme: 'sasl', user: 'bob' });
+    const identities = (await bob.ok('whoAmI', null)).clientInfo ?? [];
+    expect(identities).toContainEqual({ authScheme: 'sasl', user: 'bob' });
     await createNode(bob, '/bob', { acl: [{ perms: ALL, id: { scheme: 'auth', id: '' } }] });
     expect((await bob.ok('getACL', { path: '/bob' })).acl).toEqual([sasl('bob')]);
     expect(await read(other, '/bob')).toBe(NO_AUTH);
@@ -143,8 +143,8 @@ describeServers('SASL authentication', (server) => {
     const response = md5(`${key}:${nonce}:00000001:mine:auth:${md5('AUTHENTICATE:zookeeper/zk-sasl-md5')}`);
     const step = `username="bob",realm="zk-sasl-md5",nonce="${nonce}",nc=00000001,cnonce="mine",qop=auth,digest-uri="zookeeper/zk-sasl-md5",response=${response},authzid="admin"`;
     await session.ok('sasl', { token: Buffer.from(step) });
-    const who = (await session.ok('whoAmI', null)).clientInfo ?? [];
-    expect(who.map(({ user }) => user).sort()).toEqual(['127.0.0.1', 'bob']);
+    const identities = (await session.ok('whoAmI', null)).clientInfo ?? [];
+    expect(identities.map(({ user }) => user).sort()).toEqual(['127.0.0.1', 'bob']);
   });
 
   test('cannot be done with an auth packet', async () => {
@@ -168,8 +168,8 @@ describeServers('SASL authentication', (server) => {
     expect(await errors('admin', 'adminsecret')).toEqual([0, 0, 0]);
     expect(await errors('super', 's"uper')).toEqual([0, NO_AUTH, 0]);
     expect(await errors('alice', 'wonderland')).toEqual([NO_AUTH, NO_AUTH, 0]);
-    using nobody = await openSession(running.port);
-    expect(await read(nobody, '/shared')).toBe(NO_AUTH);
+    using anonymous = await openSession(running.port);
+    expect(await read(anonymous, '/shared')).toBe(NO_AUTH);
     proves('AU-4', 'SC-6', 'SC-7', 'CF-55');
   });
 
@@ -183,14 +183,14 @@ describeServers('SASL authentication', (server) => {
       ['a@b@c', INVALID_ACL],
       ['a/b/c@R', INVALID_ACL],
     ] as const) {
-      const { err: answer } = await session.call('create', { path: '/k-', data: null, acl: [sasl(id)], flags: 2 });
-      expect(answer, id).toBe(err);
+      const { err: actualErr } = await session.call('create', { path: '/k-', data: null, acl: [sasl(id)], flags: 2 });
+      expect(actualErr, id).toBe(err);
     }
   });
 
   describeWithPeers([peers.zkCli], "Apache's shell", () => {
     test('authenticates with the credentials in its JAAS file', async () => {
-      const file = join(folder, 'client.conf');
+      const file = join(tempDir, 'client.conf');
       writeFileSync(
         file,
         'Client { org.apache.zookeeper.server.auth.DigestLoginModule required username="bob" password="secret"; };\n',
@@ -199,8 +199,8 @@ describeServers('SASL authentication', (server) => {
       const commands = ['create /of-the-shell', 'setAcl /of-the-shell auth::cdrwa', 'getAcl /of-the-shell'];
       const { stdout } = await runZkCli({ port: running.port, properties }, commands);
       expect(stdout).toContain("'sasl,'bob\n: cdrwa\n");
-      using nobody = await openSession(running.port);
-      expect(await read(nobody, '/of-the-shell')).toBe(NO_AUTH);
+      using anonymous = await openSession(running.port);
+      expect(await read(anonymous, '/of-the-shell')).toBe(NO_AUTH);
     });
   });
 
@@ -250,9 +250,9 @@ describeServers('a server that requires SASL authentication', (server) => {
     using bob = await openSession(running.port);
     expect(await logIn(bob, 'bob', 'secret')).toBe(0);
     expect(await read(bob, '/')).toBe(0);
-    using nobody = await openSession(running.port);
-    expect((await nobody.call('exists', { path: '/', watch: false })).err).toBe(REQUIRES_SASL);
-    await nobody.connection.closed;
+    using anonymous = await openSession(running.port);
+    expect((await anonymous.call('exists', { path: '/', watch: false })).err).toBe(REQUIRES_SASL);
+    await anonymous.connection.closed;
     using wrong = await openSession(running.port);
     expect(await logIn(wrong, 'bob', 'wrong')).toBe(REQUIRES_SASL);
     await wrong.connection.closed;

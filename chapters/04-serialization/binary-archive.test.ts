@@ -21,13 +21,13 @@ interface Item {
   readonly read: Read;
 }
 
-function written(write: Write, capacityBytes = 1): Buffer {
+function serialize(write: Write, capacityBytes = 1): Buffer {
   const archive = new BinaryOutputArchive(capacityBytes);
   write(archive);
   return Buffer.from(archive.bytes());
 }
 
-const writtenHex = (write: Write): string => written(write).toString('hex');
+const serializeToHex = (write: Write): string => serialize(write).toString('hex');
 
 const readHex = (hex: string, read: Read): unknown => read(new BinaryInputArchive(Buffer.from(hex, 'hex')));
 
@@ -103,7 +103,7 @@ const item: fc.Arbitrary<Item> = fc.oneof(
 const items = fc.array(item, { maxLength: 12 });
 
 function writeAll(list: readonly Item[], capacityBytes?: number): Buffer {
-  return written((archive) => {
+  return serialize((archive) => {
     for (const { write } of list) write(archive);
   }, capacityBytes);
 }
@@ -131,7 +131,7 @@ describe('the encoding', () => {
     ['a null vector', (to) => to.writeVector(null, () => {}), 'ffffffff'],
     ['an empty vector', (to) => to.writeVector([], () => {}), '00000000'],
   ])('%s', (_name, write, hex) => {
-    expect(writtenHex(write)).toBe(hex);
+    expect(serializeToHex(write)).toBe(hex);
     proves('JU-01', 'JU-03');
   });
 
@@ -175,17 +175,17 @@ describe('the output buffer', () => {
     expect(archive.position).toBe(0);
     archive.writeLong(2n);
     expect(archive.bytes().buffer).toBe(before);
-    expect(archive.bytes()).toEqual(written((to) => to.writeLong(2n)));
+    expect(archive.bytes()).toEqual(serialize((to) => to.writeLong(2n)));
   });
 
   test('is not modified after replaceMemory, so earlier views stay valid', () => {
     const archive = new BinaryOutputArchive(8);
     archive.writeLong(1n);
-    const kept = archive.bytes();
+    const earlierView = archive.bytes();
     archive.replaceMemory(2);
     expect([archive.position, archive.capacityBytes]).toEqual([0, 2]);
     archive.writeLong(-1n);
-    expect(kept).toEqual(written((to) => to.writeLong(1n)));
+    expect(earlierView).toEqual(serialize((to) => to.writeLong(1n)));
   });
 });
 
@@ -203,7 +203,7 @@ describe('decoding', () => {
   });
 
   test('readBuffer returns a copy, so the input may be overwritten', () => {
-    const memory = written((to) => to.writeBuffer(Buffer.from('abc')));
+    const memory = serialize((to) => to.writeBuffer(Buffer.from('abc')));
     const buffer = new BinaryInputArchive(memory).readBuffer();
     memory.fill(0);
     expect(buffer?.toString()).toBe('abc');
@@ -219,8 +219,8 @@ describe('decoding', () => {
   });
 
   test('after a reset, longs and doubles are read from the new buffer', () => {
-    const first = written((to) => to.writeLong(1n));
-    const second = written((to) => {
+    const first = serialize((to) => to.writeLong(1n));
+    const second = serialize((to) => {
       to.writeLong(2n);
       to.writeDouble(2.5);
     });
@@ -235,10 +235,10 @@ describe('truncated input', () => {
   test('is an error at any truncation point, and nothing past the end is read', () => {
     fc.assert(
       fc.property(items, fc.integer({ min: 1, max: 1000 }), (list, missing) => {
-        const whole = writeAll(list);
-        fc.pre(missing <= whole.length);
-        const memory = Buffer.concat([whole.subarray(0, whole.length - missing), Buffer.alloc(missing, 0xff)]);
-        const archive = new BinaryInputArchive(memory, 0, whole.length - missing);
+        const complete = writeAll(list);
+        fc.pre(missing <= complete.length);
+        const memory = Buffer.concat([complete.subarray(0, complete.length - missing), Buffer.alloc(missing, 0xff)]);
+        const archive = new BinaryInputArchive(memory, 0, complete.length - missing);
         const error = errorOf(() => list.map(({ read }) => read(archive)));
         expect(error.reason).toBe('end-of-data');
         expect(archive.remainingBytes).toBeGreaterThanOrEqual(0);

@@ -27,18 +27,18 @@ import { thrownBy } from '#testing/harness/thrown-by.js';
 const TEXT = chapterText(import.meta.dirname);
 const CONFIG = '/payout/config';
 
-const spaced = (bytes: Buffer): string => bytes.toString('hex').replace(/..(?=.)/g, '$& ');
+const formatHex = (bytes: Buffer): string => bytes.toString('hex').replace(/..(?=.)/g, '$& ');
 
 type Write = (archive: BinaryOutputArchive) => void;
 
-function written(write: Write): Buffer {
+function serialize(write: Write): Buffer {
   const archive = new BinaryOutputArchive();
   write(archive);
   return Buffer.from(archive.bytes());
 }
 
 /** Converts table cells that describe bytes, such as `2f70…6967` or "8 bytes", to a regex for the full hex string. */
-function digits(cells: readonly (string | undefined)[]): RegExp {
+function hexPattern(cells: readonly (string | undefined)[]): RegExp {
   const parts = cells.join('').replace(/[`, ]/g, '');
   return new RegExp(`^${parts.replace(/(\d)bytes/g, (_, count) => '..'.repeat(Number(count))).replaceAll('…', '.*')}$`);
 }
@@ -70,7 +70,7 @@ describe('the create of /payout/config', () => {
     const rows = TEXT.table('| offset | bytes | meaning |');
     for (const [index, [offset, bytes]] of rows.entries()) {
       const end = rows[index + 1]?.[0] ?? request.length;
-      expect(request.subarray(Number(offset), Number(end)).toString('hex')).toMatch(digits([bytes]));
+      expect(request.subarray(Number(offset), Number(end)).toString('hex')).toMatch(hexPattern([bytes]));
     }
   });
 
@@ -98,15 +98,15 @@ describe('the create of /payout/config', () => {
 
   it('is reassembled by the frame parser from single bytes', () => {
     const parser = new FrameParser(1000);
-    const found = Array.from(request, (byte) => {
+    const frameSizes = Array.from(request, (byte) => {
       parser.push(Buffer.of(byte));
       const bytes = parser.next() ? parser.end - parser.start : 0;
       parser.saveRemainder();
       return bytes;
     });
-    const waits = found.filter((bytes) => bytes === 0).length;
+    const waits = frameSizes.filter((bytes) => bytes === 0).length;
     expect(TEXT.prose).toContain(
-      `Fed with the ${found.length} bytes one at a time, it said "not yet" ${waits} times, then handed out ${found.at(-1)} bytes`,
+      `Fed with the ${frameSizes.length} bytes one at a time, it said "not yet" ${waits} times, then handed out ${frameSizes.at(-1)} bytes`,
     );
   });
 });
@@ -117,7 +117,7 @@ describe('the archive', () => {
     expect(calls).toHaveLength(9);
     for (const [, call, bytes] of calls) {
       const run = new Function('archive', `archive.${call?.replace('…', '() => {}')}`);
-      expect(spaced(written((archive) => run(archive)))).toBe(bytes);
+      expect(formatHex(serialize((archive) => run(archive)))).toBe(bytes);
     }
   });
 
@@ -136,30 +136,33 @@ describe('the archive', () => {
   });
 
   it('encodes and decodes non-ASCII characters as stated', () => {
-    const jute = (text: string | null): string => spaced(written((archive) => archive.writeString(text)).subarray(4));
+    const jute = (text: string | null): string =>
+      formatHex(serialize((archive) => archive.writeString(text)).subarray(4));
     expect(TEXT.table('| | bytes of `💰` |')).toEqual([
-      ['UTF-8', `\`${spaced(Buffer.from('💰'))}\``],
+      ['UTF-8', `\`${formatHex(Buffer.from('💰'))}\``],
       ["Jute's writer", `\`${jute('💰')}\``],
     ]);
     for (const [sent, , ours] of TEXT.table("| sent | from Apache's server | from ours |")) {
       const bytes = Buffer.from(/`(.*?)`/.exec(sent ?? '')?.[1]?.replaceAll(' ', '') ?? '', 'hex');
-      const back = jute(new BinaryInputArchive(written((archive) => archive.writeBuffer(bytes))).readString());
-      expect(ours).toBe(`\`${back}\``.replace(/`(.*) \1`/, '`$1` twice'));
+      const roundTripped = jute(
+        new BinaryInputArchive(serialize((archive) => archive.writeBuffer(bytes))).readString(),
+      );
+      expect(ours).toBe(`\`${roundTripped}\``.replace(/`(.*) \1`/, '`$1` twice'));
     }
   });
 
   it('decodes large longs as stated', () => {
-    const bytes = written((archive) => archive.writeLong(2n ** 53n + 1n));
+    const bytes = serialize((archive) => archive.writeLong(2n ** 53n + 1n));
     const exact = new BinaryInputArchive(bytes).readLong();
-    const near = new BinaryInputArchive(bytes).readLongNumber();
-    expect(TEXT.prose).toContain(`\`readLong\` gives \`${exact}n\`, \`readLongNumber\` gives ${near}.`);
+    const rounded = new BinaryInputArchive(bytes).readLongNumber();
+    expect(TEXT.prose).toContain(`\`readLong\` gives \`${exact}n\`, \`readLongNumber\` gives ${rounded}.`);
   });
 
   it('rejects an invalid length or count with the stated message', () => {
-    const { message } = errorOf(() => new BinaryInputArchive(written((to) => to.writeInt(-2))).readString());
+    const { message } = errorOf(() => new BinaryInputArchive(serialize((to) => to.writeInt(-2))).readString());
     expect(TEXT.prose).toContain(`both say \`${message}\``);
     expect(TEXT.prose).toContain(`for what wraps it, ${formatThousands(DEFAULT_MAX_ELEMENT_BYTES)} in all`);
-    const archive = new BinaryInputArchive(written((to) => to.writeInt(2_000_000_000)));
+    const archive = new BinaryInputArchive(serialize((to) => to.writeInt(2_000_000_000)));
     const error = errorOf(() => archive.readVector(() => archive.readInt()));
     expect(TEXT.prose).toContain(`\`${error.message}\``);
   });
@@ -169,33 +172,35 @@ it("readBuffer's copy survives buffer reuse, and a subarray does not", async () 
   const simulation = new Simulation({ seed: 7 });
   Object.assign(simulation.network.conditions, IDEAL_NETWORK);
   const { network } = simulation.machine('w1').world;
-  const kept: Buffer[] = [];
+  const buffers: Buffer[] = [];
   const handler = {
-    data: (chunk: Buffer) => kept.push(new BinaryInputArchive(chunk).readBuffer() as Buffer, chunk.subarray(4)),
+    data: (chunk: Buffer) => buffers.push(new BinaryInputArchive(chunk).readBuffer() as Buffer, chunk.subarray(4)),
     closed() {},
   };
   await simulation.settle(network.listen({ host: '', port: 1 }, (connection) => connection.setHandler(handler)));
-  const bytes = written((archive) => archive.writeBuffer(Buffer.from('batch=100')));
+  const bytes = serialize((archive) => archive.writeBuffer(Buffer.from('batch=100')));
   network.connect({ host: 'w1', port: 1 }, handler).write(bytes);
   await simulation.runUntilIdle();
-  const [copy, view] = kept.map(spaced);
+  const [copy, view] = buffers.map(formatHex);
   expect(TEXT.source).toContain(`\nreadBuffer   ${copy}\nsubarray     ${view}\n`);
 });
 
 describe('malformed requests', () => {
   it('invalid counts and lengths', async () => {
-    const body = written((archive) => CreateRequest.write(archive, createRequest(CONFIG, { acl: [] })));
-    const changed = (at: number, value: number): Buffer => {
+    const body = serialize((archive) => CreateRequest.write(archive, createRequest(CONFIG, { acl: [] })));
+    const requestWithInt = (at: number, value: number): Buffer => {
       const bytes = Buffer.from(body);
       bytes.writeInt32BE(value, at);
       return requestOf(OpCode.create, (archive) => archive.writeRaw(bytes));
     };
     const rows = TEXT.table("| count | Apache's server | ours |");
     const counts = rows.map(([count]) => Number(count?.replace(/,.*| /g, '').replace('−', '-')));
-    const errors = await errorsOf(await start(), ...counts.map((count) => changed(body.length - 8, count)));
+    const errors = await errorsOf(await start(), ...counts.map((count) => requestWithInt(body.length - 8, count)));
     expect(rows.map(([, , ours]) => ours)).toEqual(errors.map(formatSigned));
     const lengths = [-2, 100, 2_097_150, 2_147_483_647];
-    const [error, ...others] = new Set(await errorsOf(await start(), ...lengths.map((length) => changed(0, length))));
+    const [error, ...others] = new Set(
+      await errorsOf(await start(), ...lengths.map((length) => requestWithInt(0, length))),
+    );
     expect(others).toEqual([]);
     expect(TEXT.prose).toContain(
       `A path of length −2, 100 (more than there is), 2 097 150 or 2 147 483 647: ${formatSigned(error as number)} each time`,
@@ -232,8 +237,8 @@ async function start(): Promise<SimulatedServer> {
 const errorOf = (run: () => unknown): ArchiveError => thrownBy(ArchiveError, run);
 
 function framed(write: Write): Buffer {
-  const bytes = written(write);
-  return Buffer.concat([written((archive) => archive.writeInt(bytes.length)), bytes]);
+  const bytes = serialize(write);
+  return Buffer.concat([serialize((archive) => archive.writeInt(bytes.length)), bytes]);
 }
 
 const requestOf = (type: number, write: Write): Buffer =>

@@ -7,7 +7,7 @@ import { proves } from '#testing/harness/proves.js';
 const GUARD = 0xee;
 
 /** Encodes a string between guard bytes, and asserts that the guards are unchanged. */
-function written(text: string): Buffer {
+function encode(text: string): Buffer {
   const lengthBytes = juteStringByteLength(text);
   const memory = Buffer.alloc(lengthBytes + 4, GUARD);
   expect(writeJuteString(memory, 2, text)).toBe(lengthBytes + 2);
@@ -34,7 +34,7 @@ const anyText = fc
   )
   .map((units) => String.fromCharCode(...units));
 
-const isHalf = (text: string): boolean => /[\ud800-\udfff]/.test(text);
+const hasSurrogate = (text: string): boolean => /[\ud800-\udfff]/.test(text);
 
 describe('strings are encoded one UTF-16 code unit at a time', () => {
   test.each([
@@ -48,16 +48,16 @@ describe('strings are encoded one UTF-16 code unit at a time', () => {
     ['\ud800', 'eda080'],
     ['\udfff!', 'edbfbf21'],
   ])('%j is %s', (text, hex) => {
-    expect(written(text).toString('hex')).toBe(hex);
+    expect(encode(text).toString('hex')).toBe(hex);
     proves('JU-02');
   });
 
   test('the result is UTF-8 if the string has no surrogates', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'grapheme' }), (text) => {
-        fc.pre(!isHalf(text));
-        expect(written(text)).toEqual(Buffer.from(text, 'utf8'));
-        expect(readBytes(written(text))).toBe(text);
+        fc.pre(!hasSurrogate(text));
+        expect(encode(text)).toEqual(Buffer.from(text, 'utf8'));
+        expect(readBytes(encode(text))).toBe(text);
       }),
     );
     proves('JU-02');
@@ -68,7 +68,7 @@ describe('strings are decoded as UTF-8', () => {
   test('each surrogate becomes U+FFFD, and other characters are preserved', () => {
     fc.assert(
       fc.property(anyText, (text) => {
-        expect(readBytes(written(text))).toBe(text.replace(/[\ud800-\udfff]/g, '\ufffd'));
+        expect(readBytes(encode(text))).toBe(text.replace(/[\ud800-\udfff]/g, '\ufffd'));
       }),
     );
     proves('JU-02');
@@ -102,13 +102,13 @@ describe('strings are decoded as UTF-8', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
         const text = readBytes(bytes);
-        expect(isHalf(text.replace(/[\ud800-\udbff][\udc00-\udfff]/g, ''))).toBe(false);
+        expect(hasSurrogate(text.replace(/[\ud800-\udbff][\udc00-\udfff]/g, ''))).toBe(false);
         expect(text.length).toBeLessThanOrEqual(bytes.length);
       }),
     );
   });
 
   test('decodes a long string of lone surrogates', () => {
-    expect(readBytes(written('\ud800'.repeat(300_000)))).toBe('\ufffd'.repeat(300_000));
+    expect(readBytes(encode('\ud800'.repeat(300_000)))).toBe('\ufffd'.repeat(300_000));
   });
 });

@@ -12,23 +12,23 @@ import { qualifiedName, type Schema, type Type } from '#05-jute/schema.js';
 import { signature } from '#05-jute/signature.js';
 import { proves } from '#testing/harness/proves.js';
 
-const others = new Map([['other.jute', 'module o.p { class Known { int i; } }']]);
+const includedFiles = new Map([['other.jute', 'module o.p { class Known { int i; } }']]);
 
 function parse(text: string): Schema {
   return parseJute({ path: 'a.jute', text }, (path) => {
-    const found = others.get(path);
-    return found === undefined ? null : { path, text: found };
+    const includedText = includedFiles.get(path);
+    return includedText === undefined ? null : { path, text: includedText };
   });
 }
 
-function shown(type: Type): string {
+function formatType(type: Type): string {
   switch (type.kind) {
     case 'primitive':
       return type.name;
     case 'vector':
-      return `vector<${shown(type.element)}>`;
+      return `vector<${formatType(type.element)}>`;
     case 'map':
-      return `map<${shown(type.key)},${shown(type.value)}>`;
+      return `map<${formatType(type.key)},${formatType(type.value)}>`;
     case 'record':
       return qualifiedName(type.record);
   }
@@ -49,8 +49,13 @@ describe('the language', () => {
       'include "other.jute" module a.b { class C { int i; vector<map<int,ustring>> v; } class D { C c; o.p.Known k; } }',
     );
     const fields = modules.flatMap(({ records }) => records.flatMap((record) => record.fields));
-    expect(fields.map(({ type }) => shown(type))).toEqual(['int', 'vector<map<int,ustring>>', 'a.b.C', 'o.p.Known']);
-    const wrong = [
+    expect(fields.map(({ type }) => formatType(type))).toEqual([
+      'int',
+      'vector<map<int,ustring>>',
+      'a.b.C',
+      'o.p.Known',
+    ]);
+    const invalid = [
       '',
       'module a { }',
       'module a { class C { } }',
@@ -59,7 +64,7 @@ describe('the language', () => {
       'module a { class C { Known k; } }',
       'class C { int i; }',
     ];
-    for (const text of wrong) expect(() => parse(text), text).toThrow('a.jute');
+    for (const text of invalid) expect(() => parse(text), text).toThrow('a.jute');
     proves('JU-10');
   });
 });

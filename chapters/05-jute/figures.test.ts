@@ -40,7 +40,7 @@ function payoutOf(text: string): RecordType<Payout> {
   return exports.Payout as RecordType<Payout>;
 }
 
-const TONIGHT: Payout = { worker: 'w1', batch: 100, ctime: 0x19b77488500, orders: ['o-17', 'o-18'] };
+const SAMPLE_PAYOUT: Payout = { worker: 'w1', batch: 100, ctime: 0x19b77488500, orders: ['o-17', 'o-18'] };
 
 function bytesOf(type: RecordType<Payout>, record: Payout): Buffer {
   const archive = new BinaryOutputArchive();
@@ -68,8 +68,8 @@ describe('payout.jute', () => {
   });
 
   it('serializes to the bytes shown in the text', () => {
-    const shown = /orders `o-17` and `o-18`, in a run:\n\n```text\n(.*)\n```/.exec(TEXT)?.[1];
-    expect(bytesOf(payoutOf(PAYOUT), TONIGHT).toString('hex')).toBe(shown?.replaceAll(' ', ''));
+    const displayed = /orders `o-17` and `o-18`, in a run:\n\n```text\n(.*)\n```/.exec(TEXT)?.[1];
+    expect(bytesOf(payoutOf(PAYOUT), SAMPLE_PAYOUT).toString('hex')).toBe(displayed?.replaceAll(' ', ''));
   });
 
   it('produces the tokens shown in the text', () => {
@@ -86,8 +86,8 @@ describe('payout.jute', () => {
 function tokenRow({ kind, text, position, commentBefore, commentAfter }: Token): string[] {
   const before = commentBefore.map((line) => `before: "${line}"`);
   const after = commentAfter.map((line) => `after: "${line}"`);
-  const shown = kind === 'identifier' ? `identifier \`${text}\`` : `\`${text}\``;
-  return [`${position.line}:${position.column}`, shown, [...before, ...after].join(' ')];
+  const displayed = kind === 'identifier' ? `identifier \`${text}\`` : `\`${text}\``;
+  return [`${position.line}:${position.column}`, displayed, [...before, ...after].join(' ')];
 }
 
 describe('predictions', () => {
@@ -111,14 +111,14 @@ describe('predictions', () => {
   });
 
   it('two versions of a record', () => {
-    const [old, tonight] = [payoutOf(PAYOUT), { ...TONIGHT, attempt: 1 }];
+    const [old, payout] = [payoutOf(PAYOUT), { ...SAMPLE_PAYOUT, attempt: 1 }];
     const inserted = payoutOf(PAYOUT.replace('int batch', 'int attempt; int batch'));
     const appended = payoutOf(PAYOUT.replace('orders;', 'orders; int attempt;'));
     const outcomes = [
-      reading(inserted, bytesOf(old, tonight)),
-      reading(old, bytesOf(inserted, tonight)),
-      reading(appended, bytesOf(old, tonight)),
-      reading(old, bytesOf(appended, tonight)),
+      describeDecoding(inserted, bytesOf(old, payout)),
+      describeDecoding(old, bytesOf(inserted, payout)),
+      describeDecoding(appended, bytesOf(old, payout)),
+      describeDecoding(old, bytesOf(appended, payout)),
     ];
     const rows = [...TEXT.matchAll(/^\| (?:inserted|appended) [^|]*\| (.*?) \| (.*?) \|$/gm)];
     expect(rows.flatMap((match) => match.slice(1))).toEqual(outcomes);
@@ -126,7 +126,7 @@ describe('predictions', () => {
 });
 
 /** Describes the outcome of decoding `bytes` as `type`. */
-function reading(type: RecordType<Payout>, bytes: Buffer): string {
+function describeDecoding(type: RecordType<Payout>, bytes: Buffer): string {
   const archive = new BinaryInputArchive(bytes);
   try {
     type.read(archive);
@@ -161,7 +161,7 @@ describe('the create request of chapter 04', () => {
     CreateRequest.write(archive, request);
     const input = new BinaryInputArchive(archive.bytes());
     input.readInt();
-    const calls = notedCalls(input);
+    const calls = recordCalls(input);
     RequestHeader.read(input);
     CreateRequest.read(input);
     const rows = [...TEXT.matchAll(/^\| (\d+) \| (\d+) \| (?:… )?`(\w+)`/gm)].map((match) => match.slice(1));
@@ -174,17 +174,17 @@ describe('the create request of chapter 04', () => {
 });
 
 /** Records each read call on the archive, with its start and end positions, in order of invocation. */
-function notedCalls(archive: BinaryInputArchive): string[][] {
+function recordCalls(archive: BinaryInputArchive): string[][] {
   const calls: string[][] = [];
-  const noted = archive as unknown as Record<string, (...args: unknown[]) => unknown>;
+  const patched = archive as unknown as Record<string, (...args: unknown[]) => unknown>;
   for (const name of ['readInt', 'readString', 'readBuffer', 'readVector'] as const) {
-    const own = (archive[name] as (...args: unknown[]) => unknown).bind(archive);
-    noted[name] = (...args) => {
+    const original = (archive[name] as (...args: unknown[]) => unknown).bind(archive);
+    patched[name] = (...args) => {
       const call = [String(archive.position), '', name];
       // A call that starts at the same offset as an earlier one is that call reading its length prefix.
-      if (calls.some(([from]) => from === call[0])) return own(...args);
+      if (calls.some(([from]) => from === call[0])) return original(...args);
       calls.push(call);
-      const result = own(...args);
+      const result = original(...args);
       call[1] = String(archive.position);
       return result;
     };

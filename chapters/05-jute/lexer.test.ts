@@ -4,7 +4,7 @@ import { type Token, tokenize } from '#05-jute/lexer.js';
 import { proves } from '#testing/harness/proves.js';
 
 /** Returns the kind and text of each token, excluding the end-of-file token. */
-function words(text: string): string[] {
+function describeTokens(text: string): string[] {
   return tokenize('a.jute', text)
     .slice(0, -1)
     .map((token) => (token.kind === token.text ? token.text : `${token.kind} ${token.text}`));
@@ -27,7 +27,7 @@ function messageOf(text: string): string {
 describe('tokens (JU-09)', () => {
   it('are keywords, identifiers, punctuation and strings', () => {
     proves('JU-09');
-    expect(words('module a.b1_C{class X{vector<ustring>v;}} include "x y.jute"')).toEqual([
+    expect(describeTokens('module a.b1_C{class X{vector<ustring>v;}} include "x y.jute"')).toEqual([
       'module',
       'identifier a',
       '.',
@@ -50,7 +50,7 @@ describe('tokens (JU-09)', () => {
   });
 
   it('match a keyword only as a whole word', () => {
-    expect(words('int integer classy Class')).toEqual([
+    expect(describeTokens('int integer classy Class')).toEqual([
       'int',
       'identifier integer',
       'identifier classy',
@@ -59,13 +59,13 @@ describe('tokens (JU-09)', () => {
   });
 
   it.each(['module class include byte boolean int long float double ustring buffer vector map'])('%s', (keywords) => {
-    expect(words(keywords)).toEqual(keywords.split(' '));
+    expect(describeTokens(keywords)).toEqual(keywords.split(' '));
   });
 
   it('have the correct line and column after comments and any line ending', () => {
     const text = 'int\r\n\tlong /* one\n two */ byte\n// three\nmap';
-    const places = tokenize('a.jute', text).map(({ kind, position }) => [kind, position.line, position.column]);
-    expect(places).toEqual([
+    const positions = tokenize('a.jute', text).map(({ kind, position }) => [kind, position.line, position.column]);
+    expect(positions).toEqual([
       ['int', 1, 1],
       ['long', 2, 2],
       ['byte', 3, 9],

@@ -8,8 +8,8 @@ import { proves } from '#testing/harness/proves.js';
 function parse(text: string, others: Readonly<Record<string, string>> = {}): Schema {
   const files = new Map(Object.entries({ ...others, 'a.jute': text }));
   return parseJute({ path: 'a.jute', text }, (path): Source | null => {
-    const found = files.get(path);
-    return found === undefined ? null : { path, text: found };
+    const includedText = files.get(path);
+    return includedText === undefined ? null : { path, text: includedText };
   });
 }
 
@@ -32,14 +32,14 @@ function messageOf(text: string, others?: Readonly<Record<string, string>>): str
 }
 
 /** Formats a type in Jute syntax. */
-function shown(type: Type): string {
+function formatType(type: Type): string {
   switch (type.kind) {
     case 'primitive':
       return type.name;
     case 'vector':
-      return `vector<${shown(type.element)}>`;
+      return `vector<${formatType(type.element)}>`;
     case 'map':
-      return `map<${shown(type.key)},${shown(type.value)}>`;
+      return `map<${formatType(type.key)},${formatType(type.value)}>`;
     case 'record':
       return qualifiedName(type.record);
   }
@@ -74,12 +74,12 @@ describe('a schema (JU-10)', () => {
     'm.R',
   ])('parses the type %s', (type) => {
     const record = lastRecord(`module m { class R { int i; } class S { ${type} field; } }`);
-    expect(record.fields.map((field) => shown(field.type))).toEqual([type]);
+    expect(record.fields.map((field) => formatType(field.type))).toEqual([type]);
   });
 
   it('resolves an unqualified name in the current module', () => {
     const record = lastRecord('module m { class R { int i; } class S { R r; vector<R> rs; } }');
-    expect(record.fields.map((field) => shown(field.type))).toEqual(['m.R', 'vector<m.R>']);
+    expect(record.fields.map((field) => formatType(field.type))).toEqual(['m.R', 'vector<m.R>']);
   });
 
   it('a record type references the declaration itself, not a copy', () => {
@@ -104,7 +104,7 @@ describe('include', () => {
   it('makes classes visible transitively', () => {
     const others = { 'b.jute': 'include "base.jute" module b { class C { base.B b; } }', 'base.jute': BASE };
     const record = lastRecord('include "b.jute" module a { class A { b.C c; base.B b; } }', others);
-    expect(record.fields.map((field) => shown(field.type))).toEqual(['b.C', 'base.B']);
+    expect(record.fields.map((field) => formatType(field.type))).toEqual(['b.C', 'base.B']);
     expect(record.path).toBe('a.jute');
   });
 
@@ -116,12 +116,12 @@ describe('include', () => {
   });
 
   it('passes the path as written, and the including file, to the resolver', () => {
-    const asked: string[] = [];
+    const resolved: string[] = [];
     parseJute({ path: 'x/a.jute', text: 'include "../y/b.jute"' }, (path, from) => {
-      asked.push(`${path} from ${from}`);
+      resolved.push(`${path} from ${from}`);
       return { path: 'y/b.jute', text: BASE };
     });
-    expect(asked).toEqual(['../y/b.jute from x/a.jute']);
+    expect(resolved).toEqual(['../y/b.jute from x/a.jute']);
   });
 
   it('does not make one included file visible to a sibling include', () => {

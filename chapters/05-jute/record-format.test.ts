@@ -10,7 +10,7 @@ import { sessionId, zxid } from '#06-network-protocol/ids.js';
 import { proves } from '#testing/harness/proves.js';
 
 /** Formats a single value by wrapping it in a record with one field. */
-function textOf(type: FieldType, value: unknown): string {
+function formatSingleValue(type: FieldType, value: unknown): string {
   const fields = [{ name: 'value', type }];
   const line = formatRecord({ name: 'One', fields } as unknown as RecordType<unknown>, { value });
   expect(line.endsWith('\n')).toBe(true);
@@ -75,7 +75,11 @@ describe('the text format of a record (JU-07)', () => {
 
 describe('the text format of other types', () => {
   it('prints a boolean as T or F, and a byte in decimal', () => {
-    expect([textOf('boolean', true), textOf('boolean', false), textOf('byte', -128)]).toEqual(['T', 'F', '-128']);
+    expect([
+      formatSingleValue('boolean', true),
+      formatSingleValue('boolean', false),
+      formatSingleValue('byte', -128),
+    ]).toEqual(['T', 'F', '-128']);
   });
 
   it('prints a map in key order', () => {
@@ -83,8 +87,8 @@ describe('the text format of other types', () => {
       ['b', 1],
       ['a', 2],
     ]);
-    expect(textOf({ map: ['ustring', 'int'] }, map)).toBe("m{'a,2,'b,1}");
-    expect(textOf({ map: ['ustring', 'int'] }, new Map())).toBe('m{}');
+    expect(formatSingleValue({ map: ['ustring', 'int'] }, map)).toBe("m{'a,2,'b,1}");
+    expect(formatSingleValue({ map: ['ustring', 'int'] }, new Map())).toBe('m{}');
   });
 
   it.each([
@@ -101,10 +105,10 @@ describe('the text format of other types', () => {
     [Number.NaN, 'NaN'],
     [Number.NEGATIVE_INFINITY, '-Infinity'],
   ])('prints the double %d as Java does', (value, expected) => {
-    expect(textOf('double', value)).toBe(expected);
+    expect(formatSingleValue('double', value)).toBe(expected);
   });
 
   it('prints a float after widening it to a double', () => {
-    expect(textOf('float', 0.1)).toBe('0.10000000149011612');
+    expect(formatSingleValue('float', 0.1)).toBe('0.10000000149011612');
   });
 });

@@ -199,14 +199,14 @@ describeServers('headers', (server) => {
 
   test("the setWatches reply echoes the xid, whether it is the C client's -8 or another value", async () => {
     using session = await openSession(running.port);
-    const nothing = {
+    const noWatches = {
       relativeZxid: (await session.call('ping', null)).zxid,
       dataWatches: [],
       existWatches: [],
       childWatches: [],
     };
     for (const xid of [-8, 3]) {
-      session.send('setWatches', nothing, xid);
+      session.send('setWatches', noWatches, xid);
       expect(session.decodeReply('setWatches', await session.reply()).err).toBe(0);
       expect(session.transcript.at(-1)).toBe(`reply ${xid}`);
     }
@@ -249,14 +249,14 @@ describeServers('headers', (server) => {
   });
 
   const undecodable = [
-    { type: OpCode.getData, what: 'a read' },
-    { type: OpCode.exists, what: 'another read' },
-    { type: OpCode.create, what: 'a write' },
-    { type: OpCode.setData, what: 'another write' },
-    { type: OpCode.multi, what: 'a multi' },
+    { type: OpCode.getData, description: 'a read' },
+    { type: OpCode.exists, description: 'another read' },
+    { type: OpCode.create, description: 'a write' },
+    { type: OpCode.setData, description: 'another write' },
+    { type: OpCode.multi, description: 'a multi' },
   ];
-  for (const { type, what } of undecodable) {
-    test(`${what} with a truncated body (opcode ${type}) gets error -5, and the session continues`, async () => {
+  for (const { type, description } of undecodable) {
+    test(`${description} with a truncated body (opcode ${type}) gets error -5, and the session continues`, async () => {
       using session = await openSession(running.port);
       session.sendRaw(type, Buffer.from('00', 'hex'));
       expect((await session.reply()).header).toMatchObject({ xid: 1, err: -5 });
@@ -514,17 +514,17 @@ describeServers('multi', (server) => {
     proves('MU-3', 'MU-6');
   });
 
-  const failures: { what: string; step: (base: string) => MultiStep; error: number }[] = [
-    { what: 'a check with the wrong version', step: (base) => check(base, 5), error: -103 },
-    { what: 'a check of a missing node', step: (base) => check(`${base}/none`, 0), error: -101 },
-    { what: 'a create of an existing node', step: (base) => create(base), error: -110 },
-    { what: 'a create under a missing parent', step: (base) => create(`${base}/none/x`), error: -101 },
-    { what: 'a delete of a node with children', step: (base) => remove(base), error: -111 },
-    { what: 'a delete with the wrong version', step: (base) => remove(`${base}/kid`, 3), error: -103 },
-    { what: 'a setData with the wrong version', step: (base) => set(base, '', 9), error: -103 },
+  const failures: { description: string; step: (base: string) => MultiStep; error: number }[] = [
+    { description: 'a check with the wrong version', step: (base) => check(base, 5), error: -103 },
+    { description: 'a check of a missing node', step: (base) => check(`${base}/none`, 0), error: -101 },
+    { description: 'a create of an existing node', step: (base) => create(base), error: -110 },
+    { description: 'a create under a missing parent', step: (base) => create(`${base}/none/x`), error: -101 },
+    { description: 'a delete of a node with children', step: (base) => remove(base), error: -111 },
+    { description: 'a delete with the wrong version', step: (base) => remove(`${base}/kid`, 3), error: -103 },
+    { description: 'a setData with the wrong version', step: (base) => set(base, '', 9), error: -103 },
   ];
-  for (const [number, { what, step, error }] of failures.entries()) {
-    test(`${what} fails a multi with ${error}`, async () => {
+  for (const [number, { description, step, error }] of failures.entries()) {
+    test(`${description} fails a multi with ${error}`, async () => {
       using session = await openSession(running.port);
       const base = `/failures-${number}`;
       await createNode(session, base);
@@ -589,8 +589,8 @@ describeServers('multi', (server) => {
     session.send('multi', [create('/whole'), check(null, -1)]);
     expect((await session.reply()).header.err).toBe(-5);
     const acl = [{ perms: 31, id: { scheme: 'world', id: null } }];
-    const nobody: MultiStep = { type: OpCode.create, record: createRequest('/whole', { acl }) };
-    expect((await session.call('multi', [create('/first'), nobody])).err).toBe(-5);
+    const nullIdStep: MultiStep = { type: OpCode.create, record: createRequest('/whole', { acl }) };
+    expect((await session.call('multi', [create('/first'), nullIdStep])).err).toBe(-5);
     expect((await session.call('exists', { path: '/first', watch: false })).err).toBe(-101);
     const reads: MultiStep[] = [{ type: OpCode.getData, record: { path: null, watch: false } }];
     session.send('multiRead', reads);

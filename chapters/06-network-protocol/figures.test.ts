@@ -44,8 +44,8 @@ const threeReads = (client: ZooKeeper): Promise<unknown> =>
   Promise.all([client.getData(CONFIG), client.exists(LEADER), client.getChildren('/payout')]);
 
 /** The request's error code, or 0 on success. */
-const codeOf = (answer: Promise<unknown>): Promise<number> =>
-  answer.then(
+const codeOf = (reply: Promise<unknown>): Promise<number> =>
+  reply.then(
     () => 0,
     (error: unknown) => {
       if (error instanceof KeeperException) return error.code;
@@ -54,7 +54,7 @@ const codeOf = (answer: Promise<unknown>): Promise<number> =>
   );
 
 /** Sends raw bytes to the server on a new connection and returns everything that it sends back. */
-async function answerTo(zoo: SimulatedServer, ...bytes: Buffer[]): Promise<Buffer> {
+async function exchangeRaw(zoo: SimulatedServer, ...bytes: Buffer[]): Promise<Buffer> {
   const chunks: Buffer[] = [];
   const { network } = zoo.simulation.machine('bare').world;
   const data = (chunk: Buffer) => chunks.push(Buffer.from(chunk));
@@ -141,7 +141,7 @@ describe('the exchange between two workers and the server', () => {
     const [byW1, byW2] = [written('create /payout/leader "w1"'), written('create /payout/leader "w2"')];
     const header = ({ bytes }: { bytes: Buffer }, then: string): string =>
       `ength ${bytes.readInt32BE(0)}; xid ${bytes.readInt32BE(4)}${then}`;
-    for (const words of [
+    for (const phrase of [
       header(written('getData'), '; type 4, which is getData'),
       header(written('reply #3 getData'), ' again; zxid 4,'),
       header(multi, '; type 14, multi'),
@@ -157,7 +157,7 @@ describe('the exchange between two workers and the server', () => {
       `A setData of \`${CONFIG}\` adds ${written('setData').bytes.length - 13} bytes to the data`,
       `The reply of getData adds ${written('reply #3 getData').bytes.length - 13}:`,
     ]) {
-      expect(TEXT.prose).toContain(words);
+      expect(TEXT.prose).toContain(phrase);
     }
   });
 
@@ -196,8 +196,8 @@ describe('the exchange between two workers and the server', () => {
     await createConfig(other, await connect(other, 'w1'));
     const unknown = Buffer.from([0, 0, 0, 8, 0, 0, 0, 7, 0, 0, 0, 10]);
     const [handshake, setData, getData] = ['connect ', 'setData', 'getData'].map((packet) => written(packet).bytes);
-    const answer = await answerTo(other, handshake as Buffer, setData as Buffer, unknown, getData as Buffer);
-    const archive = new BinaryInputArchive(answer, written('connected ').bytes.length + 4);
+    const reply = await exchangeRaw(other, handshake as Buffer, setData as Buffer, unknown, getData as Buffer);
+    const archive = new BinaryInputArchive(reply, written('connected ').bytes.length + 4);
     const { xid, zxid, err } = ReplyHeader.read(archive);
     expect(TEXT.prose).toContain(`one reply, \`{ xid: ${xid}, zxid: ${zxid}, err: ${err} }\`, ${errorCodeName(err)}`);
     expect(archive.remainingBytes).toBe(0);
@@ -208,15 +208,15 @@ describe('the exchange between two workers and the server', () => {
 it('the handwritten exchange', async () => {
   const frames = [...TEXT.source.matchAll(/^echo '([0-9a-f ]+)' \| xxd/gm)];
   const lines = TEXT.source.matchAll(/^0{6}\d0: ((?:[0-9a-f]+ )+)/gm);
-  const [sent, theirs] = [frames, [...lines]].map((found) =>
+  const [sent, documented] = [frames, [...lines]].map((found) =>
     Buffer.from(found.map(([, hex]) => hex?.replaceAll(' ', '')).join(''), 'hex'),
   ) as [Buffer, Buffer];
-  const answer = await answerTo(await start(), sent);
+  const reply = await exchangeRaw(await start(), sent);
   // The session id and password differ in every run.
-  theirs.copy(answer, 12, 12, 20);
-  theirs.copy(answer, 24, 24, 40);
-  expect(TEXT.source).toContain(`\n${dump(answer, 8, 4)}\n`);
-  expect(TEXT.prose).toContain(`Apache's server gave the same ${answer.length} bytes`);
+  documented.copy(reply, 12, 12, 20);
+  documented.copy(reply, 24, 24, 40);
+  expect(TEXT.source).toContain(`\n${dump(reply, 8, 4)}\n`);
+  expect(TEXT.prose).toContain(`Apache's server gave the same ${reply.length} bytes`);
 });
 
 it('the chunk counts for 100 batches of three reads on the default network', async () => {
@@ -262,22 +262,22 @@ describe('the quiz answers', () => {
   });
 
   it('a node that can be written but not read', async () => {
-    const told = async (answer: Promise<unknown>): Promise<string> => {
-      const code = await zoo.settle(codeOf(answer));
+    const outcomeOf = async (reply: Promise<unknown>): Promise<string> => {
+      const code = await zoo.settle(codeOf(reply));
       return code === 0 ? 'ok' : errorCodeName(code);
     };
     const rows = TEXT.table('| data | setData | getData |');
     const sizes = rows.map(([size]) => Number(size?.replace(/\D/g, '')));
     for (const [index, [, write, read]] of rows.entries()) {
-      expect(write).toBe(await told(w1.setData(CONFIG, Buffer.alloc(sizes[index] as number))));
-      expect(read?.replace(/:.*/, '')).toBe(await told(w1.getData(CONFIG)));
+      expect(write).toBe(await outcomeOf(w1.setData(CONFIG, Buffer.alloc(sizes[index] as number))));
+      expect(read?.replace(/:.*/, '')).toBe(await outcomeOf(w1.getData(CONFIG)));
     }
     // The table shows each limit as the last size that works and the first that fails.
     const [readable = 0, , writable = 0] = sizes;
     expect(sizes).toEqual([readable, readable + 1, writable, writable + 1]);
-    await told(w1.setData(CONFIG, Buffer.alloc(1_048_500)));
+    await outcomeOf(w1.setData(CONFIG, Buffer.alloc(1_048_500)));
     const from = zoo.transcript.entries.length;
-    await told(w1.getData(CONFIG));
+    await outcomeOf(w1.getData(CONFIG));
     const log = zoo.transcript.entries.slice(from).map(({ text }) => /Unreasonable length .* allowed/.exec(text)?.[0]);
     expect(TEXT.source).toContain(`\n${log.find((line) => line !== undefined)}\n`);
   });
@@ -293,11 +293,11 @@ describe('the quiz answers', () => {
   it('a client that speaks another protocol', async () => {
     const lengthOf = (hex: string): string => formatThousands(Buffer.from(hex, 'hex').readInt32BE());
     expect(TEXT.prose).toContain(`at least \`0x61616161\`, which is ${lengthOf('61616161')} bytes`);
-    await answerTo(zoo, Buffer.from('GET / HTTP/1.1\r\n\r\n'));
+    await exchangeRaw(zoo, Buffer.from('GET / HTTP/1.1\r\n\r\n'));
     const [line] = zoo.transcript.entries.flatMap(
       ({ text }) => /closing .* without a session .* bytes;/.exec(text) ?? [],
     );
-    const anywhere = (text: string): string => text.replace(/ at \S+:\d+:/g, ' at …:');
-    expect(anywhere(TEXT.source)).toContain(`ours:    ${anywhere(line ?? 'no such line')} …`);
+    const maskAddress = (text: string): string => text.replace(/ at \S+:\d+:/g, ' at …:');
+    expect(maskAddress(TEXT.source)).toContain(`ours:    ${maskAddress(line ?? 'no such line')} …`);
   });
 });

@@ -28,14 +28,14 @@ function parse(chunks: readonly Uint8Array[], parser = new FrameParser(MAX_FRAME
 }
 
 /** Splits bytes into chunks of the given lengths. */
-function cut(bytes: Buffer, lengths: readonly number[]): Buffer[] {
+function split(bytes: Buffer, lengths: readonly number[]): Buffer[] {
   const chunks: Buffer[] = [];
-  let at = 0;
+  let offset = 0;
   for (const length of lengths) {
-    chunks.push(bytes.subarray(at, at + length));
-    at = Math.min(at + length, bytes.length);
+    chunks.push(bytes.subarray(offset, offset + length));
+    offset = Math.min(offset + length, bytes.length);
   }
-  chunks.push(bytes.subarray(at));
+  chunks.push(bytes.subarray(offset));
   return chunks;
 }
 
@@ -49,7 +49,7 @@ describe('frames', () => {
     fc.assert(
       fc.property(bodies, chunkLengths, (sent, lengths) => {
         const stream = Buffer.concat(sent.map(frame));
-        expect(parse(cut(stream, lengths))).toEqual(sent.map((body) => Buffer.from(body)));
+        expect(parse(split(stream, lengths))).toEqual(sent.map((body) => Buffer.from(body)));
       }),
     );
     proves('FR-01');
@@ -58,7 +58,7 @@ describe('frames', () => {
   test('are reassembled from single bytes', () => {
     const sent = [Buffer.from('one'), Buffer.alloc(0), Buffer.from('three')];
     const stream = Buffer.concat(sent.map(frame));
-    expect(parse(cut(stream, new Array(stream.length).fill(1)))).toEqual(sent);
+    expect(parse(split(stream, new Array(stream.length).fill(1)))).toEqual(sent);
   });
 
   test('a frame that is entirely within one chunk is not copied', () => {
@@ -75,16 +75,16 @@ describe('frames', () => {
       fc.property(bodies, chunkLengths, fc.array(fc.integer({ min: 0, max: 3 })), (sent, lengths, stops) => {
         const parser = new FrameParser(MAX_FRAME_BYTES);
         const found: Buffer[] = [];
-        const take = () => found.push(Buffer.from(parser.buffer.subarray(parser.start, parser.end)));
+        const collectFrame = () => found.push(Buffer.from(parser.buffer.subarray(parser.start, parser.end)));
         let turn = 0;
-        for (const chunk of [...cut(Buffer.concat(sent.map(frame)), lengths)]) {
+        for (const chunk of [...split(Buffer.concat(sent.map(frame)), lengths)]) {
           parser.push(Buffer.from(chunk));
-          const most = stops[turn++] ?? Number.POSITIVE_INFINITY;
-          for (let i = 0; i < most && parser.next(); i++) take();
+          const maxFrames = stops[turn++] ?? Number.POSITIVE_INFINITY;
+          for (let i = 0; i < maxFrames && parser.next(); i++) collectFrame();
           parser.saveRemainder();
         }
         parser.push(Buffer.alloc(0));
-        while (parser.next()) take();
+        while (parser.next()) collectFrame();
         expect(found).toEqual(sent.map((body) => Buffer.from(body)));
       }),
     );
@@ -95,7 +95,7 @@ describe('buffered bytes', () => {
   const LARGE = 20_000;
 
   /** Returns a parser that has buffered the first bytes of a large frame. */
-  function holding(bytes: Buffer): FrameParser {
+  function parserBuffering(bytes: Buffer): FrameParser {
     const parser = new FrameParser(LARGE);
     parser.push(bytes);
     expect(parser.next()).toBe(false);
@@ -109,7 +109,7 @@ describe('buffered bytes', () => {
     const stream = Buffer.concat(sent.map(frame));
     for (let first = 0; first <= stream.length; first++) {
       for (let second = first; second <= stream.length; second++) {
-        expect(parse(cut(stream, [first, second - first])), `split at ${first} and ${second}`).toEqual(sent);
+        expect(parse(split(stream, [first, second - first])), `split at ${first} and ${second}`).toEqual(sent);
       }
     }
   });
@@ -117,7 +117,7 @@ describe('buffered bytes', () => {
   test('survive an empty push and a repeated saveRemainder', () => {
     const body = Buffer.alloc(LARGE, 7);
     const stream = frame(body);
-    const parser = holding(stream.subarray(0, 15_000));
+    const parser = parserBuffering(stream.subarray(0, 15_000));
     expect(parse([Buffer.alloc(0)], parser)).toEqual([]);
     parser.saveRemainder();
     expect(parser.bufferedBytes).toBe(15_000);
@@ -137,7 +137,7 @@ describe('buffered bytes', () => {
   });
 
   test('are validated once they complete a length prefix', () => {
-    const parser = holding(Buffer.from([0x7f, 0xff]));
+    const parser = parserBuffering(Buffer.from([0x7f, 0xff]));
     parser.push(Buffer.from([0xff, 0xff]));
     expect(() => parser.next()).toThrow(FrameLengthError);
   });

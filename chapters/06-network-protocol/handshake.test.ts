@@ -28,9 +28,9 @@ function requestBytes(): Buffer {
   return archive.bytes();
 }
 
-function responseBytes(knowsReadOnly: boolean): Buffer {
+function responseBytes(hasReadOnlyField: boolean): Buffer {
   const archive = new BinaryOutputArchive();
-  writeConnectResponse(archive, response, knowsReadOnly);
+  writeConnectResponse(archive, response, hasReadOnlyField);
   return archive.bytes();
 }
 

@@ -82,14 +82,14 @@ const connectRequest = frame((archive) => {
 
 function connectResponse(timeOut: number, withReadOnly = true): Buffer {
   return frame((archive) => {
-    const answer = {
+    const response = {
       protocolVersion: 0,
       timeOut,
       sessionId: sessionId(0x12n),
       passwd: Buffer.alloc(16),
       readOnly: false,
     };
-    writeConnectResponse(archive, answer, withReadOnly);
+    writeConnectResponse(archive, response, withReadOnly);
   });
 }
 
@@ -158,9 +158,9 @@ describe('a decoded connection', () => {
     const decoder = new PacketDecoder();
     const [connect] = decoder.feedClientBytes(connectRequest);
     expect(connect).toMatchObject({ kind: 'connectRequest', direction: 'toServer', sizeBytes: 49 });
-    const [answer] = decoder.feedServerBytes(connectResponse(20_000));
-    expect(answer).toMatchObject({ kind: 'connectResponse', direction: 'toClient', sizeBytes: 41 });
-    expect(answer?.details.record).toMatchObject({ timeOut: 20_000, sessionId: 0x12n });
+    const [response] = decoder.feedServerBytes(connectResponse(20_000));
+    expect(response).toMatchObject({ kind: 'connectResponse', direction: 'toClient', sizeBytes: 41 });
+    expect(response?.details.record).toMatchObject({ timeOut: 20_000, sessionId: 0x12n });
     const bytes = request(1, OpCode.getData, GetDataRequest, { path: '/a', watch: false });
     expect(decoder.feedClientBytes(bytes)).toEqual([
       {
@@ -200,29 +200,29 @@ describe('a decoded connection', () => {
     expect(summaries(decoder.feedClientBytes(multi))).toEqual([
       'multi [create /a "x" ephemeral sequential; check /b version 4]',
     ]);
-    const answer = frame((archive) => {
+    const response = frame((archive) => {
       ReplyHeader.write(archive, { xid: 1, zxid: zxid(0x10n), err: 0 });
       writeMultiResponse(archive, [
         { type: OpCode.create, path: '/a0000000001' },
         { type: OpCode.error, error: ErrorCode.NoNode },
       ]);
     });
-    expect(summaries(decoder.feedServerBytes(answer))).toEqual([
+    expect(summaries(decoder.feedServerBytes(response))).toEqual([
       'reply #1 multi ok [create /a0000000001; NoNode] zxid 0x10',
     ]);
   });
 
   test('summarizes createTTL, setWatches and addWatch', () => {
     const decoder = connected();
-    const seen = (bytes: Buffer) => summaries(decoder.feedClientBytes(bytes));
+    const summarize = (bytes: Buffer) => summaries(decoder.feedClientBytes(bytes));
     const ttl = { path: '/t', data: null, acl, flags: CreateMode.persistentWithTtl, ttl: 1000 };
-    expect(seen(request(1, OpCode.createTTL, CreateTTLRequest, ttl))).toEqual(['createTTL /t null ttl 1000']);
+    expect(summarize(request(1, OpCode.createTTL, CreateTTLRequest, ttl))).toEqual(['createTTL /t null ttl 1000']);
     const watches = { relativeZxid: zxid(7n), dataWatches: ['/a', '/b'], existWatches: [], childWatches: ['/c'] };
-    expect(seen(request(-8, OpCode.setWatches, SetWatches, watches))).toEqual([
+    expect(summarize(request(-8, OpCode.setWatches, SetWatches, watches))).toEqual([
       'setWatches zxid 0x7 data [/a, /b] child [/c]',
     ]);
     expect(summaries(decoder.feedServerBytes(reply(-8, 7)))).toEqual(['reply #-8 setWatches ok zxid 0x7']);
-    expect(seen(request(2, OpCode.addWatch, AddWatchRequest, { path: '/w', mode: 1 }))).toEqual([
+    expect(summarize(request(2, OpCode.addWatch, AddWatchRequest, { path: '/w', mode: 1 }))).toEqual([
       'addWatch /w recursive',
     ]);
   });
@@ -251,8 +251,8 @@ describe('a four-letter word', () => {
     const decoder = new PacketDecoder();
     const packets = ['r', 'u', 'ok'].flatMap((letters) => decoder.feedClientBytes(Buffer.from(letters)));
     expect(packets).toMatchObject([{ kind: 'fourLetterWord', direction: 'toServer', summary: 'ruok', sizeBytes: 4 }]);
-    const answer = decoder.feedServerBytes(Buffer.from('imok'));
-    expect(answer).toMatchObject([{ kind: 'fourLetterAnswer', summary: 'answer "imok"', sizeBytes: 4 }]);
+    const response = decoder.feedServerBytes(Buffer.from('imok'));
+    expect(response).toMatchObject([{ kind: 'fourLetterAnswer', summary: 'answer "imok"', sizeBytes: 4 }]);
   });
 });
 
@@ -345,12 +345,12 @@ test('the result does not depend on how the stream is split', () => {
   fc.assert(
     fc.property(fc.array(fc.integer({ min: 1, max: 60 })), (lengths) => {
       const decoder = new PacketDecoder();
-      const feed = (bytes: Buffer, one: (chunk: Buffer) => Packet[]): Packet[] => {
+      const feed = (bytes: Buffer, feedChunk: (chunk: Buffer) => Packet[]): Packet[] => {
         const packets: Packet[] = [];
-        let at = 0;
+        let offset = 0;
         for (const length of [...lengths, bytes.length]) {
-          packets.push(...one(Buffer.from(bytes.subarray(at, at + length))));
-          at += length;
+          packets.push(...feedChunk(Buffer.from(bytes.subarray(offset, offset + length))));
+          offset += length;
         }
         return packets;
       };

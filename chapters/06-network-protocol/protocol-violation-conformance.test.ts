@@ -28,7 +28,7 @@ const endOfSteps = `${int(-1)} 01 ffffffff`;
 const CLOSING = [-6, -115];
 
 /** Sends a request and returns the reply's error code, or `closed` if the server closed the connection instead. */
-async function answerTo(session: RawSession, opcode: number, body: string): Promise<string> {
+async function outcomeOf(session: RawSession, opcode: number, body: string): Promise<string> {
   session.sendRaw(opcode, bytes(body), 77);
   try {
     const { header } = await session.reply();
@@ -47,7 +47,7 @@ async function answerTo(session: RawSession, opcode: number, body: string): Prom
 
 describeServers('a client that violates the protocol', (server) => {
   const running = useSharedServer(server);
-  const ours = server.name === 'zoowalk';
+  const isZoowalk = server.name === 'zoowalk';
   let bystander: RawSession;
 
   beforeAll(async () => {
@@ -66,7 +66,7 @@ describeServers('a client that violates the protocol', (server) => {
     bystander[Symbol.dispose]();
   });
 
-  type Case = readonly [what: string, opcode: number, body: string, answer: string];
+  type Case = readonly [description: string, opcode: number, body: string, outcome: string];
 
   const strings: readonly Case[] = [
     ['a path of -2 bytes', OpCode.getData, `${int(-2)} ${NO_WATCH}`, '-5'],
@@ -77,7 +77,7 @@ describeServers('a client that violates the protocol', (server) => {
     ['data of -2 bytes', OpCode.setData, `${string('/there')} ${int(-2)} ${int(-1)}`, '-5'],
     ['data of 2^31 - 1 bytes', OpCode.setData, `${string('/there')} ${int(0x7fffffff)} ${int(-1)}`, '-5'],
     ['an ACL with 2^31 - 1 entries', OpCode.create, create(string('/acl'), int(0x7fffffff)), '-5'],
-    ['an ACL with -2 entries', OpCode.create, create(string('/acl'), int(-2)), ours ? '-5' : '-114'],
+    ['an ACL with -2 entries', OpCode.create, create(string('/acl'), int(-2)), isZoowalk ? '-5' : '-114'],
     ['a null ACL', OpCode.create, create(string('/acl'), NULL), '-114'],
     [
       'an ACL entry with a null scheme and id',
@@ -89,10 +89,10 @@ describeServers('a client that violates the protocol', (server) => {
     ['trailing bytes after the request', OpCode.getChildren, `${string('/there')} ${NO_WATCH} 01020304`, '0'],
     ['a body on a request that takes none', OpCode.whoAmI, '01020304', '0'],
   ];
-  for (const [what, opcode, body, answer] of strings) {
-    test(`${what} (opcode ${opcode}): ${answer}`, async () => {
+  for (const [description, opcode, body, outcome] of strings) {
+    test(`${description} (opcode ${opcode}): ${outcome}`, async () => {
       using session = await openSession(running.port);
-      expect(await answerTo(session, opcode, body)).toBe(answer);
+      expect(await outcomeOf(session, opcode, body)).toBe(outcome);
       proves('JU-03', 'JU-05', 'FR-08');
     });
   }
@@ -118,10 +118,10 @@ describeServers('a client that violates the protocol', (server) => {
     ['setWatches', OpCode.setWatches, `${int(0)}${int(0)} ${int(1)} ${NULL} ${int(0)} ${int(0)}`, '-5'],
     ['check in a multi', OpCode.multi, `${step(OpCode.check, `${NULL} ${int(-1)}`)} ${endOfSteps}`, '-5'],
   ];
-  for (const [what, opcode, body, answer] of withoutPath) {
-    test(`${what} with a null path: ${answer}`, async () => {
+  for (const [description, opcode, body, outcome] of withoutPath) {
+    test(`${description} with a null path: ${outcome}`, async () => {
       using session = await openSession(running.port);
-      expect(await answerTo(session, opcode, body)).toBe(answer);
+      expect(await outcomeOf(session, opcode, body)).toBe(outcome);
       proves('PA-4');
     });
   }
@@ -129,7 +129,7 @@ describeServers('a client that violates the protocol', (server) => {
   const lists: readonly Case[] = [
     ['a null list of data watches', OpCode.setWatches, `${int(0)}${int(0)} ${NULL} ${int(0)} ${int(0)}`, '-5'],
     ['a null list of child watches', OpCode.setWatches, `${int(0)}${int(0)} ${int(0)} ${int(0)} ${NULL}`, '-5'],
-    ['-2 data watches', OpCode.setWatches, `${int(0)}${int(0)} ${int(-2)} ${int(0)} ${int(0)}`, ours ? '-5' : '0'],
+    ['-2 data watches', OpCode.setWatches, `${int(0)}${int(0)} ${int(-2)} ${int(0)} ${int(0)}`, isZoowalk ? '-5' : '0'],
     [
       'a null list of persistent watches',
       OpCode.setWatches2,
@@ -138,10 +138,10 @@ describeServers('a client that violates the protocol', (server) => {
     ],
     ['a truncated request', OpCode.setWatches2, `${int(0)}${int(0)} ${int(0).repeat(3)}`, '-5'],
   ];
-  for (const [what, opcode, body, answer] of lists) {
-    test(`setWatches with ${what}: ${answer}`, async () => {
+  for (const [description, opcode, body, outcome] of lists) {
+    test(`setWatches with ${description}: ${outcome}`, async () => {
       using session = await openSession(running.port);
-      expect(await answerTo(session, opcode, body)).toBe(answer);
+      expect(await outcomeOf(session, opcode, body)).toBe(outcome);
     });
   }
 
@@ -177,10 +177,10 @@ describeServers('a client that violates the protocol', (server) => {
     ],
     ['a multiRead without steps', OpCode.multiRead, endOfSteps, '0'],
   ];
-  for (const [what, opcode, body, answer] of multis) {
-    test(`${what}: ${answer}`, async () => {
+  for (const [description, opcode, body, outcome] of multis) {
+    test(`${description}: ${outcome}`, async () => {
       using session = await openSession(running.port);
-      expect(await answerTo(session, opcode, body)).toBe(answer);
+      expect(await outcomeOf(session, opcode, body)).toBe(outcome);
       proves('MU-2');
     });
   }
@@ -192,15 +192,15 @@ describeServers('a client that violates the protocol', (server) => {
     ['10 (unassigned)', 10, '', '-6, closed'],
     ['2^31 - 1', 0x7fffffff, '', '-6, closed'],
     ['-100', -100, '', '-6, closed'],
-    ['deleteContainer', OpCode.deleteContainer, string('/there'), ours ? '-6, closed' : '-8'],
-    ['createSession', OpCode.createSession, int(5000), ours ? '-6, closed' : 'a reply to 0'],
-    ['sasl without a token', OpCode.sasl, NULL, ours ? '0' : 'closed'],
+    ['deleteContainer', OpCode.deleteContainer, string('/there'), isZoowalk ? '-6, closed' : '-8'],
+    ['createSession', OpCode.createSession, int(5000), isZoowalk ? '-6, closed' : 'a reply to 0'],
+    ['sasl without a token', OpCode.sasl, NULL, isZoowalk ? '0' : 'closed'],
     ['sasl with a truncated token', OpCode.sasl, int(5), 'closed'],
   ];
-  for (const [what, opcode, body, answer] of unknown) {
-    test(`opcode ${what}: ${answer}`, async () => {
+  for (const [description, opcode, body, outcome] of unknown) {
+    test(`opcode ${description}: ${outcome}`, async () => {
       using session = await openSession(running.port);
-      expect(await answerTo(session, opcode, body)).toBe(answer);
+      expect(await outcomeOf(session, opcode, body)).toBe(outcome);
     });
   }
 
@@ -214,10 +214,10 @@ describeServers('a client that violates the protocol', (server) => {
     ['with the ip scheme', OpCode.auth, `${int(0)} ${string('ip')} ${string('127.0.0.1')}`, '0'],
     ['with a nonzero type', OpCode.auth, `${int(99)} ${string('digest')} ${string('a:b')}`, '0'],
   ];
-  for (const [what, opcode, body, answer] of auths) {
-    test(`an auth packet ${what}: ${answer}`, async () => {
+  for (const [description, opcode, body, outcome] of auths) {
+    test(`an auth packet ${description}: ${outcome}`, async () => {
       using session = await openSession(running.port);
-      expect(await answerTo(session, opcode, body)).toBe(answer);
+      expect(await outcomeOf(session, opcode, body)).toBe(outcome);
     });
   }
 
@@ -235,9 +235,9 @@ describeServers('a client that violates the protocol', (server) => {
     for (let i = 0; i < 3; i++) session.send('create', { path: '/late', data: null, acl: [], flags: 0 });
     session.send('getData', { path: '/there', watch: false });
     // Closing a socket with unread requests resets the connection, which may discard the replies.
-    const answers = await session.connection.receiveRemaining();
-    for (let at = 0; at < answers.length; at += 4 + answers.readInt32BE(at)) {
-      const [xid, error] = [answers.readInt32BE(at + 4), answers.readInt32BE(at + 16)];
+    const replies = await session.connection.receiveRemaining();
+    for (let offset = 0; offset < replies.length; offset += 4 + replies.readInt32BE(offset)) {
+      const [xid, error] = [replies.readInt32BE(offset + 4), replies.readInt32BE(offset + 16)];
       expect(error).toBe(xid === 1 ? 0 : -112);
     }
     expect(zxid).toBeGreaterThan(0n);
@@ -248,18 +248,22 @@ describeServers('a client that violates the protocol', (server) => {
   const connect = (...parts: string[]): Buffer => framed(bytes(...parts));
   const zero = int(0).repeat(2);
 
-  async function connectWith(first: Buffer): Promise<{ connection: RawConnection; answer: Buffer | null }> {
+  async function connectWith(first: Buffer): Promise<{ connection: RawConnection; outcome: Buffer | null }> {
     const connection = await connectRaw(running.port);
     connection.sendBytes(first);
-    const answer = await connection.receive().catch((error) => {
+    const outcome = await connection.receive().catch((error) => {
       if (!(error instanceof ConnectionClosedError)) throw error;
       return null;
     });
-    return { connection, answer };
+    return { connection, outcome };
   }
 
   const passwd = `${int(16)}${'00'.repeat(16)}`;
-  const firstFrames: readonly (readonly [what: string, bytes: Buffer, answer: 'session' | 'refused' | 'closed'])[] = [
+  const firstFrames: readonly (readonly [
+    description: string,
+    bytes: Buffer,
+    outcome: 'session' | 'refused' | 'closed',
+  ])[] = [
     ['with another protocol version', connect(int(7), zero, int(5000), zero, passwd, '00'), 'session'],
     ['without a password', connect(int(0), zero, int(5000), zero, NULL, '00'), 'session'],
     ['with a password of 3 bytes', connect(int(0), zero, int(5000), zero, int(3), '010203', '00'), 'session'],
@@ -276,12 +280,12 @@ describeServers('a client that violates the protocol', (server) => {
     ['that is HTTP', Buffer.from('GET / HTTP/1.1\r\nHost: x\r\n\r\n'), 'closed'],
     ['that is TLS', bytes('16030100c8010000c40303'), 'closed'],
   ];
-  for (const [what, first, expected] of firstFrames) {
-    test(`a first frame ${what}: ${expected}`, async () => {
-      const { connection, answer } = await connectWith(first);
+  for (const [description, first, expected] of firstFrames) {
+    test(`a first frame ${description}: ${expected}`, async () => {
+      const { connection, outcome } = await connectWith(first);
       using _ = connection;
-      const isSession = answer !== null && answer.readInt32BE(4) > 0;
-      expect(answer === null ? 'closed' : isSession ? 'session' : 'refused').toBe(expected);
+      const isSession = outcome !== null && outcome.readInt32BE(4) > 0;
+      expect(outcome === null ? 'closed' : isSession ? 'session' : 'refused').toBe(expected);
       if (expected === 'session') return;
       expect(await connection.receiveRemaining()).toHaveLength(0);
     });

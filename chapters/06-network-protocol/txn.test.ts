@@ -53,9 +53,9 @@ function body(types: readonly number[], record: fc.Arbitrary<unknown>): fc.Arbit
   return fc.tuple(fc.constantFrom(...types), record).map(([type, value]) => ({ type, record: value }) as TxnBody);
 }
 
-function written(given: Transaction): Buffer {
+function encode(original: Transaction): Buffer {
   const archive = new BinaryOutputArchive();
-  writeTransaction(archive, given);
+  writeTransaction(archive, original);
   return Buffer.from(archive.bytes());
 }
 
@@ -86,24 +86,24 @@ const setData: Transaction = {
 describe('a transaction', () => {
   test('of any type round-trips, with or without a digest', () => {
     fc.assert(
-      fc.property(transaction, (given) => {
-        expect(read(written(given))).toEqual(given);
+      fc.property(transaction, (original) => {
+        expect(read(encode(original))).toEqual(original);
       }),
       { numRuns: 500 },
     );
   });
 
   test('that is truncated at any byte is an error', () => {
-    const whole = written(setData);
-    for (let length = 0; length < whole.length; length++) {
-      expect(() => read(whole.subarray(0, length)), `${length} bytes`).toThrow(ArchiveError);
+    const encoded = encode(setData);
+    for (let length = 0; length < encoded.length; length++) {
+      expect(() => read(encoded.subarray(0, length)), `${length} bytes`).toThrow(ArchiveError);
     }
   });
 
   test('with a truncated digest is an error', () => {
-    const whole = written({ ...setData, digest: { version: 2, treeDigest: 5n } });
+    const encoded = encode({ ...setData, digest: { version: 2, treeDigest: 5n } });
     for (let missing = 1; missing < 12; missing++) {
-      expect(() => read(whole.subarray(0, whole.length - missing)), `${missing} missing`).toThrow(ArchiveError);
+      expect(() => read(encoded.subarray(0, encoded.length - missing)), `${missing} missing`).toThrow(ArchiveError);
     }
   });
 
@@ -152,9 +152,9 @@ describe('transactions written by older servers', () => {
 
   test('a closeSession record with the same length as a digest is not mistaken for one', () => {
     const body: TxnBody = { type: OpCode.closeSession, record: { paths2Delete: ['/abc'] } };
-    const given: Transaction = { header: headerOf(OpCode.closeSession), body, digest: null };
-    expect(written(given).length).toBe(written({ ...given, body: { ...body, record: null } }).length + 12);
-    expect(read(written(given))).toEqual(given);
+    const original: Transaction = { header: headerOf(OpCode.closeSession), body, digest: null };
+    expect(encode(original).length).toBe(encode({ ...original, body: { ...body, record: null } }).length + 12);
+    expect(read(encode(original))).toEqual(original);
   });
 });
 
@@ -165,7 +165,7 @@ describe('the steps of a multi', () => {
     DeleteTxn.write(archive, record);
     const header = headerOf(OpCode.multi);
     const body: TxnBody = { type: OpCode.multi, record: { steps: [{ type: OpCode.delete, record }] } };
-    expect(written({ header, body, digest: null })).toEqual(multiOf([{ type: OpCode.delete, data: archive.bytes() }]));
+    expect(encode({ header, body, digest: null })).toEqual(multiOf([{ type: OpCode.delete, data: archive.bytes() }]));
   });
 
   test('are an error if one has an unknown type, has no data, or is a multi', () => {

@@ -21,34 +21,34 @@ import { type InteractiveProcess, spawnInteractive } from '#testing/processes/in
 import { startSwitchableProxy } from '#testing/processes/switchable-proxy.node.js';
 
 /** A server behind a proxy, so that the client port stays the same across a restart. */
-interface Behind extends AsyncDisposable {
+interface ProxiedServer extends AsyncDisposable {
   /** The proxy's port. */
   readonly port: number;
   /** Kills the server and starts a new one on the same data directory. */
   restart(signal: NodeJS.Signals): Promise<void>;
 }
 
-async function startBehindGate(program: ServerLauncher): Promise<Behind> {
-  const first = await program.start();
-  const gate = await startSwitchableProxy(first.port);
-  const parts: AsyncDisposable[] = [first, gate];
+async function startBehindProxy(launcher: ServerLauncher): Promise<ProxiedServer> {
+  const first = await launcher.start();
+  const proxy = await startSwitchableProxy(first.port);
+  const resources: AsyncDisposable[] = [first, proxy];
   return {
-    port: gate.port,
+    port: proxy.port,
     restart: async (signal) => {
       await first.kill(signal);
-      gate.disconnect();
-      const second = await program.start({ dataDir: first.dataDir });
-      parts.unshift(second);
-      gate.forwardTo(second.port);
+      proxy.disconnect();
+      const second = await launcher.start({ dataDir: first.dataDir });
+      resources.unshift(second);
+      proxy.forwardTo(second.port);
     },
     [Symbol.asyncDispose]: async () => {
-      for (const part of parts) await part[Symbol.asyncDispose]();
+      for (const resource of resources) await resource[Symbol.asyncDispose]();
     },
   };
 }
 
 /** Sets a node's data from a session other than the one under test. */
-async function setFromElsewhere(port: number, path: string, data: string): Promise<void> {
+async function setFromOtherSession(port: number, path: string, data: string): Promise<void> {
   using session = await openSession(port);
   await setData(session, path, data);
 }
@@ -77,14 +77,14 @@ describeWithPeers([peers.kazoo], 'the Python client', () => {
     }
 
     test.each(['SIGTERM', 'SIGKILL'] as const)('keeps its session across a restart after %s', async (signal) => {
-      await using running = await startBehindGate(server);
+      await using running = await startBehindProxy(server);
       await using kazoo = startKazoo(running.port);
       const [, session] = /session (\w+)/.exec(await kazoo.waitFor(/data before\n/)) ?? [];
       await running.restart(signal);
       const states = (await kazoo.waitFor(/state CONNECTED\n/)).match(/state \w+/g);
       expect(states).toEqual(['state SUSPENDED', 'state CONNECTED']);
       expect(await ownerOf(running.port, '/kazoo/mine')).toBe(session);
-      await setFromElsewhere(running.port, '/kazoo', 'after');
+      await setFromOtherSession(running.port, '/kazoo', 'after');
       await kazoo.waitFor(/data after\n/);
       kazoo.sendLine('which session?');
       await kazoo.waitFor(new RegExp(`session ${session} `));
@@ -92,15 +92,15 @@ describeWithPeers([peers.kazoo], 'the Python client', () => {
     });
 
     test('reports a lost session and opens a new one', async () => {
-      await using running = await startBehindGate(server);
+      await using running = await startBehindProxy(server);
       await using kazoo = startKazoo(running.port);
       const [, session, password] = /session (\w+) (\w+)\n/.exec(await kazoo.waitFor(/data before\n/)) ?? [];
       await endSession(running.port, BigInt(`0x${session}`), Buffer.from(password ?? '', 'hex'));
       const states = (await kazoo.waitFor(/state LOST\n[\s\S]*state CONNECTED\n/)).match(/state \w+/g);
       expect(states).toEqual(['state SUSPENDED', 'state LOST', 'state CONNECTED']);
       kazoo.sendLine('which session?');
-      const [, another] = /session (\w+) /.exec(await kazoo.waitFor(/session \w+ \w+\n/)) ?? [];
-      expect(another).not.toBe(session);
+      const [, newSession] = /session (\w+) /.exec(await kazoo.waitFor(/session \w+ \w+\n/)) ?? [];
+      expect(newSession).not.toBe(session);
       using other = await openSession(running.port);
       expect((await other.call('exists', { path: '/kazoo/mine', watch: false })).err).toBe(-101);
       proves('HS-3', 'HS-6', 'OP-32');
@@ -133,7 +133,7 @@ for line in sys.stdin:
 describeWithPeers([peers.cClient], "Apache's C client", () => {
   describeServerProcesses('cli_mt with', (server) => {
     test('keeps its session, ephemeral node and watch across a restart', async () => {
-      await using running = await startBehindGate(server);
+      await using running = await startBehindProxy(server);
       await using client = await openCClient(running.port);
       const [, session] = /new session id: 0x(\w+)\n/.exec(await client.waitFor(/new session id: .*\n/)) ?? [];
       client.sendLine('create +e /mine');
@@ -143,7 +143,7 @@ describeWithPeers([peers.cClient], "Apache's C client", () => {
       await running.restart('SIGKILL');
       expect(await client.waitFor(/state = CONNECTED_STATE\n/)).toContain('state = CONNECTING_STATE\n');
       expect(await ownerOf(running.port, '/mine')).toBe(session);
-      await setFromElsewhere(running.port, '/mine', 'after');
+      await setFromOtherSession(running.port, '/mine', 'after');
       const seen = await client.waitFor(/CHANGED_EVENT state = CONNECTED_STATE for path \/mine\n/);
       expect(seen).not.toContain('new session id');
       proves('SE-20');
@@ -154,7 +154,7 @@ describeWithPeers([peers.cClient], "Apache's C client", () => {
 describeWithPeers([peers.zkCli], "Apache's shell", () => {
   describeServerProcesses('zkCli.sh with', (server) => {
     test('keeps its session, ephemeral node and watch across a restart', async () => {
-      await using running = await startBehindGate(server);
+      await using running = await startBehindProxy(server);
       await using shell = spawnInteractive(zkCliScript, ['-server', `127.0.0.1:${running.port}`], zkCliEnvironment());
       await shell.waitFor(/state:SyncConnected type:None/);
       shell.sendLine('create -e /mine before');
@@ -164,7 +164,7 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
       const states = (await shell.waitFor(/state:SyncConnected type:None/)).match(/state:\w+/g);
       expect(states).toEqual(['state:Disconnected', 'state:SyncConnected']);
       expect(await ownerOf(running.port, '/mine')).toBe(session);
-      await setFromElsewhere(running.port, '/mine', 'after');
+      await setFromOtherSession(running.port, '/mine', 'after');
       await shell.waitFor(/state:SyncConnected type:NodeDataChanged path:\/mine\n/);
       shell.sendLine('get /mine');
       await shell.waitFor(/after\n/);
@@ -175,7 +175,7 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
 
 describeServerProcesses('node-zookeeper-client with', (server) => {
   test('keeps its session, ephemeral node and watch across a restart', async () => {
-    await using running = await startBehindGate(server);
+    await using running = await startBehindProxy(server);
     await using client = await openNodeClient(running.port);
     const { sessionId } = client;
     await client.create('/mine', 'before', 'ephemeral');
@@ -189,7 +189,7 @@ describeServerProcesses('node-zookeeper-client with', (server) => {
     expect(client.states).toEqual(['connected', 'disconnected', 'connected']);
     expect(client.sessionId).toBe(sessionId);
     expect((await client.exists('/mine'))?.ephemeralOwner).toBe(sessionId);
-    await setFromElsewhere(running.port, '/mine', 'after');
+    await setFromOtherSession(running.port, '/mine', 'after');
     expect(await event).toBe('NODE_DATA_CHANGED[3]@/mine');
     expect((await client.get('/mine')).data).toBe('after');
     proves('SE-20');

@@ -27,7 +27,7 @@ const CONFIG = '/payout/config';
 const DATA = '/data/version-2';
 
 /** Starts a server, connects the named clients, and creates `/payout/config` with the data `batch=100`. */
-async function begin(
+async function setUp(
   names: readonly string[] = ['w1'],
   options: Partial<SimulatedServerOptions> = {},
 ): Promise<{ zoo: SimulatedServer; clients: ZooKeeper[]; w1: ZooKeeper }> {
@@ -50,20 +50,20 @@ const setBatch = (client: ZooKeeper): Promise<string> =>
 const ms = (timeMs: number): string => timeMs.toFixed(2);
 
 /** Returns the chapter's first text code block that contains the given string. */
-function shown(word: string): string {
+function codeBlockWith(substring: string): string {
   const fences = [...TEXT.source.matchAll(/```text\n([\s\S]*?)\n```/g)].map((match) => match[1] as string);
-  const fence = fences.find((text) => text.includes(word));
-  if (fence === undefined) throw new Error(`no text code block in the chapter contains "${word}"`);
+  const fence = fences.find((text) => text.includes(substring));
+  if (fence === undefined) throw new Error(`no text code block in the chapter contains "${substring}"`);
   return fence;
 }
 
 /** Returns the first server log message that contains the given string. */
-const logged = (zoo: SimulatedServer, word: string): string =>
-  zoo.machine.logEntries.find(({ message }) => message.includes(word))?.message ?? 'nothing';
+const logMessageWith = (zoo: SimulatedServer, substring: string): string =>
+  zoo.machine.logEntries.find(({ message }) => message.includes(substring))?.message ?? 'nothing';
 
 test('the messages for invalid configurations', () => {
   const { disk } = new SimulatedServer({ seed: 7 }).machine.world;
-  const answerTo = (name: string, text: string): string | undefined => {
+  const messageFor = (name: string, text: string): string | undefined => {
     try {
       return readConfiguration({ file: { name, text } }, { disk, absolutePath: (path) => `/${path}` }).warnings[0];
     } catch (error) {
@@ -78,24 +78,24 @@ test('the messages for invalid configurations', () => {
     ['typo.cfg', 'dataDir=/data\nclientPort=2181\ntickTme=2000'],
   ] as const) {
     const line = new RegExp(`^(?:exit 2  |runs    WARN )(${name}.*?)(?: …\\)?)?$`, 'm').exec(TEXT.source)?.[1];
-    expect(answerTo(name, text)).toContain(line);
+    expect(messageFor(name, text)).toContain(line);
   }
 });
 
 test('the disk operations of a first start', async () => {
   const zoo = new SimulatedServer({ seed: 7, network: IDEAL_NETWORK });
   const steps: string[] = [];
-  const note = (text: string): number => steps.push(`${ms(zoo.simulation.nowMs)} ${text}`);
+  const trace = (text: string): number => steps.push(`${ms(zoo.simulation.nowMs)} ${text}`);
   zoo.simulation.onEvent((event) => {
     if (!('path' in event) || !event.path.startsWith(DATA)) return;
     const name = event.path.slice(DATA.length + 1);
-    if (event.kind === 'create') note(`create \`${name}\``);
-    if (event.kind === 'write') note(`write ${formatThousands(event.sizeBytes)} bytes`);
-    if (event.kind === 'sync') note(name === '' ? 'sync the folder' : 'sync it');
-    if (event.kind === 'rename') note(`rename it to \`${event.to.slice(DATA.length + 1)}\``);
+    if (event.kind === 'create') trace(`create \`${name}\``);
+    if (event.kind === 'write') trace(`write ${formatThousands(event.sizeBytes)} bytes`);
+    if (event.kind === 'sync') trace(name === '' ? 'sync the folder' : 'sync it');
+    if (event.kind === 'rename') trace(`rename it to \`${event.to.slice(DATA.length + 1)}\``);
   });
   await zoo.settle(zoo.start());
-  note('clients are served from now on');
+  trace('clients are served from now on');
   await zoo.settle(zoo.connect('w1'));
   // Skip the rows for binding the port and creating the directories.
   const rows = TEXT.table('| ms | event | why |').slice(2);
@@ -104,68 +104,68 @@ test('the disk operations of a first start', async () => {
 
 test('the trace of a request through the server', async () => {
   const names = ['w1', 'w2', 'w3'];
-  const { zoo, clients } = await begin(names);
+  const { zoo, clients } = await setUp(names);
   const [w1, w2, w3] = clients as [ZooKeeper, ZooKeeper, ZooKeeper];
   await zoo.settle(w2.getData(CONFIG));
   await zoo.simulation.runFor(100 - zoo.simulation.nowMs);
-  const lines = traced(zoo, ({ id }) => names[clients.findIndex(({ sessionId }) => sessionId === id)]);
+  const lines = startTrace(zoo, ({ id }) => names[clients.findIndex(({ sessionId }) => sessionId === id)]);
   const read = async (client: ZooKeeper): Promise<[string, string]> => {
     const { data } = await client.getData(CONFIG);
     return [ms(zoo.simulation.nowMs), String(data)];
   };
-  const answers = [setBatch(w1), read(w1), read(w2), w3.create('/payout/leader', 'w3')] as const;
-  const [, [w1Ms, w1Data], [w2Ms, w2Data]] = await zoo.settle(Promise.all(answers));
-  expect(shown('ServerCnxn.data')).toBe(lines.join('\n'));
+  const results = [setBatch(w1), read(w1), read(w2), w3.create('/payout/leader', 'w3')] as const;
+  const [, [w1Ms, w1Data], [w2Ms, w2Data]] = await zoo.settle(Promise.all(results));
+  expect(codeBlockWith('ServerCnxn.data')).toBe(lines.join('\n'));
   expect(TEXT.prose).toContain(`w1 reads at ${w1Ms} ms, w2 at ${w2Ms} ms`);
   expect(TEXT.prose).toContain(`\`w1\` reads \`${w1Data}\`, \`w2\` reads \`${w2Data}\`.`);
   const times = [...lines.map((line) => line.split(' ')[0]), w1Ms, w2Ms];
   for (const [time] of TEXT.prose.matchAll(/\b10\d\.\d\d(?= ms)/g)) expect(times).toContain(time);
-  const bytesOf = (word: string) => /\d+ bytes/.exec(lines.find((line) => line.includes(word)) ?? '');
+  const bytesOf = (substring: string) => /\d+ bytes/.exec(lines.find((line) => line.includes(substring)) ?? '');
   expect(TEXT.prose).toContain(`go to the disk as ${bytesOf('commit')}`);
   expect(TEXT.prose).toContain(`left in one write of ${bytesOf('to w1')}`);
 });
 
 /** Starts recording calls to the request processors, interleaved with network and disk events. */
-function traced(zoo: SimulatedServer, nameOf: (session: Session) => string | undefined): string[] {
+function startTrace(zoo: SimulatedServer, nameOf: (session: Session) => string | undefined): string[] {
   const lines: string[] = [];
-  const note = (text: string): number => lines.push(`${ms(zoo.simulation.nowMs)} ${text}`);
-  const noteCalls = (owner: { prototype: object }, method: string, textOf: (...args: never[]) => string): void => {
+  const trace = (text: string): number => lines.push(`${ms(zoo.simulation.nowMs)} ${text}`);
+  const traceCalls = (owner: { prototype: object }, method: string, format: (...args: never[]) => string): void => {
     const methods = owner.prototype as Record<string, (...args: unknown[]) => unknown>;
-    const own = methods[method] as (...args: unknown[]) => unknown;
+    const original = methods[method] as (...args: unknown[]) => unknown;
     vi.spyOn(methods, method).mockImplementation(function (this: unknown, ...args) {
-      note(textOf(...(args as never[])));
-      return own.apply(this, args);
+      trace(format(...(args as never[])));
+      return original.apply(this, args);
     });
   };
   onTestFinished(() => void vi.restoreAllMocks());
   const submit = (_: unknown, session: Session, xid: number, opcode: number): string =>
     `  submit ${nameOf(session)} #${xid} ${opCodeName(opcode)}`;
   const zxidOf = ({ txn }: Request): string => `zxid 0x${hex(txn?.header.zxid ?? 0n)}`;
-  noteCalls(ZooKeeperServer, 'submit', submit);
-  noteCalls(SyncRequestProcessor, 'process', (request: Request) => `  Prep.process → ${zxidOf(request)}`);
-  noteCalls(FinalRequestProcessor, 'process', (request: Request) => `  Final.process ${zxidOf(request)}`);
-  noteCalls(
+  traceCalls(ZooKeeperServer, 'submit', submit);
+  traceCalls(SyncRequestProcessor, 'process', (request: Request) => `  Prep.process → ${zxidOf(request)}`);
+  traceCalls(FinalRequestProcessor, 'process', (request: Request) => `  Final.process ${zxidOf(request)}`);
+  traceCalls(
     FinalRequestProcessor,
     'executeRead',
     (read: Request) => `  Final.executeRead ${nameOf(read.session)} #${read.xid}`,
   );
-  noteCalls(TxnLog, 'append', ({ body }: Transaction) => {
+  traceCalls(TxnLog, 'append', ({ body }: Transaction) => {
     const record = JSON.stringify(body.record, (key, value) => (key === 'data' ? String(Buffer.from(value)) : value));
     return `TxnLog.append ${opCodeName(body.type)} ${record.replace(/"acl".*/, ' …}')}`;
   });
   zoo.simulation.onEvent((event) => {
-    if (event.kind === 'write') note(`TxnLog.commit ${event.sizeBytes} bytes`);
-    if (event.kind === 'sync') note(`sync of ${event.path} done`);
+    if (event.kind === 'write') trace(`TxnLog.commit ${event.sizeBytes} bytes`);
+    if (event.kind === 'sync') trace(`sync of ${event.path} done`);
     if (event.kind !== 'data' && event.kind !== 'send') return;
     const { kind, bytes, from, to } = event;
-    if (kind === 'data' && to === 'server') note(`ServerCnxn.data: ${bytes.length} bytes from ${from}`);
-    if (kind === 'send' && from === 'server') note(`  flush ${bytes.length} bytes to ${to}`);
+    if (kind === 'data' && to === 'server') trace(`ServerCnxn.data: ${bytes.length} bytes from ${from}`);
+    if (kind === 'send' && from === 'server') trace(`  flush ${bytes.length} bytes to ${to}`);
   });
   return lines;
 }
 
 /** Returns a function that reports the number of fsyncs since this call. */
-function countedSyncs(zoo: SimulatedServer): () => number {
+function countFsyncs(zoo: SimulatedServer): () => number {
   let count = 0;
   zoo.simulation.onEvent(({ kind }) => {
     if (kind === 'sync') count++;
@@ -174,16 +174,18 @@ function countedSyncs(zoo: SimulatedServer): () => number {
 }
 
 /** The stages of a write, each identified by a simulation event's kind and destination. */
-const POINTS = ['data to server', 'write', 'send to w1', 'data to w1'];
+const WRITE_STAGES = ['data to server', 'write', 'send to w1', 'data to w1'];
 
 test('the outcome of a write interrupted by a kill or a power loss', async () => {
   const rows: string[][] = [];
-  for (const point of POINTS) {
+  for (const stage of WRITE_STAGES) {
     const cells: string[] = [];
-    for (const end of ['kill', 'crash'] as const) {
-      const outcomes: [told: string, found: string][] = [];
-      for (let seed = 0; seed < 20; seed++) outcomes.push(await overtakenWrite(seed, point, end));
-      cells.push(`${counted(outcomes.map(([told]) => told))}, ${counted(outcomes.map(([, found]) => found))}`);
+    for (const fault of ['kill', 'crash'] as const) {
+      const outcomes: [clientResult: string, recoveredData: string][] = [];
+      for (let seed = 0; seed < 20; seed++) outcomes.push(await runInterruptedWrite(seed, stage, fault));
+      cells.push(
+        `${formatCounts(outcomes.map(([clientResult]) => clientResult))}, ${formatCounts(outcomes.map(([, recoveredData]) => recoveredData))}`,
+      );
     }
     rows.push(cells);
   }
@@ -191,23 +193,23 @@ test('the outcome of a write interrupted by a kill or a power loss', async () =>
   expect(table.map((cells) => cells.slice(1))).toEqual(rows);
 });
 
-async function overtakenWrite(seed: number, point: string, end: 'kill' | 'crash'): Promise<[string, string]> {
-  const { zoo, w1 } = await begin(['w1'], { seed });
+async function runInterruptedWrite(seed: number, stage: string, fault: 'kill' | 'crash'): Promise<[string, string]> {
+  const { zoo, w1 } = await setUp(['w1'], { seed });
   // After a recent read, the server fsyncs asynchronously instead of blocking.
   await zoo.settle(w1.getData(CONFIG));
-  let hasCome = false;
+  let hasReachedStage = false;
   zoo.simulation.onEvent((event) => {
-    hasCome ||= point === event.kind + ('to' in event ? ` to ${event.to}` : '');
+    hasReachedStage ||= stage === event.kind + ('to' in event ? ` to ${event.to}` : '');
   });
-  const told = setBatch(w1);
-  await zoo.simulation.runUntil(() => hasCome);
-  zoo[end]();
+  const clientResult = setBatch(w1);
+  await zoo.simulation.runUntil(() => hasReachedStage);
+  zoo[fault]();
   await zoo.settle(zoo.restart());
-  return [await zoo.settle(told), `\`${zoo.server?.tree.get(CONFIG)?.data}\``];
+  return [await zoo.settle(clientResult), `\`${zoo.server?.tree.get(CONFIG)?.data}\``];
 }
 
 /** Formats a single distinct value as is, and several with their counts. */
-function counted(values: readonly string[]): string {
+function formatCounts(values: readonly string[]): string {
   const kinds = [...new Set(values)].sort();
   const times = kinds.map((kind) => `${kind} ${values.filter((value) => value === kind).length} times`);
   return kinds.length === 1 ? (kinds[0] as string) : times.join(', ');
@@ -215,11 +217,11 @@ function counted(values: readonly string[]): string {
 
 test('recovery truncates a torn write at the end of the log', async () => {
   const { zoo } = await ScenarioRun.of(writeOvertakenByPowerCut, { seed: 7 });
-  expect(shown('truncating a torn write')).toBe(logged(zoo, 'truncating a torn write'));
+  expect(codeBlockWith('truncating a torn write')).toBe(logMessageWith(zoo, 'truncating a torn write'));
 });
 
 test('a client resumes its session after a server restart', async () => {
-  const { zoo, w1 } = await begin();
+  const { zoo, w1 } = await setUp();
   await zoo.settle(w1.create('/payout/leader', 'w1', { mode: CreateMode.ephemeral }));
   const { sessionId } = w1;
   const stopMs = zoo.simulation.nowMs;
@@ -231,12 +233,12 @@ test('a client resumes its session after a server restart', async () => {
 });
 
 test('the transcript of a failed fsync', async () => {
-  const { zoo, w1 } = await begin(['w1'], { seed: 5 });
+  const { zoo, w1 } = await setUp(['w1'], { seed: 5 });
   const from = zoo.transcript.entries.length;
   zoo.machine.disk.faults.failSyncs = 1;
   expect(await zoo.settle(setBatch(w1))).toBe('ConnectionLoss');
   const lines = zoo.transcript.text(zoo.transcript.entries.slice(from));
-  expect(shown('disk fault')).toBe(lines.trimEnd().replace(/cannot sync .*/, 'cannot sync …)'));
+  expect(codeBlockWith('disk fault')).toBe(lines.trimEnd().replace(/cannot sync .*/, 'cannot sync …)'));
   await zoo.settle(zoo.restart());
   expect(TEXT.prose).toContain(`after the restart the node held \`${zoo.server?.tree.get(CONFIG)?.data}\` in this run`);
 });
@@ -244,13 +246,13 @@ test('the transcript of a failed fsync', async () => {
 test('back-pressure on a client that pipelines 5000 writes', async () => {
   const runs: string[] = [];
   for (const globalOutstandingLimit of [1000, 100]) {
-    const { zoo, clients, w1 } = await begin(['w1', 'w2'], { config: { globalOutstandingLimit } });
+    const { zoo, clients, w1 } = await setUp(['w1', 'w2'], { config: { globalOutstandingLimit } });
     const server = zoo.server as ZooKeeperServer;
-    const syncs = countedSyncs(zoo);
+    const syncs = countFsyncs(zoo);
     const pauses = vi.spyOn(server, 'onPaused').mock.calls;
-    let most = 0;
+    let maxOutstanding = 0;
     zoo.simulation.onEvent(() => {
-      most = Math.max(most, server.outstanding);
+      maxOutstanding = Math.max(maxOutstanding, server.outstanding);
     });
     const writes = Promise.all(Array.from({ length: 5000 }, () => setBatch(w1)));
     await zoo.simulation.runFor(5);
@@ -258,33 +260,33 @@ test('back-pressure on a client that pipelines 5000 writes', async () => {
     await zoo.settle((clients[1] as ZooKeeper).getData(CONFIG));
     const readMs = ms(zoo.simulation.nowMs - startMs);
     await zoo.settle(writes);
-    runs.push([globalOutstandingLimit, most, pauses.length, syncs(), readMs].join(' '));
+    runs.push([globalOutstandingLimit, maxOutstanding, pauses.length, syncs(), readMs].join(' '));
   }
   const table = TEXT.table('| `globalOutstandingLimit` | most under way | pauses | syncs | a read of `w2` |');
   expect(table.map((cells) => cells.join(' '))).toEqual(runs.map((run) => `${run} ms`));
 });
 
 test('the log messages for lost data and for too many connections', async () => {
-  const { zoo } = await begin();
+  const { zoo } = await setUp();
   await zoo.settle(zoo.stop());
   const { disk } = zoo.machine.world;
   for (const name of disk.list(DATA)) disk.remove(`${DATA}/${name}`);
   await zoo.settle(zoo.restart());
   await zoo.simulation.runFor(2000);
-  expect(shown('has seen zxid')).toBe(logged(zoo, 'has seen zxid'));
+  expect(codeBlockWith('has seen zxid')).toBe(logMessageWith(zoo, 'has seen zxid'));
 
   for (let i = 0; i < 60; i++) await zoo.settle(zoo.connect('w2'));
   zoo.connect('w2').catch(() => {});
   await zoo.simulation.runFor(2000);
   const withoutAddress = (text: string): string => text.replace(/from \S+:\d+:/, 'from …:');
-  expect(withoutAddress(shown('maxClientCnxns'))).toBe(withoutAddress(logged(zoo, 'maxClientCnxns')));
+  expect(withoutAddress(codeBlockWith('maxClientCnxns'))).toBe(withoutAddress(logMessageWith(zoo, 'maxClientCnxns')));
 });
 
 test('four-letter words', async () => {
-  const { zoo } = await begin();
+  const { zoo } = await setUp();
   const labels = (text = ''): unknown[] => text.split('\n').map((line) => line.split(':')[0]);
-  expect(labels(shown('Latency')).slice(1)).toEqual(
+  expect(labels(codeBlockWith('Latency')).slice(1)).toEqual(
     labels(String(zoo.server?.executeFourLetterWord('srvr')).trimEnd()),
   );
-  expect(`${shown('whitelist')}\n`).toBe(zoo.server?.executeFourLetterWord('ruok'));
+  expect(`${codeBlockWith('whitelist')}\n`).toBe(zoo.server?.executeFourLetterWord('ruok'));
 });

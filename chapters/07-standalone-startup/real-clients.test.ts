@@ -28,9 +28,9 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
     async function shell(port: number, commands: readonly string[]) {
       const { stdout, stderr } = await runZkCli({ port }, commands);
       const lines = stdout.slice(stdout.indexOf('JLine support is disabled\n')).split('\n').slice(1);
-      const isOfWatch = (line: string) => /^(WATCHER::|WatchedEvent .*|)$/.test(line);
+      const isWatchOutput = (line: string) => /^(WATCHER::|WatchedEvent .*|)$/.test(line);
       return {
-        printed: lines.filter((line) => !isOfWatch(line)),
+        printed: lines.filter((line) => !isWatchOutput(line)),
         events: lines.flatMap((line) => /type:(Node\w+ path:.*)/.exec(line)?.[1] ?? []),
         errors: stderr.split('\n').filter((line) => line !== ''),
       };
@@ -176,8 +176,8 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
     });
 
     test('reports AuthFailed once if it tries SASL on a server without SASL', async () => {
-      const folder = mkdtempSync(join(tmpdir(), 'zoowalk-jaas-'));
-      const file = join(folder, 'jaas.conf');
+      const dir = mkdtempSync(join(tmpdir(), 'zoowalk-jaas-'));
+      const file = join(dir, 'jaas.conf');
       const module = 'org.apache.zookeeper.server.auth.DigestLoginModule';
       writeFileSync(file, `Client { ${module} required username="alice" password="secret"; };\n`);
       const env = zkCliEnvironment({ 'java.security.auth.login.config': file });
@@ -186,7 +186,7 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
       expect(states).toEqual(['state:SyncConnected', 'state:AuthFailed']);
       client.sendLine('ls /');
       expect(await client.waitFor(/Not connected|KeeperErrorCode = AuthFailed/)).not.toContain('state:');
-      rmSync(folder, { recursive: true });
+      rmSync(dir, { recursive: true });
     });
 
     test('runs a single command and exits with 1 if it fails', async () => {
@@ -206,7 +206,7 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
 describeWithPeers([peers.cClient], "Apache's C client", () => {
   describeServerProcesses('cli_mt with', (server) => {
     /** Sends a command and returns the output up to the given pattern. */
-    async function ask(client: CClient, line: string, end: RegExp): Promise<string> {
+    async function runCommand(client: CClient, line: string, end: RegExp): Promise<string> {
       client.sendLine(line);
       return client.waitFor(end);
     }
@@ -216,31 +216,31 @@ describeWithPeers([peers.cClient], "Apache's C client", () => {
       await using client = await openCClient(running.port);
       const created = /name = (.*)\n/;
       const done = /rc = (-?\d+)\n/;
-      expect(await ask(client, 'create /c', created)).toContain('[/c]: rc = 0\n\tname = /c\n');
-      expect(await ask(client, 'create +s /c/n-', created)).toContain('name = /c/n-0000000000\n');
-      expect(await ask(client, 'create +e /c/e', created)).toContain('name = /c/e\n');
-      expect(await ask(client, 'create2 +es /c/both-', /ephemeralOwner = .*\n/)).toMatch(
+      expect(await runCommand(client, 'create /c', created)).toContain('[/c]: rc = 0\n\tname = /c\n');
+      expect(await runCommand(client, 'create +s /c/n-', created)).toContain('name = /c/n-0000000000\n');
+      expect(await runCommand(client, 'create +e /c/e', created)).toContain('name = /c/e\n');
+      expect(await runCommand(client, 'create2 +es /c/both-', /ephemeralOwner = .*\n/)).toMatch(
         /name = \/c\/both-0000000002\n[\s\S]*czxid=5\n[\s\S]*mzxid=5\n\tversion=0\taversion=0\n\tephemeralOwner = [1-9a-f]\w+\n/,
       );
       // cli_mt sets a watch on every get and ls.
-      expect(await ask(client, 'get /c', /ephemeralOwner.*\n/)).toMatch(
+      expect(await runCommand(client, 'get /c', /ephemeralOwner.*\n/)).toMatch(
         /rc = 0\n value_len = 3\nnew\nStat:\n[\s\S]*czxid=2\n/,
       );
-      expect(await ask(client, 'set /c hello', /ephemeralOwner.*\n/)).toMatch(
+      expect(await runCommand(client, 'set /c hello', /ephemeralOwner.*\n/)).toMatch(
         /CHANGED_EVENT state = CONNECTED_STATE for path \/c\n[\s\S]*rc = 0 Stat:\n[\s\S]*czxid=2\n[\s\S]*mzxid=6\n\tversion=1\taversion=0\n\tephemeralOwner = 0\n/,
       );
-      expect(await ask(client, 'ls2 /c', /ephemeralOwner.*\n/)).toMatch(
+      expect(await runCommand(client, 'ls2 /c', /ephemeralOwner.*\n/)).toMatch(
         /rc = 0\n(\t(both-0000000002|e|n-0000000000)\n){3}time/,
       );
-      expect(await ask(client, 'delete /c', done)).toContain('/c: rc = -111\n');
-      expect(await ask(client, 'delete /c/e', done)).toMatch(
+      expect(await runCommand(client, 'delete /c', done)).toContain('/c: rc = -111\n');
+      expect(await runCommand(client, 'delete /c/e', done)).toMatch(
         /CHILD_EVENT state = CONNECTED_STATE for path \/c\n\/c\/e: rc = 0\n/,
       );
-      expect(await ask(client, 'get /none', done)).toContain('/none: rc = -101\n');
-      expect(await ask(client, 'create /c', done)).toContain('rc = -110\n');
-      expect(await ask(client, 'sync /c', created)).toContain('[/c]: rc = 0\n\tname = /c\n');
+      expect(await runCommand(client, 'get /none', done)).toContain('/none: rc = -101\n');
+      expect(await runCommand(client, 'create /c', done)).toContain('rc = -110\n');
+      expect(await runCommand(client, 'sync /c', created)).toContain('[/c]: rc = 0\n\tname = /c\n');
       client.sendLine('wexists /c/n-0000000000');
-      expect(await ask(client, 'delete /c/n-0000000000', /\n.*rc = 0\n/)).toContain(
+      expect(await runCommand(client, 'delete /c/n-0000000000', /\n.*rc = 0\n/)).toContain(
         'DELETED_EVENT state = CONNECTED_STATE for path /c/n-0000000000\n',
       );
       proves('OP-02', 'OP-03', 'OP-04', 'OP-05', 'OP-06', 'OP-10', 'OP-12', 'OP-15');
@@ -331,11 +331,11 @@ describeServerProcesses('node-zookeeper-client with', (server) => {
       steps.check('/txn', 0).create('/txn/t', Buffer.from('1')).setData('/txn/t', Buffer.from('2'), -1),
     );
     expect(await client.get('/txn/t')).toMatchObject({ data: '2', stat: { version: 1 } });
-    const refused = client.transaction((steps) =>
+    const rejected = client.transaction((steps) =>
       steps.create('/txn/u', Buffer.from('1')).remove('/txn/t', 7).setData('/txn', Buffer.from('v2'), -1),
     );
     // The client throws the error of the first failed operation. It reports -2 for the operations before that one.
-    expect(await errorOf(refused)).toBe('BAD_VERSION');
+    expect(await errorOf(rejected)).toBe('BAD_VERSION');
     expect(await client.children('/txn')).toEqual(['t']);
     expect((await client.get('/txn')).data).toBe('v1');
     proves('OP-14', 'MU-6');

@@ -227,9 +227,9 @@ export class ServerCnxnFactory {
   /** Resumes the paused connections that are ready. Called when the server completes a batch. */
   resumePaused(): void {
     if (this.pausedCnxns.size === 0) return;
-    const onPaused = [...this.pausedCnxns];
+    const paused = [...this.pausedCnxns];
     this.pausedCnxns.clear();
-    for (const cnxn of onPaused) if (!cnxn.resumeIfReady()) this.pausedCnxns.add(cnxn);
+    for (const cnxn of paused) if (!cnxn.resumeIfReady()) this.pausedCnxns.add(cnxn);
   }
 
   private accept(connection: Connection): void {

@@ -19,30 +19,30 @@ import { runProgram } from '#testing/processes/child-process.node.js';
 import { programArguments } from '#testing/processes/zoowalk-process.node.js';
 
 const authority = new CertificateAuthority();
-const folder = mkdtempSync(join(tmpdir(), 'zoowalk-tls-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const dir = mkdtempSync(join(tmpdir(), 'zoowalk-tls-'));
+afterAll(() => rmSync(dir, { recursive: true }));
 
-function file(name: string, text: string): string {
-  writeFileSync(join(folder, name), text);
-  return join(folder, name);
+function writeTempFile(name: string, text: string): string {
+  writeFileSync(join(dir, name), text);
+  return join(dir, name);
 }
 
 const pemOf = ({ key, cert }: { readonly key: string; readonly cert: string }): string => key + cert;
 const CONFIG = {
   secureClientPort: 0,
-  'ssl.keyStore.location': file('zoo1.pem', pemOf(authority.issue('CN=zoo1'))),
-  'ssl.trustStore.location': file('ca.pem', authority.cert),
+  'ssl.keyStore.location': writeTempFile('zoo1.pem', pemOf(authority.issue('CN=zoo1'))),
+  'ssl.trustStore.location': writeTempFile('ca.pem', authority.cert),
 };
 const start = (config: StartServerOptions['config'] = {}) =>
   startServer({ quiet: true, config: { ...CONFIG, '4lw.commands.whitelist': '*', ...config } });
 
-const worker = (name: string) => ({ ...authority.issue(name), ca: authority.cert });
+const tlsOptionsFor = (name: string) => ({ ...authority.issue(name), ca: authority.cert });
 const W1 = 'CN=w1,OU=payout,O=Example';
 
 /** Returns the common name in the server's certificate. */
-const nameOf = (port: number): Promise<string> =>
+const serverCommonName = (port: number): Promise<string> =>
   new Promise((resolve, reject) => {
-    const socket = tls.connect({ port, host: '127.0.0.1', ...worker(W1), rejectUnauthorized: false }, () => {
+    const socket = tls.connect({ port, host: '127.0.0.1', ...tlsOptionsFor(W1), rejectUnauthorized: false }, () => {
       resolve(String(socket.getPeerCertificate().subject.CN));
       socket.destroy();
     });
@@ -52,10 +52,10 @@ const nameOf = (port: number): Promise<string> =>
 describe('a TLS client', () => {
   test("is authenticated as its certificate's subject, and x509 ACLs deny other clients", async () => {
     await using server = await start();
-    const w1 = await connect(`127.0.0.1:${server.securePort}`, { tls: worker(W1) });
+    const w1 = await connect(`127.0.0.1:${server.securePort}`, { tls: tlsOptionsFor(W1) });
     await w1.create('/payout', 'for alice', { acl: CREATOR_ALL_ACL });
     expect(await w1.getACL('/payout')).toMatchObject({ acl: [{ perms: Perms.all, id: { scheme: 'x509', id: W1 } }] });
-    const w2 = await connect(`localhost:${server.securePort}`, { tls: worker('CN=w2,OU=payout,O=Example') });
+    const w2 = await connect(`localhost:${server.securePort}`, { tls: tlsOptionsFor('CN=w2,OU=payout,O=Example') });
     const plain = await connect(server.connectString);
     for (const other of [w2, plain]) {
       await expect(other.getData('/payout')).rejects.toMatchObject({ code: ErrorCode.NoAuth });
@@ -70,10 +70,10 @@ describe('a TLS client', () => {
 
   test('bypasses ACLs if its subject is the superuser', async () => {
     await using server = await start({ 'X509AuthenticationProvider.superUser': 'CN=admin,O=Example' });
-    const nobody = [{ perms: Perms.all, id: { scheme: 'digest', id: 'alice:x' } }];
-    const admin = await connect(`127.0.0.1:${server.securePort}`, { tls: worker('CN=admin,O=Example') });
-    const w1 = await connect(`127.0.0.1:${server.securePort}`, { tls: worker(W1) });
-    await w1.create('/payout', 'for alice', { acl: nobody });
+    const aliceOnlyAcl = [{ perms: Perms.all, id: { scheme: 'digest', id: 'alice:x' } }];
+    const admin = await connect(`127.0.0.1:${server.securePort}`, { tls: tlsOptionsFor('CN=admin,O=Example') });
+    const w1 = await connect(`127.0.0.1:${server.securePort}`, { tls: tlsOptionsFor(W1) });
+    await w1.create('/payout', 'for alice', { acl: aliceOnlyAcl });
     await expect(w1.getData('/payout')).rejects.toMatchObject({ code: ErrorCode.NoAuth });
     expect(String((await admin.getData('/payout')).data)).toBe('for alice');
     await Promise.all([w1, admin].map((client) => client.close()));
@@ -82,7 +82,7 @@ describe('a TLS client', () => {
   test('can use the plaintext port with port unification', async () => {
     await using server = await start({ secureClientPort: -1, 'client.portUnification': true });
     const clients = await Promise.all([
-      connect(server.connectString, { tls: worker(W1) }),
+      connect(server.connectString, { tls: tlsOptionsFor(W1) }),
       connect(server.connectString),
     ]);
     await clients[0].create('/payout', 'x'.repeat(500_000));
@@ -94,49 +94,49 @@ describe('a TLS client', () => {
 
   // Creating a symbolic link to a file requires a privilege on Windows.
   test.skipIf(isWindows)('sees a renewed server certificate without a server restart', async () => {
-    const keyStore = file('renewed.pem', pemOf(new CertificateAuthority('CN=old').issue('CN=zoo1')));
+    const keyStore = writeTempFile('renewed.pem', pemOf(new CertificateAuthority('CN=old').issue('CN=zoo1')));
     await using server = await start({ 'ssl.keyStore.location': keyStore, 'client.certReload': true });
     const before = await connect(`127.0.0.1:${server.securePort}`, {
-      tls: { ...worker(W1), rejectUnauthorized: false },
+      tls: { ...tlsOptionsFor(W1), rejectUnauthorized: false },
     });
-    expect(await nameOf(server.securePort)).toBe('zoo1');
-    file('renewed.pem', 'half written');
-    expect(await nameOf(server.securePort)).toBe('zoo1');
+    expect(await serverCommonName(server.securePort)).toBe('zoo1');
+    writeTempFile('renewed.pem', 'half written');
+    expect(await serverCommonName(server.securePort)).toBe('zoo1');
     // A key store that cannot be read (a directory), then one on which stat fails (a symlink loop).
-    for (const target of [folder, keyStore]) {
+    for (const target of [dir, keyStore]) {
       rmSync(keyStore);
       symlinkSync(target, keyStore);
-      expect(await nameOf(server.securePort)).toBe('zoo1');
+      expect(await serverCommonName(server.securePort)).toBe('zoo1');
     }
     rmSync(keyStore);
-    file('renewed.pem', pemOf(authority.issue('CN=zoo1 next year')));
-    expect(await nameOf(server.securePort)).toBe('zoo1 next year');
+    writeTempFile('renewed.pem', pemOf(authority.issue('CN=zoo1 next year')));
+    expect(await serverCommonName(server.securePort)).toBe('zoo1 next year');
     await before.close();
   });
 
   test('is accepted only if the trusted intermediate CA issued its certificate and it has not expired', async () => {
-    const ofTeam = new CertificateAuthority('CN=payout', authority);
-    await using server = await start({ 'ssl.trustStore.location': file('payout.pem', ofTeam.cert) });
-    const askRuok = (own: KeyAndCert): Promise<string> => {
-      const socket = tls.connect({ port: server.securePort, host: '127.0.0.1', ...own, ca: authority.cert });
+    const intermediateCa = new CertificateAuthority('CN=payout', authority);
+    await using server = await start({ 'ssl.trustStore.location': writeTempFile('payout.pem', intermediateCa.cert) });
+    const sendRuok = (credentials: KeyAndCert): Promise<string> => {
+      const socket = tls.connect({ port: server.securePort, host: '127.0.0.1', ...credentials, ca: authority.cert });
       socket.write('ruok');
       return textOf(socket).catch(() => '');
     };
-    const shown = [ofTeam.issue(W1), ofTeam.issue(W1, { isExpired: true }), authority.issue(W1)];
-    expect(await Promise.all(shown.map(askRuok))).toEqual(['imok', '', '']);
+    const certificates = [intermediateCa.issue(W1), intermediateCa.issue(W1, { isExpired: true }), authority.issue(W1)];
+    expect(await Promise.all(certificates.map(sendRuok))).toEqual(['imok', '', '']);
   });
 
   test('is dropped before the handshake by a server that is not serving, if early drop is enabled', async () => {
-    const early = 'netty.server.earlyDropSecureConnectionHandshakes';
+    const earlyDropKey = 'netty.server.earlyDropSecureConnectionHandshakes';
     const world = realWorld();
-    const properties = { ...CONFIG, secureClientPort: '0', dataDir: folder, clientPort: '0', [early]: 'true' };
+    const properties = { ...CONFIG, secureClientPort: '0', dataDir: dir, clientPort: '0', [earlyDropKey]: 'true' };
     const configuration = readConfiguration({ properties }, { disk: world.disk, absolutePath: String });
     const cnxns = new ServerCnxnFactory(world, configuration.server, createClientNetworks(world, configuration));
     await cnxns.open();
-    await expect(nameOf(cnxns.securePort)).rejects.toThrow();
+    await expect(serverCommonName(cnxns.securePort)).rejects.toThrow();
     await cnxns.close();
-    await using server = await start({ [early]: true });
-    expect(await nameOf(server.securePort)).toBe('zoo1');
+    await using server = await start({ [earlyDropKey]: true });
+    expect(await serverCommonName(server.securePort)).toBe('zoo1');
   });
 
   test('fails immediately on invalid TLS options', async () => {
@@ -158,8 +158,11 @@ describe('the server fails to start', () => {
       /^config\.secureClientPort is set, but ssl\.trustStore\.location is not: .* ssl\.clientAuth=none/,
     ],
     [{ 'ssl.keyStore.location': '/no/such/file' }, /^\/no\/such\/file: no such file$/],
-    [{ 'ssl.keyStore.location': file('ca2.pem', authority.cert) }, /ca2\.pem: the key store has no private key$/],
-    [{ 'ssl.trustStore.location': file('text', SECRET) }, /text: not a PEM, PKCS12 or JKS file; /],
+    [
+      { 'ssl.keyStore.location': writeTempFile('ca2.pem', authority.cert) },
+      /ca2\.pem: the key store has no private key$/,
+    ],
+    [{ 'ssl.trustStore.location': writeTempFile('text', SECRET) }, /text: not a PEM, PKCS12 or JKS file; /],
     [{ 'ssl.keyStore.passwordPath': '/no/such/file' }, /^\/no\/such\/file: cannot read the password file$/],
     [{ 'ssl.ciphersuites': 'TLS_RSA_WITH_NULL_SHA' }, /^unknown cipher suite "TLS_RSA_WITH_NULL_SHA"$/],
     [{ 'ssl.clientAuth': 'maybe' }, /^config\.ssl\.clientAuth is "maybe", but must be one of need, want, none$/],
@@ -184,25 +187,25 @@ test.skipIf(isWindows)('the commands in site/tls.md work', async () => {
   const [commands = '', zooCfg = '', clientCfg = ''] = blocks
     .filter(([, language]) => language === 'sh' || language === 'properties')
     .map(([, , text]) => text);
-  const made = await runProgram('bash', ['-e'], { stdin: commands, cwd: folder });
-  expect(made.exitCode, made.stderr).toBe(0);
+  const setupResult = await runProgram('bash', ['-e'], { stdin: commands, cwd: dir });
+  expect(setupResult.exitCode, setupResult.stderr).toBe(0);
   const lines = zooCfg
     .trim()
-    .replaceAll(/=(?=[\w-]+\.pem)/g, `=${folder}/`)
+    .replaceAll(/=(?=[\w-]+\.pem)/g, `=${dir}/`)
     .split('\n');
   const { dataDir: _, ...config } = Object.fromEntries(lines.map((line) => line.split('=')));
   await using server = await startServer({ config: { ...config, secureClientPort: 0 } });
 
-  const [ca, own] = ['server-ca.pem', 'w1.pem'].map((name) => readFileSync(join(folder, name)));
+  const [ca, credentials] = ['server-ca.pem', 'w1.pem'].map((name) => readFileSync(join(dir, name)));
   const client = await connect(`localhost:${server.securePort}`, {
-    tls: { ca, cert: own, key: own } as tls.ConnectionOptions,
+    tls: { ca, cert: credentials, key: credentials } as tls.ConnectionOptions,
   });
   await client.create('/payout', 'for alice', { acl: CREATOR_ALL_ACL });
   const [entry] = (await client.getACL('/payout')).acl;
   expect(page).toContain(`\`x509:${entry?.id.id}\``);
   await client.close();
 
-  file('client.cfg', clientCfg);
+  writeTempFile('client.cfg', clientCfg);
   const args = [
     'cli',
     '-client-configuration',
@@ -212,7 +215,7 @@ test.skipIf(isWindows)('the commands in site/tls.md work', async () => {
     'get',
     '/payout',
   ];
-  expect(await runProgram(process.execPath, [...programArguments(), ...args], { cwd: folder })).toMatchObject({
+  expect(await runProgram(process.execPath, [...programArguments(), ...args], { cwd: dir })).toMatchObject({
     stdout: 'for alice\n',
   });
 });

@@ -201,9 +201,9 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
 
   /** @returns false if authentication failed */
   authenticate(cnxn: ServerCnxn, { scheme, auth }: AuthPacket): boolean | Promise<boolean> {
-    const applyAuthResult = (proved: AuthResult): boolean => {
-      const isAuthenticated = proved !== null && areWithinLimits([...cnxn.identities, ...proved]);
-      if (isAuthenticated) cnxn.addIdentities(proved);
+    const applyAuthResult = (authResult: AuthResult): boolean => {
+      const isAuthenticated = authResult !== null && areWithinLimits([...cnxn.identities, ...authResult]);
+      if (isAuthenticated) cnxn.addIdentities(authResult);
       else
         this.recordAuthFailure(
           cnxn,
@@ -211,8 +211,8 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
         );
       return isAuthenticated;
     };
-    const proved = this.access.authenticate(scheme ?? '', auth, cnxn);
-    return proved instanceof Promise ? proved.then(applyAuthResult) : applyAuthResult(proved);
+    const authResult = this.access.authenticate(scheme ?? '', auth, cnxn);
+    return authResult instanceof Promise ? authResult.then(applyAuthResult) : applyAuthResult(authResult);
   }
 
   processSasl(cnxn: ServerCnxn, token: Buffer): SaslResult {

@@ -5,7 +5,7 @@ import { EnsembleUnderTest, GENEROUS_LIMITS } from '#testing/processes/ensemble-
 import { FakeDns } from '#testing/processes/fake-dns.node.js';
 import { programArguments, type ZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
 
-const namesAt = (answer: string, ...ids: number[]): Record<string, string> =>
+const dnsRecords = (answer: string, ...ids: number[]): Record<string, string> =>
   Object.fromEntries(ids.map((id) => [`zoo${id}.test`, answer]));
 
 async function planWithNames(ids: readonly number[]): Promise<EnsembleUnderTest> {
@@ -27,9 +27,9 @@ async function write(zoo: EnsembleUnderTest, id: number): Promise<void> {
 describe.skipIf(process.platform !== 'linux')('an ensemble', () => {
   test.each([
     ['fails', {}],
-    ['hangs', namesAt('hang', 1, 2, 3)],
+    ['hangs', dnsRecords('hang', 1, 2, 3)],
   ])('replaces its leader while DNS %s', async (_, outage) => {
-    using dns = new FakeDns(namesAt('127.0.0.1', 1, 2, 3));
+    using dns = new FakeDns(dnsRecords('127.0.0.1', 1, 2, 3));
     await using zoo = await planWithNames([1, 2, 3]);
     await Promise.all([1, 2, 3].map((id) => start(zoo, dns, id)));
     const leader = await zoo.waitUntilServing();
@@ -40,7 +40,7 @@ describe.skipIf(process.platform !== 'linux')('an ensemble', () => {
   });
 
   test('starts, accepts writes and stops while four DNS lookups hang', async () => {
-    using dns = new FakeDns({ ...namesAt('hang', 1, 2, 3, 4), ...namesAt('127.0.0.1', 5, 6) });
+    using dns = new FakeDns({ ...dnsRecords('hang', 1, 2, 3, 4), ...dnsRecords('127.0.0.1', 5, 6) });
     await using zoo = await planWithNames([1, 2, 3, 4, 5, 6]);
     // Four hanging lookups would fill the server's own thread pool. Those servers are observers, so the other two form
     // a quorum.
@@ -51,12 +51,12 @@ describe.skipIf(process.platform !== 'linux')('an ensemble', () => {
   });
 
   test('finds a server that restarts at a new address', async () => {
-    using dns = new FakeDns(namesAt('127.0.0.1', 1, 2));
+    using dns = new FakeDns(dnsRecords('127.0.0.1', 1, 2));
     await using zoo = await planWithNames([1, 2]);
     await Promise.all([1, 2].map((id) => start(zoo, dns, id)));
     await zoo.waitUntilServing();
     await zoo.kill(1);
-    dns.set({ ...namesAt('127.0.0.2', 1), ...namesAt('127.0.0.1', 2) });
+    dns.set({ ...dnsRecords('127.0.0.2', 1), ...dnsRecords('127.0.0.1', 2) });
     await start(zoo, dns, 1);
     await write(zoo, await zoo.waitUntilServing());
   });

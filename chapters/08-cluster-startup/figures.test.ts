@@ -23,7 +23,7 @@ function stateOf({ state, leader }: SimulatedMember): string {
 }
 
 /** Runs until 10,000 ms. By then the server with the highest ID is the leader. */
-async function toTenSeconds(zoo: SimulatedEnsemble): Promise<SimulatedEnsemble> {
+async function runUntilTenSeconds(zoo: SimulatedEnsemble): Promise<SimulatedEnsemble> {
   await zoo.settle(zoo.startAll());
   await zoo.simulation.runFor(10_000 - zoo.simulation.nowMs);
   return zoo;
@@ -45,7 +45,7 @@ test('every state transition goes to or from LOOKING', async () => {
     });
     await zoo.settle(zoo.startAll());
     const { random, network } = zoo.simulation;
-    for (let trouble = 0; trouble < 4; trouble++) {
+    for (let fault = 0; fault < 4; fault++) {
       await zoo.simulation.runFor(random.integer(30_000));
       const member = zoo.members[random.integer(zoo.members.length)] as SimulatedMember;
       if (random.withProbability(0.5)) member.crash();
@@ -68,7 +68,7 @@ test('the open connections of an idle ensemble', async () => {
     if (event.kind === 'open') open.set(event.connection, `${event.from} ${event.port} \`${event.to}\``);
     if (event.kind === 'close') open.delete(event.connection);
   });
-  await toTenSeconds(zoo);
+  await runUntilTenSeconds(zoo);
   const connected = (from: string, port: number): string => {
     const links = [...open.values()].filter((link) => link.startsWith(`${from} ${port} `));
     return links
@@ -83,7 +83,7 @@ test('the open connections of an idle ensemble', async () => {
 
 test('the errors and warnings for a faulty zoo.cfg', () => {
   const zooCfg = TEXT.fenceAfter('The same zoo.cfg lies').join('\n');
-  const said = (text: string, myId = '1'): string => {
+  const firstDiagnostic = (text: string, myId = '1'): string => {
     const { disk } = new Simulation({ seed: 1 }).machine('zoo1').world;
     disk.makeDirectories('/data');
     const file = myId === '' ? null : disk.open('/data/myid', 'create');
@@ -98,22 +98,22 @@ test('the errors and warnings for a faulty zoo.cfg', () => {
       return (error as Error).message;
     }
   };
-  const shown = [...TEXT.fenceAfter('### What is refused'), ...TEXT.fenceAfter('All of these end the program')];
+  const documented = [...TEXT.fenceAfter('### What is refused'), ...TEXT.fenceAfter('All of these end the program')];
   const all = [
-    said(zooCfg, ''),
-    said(zooCfg, '4'),
-    said(zooCfg.replace(/initLimit.*\n/, '')),
-    said(zooCfg.replace('zoo3:2888:3888', 'zoo3:2888')),
-    said(`${zooCfg}\nelectionAlg=1`),
-    said(`${zooCfg}\nsslQuorum=true`),
-    said(zooCfg.replace(/server\.3.*/, '')),
-    said(`${zooCfg}\nserver.4=zoo4:2888:3888`),
-    said(`${zooCfg}\npeerType=observer`),
-    said(zooCfg.replace('zoo3', 'zoo2')),
+    firstDiagnostic(zooCfg, ''),
+    firstDiagnostic(zooCfg, '4'),
+    firstDiagnostic(zooCfg.replace(/initLimit.*\n/, '')),
+    firstDiagnostic(zooCfg.replace('zoo3:2888:3888', 'zoo3:2888')),
+    firstDiagnostic(`${zooCfg}\nelectionAlg=1`),
+    firstDiagnostic(`${zooCfg}\nsslQuorum=true`),
+    firstDiagnostic(zooCfg.replace(/server\.3.*/, '')),
+    firstDiagnostic(`${zooCfg}\nserver.4=zoo4:2888:3888`),
+    firstDiagnostic(`${zooCfg}\npeerType=observer`),
+    firstDiagnostic(zooCfg.replace('zoo3', 'zoo2')),
   ];
   // The chapter truncates some of them.
-  expect(shown).toEqual(
-    all.map((line, i) => (shown[i]?.endsWith('…') ? `${line.slice(0, shown[i].length - 1)}…` : line)),
+  expect(documented).toEqual(
+    all.map((line, i) => (documented[i]?.endsWith('…') ? `${line.slice(0, documented[i].length - 1)}…` : line)),
   );
 });
 
@@ -131,10 +131,10 @@ describe('three servers started one second apart', () => {
       await zoo.settle(zoo.member(id).start());
       await zoo.simulation.runFor(id * 1000 - zoo.simulation.nowMs);
     }
-    const leftOut = /does not exist; creating it|cannot open an election connection/;
-    expect(TEXT.table('| ms | | |')).toEqual(rows.filter(([, , message = '']) => !leftOut.test(message)));
-    const at = (name: string, begin: string): number =>
-      Number(rows.find(([, machine, message]) => machine === name && message?.startsWith(begin))?.[0]);
+    const omitted = /does not exist; creating it|cannot open an election connection/;
+    expect(TEXT.table('| ms | | |')).toEqual(rows.filter(([, , message = '']) => !omitted.test(message)));
+    const at = (name: string, prefix: string): number =>
+      Number(rows.find(([, machine, message]) => machine === name && message?.startsWith(prefix))?.[0]);
     expect(TEXT.prose).toContain(`At ${at('zoo1', 'following')} \`zoo1\` knows that \`zoo2\` leads`);
     expect(TEXT.prose).toContain('and the second time it is let in');
     expect(attempts).toBe(2);
@@ -142,13 +142,13 @@ describe('three servers started one second apart', () => {
   });
 
   test('which server leads if they start closer together', async () => {
-    const leaderWhen = async (apartMs: number): Promise<string> => {
+    const leaderWithStartGap = async (gapMs: number): Promise<string> => {
       const leaders = new Set<string>();
       for (const seed of SEEDS) {
         const zoo = new SimulatedEnsemble({ seed });
         for (const id of [1, 2, 3]) {
           void zoo.member(id).start();
-          if (apartMs > 0) await zoo.simulation.runFor(apartMs);
+          if (gapMs > 0) await zoo.simulation.runFor(gapMs);
         }
         await zoo.untilAgreed();
         leaders.add(`\`${zoo.leader?.machine.name}\``);
@@ -156,11 +156,11 @@ describe('three servers started one second apart', () => {
       return [...leaders].join();
     };
     const each = `with each of ${SEEDS.length} seeds`;
-    expect(TEXT.prose).toContain(` > ${await leaderWhen(1000)}, ${each}.`);
-    expect(TEXT.prose).toContain(`With 300 ms between the starts it is ${await leaderWhen(300)} as well.`);
-    const soon = await leaderWhen(100);
-    expect(TEXT.prose).toContain(`With 100 ms, or all at once, it is ${soon} ${each}`);
-    expect(await leaderWhen(0)).toBe(soon);
+    expect(TEXT.prose).toContain(` > ${await leaderWithStartGap(1000)}, ${each}.`);
+    expect(TEXT.prose).toContain(`With 300 ms between the starts it is ${await leaderWithStartGap(300)} as well.`);
+    const leaderWithShortGap = await leaderWithStartGap(100);
+    expect(TEXT.prose).toContain(`With 100 ms, or all at once, it is ${leaderWithShortGap} ${each}`);
+    expect(await leaderWithStartGap(0)).toBe(leaderWithShortGap);
   });
 });
 
@@ -191,7 +191,7 @@ test('followers that a firewall blocks from the quorum port', async () => {
   const { network } = zoo.simulation;
   const { listenerAt } = network;
   network.listenerAt = (machine, port) => (port === QUORUM_PORT ? undefined : listenerAt.call(network, machine, port));
-  await toTenSeconds(zoo);
+  await runUntilTenSeconds(zoo);
   const [, line = 'none'] = /The line to look for begins with `(.*?)`/.exec(TEXT.prose) ?? [];
   expect(messagesOf(zoo.member(1)).filter((message) => message.startsWith(line))).not.toEqual([]);
 });
@@ -199,7 +199,7 @@ test('followers that a firewall blocks from the quorum port', async () => {
 test('a hundred observers that lose their leader', async () => {
   const rows: string[][] = [];
   for (const observerElectionDelayMs of [0, peerConfig({}).observerElectionDelayMs]) {
-    const zoo = await toTenSeconds(
+    const zoo = await runUntilTenSeconds(
       new SimulatedEnsemble({ seed: 7, observers: 100, peer: { observerElectionDelayMs } }),
     );
     const { entries } = zoo.transcript;
@@ -219,8 +219,10 @@ test('a hundred observers that lose their leader', async () => {
 
 describe('an unresponsive leader', () => {
   /** Injects a fault into the leader and returns every state change that follows. */
-  async function rowsAfter(befall: (leader: SimulatedMember, zoo: SimulatedEnsemble) => void): Promise<string[][]> {
-    const zoo = await toTenSeconds(new SimulatedEnsemble({ seed: 7 }));
+  async function rowsAfter(
+    injectFault: (leader: SimulatedMember, zoo: SimulatedEnsemble) => void,
+  ): Promise<string[][]> {
+    const zoo = await runUntilTenSeconds(new SimulatedEnsemble({ seed: 7 }));
     const rows = new Map<string, string[]>();
     let last = `${zoo.members.map(stateOf)}`;
     zoo.simulation.onEvent(({ atMs }) => {
@@ -228,7 +230,7 @@ describe('an unresponsive leader', () => {
       if (`${states}` !== last) rows.set(formatRoundedMs(atMs), states);
       last = `${states}`;
     });
-    befall(zoo.leader as SimulatedMember, zoo);
+    injectFault(zoo.leader as SimulatedMember, zoo);
     await zoo.simulation.runFor(60_000);
     return [...rows].map(([at, states]) => [at, ...states]);
   }
@@ -237,14 +239,14 @@ describe('an unresponsive leader', () => {
     expect(TEXT.prose).toContain('A pause of 9 seconds changes nothing');
     expect(await rowsAfter(({ machine }) => machine.freeze(9000))).toEqual([]);
     const rows = await rowsAfter(({ machine }) => machine.freeze(15_000));
-    const [first, ...shown] = TEXT.table('| ms | zoo1 | zoo2 | zoo3 |');
+    const [first, ...documented] = TEXT.table('| ms | zoo1 | zoo2 | zoo3 |');
     expect(first).toEqual([
       formatRoundedMs(10_000),
       'follows 3',
       'follows 3',
       `leads, and stands still until ${formatRoundedMs(25_000)}`,
     ]);
-    expect(shown.map((cells) => cells.map((cell) => cell.replaceAll('*', '')))).toEqual(rows);
+    expect(documented.map((cells) => cells.map((cell) => cell.replaceAll('*', '')))).toEqual(rows);
     const [from, to] = rows.slice(-3).map(([at = '']) => Number(at.replace(' ', ''))) as [number, number];
     expect(TEXT.prose).toContain(
       `For more than ${Math.floor((to - from) / 1000)} seconds two are in the state LEADING`,
@@ -259,40 +261,40 @@ describe('an unresponsive leader', () => {
 });
 
 test('two of five servers stay in LOOKING until a third one restarts', async () => {
-  const zoo = await toTenSeconds(new SimulatedEnsemble({ seed: 7, participants: 5 }));
+  const zoo = await runUntilTenSeconds(new SimulatedEnsemble({ seed: 7, participants: 5 }));
   for (const id of [3, 4, 5]) zoo.member(id).crash();
   await zoo.simulation.runFor(3_600_000);
   expect(zoo.members.map(stateOf)).toEqual(['looks', 'looks', 'is down', 'is down', 'is down']);
-  const asked = messagesOf(zoo.member(1)).flatMap(
+  const retryIntervals = messagesOf(zoo.member(1)).flatMap(
     (line) => /next notification timeout is (\d+) ms/.exec(line)?.[1] ?? [],
   );
-  expect(TEXT.prose).toContain(`less and less often, down to once in ${Number(asked.at(-1)) / 1000} seconds`);
-  const backMs = zoo.simulation.nowMs;
+  expect(TEXT.prose).toContain(`less and less often, down to once in ${Number(retryIntervals.at(-1)) / 1000} seconds`);
+  const restartMs = zoo.simulation.nowMs;
   await zoo.settle(zoo.member(3).start());
   await zoo.untilAgreed();
-  expect(TEXT.prose).toContain(`and ${Math.round(zoo.simulation.nowMs - backMs)} ms later there is a leader`);
+  expect(TEXT.prose).toContain(`and ${Math.round(zoo.simulation.nowMs - restartMs)} ms later there is a leader`);
 });
 
 test('an ensemble of one', async () => {
   const zoo = new SimulatedEnsemble({ seed: 7, participants: 1 });
   await zoo.settle(zoo.startAll());
-  const beganMs = zoo.simulation.nowMs;
+  const startMs = zoo.simulation.nowMs;
   await zoo.untilAgreed();
-  expect(TEXT.prose).toContain(`finds a quorum in itself after ${Math.round(zoo.simulation.nowMs - beganMs)} ms`);
+  expect(TEXT.prose).toContain(`finds a quorum in itself after ${Math.round(zoo.simulation.nowMs - startMs)} ms`);
 });
 
 test('zoo2 misconfigured with the myid of zoo1', async () => {
   const run = async (quorumListenOnAllIps: boolean) => {
     const zoo = new SimulatedEnsemble({ seed: 7, peer: { quorumListenOnAllIps } });
-    const wrong = new QuorumPeer(zoo.member(2).machine.world, { ...zoo.configuration, myId: serverId(1n) });
-    await zoo.settle(Promise.all([zoo.member(1).start(), wrong.start(), zoo.member(3).start()]));
+    const misconfigured = new QuorumPeer(zoo.member(2).machine.world, { ...zoo.configuration, myId: serverId(1n) });
+    await zoo.settle(Promise.all([zoo.member(1).start(), misconfigured.start(), zoo.member(3).start()]));
     await zoo.simulation.runFor(60_000);
     expect(zoo.members.map(stateOf)).toEqual(['follows 3', 'is down', 'leads']);
-    return { zoo, wrong };
+    return { zoo, misconfigured };
   };
-  const { wrong } = await run(false);
-  expect(TEXT.fenceAfter('It reads its own line in zoo.cfg')).toEqual([(await wrong.failed).message]);
-  const { zoo, wrong: other } = await run(true);
+  const { misconfigured } = await run(false);
+  expect(TEXT.fenceAfter('It reads its own line in zoo.cfg')).toEqual([(await misconfigured.failed).message]);
+  const { zoo, misconfigured: other } = await run(true);
   expect(other.state).toBe('looking');
   const lines = messagesOf(zoo.member(2)).filter((line) => /^zoo1:\d+ connected to the election port/.test(line));
   expect(TEXT.fenceAfter('`zoo2` looked for ever')).toEqual(lines);
@@ -302,10 +304,10 @@ test('the log lines about roles', async () => {
   const zoo = new SimulatedEnsemble({ seed: 7, observers: 1 });
   const lines: string[] = [];
   zoo.simulation.onEvent((event) => {
-    const isOfRoles = event.kind === 'log' && /^synchronizing|serving clients/.test(event.message);
-    if (isOfRoles) lines.push(`${event.machine}: ${event.message}`);
+    const isRoleMessage = event.kind === 'log' && /^synchronizing|serving clients/.test(event.message);
+    if (isRoleMessage) lines.push(`${event.machine}: ${event.message}`);
   });
-  await toTenSeconds(zoo);
+  await runUntilTenSeconds(zoo);
   const client = await zoo.settle(zoo.connect('w1'));
   await zoo.settle(client.create('/payout'));
   zoo.member(1).crash();

@@ -30,14 +30,14 @@ async function globalCounts(): Promise<number[]> {
 async function localCount(id: number): Promise<string | undefined> {
   const { network } = zoo.simulation.machine('monitor').world;
   let text = '';
-  const heard = new Promise<void>((resolve) => {
+  const response = new Promise<void>((resolve) => {
     const data = (bytes: Uint8Array): void => {
       text += Buffer.from(bytes).toString();
     };
     const handler = { data, closed: () => resolve() };
     network.connect({ host: `zoo${id}`, port: CLIENT_PORT }, handler).write(Buffer.from('mntr'));
   });
-  await zoo.settle(heard);
+  await zoo.settle(response);
   return /^zk_local_sessions\t(.*)$/m.exec(text)?.[1];
 }
 
@@ -114,8 +114,8 @@ test('with upgrading disabled, a local session cannot create ephemeral nodes but
   await start(false);
   for (const id of [FOLLOWER, LEADER]) {
     const worker = await client(`worker-${id}`, id);
-    const refused = worker.create(`/w${id}`, '', { mode: ephemeral });
-    await expect(zoo.settle(refused)).rejects.toThrow('EphemeralOnLocalSession');
+    const rejected = worker.create(`/w${id}`, '', { mode: ephemeral });
+    await expect(zoo.settle(rejected)).rejects.toThrow('EphemeralOnLocalSession');
     expect(await zoo.settle(worker.create(`/plain${id}`))).toBe(`/plain${id}`);
   }
   expect(await globalCounts()).toEqual([0, 0, 0]);

@@ -16,7 +16,7 @@ function initialize(zoo: SimulatedEnsemble): void {
 }
 
 /** Commits a write, crashes the ensemble, replaces the disks of `lost`, and restarts `started`. */
-async function afterLostDisks(lost: readonly number[], started: readonly number[], autocreateDb: boolean) {
+async function restartWithLostDisks(lost: readonly number[], started: readonly number[], autocreateDb: boolean) {
   const zoo = new SimulatedEnsemble({ seed: 1, peer: { autocreateDb } });
   initialize(zoo);
   await zoo.settle(zoo.startAll());
@@ -31,7 +31,7 @@ async function afterLostDisks(lost: readonly number[], started: readonly number[
 }
 
 /** Restarts a server after a power loss. */
-async function startAgain(zoo: SimulatedEnsemble, id: number): Promise<void> {
+async function restart(zoo: SimulatedEnsemble, id: number): Promise<void> {
   const member = zoo.member(id);
   member.machine.crash();
   member.machine.restart();
@@ -40,23 +40,23 @@ async function startAgain(zoo: SimulatedEnsemble, id: number): Promise<void> {
 }
 
 test('by default, two servers that lost their data elect an empty leader', async () => {
-  const zoo = await afterLostDisks([1, 2], [1, 2], true);
+  const zoo = await restartWithLostDisks([1, 2], [1, 2], true);
   expect(zoo.leader).not.toBeNull();
 });
 
 test('with db.autocreate=false they elect no leader, even after a restart', async () => {
-  const zoo = await afterLostDisks([1, 2], [1, 2], false);
+  const zoo = await restartWithLostDisks([1, 2], [1, 2], false);
   expect(zoo.states()).toEqual({ zoo1: 'looking', zoo2: 'looking', zoo3: 'down' });
-  await startAgain(zoo, 2);
+  await restart(zoo, 2);
   expect(zoo.leader).toBeNull();
   proves('SN-12');
 });
 
 test('a server that lost its data syncs from the leader and then votes again', async () => {
-  const zoo = await afterLostDisks([1], [1, 2, 3], false);
+  const zoo = await restartWithLostDisks([1], [1, 2, 3], false);
   expect(zoo.member(1).state).toBe('following');
   zoo.member(2).machine.crash();
-  await startAgain(zoo, 1);
+  await restart(zoo, 1);
   expect(zoo.isAgreed()).toBe(true);
   const client = await zoo.settle(zoo.connect('w2', { to: 1 }));
   expect(String((await zoo.settle(client.getData('/payout'))).data)).toBe('batch=7');

@@ -11,11 +11,11 @@ import { exitStatusAfter } from '#testing/harness/platform.node.js';
 import { proves } from '#testing/harness/proves.js';
 import { startZoowalkProcess, type ZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
 
-let folder: string;
+let dir: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'zoowalk-peers-'));
+  dir = mkdtempSync(join(tmpdir(), 'zoowalk-peers-'));
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 /** The configuration of an ensemble of `count` servers on free ports. */
 async function ensembleOf(count: number): Promise<Record<string, string>> {
@@ -25,7 +25,7 @@ async function ensembleOf(count: number): Promise<Record<string, string>> {
 }
 
 const start = (config: Record<string, string>, myId: number): Promise<ZoowalkProcess> =>
-  startZoowalkProcess({ config, myId, dataDir: join(folder, `data${myId}`) });
+  startZoowalkProcess({ config, myId, dataDir: join(dir, `data${myId}`) });
 
 describe('three processes', () => {
   test('elect a leader, report their modes, fail over when the leader is killed, and stop on SIGTERM', async () => {
@@ -51,8 +51,8 @@ describe('three processes', () => {
       await newLeader.waitForLog(/serving clients as the leader, in epoch 2/);
       await newFollower.waitForLog(/serving clients as follower, in epoch 2/);
 
-      const endings = await Promise.all(others.map((server) => server.kill('SIGTERM')));
-      expect(endings).toEqual(others.map(() => exitStatusAfter('SIGTERM')));
+      const exitStatuses = await Promise.all(others.map((server) => server.kill('SIGTERM')));
+      expect(exitStatuses).toEqual(others.map(() => exitStatusAfter('SIGTERM')));
     } finally {
       await Promise.all([one, two, three].map((server) => server[Symbol.asyncDispose]()));
     }
@@ -109,9 +109,11 @@ describe('one process', () => {
 
   test('without a valid myid does not start', async () => {
     const config = await ensembleOf(3);
-    const dataDir = join(folder, 'data');
+    const dataDir = join(dir, 'data');
     const starting = (): Promise<ZoowalkProcess> => startZoowalkProcess({ config, dataDir });
-    await expect(starting()).rejects.toThrow(/the process exited with 2\n.*\/myid is missing: create it with this server's ID/);
+    await expect(starting()).rejects.toThrow(
+      /the process exited with 2\n.*\/myid is missing: create it with this server's ID/,
+    );
     mkdirSync(dataDir, { recursive: true });
     writeFileSync(join(dataDir, 'myid'), '7\n');
     await expect(starting()).rejects.toThrow(

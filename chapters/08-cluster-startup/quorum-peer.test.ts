@@ -26,14 +26,14 @@ const SERVERS = 'server.1=zoo1:2888:3888\nserver.2=zoo2:2888:3888\nserver.3=zoo3
 
 /** An election that ends when the test calls `elect`. */
 class ScriptedElection implements Election {
-  searches = 0;
-  isShut = false;
+  lookCount = 0;
+  isShutDown = false;
   private settle: ((vote: Vote | null) => void) | null = null;
 
   lookForLeader(): Promise<Vote | null> {
-    this.searches++;
+    this.lookCount++;
     return new Promise((resolve) => {
-      if (this.isShut) resolve(null);
+      if (this.isShutDown) resolve(null);
       else this.settle = resolve;
     });
   }
@@ -50,7 +50,7 @@ class ScriptedElection implements Election {
   }
 
   shutdown(): void {
-    this.isShut = true;
+    this.isShutDown = true;
     this.settle?.(null);
   }
 }
@@ -74,7 +74,7 @@ class ScriptedEnsemble {
     return this.simulation.machine(`zoo${id}`);
   }
 
-  make(
+  create(
     id: bigint,
     options: { servers?: string; words?: string[]; reconfigEnabled?: boolean; askOracle?: () => boolean } = {},
   ) {
@@ -120,8 +120,8 @@ class ScriptedEnsemble {
     return scripted;
   }
 
-  async start(id: bigint, options?: Parameters<ScriptedEnsemble['make']>[1]): Promise<ScriptedPeer> {
-    const scripted = this.make(id, options);
+  async start(id: bigint, options?: Parameters<ScriptedEnsemble['create']>[1]): Promise<ScriptedPeer> {
+    const scripted = this.create(id, options);
     await this.simulation.settle(scripted.peer.start());
     await this.simulation.runFor(0);
     return scripted;
@@ -140,17 +140,17 @@ class ScriptedEnsemble {
   }
 
   /** Sends a four-letter word and returns everything that the server writes before it closes the connection. */
-  async ask(id: bigint, word: string): Promise<string> {
-    let answer = '';
+  async sendFourLetterWord(id: bigint, word: string): Promise<string> {
+    let response = '';
     const closed = new Promise<string>((resolve) => {
       const connection = this.simulation.machine('operator').world.network.connect(
         { host: `zoo${id}`, port: 2181 },
         {
           opened: () => connection.write(Buffer.from(word)),
           data: (chunk) => {
-            answer += chunk.toString();
+            response += chunk.toString();
           },
-          closed: () => resolve(answer),
+          closed: () => resolve(response),
         },
       );
     });
@@ -167,11 +167,15 @@ describe('a peer that is not serving', () => {
     if (when !== 'while looking') election.elect(when === 'while leading' ? 1n : 3n);
     await ensemble.simulation.runFor(0);
     expect(peer.state).toBe(when === 'while looking' ? 'looking' : when === 'while leading' ? 'leading' : 'following');
-    expect(await ensemble.ask(1n, 'srvr')).toBe(NOT_SERVING);
-    expect(await ensemble.ask(1n, 'stat')).toBe(NOT_SERVING);
-    expect(await ensemble.ask(1n, 'ruok')).toBe('imok');
-    expect(await ensemble.ask(1n, 'envi')).toMatch(/^Environment:\nzookeeper\.version=.*\nhost\.name=zoo1\n$/);
-    expect(await ensemble.ask(1n, 'wchs')).toBe('wchs is not executed because it is not in the whitelist.\n');
+    expect(await ensemble.sendFourLetterWord(1n, 'srvr')).toBe(NOT_SERVING);
+    expect(await ensemble.sendFourLetterWord(1n, 'stat')).toBe(NOT_SERVING);
+    expect(await ensemble.sendFourLetterWord(1n, 'ruok')).toBe('imok');
+    expect(await ensemble.sendFourLetterWord(1n, 'envi')).toMatch(
+      /^Environment:\nzookeeper\.version=.*\nhost\.name=zoo1\n$/,
+    );
+    expect(await ensemble.sendFourLetterWord(1n, 'wchs')).toBe(
+      'wchs is not executed because it is not in the whitelist.\n',
+    );
   });
 
   test('logs its ID, role, zxid and epoch', async () => {
@@ -206,15 +210,15 @@ describe('a peer that is not serving', () => {
 describe('starting a peer', () => {
   test('loads the zxid and epoch for its vote', async () => {
     const ensemble = new ScriptedEnsemble();
-    const alone = new StandaloneServer(
+    const standalone = new StandaloneServer(
       ensemble.machine(1n).world,
       withDefaults({ dataDir: '/data', clientPort: 2181, preAllocSizeBytes: 0x1_0000 }),
     );
-    await ensemble.simulation.settle(alone.start());
+    await ensemble.simulation.settle(standalone.start());
     const { world } = ensemble.simulation.machine('alice');
     const client = await ensemble.simulation.settle(connect(world, 'zoo1:2181'));
     await ensemble.simulation.settle(client.create('/a'));
-    await ensemble.simulation.settle(alone.stop());
+    await ensemble.simulation.settle(standalone.stop());
 
     const { peer } = await ensemble.start(1n);
     expect(peer.lastLoggedZxid()).toBe(zxid(2n));
@@ -232,16 +236,16 @@ describe('starting a peer', () => {
     await ensemble.simulation.settle(peer.stop());
     const { disk } = ensemble.machine(1n).world;
     disk.remove('/data/version-2/acceptedEpoch');
-    const again = ensemble.make(1n);
-    await expect(ensemble.simulation.settle(again.peer.start())).rejects.toThrow(EpochFileError);
-    expect(again.elections).toEqual([]);
+    const restarted = ensemble.create(1n);
+    await expect(ensemble.simulation.settle(restarted.peer.start())).rejects.toThrow(EpochFileError);
+    expect(restarted.elections).toEqual([]);
     await ensemble.simulation.settle(ensemble.machine(1n).world.network.listen({ host: '', port: 2181 }, () => {}));
   });
 
   test('fails before the election if the client port is in use', async () => {
     const ensemble = new ScriptedEnsemble();
     const { peer } = await ensemble.start(1n);
-    const second = ensemble.make(1n);
+    const second = ensemble.create(1n);
     await expect(ensemble.simulation.settle(second.peer.start())).rejects.toThrow(NetworkError);
     expect(second.elections).toEqual([]);
     expect(peer.state).toBe('looking');
@@ -254,7 +258,7 @@ describe('stopping a peer', () => {
     const [one, , three] = await ensemble.startAll(3n);
     for (const scripted of [one, three]) {
       await ensemble.simulation.settle(scripted?.peer.stop() ?? Promise.reject());
-      expect(scripted?.election.isShut).toBe(true);
+      expect(scripted?.election.isShutDown).toBe(true);
     }
     for (const port of [2181, 2888]) {
       await ensemble.simulation.settle(ensemble.machine(3n).world.network.listen({ host: '', port }, () => {}));
@@ -263,7 +267,7 @@ describe('stopping a peer', () => {
 
   test('after a fatal error resolves `failed` and releases the client port', async () => {
     const ensemble = new ScriptedEnsemble();
-    const { configuration } = ensemble.make(1n).peer;
+    const { configuration } = ensemble.create(1n).peer;
     const failing = new QuorumPeer(ensemble.machine(2n).world, configuration, {
       createElection: () => ({
         lookForLeader: () => Promise.reject(new DiskError('EIO', '/data')),
@@ -286,7 +290,7 @@ describe('a newer configuration from another server', () => {
     await ensemble.simulation.runFor(0);
     expect(peer.verifier.version).toBe(0x1_0000_0005n);
     expect(peer.verifier.allMembers.size).toBe(4);
-    expect(elections.map(({ isShut, searches }) => [isShut, searches])).toEqual([
+    expect(elections.map(({ isShutDown, lookCount }) => [isShutDown, lookCount])).toEqual([
       [true, 1],
       [false, 1],
     ]);
@@ -387,7 +391,7 @@ describe('a leader and its followers', () => {
     expect(peer.state).toBe('leading');
     await ensemble.simulation.runFor(2 * TICK_MS);
     expect(peer.state).toBe('looking');
-    expect(election.searches).toBe(2);
+    expect(election.lookCount).toBe(2);
   });
 
   test('a follower retries for about a second if its leader is not listening yet', async () => {
@@ -431,7 +435,7 @@ describe('a leader and its followers', () => {
     const ensemble = new ScriptedEnsemble();
     const [, , three] = await ensemble.startAll(3n);
     const { network } = ensemble.simulation.machine('stranger').world;
-    const quiet = { data: () => {}, closed: () => {} };
+    const noOpHandler = { data: () => {}, closed: () => {} };
     for (const bytes of [
       '',
       'GET / HTTP/1.1\r\n\r\n',
@@ -439,18 +443,18 @@ describe('a leader and its followers', () => {
       Buffer.from('0000000b0000000000000000000000140000000000000009000100000000000000000000ffffffff', 'hex'),
       Buffer.from('0000000b000000000000000000000001ffffffffff', 'hex'),
     ]) {
-      const connection = network.connect({ host: 'zoo3', port: 2888 }, quiet);
+      const connection = network.connect({ host: 'zoo3', port: 2888 }, noOpHandler);
       connection.write(Buffer.from(bytes));
     }
-    const crowd = (): void => {
-      for (let i = 0; i < 300; i++) network.connect({ host: 'zoo3', port: 2888 }, quiet);
+    const openIdleConnections = (): void => {
+      for (let i = 0; i < 300; i++) network.connect({ host: 'zoo3', port: 2888 }, noOpHandler);
     };
-    crowd();
+    openIdleConnections();
     await ensemble.simulation.runFor(20 * TICK_MS);
     expect(ensemble.states()).toEqual(['following', 'following', 'leading']);
-    expect(three?.election.searches).toBe(1);
+    expect(three?.election.lookCount).toBe(1);
     // They do not lock out a real follower either.
-    crowd();
+    openIdleConnections();
     await ensemble.simulation.runFor(TICK_MS);
     ensemble.machine(1n).kill();
     ensemble.machine(1n).restart();
@@ -458,6 +462,6 @@ describe('a leader and its followers', () => {
     one.election.elect(3n);
     await ensemble.simulation.runFor(20 * TICK_MS);
     expect(ensemble.states()).toEqual(['following', 'following', 'leading']);
-    expect(one.election.searches).toBe(1);
+    expect(one.election.lookCount).toBe(1);
   });
 });

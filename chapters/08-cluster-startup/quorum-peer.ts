@@ -168,7 +168,7 @@ export class QuorumPeer implements ElectingPeer {
         `server ${id} of ${this.verifier.allMembers.size}, ${this.role === 'observer' ? 'an observer' : 'a participant'}, with zxid 0x${hex(lastLoggedZxid)} ` +
           `and epoch ${epochs.current}`,
       );
-      this.serveNobody();
+      this.installNotServingServer();
       this.stateMachine.run().catch((error) => this.fail(error));
       auditServerEvent(world.log, server, 'serverStart', 'success');
       return address;
@@ -302,7 +302,7 @@ export class QuorumPeer implements ElectingPeer {
       restore: this.memberRestore.pending,
       stopServing: () => {
         this.hasSteppedDown = this.state === 'leading';
-        this.serveNobody();
+        this.installNotServingServer();
       },
       onEpochEstablished: (epoch) => {
         this.establishedEpoch = epoch;
@@ -317,7 +317,7 @@ export class QuorumPeer implements ElectingPeer {
     };
   }
 
-  private serveNobody(): void {
+  private installNotServingServer(): void {
     const { world, cnxns, configuration, options } = this;
     const { words = new Map() } = options;
     this.metrics.onStopServing();

@@ -4,7 +4,7 @@ import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { proves } from '#testing/harness/proves.js';
 
-async function started(): Promise<SimulatedEnsemble> {
+async function startEnsemble(): Promise<SimulatedEnsemble> {
   const zoo = new SimulatedEnsemble({ seed: 1, server: { readOnlyModeEnabled: true } });
   await zoo.settle(zoo.startAll());
   await zoo.untilAgreed();
@@ -14,41 +14,41 @@ async function started(): Promise<SimulatedEnsemble> {
   return zoo;
 }
 
-function cutOff(zoo: SimulatedEnsemble, isCut: boolean): void {
+function setPartitioned(zoo: SimulatedEnsemble, isPartitioned: boolean): void {
   for (const other of ['zoo2', 'zoo3']) {
-    if (isCut) zoo.simulation.network.partition('zoo1', other);
+    if (isPartitioned) zoo.simulation.network.partition('zoo1', other);
     else zoo.simulation.network.heal('zoo1', other);
   }
 }
 
 test('a partitioned member serves reads, and the client returns to read-write mode when the partition heals', async () => {
-  const zoo = await started();
-  cutOff(zoo, true);
+  const zoo = await startEnsemble();
+  setPartitioned(zoo, true);
   const reader = await zoo.settle(zoo.connect('reader', { to: 1, canBeReadOnly: true, sessionTimeoutMs: 30_000 }));
   expect([reader.state, (await zoo.settle(reader.getData('/payout'))).data?.toString()]).toEqual([
     'ConnectedReadOnly',
     'batch=7',
   ]);
-  const refusals: (() => Promise<unknown>)[] = [
+  const writeRequests: (() => Promise<unknown>)[] = [
     () => reader.create('/w1'),
     () => reader.create('/w1', '', { mode: CreateMode.ephemeral }),
     () => reader.setData('/payout', ''),
     () => reader.sync('/'),
   ];
-  for (const refused of refusals) await expect(zoo.settle(refused())).rejects.toThrow('NotReadOnly');
+  for (const request of writeRequests) await expect(zoo.settle(request())).rejects.toThrow('NotReadOnly');
   proves('EL-17', 'CH-6', 'PR-15');
 
-  cutOff(zoo, false);
+  setPartitioned(zoo, false);
   await zoo.simulation.runUntil(() => reader.state === 'SyncConnected');
   expect(await zoo.settle(reader.create('/w1', '', { mode: CreateMode.ephemeral }))).toBe('/w1');
 });
 
 test('a read-only server rejects read-write clients and global sessions', async () => {
-  const zoo = await started();
+  const zoo = await startEnsemble();
   const worker = await zoo.settle(zoo.connect('worker', { to: 1, canBeReadOnly: true, sessionTimeoutMs: 30_000 }));
   const { sessionId } = worker;
   await zoo.settle(worker.create('/w1', '', { mode: CreateMode.ephemeral }));
-  cutOff(zoo, true);
+  setPartitioned(zoo, true);
   const reader = await zoo.settle(zoo.connect('reader', { to: 1, canBeReadOnly: true, sessionTimeoutMs: 30_000 }));
   expect(reader.state).toBe('ConnectedReadOnly');
   await expect(zoo.settle(zoo.connect('writer', { to: 1, connectTimeoutMs: 5000 }))).rejects.toThrow();
@@ -61,7 +61,7 @@ test('a read-only server rejects read-write clients and global sessions', async 
 });
 
 test('a normal election does not trigger read-only mode', async () => {
-  const zoo = await started();
+  const zoo = await startEnsemble();
   zoo.leader?.crash();
   await zoo.untilAgreed();
   await zoo.simulation.runFor(10_000);

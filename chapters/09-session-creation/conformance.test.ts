@@ -8,7 +8,7 @@ import { createNode, createRequest, exists } from '#testing/clients/requests.js'
 import { describeServers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 
-const nobodys = sessionId(0x1234n);
+const unknownSessionId = sessionId(0x1234n);
 
 describeServers('the handshake', (server) => {
   const running = useSharedServer(server, { config: { tickTime: '1000' } });
@@ -44,20 +44,20 @@ describeServers('the handshake', (server) => {
   });
 
   const timeouts = [
-    { asked: 1, agreed: 2000 },
-    { asked: 1999, agreed: 2000 },
-    { asked: 2000, agreed: 2000 },
-    { asked: 7777, agreed: 7777 },
-    { asked: 20_000, agreed: 20_000 },
-    { asked: 20_001, agreed: 20_000 },
-    { asked: 2_147_483_647, agreed: 20_000 },
-    { asked: 0, agreed: 2000 },
-    { asked: -5, agreed: 2000 },
+    { requestedMs: 1, negotiatedMs: 2000 },
+    { requestedMs: 1999, negotiatedMs: 2000 },
+    { requestedMs: 2000, negotiatedMs: 2000 },
+    { requestedMs: 7777, negotiatedMs: 7777 },
+    { requestedMs: 20_000, negotiatedMs: 20_000 },
+    { requestedMs: 20_001, negotiatedMs: 20_000 },
+    { requestedMs: 2_147_483_647, negotiatedMs: 20_000 },
+    { requestedMs: 0, negotiatedMs: 2000 },
+    { requestedMs: -5, negotiatedMs: 2000 },
   ];
-  for (const { asked, agreed } of timeouts) {
-    test(`a requested timeout of ${asked} ms is negotiated to ${agreed} ms (2 to 20 ticks of 1000 ms)`, async () => {
-      using session = await openSession(running.port, { timeoutMs: asked });
-      expect(session.timeoutMs).toBe(agreed);
+  for (const { requestedMs, negotiatedMs } of timeouts) {
+    test(`a requested timeout of ${requestedMs} ms is negotiated to ${negotiatedMs} ms (2 to 20 ticks of 1000 ms)`, async () => {
+      using session = await openSession(running.port, { timeoutMs: requestedMs });
+      expect(session.timeoutMs).toBe(negotiatedMs);
       proves('HS-5', 'SE-08');
     });
   }
@@ -123,8 +123,8 @@ describeServers('resuming a session', (server) => {
   test("a wrong password does not disconnect the session's owner", async () => {
     using session = await openSession(running.port);
     using connection = await connectRaw(running.port);
-    const answer = await handshake(connection, { sessionId: session.id, password: Buffer.alloc(16, 7) });
-    expect(answer.timeOut).toBe(0);
+    const response = await handshake(connection, { sessionId: session.id, password: Buffer.alloc(16, 7) });
+    expect(response.timeOut).toBe(0);
     // Apache's server closes the existing connection before it checks the password.
     if (server.name === 'zoowalk') expect((await session.call('ping', null)).err).toBe(0);
     else await session.connection.closed;
@@ -139,14 +139,17 @@ describeServers('resuming a session', (server) => {
     proves('HS-6');
   });
 
-  const claims: { what: string; claim: (id: SessionId) => { sessionId: SessionId; password: Buffer } }[] = [
-    { what: 'a wrong password', claim: (id) => ({ sessionId: id, password: Buffer.alloc(16, 7) }) },
-    { what: 'a password of 16 zeros', claim: (id) => ({ sessionId: id, password: Buffer.alloc(16) }) },
-    { what: 'a password that is too short', claim: (id) => ({ sessionId: id, password: Buffer.alloc(3) }) },
-    { what: 'an unknown session', claim: () => ({ sessionId: nobodys, password: passwordOf(nobodys) }) },
+  const claims: { description: string; claim: (id: SessionId) => { sessionId: SessionId; password: Buffer } }[] = [
+    { description: 'a wrong password', claim: (id) => ({ sessionId: id, password: Buffer.alloc(16, 7) }) },
+    { description: 'a password of 16 zeros', claim: (id) => ({ sessionId: id, password: Buffer.alloc(16) }) },
+    { description: 'a password that is too short', claim: (id) => ({ sessionId: id, password: Buffer.alloc(3) }) },
+    {
+      description: 'an unknown session',
+      claim: () => ({ sessionId: unknownSessionId, password: passwordOf(unknownSessionId) }),
+    },
   ];
-  for (const { what, claim } of claims) {
-    test(`${what}: the server reports the session as expired and closes the connection`, async () => {
+  for (const { description, claim } of claims) {
+    test(`${description}: the server reports the session as expired and closes the connection`, async () => {
       using session = await openSession(running.port);
       using connection = await connectRaw(running.port);
       const response = await handshake(connection, claim(session.id));
@@ -241,9 +244,9 @@ function passwordOf(id: SessionId): Buffer {
   const mask = (1n << 48n) - 1n;
   let seed = (BigInt.asUintN(64, id ^ 0xb3415c00n) ^ 0x5deece66dn) & mask;
   const password = Buffer.alloc(16);
-  for (let at = 0; at < 16; at += 4) {
+  for (let offset = 0; offset < 16; offset += 4) {
     seed = (seed * 0x5deece66dn + 0xbn) & mask;
-    password.writeUInt32LE(Number(seed >> 16n), at);
+    password.writeUInt32LE(Number(seed >> 16n), offset);
   }
   return password;
 }

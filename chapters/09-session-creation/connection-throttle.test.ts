@@ -5,13 +5,13 @@ import { proves } from '#testing/harness/proves.js';
 
 let nowMs: number;
 /** The next value from the random source: 0 to 1. */
-let drawn: number;
+let nextRandom: number;
 const clock = { monotonicMs: () => nowMs } as Clock;
-const random: Random = { integer: (below) => Math.floor(drawn * below) };
+const random: Random = { integer: (below) => Math.floor(nextRandom * below) };
 
 beforeEach(() => {
   nowMs = 5000;
-  drawn = 0.5;
+  nextRandom = 0.5;
 });
 
 function throttleWith(settings: Partial<ConnectionThrottleSettings>): ConnectionThrottle {
@@ -35,14 +35,14 @@ function throttleWith(settings: Partial<ConnectionThrottleSettings>): Connection
 }
 
 /** Sends `count` connect requests and returns how many are admitted. */
-function clients(throttle: ConnectionThrottle, count: number, isNew = true, isLocal = false): number {
-  let letIn = 0;
-  for (let i = 0; i < count; i++) if (throttle.checkLimit(isNew, isLocal)) letIn++;
-  return letIn;
+function countAdmitted(throttle: ConnectionThrottle, count: number, isNew = true, isLocal = false): number {
+  let admitted = 0;
+  for (let i = 0; i < count; i++) if (throttle.checkLimit(isNew, isLocal)) admitted++;
+  return admitted;
 }
 
 test('a capacity of 0 disables the throttle', () => {
-  expect(clients(throttleWith({}), 10_000)).toBe(10_000);
+  expect(countAdmitted(throttleWith({}), 10_000)).toBe(10_000);
 });
 
 describe('a bucket of 10 tokens', () => {
@@ -52,29 +52,29 @@ describe('a bucket of 10 tokens', () => {
       connectionThrottleFillTimeMs: 100,
       connectionThrottleFillCount: 2,
     });
-    expect([clients(throttle, 15), throttle.deficit]).toEqual([10, 10]);
+    expect([countAdmitted(throttle, 15), throttle.deficit]).toEqual([10, 10]);
     nowMs += 100;
-    expect(clients(throttle, 5)).toBe(0);
+    expect(countAdmitted(throttle, 5)).toBe(0);
     nowMs += 50;
-    expect(clients(throttle, 5)).toBe(3);
+    expect(countAdmitted(throttle, 5)).toBe(3);
     nowMs += 200;
-    expect(clients(throttle, 5)).toBe(4);
+    expect(countAdmitted(throttle, 5)).toBe(4);
     nowMs += 10_000;
-    expect(clients(throttle, 15)).toBe(10);
+    expect(countAdmitted(throttle, 15)).toBe(10);
     proves('CT-01');
   });
 
   test('charges more for a new session than for a resumed one if weights are enabled', () => {
     const weighted = { connectionThrottleTokens: 10, connectionThrottleWeightEnabled: true };
-    expect(clients(throttleWith(weighted), 100)).toBe(10);
-    expect(clients(throttleWith(weighted), 100, false)).toBe(15);
-    expect(clients(throttleWith(weighted), 100, true, true)).toBe(30);
+    expect(countAdmitted(throttleWith(weighted), 100)).toBe(10);
+    expect(countAdmitted(throttleWith(weighted), 100, false)).toBe(15);
+    expect(countAdmitted(throttleWith(weighted), 100, true, true)).toBe(30);
     const tokens = { ...weighted, connectionThrottleFillTimeMs: 10 };
     const throttle = throttleWith(tokens);
-    expect(clients(throttle, 100)).toBe(10);
+    expect(countAdmitted(throttle, 100)).toBe(10);
     nowMs += 20;
     // Two refill intervals of 1 token each, scaled by the global weight of 3, add 6 tokens.
-    expect([clients(throttle, 100, false), throttle.deficit]).toEqual([3, 30]);
+    expect([countAdmitted(throttle, 100, false), throttle.deficit]).toEqual([3, 30]);
     proves('CT-01');
   });
 
@@ -84,7 +84,7 @@ describe('a bucket of 10 tokens', () => {
       connectionThrottleWeightEnabled: true,
       connectionThrottleLocalSessionWeight: 5,
     });
-    expect(clients(throttle, 4, false)).toBe(4);
+    expect(countAdmitted(throttle, 4, false)).toBe(4);
     expect(throttle.deficit).toBe(20);
   });
 });
@@ -100,37 +100,37 @@ describe('random drops', () => {
 
   test('become more likely while the bucket is empty, at most once per freeze time', () => {
     const throttle = throttleWith(settings);
-    clients(throttle, 4);
-    for (const chance of [0.3, 0.6, 0.9, 1, 1]) {
+    countAdmitted(throttle, 4);
+    for (const probability of [0.3, 0.6, 0.9, 1, 1]) {
       nowMs += 11;
-      clients(throttle, 3);
-      expect(throttle.dropProbability).toBeCloseTo(chance);
+      countAdmitted(throttle, 3);
+      expect(throttle.dropProbability).toBeCloseTo(probability);
     }
     proves('CT-01');
   });
 
   test('become less likely while the bucket is full enough', () => {
     const throttle = throttleWith({ ...settings, connectionThrottleDecreaseRatio: 0.5 });
-    clients(throttle, 4);
+    countAdmitted(throttle, 4);
     nowMs += 11;
-    clients(throttle, 1);
+    countAdmitted(throttle, 1);
     expect(throttle.dropProbability).toBeCloseTo(0.3);
-    for (const chance of [0.2, 0.1, 0, 0]) {
+    for (const probability of [0.2, 0.1, 0, 0]) {
       nowMs += 3000;
-      clients(throttle, 1);
-      expect(throttle.dropProbability).toBeCloseTo(chance);
+      countAdmitted(throttle, 1);
+      expect(throttle.dropProbability).toBeCloseTo(probability);
     }
   });
 
   test('reject a client even when tokens are available', () => {
     const throttle = throttleWith(settings);
-    clients(throttle, 4);
+    countAdmitted(throttle, 4);
     nowMs += 11;
-    clients(throttle, 1);
+    countAdmitted(throttle, 1);
     nowMs += 3000;
-    drawn = 0.29;
+    nextRandom = 0.29;
     expect([throttle.checkLimit(true), throttle.deficit]).toEqual([false, 1]);
-    drawn = 0.31;
+    nextRandom = 0.31;
     expect([throttle.checkLimit(true), throttle.deficit]).toEqual([true, 2]);
   });
 });

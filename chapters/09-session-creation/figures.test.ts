@@ -13,9 +13,9 @@ import { chapterText, formatThousands } from '#testing/harness/chapter-text.node
 const TEXT = chapterText(import.meta.dirname);
 const SEED = 11;
 const DATA = `/data/${VERSION_DIR}`;
-const ASKED = { sessionTimeoutMs: 6000 };
+const CLIENT_OPTIONS = { sessionTimeoutMs: 6000 };
 
-function says(sentence: string): void {
+function expectProse(sentence: string): void {
   expect(TEXT.prose).toContain(sentence);
 }
 
@@ -27,7 +27,7 @@ async function start(seed = SEED, network: NetworkConditions = IDEAL_NETWORK, co
   return zoo;
 }
 
-async function lead(zoo: SimulatedServer, worker: ZooKeeper): Promise<void> {
+async function becomeLeader(zoo: SimulatedServer, worker: ZooKeeper): Promise<void> {
   await zoo.settle(worker.create('/payout'));
   await zoo.settle(worker.create('/payout/leader', '', { mode: CreateMode.ephemeral }));
 }
@@ -35,20 +35,20 @@ async function lead(zoo: SimulatedServer, worker: ZooKeeper): Promise<void> {
 const hasLeader = ({ server }: SimulatedServer): boolean => server?.tree.get('/payout/leader') !== undefined;
 
 /** Returns the matching packets sent after `afterMs`, in order. */
-function packets(zoo: SimulatedServer, what: RegExp, afterMs = 0): PacketEntry[] {
+function packets(zoo: SimulatedServer, pattern: RegExp, afterMs = 0): PacketEntry[] {
   const { entries } = zoo.transcript;
   return entries
     .filter((entry) => entry.kind === 'packet')
-    .filter(({ atMs, text }) => atMs > afterMs && what.test(text));
+    .filter(({ atMs, text }) => atMs > afterMs && pattern.test(text));
 }
 
 const HANDSHAKE = /^connect(ed)? /;
 
 /** Makes `w1` the leader, then partitions it from the server at 10,000 ms for the given duration. */
-async function cableIsPulled(forMs: number): Promise<{ zoo: SimulatedServer; w1: ZooKeeper }> {
+async function runPartition(forMs: number): Promise<{ zoo: SimulatedServer; w1: ZooKeeper }> {
   const zoo = await start();
-  const w1 = await zoo.settle(zoo.connect('w1', ASKED));
-  await lead(zoo, w1);
+  const w1 = await zoo.settle(zoo.connect('w1', CLIENT_OPTIONS));
+  await becomeLeader(zoo, w1);
   const { network } = zoo.simulation;
   await zoo.simulation.runFor(10_000 - zoo.simulation.nowMs);
   network.breakConnections('w1', 'server');
@@ -60,33 +60,37 @@ async function cableIsPulled(forMs: number): Promise<{ zoo: SimulatedServer; w1:
 }
 
 test('a session outlives its connection', async () => {
-  const { zoo } = await cableIsPulled(2000);
+  const { zoo } = await runPartition(2000);
   const arrows = packets(zoo, HANDSHAKE).map(({ atMs, from, to, text }) => {
-    const said = text.replace('timeout', 'time-out').replaceAll(/ (?=time-out|session|zxid)/g, ', ');
-    return `  ${from}->>${to}: ${Math.round(atMs)} ${said}\n`;
+    const label = text.replace('timeout', 'time-out').replaceAll(/ (?=time-out|session|zxid)/g, ', ');
+    return `  ${from}->>${to}: ${Math.round(atMs)} ${label}\n`;
   });
   expect(arrows).toHaveLength(4);
   for (const arrow of arrows) expect(TEXT.source).toContain(arrow);
   expect(hasLeader(zoo)).toBe(true);
-  says(`The newest zxid was 0x${zoo.server?.lastZxid.toString(16)} before it and after it`);
+  expectProse(`The newest zxid was 0x${zoo.server?.lastZxid.toString(16)} before it and after it`);
 });
 
 test('how long a partition a session survives', async () => {
   const rows: string[][] = [];
   const lengths = ['0.1 s', '2 s', '5 s', '7 s', '9 s'];
   for (const length of lengths) {
-    const { zoo } = await cableIsPulled(1000 * Number.parseFloat(length));
-    const [came] = packets(zoo, HANDSHAKE, 10_000);
-    rows.push([length, came ? formatThousands(Math.round(came.atMs)) : '', hasLeader(zoo) ? 'goes on' : 'over']);
+    const { zoo } = await runPartition(1000 * Number.parseFloat(length));
+    const [connectRequest] = packets(zoo, HANDSHAKE, 10_000);
+    rows.push([
+      length,
+      connectRequest ? formatThousands(Math.round(connectRequest.atMs)) : '',
+      hasLeader(zoo) ? 'goes on' : 'over',
+    ]);
   }
   expect(TEXT.table('| interruption | `w1` is back at | its session |')).toEqual(rows);
-  const kept = rows.filter(([, , session]) => session === 'goes on').map(([length]) => length);
+  const survived = rows.filter(([, , session]) => session === 'goes on').map(([length]) => length);
   const [, answer] = /'Only 0\.1 s'.*?answer=\{(\d)\}/.exec(TEXT.prose) ?? [];
-  expect(kept).toEqual(lengths.slice(0, Number(answer) + 1));
+  expect(survived).toEqual(lengths.slice(0, Number(answer) + 1));
 });
 
 /** Formats a session ID as server ID, timestamp and counter. */
-function partsOf(id: bigint): string {
+function formatSessionId(id: bigint): string {
   return BigInt.asUintN(64, id)
     .toString(16)
     .padStart(16, '0')
@@ -95,9 +99,9 @@ function partsOf(id: bigint): string {
 
 test('session IDs across a restart and a clock set back by an hour', async () => {
   const zoo = await start();
-  const given: string[] = [];
+  const issuedIds: string[] = [];
   const connect = async (name: string): Promise<void> => {
-    given.push(partsOf((await zoo.settle(zoo.connect(name))).sessionId));
+    issuedIds.push(formatSessionId((await zoo.settle(zoo.connect(name))).sessionId));
   };
   await connect('w1');
   await connect('w2');
@@ -109,10 +113,10 @@ test('session IDs across a restart and a clock set back by an hour', async () =>
   zoo.machine.jumpWallClock(-3_600_000);
   await zoo.settle(zoo.start());
   await connect('w4');
-  expect(TEXT.table('| | number |').map(([, number]) => number)).toEqual(given);
-  expect(TEXT.source).toContain(`\`\`\`text\n${given[0]}\n`);
-  says(`gives w1 and w2 the numbers ${given[0]} and ${given[1]}.`);
-  says(`was made at …${given[2]?.slice(10, 13)},`);
+  expect(TEXT.table('| | number |').map(([, number]) => number)).toEqual(issuedIds);
+  expect(TEXT.source).toContain(`\`\`\`text\n${issuedIds[0]}\n`);
+  expectProse(`gives w1 and w2 the numbers ${issuedIds[0]} and ${issuedIds[1]}.`);
+  expectProse(`was made at …${issuedIds[2]?.slice(10, 13)},`);
 });
 
 test('session passwords', () => {
@@ -135,16 +139,18 @@ test('requested and negotiated timeouts', async () => {
 
 test('a new session waits for a 50 ms fsync, and a resumed one does not', async () => {
   const zoo = await start();
-  const w1 = await zoo.settle(zoo.connect('w1', ASKED));
+  const w1 = await zoo.settle(zoo.connect('w1', CLIENT_OPTIONS));
   zoo.machine.disk.faults.syncMs = [50, 50];
   await zoo.settle(w1.exists('/'));
   const fromMs = zoo.simulation.nowMs;
   zoo.simulation.network.breakConnections('w1', 'server');
-  await zoo.settle(zoo.connect('w2', ASKED));
+  await zoo.settle(zoo.connect('w2', CLIENT_OPTIONS));
   await zoo.simulation.runFor(3000);
-  const [came, answered, cameBack, answeredAgain] = packets(zoo, HANDSHAKE, fromMs).map(({ atMs }) => atMs);
-  says(`\`w2\`, which is new, was answered after ${msBetween(came, answered)} ms`);
-  says(`\`w1\`, which came back, after ${msBetween(cameBack, answeredAgain)} ms`);
+  const [connectRequest, connectResponse, reconnectRequest, reconnectResponse] = packets(zoo, HANDSHAKE, fromMs).map(
+    ({ atMs }) => atMs,
+  );
+  expectProse(`\`w2\`, which is new, was answered after ${msBetween(connectRequest, connectResponse)} ms`);
+  expectProse(`\`w1\`, which came back, after ${msBetween(reconnectRequest, reconnectResponse)} ms`);
 });
 
 test('the cost of 100 clients connecting and reconnecting', async () => {
@@ -163,8 +169,9 @@ test('the cost of 100 clients connecting and reconnecting', async () => {
     zoo.kill();
     await zoo.settle(zoo.restart());
     syncs = 0;
-    const isBack = (): boolean => zoo.server?.connections.filter(({ session }) => session !== null).length === 100;
-    await zoo.simulation.runUntil(isBack);
+    const allReconnected = (): boolean =>
+      zoo.server?.connections.filter(({ session }) => session !== null).length === 100;
+    await zoo.simulation.runUntil(allReconnected);
     costs.push([`${(zoo.server?.lastZxid ?? 0n) - transactions}`, `${syncs}`]);
   }
   const rows = TEXT.table('| a hundred clients | transactions | syncs of the log |');
@@ -173,15 +180,15 @@ test('the cost of 100 clients connecting and reconnecting', async () => {
 
 test('two clients that share a session keep disconnecting each other', async () => {
   const zoo = await start();
-  const w1 = await zoo.settle(zoo.connect('w1', ASKED));
-  await lead(zoo, w1);
+  const w1 = await zoo.settle(zoo.connect('w1', CLIENT_OPTIONS));
+  await becomeLeader(zoo, w1);
   const fromMs = zoo.simulation.nowMs;
   const session = { id: w1.sessionId, password: w1.sessionPassword };
-  await zoo.settle(zoo.connect('w2', { ...ASKED, session }));
+  await zoo.settle(zoo.connect('w2', { ...CLIENT_OPTIONS, session }));
   await zoo.simulation.runFor(60_000);
-  const taken = packets(zoo, /^connected /, fromMs);
-  const first = taken.slice(0, 4).map(({ atMs, to }) => `at ${Math.round(atMs)} ms to \`${to}\``);
-  says(`changed hands ${taken.length} times in a minute: ${first.join(', ')}, and so on.`);
+  const takeovers = packets(zoo, /^connected /, fromMs);
+  const first = takeovers.slice(0, 4).map(({ atMs, to }) => `at ${Math.round(atMs)} ms to \`${to}\``);
+  expectProse(`changed hands ${takeovers.length} times in a minute: ${first.join(', ')}, and so on.`);
   expect(hasLeader(zoo)).toBe(true);
 });
 
@@ -213,11 +220,11 @@ test('a server started on stale data rejects a client that has seen a later zxid
   await zoo.simulation.runFor(10_000);
   expect([w1.state, w2.state]).toEqual(['SyncConnected', 'Disconnected']);
   const refusals = zoo.machine.logEntries.filter(({ message }) => message.startsWith('refusing'));
-  says(`\`w2\` came ${refusals.length} times in 10 s`);
+  expectProse(`\`w2\` came ${refusals.length} times in 10 s`);
   const line = refusals[0]?.message ?? '';
   expect(TEXT.source).toContain(`\`\`\`text\n${line}\n\`\`\``);
   const [seen, reached] = line.match(/0x\d+/g) ?? [];
-  says(`zxid ${seen} as the newest that it has seen. The copy ends at ${reached} `);
+  expectProse(`zxid ${seen} as the newest that it has seen. The copy ends at ${reached} `);
   await startOn(current);
   await zoo.simulation.runFor(5000);
   expect([w1.state, w2.state, hasLeader(zoo)]).toEqual(['SyncConnected', 'SyncConnected', true]);
@@ -225,31 +232,31 @@ test('a server started on stale data rejects a client that has seen a later zxid
 
 test('a closing session cannot be resumed', async () => {
   const zoo = await start();
-  const w1 = await zoo.settle(zoo.connect('w1', ASKED));
+  const w1 = await zoo.settle(zoo.connect('w1', CLIENT_OPTIONS));
   zoo.machine.disk.faults.syncMs = [50, 50];
   await zoo.settle(w1.exists('/'));
   const fromMs = zoo.simulation.nowMs;
   const session = { id: w1.sessionId, password: w1.sessionPassword };
   const closed = w1.close();
   await zoo.simulation.runFor(10);
-  await expect(zoo.settle(zoo.connect('w2', { ...ASKED, session }))).rejects.toThrow(/SessionExpired/);
+  await expect(zoo.settle(zoo.connect('w2', { ...CLIENT_OPTIONS, session }))).rejects.toThrow(/SessionExpired/);
   await zoo.settle(closed);
   const sent = packets(zoo, /closeSession|^connect |session expired/, fromMs);
   const times = sent.map(({ atMs }) => String(Math.round(atMs)));
   expect(TEXT.table('| ms | |').map(([ms]) => ms)).toEqual(times);
-  says(`At ${times[1]} ms the session is still in the table`);
+  expectProse(`At ${times[1]} ms the session is still in the table`);
 });
 
 test('200 simultaneous clients, with and without the connection throttle', async () => {
-  const allAreIn = async (connectionThrottleTokens: number): Promise<SimulatedServer> => {
-    const filling = { connectionThrottleFillTimeMs: 20, connectionThrottleFillCount: 1 };
-    const zoo = await start(SEED, IDEAL_NETWORK, { connectionThrottleTokens, ...filling });
+  const connectAll = async (connectionThrottleTokens: number): Promise<SimulatedServer> => {
+    const refill = { connectionThrottleFillTimeMs: 20, connectionThrottleFillCount: 1 };
+    const zoo = await start(SEED, IDEAL_NETWORK, { connectionThrottleTokens, ...refill });
     const names = Array.from({ length: 200 }, (_, index) => `w${index}`);
     await zoo.settle(Promise.all(names.map((name) => zoo.connect(name, { sessionTimeoutMs: 30_000 }))));
     return zoo;
   };
-  says(`all of them had their sessions after ${Math.round((await allAreIn(0)).simulation.nowMs)} ms.`);
-  const { simulation, server } = await allAreIn(20);
-  says(`${server?.stats.connectionsThrottled} attempts were turned away`);
-  says(`the last client was in after ${(simulation.nowMs / 1000).toFixed(1)} s.`);
+  expectProse(`all of them had their sessions after ${Math.round((await connectAll(0)).simulation.nowMs)} ms.`);
+  const { simulation, server } = await connectAll(20);
+  expectProse(`${server?.stats.connectionsThrottled} attempts were turned away`);
+  expectProse(`the last client was in after ${(simulation.nowMs / 1000).toFixed(1)} s.`);
 });

@@ -84,28 +84,28 @@ describe('subsequent session IDs', () => {
 
 describe('the first session ID after a start', () => {
   const SERVER_ID = 1;
-  const nothing = { sessionTimeoutsMs: new Map(), lastSessions: new Map(), lastTimeMs: 0 };
+  const emptyHistory = { sessionTimeoutsMs: new Map(), lastSessions: new Map(), lastTimeMs: 0 };
   const nowMs = 1_767_225_600_000;
   const first = firstSessionId(nowMs, SERVER_ID);
   const open = (...ids: bigint[]): Map<SessionId, number> => new Map(ids.map((id) => [sessionId(id), 5000]));
 
   test('is based on the start time', () => {
-    expect(firstSessionIdAfter(nothing, nowMs, SERVER_ID)).toBe(first);
+    expect(firstSessionIdAfter(emptyHistory, nowMs, SERVER_ID)).toBe(first);
   });
 
   test('is later than the latest transaction if the clock was set back', () => {
-    const history = { ...nothing, lastTimeMs: nowMs + 5000 };
+    const history = { ...emptyHistory, lastTimeMs: nowMs + 5000 };
     expect(firstSessionIdAfter(history, nowMs, SERVER_ID)).toBe(firstSessionId(nowMs + 5001, SERVER_ID));
-    expect(firstSessionIdAfter({ ...nothing, lastTimeMs: nowMs - 1 }, nowMs, SERVER_ID)).toBe(first);
+    expect(firstSessionIdAfter({ ...emptyHistory, lastTimeMs: nowMs - 1 }, nowMs, SERVER_ID)).toBe(first);
   });
 
   test('is higher than the IDs of open sessions', () => {
-    const history = { ...nothing, sessionTimeoutsMs: open(first + 7n, first + 9n, first - 3n) };
+    const history = { ...emptyHistory, sessionTimeoutsMs: open(first + 7n, first + 9n, first - 3n) };
     expect(firstSessionIdAfter(history, nowMs, SERVER_ID)).toBe(first + 10n);
   });
 
   test('is higher than the last logged ID, even if that session is closed', () => {
-    const history = { ...nothing, lastSessions: new Map([[SERVER_ID, first]]) };
+    const history = { ...emptyHistory, lastSessions: new Map([[SERVER_ID, first]]) };
     expect(firstSessionIdAfter(history, nowMs, SERVER_ID)).toBe(first + 1n);
     const both = { ...history, sessionTimeoutsMs: open(first + 2n) };
     expect(firstSessionIdAfter(both, nowMs, SERVER_ID)).toBe(first + 3n);
@@ -114,9 +114,9 @@ describe('the first session ID after a start', () => {
   test('ignores the IDs of other servers', () => {
     const foreign = (7n << 56n) | 5n;
     const lastSessions = new Map([[7, sessionId(foreign)]]);
-    expect(firstSessionIdAfter({ ...nothing, lastSessions, sessionTimeoutsMs: open(foreign) }, nowMs, SERVER_ID)).toBe(
-      first,
-    );
+    expect(
+      firstSessionIdAfter({ ...emptyHistory, lastSessions, sessionTimeoutsMs: open(foreign) }, nowMs, SERVER_ID),
+    ).toBe(first);
     proves('SE-02');
   });
 });
@@ -177,7 +177,7 @@ describe('decideHandshake', () => {
     isReadOnly: false,
     session: (id) => [known, closing].find((session) => session.id === id),
   };
-  const newcomer: ConnectRequest = {
+  const newSessionRequest: ConnectRequest = {
     protocolVersion: 0,
     lastZxidSeen: zxid(0n),
     timeOut: 6000,
@@ -185,11 +185,15 @@ describe('decideHandshake', () => {
     passwd: Buffer.alloc(16),
     readOnly: false,
   };
-  const returning = (id: SessionId): ConnectRequest => ({ ...newcomer, sessionId: id, passwd: sessionPassword(id) });
+  const resumeRequest = (id: SessionId): ConnectRequest => ({
+    ...newSessionRequest,
+    sessionId: id,
+    passwd: sessionPassword(id),
+  });
 
   test('a client without a session gets a new one', () => {
-    expect(decideHandshake(newcomer, server)).toEqual({ kind: 'new', timeoutMs: 6000 });
-    expect(decideHandshake({ ...newcomer, passwd: null }, server)).toEqual({ kind: 'new', timeoutMs: 6000 });
+    expect(decideHandshake(newSessionRequest, server)).toEqual({ kind: 'new', timeoutMs: 6000 });
+    expect(decideHandshake({ ...newSessionRequest, passwd: null }, server)).toEqual({ kind: 'new', timeoutMs: 6000 });
   });
 
   test.each([
@@ -199,21 +203,21 @@ describe('decideHandshake', () => {
     [40_000, 40_000],
     [40_001, 40_000],
     [2_147_483_647, 40_000],
-  ])('a requested timeout of %i ms is negotiated to %i ms', (askedMs, timeoutMs) => {
-    expect(negotiatedTimeoutMs(askedMs, server)).toBe(timeoutMs);
-    expect(decideHandshake({ ...newcomer, timeOut: askedMs }, server)).toEqual({ kind: 'new', timeoutMs });
+  ])('a requested timeout of %i ms is negotiated to %i ms', (requestedMs, timeoutMs) => {
+    expect(negotiatedTimeoutMs(requestedMs, server)).toBe(timeoutMs);
+    expect(decideHandshake({ ...newSessionRequest, timeOut: requestedMs }, server)).toEqual({ kind: 'new', timeoutMs });
     proves('HS-5', 'SE-08');
   });
 
   test('the correct password resumes the session with a renegotiated timeout', () => {
-    const request = { ...returning(known.id), timeOut: 1 };
+    const request = { ...resumeRequest(known.id), timeOut: 1 };
     expect(decideHandshake(request, server)).toEqual({ kind: 'resumed', session: known, timeoutMs: 4000 });
   });
 
   test('an unknown or closing session, or a wrong password, is reported as expired', () => {
     const unknown = sessionId(known.id + 5n);
-    const wrong = { ...returning(known.id), passwd: sessionPassword(closing.id) };
-    for (const request of [returning(unknown), returning(closing.id), wrong, { ...wrong, passwd: null }]) {
+    const wrong = { ...resumeRequest(known.id), passwd: sessionPassword(closing.id) };
+    for (const request of [resumeRequest(unknown), resumeRequest(closing.id), wrong, { ...wrong, passwd: null }]) {
       expect(decideHandshake(request, server)).toEqual({ kind: 'expired' });
     }
     proves('SE-07');
@@ -221,21 +225,26 @@ describe('decideHandshake', () => {
 
   test('a client that has seen a later zxid is sent elsewhere, regardless of its session', () => {
     const behind = { kind: 'ask elsewhere', because: 'server is behind' };
-    for (const request of [newcomer, returning(known.id), returning(closing.id), returning(sessionId(5n))]) {
+    for (const request of [
+      newSessionRequest,
+      resumeRequest(known.id),
+      resumeRequest(closing.id),
+      resumeRequest(sessionId(5n)),
+    ]) {
       expect(decideHandshake({ ...request, lastZxidSeen: zxid(0x11n) }, server)).toEqual(behind);
     }
-    expect(decideHandshake({ ...newcomer, lastZxidSeen: zxid(0x10n) }, server).kind).toBe('new');
+    expect(decideHandshake({ ...newSessionRequest, lastZxidSeen: zxid(0x10n) }, server).kind).toBe('new');
     proves('HS-4');
   });
 
   test('a read-only server accepts only new sessions of clients that allow read-only mode', () => {
     const readOnly = { ...server, isReadOnly: true };
     const elsewhere = { kind: 'ask elsewhere', because: 'server is read-only' };
-    expect(decideHandshake(newcomer, readOnly)).toEqual(elsewhere);
-    expect(decideHandshake({ ...newcomer, readOnly: true }, readOnly).kind).toBe('new');
-    expect(decideHandshake({ ...newcomer, readOnly: true }, server).kind).toBe('new');
+    expect(decideHandshake(newSessionRequest, readOnly)).toEqual(elsewhere);
+    expect(decideHandshake({ ...newSessionRequest, readOnly: true }, readOnly).kind).toBe('new');
+    expect(decideHandshake({ ...newSessionRequest, readOnly: true }, server).kind).toBe('new');
     for (const id of [known.id, sessionId(5n)]) {
-      expect(decideHandshake({ ...returning(id), readOnly: true }, readOnly)).toEqual(elsewhere);
+      expect(decideHandshake({ ...resumeRequest(id), readOnly: true }, readOnly)).toEqual(elsewhere);
     }
   });
 });
@@ -255,9 +264,15 @@ describe('connectResponse', () => {
   });
 
   test('is all zeros for an expired session', () => {
-    const over = { protocolVersion: 0, timeOut: 0, sessionId: NO_SESSION, passwd: Buffer.alloc(16), readOnly: false };
-    expect(connectResponse(null, false)).toEqual(over);
-    expect(connectResponse(null, true)).toEqual({ ...over, readOnly: true });
+    const expiredResponse = {
+      protocolVersion: 0,
+      timeOut: 0,
+      sessionId: NO_SESSION,
+      passwd: Buffer.alloc(16),
+      readOnly: false,
+    };
+    expect(connectResponse(null, false)).toEqual(expiredResponse);
+    expect(connectResponse(null, true)).toEqual({ ...expiredResponse, readOnly: true });
     proves('HS-3');
   });
 });

@@ -7,10 +7,10 @@ import { ClientFixture } from '#testing/fixtures/client-fixture.js';
 test('the API table lists every public method and property of the client', async () => {
   const page = readFileSync(new URL('../../site/the-client.md', import.meta.url), 'utf8');
   const table = page.split('## The names')[1] ?? '';
-  const named = [...table.matchAll(/`client\.(\w+)`/g)].map(([, name]) => name);
+  const documented = [...table.matchAll(/`client\.(\w+)`/g)].map(([, name]) => name);
   const { zk } = await new ClientFixture().connectedPair();
-  const own = new Set(Object.keys(zk));
-  const members = Object.getOwnPropertyNames(ZooKeeper.prototype).filter((name) => !own.has(name));
+  const instanceFields = new Set(Object.keys(zk));
+  const members = Object.getOwnPropertyNames(ZooKeeper.prototype).filter((name) => !instanceFields.has(name));
   const helpers = ['constructor', 'world', 'submit', 'submitWithin', 'watcherOf'];
-  expect([...new Set(named)].sort()).toEqual(members.filter((name) => !helpers.includes(name)).sort());
+  expect([...new Set(documented)].sort()).toEqual(members.filter((name) => !helpers.includes(name)).sort());
 });

@@ -24,10 +24,11 @@ import { proves } from '#testing/harness/proves.js';
 
 describe('the handshake', () => {
   test('sends the same ConnectRequest as Apache, and accepts a 36- or 37-byte response', async () => {
-    for (const withByte of [true, false]) {
-      const stage = new ClientFixture();
-      const { zk, server } = await stage.connectedPair({
-        onConnect: (connection) => connection.acceptSession(20_000, sessionId(0x77n), Buffer.alloc(16, 9), withByte),
+    for (const hasReadOnlyByte of [true, false]) {
+      const fixture = new ClientFixture();
+      const { zk, server } = await fixture.connectedPair({
+        onConnect: (connection) =>
+          connection.acceptSession(20_000, sessionId(0x77n), Buffer.alloc(16, 9), hasReadOnlyByte),
       });
       expect(server.last.connectRequestBytes).toBe(45);
       expect(server.last.connectRequest).toEqual({
@@ -45,69 +46,73 @@ describe('the handshake', () => {
   });
 
   test('sends nothing else before the ConnectResponse', async () => {
-    const stage = new ClientFixture();
-    const server = await stage.server({ onConnect: () => {} });
-    const connecting = connect(stage.world, 'server', { auth: [{ scheme: 'digest', auth: 'u:p' }] });
-    await stage.runFor(100);
+    const fixture = new ClientFixture();
+    const server = await fixture.server({ onConnect: () => {} });
+    const connecting = connect(fixture.world, 'server', { auth: [{ scheme: 'digest', auth: 'u:p' }] });
+    await fixture.runFor(100);
     expect(server.last.connectRequest).not.toBeNull();
     expect(server.last.requests).toEqual([]);
     server.last.acceptSession(30_000);
-    await stage.simulation.settle(connecting);
-    await stage.runFor(10);
+    await fixture.simulation.settle(connecting);
+    await fixture.runFor(10);
     expect(server.last.requests.map(({ xid, type }) => [xid, type])).toEqual([[-4, OpCode.auth]]);
   });
 
   test('moves on to the next server if one closes the connection without responding', async () => {
-    const stage = new ClientFixture();
-    const rude = await stage.server({ onConnect: (connection) => connection.connection.destroy() }, 'rude');
-    const kind = await stage.server({}, 'kind');
-    const zk = await stage.connect('rude,kind');
+    const fixture = new ClientFixture();
+    const closingServer = await fixture.server({ onConnect: (connection) => connection.connection.destroy() }, 'rude');
+    const kind = await fixture.server({}, 'kind');
+    const zk = await fixture.connect('rude,kind');
     expect(zk.state).toBe('SyncConnected');
     expect(kind.connections).toHaveLength(1);
-    expect(rude.connections.length).toBeLessThanOrEqual(1);
+    expect(closingServer.connections.length).toBeLessThanOrEqual(1);
     proves('HS-4');
   });
 
   test('times out on a silent server after its share of the session timeout', async () => {
-    const stage = new ClientFixture();
-    const mute = { onConnect: () => {} };
-    const servers = [await stage.server(mute, 'a'), await stage.server(mute, 'b'), await stage.server(mute, 'c')];
-    const failing = connect(stage.world, 'a,b,c', { sessionTimeoutMs: 30_000, connectTimeoutMs: 90_000 });
-    stage.recordOutcome('connect', failing);
-    const triedAfter: number[] = [];
+    const fixture = new ClientFixture();
+    const silent = { onConnect: () => {} };
+    const servers = [
+      await fixture.server(silent, 'a'),
+      await fixture.server(silent, 'b'),
+      await fixture.server(silent, 'c'),
+    ];
+    const failing = connect(fixture.world, 'a,b,c', { sessionTimeoutMs: 30_000, connectTimeoutMs: 90_000 });
+    fixture.recordOutcome('connect', failing);
+    const triedCounts: number[] = [];
     for (let seconds = 0; seconds < 25; seconds++) {
-      await stage.runFor(1000);
-      triedAfter.push(servers.filter(({ connections }) => connections.length === 1).length);
+      await fixture.runFor(1000);
+      triedCounts.push(servers.filter(({ connections }) => connections.length === 1).length);
     }
     // Each server gets ten seconds. The second and third attempts follow a backoff of up to one second.
-    expect(triedAfter[9]).toBe(1);
-    expect(triedAfter[11]).toBe(2);
-    expect(triedAfter[19]).toBe(2);
-    expect(triedAfter[23]).toBe(3);
+    expect(triedCounts[9]).toBe(1);
+    expect(triedCounts[11]).toBe(2);
+    expect(triedCounts[19]).toBe(2);
+    expect(triedCounts[23]).toBe(3);
     proves('CL-05');
   });
 });
 
 describe('connect', () => {
   test('reports the last error when it times out', async () => {
-    const stage = new ClientFixture();
-    stage.simulation.machine('server');
-    await expect(stage.connect('server', { connectTimeoutMs: 5000 })).rejects.toThrow(
+    const fixture = new ClientFixture();
+    fixture.simulation.machine('server');
+    await expect(fixture.connect('server', { connectTimeoutMs: 5000 })).rejects.toThrow(
       /^cannot establish a session with "server" within 5000 ms; last error: cannot connect to server:2181: connection refused/,
     );
-    expect(Math.round(stage.simulation.nowMs)).toBe(5000);
-    const eventCount = stage.simulation.eventCount;
-    await stage.runFor(60_000);
-    expect(stage.simulation.eventCount - eventCount).toBeLessThan(5);
+    expect(Math.round(fixture.simulation.nowMs)).toBe(5000);
+    const eventCount = fixture.simulation.eventCount;
+    await fixture.runFor(60_000);
+    expect(fixture.simulation.eventCount - eventCount).toBeLessThan(5);
   });
 
   test.each([
     ['HTTP', 'HTTP/1.1 400 Bad Request\r\n'],
     ['TLS', '\x15\x03\x03\0\x02\x02\x46'],
   ])('reports a peer that speaks %s', async (_, answer) => {
-    const stage = new ClientFixture();
-    await stage.server({ onConnect: (connection) => connection.send(Buffer.from(answer, 'latin1')) });
-    await expect(stage.connect('server', { connectTimeoutMs: 5000 })).rejects.toThrow(
+    const fixture = new ClientFixture();
+    await fixture.server({ onConnect: (connection) => connection.send(Buffer.from(answer, 'latin1')) });
+    await expect(fixture.connect('server', { connectTimeoutMs: 5000 })).rejects.toThrow(
       'server:2181: the peer is not a plaintext ZooKeeper server; check the port and the TLS settings',
     );
   });
@@ -122,11 +127,11 @@ describe('connect', () => {
 
 describe('requests', () => {
   test('requests from one event loop turn go out in one write, with xids from 1', async () => {
-    const stage = new ClientFixture();
-    const { zk, server } = await stage.connectedPair();
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair();
     const before = server.last.chunkCount;
-    for (let i = 0; i < 100; i++) stage.recordOutcome('', zk.getData(`/n${i}`));
-    await stage.runFor(10);
+    for (let i = 0; i < 100; i++) fixture.recordOutcome('', zk.getData(`/n${i}`));
+    await fixture.runFor(10);
     expect(server.last.chunkCount - before).toBe(1);
     expect(server.last.requests.map(({ xid }) => xid)).toEqual(Array.from({ length: 100 }, (_, i) => i + 1));
     expect(GetDataRequest.read(new BinaryInputArchive(server.last.requests[7]?.body as Buffer))).toEqual({
@@ -142,24 +147,24 @@ describe('requests', () => {
   });
 
   test('an out-of-order reply closes the connection and fails all in-flight requests', async () => {
-    const stage = new ClientFixture();
-    const { zk, server } = await stage.connectedPair();
-    for (const path of ['/a', '/b', '/c']) stage.recordOutcome(path, zk.getData(path));
-    await stage.runFor(10);
-    stage.observed.length = 0;
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair();
+    for (const path of ['/a', '/b', '/c']) fixture.recordOutcome(path, zk.getData(path));
+    await fixture.runFor(10);
+    fixture.observed.length = 0;
     server.last.sendBatched(() => {
       replyWithData(server.last, 1, 'a');
       replyWithData(server.last, 3, 'c');
       replyWithData(server.last, 2, 'b');
     });
-    await stage.runFor(10);
-    expect(stage.observed).toEqual([
+    await fixture.runFor(10);
+    expect(fixture.observed).toEqual([
       '/a ok',
       '/b ConnectionLoss for /b, unknown',
       '/c ConnectionLoss for /c, unknown',
       'Disconnected',
     ]);
-    expect(stage.log.at(-1)).toContain('received a reply with xid 3, but expected xid 2');
+    expect(fixture.log.at(-1)).toContain('received a reply with xid 3, but expected xid 2');
     expect(server.connections[0]?.isOpen).toBe(false);
     proves('FR-06');
   });
@@ -171,63 +176,63 @@ describe('requests', () => {
     ['a negative frame length', (c) => c.send(Buffer.from('ffffffff', 'hex')), 'Unreasonable length of a frame'],
     ['a frame without a header', (c) => c.sendFrame((archive) => archive.writeInt(1)), 'bytes expected'],
   ])('%s closes the connection', async (_, send, message) => {
-    const stage = new ClientFixture();
-    const { zk, server } = await stage.connectedPair();
-    stage.recordOutcome('read', zk.getData('/a'));
-    await stage.runFor(10);
-    stage.observed.length = 0;
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair();
+    fixture.recordOutcome('read', zk.getData('/a'));
+    await fixture.runFor(10);
+    fixture.observed.length = 0;
     send(server.last);
-    await stage.runFor(10);
-    expect(stage.observed).toEqual([expect.stringMatching(/^read ConnectionLoss for \/a/), 'Disconnected']);
-    expect(stage.log.at(-1)).toContain(message);
-    await stage.runFor(5000);
-    expect(stage.observed.at(-1)).toBe('SyncConnected');
+    await fixture.runFor(10);
+    expect(fixture.observed).toEqual([expect.stringMatching(/^read ConnectionLoss for \/a/), 'Disconnected']);
+    expect(fixture.log.at(-1)).toContain(message);
+    await fixture.runFor(5000);
+    expect(fixture.observed.at(-1)).toBe('SyncConnected');
     proves('FR-02');
   });
 
   test('an unsolicited reply closes the connection', async () => {
-    const stage = new ClientFixture();
-    const { server } = await stage.connectedPair();
+    const fixture = new ClientFixture();
+    const { server } = await fixture.connectedPair();
     server.last.reply(1, 5);
-    await stage.runFor(10);
-    expect(stage.log.at(-1)).toContain('received a reply with xid 1, but no request is outstanding');
+    await fixture.runFor(10);
+    expect(fixture.log.at(-1)).toContain('received a reply with xid 1, but no request is outstanding');
     expect(server.connections[0]?.isOpen).toBe(false);
   });
 
   test('an invalid watch event closes the connection', async () => {
-    const stage = new ClientFixture();
-    const { server } = await stage.connectedPair();
+    const fixture = new ClientFixture();
+    const { server } = await fixture.connectedPair();
     server.last.sendEvent('None', '/a');
-    await stage.runFor(10);
-    expect(stage.log.at(-1)).toContain('invalid watch event of type -1');
+    await fixture.runFor(10);
+    expect(fixture.log.at(-1)).toContain('invalid watch event of type -1');
   });
 
   test('a request that cannot be serialized fails without affecting the others', async () => {
-    const stage = new ClientFixture();
-    const { zk, server } = await stage.connectedPair({
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair({
       onRequest: (connection, { xid }) => replyWithData(connection, xid, ''),
     });
     server.last.connection.destroy();
-    await stage.until(() => zk.state === 'Disconnected');
+    await fixture.until(() => zk.state === 'Disconnected');
     const acl = [{ perms: 1, id: { scheme: 'world', id: 'anyone' } }];
-    stage.recordOutcome('a', zk.getData('/a'));
-    stage.recordOutcome('acl', zk.setACL('/b', acl));
-    stage.recordOutcome('c', zk.getData('/c'));
+    fixture.recordOutcome('a', zk.getData('/a'));
+    fixture.recordOutcome('acl', zk.setACL('/b', acl));
+    fixture.recordOutcome('c', zk.getData('/c'));
     // Requests are serialized when they are sent, so this mutation is visible to the queued setACL.
     acl[0] = Object.assign(acl[0] as object, { id: undefined }) as never;
-    await stage.until(() => zk.state === 'SyncConnected');
-    await stage.runFor(10);
+    await fixture.until(() => zk.state === 'SyncConnected');
+    await fixture.runFor(10);
     expect(server.last.requests.map(({ type }) => type)).toEqual([OpCode.getData, OpCode.getData]);
-    expect(stage.observed.filter((text) => / ok$/.test(text))).toEqual(['a ok', 'c ok']);
-    expect(stage.observed.find((text) => text.startsWith('acl'))).toContain('TypeError');
+    expect(fixture.observed.filter((text) => / ok$/.test(text))).toEqual(['a ok', 'c ok']);
+    expect(fixture.observed.find((text) => text.startsWith('acl'))).toContain('TypeError');
   });
 
   test('back-pressure bounds the bytes buffered for a server that does not read', async () => {
-    const stage = new ClientFixture();
-    const server = await stage.server({
+    const fixture = new ClientFixture();
+    const server = await fixture.server({
       onRequest: (connection, { xid }) => connection.reply(xid, 5, 0, SetDataResponse, { stat }),
     });
-    const { world } = stage;
+    const { world } = fixture;
     const clientSide: Connection[] = [];
     const network: Network = {
       listen: world.network.listen,
@@ -237,53 +242,53 @@ describe('requests', () => {
         return connection;
       },
     };
-    const zk = await stage.simulation.settle(connect({ ...world, network }, 'server'));
+    const zk = await fixture.simulation.settle(connect({ ...world, network }, 'server'));
     server.last.connection.pause();
-    let answered = 0;
+    let replyCount = 0;
     for (let i = 0; i < 100; i++) {
       void zk.setData('/big', Buffer.alloc(100_000)).then(() => {
-        answered++;
+        replyCount++;
       });
     }
-    await stage.runFor(50);
-    expect(answered).toBe(0);
+    await fixture.runFor(50);
+    expect(replyCount).toBe(0);
     expect(clientSide[0]?.unsentBytes).toBeGreaterThan(900_000);
     expect(clientSide[0]?.unsentBytes).toBeLessThan(1_300_000);
     server.last.connection.resume();
-    await stage.until(() => answered === 100);
+    await fixture.until(() => replyCount === 100);
     expect(server.last.requests).toHaveLength(100);
   });
 
   test('in-flight requests fail before unsent ones', async () => {
-    const stage = new ClientFixture();
-    const { zk, server } = await stage.connectedPair();
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair();
     server.last.connection.pause();
-    for (let i = 0; i < 100; i++) stage.recordOutcome(String(i), zk.setData('/big', Buffer.alloc(100_000)));
-    await stage.runFor(50);
+    for (let i = 0; i < 100; i++) fixture.recordOutcome(String(i), zk.setData('/big', Buffer.alloc(100_000)));
+    await fixture.runFor(50);
     server.last.connection.destroy();
-    await stage.until(() => zk.state === 'Disconnected');
-    await stage.runFor(10);
+    await fixture.until(() => zk.state === 'Disconnected');
+    await fixture.runFor(10);
     const expected = Array.from(
       { length: 100 },
       (_, i) => `${i} ConnectionLoss for /big, ${i < 11 ? 'unknown' : 'notDone'}`,
     );
-    expect(stage.observed).toEqual(['SyncConnected', ...expected, 'Disconnected']);
+    expect(fixture.observed).toEqual(['SyncConnected', ...expected, 'Disconnected']);
   });
 });
 
 describe('results and events', () => {
   test('results and events from one chunk are delivered in wire order', async () => {
-    const stage = new ClientFixture();
-    const { zk, server } = await stage.connectedPair();
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair();
     const read = async (path: string) => {
-      const { data } = await zk.getData(path, { watch: stage.watcher });
+      const { data } = await zk.getData(path, { watch: fixture.watcher });
       // The order must hold however long the application's promise chain is.
       for (let i = 0; i < 20; i++) await Promise.resolve();
-      stage.observed.push(`${path} ${data}`);
+      fixture.observed.push(`${path} ${data}`);
     };
     const reads = [read('/a'), read('/b'), read('/c')];
-    await stage.runFor(10);
-    stage.observed.length = 0;
+    await fixture.runFor(10);
+    fixture.observed.length = 0;
     server.last.sendBatched(() => {
       replyWithData(server.last, 1, '1');
       server.last.sendEvent('NodeDataChanged', '/a');
@@ -292,70 +297,70 @@ describe('results and events', () => {
       server.last.sendEvent('NodeCreated', '/b');
       replyWithData(server.last, 3, '3');
     });
-    await stage.simulation.settle(Promise.all(reads));
-    expect(stage.observed).toEqual(['/a 1', 'NodeDataChanged /a', '/b 2', 'NodeDeleted /b', '/c 3']);
+    await fixture.simulation.settle(Promise.all(reads));
+    expect(fixture.observed).toEqual(['/a 1', 'NodeDataChanged /a', '/b 2', 'NodeDeleted /b', '/c 3']);
     proves('CL-18', 'FR-05');
   });
 
   test('an exception from a watcher is logged, and the other watchers still run', async () => {
-    const stage = new ClientFixture();
-    const { zk, server } = await stage.connectedPair();
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair();
     const broken = () => {
       throw new Error('broken');
     };
-    stage.recordOutcome('1', zk.getData('/a', { watch: broken }));
-    stage.recordOutcome('2', zk.getData('/a', { watch: stage.watcher }));
-    await stage.runFor(10);
+    fixture.recordOutcome('1', zk.getData('/a', { watch: broken }));
+    fixture.recordOutcome('2', zk.getData('/a', { watch: fixture.watcher }));
+    await fixture.runFor(10);
     replyWithData(server.last, 1, '');
     replyWithData(server.last, 2, '');
     server.last.sendEvent('NodeDataChanged', '/a');
-    await stage.runFor(10);
-    expect(stage.observed).toEqual(['SyncConnected', '1 ok', '2 ok', 'NodeDataChanged /a']);
-    expect(stage.log.at(-1)).toContain('a watcher threw an error while handling NodeDataChanged /a');
+    await fixture.runFor(10);
+    expect(fixture.observed).toEqual(['SyncConnected', '1 ok', '2 ok', 'NodeDataChanged /a']);
+    expect(fixture.log.at(-1)).toContain('a watcher threw an error while handling NodeDataChanged /a');
   });
 
   test('the rejection of an async watcher is logged, except after close', async () => {
-    const stage = new ClientFixture();
-    const { zk, server } = await stage.connectedPair();
-    const readAgain = async (): Promise<void> => {
-      stage.observed.push('reading');
-      await zk.getData('/a', { watch: readAgain });
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair();
+    const reread = async (): Promise<void> => {
+      fixture.observed.push('reading');
+      await zk.getData('/a', { watch: reread });
     };
-    stage.recordOutcome('1', readAgain());
-    await stage.runFor(10);
+    fixture.recordOutcome('1', reread());
+    await fixture.runFor(10);
     replyWithData(server.last, 1, '');
     server.last.sendEvent('NodeDataChanged', '/a');
-    await stage.runFor(10);
+    await fixture.runFor(10);
     server.last.connection.destroy();
-    await stage.until(() => server.connections.length === 2);
-    await stage.runFor(100);
-    expect(stage.log.filter((line) => line.includes('a watcher threw'))).toEqual([
+    await fixture.until(() => server.connections.length === 2);
+    await fixture.runFor(100);
+    expect(fixture.log.filter((line) => line.includes('a watcher threw'))).toEqual([
       'a watcher threw an error while handling NodeDataChanged /a',
     ]);
-    await stage.runFor(10);
+    await fixture.runFor(10);
     server.last.connection.destroy();
-    stage.simulation.machine('server').kill();
-    await stage.simulation.settle(zk.close());
-    await stage.runFor(10);
-    expect(stage.log.filter((line) => line.includes('a watcher threw'))).toHaveLength(1);
+    fixture.simulation.machine('server').kill();
+    await fixture.simulation.settle(zk.close());
+    await fixture.runFor(10);
+    expect(fixture.log.filter((line) => line.includes('a watcher threw'))).toHaveLength(1);
   });
 
   test('session events go to the default watcher and to all registered watchers', async () => {
-    const stage = new ClientFixture();
-    const { zk, server } = await stage.connectedPair();
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair();
     const other: string[] = [];
-    stage.recordOutcome(
+    fixture.recordOutcome(
       'read',
       zk.getData('/a', { watch: ({ type, state, path }) => other.push(`${type} ${state} ${path}`) }),
     );
-    await stage.runFor(10);
+    await fixture.runFor(10);
     replyWithData(server.last, 1, '');
-    await stage.runFor(10);
+    await fixture.runFor(10);
     server.last.connection.destroy();
-    await stage.until(() => server.connections.length === 2);
-    await stage.runFor(100);
+    await fixture.until(() => server.connections.length === 2);
+    await fixture.runFor(100);
     expect(other).toEqual(['None Disconnected null', 'None SyncConnected null']);
-    expect(stage.observed).toEqual(['SyncConnected', 'read ok', 'Disconnected', 'SyncConnected']);
+    expect(fixture.observed).toEqual(['SyncConnected', 'read ok', 'Disconnected', 'SyncConnected']);
     proves('CL-12');
   });
 });
@@ -366,13 +371,15 @@ describe('heartbeats', () => {
       [6000, 2000],
       [90_000, 10_000],
     ] as const) {
-      const stage = new ClientFixture();
-      const { server } = await stage.connectedPair({ onConnect: (connection) => connection.acceptSession(timeoutMs) });
-      await stage.runFor(intervalMs - 50);
+      const fixture = new ClientFixture();
+      const { server } = await fixture.connectedPair({
+        onConnect: (connection) => connection.acceptSession(timeoutMs),
+      });
+      await fixture.runFor(intervalMs - 50);
       expect(server.last.pingCount).toBe(0);
-      await stage.runFor(100);
+      await fixture.runFor(100);
       expect(server.last.pingCount).toBe(1);
-      await stage.runFor(9 * intervalMs);
+      await fixture.runFor(9 * intervalMs);
       expect(server.last.pingCount).toBe(10);
       expect(server.connections).toHaveLength(1);
     }
@@ -380,73 +387,73 @@ describe('heartbeats', () => {
   });
 
   test('a busy client sends no pings', async () => {
-    const stage = new ClientFixture();
-    const { zk, server } = await stage.connectedPair({
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair({
       onRequest: (connection, { xid }) => replyWithData(connection, xid, ''),
     });
     for (let i = 0; i < 30; i++) {
-      await stage.simulation.settle(zk.getData('/a'));
-      await stage.runFor(2000);
+      await fixture.simulation.settle(zk.getData('/a'));
+      await fixture.runFor(2000);
     }
     expect(server.last.pingCount).toBe(0);
     proves('CL-06');
   });
 
   test('the client disconnects after two thirds of the session timeout without data', async () => {
-    const stage = new ClientFixture();
-    const { zk } = await stage.connectedPair();
-    const other = await stage.server({}, 'other');
-    stage.simulation.network.partition('client', 'server');
-    await stage.runFor(19_000);
+    const fixture = new ClientFixture();
+    const { zk } = await fixture.connectedPair();
+    const other = await fixture.server({}, 'other');
+    fixture.simulation.network.partition('client', 'server');
+    await fixture.runFor(19_000);
     expect(zk.state).toBe('SyncConnected');
-    await stage.runFor(1500);
+    await fixture.runFor(1500);
     expect(zk.state).toBe('Disconnected');
-    expect(stage.log.at(-1)).toContain('read timeout: no data from the server for 20000 ms');
+    expect(fixture.log.at(-1)).toContain('read timeout: no data from the server for 20000 ms');
     expect(other.connections).toEqual([]);
     proves('CL-05');
   });
 
   test('a process pause shorter than the session timeout does not cause a disconnect', async () => {
-    const stage = new ClientFixture();
-    const { zk, server } = await stage.connectedPair();
-    await stage.runFor(1000);
-    stage.simulation.machine('client').freeze(25_000);
-    await stage.runFor(60_000);
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair();
+    await fixture.runFor(1000);
+    fixture.simulation.machine('client').freeze(25_000);
+    await fixture.runFor(60_000);
     expect(zk.state).toBe('SyncConnected');
     expect(server.connections).toHaveLength(1);
-    stage.simulation.network.partition('client', 'server');
-    await stage.runFor(30_000);
+    fixture.simulation.network.partition('client', 'server');
+    await fixture.runFor(30_000);
     expect(zk.state).toBe('Disconnected');
   });
 
   test('the client disconnects by the session timeout, even if it was paused until just before', async () => {
-    const stage = new ClientFixture();
-    await stage.connectedPair();
-    stage.simulation.network.partition('client', 'server');
-    stage.simulation.machine('client').freeze(29_000);
-    await stage.runFor(30_010);
-    expect(stage.observed).toEqual(['SyncConnected', 'Disconnected']);
+    const fixture = new ClientFixture();
+    await fixture.connectedPair();
+    fixture.simulation.network.partition('client', 'server');
+    fixture.simulation.machine('client').freeze(29_000);
+    await fixture.runFor(30_010);
+    expect(fixture.observed).toEqual(['SyncConnected', 'Disconnected']);
   });
 });
 
 describe('connection loss', () => {
   test('fails in-flight requests, reports Disconnected, and resumes the session on the next server', async () => {
-    const stage = new ClientFixture();
-    const first = await stage.server({}, 'one');
-    const second = await stage.server({}, 'two');
-    const zk = await stage.connect('one,two');
+    const fixture = new ClientFixture();
+    const first = await fixture.server({}, 'one');
+    const second = await fixture.server({}, 'two');
+    const zk = await fixture.connect('one,two');
     const [server, next] = first.connections.length === 1 ? [first, second] : [second, first];
-    stage.recordOutcome('1', zk.setData('/a', ''));
-    await stage.runFor(10);
+    fixture.recordOutcome('1', zk.setData('/a', ''));
+    await fixture.runFor(10);
     server.last.reply(1, 42, 0, SetDataResponse, { stat });
     server.last.sendEvent('NodeCreated', '/nobody', 99);
-    stage.recordOutcome('2', zk.getData('/b'));
-    await stage.runFor(10);
+    fixture.recordOutcome('2', zk.getData('/b'));
+    await fixture.runFor(10);
     server.last.connection.destroy();
-    stage.recordOutcome('3', zk.getData('/c'));
-    await stage.until(() => next.connections.length === 1 && zk.state === 'SyncConnected');
-    await stage.runFor(10);
-    expect(stage.observed).toEqual([
+    fixture.recordOutcome('3', zk.getData('/c'));
+    await fixture.until(() => next.connections.length === 1 && zk.state === 'SyncConnected');
+    await fixture.runFor(10);
+    expect(fixture.observed).toEqual([
       'SyncConnected',
       '1 ok',
       '2 ConnectionLoss for /b, unknown',
@@ -463,29 +470,29 @@ describe('connection loss', () => {
   });
 
   test('the client backs off before each attempt, with jitter once it has reached a server', async () => {
-    const startsOf = async (seed: number, isReached: boolean): Promise<number[]> => {
-      const stage = new ClientFixture(seed);
+    const attemptIntervals = async (seed: number, wasConnected: boolean): Promise<number[]> => {
+      const fixture = new ClientFixture(seed);
       const starts: number[] = [];
-      stage.simulation.machine('server');
-      stage.simulation.onEvent(({ kind }) => {
-        if (kind === 'connect') starts.push(stage.simulation.nowMs);
+      fixture.simulation.machine('server');
+      fixture.simulation.onEvent(({ kind }) => {
+        if (kind === 'connect') starts.push(fixture.simulation.nowMs);
       });
-      if (isReached) {
-        const { server } = await stage.connectedPair();
-        stage.simulation.machine('server').kill();
-        await stage.until(() => !server.last.isOpen || starts.length > 1);
+      if (wasConnected) {
+        const { server } = await fixture.connectedPair();
+        fixture.simulation.machine('server').kill();
+        await fixture.until(() => !server.last.isOpen || starts.length > 1);
         starts.length = 0;
       } else {
-        stage.recordOutcome('connect', connect(stage.world, 'server'));
+        fixture.recordOutcome('connect', connect(fixture.world, 'server'));
       }
-      await stage.until(() => starts.length === 5);
+      await fixture.until(() => starts.length === 5);
       return starts.map((at, i) => Math.round(at - (starts[i - 1] ?? at))).slice(1);
     };
     // A refused connection takes a 2 ms round trip.
-    expect(await startsOf(1, false)).toEqual([1002, 1002, 1002, 1002]);
+    expect(await attemptIntervals(1, false)).toEqual([1002, 1002, 1002, 1002]);
     const lengths = new Set<number>();
     for (let seed = 0; seed < 5; seed++) {
-      for (const length of await startsOf(seed, true)) {
+      for (const length of await attemptIntervals(seed, true)) {
         expect(length).toBeGreaterThanOrEqual(1002);
         expect(length).toBeLessThanOrEqual(2002);
         lengths.add(length);
@@ -497,62 +504,62 @@ describe('connection loss', () => {
 
   test('the next server is tried without the delay that follows a full round', async () => {
     for (let seed = 0; seed < 10; seed++) {
-      const stage = new ClientFixture(seed);
-      stage.simulation.machine('dead');
-      const server = await stage.server({}, 'live');
-      const zk = await stage.connect('dead,live');
+      const fixture = new ClientFixture(seed);
+      fixture.simulation.machine('dead');
+      const server = await fixture.server({}, 'live');
+      const zk = await fixture.connect('dead,live');
       server.last.connection.destroy();
-      await stage.until(() => zk.state === 'Disconnected');
-      const lostAtMs = stage.simulation.nowMs;
+      await fixture.until(() => zk.state === 'Disconnected');
+      const lostAtMs = fixture.simulation.nowMs;
       let nextAtMs = 0;
-      stage.simulation.onEvent(({ kind }) => {
-        if (kind === 'connect' && nextAtMs === 0) nextAtMs = stage.simulation.nowMs;
+      fixture.simulation.onEvent(({ kind }) => {
+        if (kind === 'connect' && nextAtMs === 0) nextAtMs = fixture.simulation.nowMs;
       });
-      await stage.until(() => nextAtMs > 0);
+      await fixture.until(() => nextAtMs > 0);
       expect(nextAtMs - lostAtMs).toBeLessThanOrEqual(1000);
     }
     proves('CL-07');
   });
 
   test('queued requests fail when a connection attempt fails', async () => {
-    const stage = new ClientFixture();
-    const { zk, server } = await stage.connectedPair();
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair();
     server.last.connection.destroy();
-    await stage.until(() => zk.state === 'Disconnected');
-    stage.simulation.machine('server').kill();
-    stage.recordOutcome('waiting', zk.getData('/a'));
-    await stage.runFor(3000);
-    expect(stage.observed).toEqual(['SyncConnected', 'Disconnected', 'waiting ConnectionLoss for /a, notDone']);
+    await fixture.until(() => zk.state === 'Disconnected');
+    fixture.simulation.machine('server').kill();
+    fixture.recordOutcome('waiting', zk.getData('/a'));
+    await fixture.runFor(3000);
+    expect(fixture.observed).toEqual(['SyncConnected', 'Disconnected', 'waiting ConnectionLoss for /a, notDone']);
     proves('CL-08');
   });
 
   test('queued requests are sent after the reconnect', async () => {
-    const stage = new ClientFixture();
-    const { zk, server } = await stage.connectedPair({
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair({
       onRequest: (connection, { xid }) => replyWithData(connection, xid, ''),
     });
     server.last.connection.destroy();
-    await stage.until(() => zk.state === 'Disconnected');
-    stage.recordOutcome('waiting', zk.getData('/a'));
-    await stage.runFor(3000);
-    expect(stage.observed).toEqual(['SyncConnected', 'Disconnected', 'SyncConnected', 'waiting ok']);
+    await fixture.until(() => zk.state === 'Disconnected');
+    fixture.recordOutcome('waiting', zk.getData('/a'));
+    await fixture.runFor(3000);
+    expect(fixture.observed).toEqual(['SyncConnected', 'Disconnected', 'SyncConnected', 'waiting ok']);
   });
 
   test('credentials and then watches are sent first on the new connection', async () => {
-    const stage = new ClientFixture();
-    const { zk, server } = await stage.connectedPair({
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair({
       onRequest: (connection, { xid, type }) => answer(connection, xid, type),
     });
     zk.addAuthInfo('digest', 'u:p');
-    const watch = stage.watcher;
-    stage.recordOutcome('data', zk.getData('/data', { watch }));
-    stage.recordOutcome('exist', zk.exists('/exist', { watch }));
-    stage.recordOutcome('child', zk.getData('/failed', { watch }));
-    await stage.runFor(10);
+    const watch = fixture.watcher;
+    fixture.recordOutcome('data', zk.getData('/data', { watch }));
+    fixture.recordOutcome('exist', zk.exists('/exist', { watch }));
+    fixture.recordOutcome('child', zk.getData('/failed', { watch }));
+    await fixture.runFor(10);
     server.last.connection.destroy();
-    await stage.until(() => zk.state === 'Disconnected');
-    stage.recordOutcome('queued', zk.getData('/queued'));
-    await stage.until(() => server.connections.length === 2 && server.last.requests.length === 3);
+    await fixture.until(() => zk.state === 'Disconnected');
+    fixture.recordOutcome('queued', zk.getData('/queued'));
+    await fixture.until(() => server.connections.length === 2 && server.last.requests.length === 3);
     const [auth, setWatches, queued] = server.last.requests;
     expect(auth).toMatchObject({ xid: -4, type: OpCode.auth });
     expect(AuthPacket.read(new BinaryInputArchive(auth?.body as Buffer))).toEqual({
@@ -572,15 +579,15 @@ describe('connection loss', () => {
   });
 
   test('persistent watches are restored with SetWatches2', async () => {
-    const stage = new ClientFixture();
-    const { zk, server } = await stage.connectedPair({
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair({
       onRequest: (connection, { xid, type }) => answer(connection, xid, type),
     });
-    stage.recordOutcome('1', zk.addWatch('/p', { watch: stage.watcher }));
-    stage.recordOutcome('2', zk.addWatch('/r', { watch: stage.watcher, recursive: true }));
-    await stage.runFor(10);
+    fixture.recordOutcome('1', zk.addWatch('/p', { watch: fixture.watcher }));
+    fixture.recordOutcome('2', zk.addWatch('/r', { watch: fixture.watcher, recursive: true }));
+    await fixture.runFor(10);
     server.last.connection.destroy();
-    await stage.until(() => server.connections.length === 2 && server.last.requests.length === 1);
+    await fixture.until(() => server.connections.length === 2 && server.last.requests.length === 1);
     const [setWatches2] = server.last.requests;
     expect(setWatches2?.type).toBe(OpCode.setWatches2);
     expect(SetWatches2.read(new BinaryInputArchive(setWatches2?.body as Buffer))).toMatchObject({
@@ -609,19 +616,19 @@ function addWatchReply(xid: number): Buffer {
 
 describe('session expiry', () => {
   test('is reported once, fails all requests, and stops reconnecting', async () => {
-    const stage = new ClientFixture();
-    const { zk, server } = await stage.connectedPair({
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair({
       onConnect: (connection, request) =>
         request.sessionId === 0n ? connection.acceptSession(30_000) : connection.rejectSession(),
     });
     server.last.connection.destroy();
-    await stage.until(() => zk.state === 'Disconnected');
-    stage.recordOutcome('queued', zk.getData('/a'));
-    await stage.until(() => zk.state === 'Expired');
-    stage.recordOutcome('later', zk.getData('/b'));
-    await stage.simulation.settle(zk.close());
-    await stage.runFor(60_000);
-    expect(stage.observed).toEqual([
+    await fixture.until(() => zk.state === 'Disconnected');
+    fixture.recordOutcome('queued', zk.getData('/a'));
+    await fixture.until(() => zk.state === 'Expired');
+    fixture.recordOutcome('later', zk.getData('/b'));
+    await fixture.simulation.settle(zk.close());
+    await fixture.runFor(60_000);
+    expect(fixture.observed).toEqual([
       'SyncConnected',
       'Disconnected',
       'queued SessionExpired for /a, notDone',
@@ -633,54 +640,54 @@ describe('session expiry', () => {
   });
 
   test('is detected locally after 4/3 of the session timeout without a server', async () => {
-    const stage = new ClientFixture();
-    const { zk, server } = await stage.connectedPair();
-    const lastHeardMs = stage.simulation.nowMs;
-    stage.simulation.machine('server').kill();
-    await stage.until(() => zk.state === 'Expired');
-    expect(Math.round((stage.simulation.nowMs - lastHeardMs) / 100)).toBe(400);
-    await stage.runFor(10);
-    expect(stage.observed).toEqual(['SyncConnected', 'Disconnected', 'Expired']);
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair();
+    const lastHeardMs = fixture.simulation.nowMs;
+    fixture.simulation.machine('server').kill();
+    await fixture.until(() => zk.state === 'Expired');
+    expect(Math.round((fixture.simulation.nowMs - lastHeardMs) / 100)).toBe(400);
+    await fixture.runFor(10);
+    expect(fixture.observed).toEqual(['SyncConnected', 'Disconnected', 'Expired']);
     expect(server.connections).toHaveLength(1);
     proves('CL-09');
   });
 
   test('is not reported if the client reconnects in time', async () => {
-    const stage = new ClientFixture();
-    const { zk, server } = await stage.connectedPair();
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair();
     for (let i = 0; i < 10; i++) {
-      await stage.runFor(15_000);
+      await fixture.runFor(15_000);
       server.last.connection.destroy();
-      await stage.until(() => zk.state === 'Disconnected');
-      await stage.until(() => zk.state === 'SyncConnected');
+      await fixture.until(() => zk.state === 'Disconnected');
+      await fixture.until(() => zk.state === 'SyncConnected');
     }
-    await stage.runFor(60_000);
-    expect(stage.observed).not.toContain('Expired');
+    await fixture.runFor(60_000);
+    expect(fixture.observed).not.toContain('Expired');
   });
 
   test('makes connect reject when it resumes an expired session', async () => {
-    const stage = new ClientFixture();
-    await stage.server({ onConnect: (connection) => connection.rejectSession() });
+    const fixture = new ClientFixture();
+    await fixture.server({ onConnect: (connection) => connection.rejectSession() });
     const session = { id: sessionId(7n), password: Buffer.alloc(16, 1) };
-    await expect(stage.connect('server', { session })).rejects.toMatchObject({ code: ErrorCode.SessionExpired });
+    await expect(fixture.connect('server', { session })).rejects.toMatchObject({ code: ErrorCode.SessionExpired });
     proves('CL-26');
   });
 });
 
 describe('invalid credentials', () => {
   test('put the client in the terminal AuthFailed state', async () => {
-    const stage = new ClientFixture();
-    const { zk, server } = await stage.connectedPair({
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair({
       onRequest: (connection, { xid, type }) => {
         if (type === OpCode.auth) connection.reply(xid, 0, ErrorCode.AuthFailed);
       },
     });
-    stage.recordOutcome('sent', zk.getData('/a'));
+    fixture.recordOutcome('sent', zk.getData('/a'));
     zk.addAuthInfo('digest', 'u:wrong');
-    await stage.runFor(10);
-    stage.recordOutcome('later', zk.getData('/b'));
-    await stage.runFor(60_000);
-    expect(stage.observed).toEqual([
+    await fixture.runFor(10);
+    fixture.recordOutcome('later', zk.getData('/b'));
+    await fixture.runFor(60_000);
+    expect(fixture.observed).toEqual([
       'SyncConnected',
       'sent AuthFailed for /a, unknown',
       'AuthFailed',
@@ -694,37 +701,37 @@ describe('invalid credentials', () => {
 
 describe('on an unreliable network', () => {
   test('replies stay in order, events precede later replies, and every failure is a ConnectionLoss', async () => {
-    let lostInAll = 0;
+    let totalLost = 0;
     for (let seed = 0; seed < 20; seed++) {
-      const stage = new ClientFixture(seed, { ...FAULTY_NETWORK, resetProbability: 0, deferWriteProbability: 1 / 2 });
-      const { network, random } = stage.simulation;
+      const fixture = new ClientFixture(seed, { ...FAULTY_NETWORK, resetProbability: 0, deferWriteProbability: 1 / 2 });
+      const { network, random } = fixture.simulation;
       let version = 0;
-      const server = await stage.server({ onRequest: setData });
-      const zk = await stage.connect('server', { connectTimeoutMs: 600_000 });
+      const server = await fixture.server({ onRequest: setData });
+      const zk = await fixture.connect('server', { connectTimeoutMs: 600_000 });
       const outcomes: number[] = [];
-      let toldVersion = 0;
+      let notifiedVersion = 0;
       const watch = ({ path }: WatchedEvent) => {
-        if (path !== null) toldVersion = Number(path.slice(1));
+        if (path !== null) notifiedVersion = Number(path.slice(1));
       };
-      await stage.simulation.settle(zk.addWatch('/', { watch, recursive: true }));
+      await fixture.simulation.settle(zk.addWatch('/', { watch, recursive: true }));
       for (let i = 0; i < 200; i++) {
         const sent = zk.setData('/a', String(i)).then(
           (reply) => {
-            outcomes.push(reply.mtime === i && toldVersion >= reply.version ? reply.version : Number.NaN);
+            outcomes.push(reply.mtime === i && notifiedVersion >= reply.version ? reply.version : Number.NaN);
           },
           (error: KeeperException) => {
             outcomes.push(error.code === ErrorCode.ConnectionLoss ? 0 : Number.NaN);
           },
         );
-        if (i % 7 === 0) await stage.simulation.settle(sent);
-        if (random.integer(3) === 0) await stage.runFor(0.3);
+        if (i % 7 === 0) await fixture.simulation.settle(sent);
+        if (random.integer(3) === 0) await fixture.runFor(0.3);
         if (random.integer(40) === 0) network.breakConnections('client', 'server');
       }
-      await stage.until(() => outcomes.length === 200);
+      await fixture.until(() => outcomes.length === 200);
       // Only the test drops connections, so there must be no protocol errors.
-      expect(stage.log.filter((line) => /a reply with|bytes|Unreasonable/.test(line))).toEqual([]);
+      expect(fixture.log.filter((line) => /a reply with|bytes|Unreasonable/.test(line))).toEqual([]);
       const versions = outcomes.filter((outcome) => outcome !== 0);
-      lostInAll += 200 - versions.length;
+      totalLost += 200 - versions.length;
       expect(versions).toEqual([...versions].sort((a, b) => a - b));
       expect(versions.every((outcome) => outcome >= 1)).toBe(true);
       const seen = server.connections.map(({ connectRequest }) => connectRequest?.lastZxidSeen ?? 0n);
@@ -742,7 +749,7 @@ describe('on an unreliable network', () => {
         connection.reply(xid, 1000 + version, 0, SetDataResponse, reply);
       }
     }
-    expect(lostInAll).toBeGreaterThan(100);
+    expect(totalLost).toBeGreaterThan(100);
     proves('FR-05', 'CL-08', 'CL-18');
   });
 });

@@ -9,7 +9,7 @@ import type { ScriptedConnection, ScriptedServer, ScriptedServerOptions } from '
 import { proves } from '#testing/harness/proves.js';
 
 /** A server that replies only to closeSession. */
-const ENDS_SESSIONS: ScriptedServerOptions = {
+const CLOSE_ONLY_SERVER: ScriptedServerOptions = {
   onRequest: (connection, { xid, type }) => {
     if (type !== OpCode.closeSession) return;
     connection.reply(xid, 7);
@@ -21,13 +21,13 @@ const typesOf = (connection: ScriptedConnection | undefined) => connection?.requ
 
 describe('close', () => {
   test('sends closeSession after earlier requests, and waits for the reply', async () => {
-    const stage = new ClientFixture();
-    const { zk, server } = await stage.connectedPair();
-    stage.recordOutcome('before', zk.getData('/a'));
-    stage.recordOutcome('close', zk.close());
-    stage.recordOutcome('after', zk.getData('/b'));
-    stage.recordOutcome('again', zk.close());
-    await stage.runFor(10);
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair();
+    fixture.recordOutcome('before', zk.getData('/a'));
+    fixture.recordOutcome('close', zk.close());
+    fixture.recordOutcome('after', zk.getData('/b'));
+    fixture.recordOutcome('again', zk.close());
+    await fixture.runFor(10);
     expect(server.last.requests.map(({ xid, type }) => [xid, type])).toEqual([
       [1, OpCode.getData],
       [2, OpCode.closeSession],
@@ -36,8 +36,8 @@ describe('close', () => {
     replyWithData(server.last, 1, '');
     server.last.reply(2, 6);
     server.last.connection.end();
-    await stage.runFor(60_000);
-    expect(stage.observed).toEqual([
+    await fixture.runFor(60_000);
+    expect(fixture.observed).toEqual([
       'SyncConnected',
       'after SessionExpired for /b, notDone',
       'before ok',
@@ -51,139 +51,141 @@ describe('close', () => {
   });
 
   test('resends closeSession if the connection is lost before the reply', async () => {
-    const stage = new ClientFixture();
-    const { zk, server } = await stage.connectedPair({
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair({
       onRequest: (connection, { xid, type }) => {
         if (type === OpCode.closeSession && server.connections.length > 1) connection.reply(xid, 7);
       },
     });
-    stage.recordOutcome('sent', zk.getData('/a'));
-    stage.recordOutcome('close', zk.close());
-    await stage.runFor(10);
+    fixture.recordOutcome('sent', zk.getData('/a'));
+    fixture.recordOutcome('close', zk.close());
+    await fixture.runFor(10);
     server.last.connection.destroy();
-    await stage.runFor(10);
-    expect(stage.observed).toEqual(['SyncConnected', 'sent ConnectionLoss for /a, unknown', 'close ok', 'Closed']);
+    await fixture.runFor(10);
+    expect(fixture.observed).toEqual(['SyncConnected', 'sent ConnectionLoss for /a, unknown', 'close ok', 'Closed']);
     expect(typesOf(server.last)).toEqual([OpCode.closeSession]);
     expect(server.last.connectRequest?.sessionId).toBe(zk.sessionId);
-    await stage.runFor(60_000);
+    await fixture.runFor(60_000);
     expect(server.connections).toHaveLength(2);
   });
 
   test('resolves when the server stops responding', async () => {
-    const stage = new ClientFixture();
-    const { zk } = await stage.connectedPair();
-    stage.simulation.network.partition('client', 'server');
-    await stage.simulation.settle(zk.close());
+    const fixture = new ClientFixture();
+    const { zk } = await fixture.connectedPair();
+    fixture.simulation.network.partition('client', 'server');
+    await fixture.simulation.settle(zk.close());
     // The read timeout (two thirds of the session timeout), plus one more connection attempt.
-    expect(stage.simulation.nowMs).toBeLessThan(23_000);
+    expect(fixture.simulation.nowMs).toBeLessThan(23_000);
     expect(zk.state).toBe('Closed');
   });
 
   test('reconnects without backoff and without resending credentials when disconnected', async () => {
-    const stage = new ClientFixture();
-    const { zk, server } = await stage.connectedPair(ENDS_SESSIONS);
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair(CLOSE_ONLY_SERVER);
     zk.addAuthInfo('digest', 'u:p');
-    await stage.runFor(10);
+    await fixture.runFor(10);
     server.last.connection.destroy();
-    await stage.until(() => zk.state === 'Disconnected');
-    const startMs = stage.simulation.nowMs;
-    await stage.simulation.settle(zk.close());
-    expect(stage.simulation.nowMs - startMs).toBeLessThan(10);
+    await fixture.until(() => zk.state === 'Disconnected');
+    const startMs = fixture.simulation.nowMs;
+    await fixture.simulation.settle(zk.close());
+    expect(fixture.simulation.nowMs - startMs).toBeLessThan(10);
     expect(typesOf(server.last)).toEqual([OpCode.closeSession]);
-    await stage.runFor(60_000);
-    expect(stage.observed).toEqual(['SyncConnected', 'Disconnected', 'Closed']);
+    await fixture.runFor(60_000);
+    expect(fixture.observed).toEqual(['SyncConnected', 'Disconnected', 'Closed']);
     expect(server.connections).toHaveLength(2);
-    expect(stage.simulation.isIdle).toBe(true);
+    expect(fixture.simulation.isIdle).toBe(true);
   });
 
   test('finds the only reachable server', async () => {
     for (let seed = 0; seed < 10; seed++) {
-      const stage = new ClientFixture(seed);
+      const fixture = new ClientFixture(seed);
       const servers = new Map<string, ScriptedServer>();
-      for (const name of ['a', 'b', 'c']) servers.set(name, await stage.server(ENDS_SESSIONS, name));
-      const zk = await stage.connect('a,b,c');
-      const [first, reachable, mute] = [...servers].sort(([, x], [, y]) => y.connections.length - x.connections.length);
-      stage.simulation.machine(first?.[0] as string).kill();
-      stage.simulation.network.partition('client', mute?.[0] as string);
-      await stage.until(() => zk.state === 'Disconnected');
-      await stage.simulation.settle(zk.close());
+      for (const name of ['a', 'b', 'c']) servers.set(name, await fixture.server(CLOSE_ONLY_SERVER, name));
+      const zk = await fixture.connect('a,b,c');
+      const [first, reachable, partitioned] = [...servers].sort(
+        ([, x], [, y]) => y.connections.length - x.connections.length,
+      );
+      fixture.simulation.machine(first?.[0] as string).kill();
+      fixture.simulation.network.partition('client', partitioned?.[0] as string);
+      await fixture.until(() => zk.state === 'Disconnected');
+      await fixture.simulation.settle(zk.close());
       expect(typesOf(reachable?.[1].last)).toEqual([OpCode.closeSession]);
     }
   });
 
   test('resolves after one attempt if no server is up, and closes the session once one is back', async () => {
-    const stage = new ClientFixture();
-    const { zk, server } = await stage.connectedPair();
-    stage.simulation.machine('server').kill();
-    await stage.until(() => zk.state === 'Disconnected');
-    const startMs = stage.simulation.nowMs;
-    await stage.simulation.settle(zk.close());
-    expect(stage.simulation.nowMs - startMs).toBeLessThan(10);
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair();
+    fixture.simulation.machine('server').kill();
+    await fixture.until(() => zk.state === 'Disconnected');
+    const startMs = fixture.simulation.nowMs;
+    await fixture.simulation.settle(zk.close());
+    expect(fixture.simulation.nowMs - startMs).toBeLessThan(10);
     expect(zk.state).toBe('Closed');
-    await stage.runFor(5000);
-    stage.simulation.machine('server').restart();
-    const again = await stage.server(ENDS_SESSIONS);
-    await stage.until(() => again.connections[0]?.isOpen === false);
-    expect(again.last.connectRequest?.sessionId).toBe(zk.sessionId);
-    expect(typesOf(again.last)).toEqual([OpCode.closeSession]);
-    await stage.runFor(60_000);
-    expect([server.connections.length, again.connections.length]).toEqual([1, 1]);
-    expect(stage.observed).toEqual(['SyncConnected', 'Disconnected', 'Closed']);
-    expect(stage.log.filter((line) => line.includes('refused'))).toEqual([]);
+    await fixture.runFor(5000);
+    fixture.simulation.machine('server').restart();
+    const restarted = await fixture.server(CLOSE_ONLY_SERVER);
+    await fixture.until(() => restarted.connections[0]?.isOpen === false);
+    expect(restarted.last.connectRequest?.sessionId).toBe(zk.sessionId);
+    expect(typesOf(restarted.last)).toEqual([OpCode.closeSession]);
+    await fixture.runFor(60_000);
+    expect([server.connections.length, restarted.connections.length]).toEqual([1, 1]);
+    expect(fixture.observed).toEqual(['SyncConnected', 'Disconnected', 'Closed']);
+    expect(fixture.log.filter((line) => line.includes('refused'))).toEqual([]);
   });
 
   test('stops trying once the session has expired', async () => {
-    const stage = new ClientFixture();
-    const { zk } = await stage.connectedPair();
-    stage.simulation.machine('server').kill();
-    await stage.until(() => zk.state === 'Disconnected');
-    await stage.simulation.settle(zk.close());
-    await stage.runFor(41_000);
-    expect(stage.simulation.isIdle).toBe(true);
-    expect(stage.observed).toEqual(['SyncConnected', 'Disconnected', 'Closed']);
+    const fixture = new ClientFixture();
+    const { zk } = await fixture.connectedPair();
+    fixture.simulation.machine('server').kill();
+    await fixture.until(() => zk.state === 'Disconnected');
+    await fixture.simulation.settle(zk.close());
+    await fixture.runFor(41_000);
+    expect(fixture.simulation.isIdle).toBe(true);
+    expect(fixture.observed).toEqual(['SyncConnected', 'Disconnected', 'Closed']);
   });
 
   test('resolves if the server drops every connection on closeSession', async () => {
-    const stage = new ClientFixture();
-    const { zk, server } = await stage.connectedPair({ onRequest: ({ connection }) => connection.destroy() });
-    await stage.simulation.settle(zk.close());
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair({ onRequest: ({ connection }) => connection.destroy() });
+    await fixture.simulation.settle(zk.close());
     expect(server.connections).toHaveLength(2);
-    await stage.runFor(41_000);
+    await fixture.runFor(41_000);
     // After `close` has resolved, further attempts back off.
     expect(server.connections.length).toBeLessThan(45);
   });
 
   test('still closes the session after AuthFailed', async () => {
-    const stage = new ClientFixture();
-    const { zk, server } = await stage.connectedPair({
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair({
       onRequest: (connection, { xid, type }) => {
         connection.reply(xid, 7, type === OpCode.auth ? ErrorCode.AuthFailed : ErrorCode.OK);
         connection.connection.end();
       },
     });
     zk.addAuthInfo('digest', 'u:wrong');
-    await stage.until(() => zk.state === 'AuthFailed');
-    await stage.simulation.settle(zk.close());
+    await fixture.until(() => zk.state === 'AuthFailed');
+    await fixture.simulation.settle(zk.close());
     expect(typesOf(server.last)).toEqual([OpCode.closeSession]);
     expect(server.connections).toHaveLength(2);
   });
 
   test("is not sent when connect times out while resuming another client's session", async () => {
-    const stage = new ClientFixture();
-    const server = await stage.server({ onConnect: () => {} });
+    const fixture = new ClientFixture();
+    const server = await fixture.server({ onConnect: () => {} });
     const session = { id: sessionId(7n), password: Buffer.alloc(16, 1) };
-    await expect(stage.connect('server', { session, connectTimeoutMs: 1000 })).rejects.toThrow(
+    await expect(fixture.connect('server', { session, connectTimeoutMs: 1000 })).rejects.toThrow(
       'cannot establish a session',
     );
-    await stage.runFor(60_000);
+    await fixture.runFor(60_000);
     expect(server.connections).toHaveLength(1);
     expect(typesOf(server.last)).toEqual([]);
   });
 
   test('during the handshake closes the session that the server grants', async () => {
-    const stage = new ClientFixture();
+    const fixture = new ClientFixture();
     let isFirst = true;
-    const { zk, server } = await stage.connectedPair({
+    const { zk, server } = await fixture.connectedPair({
       onConnect: (connection) => {
         if (isFirst) connection.acceptSession(30_000);
         isFirst = false;
@@ -191,29 +193,29 @@ describe('close', () => {
       onRequest: (connection, { xid }) => connection.reply(xid, 7),
     });
     server.last.connection.destroy();
-    await stage.until(() => server.connections.length === 2 && server.last.connectRequest !== null);
+    await fixture.until(() => server.connections.length === 2 && server.last.connectRequest !== null);
     const closing = zk.close();
     server.last.acceptSession(30_000);
-    await stage.simulation.settle(closing);
+    await fixture.simulation.settle(closing);
     expect(server.last.requests.map(({ type }) => type)).toEqual([OpCode.closeSession]);
     expect(zk.state).toBe('Closed');
   });
 
   test('during the handshake reports Closed even if the session has expired', async () => {
-    const stage = new ClientFixture();
+    const fixture = new ClientFixture();
     let isFirst = true;
-    const { zk, server } = await stage.connectedPair({
+    const { zk, server } = await fixture.connectedPair({
       onConnect: (connection) => {
         if (isFirst) connection.acceptSession(30_000);
         isFirst = false;
       },
     });
     server.last.connection.destroy();
-    await stage.until(() => server.connections.length === 2 && server.last.connectRequest !== null);
+    await fixture.until(() => server.connections.length === 2 && server.last.connectRequest !== null);
     const closing = zk.close();
     server.last.rejectSession();
-    await stage.simulation.settle(closing);
-    await stage.runFor(10);
-    expect(stage.observed).toEqual(['SyncConnected', 'Disconnected', 'Closed']);
+    await fixture.simulation.settle(closing);
+    await fixture.runFor(10);
+    expect(fixture.observed).toEqual(['SyncConnected', 'Disconnected', 'Closed']);
   });
 });

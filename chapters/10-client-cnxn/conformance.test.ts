@@ -25,26 +25,26 @@ const world = realWorld({ log: { info() {}, warn() {}, error() {} } });
 
 /** All traffic is also run through our packet decoder. A packet that it cannot decode fails the test. */
 const undecodable: string[] = [];
-const overheard: World = { ...world, network: { listen: world.network.listen, connect: connectOverheard } };
+const decodingWorld: World = { ...world, network: { listen: world.network.listen, connect: connectWithDecoder } };
 
 /** The most recent connection, for tests that drop it. */
 let lastConnection: Connection;
 
-function connectOverheard(address: Address, handler: ConnectionHandler): Connection {
+function connectWithDecoder(address: Address, handler: ConnectionHandler): Connection {
   const decoder = new PacketDecoder();
-  const note = (packets: Packet[]) => {
+  const recordUndecodable = (packets: Packet[]) => {
     for (const { kind, summary } of packets) if (kind === 'undecodable') undecodable.push(summary);
   };
   const connection = world.network.connect(address, {
     ...handler,
     data(chunk) {
-      note(decoder.feedServerBytes(Buffer.from(chunk)));
+      recordUndecodable(decoder.feedServerBytes(Buffer.from(chunk)));
       handler.data(chunk);
     },
   });
   const write = connection.write.bind(connection);
   connection.write = (bytes) => {
-    note(decoder.feedClientBytes(Buffer.from(bytes)));
+    recordUndecodable(decoder.feedClientBytes(Buffer.from(bytes)));
     return write(bytes);
   };
   lastConnection = connection;
@@ -58,7 +58,7 @@ afterEach(async () => {
 });
 
 async function open(connectString: string, options: ConnectOptions = {}): Promise<ZooKeeper> {
-  const client = await connect(overheard, connectString, { retryDelayMs: 20, ...options });
+  const client = await connect(decodingWorld, connectString, { retryDelayMs: 20, ...options });
   clients.push(client);
   return client;
 }
@@ -73,13 +73,13 @@ async function codeOf(promise: Promise<unknown>): Promise<ErrorCode> {
 }
 
 /** Records events and lets a test wait for them. */
-class Events {
+class EventRecorder {
   readonly seen: string[] = [];
   private waiting: { count: number; resolve: () => void }[] = [];
   readonly watcher = (event: WatchedEvent): void => {
-    this.note(event.path === null ? event.state : `${event.type} ${event.path}`);
+    this.record(event.path === null ? event.state : `${event.type} ${event.path}`);
   };
-  note(text: string): void {
+  record(text: string): void {
     this.seen.push(text);
     this.waiting = this.waiting.filter(({ count, resolve }) => {
       if (this.seen.length < count) return true;
@@ -100,10 +100,10 @@ class Events {
 
 describeServers('operations', (server) => {
   const running = useSharedServer(server, { config: { extendedTypesEnabled: 'true' } });
-  const at = (chroot = '') => `${running.host}:${running.port}${chroot}`;
+  const serverAddress = (chroot = '') => `${running.host}:${running.port}${chroot}`;
 
   test('create, exists, getData, setData, getChildren, delete', async () => {
-    const zk = await open(at());
+    const zk = await open(serverAddress());
     expect(zk.state).toBe('SyncConnected');
     expect(zk.sessionId).not.toBe(0n);
     expect(zk.sessionTimeoutMs).toBe(30_000);
@@ -128,12 +128,18 @@ describeServers('operations', (server) => {
     await zk.delete('/calls/b', 0);
     await zk.delete('/calls', 1);
     expect(await codeOf(zk.getData('/calls'))).toBe(ErrorCode.NoNode);
-    const refused = { code: ErrorCode.NoNode, operation: 'delete', path: '/calls', isSent: true, outcome: 'notDone' };
-    await expect(zk.delete('/calls')).rejects.toMatchObject(refused);
+    const expectedError = {
+      code: ErrorCode.NoNode,
+      operation: 'delete',
+      path: '/calls',
+      isSent: true,
+      outcome: 'notDone',
+    };
+    await expect(zk.delete('/calls')).rejects.toMatchObject(expectedError);
   });
 
   test('an oversized request or reply fails with an error that gives its size', async () => {
-    const zk = await open(at(), { maxFrameBytes: 10_000 });
+    const zk = await open(serverAddress(), { maxFrameBytes: 10_000 });
     await expect(zk.create('/long', Buffer.alloc(2_000_000))).rejects.toThrow(
       /^ConnectionLoss for \/long: the request is 2000052 bytes, but a server accepts at most 1048575 unless its jute.maxbuffer/,
     );
@@ -148,7 +154,7 @@ describeServers('operations', (server) => {
   });
 
   test('creates sequential, ephemeral, container and TTL nodes', async () => {
-    const zk = await open(at());
+    const zk = await open(serverAddress());
     await zk.create('/kinds');
     const first = await zk.create('/kinds/s-', '', { mode: CreateMode.persistentSequential });
     expect(first).toBe('/kinds/s-0000000000');
@@ -160,14 +166,14 @@ describeServers('operations', (server) => {
     const ttl = { mode: CreateMode.persistentWithTtl, ttlMs: 60_000 };
     expect(await zk.create('/kinds/t', '', ttl)).toBe('/kinds/t');
     expect(await zk.createWithStat('/kinds/t2', '', ttl)).toMatchObject({ path: '/kinds/t2', stat: { version: 0 } });
-    const [made] = await zk.multi([{ op: 'create', path: '/kinds/t3', ...ttl }]);
-    expect(made.path).toBe('/kinds/t3');
-    expect(made.stat?.czxid).toBeGreaterThan(0n);
+    const [created] = await zk.multi([{ op: 'create', path: '/kinds/t3', ...ttl }]);
+    expect(created.path).toBe('/kinds/t3');
+    expect(created.stat?.czxid).toBeGreaterThan(0n);
     proves('CM-5', 'CM-6', 'MU-4');
   });
 
   test('getACL and setACL', async () => {
-    const zk = await open(at());
+    const zk = await open(serverAddress());
     await zk.create('/acl');
     expect(await zk.getACL('/acl')).toMatchObject({ acl: OPEN_ACL_UNSAFE, stat: { aversion: 0 } });
     const readOnly = [{ perms: Perms.read | Perms.admin, id: { scheme: 'world', id: 'anyone' } }];
@@ -177,7 +183,7 @@ describeServers('operations', (server) => {
   });
 
   test('sync completes in order with other requests', async () => {
-    const zk = await open(at());
+    const zk = await open(serverAddress());
     const order: string[] = [];
     await Promise.all([
       zk.create('/sync').then(() => order.push('create')),
@@ -188,7 +194,7 @@ describeServers('operations', (server) => {
   });
 
   test('a thousand pipelined requests complete in order', async () => {
-    const zk = await open(at());
+    const zk = await open(serverAddress());
     await zk.create('/many');
     const order: number[] = [];
     const paths = await Promise.all(
@@ -204,7 +210,7 @@ describeServers('operations', (server) => {
   });
 
   test('multi applies all of its steps', async () => {
-    const zk = await open(at());
+    const zk = await open(serverAddress());
     const results = await zk.multi([
       { op: 'create', path: '/multi', data: 'a' },
       { op: 'create', path: '/multi/s-', mode: CreateMode.ephemeralSequential },
@@ -221,7 +227,7 @@ describeServers('operations', (server) => {
   });
 
   test('multi applies nothing if a step fails, and reports which step', async () => {
-    const zk = await open(at());
+    const zk = await open(serverAddress());
     const error: unknown = await zk
       .multi([
         { op: 'create', path: '/not-made' },
@@ -238,7 +244,7 @@ describeServers('operations', (server) => {
   });
 
   test('the steps of a read-only multi succeed or fail independently', async () => {
-    const zk = await open(at());
+    const zk = await open(serverAddress());
     await zk.create('/reads', 'x');
     await zk.create('/reads/child');
     const [data, children, missing] = await zk.multi([
@@ -253,11 +259,11 @@ describeServers('operations', (server) => {
   });
 
   test('paths in requests, results and events are relative to the chroot', async () => {
-    const outside = await open(at());
+    const outside = await open(serverAddress());
     await outside.create('/app');
     await outside.create('/app/x');
-    const inside = await open(at('/app'));
-    const events = new Events();
+    const inside = await open(serverAddress('/app'));
+    const events = new EventRecorder();
     expect((await inside.getChildren('/', { watch: events.watcher })).children).toEqual(['x']);
     await inside.exists('/y', { watch: events.watcher });
     expect(await inside.create('/y/', '', { mode: CreateMode.persistentSequential }).catch(codeFromError)).toBe(
@@ -277,11 +283,11 @@ const codeFromError = (error: unknown) => (error instanceof KeeperException ? er
 
 describeServers('watches', (server) => {
   const running = useSharedServer(server);
-  const at = () => `${running.host}:${running.port}`;
+  const serverAddress = () => `${running.host}:${running.port}`;
 
   test('a one-shot watch fires once, for the kind of change that it watches', async () => {
-    const zk = await open(at());
-    const events = new Events();
+    const zk = await open(serverAddress());
+    const events = new EventRecorder();
     await zk.exists('/w', { watch: events.watcher });
     await zk.create('/w');
     await zk.getData('/w', { watch: events.watcher });
@@ -303,8 +309,8 @@ describeServers('watches', (server) => {
   });
 
   test('a watcher that is registered twice is called once', async () => {
-    const zk = await open(at());
-    const events = new Events();
+    const zk = await open(serverAddress());
+    const events = new EventRecorder();
     await zk.create('/twice');
     await zk.getData('/twice', { watch: events.watcher });
     await zk.exists('/twice', { watch: events.watcher });
@@ -315,8 +321,8 @@ describeServers('watches', (server) => {
   });
 
   test('a failed read sets no watch', async () => {
-    const zk = await open(at());
-    const events = new Events();
+    const zk = await open(serverAddress());
+    const events = new EventRecorder();
     expect(await codeOf(zk.getData('/none', { watch: events.watcher }))).toBe(ErrorCode.NoNode);
     await zk.create('/none');
     await zk.setData('/none', '1');
@@ -326,8 +332,8 @@ describeServers('watches', (server) => {
   });
 
   test('watch: true uses the default watcher', async () => {
-    const events = new Events();
-    const zk = await open(at(), { watcher: events.watcher });
+    const events = new EventRecorder();
+    const zk = await open(serverAddress(), { watcher: events.watcher });
     await zk.exists('/default', { watch: true });
     await zk.create('/default');
     await zk.sync();
@@ -335,9 +341,9 @@ describeServers('watches', (server) => {
   });
 
   test('events are delivered in order with results', async () => {
-    const zk = await open(at());
-    const events = new Events();
-    const read = async (what: string) => events.note(`${what} ${(await zk.getData('/order')).data}`);
+    const zk = await open(serverAddress());
+    const events = new EventRecorder();
+    const read = async (label: string) => events.record(`${label} ${(await zk.getData('/order')).data}`);
     await zk.create('/order', 'old');
     await zk.getData('/order', { watch: events.watcher });
     // The requests are pipelined, so the replies and the event arrive together.
@@ -347,8 +353,8 @@ describeServers('watches', (server) => {
   });
 
   test('a persistent recursive watch fires for every change in the subtree', async () => {
-    const zk = await open(at());
-    const events = new Events();
+    const zk = await open(serverAddress());
+    const events = new EventRecorder();
     await zk.create('/stay');
     await zk.addWatch('/stay', { recursive: true, watch: events.watcher });
     await zk.create('/stay/a');
@@ -367,18 +373,18 @@ describeServers('watches', (server) => {
 
 describeServers('a session', (server) => {
   const running = useSharedServer(server, { config: { tickTime: '200' } });
-  const at = () => `${running.host}:${running.port}`;
+  const serverAddress = () => `${running.host}:${running.port}`;
 
   test('has the timeout that the server negotiates', async () => {
-    expect((await open(at(), { sessionTimeoutMs: 1_000_000 })).sessionTimeoutMs).toBe(4000);
-    const least = await open(at(), { sessionTimeoutMs: 100, connectTimeoutMs: 30_000 });
-    expect(least.sessionTimeoutMs).toBe(400);
+    expect((await open(serverAddress(), { sessionTimeoutMs: 1_000_000 })).sessionTimeoutMs).toBe(4000);
+    const shortest = await open(serverAddress(), { sessionTimeoutMs: 100, connectTimeoutMs: 30_000 });
+    expect(shortest.sessionTimeoutMs).toBe(400);
     proves('HS-5');
   });
 
   test('is kept alive by pings while idle', async () => {
-    const idle = await open(at(), { sessionTimeoutMs: 4000 });
-    const events = new Events();
+    const idle = await open(serverAddress(), { sessionTimeoutMs: 4000 });
+    const events = new EventRecorder();
     idle.setDefaultWatcher(events.watcher);
     await idle.create('/idle', '', { mode: CreateMode.ephemeral });
     // Sessions that send no pings expire one after another, so two and a half timeouts pass on the server's clock.
@@ -386,16 +392,16 @@ describeServers('a session', (server) => {
       using silent = await openSession(running.port, { timeoutMs });
       await silent.connection.closed;
     }
-    const zk = await open(at());
+    const zk = await open(serverAddress());
     expect(await zk.exists('/idle')).toMatchObject({ ephemeralOwner: idle.sessionId });
     expect(events.seen).toEqual([]);
     proves('PI-1', 'CL-06');
   });
 
   test('ends on close, which deletes its ephemeral nodes', async () => {
-    const events = new Events();
-    const zk = await open(at(), { watcher: events.watcher });
-    const other = await open(at());
+    const events = new EventRecorder();
+    const zk = await open(serverAddress(), { watcher: events.watcher });
+    const other = await open(serverAddress());
     await zk.create('/gone', '', { mode: CreateMode.ephemeral });
     const last = zk.create('/last');
     await zk.close();
@@ -411,9 +417,9 @@ describeServers('a session', (server) => {
   });
 
   test('ends on close even while the client is disconnected', async () => {
-    const events = new Events();
-    const other = await open(at());
-    const zk = await open(at(), { watcher: events.watcher, retryDelayMs: 600_000 });
+    const events = new EventRecorder();
+    const other = await open(serverAddress());
+    const zk = await open(serverAddress(), { watcher: events.watcher, retryDelayMs: 600_000 });
     await zk.create('/between', '', { mode: CreateMode.ephemeral });
     lastConnection.destroy();
     await events.next('Disconnected');
@@ -423,36 +429,36 @@ describeServers('a session', (server) => {
   });
 
   test('can be resumed by another client, and expires for the first when the second closes it', async () => {
-    const events = new Events();
-    const first = await open(at(), { watcher: events.watcher });
+    const events = new EventRecorder();
+    const first = await open(serverAddress(), { watcher: events.watcher });
     await first.create('/mine', '', { mode: CreateMode.ephemeral });
     const session = { id: first.sessionId, password: first.sessionPassword };
-    const second = await open(at(), { session, sessionTimeoutMs: 4000 });
+    const second = await open(serverAddress(), { session, sessionTimeoutMs: 4000 });
     expect(second.sessionId).toBe(session.id);
     await second.close();
     while (first.state !== 'Expired') await events.first(events.seen.length + 1);
     expect(events.seen.at(-1)).toBe('Expired');
     expect(await codeOf(first.getData('/mine'))).toBe(ErrorCode.SessionExpired);
-    const third = await open(at());
+    const third = await open(serverAddress());
     expect(await third.exists('/mine')).toBeNull();
     proves('CL-26', 'HS-3', 'HS-6');
   });
 
   test('cannot be resumed with the wrong password', async () => {
-    const first = await open(at());
+    const first = await open(serverAddress());
     const session = { id: first.sessionId, password: Buffer.alloc(16, 1) };
-    await expect(open(at(), { session })).rejects.toMatchObject({ code: ErrorCode.SessionExpired });
+    await expect(open(serverAddress(), { session })).rejects.toMatchObject({ code: ErrorCode.SessionExpired });
     proves('SE-07');
   });
 });
 
 describeServers('authentication', (server) => {
   const running = useSharedServer(server);
-  const at = () => `${running.host}:${running.port}`;
+  const serverAddress = () => `${running.host}:${running.port}`;
 
   test('invalid credentials put the client in the AuthFailed state', async () => {
-    const events = new Events();
-    const zk = await open(at(), { watcher: events.watcher });
+    const events = new EventRecorder();
+    const zk = await open(serverAddress(), { watcher: events.watcher });
     zk.addAuthInfo('no-such-scheme', 'x');
     await events.first(2);
     expect(events.seen).toEqual(['SyncConnected', 'AuthFailed']);
@@ -462,10 +468,10 @@ describeServers('authentication', (server) => {
   });
 
   test('credentials give access to nodes created with CREATOR_ALL_ACL', async () => {
-    const zk = await open(at(), { auth: [{ scheme: 'digest', auth: 'user:secret' }] });
+    const zk = await open(serverAddress(), { auth: [{ scheme: 'digest', auth: 'user:secret' }] });
     await zk.create('/secret', 'x', { acl: CREATOR_ALL_ACL });
     expect((await zk.getData('/secret')).data?.toString()).toBe('x');
-    const other = await open(at());
+    const other = await open(serverAddress());
     expect(await codeOf(other.getData('/secret'))).toBe(ErrorCode.NoAuth);
     other.addAuthInfo('digest', 'user:secret');
     expect((await other.getData('/secret')).data?.toString()).toBe('x');
@@ -478,32 +484,32 @@ describeWithPeers([peers.apacheServer], 'a server restart [apache]', () => {
     const apache = await startApacheServer();
     onTestFinished(() => apache[Symbol.asyncDispose]());
     // Apache 3.8.0 never responds to a client that connects during startup, so the proxy holds the client back.
-    const gate = await startSwitchableProxy(apache.port);
-    onTestFinished(() => gate[Symbol.asyncDispose]());
-    const events = new Events();
-    const zk = await open(`127.0.0.1:${gate.port}`, { watcher: events.watcher });
+    const proxy = await startSwitchableProxy(apache.port);
+    onTestFinished(() => proxy[Symbol.asyncDispose]());
+    const events = new EventRecorder();
+    const zk = await open(`127.0.0.1:${proxy.port}`, { watcher: events.watcher });
     const { sessionId } = zk;
-    const fired = new Events();
-    const about = (event: WatchedEvent) => {
+    const fired = new EventRecorder();
+    const onNodeEvent = (event: WatchedEvent) => {
       if (event.path !== null) fired.watcher(event);
     };
     await zk.create('/kept', 'x', { mode: CreateMode.ephemeral });
-    await zk.getData('/kept', { watch: about });
-    await zk.exists('/later', { watch: about });
-    await zk.getChildren('/', { watch: about });
+    await zk.getData('/kept', { watch: onNodeEvent });
+    await zk.exists('/later', { watch: onNodeEvent });
+    await zk.getChildren('/', { watch: onNodeEvent });
 
     await apache.kill();
-    gate.disconnect();
+    proxy.disconnect();
     await events.first(2);
     expect(events.seen).toEqual(['SyncConnected', 'Disconnected']);
     const lost = codeOf(zk.getData('/kept'));
     expect(await lost).toBe(ErrorCode.ConnectionLoss);
 
-    const back = events.next('SyncConnected');
+    const reconnected = events.next('SyncConnected');
     const restarted = await startApacheServer({ dataDir: apache.dataDir });
     onTestFinished(() => restarted[Symbol.asyncDispose]());
-    gate.forwardTo(restarted.port);
-    await back;
+    proxy.forwardTo(restarted.port);
+    await reconnected;
     expect(zk.sessionId).toBe(sessionId);
     expect((await zk.exists('/kept'))?.ephemeralOwner).toBe(sessionId);
     await zk.setData('/kept', 'y');

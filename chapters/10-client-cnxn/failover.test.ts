@@ -15,40 +15,40 @@ const codeOf = (error: KeeperException): ErrorCode => error.code;
 describe('with several servers', () => {
   test('the client tries each server once per round, even if it is listed twice', async () => {
     for (let seed = 0; seed < 20; seed++) {
-      const stage = new ClientFixture(seed);
-      for (const name of ['a', 'b', 'c']) await stage.server({}, name);
-      const asked: string[] = [];
-      stage.simulation.onEvent((event) => {
-        if (event.kind === 'connect') asked.push(event.to);
+      const fixture = new ClientFixture(seed);
+      for (const name of ['a', 'b', 'c']) await fixture.server({}, name);
+      const attempted: string[] = [];
+      fixture.simulation.onEvent((event) => {
+        if (event.kind === 'connect') attempted.push(event.to);
       });
-      await stage.connect('a,a:2181,b,a,c,b,b/app');
-      for (const name of ['a', 'b', 'c']) stage.simulation.machine(name).kill();
-      await stage.until(() => asked.length === 10);
-      const [first, second, third] = asked;
+      await fixture.connect('a,a:2181,b,a,c,b,b/app');
+      for (const name of ['a', 'b', 'c']) fixture.simulation.machine(name).kill();
+      await fixture.until(() => attempted.length === 10);
+      const [first, second, third] = attempted;
       expect([first, second, third].sort()).toEqual(['a', 'b', 'c']);
-      expect(asked).toEqual([first, second, third, first, second, third, first, second, third, first]);
+      expect(attempted).toEqual([first, second, third, first, second, third, first, second, third, first]);
     }
   });
 
   test('the session survives when two of three servers stop responding', async () => {
     for (let seed = 0; seed < 20; seed++) {
-      const stage = new ClientFixture(seed);
+      const fixture = new ClientFixture(seed);
       const servers = new Map([
-        ['a', await stage.server({}, 'a')],
-        ['b', await stage.server({}, 'b')],
-        ['c', await stage.server({}, 'c')],
+        ['a', await fixture.server({}, 'a')],
+        ['b', await fixture.server({}, 'b')],
+        ['c', await fixture.server({}, 'c')],
       ]);
-      const zk = await stage.connect('a,b,c', { sessionTimeoutMs: 30_000 });
+      const zk = await fixture.connect('a,b,c', { sessionTimeoutMs: 30_000 });
       const [serving] = [...servers].find(([, { connections }]) => connections.length > 0) as [string, unknown];
       const [next, last] = ['a', 'b', 'c'].filter((name) => name !== serving) as [string, string];
-      const silentAtMs = stage.simulation.nowMs;
-      stage.simulation.network.partition('client', serving);
-      stage.simulation.network.partition('client', next);
-      await stage.until(() => zk.state === 'Disconnected');
-      await stage.until(() => zk.state !== 'Disconnected');
+      const silentAtMs = fixture.simulation.nowMs;
+      fixture.simulation.network.partition('client', serving);
+      fixture.simulation.network.partition('client', next);
+      await fixture.until(() => zk.state === 'Disconnected');
+      await fixture.until(() => zk.state !== 'Disconnected');
       expect(servers.get(last)?.connections).toHaveLength(1);
       // The client reconnected within the session timeout.
-      expect(stage.simulation.nowMs - silentAtMs).toBeLessThan(30_000);
+      expect(fixture.simulation.nowMs - silentAtMs).toBeLessThan(30_000);
     }
   });
 });

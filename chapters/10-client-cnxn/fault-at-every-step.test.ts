@@ -8,7 +8,7 @@ type Result = 'done' | 'notDone' | 'unknown';
 const PATHS = ['/a', '/b', '/c', '/d'];
 
 /** Connects and creates four nodes: the first two pipelined, the others sequentially. */
-async function converse(zoo: SimulatedServer): Promise<Result[]> {
+async function runClient(zoo: SimulatedServer): Promise<Result[]> {
   const client = await zoo.connect('alice', { retryDelayMs: 100 });
   const create = (path: string): Promise<Result> =>
     client.create(path).then(
@@ -34,25 +34,25 @@ const faults = {
 } as const;
 
 /** @returns null if the run finished before `step` */
-async function breakAt(
+async function injectFaultAt(
   step: number,
   fault: keyof typeof faults,
-): Promise<{ results: Result[]; isThere: boolean[] } | null> {
+): Promise<{ results: Result[]; nodeExists: boolean[] } | null> {
   const zoo = new SimulatedServer({ seed: 1 });
   await zoo.settle(zoo.start());
   const { simulation } = zoo;
   const start = simulation.eventCount;
-  let isOver = false;
-  const conversation = converse(zoo).finally(() => {
-    isOver = true;
+  let isFinished = false;
+  const clientRun = runClient(zoo).finally(() => {
+    isFinished = true;
   });
-  await simulation.runUntil(() => isOver || simulation.eventCount === start + step);
-  if (isOver) return null;
+  await simulation.runUntil(() => isFinished || simulation.eventCount === start + step);
+  if (isFinished) return null;
   await faults[fault](zoo);
-  const results = await zoo.settle(conversation);
+  const results = await zoo.settle(clientRun);
   const bob = await zoo.settle(zoo.connect('bob'));
   const stats = await zoo.settle(Promise.all(PATHS.map((path) => bob.exists(path))));
-  return { results, isThere: stats.map((stat) => stat !== null) };
+  return { results, nodeExists: stats.map((stat) => stat !== null) };
 }
 
 test.each<[keyof typeof faults, string[]]>([
@@ -62,9 +62,9 @@ test.each<[keyof typeof faults, string[]]>([
 ])('after a %s failure, the reported outcome of each request is accurate', async (fault, expected) => {
   const seen = new Set<string>();
   let steps = 0;
-  for (let run = await breakAt(0, fault); run !== null; run = await breakAt(++steps, fault)) {
-    const { results, isThere } = run;
-    for (const [i, result] of results.entries()) seen.add(`${result}: ${isThere[i] ? 'exists' : 'missing'}`);
+  for (let run = await injectFaultAt(0, fault); run !== null; run = await injectFaultAt(++steps, fault)) {
+    const { results, nodeExists } = run;
+    for (const [i, result] of results.entries()) seen.add(`${result}: ${nodeExists[i] ? 'exists' : 'missing'}`);
   }
   expect(steps).toBeGreaterThan(20);
   expect([...seen].sort()).toEqual(expected);

@@ -11,19 +11,19 @@ const TEXT = chapterText(import.meta.dirname);
 const SEEDS = 100;
 
 test('the table of duplicate payments', async () => {
-  const paysTwice = async (after: string, program: string): Promise<string> => {
-    let times = 0;
+  const countDuplicates = async (after: string, strategy: string): Promise<string> => {
+    let duplicateCount = 0;
     for (let seed = 0; seed < SEEDS; seed++) {
-      const choices = { application: program, 'connection lost after': after };
+      const choices = { application: strategy, 'connection lost after': after };
       const { outcome } = await ScenarioRun.of(paidTwice, { seed, choices });
       expect(outcome).toMatch(/^order 17 is paid (once|2 times)$/);
-      if (outcome?.endsWith('2 times')) times++;
+      if (outcome?.endsWith('2 times')) duplicateCount++;
     }
-    return `${times}`;
+    return `${duplicateCount}`;
   };
   const rows: string[][] = [];
   for (const after of ['0 ms', '1 ms', '2 ms']) {
-    rows.push([after, await paysTwice(after, 'retries blindly'), await paysTwice(after, 'checks first')]);
+    rows.push([after, await countDuplicates(after, 'retries blindly'), await countDuplicates(after, 'checks first')]);
   }
   expect(
     TEXT.table('| the connection breaks after | paid twice: it asks again | paid twice: it looks first |'),
@@ -45,8 +45,10 @@ test('the timeline of a network partition', async () => {
     if (entry.kind === 'packet' && ms > 0) rows.push([ms, '`w1`', entry.text]);
     else if (entry.kind === 'log' && entry.text.includes('expired: timeout of')) rows.push([ms, 'server', 'ends']);
   }
-  const found = rows.sort(([one], [other]) => one - other).map(([ms, who, what]) => [ms.toFixed(0), who, what]);
-  const told = TEXT.table('| ms | who | |');
-  expect(told.map(([ms, who]) => [ms, who])).toEqual(found.map(([ms, who]) => [ms, who]));
-  for (const [index, [, , what = '']] of found.entries()) expect(told[index]?.[2]).toContain(what);
+  const actual = rows
+    .sort(([one], [other]) => one - other)
+    .map(([ms, actor, description]) => [ms.toFixed(0), actor, description]);
+  const documented = TEXT.table('| ms | who | |');
+  expect(documented.map(([ms, actor]) => [ms, actor])).toEqual(actual.map(([ms, actor]) => [ms, actor]));
+  for (const [index, [, , description = '']] of actual.entries()) expect(documented[index]?.[2]).toContain(description);
 });

@@ -9,9 +9,10 @@ function provider(seed = 1): HostProvider {
   return new HostProvider(addresses, new SeededRandom(seed));
 }
 
-const take = (hosts: HostProvider, count: number) => Array.from({ length: count }, () => hosts.next());
-const names = (hosts: HostProvider, count: number) => take(hosts, count).map(({ address }) => address.host);
-const pauses = (hosts: HostProvider, count: number) => take(hosts, count).map(({ startsNewRound }) => startsNewRound);
+const nextAttempts = (hosts: HostProvider, count: number) => Array.from({ length: count }, () => hosts.next());
+const names = (hosts: HostProvider, count: number) => nextAttempts(hosts, count).map(({ address }) => address.host);
+const backoffFlags = (hosts: HostProvider, count: number) =>
+  nextAttempts(hosts, count).map(({ startsNewRound }) => startsNewRound);
 
 describe('HostProvider', () => {
   test('returns each server once per round, in the same order', () => {
@@ -34,7 +35,7 @@ describe('HostProvider', () => {
   });
 
   test('requests a backoff after each full round, but not before the first', () => {
-    expect(pauses(provider(), 7)).toEqual([false, false, false, true, false, false, true]);
+    expect(backoffFlags(provider(), 7)).toEqual([false, false, false, true, false, false, true]);
     proves('CL-07');
   });
 
@@ -43,12 +44,12 @@ describe('HostProvider', () => {
     hosts.next();
     hosts.next();
     hosts.onConnected();
-    expect(pauses(hosts, 6)).toEqual([false, false, true, false, false, true]);
+    expect(backoffFlags(hosts, 6)).toEqual([false, false, true, false, false, true]);
   });
 
   test('with a single server, requests a backoff before every attempt but the first', () => {
     const hosts = new HostProvider([{ host: 'a', port: 1 }], new SeededRandom(1));
-    expect(pauses(hosts, 3)).toEqual([false, true, true]);
+    expect(backoffFlags(hosts, 3)).toEqual([false, true, true]);
     expect(hosts.size).toBe(1);
   });
 });
@@ -57,7 +58,7 @@ describe('updating the server list', () => {
   const list = (text: string) => text.split(' ').map((host) => ({ host, port: 2181 }));
 
   /** Rebalances evenly spread clients. Returns each server's fraction of the clients, and the fraction that moved. */
-  function spread(before: string, after: string): { loads: Record<string, number>; moved: number } {
+  function rebalance(before: string, after: string): { loads: Record<string, number>; moved: number } {
     const count = 6000;
     const clients: Record<string, number> = {};
     let moved = 0;
@@ -84,7 +85,7 @@ describe('updating the server list', () => {
     ['a b c', 'd e', 1],
     ['a b c', 'c b a', 0],
   ])('from %s to %s balances the load with the fewest moves', (before, after, expectedMoves) => {
-    const { loads, moved } = spread(before, after);
+    const { loads, moved } = rebalance(before, after);
     const hosts = after.split(' ');
     expect(Object.keys(loads).sort()).toEqual([...hosts].sort());
     for (const load of Object.values(loads)) expect(Math.abs(load - 1 / hosts.length)).toBeLessThan(0.03);

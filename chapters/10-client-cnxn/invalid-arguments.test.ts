@@ -108,19 +108,18 @@ const calls: [string, unknown[], string][] = [
   ],
 ];
 
-const named = calls.map(([method, given, message]) => ({ method, given, message }));
-test.each(named)('$method: $message', async ({ method, given, message }) => {
-  const stage = new ClientFixture();
-  const { zk, server } = await stage.connectedPair();
-  const call = async () =>
-    await (zk as unknown as Record<string, (...given: unknown[]) => unknown>)[method]?.(...given);
+const cases = calls.map(([method, args, message]) => ({ method, args, message }));
+test.each(cases)('$method: $message', async ({ method, args, message }) => {
+  const fixture = new ClientFixture();
+  const { zk, server } = await fixture.connectedPair();
+  const call = async () => await (zk as unknown as Record<string, (...args: unknown[]) => unknown>)[method]?.(...args);
   const error = await call().then(
     () => null,
     (reason: unknown) => reason,
   );
   expect(error).toBeInstanceOf(InvalidArgumentError);
   expect((error as Error).message).toContain(message);
-  await stage.runFor(10);
+  await fixture.runFor(10);
   expect(server.last.requests).toEqual([]);
   proves('CL-28');
 });
@@ -132,8 +131,8 @@ test('watch: true requires a default watcher', async () => {
 });
 
 test('the ZooKeeper constructor cannot be called directly', () => {
-  const make = ZooKeeper as unknown as new (connectString: string) => ZooKeeper;
-  expect(() => new make('server:2181')).toThrow(
+  const UntypedZooKeeper = ZooKeeper as unknown as new (connectString: string) => ZooKeeper;
+  expect(() => new UntypedZooKeeper('server:2181')).toThrow(
     'cannot construct a ZooKeeper directly; use await connect("host:2181")',
   );
 });
@@ -159,9 +158,9 @@ describe('connect', () => {
       ['server', { session: { id: 7, password: Buffer.alloc(16) } }],
       'session: id must be the sessionId of another client',
     ],
-  ])('rejects %j', async (given, message) => {
-    const stage = new ClientFixture();
-    const connecting = (connect as (...given: unknown[]) => Promise<unknown>)(stage.world, ...given);
+  ])('rejects %j', async (args, message) => {
+    const fixture = new ClientFixture();
+    const connecting = (connect as (...args: unknown[]) => Promise<unknown>)(fixture.world, ...args);
     await expect(connecting).rejects.toThrow(InvalidArgumentError);
     await expect(connecting).rejects.toThrow(message);
   });

@@ -15,31 +15,31 @@ afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 const tsx = pathToFileURL(fileURLToPath(import.meta.resolve('tsx'))).href;
 const library = new URL('../index.node.ts', import.meta.url).href;
 /** Allows a session timeout longer than any test timeout. */
-const LONG = { config: { tickTime: '10000000' }, quiet: true };
-const LONG_MS = 100_000_000;
+const LONG_SESSION_OPTIONS = { config: { tickTime: '10000000' }, quiet: true };
+const LONG_TIMEOUT_MS = 100_000_000;
 
-function programOf(name: string, text: string): string {
+function writeProgram(name: string, text: string): string {
   const path = join(scratch, name);
   writeFileSync(path, `import { connect, startEnsemble, startServer } from '${library}';\n${text}`);
   return path;
 }
 
-const server = `startServer(${JSON.stringify(LONG)})`;
-const ensemble = `startEnsemble(3, { config: { maxSessionTimeout: ${LONG_MS} } })`;
+const server = `startServer(${JSON.stringify(LONG_SESSION_OPTIONS)})`;
+const ensemble = `startEnsemble(3, { config: { maxSessionTimeout: ${LONG_TIMEOUT_MS} } })`;
 test.each([
   ['a node', "create('/a')", server],
   ['an ephemeral node', "create('/a', '', { mode: 1 })", server],
   ['a watch', "exists('/a', { watch() {} })", server],
   ['an ephemeral node in an ensemble', "create('/a', '', { mode: 1 })", ensemble],
 ])('node:test exits, with little log output, when an unclosed client has created %s', async (_, call, start) => {
-  const program = programOf(
+  const program = writeProgram(
     'forgotten.test.mjs',
     `import { after, test } from 'node:test';
     const zoo = await ${start};
     after(() => zoo.close());
     test('a', async () => {
       const connectString = zoo.connectString.replaceAll('127.0.0.1', 'localhost');
-      const client = await connect(connectString, { sessionTimeoutMs: ${LONG_MS} });
+      const client = await connect(connectString, { sessionTimeoutMs: ${LONG_TIMEOUT_MS} });
       await client.${call};
     });`,
   );
@@ -49,7 +49,7 @@ test.each([
 });
 
 test('an application that closes its own server still sees its requests fail and its session expire', async () => {
-  const program = programOf(
+  const program = writeProgram(
     'closed.mjs',
     `const server = await startServer({ config: { tickTime: 200 }, quiet: true });
     let expire;
@@ -72,10 +72,10 @@ test.each([
   ['an ephemeral node', '{}', "await client.create('/mine', '', { mode: 1 });"],
   ['requests', '{}', "const read = () => client.getData('/').then(read, read); void read();"],
 ])('an application with %s stays alive until it can reconnect', async (_, options, use) => {
-  await using server = await startServer(LONG);
-  const program = programOf(
+  await using server = await startServer(LONG_SESSION_OPTIONS);
+  const program = writeProgram(
     'waiting.mjs',
-    `const client = await connect('${server.connectString}', { sessionTimeoutMs: ${LONG_MS}, ...${options} });
+    `const client = await connect('${server.connectString}', { sessionTimeoutMs: ${LONG_TIMEOUT_MS}, ...${options} });
     ${use}
     console.log('ready');`,
   );
@@ -84,8 +84,8 @@ test.each([
   await once(child.stdout as Readable, 'data');
   await server.close();
   // A process that is not kept alive exits on its own while the server restarts.
-  await using again = await startServer({ ...LONG, port: server.port });
-  expect(again.port).toBe(server.port);
+  await using restarted = await startServer({ ...LONG_SESSION_OPTIONS, port: server.port });
+  expect(restarted.port).toBe(server.port);
   child.kill();
   expect(await exited).toEqual([null, 'SIGTERM']);
 });

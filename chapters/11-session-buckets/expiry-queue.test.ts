@@ -146,12 +146,12 @@ describe('expireDue', () => {
   }
   /** Returns the reported elements, in order. */
   function expire(queue: ExpiryQueue<string>, nowMs: number, expired: (name: string) => void = () => {}): string[] {
-    const told: string[] = [];
+    const reported: string[] = [];
     queue.expireDue(nowMs, (name) => {
-      told.push(name);
+      reported.push(name);
       expired(name);
     });
-    return told;
+    return reported;
   }
 
   test('reports each due element once, earliest first, and no others', () => {
@@ -163,18 +163,18 @@ describe('expireDue', () => {
 
   test('does not let update renew an element of the expiring bucket', () => {
     const queue = queueOf('a', 'b');
-    const told = expire(queue, 100, (name) => {
+    const reported = expire(queue, 100, (name) => {
       if (name === 'a') expect(queue.update('b', 500, 100)).toBe(false);
     });
-    expect([told, queue.size]).toEqual([['a', 'b'], 0]);
+    expect([reported, queue.size]).toEqual([['a', 'b'], 0]);
   });
 
   test('lets update renew elements of later buckets and re-add reported ones', () => {
     const queue = queueOf('a', 'b', 'c');
-    const told = expire(queue, 300, (name) => {
+    const reported = expire(queue, 300, (name) => {
       if (name === 'a') expect([queue.update('a', 500, 300), queue.update('c', 500, 300)]).toEqual([true, true]);
     });
-    expect(told).toEqual(['a', 'b']);
+    expect(reported).toEqual(['a', 'b']);
     expect(buckets(queue)).toEqual(['900: a c']);
   });
 
@@ -187,42 +187,42 @@ describe('expireDue', () => {
 });
 
 type Action =
-  | { readonly does: 'update'; readonly element: number; readonly timeoutMs: number }
-  | { readonly does: 'remove'; readonly element: number }
-  | { readonly does: 'wait'; readonly forMs: number; readonly polls: boolean };
+  | { readonly kind: 'update'; readonly element: number; readonly timeoutMs: number }
+  | { readonly kind: 'remove'; readonly element: number }
+  | { readonly kind: 'wait'; readonly forMs: number; readonly polls: boolean };
 
 const element = fc.nat(5);
 const action: fc.Arbitrary<Action> = fc.oneof(
-  fc.record({ does: fc.constant('update' as const), element, timeoutMs: fc.nat(1000) }),
-  fc.record({ does: fc.constant('remove' as const), element }),
-  fc.record({ does: fc.constant('wait' as const), forMs: fc.nat(700), polls: fc.boolean() }),
+  fc.record({ kind: fc.constant('update' as const), element, timeoutMs: fc.nat(1000) }),
+  fc.record({ kind: fc.constant('remove' as const), element }),
+  fc.record({ kind: fc.constant('wait' as const), forMs: fc.nat(700), polls: fc.boolean() }),
 );
 
 test('for any sequence of operations, an element expires exactly at the end of the interval that contains its deadline', () => {
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 250 }), fc.nat(1000), fc.array(action), (intervalMs, startMs, actions) => {
       const queue = new ExpiryQueue<number>(intervalMs, startMs);
-      const endsMs = new Map<number, number>();
+      const deadlinesMs = new Map<number, number>();
       let nowMs = startMs;
-      const isDue = (endMs: number): boolean => nowMs >= (Math.floor(endMs / intervalMs) + 1) * intervalMs;
+      const isDue = (deadlineMs: number): boolean => nowMs >= (Math.floor(deadlineMs / intervalMs) + 1) * intervalMs;
       const poll = (): void => {
-        const due = [...endsMs].filter(([, endMs]) => isDue(endMs)).map(([found]) => found);
+        const due = [...deadlinesMs].filter(([, deadlineMs]) => isDue(deadlineMs)).map(([dueElement]) => dueElement);
         expect(pollAll(queue, nowMs).sort()).toEqual(due.sort());
-        for (const found of due) endsMs.delete(found);
+        for (const dueElement of due) deadlinesMs.delete(dueElement);
       };
       for (const step of actions) {
-        if (step.does === 'update') {
+        if (step.kind === 'update') {
           poll();
           queue.update(step.element, step.timeoutMs, nowMs);
-          endsMs.set(step.element, nowMs + step.timeoutMs);
-        } else if (step.does === 'remove') {
+          deadlinesMs.set(step.element, nowMs + step.timeoutMs);
+        } else if (step.kind === 'remove') {
           queue.remove(step.element);
-          endsMs.delete(step.element);
+          deadlinesMs.delete(step.element);
         } else {
           nowMs += step.forMs;
           if (step.polls) poll();
         }
-        expect(queue.size).toBe(endsMs.size);
+        expect(queue.size).toBe(deadlinesMs.size);
       }
       nowMs += 3000;
       poll();

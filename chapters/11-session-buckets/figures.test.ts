@@ -13,20 +13,20 @@ const TEXT = chapterText(import.meta.dirname);
 const SEED = 11;
 const TICK_MS = 2000;
 const TIMEOUT_MS = 6000;
-const CUT_AT_MS = 10_000;
+const FAULT_AT_MS = 10_000;
 
 /** Formats a number as the text does: 8021, but 10 021. */
-function spaced(value: number): string {
+function formatNumber(value: number): string {
   const digits = String(Math.round(value));
   return digits.length < 5 ? digits : digits.replace(/\d{3}$/, ' $&');
 }
 
-function says(sentence: string): void {
+function expectProse(sentence: string): void {
   expect(TEXT.prose).toContain(sentence);
 }
 
 describe('the queue', () => {
-  const coded = (names: Iterable<string>): string => [...names].map((name) => `\`${name}\``).join(' ');
+  const formatNames = (names: Iterable<string>): string => [...names].map((name) => `\`${name}\``).join(' ');
 
   test('the bucket of a time', () => {
     const queue = new ExpiryQueue<string>(TICK_MS, 0);
@@ -41,7 +41,7 @@ describe('the queue', () => {
     const touched = rows.map(([call = '']) => {
       const [, name = '', atMs] = /`(.*)` is touched at (\d+)/.exec(call) ?? [];
       queue.update(name, TIMEOUT_MS, Number(atMs));
-      const buckets = queue.entries().map(([dueMs, names]) => `${dueMs}: ${coded(names)}`);
+      const buckets = queue.entries().map(([dueMs, names]) => `${dueMs}: ${formatNames(names)}`);
       return [call, buckets.join(' · ')];
     });
     expect(rows).toEqual(touched);
@@ -54,15 +54,15 @@ describe('the queue', () => {
     expect(TEXT.source).toContain(`\n  ${chart.join(' --> ')}\n`);
 
     const polls = [2000, 4000, 6000, 7999, 8000, 10_000, 12_000];
-    const expired = polls.flatMap((nowMs) => queue.poll(nowMs).map((name) => `${coded([name])} at ${nowMs}`));
-    says(`nothing at 2000, 4000, 6000 and 7999; ${expired.join('; ')}.`);
+    const expired = polls.flatMap((nowMs) => queue.poll(nowMs).map((name) => `${formatNames([name])} at ${nowMs}`));
+    expectProse(`nothing at 2000, 4000, 6000 and 7999; ${expired.join('; ')}.`);
     const silenceMs = Math.max(...buckets.keys()) - 4000;
-    says(`touched last at 4000, so it lived for ${silenceMs} ms in silence, ${silenceMs - TIMEOUT_MS} more`);
+    expectProse(`touched last at 4000, so it lived for ${silenceMs} ms in silence, ${silenceMs - TIMEOUT_MS} more`);
   });
 
   test('the minimum and maximum idle time before expiry', () => {
     const rows = TEXT.table('| tick | time-out | shortest silence | longest |');
-    const counted = rows.map(([tick, timeout]) => {
+    const computed = rows.map(([tick, timeout]) => {
       const queue = new ExpiryQueue<string>(Number(tick), 0);
       const silences = Array.from({ length: Number(tick) }, (_, nowMs) => {
         queue.update('w1', Number(timeout), nowMs);
@@ -70,8 +70,8 @@ describe('the queue', () => {
       });
       return [tick, timeout, String(Math.min(...silences)), String(Math.max(...silences))];
     });
-    expect(rows).toEqual(counted);
-    const [, , shortest, longest] = counted[1] ?? [];
+    expect(rows).toEqual(computed);
+    const [, , shortest, longest] = computed[1] ?? [];
     expect(TEXT.answerTo('The tick is 2000 ms, the time-out 6000 ms.')).toBe(`After ${shortest} to ${longest} ms`);
   });
 
@@ -97,9 +97,9 @@ describe('the queue', () => {
   test('how many touches move a session to another bucket', () => {
     const busy = busyMinute(1, 1, TIMEOUT_MS);
     const idle = busyMinute(10_000, 10_000, 30_000);
-    says(`touches its session ${spaced(busy.touches)} times and is moved ${busy.moves} times`);
-    says(`cause ${spaced(idle.touches)} touches and ${spaced(idle.moves)} moves in a minute,`);
-    says(`never more than ${idle.buckets} buckets exist.`);
+    expectProse(`touches its session ${formatNumber(busy.touches)} times and is moved ${busy.moves} times`);
+    expectProse(`cause ${formatNumber(idle.touches)} touches and ${formatNumber(idle.moves)} moves in a minute,`);
+    expectProse(`never more than ${idle.buckets} buckets exist.`);
   });
 
   test('polling after a clock jump', () => {
@@ -107,10 +107,10 @@ describe('the queue', () => {
     for (const [name, dueMs] of Object.entries({ w1: 8000, w2: 10_000, w3: 24_000 })) queue.update(name, dueMs - 1, 0);
     const nowMs = 13_000;
     const polls: string[] = [];
-    while (queue.waitMs(nowMs) === 0) polls.push(coded(queue.poll(nowMs)) || 'nothing');
-    says(`comes back at ${nowMs}, the calls of \`poll\` give: ${polls.join(', ')}. `);
+    while (queue.waitMs(nowMs) === 0) polls.push(formatNames(queue.poll(nowMs)) || 'nothing');
+    expectProse(`comes back at ${nowMs}, the calls of \`poll\` give: ${polls.join(', ')}. `);
     const waitMs = queue.waitMs(nowMs);
-    says(`waits ${waitMs} ms for the bucket at ${nowMs + waitMs}.`);
+    expectProse(`waits ${waitMs} ms for the bucket at ${nowMs + waitMs}.`);
   });
 });
 
@@ -134,15 +134,15 @@ describe('simulated runs', () => {
   }
 
   /** Returns the time of the first matching transcript entry. */
-  function timeOf(what: RegExp, { transcript }: SimulatedServer): number {
-    return transcript.entries.find(({ text }) => what.test(text))?.atMs ?? Number.NaN;
+  function timeOf(pattern: RegExp, { transcript }: SimulatedServer): number {
+    return transcript.entries.find(({ text }) => pattern.test(text))?.atMs ?? Number.NaN;
   }
 
   /** Runs until `/payout/leader` is deleted, and returns the time. */
   async function untilDeleted(zoo: SimulatedServer): Promise<number> {
-    const isThere = (): boolean => zoo.server?.tree.get('/payout/leader') !== undefined;
-    expect(isThere()).toBe(true);
-    await zoo.simulation.runUntil(() => !isThere());
+    const leaderExists = (): boolean => zoo.server?.tree.get('/payout/leader') !== undefined;
+    expect(leaderExists()).toBe(true);
+    await zoo.simulation.runUntil(() => !leaderExists());
     return zoo.simulation.nowMs;
   }
 
@@ -160,21 +160,23 @@ describe('simulated runs', () => {
       `  Note over w1: ${expired} ms, Expired, as its own client reckons`,
     ];
     expect(TEXT.source).toContain(diagram.join('\n'));
-    says(`From ${spaced(disconnected)} ms on \`w1\` knows that it may be dead.`);
-    says(`Until ${spaced(due)} ms it still holds the right.`);
-    says(`has ${Math.round((due - disconnected) / 1000)} s to do so`);
-    says(`is late, here by ${expired - due} ms.`);
+    expectProse(`From ${formatNumber(disconnected)} ms on \`w1\` knows that it may be dead.`);
+    expectProse(`Until ${formatNumber(due)} ms it still holds the right.`);
+    expectProse(`has ${Math.round((due - disconnected) / 1000)} s to do so`);
+    expectProse(`is late, here by ${expired - due} ms.`);
   });
 
   test('how long the workers have no leader', async () => {
     const rows: string[][] = [];
-    for (const offMs of [10_000, 10_250, 11_000, 12_000]) {
-      const { zoo } = await payoutAt(offMs);
-      const heard = zoo.transcript.entries.findLast((entry) => 'from' in entry && entry.from === 'w1') as PacketEntry;
-      const heardMs = heard.arrivedMs ?? Number.NaN;
+    for (const crashMs of [10_000, 10_250, 11_000, 12_000]) {
+      const { zoo } = await payoutAt(crashMs);
+      const lastPacket = zoo.transcript.entries.findLast(
+        (entry) => 'from' in entry && entry.from === 'w1',
+      ) as PacketEntry;
+      const lastContactMs = lastPacket.arrivedMs ?? Number.NaN;
       zoo.simulation.machine('w1').crash();
       const deletedMs = await untilDeleted(zoo);
-      rows.push([offMs, heardMs, deletedMs, deletedMs - heardMs, deletedMs - offMs].map(spaced));
+      rows.push([crashMs, lastContactMs, deletedMs, deletedMs - lastContactMs, deletedMs - crashMs].map(formatNumber));
     }
     const header = '| `w1` is switched off at | last heard | node deleted | silence | without a leader |';
     expect(TEXT.table(header)).toEqual(rows);
@@ -194,41 +196,43 @@ describe('simulated runs', () => {
     await zoo.simulation.runFor(10_000);
     const zxids = (zoo.server?.lastZxid ?? 0n) - before;
     const bucketMs = Math.round(timeOf(/expired: timeout of/, zoo));
-    says(`a machine with ${clients.length} clients crashed, all of them in the bucket ${bucketMs}`);
-    says(`made ${zxids} transactions with ${zxids} zxids, and ${syncs} sync.`);
+    expectProse(`a machine with ${clients.length} clients crashed, all of them in the bucket ${bucketMs}`);
+    expectProse(`made ${zxids} transactions with ${zxids} zxids, and ${syncs} sync.`);
   });
 
   test('sessions during a server pause', async () => {
-    const frozenFor = async (forMs: number, state: string): Promise<SimulatedServer> => {
-      const { zoo, workers } = await payoutAt(CUT_AT_MS);
+    const runPause = async (forMs: number, state: string): Promise<SimulatedServer> => {
+      const { zoo, workers } = await payoutAt(FAULT_AT_MS);
       zoo.machine.freeze(forMs);
       await zoo.simulation.runFor(2 * forMs);
       expect(workers.map((worker) => worker.state)).toEqual([state, state, state]);
       return zoo;
     };
-    await frozenFor(5000, 'SyncConnected');
-    const zoo = await frozenFor(7000, 'Expired');
+    await runPause(5000, 'SyncConnected');
+    const zoo = await runPause(7000, 'Expired');
     const firstMs = timeOf(/expired: could not reach any server/, zoo);
-    says(`for 7 s, the first of them gave its session up ${spaced(CUT_AT_MS + 7000 - firstMs)} ms before it went on.`);
+    expectProse(
+      `for 7 s, the first of them gave its session up ${formatNumber(FAULT_AT_MS + 7000 - firstMs)} ms before it went on.`,
+    );
   });
 
   test('a restart gives each session its full timeout again', async () => {
-    const { zoo } = await payoutAt(CUT_AT_MS);
+    const { zoo } = await payoutAt(FAULT_AT_MS);
     for (const name of ['w1', 'w2', 'w3']) zoo.simulation.machine(name).crash();
     zoo.kill();
     await zoo.simulation.runFor(60_000);
     await zoo.settle(zoo.restart());
-    const backMs = zoo.simulation.nowMs;
+    const restartedMs = zoo.simulation.nowMs;
     const deletedMs = await untilDeleted(zoo);
-    says(
-      `back at ${spaced(backMs)} ms with \`/payout/leader\` in its tree, and deleted it at ${spaced(deletedMs)} ms.`,
+    expectProse(
+      `back at ${formatNumber(restartedMs)} ms with \`/payout/leader\` in its tree, and deleted it at ${formatNumber(deletedMs)} ms.`,
     );
-    const seconds = Math.round((deletedMs - backMs) / 1000);
+    const seconds = Math.round((deletedMs - restartedMs) / 1000);
     expect(TEXT.answerTo('w1 leads. All workers crash')).toBe(`About ${seconds} seconds after the start`);
   });
 
   test('power is lost before the closeSession transaction is written', async () => {
-    const { zoo } = await payoutAt(CUT_AT_MS);
+    const { zoo } = await payoutAt(FAULT_AT_MS);
     zoo.simulation.machine('w1').crash();
     const stopWatching = zoo.simulation.onEvent((event) => {
       if (event.kind === 'log' && event.message.includes('expired')) zoo.crash();
@@ -236,8 +240,8 @@ describe('simulated runs', () => {
     await zoo.simulation.runUntil(() => !zoo.machine.isRunning);
     stopWatching();
     await zoo.settle(zoo.restart());
-    says(`the server was back at ${spaced(zoo.simulation.nowMs)} ms.`);
-    says(`it went at ${spaced(await untilDeleted(zoo))} ms,`);
-    says(`The log line of ${spaced(timeOf(/expired: timeout of/, zoo))} ms was no promise.`);
+    expectProse(`the server was back at ${formatNumber(zoo.simulation.nowMs)} ms.`);
+    expectProse(`it went at ${formatNumber(await untilDeleted(zoo))} ms,`);
+    expectProse(`The log line of ${formatNumber(timeOf(/expired: timeout of/, zoo))} ms was no promise.`);
   });
 });

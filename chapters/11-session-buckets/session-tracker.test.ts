@@ -12,15 +12,15 @@ let simulation: Simulation;
 let tracker: SessionTracker;
 let expired: { session: Session; atMs: number }[];
 /** An extra hook that a test can run on each expiry. */
-let whenExpired: (session: Session) => void;
+let onExpired: (session: Session) => void;
 
 beforeEach(() => {
   simulation = new Simulation({ seed: 1 });
   expired = [];
-  whenExpired = () => {};
+  onExpired = () => {};
   tracker = new SessionTracker(simulation.machine('server').world.clock, TICK_MS, FIRST_ID, (session) => {
     expired.push({ session, atMs: simulation.nowMs });
-    whenExpired(session);
+    onExpired(session);
   });
   tracker.start();
 });
@@ -54,7 +54,7 @@ describe('an idle session', () => {
 
   test('is marked as closing on expiry, and stays tracked until it is removed', async () => {
     const session = add(4000);
-    whenExpired = ({ isClosing }) => expect(isClosing).toBe(true);
+    onExpired = ({ isClosing }) => expect(isClosing).toBe(true);
     await simulation.runFor(6001);
     expect([tracker.get(session.id), tracker.count]).toEqual([session, 1]);
     tracker.remove(session.id);
@@ -99,25 +99,25 @@ describe('touch', () => {
   });
 
   test('does not revive a session that was closed or has expired', async () => {
-    const asked = add(4000);
-    tracker.setClosing(asked.id);
-    expect(tracker.touch(asked)).toBe(false);
-    const silent = add(4000);
+    const closed = add(4000);
+    tracker.setClosing(closed.id);
+    expect(tracker.touch(closed)).toBe(false);
+    const idle = add(4000);
     await simulation.runFor(6001);
-    expect(tracker.touch(silent)).toBe(false);
+    expect(tracker.touch(idle)).toBe(false);
     await simulation.runFor(60_000);
-    expect(expiredSessions()).toEqual([silent]);
+    expect(expiredSessions()).toEqual([idle]);
   });
 
   test('ignores a removed session, even if its ID is tracked again', async () => {
-    const gone = add(4000);
-    tracker.remove(gone.id);
-    expect(tracker.touch(gone)).toBe(false);
-    const back = tracker.track(gone.id, 30_000);
-    expect(tracker.touch(gone)).toBe(false);
+    const removed = add(4000);
+    tracker.remove(removed.id);
+    expect(tracker.touch(removed)).toBe(false);
+    const retracked = tracker.track(removed.id, 30_000);
+    expect(tracker.touch(removed)).toBe(false);
     await simulation.runFor(20_000);
     expect(expired).toEqual([]);
-    expect(tracker.get(gone.id)).toBe(back);
+    expect(tracker.get(removed.id)).toBe(retracked);
   });
 });
 
@@ -170,7 +170,7 @@ describe('closing a session', () => {
 describe('the expiry callback', () => {
   test('cannot touch other sessions of the same bucket', async () => {
     const sessions = [add(4000), add(4000)];
-    whenExpired = () => {
+    onExpired = () => {
       for (const session of sessions) expect(tracker.touch(session)).toBe(false);
     };
     await simulation.runFor(60_000);
@@ -180,14 +180,14 @@ describe('the expiry callback', () => {
   test('can remove other sessions of the same bucket, which are then not reported', async () => {
     const first = add(4000);
     const second = add(4000);
-    whenExpired = () => tracker.remove(second.id);
+    onExpired = () => tracker.remove(second.id);
     await simulation.runFor(60_000);
     expect(expiredSessions()).toEqual([first]);
   });
 
   test('can create sessions', async () => {
     add(4000);
-    whenExpired = () => {
+    onExpired = () => {
       if (expired.length < 3) add(4000);
     };
     await simulation.runFor(60_000);
@@ -198,7 +198,7 @@ describe('the expiry callback', () => {
     const first = add(4000);
     add(4000);
     add(9000);
-    whenExpired = () => tracker.stop();
+    onExpired = () => tracker.stop();
     await simulation.runUntilIdle();
     expect(expiredSessions()).toEqual([first]);
   });

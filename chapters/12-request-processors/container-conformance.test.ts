@@ -25,7 +25,7 @@ describeServers('container and TTL nodes', (server) => {
   });
   const createTtl = (session: RawSession, path: string, ttl: number) => session.ok('createTTL', ttlRequest(path, ttl));
   /** Call this before creating the node: with a TTL of 1 ms, it may be deleted before the next request. */
-  const watchAlways = (session: RawSession, path: string) => session.ok('addWatch', { path, mode: PERSISTENT });
+  const addPersistentWatch = (session: RawSession, path: string) => session.ok('addWatch', { path, mode: PERSISTENT });
 
   test('a container is deleted after its last child', async () => {
     using session = await openSession(running.port, { timeoutMs: 40_000 });
@@ -50,7 +50,7 @@ describeServers('container and TTL nodes', (server) => {
     ]);
     // Two consecutive deletions prove that a full scan has run in between.
     for (const path of ['/first', '/second']) {
-      await watchAlways(session, path);
+      await addPersistentWatch(session, path);
       await createTtl(session, path, 1);
       expect(await session.nextNotification()).toMatchObject({ type: NodeCreated, path });
       expect(await session.nextNotification()).toMatchObject({ type: NodeDeleted, path });
@@ -66,7 +66,7 @@ describeServers('container and TTL nodes', (server) => {
 
   test('a node can be created again after its TTL has expired', async () => {
     using session = await openSession(running.port, { timeoutMs: 40_000 });
-    await watchAlways(session, '/again');
+    await addPersistentWatch(session, '/again');
     await createTtl(session, '/again', 1);
     expect(await session.nextNotification()).toMatchObject({ type: NodeCreated, path: '/again' });
     expect(await session.nextNotification()).toMatchObject({ type: NodeDeleted, path: '/again' });

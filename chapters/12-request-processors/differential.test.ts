@@ -37,9 +37,9 @@ describeWithPeers([peers.apacheServer], 'random requests', () => {
       if (failure) expect.fail(`With seed ${seed}:\n${await explainFailure(runner, sequence, failure)}`);
     }
     context.annotate(formatDifferentialReport(runner));
-    for (const [about, { succeeded, failed }] of runner.replyCounts) {
-      if (about !== 'malformed requests') expect(succeeded, about).toBeGreaterThan(0);
-      if (mayFail(about)) expect(failed, about).toBeGreaterThan(0);
+    for (const [operation, { succeeded, failed }] of runner.replyCounts) {
+      if (operation !== 'malformed requests') expect(succeeded, operation).toBeGreaterThan(0);
+      if (mayFail(operation)) expect(failed, operation).toBeGreaterThan(0);
     }
     // A known difference that does not occur must be removed from the list.
     for (const { factId } of knownDifferences) expect(runner.explained.get(factId) ?? 0, factId).toBeGreaterThan(0);
@@ -48,4 +48,4 @@ describeWithPeers([peers.apacheServer], 'random requests', () => {
 
 const CANNOT_FAIL = new Set(['ping', 'closeSession', 'getEphemerals', 'setWatches', 'setWatches2', 'sync', 'whoAmI']);
 
-const mayFail = (about: string): boolean => !CANNOT_FAIL.has(about);
+const mayFail = (operation: string): boolean => !CANNOT_FAIL.has(operation);

@@ -34,7 +34,7 @@ async function start(...names: string[]): Promise<{ zoo: SimulatedServer; client
 }
 
 /** Formats a request's outcome as the text does. */
-const told = (answer: Promise<unknown>): Promise<string> =>
+const formatOutcome = (answer: Promise<unknown>): Promise<string> =>
   answer.then(
     (result) =>
       result !== null && typeof result === 'object' && 'version' in result ? `ok, version ${result.version}` : 'ok',
@@ -45,15 +45,18 @@ const told = (answer: Promise<unknown>): Promise<string> =>
     },
   );
 
-const BEGIN = /^@\d+ {2}(0x\w+) {2}\d+ ms {2}session (0x\w+) {2}/;
+const TXN_LINE_PREFIX = /^@\d+ {2}(0x\w+) {2}\d+ ms {2}session (0x\w+) {2}/;
 
 /** Formats the logged transactions from zxid `first` on as the text does. Sessions are labeled if `names` has them. */
-function logged(zoo: SimulatedServer, first: string, names: Record<string, string> = {}): string[] {
+function loggedTransactions(zoo: SimulatedServer, first: string, names: Record<string, string> = {}): string[] {
   const files = toFileViews(zoo.machine.disk, '/data/version-2').filter(({ path }) => path.includes('/log.'));
-  const lines = files.flatMap(({ lines }) => lines).filter((line) => BEGIN.test(line));
+  const lines = files.flatMap(({ lines }) => lines).filter((line) => TXN_LINE_PREFIX.test(line));
   const short = lines.map((line) =>
     line
-      .replace(BEGIN, (_, id: string, session: string) => `${id}  ${names[session] ? `${names[session]}  ` : ''}`)
+      .replace(
+        TXN_LINE_PREFIX,
+        (_, id: string, session: string) => `${id}  ${names[session] ? `${names[session]}  ` : ''}`,
+      )
       .replace(/ {2}digest 2:0x\w+/, '')
       .replaceAll(/acl \[.*?\)\]/g, 'acl […]'),
   );
@@ -66,7 +69,7 @@ test('seven pipelined requests', async () => {
   const config = '/payout/config';
   await zoo.settle(w1.create('/payout'));
   await zoo.settle(w1.create(config));
-  const asked: [string, Promise<unknown>][] = [
+  const requests: [string, Promise<unknown>][] = [
     ['setData, version 0', w1.setData(config, 'a', 0)],
     ['setData, version 0', w1.setData(config, 'b', 0)],
     ['setData, version 1', w1.setData(config, 'c', 1)],
@@ -75,13 +78,15 @@ test('seven pipelined requests', async () => {
     ['create', w1.create(config)],
     ['setData, version 0', w1.setData(config, 'e', 0)],
   ];
-  const rows = await zoo.settle(Promise.all(asked.map(async ([request, answer]) => [request, await told(answer)])));
+  const rows = await zoo.settle(
+    Promise.all(requests.map(async ([request, answer]) => [request, await formatOutcome(answer)])),
+  );
   expect(TEXT.table('| request | answer | why |').map((row) => row.slice(0, 2))).toEqual(rows);
-  const places = ['first', 'second', 'third', 'fourth', 'fifth', 'sixth', 'seventh'];
-  const failed = places.filter((_, index) => !rows[index]?.[1]?.startsWith('ok'));
+  const ordinals = ['first', 'second', 'third', 'fourth', 'fifth', 'sixth', 'seventh'];
+  const failed = ordinals.filter((_, index) => !rows[index]?.[1]?.startsWith('ok'));
   expect(TEXT.answerTo('w1 sends seven requests')).toBe(`The ${failed.join(' and the ')}`);
 
-  const log = logged(zoo, '0x4');
+  const log = loggedTransactions(zoo, '0x4');
   expect(TEXT.source).toContain(fence(log));
   const errors = log.filter((line) => line.includes(' error ')).map((line) => line.split(' ')[0]);
   expect(TEXT.prose).toContain(`The requests ${errors.join(' and ')} have failed, and have no records.`);
@@ -96,22 +101,22 @@ test('the change records of the seven requests', () => {
   const first = new PrepRequestProcessor(state, zxid(1n), done);
   for (const path of ['/payout', config]) first.process(newRequest(session, create, createRequest(path)));
   const prep = new PrepRequestProcessor(state, zxid(3n), { process() {} });
-  const ask = (operation: Operation, record: unknown): void => prep.process(newRequest(session, operation, record));
-  for (const version of [0, 0, 1]) ask(setData, setDataRequest(config, 'x', version));
-  ask(deleteNode, deleteRequest(config, 2));
-  ask(setData, setDataRequest(config, 'x', 3));
-  ask(create, createRequest(config));
-  ask(setData, setDataRequest(config, 'x', 0));
+  const submit = (operation: Operation, record: unknown): void => prep.process(newRequest(session, operation, record));
+  for (const version of [0, 0, 1]) submit(setData, setDataRequest(config, 'x', version));
+  submit(deleteNode, deleteRequest(config, 2));
+  submit(setData, setDataRequest(config, 'x', 3));
+  submit(create, createRequest(config));
+  submit(setData, setDataRequest(config, 'x', 0));
   // The figure shows private state, so the test has to read it.
   const { records, newest } = state.changes as unknown as {
     records: ChangeRecord[];
     newest: Map<string, ChangeRecord>;
   };
-  const becomes = ({ path, exists, version, cversion, childCount }: ChangeRecord): string => {
+  const formatRecord = ({ path, exists, version, cversion, childCount }: ChangeRecord): string => {
     if (!exists) return 'gone';
     return path === config ? `version ${version}` : `cversion ${cversion}, ${['no children', 'one child'][childCount]}`;
   };
-  const rows = records.map((record) => [`0x${hex(record.zxid)}`, `\`${record.path}\``, becomes(record)]);
+  const rows = records.map((record) => [`0x${hex(record.zxid)}`, `\`${record.path}\``, formatRecord(record)]);
   expect(TEXT.table('| zxid | node | how it will be |')).toEqual(rows);
   const newestOf = (path: string): string => `0x${hex(newest.get(path)?.zxid ?? zxid(0n))}`;
   expect(TEXT.prose).toContain(
@@ -136,12 +141,12 @@ test('a failed multi followed by two requests', async () => {
     ]),
     w1.create('/payout/leader'),
     w1.setData(config, 'c', 1),
-  ].map(told);
+  ].map(formatOutcome);
   const [steps = '', ...others] = await zoo.settle(Promise.all(answers));
   expect(TEXT.prose).toContain(`The multi is answered with \`[${steps}]\``);
   const short = others.map((answer) => answer.replace(/,.*/, '')).join('; ');
   expect(TEXT.answerTo('a multi [create /payout/leader')).toBe(`multi: [${steps.replaceAll(';', ',')}]; ${short}`);
-  const [multi = ''] = logged(zoo, '0x5');
+  const [multi = ''] = loggedTransactions(zoo, '0x5');
   expect(TEXT.source).toContain(fence([multi.replaceAll(' | ', `\n${' '.repeat(19)}| `)]));
 });
 
@@ -153,11 +158,11 @@ test('which nodes closeSession deletes', async () => {
   await zoo.settle(w1.create('/payout/leader', 'w1', ephemeral));
   zoo.machine.disk.faults.syncMs = [20, 20];
   const names = { [`0x${hex(w1.sessionId)}`]: 'session of w1', [`0x${hex(w2.sessionId)}`]: 'session of w2' };
-  const ofW2 = [w2.delete('/payout/leader'), w2.create('/payout/leader', 'w2', ephemeral)].map(told);
+  const w2Outcomes = [w2.delete('/payout/leader'), w2.create('/payout/leader', 'w2', ephemeral)].map(formatOutcome);
   await zoo.simulation.runFor(5);
-  const ofW1 = [w1.create('/payout/w1', '', ephemeral), w1.close()].map(told);
-  expect(await zoo.settle(Promise.all([...ofW2, ...ofW1]))).toEqual(['ok', 'ok', 'ok', 'ok']);
-  const log = logged(zoo, '0x5', names);
+  const w1Outcomes = [w1.create('/payout/w1', '', ephemeral), w1.close()].map(formatOutcome);
+  expect(await zoo.settle(Promise.all([...w2Outcomes, ...w1Outcomes]))).toEqual(['ok', 'ok', 'ok', 'ok']);
+  const log = loggedTransactions(zoo, '0x5', names);
   expect(TEXT.source).toContain(fence(log));
   const paths = /paths2Delete \["(.*)"\]$/.exec(log.at(-1) ?? '')?.[1];
   expect(TEXT.answerTo('Which paths are in the transaction closeSession?')).toBe(paths);
@@ -184,7 +189,7 @@ test('what each client sees if power is lost during that fsync', async () => {
 });
 
 /** Has each client increment a counter five times, and returns the number of version conflicts. */
-async function failuresOf(count: number): Promise<number> {
+async function countConflicts(count: number): Promise<number> {
   const { zoo, clients } = await start(...Array.from({ length: count }, (_, index) => `w${index}`));
   const [w0] = clients as [ZooKeeper];
   await zoo.settle(w0.create('/counter', '0'));
@@ -192,7 +197,7 @@ async function failuresOf(count: number): Promise<number> {
   const addFiveTimes = async (client: ZooKeeper): Promise<void> => {
     for (let done = 0; done < 5; ) {
       const { data, stat } = await client.getData('/counter');
-      const answer = await told(client.setData('/counter', String(Number(data) + 1), stat.version));
+      const answer = await formatOutcome(client.setData('/counter', String(Number(data) + 1), stat.version));
       if (answer === 'BadVersion') failures++;
       else done++;
     }
@@ -204,7 +209,7 @@ async function failuresOf(count: number): Promise<number> {
 
 test('version conflicts between clients that increment one counter', async () => {
   expect(TEXT.prose).toContain(
-    `10 clients that each add 5 times to one node had ${await failuresOf(10)} attempts that failed beside the 50 that ` +
-      `did not; 30 clients had ${await failuresOf(30)} beside 150.`,
+    `10 clients that each add 5 times to one node had ${await countConflicts(10)} attempts that failed beside the 50 that ` +
+      `did not; 30 clients had ${await countConflicts(30)} beside 150.`,
   );
 });

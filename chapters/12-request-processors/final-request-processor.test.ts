@@ -34,7 +34,7 @@ let client: TestRequester;
 let final: FinalRequestProcessor;
 let prep: PrepRequestProcessor;
 /** Prepared but not yet applied. */
-let underWay: Request[];
+let outstanding: Request[];
 let xid: number;
 
 beforeEach(() => {
@@ -42,9 +42,9 @@ beforeEach(() => {
   session = state.openSessions[0] as Session;
   client = new TestRequester();
   final = newFinalProcessor(state);
-  underWay = [];
+  outstanding = [];
   xid = 0;
-  prep = new PrepRequestProcessor(state, zxid(0n), { process: (request) => underWay.push(request) });
+  prep = new PrepRequestProcessor(state, zxid(0n), { process: (request) => outstanding.push(request) });
 });
 
 /** Submits a request the way the server does. */
@@ -58,15 +58,15 @@ function send(operation: Operation, record: unknown, requester: TestRequester | 
 }
 
 /** Completes the oldest outstanding write, as if it had become durable. */
-function done(): void {
-  const request = underWay.shift();
+function completeOldestWrite(): void {
+  const request = outstanding.shift();
   if (!request) throw new Error('there is no outstanding write');
   final.process(request);
 }
 
-function ask(operation: Operation, record: unknown): Reply {
+function execute(operation: Operation, record: unknown): Reply {
   send(operation, record);
-  while (underWay.length > 0) done();
+  while (outstanding.length > 0) completeOldestWrite();
   return client.replies.at(-1) as Reply;
 }
 
@@ -76,7 +76,7 @@ describe('a write', () => {
   test('is applied and answered with its zxid once it is durable', () => {
     send(create, createRequest('/a'));
     expect([state.tree.get('/a'), client.replies, state.changes.count]).toEqual([undefined, [], 2]);
-    done();
+    completeOldestWrite();
     expect(state.tree.require('/a').czxid).toBe(1n);
     expect(client.replies).toMatchObject([{ xid: 1, zxid: 1n, error: ErrorCode.OK }]);
     expect(CreateResponse.read(body(client.replies[0] as Reply))).toEqual({ path: '/a' });
@@ -85,9 +85,9 @@ describe('a write', () => {
   });
 
   test('that fails is answered with its error and the zxid that it consumed', () => {
-    expect(ask(create, createRequest('/a/b'))).toMatchObject({ xid: 1, zxid: 1n, error: ErrorCode.NoNode });
+    expect(execute(create, createRequest('/a/b'))).toMatchObject({ xid: 1, zxid: 1n, error: ErrorCode.NoNode });
     expect(client.replies[0]?.body.length).toBe(0);
-    expect(ask(deleteNode, deleteRequest('/none'))).toMatchObject({ zxid: 2n, error: ErrorCode.NoNode });
+    expect(execute(deleteNode, deleteRequest('/none'))).toMatchObject({ zxid: 2n, error: ErrorCode.NoNode });
   });
 
   test('that is a failed multi is answered with OK and per-operation errors', () => {
@@ -96,7 +96,7 @@ describe('a write', () => {
       { type: OpCode.delete, record: deleteRequest('/none') },
       { type: OpCode.create, record: createRequest('/b') },
     ];
-    const reply = ask(multi, steps);
+    const reply = execute(multi, steps);
     expect(reply.error).toBe(ErrorCode.OK);
     expect(readMultiResponse(body(reply))).toEqual([
       { type: OpCode.error, error: ErrorCode.OK },
@@ -113,7 +113,7 @@ describe('a write', () => {
       { type: OpCode.setData, record: setDataRequest('/a', 'x') },
       { type: OpCode.setData, record: setDataRequest('/a', 'xyz') },
     ];
-    const results = readMultiResponse(body(ask(multi, steps)));
+    const results = readMultiResponse(body(execute(multi, steps)));
     expect(results).toMatchObject([
       { stat: { version: 0, dataLength: 0 } },
       { stat: { version: 1, dataLength: 1 } },
@@ -123,16 +123,16 @@ describe('a write', () => {
 
   test('that originates in the server gets no reply', () => {
     send(create, createRequest('/a'), null);
-    done();
+    completeOldestWrite();
     expect([client.replies, state.tree.get('/a') !== undefined]).toEqual([[], true]);
     expect(state.stats.latencies.count).toBe(0);
   });
 
   test('triggers watches before its reply is sent', () => {
-    ask(create, createRequest('/a'));
-    ask(getData, { path: '/a', watch: true });
+    execute(create, createRequest('/a'));
+    execute(getData, { path: '/a', watch: true });
     client.transcript.length = 0;
-    ask(setData, setDataRequest('/a', 'x'));
+    execute(setData, setDataRequest('/a', 'x'));
     expect(client.transcript).toEqual([`event ${EventType.NodeDataChanged} /a`, 'reply 3']);
     proves('FR-05');
   });
@@ -140,15 +140,15 @@ describe('a write', () => {
 
 describe("a client's replies", () => {
   test("are in request order, and a read sees the client's earlier writes", () => {
-    ask(create, createRequest('/a'));
+    execute(create, createRequest('/a'));
     send(setData, setDataRequest('/a', 'one'));
     send(getData, { path: '/a', watch: false });
     send(setData, setDataRequest('/a', 'two'));
     send(getData, { path: '/a', watch: false });
     expect(client.replies).toHaveLength(1);
-    done();
+    completeOldestWrite();
     expect(client.replies.map((reply) => reply.xid)).toEqual([1, 2, 3]);
-    done();
+    completeOldestWrite();
     expect(client.replies.map((reply) => reply.xid)).toEqual([1, 2, 3, 4, 5]);
     const read = (index: number) => GetDataResponse.read(body(client.replies[index] as Reply)).data?.toString();
     expect([read(2), read(4)]).toEqual(['one', 'two']);
@@ -161,7 +161,7 @@ describe("a client's replies", () => {
     send(create, createRequest('/a'));
     send(exists, { path: '/a', watch: false }, other);
     expect(other.replies).toMatchObject([{ error: ErrorCode.NoNode, zxid: 0n }]);
-    done();
+    completeOldestWrite();
     send(exists, { path: '/a', watch: false }, other);
     expect(other.replies[1]).toMatchObject({ error: ErrorCode.OK, zxid: 1n });
   });
@@ -176,12 +176,12 @@ describe('a read', () => {
         throw KeeperException.of(ErrorCode.NoAuth);
       },
     };
-    expect(ask(failing, null)).toMatchObject({ error: ErrorCode.NoAuth, zxid: 0n });
+    expect(execute(failing, null)).toMatchObject({ error: ErrorCode.NoAuth, zxid: 0n });
   });
 
   test('fails if its session is closing', () => {
     state.sessions.setClosing(session.id);
-    expect(ask(exists, { path: '/', watch: true }).error).toBe(ErrorCode.SessionExpired);
+    expect(execute(exists, { path: '/', watch: true }).error).toBe(ErrorCode.SessionExpired);
     expect(state.watches.data.watchCount).toBe(0);
     proves('SE-11', 'PR-05');
   });
@@ -190,7 +190,7 @@ describe('a read', () => {
     send(create, createRequest('/a'));
     send(getData, { path: '/a', watch: true });
     client.isClosed = true;
-    done();
+    completeOldestWrite();
     expect(client.replies.map((reply) => reply.xid)).toEqual([1]);
     expect(state.watches.data.watchCount).toBe(0);
     expect(client.order.isIdle).toBe(true);
@@ -208,7 +208,7 @@ describe('a read', () => {
   });
 
   test('that is a ping is answered with the reserved ping xid', () => {
-    expect(ask(ping, null).xid).toBe(-2);
+    expect(execute(ping, null).xid).toBe(-2);
     proves('XID-2');
   });
 });
@@ -217,7 +217,7 @@ describe('sessions', () => {
   test('the handshake completes only once createSession is durable', () => {
     send(createSession, null);
     expect(client.transcript).toEqual([]);
-    done();
+    completeOldestWrite();
     expect(client.transcript).toEqual(['session 0x100']);
     proves('SE-09');
   });
@@ -226,18 +226,18 @@ describe('sessions', () => {
     send(create, createRequest('/a'));
     send(exists, { path: '/a', watch: false });
     send(closeSession, null);
-    done();
-    done();
+    completeOldestWrite();
+    completeOldestWrite();
     expect(client.replies.map(({ error }) => error)).toEqual([ErrorCode.OK, ErrorCode.OK, ErrorCode.OK]);
     proves('PR-05');
   });
 
   test('closeSession deletes the ephemeral nodes, replies, and then closes the connection', () => {
-    ask(create2, createRequest('/a', { flags: CreateMode.ephemeral }));
+    execute(create2, createRequest('/a', { flags: CreateMode.ephemeral }));
     client.transcript.length = 0;
     send(closeSession, null);
     expect(state.sessions.get(session.id)).toBe(session);
-    done();
+    completeOldestWrite();
     expect(client.transcript).toEqual(['reply 2', 'close']);
     expect([state.tree.get('/a'), state.sessions.get(session.id)]).toEqual([undefined, undefined]);
     proves('CS-1');
@@ -246,11 +246,11 @@ describe('sessions', () => {
 
 test("latency is measured from a request's arrival until its reply is flushed", () => {
   expect(state.stats.latencies).toMatchObject({ count: 0, min: 0, max: 0, average: 0 });
-  ask(create, createRequest('/a'));
+  execute(create, createRequest('/a'));
   state.clock.nowMs = 1010;
   state.stats.onRepliesFlushed(state.clock);
   state.stats.onRepliesFlushed(state.clock);
-  ask(getData, { path: '/a', watch: false });
+  execute(getData, { path: '/a', watch: false });
   state.clock.nowMs = 1030;
   state.stats.onRepliesFlushed(state.clock);
   expect(state.stats.latencies).toMatchObject({ count: 2, min: 10, max: 30, average: 20 });

@@ -11,7 +11,7 @@ import { describeServers, useSharedServer } from '#testing/harness/describe-serv
 import { proves } from '#testing/harness/proves.js';
 
 /** @returns null if the server closes the connection instead of responding */
-async function openedSession(port: number): Promise<RawConnection | null> {
+async function tryOpenSession(port: number): Promise<RawConnection | null> {
   try {
     const connection = await connectRaw(port);
     await handshake(connection);
@@ -26,10 +26,10 @@ const hasCode = (error: unknown, code: string): boolean =>
   error instanceof Error && 'code' in error && error.code === code;
 
 /** Opens sessions until one is rejected, and returns the open connections. */
-async function untilRefused(port: number): Promise<RawConnection[]> {
+async function openUntilRejected(port: number): Promise<RawConnection[]> {
   const open: RawConnection[] = [];
   for (;;) {
-    const connection = await openedSession(port);
+    const connection = await tryOpenSession(port);
     if (connection === null) return open;
     open.push(connection);
     if (open.length > 100) throw new Error('the server accepted more than 100 connections');
@@ -48,18 +48,18 @@ for (const [key, row] of [
     const running = useSharedServer(server, { config: { [key]: '5' } });
 
     test('accepts five connections, closes the sixth without a response, and accepts another after one closes', async () => {
-      const open = await untilRefused(running.port);
+      const open = await openUntilRejected(running.port);
       expect(open).toHaveLength(5);
       open.pop()?.destroy();
       // The server notices the disconnect asynchronously.
       for (;;) {
-        const next = await openedSession(running.port);
+        const next = await tryOpenSession(running.port);
         if (next !== null) {
           open.push(next);
           break;
         }
       }
-      expect(await openedSession(running.port)).toBeNull();
+      expect(await tryOpenSession(running.port)).toBeNull();
       closeAll(open);
       proves('CT-02', 'HS-4', row);
     });
@@ -71,9 +71,9 @@ describeServers('connection_throttle_tokens=4', (server) => {
   const running = useSharedServer(server, { config });
 
   test('accepts four sessions and closes further connections without a response', async () => {
-    const open = await untilRefused(running.port);
+    const open = await openUntilRejected(running.port);
     expect(open).toHaveLength(4);
-    for (let i = 0; i < 3; i++) expect(await openedSession(running.port)).toBeNull();
+    for (let i = 0; i < 3; i++) expect(await tryOpenSession(running.port)).toBeNull();
     closeAll(open);
     proves('CT-01', 'CF-56', 'HS-4');
   });
@@ -98,34 +98,39 @@ describeServers('largeRequestMaxBytes=5000 for requests above 1000 bytes', (serv
 });
 
 const limits: readonly {
-  readonly what: string;
+  readonly description: string;
   readonly config: Readonly<Record<string, string>>;
   readonly rows: string[];
 }[] = [
-  { what: 'request_throttle_max_requests=2', config: { request_throttle_max_requests: '2' }, rows: ['PR-01', 'CF-41'] },
-  { what: 'globalOutstandingLimit=2', config: { globalOutstandingLimit: '2' }, rows: ['PR-20', 'CF-41'] },
-  { what: 'maxBatchSize=3', config: { maxBatchSize: '3' }, rows: ['PR-07', 'CF-42'] },
-  { what: 'flushDelay=20', config: { flushDelay: '20', maxWriteQueuePollTime: '5' }, rows: ['PR-07', 'CF-42'] },
+  {
+    description: 'request_throttle_max_requests=2',
+    config: { request_throttle_max_requests: '2' },
+    rows: ['PR-01', 'CF-41'],
+  },
+  { description: 'globalOutstandingLimit=2', config: { globalOutstandingLimit: '2' }, rows: ['PR-20', 'CF-41'] },
+  { description: 'maxBatchSize=3', config: { maxBatchSize: '3' }, rows: ['PR-07', 'CF-42'] },
+  { description: 'flushDelay=20', config: { flushDelay: '20', maxWriteQueuePollTime: '5' }, rows: ['PR-07', 'CF-42'] },
 ];
-for (const { what, config, rows } of limits) {
-  describeServers(what, (server) => {
+for (const { description, config, rows } of limits) {
+  describeServers(description, (server) => {
     const running = useSharedServer(server, { config });
 
     test('completes all pipelined requests of several clients in FIFO client order', async () => {
       const clients: RawSession[] = [];
       for (let i = 0; i < 4; i++) clients.push(await openSession(running.port));
       await createNode(clients[0] as RawSession, '/all');
-      const each = 60;
+      const requestsPerClient = 60;
       for (const [i, client] of clients.entries()) {
-        for (let n = 0; n < each; n++) {
+        for (let n = 0; n < requestsPerClient; n++) {
           client.send('create', createRequest(`/all/${i}-${n}`), 2 * n + 1);
           client.send('getData', { path: `/all/${i}-${n}`, watch: false }, 2 * n + 2);
         }
       }
       for (const client of clients) {
-        for (let n = 1; n <= 2 * each; n++) expect((await client.reply()).header).toMatchObject({ xid: n, err: 0 });
+        for (let n = 1; n <= 2 * requestsPerClient; n++)
+          expect((await client.reply()).header).toMatchObject({ xid: n, err: 0 });
       }
-      expect((await statOf(clients[0] as RawSession, '/all')).numChildren).toBe(4 * each);
+      expect((await statOf(clients[0] as RawSession, '/all')).numChildren).toBe(4 * requestsPerClient);
       for (const client of clients) client[Symbol.dispose]();
       proves(...rows);
     });

@@ -38,21 +38,21 @@ beforeEach(() => {
   ({ tree, changes } = newState());
 });
 
-function record(id: number, path: string, given: Partial<ChangeRecord> = {}): ChangeRecord {
-  return { ...newRecord(zxid(BigInt(id)), 0, path, null, null, NO_SESSION), version: id, ...given };
+function record(id: number, path: string, overrides: Partial<ChangeRecord> = {}): ChangeRecord {
+  return { ...newRecord(zxid(BigInt(id)), 0, path, null, null, NO_SESSION), version: id, ...overrides };
 }
 
-const DONE: TxnBody = { type: OpCode.check, record: { path: '/', version: 0 } };
+const SUCCESS_TXN: TxnBody = { type: OpCode.check, record: { path: '/', version: 0 } };
 
 /** Prepares one transaction with these records. */
 const decide = (...records: ChangeRecord[]): TxnBody =>
   changes.decide(() => {
     for (const each of records) changes.add(each);
-    return DONE;
+    return SUCCESS_TXN;
   });
 
 /** Prepares a request that adds these records, calls `meanwhile`, and then fails. */
-const refuse = (records: ChangeRecord[], meanwhile = () => {}): TxnBody =>
+const reject = (records: ChangeRecord[], meanwhile = () => {}): TxnBody =>
   changes.decide(() => {
     for (const each of records) changes.add(each);
     meanwhile();
@@ -98,7 +98,7 @@ test('a continuously written node does not retain its earlier records', () => {
   for (let id = 1n; id <= 3n; id++) {
     changes.decide(() => {
       changes.add(nextRecord(changes.require('/zookeeper'), zxid(id)));
-      return DONE;
+      return SUCCESS_TXN;
     });
     expect(changes.digestAfter(zxid(id))).toBeNull();
     changes.applied(zxid(id - 1n));
@@ -115,7 +115,7 @@ describe('a rejected request', () => {
       record(2, '/c'),
       record(2, '/b', { version: 23 }),
     ];
-    const body = refuse(records, () => {
+    const body = reject(records, () => {
       expect([versionOf('/a'), versionOf('/b'), versionOf('/c')]).toEqual([22, 23, 2]);
     });
     expect(body).toEqual({ type: OpCode.error, record: { err: ErrorCode.BadVersion } });
@@ -128,15 +128,15 @@ describe('a rejected request', () => {
 
   test('that added no records leaves earlier records intact', () => {
     decide(record(1, '/a'));
-    refuse([]);
-    refuse([]);
+    reject([]);
+    reject([]);
     expect(versionOf('/a')).toBe(1);
   });
 
   test('is rolled back after thousands of earlier records were applied', () => {
     for (let id = 1; id <= 5000; id++) decide(record(id, '/a'));
     changes.applied(zxid(4999n));
-    refuse([record(5001, '/a')]);
+    reject([record(5001, '/a')]);
     expect([versionOf('/a'), changes.count]).toEqual([5000, 1]);
   });
 
@@ -158,15 +158,19 @@ describe('the steps of a multi', () => {
       bodies = changes.decideSteps(steps, (step) => {
         if (step === null) throw KeeperException.of(ErrorCode.NoNode);
         changes.add(step);
-        return DONE;
+        return SUCCESS_TXN;
       });
-      return DONE;
+      return SUCCESS_TXN;
     });
     return bodies;
   };
 
   test('each build on the records of the previous steps', () => {
-    expect(decideSteps(record(1, '/a'), record(1, '/a', { version: 7 }), record(1, '/b'))).toEqual([DONE, DONE, DONE]);
+    expect(decideSteps(record(1, '/a'), record(1, '/a', { version: 7 }), record(1, '/b'))).toEqual([
+      SUCCESS_TXN,
+      SUCCESS_TXN,
+      SUCCESS_TXN,
+    ]);
     expect([versionOf('/a'), versionOf('/b'), changes.count]).toEqual([7, 1, 3]);
   });
 
@@ -175,7 +179,11 @@ describe('the steps of a multi', () => {
     const error = (err: ErrorCode) => ({ type: OpCode.error, record: { err } });
     const { NoNode, RuntimeInconsistency } = ErrorCode;
     const after = [error(NoNode), error(RuntimeInconsistency), error(RuntimeInconsistency)];
-    expect(decideSteps(record(2, '/a'), record(2, '/b'), null, null, record(2, '/c'))).toEqual([DONE, DONE, ...after]);
+    expect(decideSteps(record(2, '/a'), record(2, '/b'), null, null, record(2, '/c'))).toEqual([
+      SUCCESS_TXN,
+      SUCCESS_TXN,
+      ...after,
+    ]);
     expect([versionOf('/a'), versionOf('/b'), versionOf('/c')]).toEqual([1, undefined, undefined]);
     expect(changes.count).toBe(1);
     proves('PR-04');
@@ -183,7 +191,7 @@ describe('the steps of a multi', () => {
 });
 
 describe('the ephemeral nodes of a session', () => {
-  const mine = { ephemeralOwner: ALICE };
+  const ownedByAlice = { ephemeralOwner: ALICE };
   const create = (path: string, owner = ALICE): void => {
     const stat = { czxid: zxid(1n), mzxid: zxid(1n), ctime: 0, mtime: 0, version: 0, cversion: 0, aversion: 0 };
     tree.createNode(path, null, null, { ...stat, ephemeralOwner: owner, pzxid: zxid(1n) }, -1);
@@ -191,7 +199,7 @@ describe('the ephemeral nodes of a session', () => {
 
   test('include those in the tree and outstanding creates', () => {
     create('/a');
-    decide(record(1, '/b', mine), record(1, '/c', { ephemeralOwner: BOB }), record(1, '/d'));
+    decide(record(1, '/b', ownedByAlice), record(1, '/c', { ephemeralOwner: BOB }), record(1, '/d'));
     expect(changes.ephemerals(ALICE)).toEqual(['/a', '/b']);
     expect(changes.ephemerals(BOB)).toEqual(['/c']);
     proves('PR-06');
@@ -199,29 +207,29 @@ describe('the ephemeral nodes of a session', () => {
 
   test('exclude those with an outstanding delete', () => {
     create('/a');
-    decide(record(1, '/a', { ...mine, exists: false }), record(1, '/b', mine));
-    decide(record(2, '/b', { ...mine, exists: false }));
+    decide(record(1, '/a', { ...ownedByAlice, exists: false }), record(1, '/b', ownedByAlice));
+    decide(record(2, '/b', { ...ownedByAlice, exists: false }));
     expect(changes.ephemerals(ALICE)).toEqual([]);
   });
 
   test('change owner if another session re-creates them', () => {
     create('/a');
-    decide(record(1, '/a', { ...mine, exists: false }));
+    decide(record(1, '/a', { ...ownedByAlice, exists: false }));
     decide(record(2, '/a', { ephemeralOwner: BOB }));
     expect([changes.ephemerals(ALICE), changes.ephemerals(BOB)]).toEqual([[], ['/a']]);
     decide(record(3, '/a', { ephemeralOwner: BOB, exists: false }));
-    decide(record(4, '/a', mine));
+    decide(record(4, '/a', ownedByAlice));
     expect([changes.ephemerals(ALICE), changes.ephemerals(BOB)]).toEqual([['/a'], []]);
   });
 
   test('exclude those of a rejected request', () => {
-    refuse([record(1, '/a', mine)]);
+    reject([record(1, '/a', ownedByAlice)]);
     expect(changes.ephemerals(ALICE)).toEqual([]);
   });
 
   test('are correct after the outstanding records have been applied', () => {
-    decide(record(1, '/a', { ...mine, exists: false }));
-    decide(record(2, '/b', mine));
+    decide(record(1, '/a', { ...ownedByAlice, exists: false }));
+    decide(record(2, '/b', ownedByAlice));
     create('/b');
     changes.applied(zxid(2n));
     expect(changes.ephemerals(ALICE)).toEqual(['/b']);
@@ -230,7 +238,7 @@ describe('the ephemeral nodes of a session', () => {
 
 // ------------------------------------------------------------------------------------------------------------------
 
-interface Asked {
+interface GeneratedRequest {
   readonly operation: Operation;
   readonly record: unknown;
   /** The index of the requesting session. */
@@ -246,7 +254,7 @@ const flags = fc.constantFrom(
   CreateMode.persistentSequential,
   CreateMode.ephemeralSequential,
 );
-const asked = {
+const requestRecords = {
   create: fc.record({ path, flags }).map(({ path, flags }) => createRequest(path, { flags })),
   container: path.map((path) => createRequest(path, { flags: CreateMode.container })),
   delete: fc.record({ path, version }).map(({ path, version }) => deleteRequest(path, version)),
@@ -259,38 +267,38 @@ const stepOf = (type: number, records: fc.Arbitrary<unknown>): fc.Arbitrary<Mult
   records.map((record) => ({ type, record }) as MultiStep);
 
 const step = fc.oneof(
-  { arbitrary: stepOf(OpCode.create, asked.create), weight: 4 },
-  { arbitrary: stepOf(OpCode.delete, asked.delete), weight: 3 },
-  stepOf(OpCode.createContainer, asked.container),
-  stepOf(OpCode.setData, asked.setData),
-  stepOf(OpCode.check, asked.check),
+  { arbitrary: stepOf(OpCode.create, requestRecords.create), weight: 4 },
+  { arbitrary: stepOf(OpCode.delete, requestRecords.delete), weight: 3 },
+  stepOf(OpCode.createContainer, requestRecords.container),
+  stepOf(OpCode.setData, requestRecords.setData),
+  stepOf(OpCode.check, requestRecords.check),
 );
 
-const by = (operation: Operation, records: fc.Arbitrary<unknown>): fc.Arbitrary<Asked> =>
+const requestOf = (operation: Operation, records: fc.Arbitrary<unknown>): fc.Arbitrary<GeneratedRequest> =>
   fc.record({ operation: fc.constant(operation), record: records, client: fc.nat(2) });
 
-const anything: fc.Arbitrary<Asked> = fc.oneof(
-  { arbitrary: by(create, asked.create), weight: 5 },
-  by(create2, asked.create),
-  by(createContainer, asked.container),
-  { arbitrary: by(deleteNode, asked.delete), weight: 4 },
-  by(setData, asked.setData),
-  by(setAcl, asked.setAcl),
-  { arbitrary: by(multi, fc.array(step, { maxLength: 5 })), weight: 3 },
-  by(closeSession, fc.constant(null)),
+const anyRequest: fc.Arbitrary<GeneratedRequest> = fc.oneof(
+  { arbitrary: requestOf(create, requestRecords.create), weight: 5 },
+  requestOf(create2, requestRecords.create),
+  requestOf(createContainer, requestRecords.container),
+  { arbitrary: requestOf(deleteNode, requestRecords.delete), weight: 4 },
+  requestOf(setData, requestRecords.setData),
+  requestOf(setAcl, requestRecords.setAcl),
+  { arbitrary: requestOf(multi, fc.array(step, { maxLength: 5 })), weight: 3 },
+  requestOf(closeSession, fc.constant(null)),
 );
 
 /** A server on which the test controls when prepared transactions are applied. */
 class SlowServer {
   readonly state = newState(3);
-  private readonly underWay: Request[] = [];
+  private readonly outstanding: Request[] = [];
   private readonly final = newFinalProcessor(this.state);
   private readonly prep = new PrepRequestProcessor(this.state, zxid(0n), {
-    process: (request) => this.underWay.push(request),
+    process: (request) => this.outstanding.push(request),
   });
 
   /** Prepares a request and returns its transaction. */
-  decide({ operation, record, client }: Asked) {
+  decide({ operation, record, client }: GeneratedRequest) {
     const session = this.state.openSessions[client];
     if (!session) throw new Error('no such session');
     const request = newRequest(session, operation, record);
@@ -299,21 +307,21 @@ class SlowServer {
   }
 
   apply(count: number): void {
-    for (const request of this.underWay.splice(0, count)) this.final.process(request);
+    for (const request of this.outstanding.splice(0, count)) this.final.process(request);
   }
 }
 
 /** The result that applying a transaction should have: OK, or its first error. */
-function promised({ type, record }: TxnBody): number {
+function expectedError({ type, record }: TxnBody): number {
   if (type === OpCode.error) return record.err;
   if (type !== OpCode.multi) return ErrorCode.OK;
-  const errors = record.steps.map(promised);
+  const errors = record.steps.map(expectedError);
   return errors.find((error) => error !== ErrorCode.OK) ?? ErrorCode.OK;
 }
 
 test('any request yields the same applicable transaction whether its predecessors are applied or outstanding', () => {
   fc.assert(
-    fc.property(fc.array(fc.tuple(anything, fc.nat(2)), { maxLength: 40 }), (requests) => {
+    fc.property(fc.array(fc.tuple(anyRequest, fc.nat(2)), { maxLength: 40 }), (requests) => {
       const quick = new SlowServer();
       const slow = new SlowServer();
       const copy = newState().tree;
@@ -321,7 +329,7 @@ test('any request yields the same applicable transaction whether its predecessor
         const { header, body, digest } = quick.decide(request);
         expect(slow.decide(request)).toEqual({ header, body, digest });
         if (!header || !body) throw new Error('the request produced no transaction');
-        expect(applyTxn(copy, header, body).error).toBe(promised(body));
+        expect(applyTxn(copy, header, body).error).toBe(expectedError(body));
         // The copy computes each node's digest independently.
         expect(digest?.treeDigest ?? copy.digest?.value).toBe(copy.digest?.value);
         expect(digest === null).toBe(body.type === OpCode.error);

@@ -25,19 +25,19 @@ const LAST_ZXID = zxid(0x5_0000_0007n);
 
 let state: ReturnType<typeof newState>;
 let prep: PrepRequestProcessor;
-let passedOn: Request[];
+let forwarded: Request[];
 let session: Session;
 
 beforeEach(() => {
   state = newState(2);
-  passedOn = [];
+  forwarded = [];
   session = state.openSessions[0] as Session;
-  prep = new PrepRequestProcessor(state, LAST_ZXID, { process: (request) => passedOn.push(request) });
+  prep = new PrepRequestProcessor(state, LAST_ZXID, { process: (request) => forwarded.push(request) });
 });
 
 /** Prepares a request without applying it, so that later requests see it as an outstanding change. */
-function decide(operation: Operation, record: unknown, by = session): TxnBody {
-  const request = newRequest(by, operation, record, { xid: 9 });
+function decide(operation: Operation, record: unknown, requestingSession = session): TxnBody {
+  const request = newRequest(requestingSession, operation, record, { xid: 9 });
   prep.process(request);
   return (request.txn as Transaction).body;
 }
@@ -64,7 +64,7 @@ describe('a write', () => {
     state.clock.nowMs += 50;
     expect(errorOf(decide(deleteNode, deleteRequest('/none')))).toBe(ErrorCode.NoNode);
     decide(create, createRequest('/b'));
-    expect(passedOn.map(({ txn }) => txn?.header)).toEqual(
+    expect(forwarded.map(({ txn }) => txn?.header)).toEqual(
       [OpCode.create, OpCode.error, OpCode.create].map((type, i) => ({
         clientId: session.id,
         cxid: 9,
@@ -97,7 +97,7 @@ describe('a write', () => {
       },
     };
     expect(() => decide(broken, null)).toThrow(TypeError);
-    expect(passedOn).toEqual([]);
+    expect(forwarded).toEqual([]);
   });
 
   test('sees the effects of earlier outstanding writes', () => {
@@ -144,7 +144,7 @@ describe('a multi', () => {
     ]);
     expect(stepsOf(body).map(([, error]) => error)).toEqual(new Array(6).fill(null));
     expect(state.changes.find('/a')).toMatchObject({ version: 2, cversion: 2, childCount: 1, zxid: LAST_ZXID + 1n });
-    expect(passedOn).toHaveLength(1);
+    expect(forwarded).toHaveLength(1);
     proves('PR-04');
   });
 
@@ -181,7 +181,7 @@ describe('a multi', () => {
     const body = decide(multi, [deleteStep('/none'), createStep('/a')]);
     expect(stepsOf(body).map(([, error]) => error)).toEqual([ErrorCode.NoNode, ErrorCode.RuntimeInconsistency]);
     decide(create, createRequest('/a'));
-    expect(passedOn.map(({ txn }) => txn?.header.zxid)).toEqual([LAST_ZXID + 1n, LAST_ZXID + 2n]);
+    expect(forwarded.map(({ txn }) => txn?.header.zxid)).toEqual([LAST_ZXID + 1n, LAST_ZXID + 2n]);
     proves('MU-7');
   });
 
@@ -220,10 +220,10 @@ describe('a session', () => {
     decide(create, createRequest('/a', { flags: CreateMode.ephemeral }));
     decide(closeSession, null);
     state = { ...state, closeSessionTxnEnabled: false };
-    prep = new PrepRequestProcessor(state, LAST_ZXID, { process: (request) => passedOn.push(request) });
+    prep = new PrepRequestProcessor(state, LAST_ZXID, { process: (request) => forwarded.push(request) });
     decide(closeSession, null);
     decide(create, createRequest('/b'), state.openSessions[1]);
-    const digests = passedOn.map(({ txn }) => txn?.digest && 'digest');
+    const digests = forwarded.map(({ txn }) => txn?.digest && 'digest');
     expect(digests).toEqual(['digest', 'digest', null, 'digest']);
   });
 

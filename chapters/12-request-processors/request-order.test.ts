@@ -61,29 +61,29 @@ describe('RequestOrder', () => {
         fc.integer({ min: 1, max: 700 }),
         (kinds, times) => {
           const order = new RequestOrder<Item>();
-          const came: string[] = [];
-          const left: string[] = [];
+          const arrived: string[] = [];
+          const completed: string[] = [];
           const writes: Item[] = [];
           const finish = (): void => {
             const next = writes.shift();
             if (!next) return;
-            left.push(next.name);
-            left.push(...complete(order, next));
+            completed.push(next.name);
+            completed.push(...complete(order, next));
           };
           for (let i = 0; i < times; i++) {
             for (const kind of kinds) {
               if (kind === 'complete') finish();
               else {
-                const item = (kind === 'read' ? read : write)(`${came.length}`);
-                came.push(item.name);
+                const item = (kind === 'read' ? read : write)(`${arrived.length}`);
+                arrived.push(item.name);
                 if (kind === 'write') writes.push(item);
-                if (kind === 'read' && order.isIdle) left.push(item.name);
+                if (kind === 'read' && order.isIdle) completed.push(item.name);
                 else order.add(item);
               }
             }
           }
           while (writes.length > 0) finish();
-          expect(left).toEqual(came);
+          expect(completed).toEqual(arrived);
           expect(order.isIdle).toBe(true);
         },
       ),

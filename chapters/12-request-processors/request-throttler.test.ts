@@ -23,17 +23,17 @@ let state: ReturnType<typeof newState>;
 let session: Session;
 let throttler: RequestThrottler;
 /** Admitted requests that have not finished. */
-let inside: Request[];
+let running: Request[];
 /** The xids of all admitted requests. */
-let letIn: number[];
+let admittedXids: number[];
 let alice: TestRequester;
 let bob: TestRequester;
 
 function start(settings: Partial<ThrottleSettings> = {}): void {
   state = newState();
   session = state.openSessions[0] as Session;
-  inside = [];
-  letIn = [];
+  running = [];
+  admittedXids = [];
   alice = new TestRequester();
   bob = new TestRequester();
   const { clock, stats, inProcess } = state;
@@ -44,8 +44,8 @@ function start(settings: Partial<ThrottleSettings> = {}): void {
       inProcess,
       admit(request) {
         inProcess.onStarted(request);
-        inside.push(request);
-        letIn.push(request.xid);
+        running.push(request);
+        admittedXids.push(request.xid);
       },
     },
     { ...DEFAULTS, ...settings },
@@ -67,8 +67,8 @@ function send(requester: TestRequester | null = alice, operation: Operation = de
 }
 
 /** Finishes the oldest admitted request. */
-function done(): void {
-  const request = inside.shift();
+function finishOldest(): void {
+  const request = running.shift();
   if (request) state.inProcess.onFinished(request);
   throttler.wake();
 }
@@ -76,56 +76,56 @@ function done(): void {
 describe('a limit of 2 requests', () => {
   test('admits two, and the rest in order as those finish', () => {
     for (const requester of [alice, bob, alice, bob, bob]) send(requester);
-    expect([letIn, throttler.queueLength, alice.throttledCount, bob.throttledCount]).toEqual([[1, 2], 3, 1, 2]);
-    done();
-    expect([letIn, throttler.queueLength, alice.throttledCount]).toEqual([[1, 2, 3], 2, 0]);
-    done();
-    done();
-    expect([letIn, throttler.queueLength, bob.throttledCount]).toEqual([[1, 2, 3, 4, 5], 0, 0]);
+    expect([admittedXids, throttler.queueLength, alice.throttledCount, bob.throttledCount]).toEqual([[1, 2], 3, 1, 2]);
+    finishOldest();
+    expect([admittedXids, throttler.queueLength, alice.throttledCount]).toEqual([[1, 2, 3], 2, 0]);
+    finishOldest();
+    finishOldest();
+    expect([admittedXids, throttler.queueLength, bob.throttledCount]).toEqual([[1, 2, 3, 4, 5], 0, 0]);
     proves('PR-01', 'CH-1');
   });
 
   test('does not count internal requests, but queues them in order', () => {
     for (const requester of [null, alice, null, alice, alice, null]) send(requester);
-    expect(letIn).toEqual([1, 2, 3, 4]);
-    done();
-    done();
-    expect(letIn).toEqual([1, 2, 3, 4, 5]);
-    done();
-    done();
-    expect(letIn).toEqual([1, 2, 3, 4, 5, 6]);
+    expect(admittedXids).toEqual([1, 2, 3, 4]);
+    finishOldest();
+    finishOldest();
+    expect(admittedXids).toEqual([1, 2, 3, 4, 5]);
+    finishOldest();
+    finishOldest();
+    expect(admittedXids).toEqual([1, 2, 3, 4, 5, 6]);
   });
 
   test('does not let a new request overtake queued ones', () => {
     for (let i = 0; i < 3; i++) send();
-    inside.splice(0);
+    running.splice(0);
     state.inProcess.count = 0;
     send(bob);
-    expect(letIn).toEqual([1, 2, 3, 4]);
+    expect(admittedXids).toEqual([1, 2, 3, 4]);
   });
 
   test('holds for thousands of requests', () => {
     for (let i = 0; i < 5000; i++) send(i % 2 === 0 ? alice : bob);
     for (let i = 0; i < 5000; i++) {
-      expect(inside.length).toBeLessThanOrEqual(2);
-      done();
+      expect(running.length).toBeLessThanOrEqual(2);
+      finishOldest();
     }
-    expect(letIn).toEqual(Array.from({ length: 5000 }, (_, i) => i + 1));
+    expect(admittedXids).toEqual(Array.from({ length: 5000 }, (_, i) => i + 1));
   });
 });
 
 test('without a limit, no request is queued', () => {
   start({ requestThrottleMaxRequests: 0 });
   for (let i = 0; i < 100; i++) send();
-  expect([letIn.length, throttler.queueLength]).toEqual([100, 0]);
+  expect([admittedXids.length, throttler.queueLength]).toEqual([100, 0]);
 });
 
 describe('a stale request', () => {
   test('is dropped with the later requests of its connection, and the connection is closed', () => {
     for (const requester of [alice, alice, bob, alice, bob]) send(requester);
     bob.isClosed = true;
-    done();
-    expect([letIn, throttler.queueLength]).toEqual([[1, 2, 4], 0]);
+    finishOldest();
+    expect([admittedXids, throttler.queueLength]).toEqual([[1, 2, 4], 0]);
     expect(bob.transcript).toEqual(['close at once', 'close at once']);
     expect(state.stats.staleRequestsDropped).toBe(2);
     proves('PR-01');
@@ -141,12 +141,12 @@ describe('a stale request', () => {
   });
 
   test('is dropped after its session timeout if the latency check is enabled', () => {
-    for (const staleness of [false, true]) {
-      start({ requestStaleLatencyCheck: staleness });
+    for (const isLatencyCheckEnabled of [false, true]) {
+      start({ requestStaleLatencyCheck: isLatencyCheckEnabled });
       for (const requester of [alice, alice, bob]) send(requester);
       state.clock.advance(session.timeoutMs + 100);
       send(bob);
-      expect([throttler.queueLength, bob.transcript.length]).toEqual(staleness ? [0, 2] : [2, 0]);
+      expect([throttler.queueLength, bob.transcript.length]).toEqual(isLatencyCheckEnabled ? [0, 2] : [2, 0]);
     }
   });
 
@@ -154,21 +154,21 @@ describe('a stale request', () => {
     start({ requestThrottleDropStale: false });
     for (const requester of [alice, alice, bob]) send(requester);
     bob.isClosed = true;
-    done();
-    expect(letIn).toEqual([1, 2, 3]);
+    finishOldest();
+    expect(admittedXids).toEqual([1, 2, 3]);
     start({ requestStaleConnectionCheck: false });
     for (const requester of [alice, alice, bob]) send(requester);
     bob.isClosed = true;
-    done();
-    expect(letIn).toHaveLength(3);
+    finishOldest();
+    expect(admittedXids).toHaveLength(3);
   });
 
   test('is never dropped if it is a closeSession', () => {
     for (const requester of [alice, alice]) send(requester);
     send(bob, closeSession);
     bob.isClosed = true;
-    done();
-    expect(letIn).toEqual([1, 2, 3]);
+    finishOldest();
+    expect(admittedXids).toEqual([1, 2, 3]);
   });
 
   test('releases its share of the large-request limit when dropped', () => {
@@ -188,11 +188,11 @@ describe("a request that exceeds the throttler's wait time", () => {
   test('is not executed, and fails with ThrottledOp in request order', () => {
     for (let i = 0; i < 4; i++) send();
     state.clock.advance(50);
-    done();
+    finishOldest();
     state.clock.advance(1);
-    done();
-    expect(inside.map(({ operation }) => operation === deleteNode)).toEqual([true, false]);
-    newFinalProcessor(state).processRead(inside[1] as Request);
+    finishOldest();
+    expect(running.map(({ operation }) => operation === deleteNode)).toEqual([true, false]);
+    newFinalProcessor(state).processRead(running[1] as Request);
     expect(alice.replies).toMatchObject([{ xid: 4, error: ErrorCode.ThrottledOp }]);
     expect(state.stats.throttledOps).toBe(1);
     proves('PR-01', 'ER-32');
@@ -201,9 +201,9 @@ describe("a request that exceeds the throttler's wait time", () => {
   test('is still executed if it is a ping or closeSession', () => {
     for (const operation of [deleteNode, deleteNode, ping, closeSession, exists] as Operation[]) send(alice, operation);
     state.clock.advance(51);
-    for (let i = 0; i < 3; i++) done();
-    expect(inside.map(({ operation }) => operation)).toContain(closeSession);
-    done();
+    for (let i = 0; i < 3; i++) finishOldest();
+    expect(running.map(({ operation }) => operation)).toContain(closeSession);
+    finishOldest();
     expect(state.stats.throttledOps).toBe(1);
   });
 });
@@ -211,7 +211,7 @@ describe("a request that exceeds the throttler's wait time", () => {
 test('a stopped throttler admits nothing', () => {
   for (let i = 0; i < 3; i++) send();
   throttler.stop();
-  done();
+  finishOldest();
   state.clock.advance(1000);
-  expect([letIn, throttler.queueLength]).toEqual([[1, 2], 0]);
+  expect([admittedXids, throttler.queueLength]).toEqual([[1, 2], 0]);
 });

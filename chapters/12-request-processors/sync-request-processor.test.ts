@@ -17,9 +17,9 @@ class TestLog implements DurableLog<Request> {
   /** The asynchronous commits started so far. */
   readonly commits: { succeed: () => Promise<void>; fail: (error: Error) => Promise<void> }[] = [];
   /** The number of blocking commits. */
-  commitsNow = 0;
+  blockingCommits = 0;
   failure: Error | null = null;
-  whenCommittingNow: () => void = () => {};
+  onBlockingCommit: () => void = () => {};
 
   append({ txn }: Request): void {
     this.appended.push(Number(txn?.header.zxid));
@@ -36,8 +36,8 @@ class TestLog implements DurableLog<Request> {
   }
 
   commitNow(): void {
-    this.commitsNow++;
-    this.whenCommittingNow();
+    this.blockingCommits++;
+    this.onBlockingCommit();
     if (this.failure) throw this.failure;
   }
 
@@ -55,12 +55,12 @@ let clock: ManualClock;
 let log: TestLog;
 let processor: SyncRequestProcessor<Request>;
 /** The zxids passed to the next processor, with `batch` marking the end of each batch. */
-let passedOn: (number | 'batch')[];
+let forwarded: (number | 'batch')[];
 let failures: unknown[];
 let reads: number;
 /** Whether clients send requests without waiting for earlier replies. */
 let isPipelining: boolean;
-let whenPassedOn: (request: Request) => void;
+let onForwarded: (request: Request) => void;
 let lastZxid: number;
 
 beforeEach(() => start(NO_LIMITS));
@@ -68,26 +68,26 @@ beforeEach(() => start(NO_LIMITS));
 function start(settings: BatchSettings): void {
   clock = new ManualClock();
   log = new TestLog();
-  passedOn = [];
+  forwarded = [];
   failures = [];
   reads = 0;
   isPipelining = false;
-  whenPassedOn = () => {};
+  onForwarded = () => {};
   lastZxid = 0;
-  const surroundings = {
+  const dependencies = {
     clock,
     hasConcurrentWork: () => isPipelining,
     readCount: () => reads,
-    onBatchDone: () => passedOn.push('batch'),
+    onBatchDone: () => forwarded.push('batch'),
     onFailure: (error: unknown) => failures.push(error),
   };
   const next = {
     process(request: Request) {
-      passedOn.push(Number(request.txn?.header.zxid));
-      whenPassedOn(request);
+      forwarded.push(Number(request.txn?.header.zxid));
+      onForwarded(request);
     },
   };
-  processor = new SyncRequestProcessor(surroundings, settings, log, next);
+  processor = new SyncRequestProcessor(dependencies, settings, log, next);
 }
 
 const [session] = newState().openSessions;
@@ -111,56 +111,56 @@ function serveReaders(): void {
 describe('without concurrent reads', () => {
   test('the writes of one turn share a blocking fsync at its end and are then passed on', () => {
     send(3);
-    expect([log.appended, log.commitsNow, passedOn]).toEqual([[], 0, []]);
+    expect([log.appended, log.blockingCommits, forwarded]).toEqual([[], 0, []]);
     clock.endTurn();
-    expect([log.appended, log.commitsNow, log.commits.length]).toEqual([[1, 2, 3], 1, 0]);
-    expect(passedOn).toEqual([1, 2, 3, 'batch']);
+    expect([log.appended, log.blockingCommits, log.commits.length]).toEqual([[1, 2, 3], 1, 0]);
+    expect(forwarded).toEqual([1, 2, 3, 'batch']);
     send(1);
     clock.endTurn();
-    expect(passedOn).toEqual([1, 2, 3, 'batch', 4, 'batch']);
+    expect(forwarded).toEqual([1, 2, 3, 'batch', 4, 'batch']);
   });
 
   test('a turn without writes schedules no flush', () => {
     send(1);
     expect([clock.endTurn(), clock.endTurn()]).toEqual([1, 0]);
-    expect(log.commitsNow).toBe(1);
+    expect(log.blockingCommits).toBe(1);
   });
 
   test('a large batch is fsynced asynchronously', async () => {
     send(100);
     clock.endTurn();
-    expect([log.commitsNow, log.commits.length, passedOn]).toEqual([0, 1, []]);
+    expect([log.blockingCommits, log.commits.length, forwarded]).toEqual([0, 1, []]);
     await log.current.succeed();
-    expect(passedOn).toHaveLength(101);
+    expect(forwarded).toHaveLength(101);
   });
 
   test('pipelined writes are fsynced asynchronously', () => {
     isPipelining = true;
     send(2);
     clock.endTurn();
-    expect([log.commitsNow, log.commits.length]).toEqual([0, 1]);
+    expect([log.blockingCommits, log.commits.length]).toEqual([0, 1]);
   });
 
   test('a slow fsync makes the next one asynchronous', () => {
-    log.whenCommittingNow = () => {
+    log.onBlockingCommit = () => {
       clock.nowMs += 5;
     };
     send(1);
     clock.endTurn();
     send(1);
     clock.endTurn();
-    expect([log.commitsNow, log.commits.length]).toEqual([1, 1]);
+    expect([log.blockingCommits, log.commits.length]).toEqual([1, 1]);
   });
 
   test('a write submitted while a batch is being answered is flushed in the next turn', () => {
-    whenPassedOn = ({ txn }) => {
+    onForwarded = ({ txn }) => {
       if (txn?.header.zxid === 1n) send(1);
     };
     send(1);
     clock.endTurn();
-    expect(passedOn).toEqual([1, 'batch']);
+    expect(forwarded).toEqual([1, 'batch']);
     clock.endTurn();
-    expect(passedOn).toEqual([1, 'batch', 2, 'batch']);
+    expect(forwarded).toEqual([1, 'batch', 2, 'batch']);
   });
 });
 
@@ -171,9 +171,9 @@ describe('with concurrent reads', () => {
     send(2);
     clock.endTurn();
     await Promise.resolve();
-    expect([log.appended, log.commits.length, passedOn]).toEqual([[1, 2], 1, []]);
+    expect([log.appended, log.commits.length, forwarded]).toEqual([[1, 2], 1, []]);
     await log.current.succeed();
-    expect(passedOn).toEqual([1, 2, 'batch']);
+    expect(forwarded).toEqual([1, 2, 'batch']);
   });
 
   test('writes that arrive during an fsync share the next one', async () => {
@@ -186,9 +186,9 @@ describe('with concurrent reads', () => {
     expect(log.commits).toHaveLength(1);
     await log.current.succeed();
     expect(log.commits).toHaveLength(2);
-    expect(passedOn).toEqual([1, 'batch']);
+    expect(forwarded).toEqual([1, 'batch']);
     await log.current.succeed();
-    expect(passedOn).toEqual([1, 'batch', 2, 3, 4, 'batch']);
+    expect(forwarded).toEqual([1, 'batch', 2, 3, 4, 'batch']);
     expect(log.commits).toHaveLength(2);
   });
 
@@ -197,7 +197,7 @@ describe('with concurrent reads', () => {
     clock.endTurn();
     send(1);
     let commitsWhenAnswered = 0;
-    whenPassedOn = () => {
+    onForwarded = () => {
       commitsWhenAnswered = log.commits.length;
     };
     await log.current.succeed();
@@ -206,14 +206,14 @@ describe('with concurrent reads', () => {
 
   test('blocking fsync resumes some batches after the last read', async () => {
     let batches = 0;
-    while (log.commitsNow === 0) {
+    while (log.blockingCommits === 0) {
       send(1);
       clock.endTurn();
-      if (log.commitsNow === 0) await log.current.succeed();
+      if (log.blockingCommits === 0) await log.current.succeed();
       batches++;
     }
     expect(batches).toBeGreaterThan(5);
-    expect(passedOn.filter((each) => each !== 'batch')).toEqual(Array.from({ length: batches }, (_, i) => i + 1));
+    expect(forwarded.filter((each) => each !== 'batch')).toEqual(Array.from({ length: batches }, (_, i) => i + 1));
   });
 
   test('order is preserved across switches between blocking and asynchronous fsync', async () => {
@@ -228,8 +228,8 @@ describe('with concurrent reads', () => {
       if (log.commits.length > 0) await log.current.succeed();
       clock.endTurn();
     }
-    expect(log.commitsNow).toBeGreaterThan(0);
-    expect(passedOn.filter((each) => each !== 'batch')).toEqual(Array.from({ length: lastZxid }, (_, i) => i + 1));
+    expect(log.blockingCommits).toBeGreaterThan(0);
+    expect(forwarded.filter((each) => each !== 'batch')).toEqual(Array.from({ length: lastZxid }, (_, i) => i + 1));
   });
 });
 
@@ -242,7 +242,7 @@ describe('with maxBatchSize=2', () => {
       clock.endTurn();
       expect(log.appended).toHaveLength(synced);
     }
-    expect(passedOn).toEqual([1, 2, 'batch', 3, 4, 'batch', 5, 'batch']);
+    expect(forwarded).toEqual([1, 2, 'batch', 3, 4, 'batch', 5, 'batch']);
     expect(clock.endTurn()).toBe(0);
     proves('PR-07');
   });
@@ -256,7 +256,7 @@ describe('with maxBatchSize=2', () => {
       await log.current.succeed();
       clock.endTurn();
     }
-    expect(passedOn).toEqual([1, 2, 'batch', 3, 4, 'batch', 5, 'batch']);
+    expect(forwarded).toEqual([1, 2, 'batch', 3, 4, 'batch', 5, 'batch']);
     expect(log.commits).toHaveLength(3);
   });
 });
@@ -278,7 +278,7 @@ describe('with flushDelay=30', () => {
     send();
     expect(syncedAfter(9)).toBe(0);
     expect(syncedAfter(1)).toBe(2);
-    expect(passedOn).toEqual([1, 2, 'batch']);
+    expect(forwarded).toEqual([1, 2, 'batch']);
     proves('PR-07', 'CF-42');
   });
 
@@ -320,11 +320,11 @@ describe('after a failure', () => {
     log.failure = new Error('EIO');
     send(2);
     clock.endTurn();
-    expect([failures, passedOn]).toEqual([[log.failure], []]);
+    expect([failures, forwarded]).toEqual([[log.failure], []]);
     log.failure = null;
     send(1);
     clock.endTurn();
-    expect([failures.length, passedOn, log.appended]).toEqual([1, [], [1, 2]]);
+    expect([failures.length, forwarded, log.appended]).toEqual([1, [], [1, 2]]);
   });
 
   test('of an asynchronous fsync, neither queued nor later requests are passed on', async () => {
@@ -336,20 +336,20 @@ describe('after a failure', () => {
     await log.current.fail(error);
     send(1);
     clock.endTurn();
-    expect([failures, passedOn, log.commits.length]).toEqual([[error], [], 1]);
+    expect([failures, forwarded, log.commits.length]).toEqual([[error], [], 1]);
   });
 
   test('of the next processor, the rest of the batch is not passed on', () => {
     const error = new Error('internal error');
-    whenPassedOn = ({ txn }) => {
+    onForwarded = ({ txn }) => {
       if (txn?.header.zxid === 2n) throw error;
     };
     send(3);
     clock.endTurn();
-    expect([failures, passedOn]).toEqual([[error], [1, 2]]);
+    expect([failures, forwarded]).toEqual([[error], [1, 2]]);
     send(1);
     clock.endTurn();
-    expect(passedOn).toEqual([1, 2]);
+    expect(forwarded).toEqual([1, 2]);
   });
 
   test('of the next processor, the batch being fsynced is not passed on', async () => {
@@ -357,14 +357,14 @@ describe('after a failure', () => {
     send(1);
     clock.endTurn();
     send(1);
-    whenPassedOn = ({ txn }) => {
+    onForwarded = ({ txn }) => {
       if (txn?.header.zxid === 1n) send(1);
       throw new Error('internal error');
     };
     await log.current.succeed();
-    expect([log.commits.length, passedOn]).toEqual([2, [1]]);
+    expect([log.commits.length, forwarded]).toEqual([2, [1]]);
     await log.current.succeed();
     clock.endTurn();
-    expect([failures.length, passedOn, log.commits.length, log.commitsNow]).toEqual([1, [1], 2, 0]);
+    expect([failures.length, forwarded, log.commits.length, log.blockingCommits]).toEqual([1, [1], 2, 0]);
   });
 });

@@ -42,21 +42,21 @@ describeWithPeers([peers.curator, peers.kazoo], 'the Curator, kazoo and Zoowalk 
       await using cache = await openCache(client, '/services');
       await using curator = spawnCurator(running.port, curatorProgram);
       await using kazoo = spawnKazoo(running.port, kazooProgram);
-      const all = async (expected: string): Promise<void> => {
-        const whole = new RegExp(`has ${expected};\n`);
-        await Promise.all([curator.waitFor(whole), kazoo.waitFor(whole)]);
+      const waitForAllCaches = async (expected: string): Promise<void> => {
+        const pattern = new RegExp(`has ${expected};\n`);
+        await Promise.all([curator.waitFor(pattern), kazoo.waitFor(pattern)]);
         for await (const _ of cache.changes()) {
           const ours = [...cache].map(([path, { data }]) => `${path},${data}`).sort();
           if (ours.join(' ') === expected) return;
         }
       };
-      await all('/services, /services/billing,host-7');
+      await waitForAllCaches('/services, /services/billing,host-7');
       await client.create('/services/billing/port', '80');
-      await all('/services, /services/billing,host-7 /services/billing/port,80');
+      await waitForAllCaches('/services, /services/billing,host-7 /services/billing/port,80');
       await client.setData('/services/billing', 'host-8');
-      await all('/services, /services/billing,host-8 /services/billing/port,80');
+      await waitForAllCaches('/services, /services/billing,host-8 /services/billing/port,80');
       await client.deleteRecursive('/services/billing');
-      await all('/services,');
+      await waitForAllCaches('/services,');
       expect([...cache.keys()]).toEqual(['/services']);
     });
   });

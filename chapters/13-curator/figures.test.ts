@@ -14,7 +14,7 @@ import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 
-async function stage(): Promise<{ zoo: SimulatedServer; w1: ZooKeeper; w2: ZooKeeper }> {
+async function setUp(): Promise<{ zoo: SimulatedServer; w1: ZooKeeper; w2: ZooKeeper }> {
   const zoo = new SimulatedServer({ seed: 7 });
   await zoo.settle(zoo.start());
   const w1 = await zoo.settle(zoo.connect('w1'));
@@ -26,22 +26,23 @@ test('the table of results of a repeated request', async () => {
   const create = (client: ZooKeeper): Promise<unknown> => client.create('/payout/order-17');
   const total = (client: ZooKeeper): Promise<unknown> => client.create('/payout/total', '0');
   const mode = CreateMode.persistentSequential;
-  const nothing = async (): Promise<void> => {};
-  const cases: [prepare: (client: ZooKeeper) => Promise<unknown>, ask: (client: ZooKeeper) => Promise<unknown>][] = [
-    [nothing, (client) => client.getData('/payout')],
-    [nothing, create],
-    [nothing, (client) => client.create('/payout/order-17-', '', { mode })],
-    [create, (client) => client.delete('/payout/order-17')],
-    [total, (client) => client.setData('/payout/total', '100')],
-    [total, (client) => client.setData('/payout/total', '100', 0)],
-  ];
-  const found: string[][] = [];
-  for (const [prepare, ask] of cases) {
-    const { zoo, w1 } = await stage();
+  const noSetup = async (): Promise<void> => {};
+  const cases: [prepare: (client: ZooKeeper) => Promise<unknown>, request: (client: ZooKeeper) => Promise<unknown>][] =
+    [
+      [noSetup, (client) => client.getData('/payout')],
+      [noSetup, create],
+      [noSetup, (client) => client.create('/payout/order-17-', '', { mode })],
+      [create, (client) => client.delete('/payout/order-17')],
+      [total, (client) => client.setData('/payout/total', '100')],
+      [total, (client) => client.setData('/payout/total', '100', 0)],
+    ];
+  const actual: string[][] = [];
+  for (const [prepare, request] of cases) {
+    const { zoo, w1 } = await setUp();
     await zoo.settle(prepare(w1));
-    await zoo.settle(ask(w1));
-    const told = await zoo.settle(
-      ask(w1).then(
+    await zoo.settle(request(w1));
+    const reported = await zoo.settle(
+      request(w1).then(
         () => 'done',
         (error: unknown) => `\`${errorCodeName((error as OperationError).code)}\``,
       ),
@@ -49,39 +50,41 @@ test('the table of results of a repeated request', async () => {
     const { children } = await zoo.settle(w1.getChildren('/payout'));
     const orders = ['no order', 'one order', 'two orders'][children.length] as string;
     const isTotal = children.includes('total');
-    found.push([told, isTotal ? `${(await zoo.settle(w1.getData('/payout/total'))).data}` : orders]);
+    actual.push([reported, isTotal ? `${(await zoo.settle(w1.getData('/payout/total'))).data}` : orders]);
   }
   const [, ...rows] = TEXT.table('| asked for twice | told the second time | what is there then |');
-  expect(rows.map((row) => row.slice(1))).toEqual(found.slice(1));
-  expect(found[0]?.[0]).toBe('done');
+  expect(rows.map((row) => row.slice(1))).toEqual(actual.slice(1));
+  expect(actual[0]?.[0]).toBe('done');
 });
 
 test('the transcript of a lost reply', async () => {
   const run = await EnsembleRun.of(lostReply, { seed: 7 });
   const lines = run.text().trimEnd().split('\n');
-  const untilTold = lines.slice(0, lines.findIndex((line) => line.includes('gets the result')) + 1);
-  const inShort = untilTold.map((line) => {
+  const untilResult = lines.slice(0, lines.findIndex((line) => line.includes('gets the result')) + 1);
+  const abbreviated = untilResult.map((line) => {
     const [time = '', ...words] = line.split(' ');
     const text = words.join(' ').replace(/ (#\d+|0x\w+|(version|zxid|session) \w+)(?= |$)/g, '');
     return [Math.round(Number(time)).toString().padStart(4), text].join(' ');
   });
-  expect(TEXT.fenceAfter('After a millisecond the order is on disk')).toEqual(inShort);
-  const asked = inShort.slice(6).filter((line) => line.includes('w1 -> zoo1'));
-  expect(TEXT.answerTo('The network loses the answer to w1')).toBe(['None', 'One', 'Two', 'Three'][asked.length]);
+  expect(TEXT.fenceAfter('After a millisecond the order is on disk')).toEqual(abbreviated);
+  const requestLines = abbreviated.slice(6).filter((line) => line.includes('w1 -> zoo1'));
+  expect(TEXT.answerTo('The network loses the answer to w1')).toBe(
+    ['None', 'One', 'Two', 'Three'][requestLines.length],
+  );
   expect(run.outcome).toBe('order 17 is paid once');
   const other = await EnsembleRun.of(lostReply, { seed: 7, choices: { w1: 'retries blindly' } });
   expect(other.outcome).toBe('order 17 is paid 2 times');
 });
 
 test('the changes for a node that is recreated during a disconnect', async () => {
-  const { zoo, w1, w2 } = await stage();
+  const { zoo, w1, w2 } = await setUp();
   await zoo.settle(w1.ensurePath('/payout/workers/w3'));
   const cache = await zoo.settle(openCache(w2, '/payout'));
-  const told: string[] = [];
+  const reported: string[] = [];
   const listen = async (): Promise<void> => {
     for await (const change of cache.changes()) {
-      if (change.type === 'initialized') told.length = 0;
-      else told.push(`${change.type} ${change.path}`);
+      if (change.type === 'initialized') reported.length = 0;
+      else reported.push(`${change.type} ${change.path}`);
     }
   };
   void listen();
@@ -93,28 +96,28 @@ test('the changes for a node that is recreated during a disconnect', async () =>
   zoo.simulation.network.heal();
   await zoo.simulation.runFor(5000);
   const question = 'w2 has a cache and no connection';
-  expect(TEXT.fenceAfter(question)).toEqual(told);
-  expect(TEXT.answerTo(question)).toBe(told.map((line) => line.split(' ')[0]).join(', and then '));
+  expect(TEXT.fenceAfter(question)).toEqual(reported);
+  expect(TEXT.answerTo(question)).toBe(reported.map((line) => line.split(' ')[0]).join(', and then '));
 });
 
 test('the table of requests that a cache sends', async () => {
-  const { zoo, w1, w2 } = await stage();
+  const { zoo, w1, w2 } = await setUp();
   const orders = Array.from({ length: 1000 }, (_, number) => `/payout/order-${number}`);
   await zoo.settle(Promise.all(orders.map((path) => w1.create(path))));
   const requests = async (run: () => Promise<unknown>): Promise<string> => {
     const { entries } = zoo.transcript;
-    const known = entries.length;
+    const startIndex = entries.length;
     await zoo.settle(run());
     await zoo.simulation.runFor(5000);
-    return `${entries.slice(known).filter((entry) => entry.kind === 'packet' && entry.from === 'w2' && !isPing(entry)).length}`;
+    return `${entries.slice(startIndex).filter((entry) => entry.kind === 'packet' && entry.from === 'w2' && !isPing(entry)).length}`;
   };
-  const breaks = async (): Promise<void> => zoo.simulation.network.breakConnections('w2', 'server');
+  const dropConnection = async (): Promise<void> => zoo.simulation.network.breakConnections('w2', 'server');
   expect(TEXT.table('| what happens | requests |').map(([, count]) => count)).toEqual([
     await requests(() => openCache(w2, '/payout')),
     await requests(() => w1.setData('/payout/order-17', 'x')),
     await requests(() => w1.delete('/payout/order-17')),
     await requests(() => w1.create('/payout/order-17')),
-    await requests(breaks),
+    await requests(dropConnection),
   ]);
 });
 
@@ -122,19 +125,19 @@ test('the table of stale cache reads', async () => {
   const SEEDS = 10;
   const rows: string[][] = [];
   for (const w2 of staleCache.choices?.w2 ?? []) {
-    let old = 0;
+    let staleCount = 0;
     for (let seed = 0; seed < SEEDS; seed++) {
       const { outcome } = await EnsembleRun.of(staleCache, { seed, choices: { w2 } });
-      if (outcome === 'w2 sees batch=7') old++;
+      if (outcome === 'w2 sees batch=7') staleCount++;
     }
-    rows.push([w2, `${old}`]);
+    rows.push([w2, `${staleCount}`]);
   }
   expect(TEXT.prose).toContain(`In ${SEEDS} runs`);
   expect(TEXT.table('| `w2` | sees `batch=7` |')).toEqual(rows);
 });
 
 test("a client's own write is not yet in its cache when the write completes", async () => {
-  const { zoo, w2 } = await stage();
+  const { zoo, w2 } = await setUp();
   const cache = await zoo.settle(openCache(w2, '/payout'));
   const seen = w2.setData('/payout', 'batch=8').then(() => `${cache.get('/payout')?.data}`);
   expect(await zoo.settle(seen)).toBe('');

@@ -10,14 +10,14 @@ import { proves } from '#testing/harness/proves.js';
 const OPTIONS = { mode: CreateMode.persistentSequential };
 const NAME = /^\/jobs\/_c_[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}-job-\d{10}$/;
 
-interface Jobs {
+interface JobsFixture {
   readonly zoo: SimulatedServer;
   readonly client: ZooKeeper;
   /** The paths of the job nodes, once all background work has finished. */
   children(): Promise<string[]>;
 }
 
-async function jobs(): Promise<Jobs> {
+async function jobs(): Promise<JobsFixture> {
   const zoo = new SimulatedServer({ seed: 1 });
   await zoo.settle(zoo.start());
   const client = await zoo.settle(zoo.connect('alice', { retryDelayMs: 100 }));
@@ -38,15 +38,15 @@ async function jobs(): Promise<Jobs> {
  * @returns the number of steps
  */
 async function atEachStep(
-  disturb: (jobs: Jobs, controller: AbortController) => void | Promise<void>,
-  look: (jobs: Jobs, created: string | null) => Promise<void>,
+  injectFault: (jobs: JobsFixture, controller: AbortController) => void | Promise<void>,
+  verify: (jobs: JobsFixture, created: string | null) => Promise<void>,
 ): Promise<number> {
   for (let step = 0; ; step++) {
     const run = await jobs();
     const { simulation } = run.zoo;
     const controller = new AbortController();
     const start = simulation.eventCount;
-    let isOver = false;
+    let isFinished = false;
     const creating = protectedCreate(run.client, '/jobs/job-', 'x', { ...OPTIONS, signal: controller.signal })
       .then(({ path }) => path)
       .catch((error: Error) => {
@@ -54,16 +54,16 @@ async function atEachStep(
         return null;
       })
       .finally(() => {
-        isOver = true;
+        isFinished = true;
       });
-    await simulation.runUntil(() => isOver || simulation.eventCount === start + step);
-    if (isOver) return step;
-    await disturb(run, controller);
-    await look(run, await run.zoo.settle(creating));
+    await simulation.runUntil(() => isFinished || simulation.eventCount === start + step);
+    if (isFinished) return step;
+    await injectFault(run, controller);
+    await verify(run, await run.zoo.settle(creating));
   }
 }
 
-const breakConnection = ({ zoo }: Jobs): void => zoo.simulation.network.breakConnections('alice', 'server');
+const breakConnection = ({ zoo }: JobsFixture): void => zoo.simulation.network.breakConnections('alice', 'server');
 
 describe('a protected create', () => {
   test('creates one node, whenever the connection is lost', async () => {
@@ -76,7 +76,7 @@ describe('a protected create', () => {
   });
 
   test('creates one node, whenever the server is killed', async () => {
-    const killServer = async ({ zoo }: Jobs): Promise<void> => {
+    const killServer = async ({ zoo }: JobsFixture): Promise<void> => {
       zoo.kill();
       await zoo.settle(zoo.restart());
     };
@@ -86,11 +86,11 @@ describe('a protected create', () => {
   });
 
   test('leaves no node when aborted, with or without a connection loss', async () => {
-    const withNode = new Set<boolean>();
+    const nodeExisted = new Set<boolean>();
     for (const isBroken of [false, true]) {
       await atEachStep(
         (run, controller) => {
-          withNode.add(run.zoo.nodes().some(({ path }) => path.startsWith('/jobs/')));
+          nodeExisted.add(run.zoo.nodes().some(({ path }) => path.startsWith('/jobs/')));
           if (isBroken) breakConnection(run);
           controller.abort();
         },
@@ -101,7 +101,7 @@ describe('a protected create', () => {
       );
     }
     // The aborts happened both before and after the server created the node.
-    expect(withNode.size).toBe(2);
+    expect(nodeExisted.size).toBe(2);
   });
 
   test('creates one node when the request times out', async () => {

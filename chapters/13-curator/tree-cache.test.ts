@@ -10,9 +10,9 @@ import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensembl
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 
 /** A subscriber that rebuilds the cache from its changes and asserts that each is consistent with the earlier ones. */
-class Copy {
+class Subscriber {
   readonly nodes = new Map<string, CachedNode>();
-  readonly told: string[] = [];
+  readonly received: string[] = [];
   end = 'none';
   /** Each node added so far, identified by its path and czxid. */
   private readonly added = new Set<string>();
@@ -37,11 +37,11 @@ class Copy {
   private apply(change: CacheChange): void {
     const { nodes } = this;
     if (change.type === 'initialized') {
-      this.told.push(change.type);
+      this.received.push(change.type);
       return;
     }
     const { type, path } = change;
-    this.told.push(`${type} ${path}`);
+    this.received.push(`${type} ${path}`);
     const parent = path.slice(0, path.lastIndexOf('/'));
     expect(nodes.get(path)).toBe(type === 'added' ? undefined : change.before);
     if (type === 'removed') {
@@ -59,28 +59,28 @@ class Copy {
   }
 }
 
-const inShort = (nodes: Iterable<[string, CachedNode]>): string[] =>
+const summarize = (nodes: Iterable<[string, CachedNode]>): string[] =>
   [...nodes]
     .map(([path, { data, stat }]) => `${path}=${data?.toString()} ${stat.czxid} ${stat.mzxid} ${stat.version}`)
     .sort();
 
 /** Reads the whole subtree directly from the server. */
-async function tree(client: ZooKeeper, path = '/app'): Promise<[string, CachedNode][]> {
+async function readTree(client: ZooKeeper, path = '/app'): Promise<[string, CachedNode][]> {
   const node = await client.getData(path).catch(() => null);
   if (!node) return [];
   const { children } = await client.getChildren(path);
-  return [[path, node], ...(await Promise.all(children.map((name) => tree(client, `${path}/${name}`)))).flat()];
+  return [[path, node], ...(await Promise.all(children.map((name) => readTree(client, `${path}/${name}`)))).flat()];
 }
 
-const unlessLost = (error: unknown): void => {
+const ignoreKeeperException = (error: unknown): void => {
   if (!(error instanceof KeeperException)) throw error;
 };
 
 /** Makes random writes. There are few names, so that nodes are often deleted and recreated. */
-async function write(zoo: SimulatedEnsemble, client: ZooKeeper, isOver: () => boolean): Promise<void> {
+async function write(zoo: SimulatedEnsemble, client: ZooKeeper, isFinished: () => boolean): Promise<void> {
   const random = zoo.simulation.random.fork('writer');
   const name = (): string => `/${'abc'[random.integer(3)]}`;
-  while (!isOver()) {
+  while (!isFinished()) {
     // Rarely pick the root, because recreating it makes the cache reread everything anyway.
     const depth = random.integer(50) === 0 ? 0 : 1 + random.integer(3);
     const path = `/app${Array.from({ length: depth }, name).join('')}`;
@@ -96,7 +96,7 @@ async function write(zoo: SimulatedEnsemble, client: ZooKeeper, isOver: () => bo
           { op: 'create', path, data: 'at once' },
         ]),
     ][random.integer(6)] as () => Promise<unknown>;
-    const done = change().catch(unlessLost);
+    const done = change().catch(ignoreKeeperException);
     if (random.integer(3) > 0) continue;
     await done;
     await new Promise<void>((resolve) => zoo.simulation.schedule(random.integer(200), resolve));
@@ -104,12 +104,12 @@ async function write(zoo: SimulatedEnsemble, client: ZooKeeper, isOver: () => bo
 }
 
 /** Makes each server unavailable to the reader once, by a partition or a crash. */
-function strike(zoo: SimulatedEnsemble): void {
+function scheduleFaults(zoo: SimulatedEnsemble): void {
   const { simulation } = zoo;
   const random = simulation.random.fork('faults');
   zoo.members.forEach((member, index) => {
     simulation.schedule(1000 + index * 4000 + random.integer(1000), () => {
-      if (random.integer(2) === 0) cutOff(zoo, [member]);
+      if (random.integer(2) === 0) partitionReader(zoo, [member]);
       else member.crash();
       simulation.schedule(random.integer(3000), () => {
         simulation.network.heal();
@@ -120,15 +120,15 @@ function strike(zoo: SimulatedEnsemble): void {
 }
 
 /** Resets the reader's connections to these members, and then partitions it from them. */
-function cutOff({ simulation }: SimulatedEnsemble, members: SimulatedEnsemble['members']): void {
+function partitionReader({ simulation }: SimulatedEnsemble, members: SimulatedEnsemble['members']): void {
   for (const { machine } of members) simulation.network.breakConnections('reader', machine.name);
-  simulation.schedule(HEARD_MS, () => {
+  simulation.schedule(RESET_DELIVERY_MS, () => {
     for (const { machine } of members) simulation.network.partition('reader', machine.name);
   });
 }
 
 /** Time for the reset to reach the reader. Shorter than its reconnect backoff. */
-const HEARD_MS = 5;
+const RESET_DELIVERY_MS = 5;
 
 const { addWatch } = OpCode;
 afterEach(() => {
@@ -150,52 +150,52 @@ describe('a cache', () => {
       const writer = await zoo.settle(zoo.connect('writer', { sessionTimeoutMs: 20_000 }));
       await zoo.settle(writer.create('/app'));
       const reader = await zoo.settle(zoo.connect('reader', { sessionTimeoutMs: 20_000 }));
-      let isOver = false;
-      const writing = write(zoo, writer, () => isOver);
+      let isFinished = false;
+      const writing = write(zoo, writer, () => isFinished);
       const cache = await zoo.settle(openCache(reader, '/app'));
-      const copy = new Copy(cache);
+      const copy = new Subscriber(cache);
       const random = zoo.simulation.random.fork('slow');
-      const slow = new Copy(
+      const slow = new Subscriber(
         cache,
         () => new Promise((resolve) => zoo.simulation.schedule(random.integer(20), resolve)),
       );
-      strike(zoo);
+      scheduleFaults(zoo);
       await zoo.simulation.runFor(14_000);
       // These final writes produce no events, and no later write would reveal them.
-      cutOff(zoo, zoo.members);
+      partitionReader(zoo, zoo.members);
       await zoo.simulation.runFor(2000);
       expect(reader.status).toBe('suspended');
-      isOver = true;
+      isFinished = true;
       await zoo.settle(writing);
       zoo.simulation.network.heal();
       await zoo.untilAgreed();
       await zoo.settle(Promise.all([reader, writer].map((client) => client.until('connected'))));
       await zoo.simulation.runFor(10_000);
-      const expected = inShort(await zoo.settle(tree(writer)));
-      expect(inShort(cache), `seed ${seed}`).toEqual(expected);
-      expect(inShort(copy.nodes)).toEqual(expected);
-      expect(inShort(slow.nodes)).toEqual(expected);
-      expect(copy.told.filter((text) => text === 'initialized')).toHaveLength(1);
+      const expected = summarize(await zoo.settle(readTree(writer)));
+      expect(summarize(cache), `seed ${seed}`).toEqual(expected);
+      expect(summarize(copy.nodes)).toEqual(expected);
+      expect(summarize(slow.nodes)).toEqual(expected);
+      expect(copy.received.filter((text) => text === 'initialized')).toHaveLength(1);
       expect([copy.end, slow.end]).toEqual(['none', 'none']);
     }
   });
 });
 
 /** Starts one server, a writer, and a reader with a cache. */
-async function stage(options?: CacheOptions, before: (writer: ZooKeeper) => Promise<unknown> = async () => {}) {
+async function setUp(options?: CacheOptions, before: (writer: ZooKeeper) => Promise<unknown> = async () => {}) {
   const zoo = new SimulatedServer({ seed: 1 });
   await zoo.settle(zoo.start());
   const writer = await zoo.settle(zoo.connect('writer'));
   await zoo.settle(before(writer));
   const reader = await zoo.settle(zoo.connect('reader'));
   const cache = await zoo.settle(openCache(reader, '/app', options));
-  const copy = new Copy(cache);
+  const copy = new Subscriber(cache);
   const run = async (action: () => Promise<unknown>): Promise<string[]> => {
     await zoo.simulation.runFor(100);
-    copy.told.length = 0;
+    copy.received.length = 0;
     await zoo.settle(action());
     await zoo.simulation.runFor(100);
-    return [...copy.told];
+    return [...copy.received];
   };
   return { zoo, writer, reader, cache, copy, run };
 }
@@ -206,14 +206,14 @@ describe.each([
 ])('changes%s', (_, prepare) => {
   test('are reported one by one, even if the root does not exist at first', async () => {
     prepare();
-    const { writer, cache, run } = await stage();
+    const { writer, cache, run } = await setUp();
     expect(cache.size).toBe(0);
     expect(await run(() => writer.ensurePath('/app/a/b'))).toEqual(['added /app', 'added /app/a', 'added /app/a/b']);
     expect(await run(() => writer.setData('/app/a', 'x'))).toEqual(['changed /app/a']);
     expect(cache.get('/app/a')?.data?.toString()).toBe('x');
     expect(cache.children('/app')).toEqual(['a']);
-    const again = [{ op: 'delete', path: '/app/a/b' } as const, { op: 'create', path: '/app/a/b' } as const];
-    expect(await run(() => writer.multi(again))).toEqual(['removed /app/a/b', 'added /app/a/b']);
+    const recreate = [{ op: 'delete', path: '/app/a/b' } as const, { op: 'create', path: '/app/a/b' } as const];
+    expect(await run(() => writer.multi(recreate))).toEqual(['removed /app/a/b', 'added /app/a/b']);
     expect(await run(() => writer.deleteRecursive('/app'))).toEqual([
       'removed /app/a/b',
       'removed /app/a',
@@ -224,28 +224,28 @@ describe.each([
 
   test('cover only the root if recursive is false', async () => {
     prepare();
-    const { writer, run } = await stage({ recursive: false }, (client) => client.ensurePath('/app/a'));
+    const { writer, run } = await setUp({ recursive: false }, (client) => client.ensurePath('/app/a'));
     expect(await run(() => writer.create('/app/b'))).toEqual([]);
     expect(await run(() => writer.setData('/app', 'x'))).toEqual(['changed /app']);
   });
 
   test('continue after the application removes all watches on the root', async () => {
     prepare();
-    const { writer, reader, run } = await stage({}, (client) => client.create('/app'));
+    const { writer, reader, run } = await setUp({}, (client) => client.create('/app'));
     expect(await run(() => reader.removeWatches('/app'))).toEqual([]);
     expect(await run(() => writer.create('/app/a'))).toEqual(['added /app/a']);
   });
 
   test('end when the cache is closed, the client is closed, or the session expires', async () => {
     prepare();
-    const closed = await stage();
+    const closed = await setUp();
     await closed.run(async () => closed.cache.close());
     expect(closed.copy.end).toBe('closed');
     expect(closed.reader.status).toBe('connected');
-    const left = await stage();
-    await left.run(() => left.reader.close());
-    expect(left.copy.end).toBe('closed');
-    const expired = await stage();
+    const clientClosed = await setUp();
+    await clientClosed.run(() => clientClosed.reader.close());
+    expect(clientClosed.copy.end).toBe('closed');
+    const expired = await setUp();
     await expired.run(async () => expired.zoo.kill());
     await expired.zoo.simulation.runUntil(() => expired.reader.status === 'lost');
     await expired.zoo.simulation.runFor(100);
@@ -254,7 +254,7 @@ describe.each([
 });
 
 test('unreadable nodes and their descendants are omitted', async () => {
-  const { writer, cache, run } = await stage({}, async (client) => {
+  const { writer, cache, run } = await setUp({}, async (client) => {
     client.addAuthInfo('digest', 'owner:secret');
     await client.ensurePath('/app/open');
     await client.create('/app/mine', '', { acl: CREATOR_ALL_ACL });
@@ -265,7 +265,7 @@ test('unreadable nodes and their descendants are omitted', async () => {
 });
 
 test('a first child created during a disconnect is found after the reconnect', async () => {
-  const { zoo, writer, reader, cache } = await stage({}, (client) => client.ensurePath('/app/a'));
+  const { zoo, writer, reader, cache } = await setUp({}, (client) => client.ensurePath('/app/a'));
   zoo.simulation.network.breakConnections('reader', 'server');
   zoo.simulation.network.partition('reader', 'server');
   await zoo.settle(reader.until('suspended'));
@@ -285,7 +285,7 @@ test('an oversized reply stops the cache and fails its changes loops', async () 
   const log = { info: () => {}, warn: (text: string) => warnings.push(text), error: () => {} };
   const reader = await zoo.settle(zoo.connect('reader', { maxFrameBytes: 10_000, log }));
   const cache = await zoo.settle(openCache(reader, '/app'));
-  const copy = new Copy(cache);
+  const copy = new Subscriber(cache);
   await zoo.settle(writer.setData('/app/a', 'x'.repeat(10_000)));
   await zoo.simulation.runFor(60_000);
   const tooLong = /^ConnectionLoss for \/app\/a: the reply is 100\d\d bytes, but the client accepts at most 10000/;
@@ -304,27 +304,27 @@ test('openCache rejects on a closed client', async () => {
 });
 
 test('a slow subscriber receives coalesced changes', async () => {
-  const { zoo, writer, cache } = await stage({}, (client) => client.ensurePath('/app/a/b'));
-  let goOn = (): void => {};
+  const { zoo, writer, cache } = await setUp({}, (client) => client.ensurePath('/app/a/b'));
+  let resume = (): void => {};
   const pause = (): Promise<void> =>
     new Promise((resolve) => {
-      goOn = resolve;
+      resume = resolve;
     });
-  const copy = new Copy(cache, pause);
+  const copy = new Subscriber(cache, pause);
   await zoo.simulation.runFor(100);
   await zoo.settle(writer.deleteRecursive('/app/a'));
   await zoo.settle(writer.ensurePath('/app/a/c'));
   await zoo.settle(writer.setData('/app', 'x'));
   const many = Array.from({ length: 600 }, (_, i) => `/app/a/${i}`);
-  for (const how of ['create', 'delete'] as const) {
-    await zoo.settle(Promise.all(many.map((path) => writer[how](path))));
+  for (const operation of ['create', 'delete'] as const) {
+    await zoo.settle(Promise.all(many.map((path) => writer[operation](path))));
     await zoo.simulation.runFor(100);
   }
-  while (inShort(copy.nodes).join() !== inShort(cache).join()) {
-    goOn();
+  while (summarize(copy.nodes).join() !== summarize(cache).join()) {
+    resume();
     await zoo.simulation.runFor(1);
   }
-  expect(copy.told).toEqual([
+  expect(copy.received).toEqual([
     ...['added /app', 'added /app/a', 'added /app/a/b', 'initialized'],
     ...['removed /app/a/b', 'removed /app/a', 'changed /app', 'added /app/a', 'added /app/a/c'],
   ]);

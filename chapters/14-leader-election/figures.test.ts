@@ -21,33 +21,33 @@ const upTo = (count: number): number[] => Array.from({ length: count }, (_, inde
 
 const serverLine = (id: number, role = 'participant'): string => `server.${id}=zoo${id}:2888:3888:${role};2181`;
 
-function listOf(voters: number, lines: readonly string[] = []): QuorumVerifier {
+function verifierOf(voters: number, lines: readonly string[] = []): QuorumVerifier {
   return parseQuorum([...upTo(voters).map((id) => serverLine(id)), ...lines].join('\n'), 'zoo.cfg');
 }
 
 /** Yields every subset of the servers 1 to `count`. */
-function* setsOf(count: number): Generator<Set<ServerId>> {
+function* subsetsOf(count: number): Generator<Set<ServerId>> {
   const ids = upTo(count).map((id) => serverId(BigInt(id)));
   for (let bits = 0; bits < 2 ** count; bits++) yield new Set(ids.filter((_, index) => bits & (1 << index)));
 }
 
-function smallestQuorum(list: QuorumVerifier): number {
-  const { size } = list.votingMembers;
-  return Math.min(...[...setsOf(size)].map((set) => (list.containsQuorum(set) ? set.size : size)));
+function smallestQuorum(verifier: QuorumVerifier): number {
+  const { size } = verifier.votingMembers;
+  return Math.min(...[...subsetsOf(size)].map((set) => (verifier.containsQuorum(set) ? set.size : size)));
 }
 
 describe('quorums', () => {
   test('majority size, failures tolerated and expected downtime', () => {
     const rows = upTo(7).map((servers) => {
-      const list = listOf(servers);
+      const verifier = verifierOf(servers);
       let hours = 0;
-      for (const up of setsOf(servers)) {
-        if (!list.containsQuorum(up)) hours += 0.99 ** up.size * 0.01 ** (servers - up.size) * HOURS_A_YEAR;
+      for (const up of subsetsOf(servers)) {
+        if (!verifier.containsQuorum(up)) hours += 0.99 ** up.size * 0.01 ** (servers - up.size) * HOURS_A_YEAR;
       }
       const minutes = hours * 60;
       const short = minutes < 1 ? `${Math.round(minutes * 60)} seconds` : `${Math.round(minutes)} minutes`;
       const down = hours > 1 ? `${hours.toFixed(1)} hours` : short;
-      return [`${servers}`, `${smallestQuorum(list)}`, `${list.failuresTolerated}`, down];
+      return [`${servers}`, `${smallestQuorum(verifier)}`, `${verifier.failuresTolerated}`, down];
     });
     const header =
       '| servers | a quorum has | may fail | time without a quorum in a year, if each server is down for 1 % of the time |';
@@ -56,9 +56,9 @@ describe('quorums', () => {
   });
 
   test('hierarchical quorums compared with majorities', () => {
-    const [majority, groups] = [listOf(9), listOf(9, ['group.1=1:2:3', 'group.2=4:5:6', 'group.3=7:8:9'])];
+    const [majority, groups] = [verifierOf(9), verifierOf(9, ['group.1=1:2:3', 'group.2=4:5:6', 'group.3=7:8:9'])];
     const rows = new Map(['3', '4', '5', '6 and more'].map((size) => [size, [0, 0, 0] as [number, number, number]]));
-    for (const set of setsOf(9)) {
+    for (const set of subsetsOf(9)) {
       const row = rows.get(set.size >= 6 ? '6 and more' : `${set.size}`) ?? [0, 0, 0];
       row[0]++;
       row[1] += Number(majority.containsQuorum(set));
@@ -71,13 +71,17 @@ describe('quorums', () => {
   });
 
   test('other group layouts', () => {
-    const large = listOf(15, ['group.1=1:2:3:4:5', 'group.2=6:7:8:9:10', 'group.3=11:12:13:14:15']);
-    const [less, more, mayFail] = [smallestQuorum(large), smallestQuorum(listOf(15)), large.failuresTolerated];
+    const large = verifierOf(15, ['group.1=1:2:3:4:5', 'group.2=6:7:8:9:10', 'group.3=11:12:13:14:15']);
+    const [less, more, failuresTolerated] = [
+      smallestQuorum(large),
+      smallestQuorum(verifierOf(15)),
+      large.failuresTolerated,
+    ];
     expect(TEXT.prose).toContain(
-      `a quorum is ${WORDS[less]} instead of ${WORDS[more]}, and any ${WORDS[mayFail]} may fail`,
+      `a quorum is ${WORDS[less]} instead of ${WORDS[more]}, and any ${WORDS[failuresTolerated]} may fail`,
     );
     const two = ['group.1=1:2:3', 'group.2=4:5:6'];
-    const [before, after] = [listOf(6, two), listOf(7, [...two, 'group.3=7'])];
+    const [before, after] = [verifierOf(6, two), verifierOf(7, [...two, 'group.3=7'])];
     expect(TEXT.prose).toContain(`goes from ${before.failuresTolerated} to ${after.failuresTolerated}`);
   });
 
@@ -104,7 +108,7 @@ describe('quorums', () => {
 test('how a vote is counted', () => {
   const sid = (id: number) => serverId(BigInt(id));
   const zoo1 = { leader: sid(1), zxid: zxid(0n), peerEpoch: 0n };
-  const verifiers = [listOf(3, [serverLine(4, 'observer')])];
+  const verifiers = [verifierOf(3, [serverLine(4, 'observer')])];
   const round = new ElectionRound({ id: zoo1.leader, initialVote: zoo1, verifiers }, 1n);
   const forZoo3 = { ...round.vote, leader: sid(3) };
   const rows = [1, 3, 4, 2].map((id) => {
@@ -137,12 +141,12 @@ class StateRows extends Map<string, string[]> {
     let last = '';
     simulation.onEvent(({ atMs }) => {
       const states = members.map(stateOf);
-      if (`${states}` !== last) this.note(atMs, states);
+      if (`${states}` !== last) this.record(atMs, states);
       last = `${states}`;
     });
   }
 
-  note(atMs: number, cells: string[]): void {
+  record(atMs: number, cells: string[]): void {
     this.set(`${Math.round(atMs)}`.replace(/^(\d{2,})(\d{3})$/, '$1 $2'), cells);
   }
 
@@ -159,26 +163,26 @@ function stateOf({ state, leader }: SimulatedMember): string {
 }
 
 describe('four servers partitioned into two halves', () => {
-  async function run(change?: (list: QuorumVerifier) => void): Promise<StateRows> {
+  async function run(change?: (verifier: QuorumVerifier) => void): Promise<StateRows> {
     const zoo = new SimulatedEnsemble({ seed: 7, participants: 4 });
     change?.(zoo.verifier);
     const { simulation, members } = zoo;
     const rows = new StateRows(simulation, members);
     await zoo.settle(zoo.startAll());
     await simulation.runFor(10_000 - simulation.nowMs);
-    rows.note(simulation.nowMs, ['the cut', '', '', '']);
+    rows.record(simulation.nowMs, ['the cut', '', '', '']);
     for (const one of ['zoo1', 'zoo2']) for (const other of ['zoo3', 'zoo4']) simulation.network.partition(one, other);
     await simulation.runFor(50_000);
-    rows.note(simulation.nowMs, ['the cut is healed', '', '', '']);
+    rows.record(simulation.nowMs, ['the cut is healed', '', '', '']);
     simulation.network.heal();
     await simulation.runFor(60_000);
-    rows.note(simulation.nowMs, members.map(stateOf));
+    rows.record(simulation.nowMs, members.map(stateOf));
     return rows;
   }
 
   test('have two leaders if half of the servers count as a quorum', async () => {
-    const rows = await run((list) => {
-      list.containsQuorum = (ids) => 2 * [...ids].filter((id) => list.votingMembers.has(id)).length >= 4;
+    const rows = await run((verifier) => {
+      verifier.containsQuorum = (ids) => 2 * [...ids].filter((id) => verifier.votingMembers.has(id)).length >= 4;
     });
     rows.expectIn('| ms, with `>=` | zoo1 | zoo2 | zoo3 | zoo4 |');
   });
@@ -198,7 +202,7 @@ describe('growing from three servers to five with a rolling restart', () => {
   async function run(seed: number, restarts: readonly (readonly [id: number, servers: 3 | 5])[]) {
     const { simulation, configuration } = new SimulatedEnsemble({ seed });
     const member = (id: number, servers: number): SimulatedMember =>
-      new SimulatedMember(simulation, { ...configuration, quorum: listOf(servers), myId: serverId(BigInt(id)) });
+      new SimulatedMember(simulation, { ...configuration, quorum: verifierOf(servers), myId: serverId(BigInt(id)) });
     const members = upTo(5).map((id) => member(id, id <= 3 ? 3 : 5));
     const rows = new StateRows(simulation, members);
     const start = (some: readonly SimulatedMember[]) => simulation.settle(Promise.all(some.map((one) => one.start())));
@@ -212,9 +216,9 @@ describe('growing from three servers to five with a rolling restart', () => {
       await start(members.slice(id - 1, id));
       await simulation.runFor(60_000);
     }
-    const mostLeaders = Math.max(...[...rows.values()].map((states) => states.filter((one) => one === 'leads').length));
+    const maxLeaders = Math.max(...[...rows.values()].map((states) => states.filter((one) => one === 'leads').length));
     const epochs = members.flatMap(({ state, peer }) => (state === 'leading' ? [peer?.currentVote?.peerEpoch] : []));
-    return { rows, mostLeaders, end: members.map(stateOf), epochs };
+    return { rows, maxLeaders, end: members.map(stateOf), epochs };
   }
 
   test('restarting the leader first causes split brain', async () => {
@@ -229,12 +233,12 @@ describe('growing from three servers to five with a rolling restart', () => {
     const seeds = 10;
     expect(TEXT.prose).toContain(`a minute apart, went well with each of ${seeds} seeds`);
     for (let seed = 0; seed < seeds; seed++) {
-      const { mostLeaders, end } = await run(seed, [
+      const { maxLeaders, end } = await run(seed, [
         [1, 5],
         [2, 5],
         [3, 5],
       ]);
-      expect([mostLeaders, ...end]).toEqual([1, 'follows 5', 'follows 5', 'follows 5', 'follows 5', 'leads']);
+      expect([maxLeaders, ...end]).toEqual([1, 'follows 5', 'follows 5', 'follows 5', 'follows 5', 'leads']);
     }
   });
 

@@ -101,15 +101,15 @@ describe('a configuration with groups', () => {
 });
 
 describe('two servers with an oracle', () => {
-  const two = (text: string, says: boolean): { quorum: QuorumOracleMaj; asked: () => number } => {
-    let asked = 0;
+  const two = (text: string, oracleAnswer: boolean): { quorum: QuorumOracleMaj; askCount: () => number } => {
+    let askCount = 0;
     const askOracle = (): boolean => {
-      asked++;
-      return says;
+      askCount++;
+      return oracleAnswer;
     };
     const quorum = parse(text, { askOracle });
     if (!(quorum instanceof QuorumOracleMaj)) throw new Error('expected a QuorumOracleMaj');
-    return { quorum, asked: () => asked };
+    return { quorum, askCount: () => askCount };
   };
   const TWO = 'server.1=a:1:2\nserver.2=b:1:2\n';
 
@@ -120,17 +120,17 @@ describe('two servers with an oracle', () => {
   });
 
   test('the oracle is not consulted if both agree, the other server follows, or there are three', () => {
-    const { quorum, asked } = two(TWO, true);
+    const { quorum, askCount } = two(TWO, true);
     expect(quorum.containsQuorum(ids(1, 2))).toBe(true);
     quorum.onFollowerCountChange(1);
     expect(quorum.containsQuorum(ids(1))).toBe(false);
-    expect(asked()).toBe(0);
+    expect(askCount()).toBe(0);
     quorum.onFollowerCountChange(0);
     expect(quorum.containsQuorum(ids(1))).toBe(true);
-    expect(asked()).toBe(1);
+    expect(askCount()).toBe(1);
     const three = two(THREE, true);
     expect(three.quorum.containsQuorum(ids(1))).toBe(false);
-    expect(three.asked()).toBe(0);
+    expect(three.askCount()).toBe(0);
     proves('EL-20');
   });
 });
@@ -191,24 +191,24 @@ test('a configuration survives a round trip through toText', () => {
   fc.assert(
     fc.property(anyText, (text) => {
       const quorum = parse(text);
-      const again = parse(quorum.toText());
-      expect(again.toText()).toBe(quorum.toText());
-      expect(again.version).toBe(quorum.version);
-      expect([...again.allMembers.values()]).toEqual([...quorum.allMembers.values()]);
-      expect(again.equals(quorum)).toBe(true);
+      const reparsed = parse(quorum.toText());
+      expect(reparsed.toText()).toBe(quorum.toText());
+      expect(reparsed.version).toBe(quorum.version);
+      expect([...reparsed.allMembers.values()]).toEqual([...quorum.allMembers.values()]);
+      expect(reparsed.equals(quorum)).toBe(true);
     }),
   );
 });
 
 test('arbitrary text either parses or causes a one-line ConfigError', () => {
   const bytes = fc.string({ unit: 'binary', maxLength: 200 });
-  const nearly = anyText.chain((text) =>
+  const mutated = anyText.chain((text) =>
     fc
       .tuple(fc.nat(text.length), fc.nat(10), bytes)
-      .map(([at, cut, put]) => text.slice(0, at) + put + text.slice(at + cut)),
+      .map(([at, deleteCount, inserted]) => text.slice(0, at) + inserted + text.slice(at + deleteCount)),
   );
   fc.assert(
-    fc.property(fc.oneof(bytes, nearly), (text) => {
+    fc.property(fc.oneof(bytes, mutated), (text) => {
       try {
         parse(text);
       } catch (error) {

@@ -15,7 +15,7 @@ import { proves } from '#testing/harness/proves.js';
 const ids = (...numbers: number[]): Set<ServerId> => new Set(numbers.map((number) => serverId(BigInt(number))));
 const oneTo = (count: number): number[] => Array.from({ length: count }, (_, index) => index + 1);
 
-interface Described {
+interface GroupSpec {
   /** The IDs of the participants and of the observers. */
   readonly voters: readonly number[];
   readonly observers?: readonly number[];
@@ -23,7 +23,7 @@ interface Described {
   readonly weights?: Readonly<Record<number, number>>;
 }
 
-function configOf({ voters, observers = [], groups, weights = {} }: Described): GroupConfig {
+function configOf({ voters, observers = [], groups, weights = {} }: GroupSpec): GroupConfig {
   return {
     roles: new Map([
       ...[...ids(...voters)].map((id) => [id, 'participant'] as const),
@@ -132,7 +132,7 @@ describe('failures tolerated', () => {
     expect(failuresTolerated(configOf({ voters: oneTo(voters), groups: [oneTo(voters)] }))).toBe(tolerated);
   });
 
-  test.each<[string, Described, number]>([
+  test.each<[string, GroupSpec, number]>([
     [
       'three groups of three',
       {
@@ -169,8 +169,8 @@ describe('failures tolerated', () => {
       },
       1,
     ],
-  ])('%s', (_, described, tolerated) => {
-    expect(failuresTolerated(configOf(described))).toBe(tolerated);
+  ])('%s', (_, spec, tolerated) => {
+    expect(failuresTolerated(configOf(spec))).toBe(tolerated);
   });
 
   test('is one less than the fewest failures that leave no quorum', () => {
@@ -179,8 +179,9 @@ describe('failures tolerated', () => {
         const servers = [...config.roles.keys()];
         let fewest = servers.length;
         for (let bits = 0; bits < 1 << servers.length; bits++) {
-          const left = servers.filter((_, index) => !(bits & (1 << index)));
-          if (!hasGroupMajority(new Set(left), config)) fewest = Math.min(fewest, servers.length - left.length);
+          const survivors = servers.filter((_, index) => !(bits & (1 << index)));
+          if (!hasGroupMajority(new Set(survivors), config))
+            fewest = Math.min(fewest, servers.length - survivors.length);
         }
         expect(failuresTolerated(config)).toBe(fewest - 1);
       }),
@@ -189,7 +190,7 @@ describe('failures tolerated', () => {
 });
 
 describe('invalid groups and weights', () => {
-  test.each<[Described, string]>([
+  test.each<[GroupSpec, string]>([
     [{ voters: [1, 2], groups: [[1]] }, 'server.2 is in no group'],
     [{ voters: [1, 2], groups: [[1, 2], [2]] }, 'group.2 contains server 2, which is already in group.1'],
     [{ voters: [1], groups: [[1, 1]] }, 'group.1 contains server 1, which is already in group.1'],
@@ -204,9 +205,9 @@ describe('invalid groups and weights', () => {
       { voters: [1, 2], groups: [[1, 2]], weights: { 1: 0, 2: 0 } },
       'weight.1 is 0, like all other weights, so no quorum is possible',
     ],
-  ])('%j', (described, expected) => {
-    const mistake = findGroupConfigError(configOf(described));
-    expect(`${mistake?.key} ${mistake?.problem}`).toBe(expected);
+  ])('%j', (spec, expected) => {
+    const error = findGroupConfigError(configOf(spec));
+    expect(`${error?.key} ${error?.problem}`).toBe(expected);
     proves('EL-19');
   });
 
@@ -238,7 +239,7 @@ const anyGroups: fc.Arbitrary<GroupConfig> = fc
   })
   .filter((config) => findGroupConfigError(config) === null);
 
-const someOf = (config: GroupConfig): fc.Arbitrary<Set<ServerId>> =>
+const subsetOf = (config: GroupConfig): fc.Arbitrary<Set<ServerId>> =>
   fc.subarray([...config.roles.keys()]).map((chosen) => new Set(chosen));
 
 describe('quorum properties', () => {
@@ -256,7 +257,7 @@ describe('quorum properties', () => {
   });
 
   test('any two hierarchical quorums share a server with nonzero weight', () => {
-    const cases = anyGroups.chain((config) => fc.tuple(fc.constant(config), someOf(config), someOf(config)));
+    const cases = anyGroups.chain((config) => fc.tuple(fc.constant(config), subsetOf(config), subsetOf(config)));
     fc.assert(
       fc.property(cases, ([config, a, b]) => {
         fc.pre(hasGroupMajority(a, config) && hasGroupMajority(b, config));
@@ -267,7 +268,7 @@ describe('quorum properties', () => {
   });
 
   test('the full ensemble is a quorum, and so is any superset of a quorum', () => {
-    const cases = anyGroups.chain((config) => fc.tuple(fc.constant(config), someOf(config), someOf(config)));
+    const cases = anyGroups.chain((config) => fc.tuple(fc.constant(config), subsetOf(config), subsetOf(config)));
     fc.assert(
       fc.property(cases, ([config, a, b]) => {
         expect(hasGroupMajority(new Set(config.roles.keys()), config)).toBe(true);
@@ -277,18 +278,18 @@ describe('quorum properties', () => {
   });
 
   test("the result matches Apache's integer arithmetic", () => {
-    const cases = anyGroups.chain((config) => fc.tuple(fc.constant(config), someOf(config)));
+    const cases = anyGroups.chain((config) => fc.tuple(fc.constant(config), subsetOf(config)));
     fc.assert(
       fc.property(cases, ([config, set]) => {
         const sum = (group: Iterable<ServerId>) =>
           [...group].reduce((total, id) => total + effectiveWeight(config, id), 0);
         const groups = [...config.groups.values()];
-        const weighty = groups.filter((group) => sum(group) > 0).length;
-        const won = groups.filter((group) => {
+        const weightedCount = groups.filter((group) => sum(group) > 0).length;
+        const wonCount = groups.filter((group) => {
           const agreed = group.filter((id) => set.has(id));
           return agreed.length > 0 && sum(agreed) > Math.trunc(sum(group) / 2);
         }).length;
-        expect(hasGroupMajority(set, config)).toBe(won > Math.trunc(weighty / 2));
+        expect(hasGroupMajority(set, config)).toBe(wonCount > Math.trunc(weightedCount / 2));
         proves('EL-19');
       }),
     );

@@ -23,7 +23,7 @@ function elections(server: ApacheServer, as: 'LEADING' | 'FOLLOWING'): number {
 }
 
 /** Waits until one of our peers reports the given state. */
-function becomes(member: VotingMember, stateText: string): Promise<void> {
+function waitForState(member: VotingMember, stateText: string): Promise<void> {
   return eventually(
     `our server is ${stateText}`,
     () => member.stateText === stateText,
@@ -37,7 +37,7 @@ describeWithPeers([peers.apacheServer], 'a mixed ensemble', () => {
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3]);
     await using ours = await VotingMember.start(zoo, 1);
     let three = await zoo.startApache(3);
-    await becomes(ours, 'following 3');
+    await waitForState(ours, 'following 3');
     await eventually('3 leads', () => elections(three, 'LEADING') === 1, three.logText);
 
     const two = await zoo.startApache(2);
@@ -47,20 +47,20 @@ describeWithPeers([peers.apacheServer], 'a mixed ensemble', () => {
     await zoo.kill(3);
     await eventually('2 looks', () => two.logText().split('New election').length > 2, two.logText);
     ours.peer.lookForLeader();
-    await becomes(ours, 'following 2');
+    await waitForState(ours, 'following 2');
     await eventually('2 leads', () => elections(two, 'LEADING') >= 1, two.logText);
 
     three = await zoo.startApache(3);
     let leader = 0;
-    const oneLeads = async (): Promise<boolean> => {
+    const hasLeader = async (): Promise<boolean> => {
       const modes = [await zoo.modeOf(2), await zoo.modeOf(3)];
       leader = 2 + modes.indexOf('leader');
       return modes.includes('leader') && modes.includes('follower');
     };
-    await eventually('one Apache server leads and the other follows', oneLeads, () => two.logText() + three.logText());
+    await eventually('one Apache server leads and the other follows', hasLeader, () => two.logText() + three.logText());
     // Whatever its state was, our peer now joins an established ensemble.
     ours.peer.lookForLeader();
-    await becomes(ours, `following ${leader}`);
+    await waitForState(ours, `following ${leader}`);
   });
 
   test('one Apache server and two of ours elect the Apache server, which has the highest ID', async () => {
@@ -68,9 +68,9 @@ describeWithPeers([peers.apacheServer], 'a mixed ensemble', () => {
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3]);
     await using one = await VotingMember.start(zoo, 1);
     const three = await zoo.startApache(3);
-    await becomes(one, 'following 3');
+    await waitForState(one, 'following 3');
     await using two = await VotingMember.start(zoo, 2);
-    await becomes(two, 'following 3');
+    await waitForState(two, 'following 3');
     await eventually('3 leads', () => elections(three, 'LEADING') >= 1, three.logText);
     expect(elections(three, 'FOLLOWING')).toBe(0);
   });
@@ -80,11 +80,11 @@ describeWithPeers([peers.apacheServer], 'a mixed ensemble', () => {
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3]);
     await using one = await VotingMember.start(zoo, 1);
     await using three = await VotingMember.start(zoo, 3);
-    await becomes(three, 'leading 3');
-    await becomes(one, 'following 3');
-    for (const visits of [1, 2]) {
+    await waitForState(three, 'leading 3');
+    await waitForState(one, 'following 3');
+    for (const connectCount of [1, 2]) {
       const two = await zoo.startApache(2);
-      await eventually('2 connects to 3 as a follower', () => three.followers.length >= visits, two.logText);
+      await eventually('2 connects to 3 as a follower', () => three.followers.length >= connectCount, two.logText);
       expect(elections(two, 'LEADING')).toBe(0);
       await zoo.kill(2);
     }
@@ -95,14 +95,14 @@ describeWithPeers([peers.apacheServer], 'a mixed ensemble', () => {
   test.each([
     ['with a later epoch', { epoch: 2, zxid: 0x1_0000_0000n }, { epoch: 1, zxid: 0x1_0000_0009n }],
     ['with a higher zxid', { epoch: 1, zxid: 0x1_0000_0009n }, { epoch: 1, zxid: 0x1_0000_0008n }],
-  ])('the lowest ID wins %s', async (_why, log, otherLog) => {
+  ])('the lowest ID wins %s', async (_reason, log, otherLog) => {
     proves('EL-01', 'NF-3', 'NF-5');
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3]);
     await using two = await VotingMember.start(zoo, 2, otherLog);
     await using one = await VotingMember.start(zoo, 1, log);
     const three = await zoo.startApache(3);
-    await becomes(one, 'leading 1');
-    await becomes(two, 'following 1');
+    await waitForState(one, 'leading 1');
+    await waitForState(two, 'following 1');
     await eventually('3 connects to 1 as a follower', () => one.followers.includes(3), three.logText);
     expect([two.followers, elections(three, 'LEADING')]).toEqual([[], 0]);
   });
@@ -115,25 +115,25 @@ describeWithPeers([peers.apacheServer], 'a mixed ensemble', () => {
     await using four = await VotingMember.start(zoo, 4);
     // Three of five servers are up, but only one is a voter, so there is no quorum. Wait for several retries to be
     // sure.
-    const asked = (server: ApacheServer): number => server.logText().split('Notification time out').length - 1;
-    await eventually('all have resent their votes', () => asked(two) >= 3 && asked(five) >= 3, two.logText);
+    const resendCount = (server: ApacheServer): number => server.logText().split('Notification time out').length - 1;
+    await eventually('all have resent their votes', () => resendCount(two) >= 3 && resendCount(five) >= 3, two.logText);
     expect([four.stateText, elections(two, 'LEADING')]).toEqual(['looking', 0]);
     expect(five.logText()).not.toContain('OBSERVING');
 
     await using one = await VotingMember.start(zoo, 1);
-    await becomes(one, 'following 2');
+    await waitForState(one, 'following 2');
     await eventually('2 leads', () => elections(two, 'LEADING') >= 1, two.logText);
     const three = await zoo.startApache(3);
     let leader = 0;
-    const oneLeads = async (): Promise<boolean> => {
+    const hasLeader = async (): Promise<boolean> => {
       leader = 2 + [await zoo.modeOf(2), await zoo.modeOf(3)].indexOf('leader');
       return leader > 1 && (await zoo.modeOf(5)) === 'observer';
     };
-    await eventually('one leads, and 5 observes', oneLeads, () => two.logText() + three.logText() + five.logText());
+    await eventually('one leads, and 5 observes', hasLeader, () => two.logText() + three.logText() + five.logText());
     // The observer backs off, so it may not have sent a notification since.
     for (const { peer } of [one, four]) if (peer.state !== 'looking') peer.lookForLeader();
-    await becomes(one, `following ${leader}`);
-    await becomes(four, `observing ${leader}`);
+    await waitForState(one, `following ${leader}`);
+    await waitForState(four, `observing ${leader}`);
   });
 
   test('an Apache observer in a later round causes a notification storm with an Apache voter, but not with ours', async () => {
@@ -142,7 +142,7 @@ describeWithPeers([peers.apacheServer], 'a mixed ensemble', () => {
     const four = await zoo.startApache(4);
     const notifications = (): number => four.logText().split('n.sid:2').length - 1;
     await using ours = await VotingMember.start(zoo, 2);
-    await lift(zoo, 4, 6n);
+    await advanceRound(zoo, 4, 6n);
     await eventually(
       'the observer has resent its vote',
       () => four.logText().split('Notification time out').length > 4,
@@ -157,15 +157,15 @@ describeWithPeers([peers.apacheServer], 'a mixed ensemble', () => {
 });
 
 /** Poses as server 3 and moves an observer to a later round. */
-async function lift(zoo: EnsembleUnderTest, observer: number, electionEpoch: bigint): Promise<void> {
+async function advanceRound(zoo: EnsembleUnderTest, observer: number, electionEpoch: bigint): Promise<void> {
   const host = '127.0.0.1';
   const { electionPort } = zoo.member(3);
   const leader = serverId(3n);
   const vote = { leader, zxid: zxid(0n), peerEpoch: 0n, electionEpoch, state: 'looking', version: 2 } as const;
-  let calls = 0;
+  let connectionCount = 0;
   // The observer has the higher ID, so it connects back.
   const server = createServer((socket) => {
-    calls++;
+    connectionCount++;
     socket.on('error', () => {});
     socket.end(framed(encodeNotification({ vote, config: '' })));
   });
@@ -173,7 +173,7 @@ async function lift(zoo: EnsembleUnderTest, observer: number, electionEpoch: big
   await eventually('the observer has connected back', async () => {
     const connection = await connectRaw(zoo.member(observer).electionPort).catch(() => null);
     connection?.sendBytes(encodeInitialMessage(leader, [{ host, port: electionPort }], false));
-    return calls > 0;
+    return connectionCount > 0;
   });
   server.close();
 }

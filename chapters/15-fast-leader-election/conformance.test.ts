@@ -43,7 +43,7 @@ describeServers('a looking server', ({ name }) => {
    * Starts server 2.
    * @returns a handle for connecting to it as the other servers
    */
-  async function startLooking(properties: Record<string, string> = {}): Promise<Looking> {
+  async function startLooking(properties: Record<string, string> = {}): Promise<LookingServer> {
     const ports = new Map<number, { readonly quorum: number; readonly election: number }>();
     for (const id of [1, 2, 3, 4]) ports.set(id, { quorum: await freePort(), election: await freePort() });
     const config: Record<string, string> = { tickTime: '500', initLimit: '20', syncLimit: '20', ...properties };
@@ -56,7 +56,7 @@ describeServers('a looking server', ({ name }) => {
         ? await startApacheServer({ ...options, ready: 'running' })
         : await startZoowalkProcess(options);
     cleanups.push(() => server[Symbol.asyncDispose]());
-    return new Looking(ports);
+    return new LookingServer(ports);
   }
 
   test('sends its vote to a voter with a higher ID in the expected wire format', async () => {
@@ -76,7 +76,7 @@ describeServers('a looking server', ({ name }) => {
     const bare = Buffer.alloc(8);
     bare.writeBigInt64BE(3n);
     const three = await looking.connect(bare);
-    expect((await hear(three)).leader).toBe(2n);
+    expect((await receiveVote(three)).leader).toBe(2n);
   });
 
   test('connects back to a server with a lower ID', async () => {
@@ -85,12 +85,12 @@ describeServers('a looking server', ({ name }) => {
     const listener = await listen();
     const one = await looking.connect(encodeInitialMessage(sid(1), [listener.address], false));
     await one.closed;
-    const caller = await listener.next();
-    const introduction = await caller.read(20);
-    const { message } = decodeInitialMessage(await caller.read(20 + introduction.readInt32BE(16))) ?? {};
+    const accepted = await listener.next();
+    const initialMessage = await accepted.read(20);
+    const { message } = decodeInitialMessage(await accepted.read(20 + initialMessage.readInt32BE(16))) ?? {};
     expect(message).toEqual({ sender: 2n, addresses: [looking.addressOf(2)] });
-    expect(introduction.readBigInt64BE(0)).toBe(-65536n);
-    const frame = await caller.readFrame();
+    expect(initialMessage.readBigInt64BE(0)).toBe(-65536n);
+    const frame = await accepted.readFrame();
     expect(decodeNotification(frame).vote).toMatchObject({ leader: 2n, state: 'looking' });
   });
 
@@ -100,14 +100,14 @@ describeServers('a looking server', ({ name }) => {
     const listener = await listen(looking.addressOf(1).port);
     // Nothing listens on the advertised port.
     const text = Buffer.from(`${host}:${UNUSED_PORT}`);
-    const introduction = Buffer.alloc(20 + text.length);
-    introduction.writeBigInt64BE(-65536n, 0);
-    introduction.writeBigInt64BE(1n, 8);
-    introduction.writeInt32BE(text.length, 16);
-    text.copy(introduction, 20);
-    await looking.connect(introduction);
-    const caller = await listener.next();
-    expect((await caller.read(16)).readBigInt64BE(8)).toBe(2n);
+    const initialMessage = Buffer.alloc(20 + text.length);
+    initialMessage.writeBigInt64BE(-65536n, 0);
+    initialMessage.writeBigInt64BE(1n, 8);
+    initialMessage.writeInt32BE(text.length, 16);
+    text.copy(initialMessage, 20);
+    await looking.connect(initialMessage);
+    const accepted = await listener.next();
+    expect((await accepted.read(16)).readBigInt64BE(8)).toBe(2n);
   });
 
   test('assigns a negative ID to an anonymous observer, and therefore connects back to it', async () => {
@@ -116,29 +116,29 @@ describeServers('a looking server', ({ name }) => {
     const listener = await listen();
     const observer = await looking.connect(encodeInitialMessage(sid(2n ** 63n - 1n), [listener.address], false));
     await observer.closed;
-    const caller = await listener.next();
-    expect((await caller.read(16)).readBigInt64BE(8)).toBe(2n);
+    const accepted = await listener.next();
+    expect((await accepted.read(16)).readBigInt64BE(8)).toBe(2n);
   });
 
   test.each<[string, Buffer]>([
-    ['an unknown version', introductionWith({ version: -65534n })],
-    ['no address', introductionWith({ lengthBytes: 0 })],
-    ['an oversized address list', introductionWith({ lengthBytes: 2049 })],
-    ['an address without a port', introductionWith({ text: 'somewhere' })],
-  ])('rejects an initial message with %s', async (_what, introduction) => {
+    ['an unknown version', initialMessageWith({ version: -65534n })],
+    ['no address', initialMessageWith({ lengthBytes: 0 })],
+    ['an oversized address list', initialMessageWith({ lengthBytes: 2049 })],
+    ['an address without a port', initialMessageWith({ text: 'somewhere' })],
+  ])('rejects an initial message with %s', async (_description, initialMessage) => {
     proves('QC-02');
     const looking = await startLooking();
-    const three = await looking.connect(introduction);
+    const three = await looking.connect(initialMessage);
     expect(await three.receiveRemaining()).toEqual(Buffer.alloc(0));
     // The server still accepts connections.
     const next = await looking.connect(encodeInitialMessage(sid(3), [looking.addressOf(3)], false));
-    expect((await hear(next)).leader).toBe(2n);
+    expect((await receiveVote(next)).leader).toBe(2n);
   });
 
   test.each([0, -1, 524_289])('closes the connection on a message length of %i bytes', async (lengthBytes) => {
     proves('QC-06');
     const looking = await startLooking();
-    const three = await looking.introduce(3);
+    const three = await looking.connectAs(3);
     const length = Buffer.alloc(4);
     length.writeInt32BE(lengthBytes);
     three.sendBytes(length);
@@ -148,7 +148,7 @@ describeServers('a looking server', ({ name }) => {
   test('drops malformed notifications and keeps the connection', async () => {
     proves('NF-8');
     const looking = await startLooking();
-    const three = await looking.introduce(3);
+    const three = await looking.connectAs(3);
     const better = notification({ leader: 3, peerEpoch: 9n });
     for (const sizeBytes of [1, 27, 29, 36, 41, better.length - 1]) three.send(better.subarray(0, sizeBytes));
     const wrongLength = Buffer.from(better);
@@ -159,27 +159,27 @@ describeServers('a looking server', ({ name }) => {
     three.send(wrongState);
     // Send a worse vote in a later round. The reply shows that the server adopted none of the messages above.
     three.send(notification({ leader: 1, electionEpoch: 5n }));
-    expect(await hearUntil(three, ({ electionEpoch }) => electionEpoch === 5n)).toMatchObject({ leader: 2n });
+    expect(await receiveVoteUntil(three, ({ electionEpoch }) => electionEpoch === 5n)).toMatchObject({ leader: 2n });
   });
 
   test('parses the notifications of older releases', async () => {
     proves('NF-8');
     const looking = await startLooking(TWO_ABSENT);
-    const three = await looking.introduce(3);
+    const three = await looking.connectAs(3);
     // Without an epoch field, the zxid's epoch is used.
     three.send(notification({ leader: 3, zxid: 0x4_0000_0001n, peerEpoch: 0n }).subarray(0, 28));
-    expect(await hearUntil(three, ({ leader }) => leader === 3n)).toMatchObject({ peerEpoch: 4n });
+    expect(await receiveVoteUntil(three, ({ leader }) => leader === 3n)).toMatchObject({ peerEpoch: 4n });
     // First without a version, then with version 1, which has no configuration.
     three.send(notification({ leader: 3, zxid: 0x5_0000_0001n, peerEpoch: 5n }).subarray(0, 40));
-    expect(await hearUntil(three, ({ peerEpoch }) => peerEpoch === 5n)).toMatchObject({ leader: 3n });
+    expect(await receiveVoteUntil(three, ({ peerEpoch }) => peerEpoch === 5n)).toMatchObject({ leader: 3n });
     three.send(notification({ leader: 3, zxid: 0x6_0000_0001n, peerEpoch: 6n, version: 1 }).subarray(0, 44));
-    expect(await hearUntil(three, ({ peerEpoch }) => peerEpoch === 6n)).toMatchObject({ leader: 3n });
+    expect(await receiveVoteUntil(three, ({ peerEpoch }) => peerEpoch === 6n)).toMatchObject({ leader: 3n });
   });
 
   test('adopts a vote only if it is better by epoch, zxid and ID', async () => {
     proves('EL-01', 'EL-05');
     const looking = await startLooking(TWO_ABSENT);
-    const three = await looking.introduce(3);
+    const three = await looking.connectAs(3);
     const steps = [
       { leader: 3, zxid: 0n, peerEpoch: 0n, isBetter: true },
       { leader: 1, zxid: 1n, peerEpoch: 0n, isBetter: true },
@@ -200,46 +200,51 @@ describeServers('a looking server', ({ name }) => {
       if (isBetter) {
         const wanted = { ...expected };
         expect(
-          await hearUntil(three, (heard) => heard.leader === wanted.leader && heard.zxid === wanted.zxid),
+          await receiveVoteUntil(
+            three,
+            (received) => received.leader === wanted.leader && received.zxid === wanted.zxid,
+          ),
         ).toMatchObject(wanted);
       }
     }
     // In a later round, the server starts from its initial vote.
     three.send(notification({ leader: 1, zxid: 0n, peerEpoch: 0n, electionEpoch: 2n }));
-    const begun = await hearUntil(three, ({ electionEpoch }) => electionEpoch === 2n);
-    expect(begun).toMatchObject({ leader: 2n, zxid: 0n, peerEpoch: 0n });
+    const firstVote = await receiveVoteUntil(three, ({ electionEpoch }) => electionEpoch === 2n);
+    expect(firstVote).toMatchObject({ leader: 2n, zxid: 0n, peerEpoch: 0n });
   });
 
   test('replies to a vote from an earlier round with its own, and does not count it', async () => {
     proves('EL-05');
     const looking = await startLooking();
-    const three = await looking.introduce(3);
+    const three = await looking.connectAs(3);
     three.send(notification({ leader: 1, electionEpoch: 8n }));
-    await hearUntil(three, ({ electionEpoch }) => electionEpoch === 8n);
+    await receiveVoteUntil(three, ({ electionEpoch }) => electionEpoch === 8n);
     three.send(notification({ leader: 3, zxid: 99n, peerEpoch: 9n, electionEpoch: 7n }));
-    expect(await hear(three)).toMatchObject({ leader: 2n, zxid: 0n, electionEpoch: 8n, state: 'looking' });
+    expect(await receiveVote(three)).toMatchObject({ leader: 2n, zxid: 0n, electionEpoch: 8n, state: 'looking' });
   });
 
   test('ignores a vote whose zxid is -1', async () => {
     proves('EL-05');
     const looking = await startLooking();
-    const three = await looking.introduce(3);
+    const three = await looking.connectAs(3);
     three.send(notification({ leader: 3, zxid: -1n, peerEpoch: 9n, electionEpoch: 4n }));
     three.send(notification({ leader: 1, electionEpoch: 3n }));
-    expect(await hearUntil(three, ({ electionEpoch }) => electionEpoch > 1n)).toMatchObject({ electionEpoch: 3n });
+    expect(await receiveVoteUntil(three, ({ electionEpoch }) => electionEpoch > 1n)).toMatchObject({
+      electionEpoch: 3n,
+    });
   });
 
   test('follows the candidate that a quorum voted for, and reports it to a late joiner', async () => {
     proves('EL-06', 'EL-07', 'EL-11');
     const looking = await startLooking();
     const leader = await listen(looking.quorumPortOf(3));
-    const three = await looking.introduce(3);
+    const three = await looking.connectAs(3);
     three.send(notification({ leader: 3, zxid: 5n }));
     // Send nothing until it connects, because every notification restarts Apache's finalize wait (ED-02).
     await leader.next();
     three.send(notification({ leader: 1, electionEpoch: 9n }));
-    const said = await hearUntil(three, ({ state }) => state !== 'looking');
-    expect(said).toMatchObject({ leader: 3n, zxid: 5n, electionEpoch: 1n, peerEpoch: 0n, state: 'following' });
+    const reply = await receiveVoteUntil(three, ({ state }) => state !== 'looking');
+    expect(reply).toMatchObject({ leader: 3n, zxid: 5n, electionEpoch: 1n, peerEpoch: 0n, state: 'following' });
   });
 
   test('joins a leader that a quorum already follows, and adopts its round', async () => {
@@ -247,56 +252,56 @@ describeServers('a looking server', ({ name }) => {
     const looking = await startLooking();
     const leader = await listen(looking.quorumPortOf(3));
     const listener = await listen(looking.addressOf(1).port);
-    const three = await looking.introduce(3);
+    const three = await looking.connectAs(3);
     three.send(notification({ leader: 3, zxid: 5n, electionEpoch: 7n, state: 'leading' }));
     // The leader alone is not a quorum.
     three.send(notification({ leader: 1, electionEpoch: 2n }));
-    await hearUntil(three, ({ electionEpoch, state }) => electionEpoch === 2n && state === 'looking');
-    listener.say(framed(notification({ leader: 3, zxid: 5n, electionEpoch: 7n, state: 'following' })));
+    await receiveVoteUntil(three, ({ electionEpoch, state }) => electionEpoch === 2n && state === 'looking');
+    listener.broadcast(framed(notification({ leader: 3, zxid: 5n, electionEpoch: 7n, state: 'following' })));
     await looking.connect(encodeInitialMessage(sid(1), [listener.address], false));
     await leader.next();
     three.send(notification({ leader: 1, electionEpoch: 9n }));
-    const said = await hearUntil(three, ({ state }) => state !== 'looking');
-    expect(said).toMatchObject({ leader: 3n, electionEpoch: 7n, state: 'following' });
+    const reply = await receiveVoteUntil(three, ({ state }) => state !== 'looking');
+    expect(reply).toMatchObject({ leader: 3n, electionEpoch: 7n, state: 'following' });
   });
 
   test('does not join a leader that has not reported LEADING itself', async () => {
     proves('EL-09');
     const looking = await startLooking();
     const listener = await listen(looking.addressOf(1).port);
-    const three = await looking.introduce(3);
+    const three = await looking.connectAs(3);
     // Both claim to follow server 1, which does not report that it leads.
     three.send(notification({ leader: 1, zxid: 5n, electionEpoch: 7n, state: 'following' }));
     const following = framed(notification({ leader: 1, zxid: 5n, electionEpoch: 7n, state: 'following' }));
-    listener.say(Buffer.concat([following, framed(notification({ leader: 1, electionEpoch: 4n }))]));
+    listener.broadcast(Buffer.concat([following, framed(notification({ leader: 1, electionEpoch: 4n }))]));
     await looking.connect(encodeInitialMessage(sid(1), [listener.address], false));
-    const said = await hearUntil(three, ({ electionEpoch }) => electionEpoch === 4n);
-    expect(said).toMatchObject({ leader: 2n, state: 'looking' });
+    const reply = await receiveVoteUntil(three, ({ electionEpoch }) => electionEpoch === 4n);
+    expect(reply).toMatchObject({ leader: 2n, state: 'looking' });
   });
 
   test('replies to an observer but does not count its vote', async () => {
     proves('EL-12');
     const looking = await startLooking();
-    await looking.introduce(3);
+    await looking.connectAs(3);
     const four = await looking.connect(encodeInitialMessage(sid(4), [looking.addressOf(4)], false));
     for (const leader of [2, 3]) {
       four.send(notification({ leader, zxid: 9n, peerEpoch: 9n }));
-      expect(await hear(four)).toMatchObject({ leader: 2n, zxid: 0n, electionEpoch: 1n, state: 'looking' });
+      expect(await receiveVote(four)).toMatchObject({ leader: 2n, zxid: 0n, electionEpoch: 1n, state: 'looking' });
     }
   });
 
   test('replies to an observer in a later round only on Apache', async () => {
     const looking = await startLooking();
-    await looking.introduce(3);
+    await looking.connectAs(3);
     const four = await looking.connect(encodeInitialMessage(sid(4), [looking.addressOf(4)], false));
     four.send(notification({ leader: 2, electionEpoch: 6n }));
     if (name === 'apache') {
       // An Apache observer would reply in turn, because this vote is from an earlier round.
-      expect(await hear(four)).toMatchObject({ electionEpoch: 1n, state: 'looking' });
+      expect(await receiveVote(four)).toMatchObject({ electionEpoch: 1n, state: 'looking' });
     } else {
       proves('ED-03');
       four.send(notification({ leader: 2 }));
-      await hear(four);
+      await receiveVote(four);
       // A new connection closes this one, which shows that nothing else was sent.
       await looking.connect(encodeInitialMessage(sid(4), [looking.addressOf(4)], false));
       expect(await four.receiveRemaining()).toEqual(Buffer.alloc(0));
@@ -305,7 +310,7 @@ describeServers('a looking server', ({ name }) => {
 
   test('survives an out-of-range port in an initial message only on Zoowalk', async () => {
     const looking = await startLooking();
-    const three = await looking.connect(introductionWith({ text: `${HOST}:70000` }));
+    const three = await looking.connect(initialMessageWith({ text: `${HOST}:70000` }));
     if (name === 'apache') {
       await eventually('the election port is closed', () =>
         connectRaw(looking.addressOf(2).port).then(
@@ -316,33 +321,33 @@ describeServers('a looking server', ({ name }) => {
     } else {
       proves('ED-07');
       await three.closed;
-      await looking.introduce(3);
+      await looking.connectAs(3);
     }
   });
 
   test('resends its last message on a new connection', async () => {
     proves('QC-08');
     const looking = await startLooking({ ...TWO_ABSENT, 'fastleader.minNotificationInterval': '30000' });
-    const first = await looking.introduce(3);
+    const first = await looking.connectAs(3);
     first.send(notification({ leader: 3, zxid: 5n }));
-    await hearUntil(first, ({ leader }) => leader === 3n);
+    await receiveVoteUntil(first, ({ leader }) => leader === 3n);
     first.destroy();
     const second = await looking.connect(encodeInitialMessage(sid(3), [looking.addressOf(3)], false));
-    expect(await hear(second)).toMatchObject({ leader: 3n, zxid: 5n });
+    expect(await receiveVote(second)).toMatchObject({ leader: 3n, zxid: 5n });
   });
 
   test('closes its previous connection to a server that reconnects', async () => {
     proves('QC-05');
     const looking = await startLooking();
-    const first = await looking.introduce(3);
-    await looking.introduce(3);
+    const first = await looking.connectAs(3);
+    await looking.connectAs(3);
     await first.closed;
   });
 });
 
 // -------------------------------------------------------------------------------------------------- helpers
 
-interface Said {
+interface VoteFields {
   readonly leader: number;
   readonly zxid?: bigint;
   readonly peerEpoch?: bigint;
@@ -351,22 +356,22 @@ interface Said {
   readonly version?: number;
 }
 
-function notification({ leader, ...said }: Said): Buffer {
-  const vote = { zxid: 0n, peerEpoch: 0n, electionEpoch: 1n, state: 'looking' as const, version: 2, ...said };
+function notification({ leader, ...fields }: VoteFields): Buffer {
+  const vote = { zxid: 0n, peerEpoch: 0n, electionEpoch: 1n, state: 'looking' as const, version: 2, ...fields };
   return encodeNotification({ vote: { ...vote, leader: sid(leader), zxid: zxid(vote.zxid) }, config: '' });
 }
 
-function introductionWith(wrong: { version?: bigint; lengthBytes?: number; text?: string }): Buffer {
-  const text = Buffer.from(wrong.text ?? `${HOST}:${UNUSED_PORT}`);
+function initialMessageWith(overrides: { version?: bigint; lengthBytes?: number; text?: string }): Buffer {
+  const text = Buffer.from(overrides.text ?? `${HOST}:${UNUSED_PORT}`);
   const bytes = Buffer.alloc(20 + text.length);
-  bytes.writeBigInt64BE(wrong.version ?? -65536n, 0);
+  bytes.writeBigInt64BE(overrides.version ?? -65536n, 0);
   bytes.writeBigInt64BE(3n, 8);
-  bytes.writeInt32BE(wrong.lengthBytes ?? text.length, 16);
+  bytes.writeInt32BE(overrides.lengthBytes ?? text.length, 16);
   text.copy(bytes, 20);
   return bytes;
 }
 
-class Looking {
+class LookingServer {
   private readonly ports: ReadonlyMap<number, { readonly quorum: number; readonly election: number }>;
 
   constructor(ports: ReadonlyMap<number, { readonly quorum: number; readonly election: number }>) {
@@ -391,7 +396,7 @@ class Looking {
 
   /** Connects to the election port of server 2, retrying until it is open, and sends `bytes`. */
   async connect(bytes: Buffer): Promise<RawConnection> {
-    const endsAt = performance.now() + HANG_TIMEOUT_MS;
+    const deadlineMs = performance.now() + HANG_TIMEOUT_MS;
     for (;;) {
       try {
         const connection = await connectRaw(this.addressOf(2).port, HOST);
@@ -399,35 +404,35 @@ class Looking {
         connection.sendBytes(bytes);
         return connection;
       } catch (error) {
-        if (performance.now() > endsAt) throw error;
+        if (performance.now() > deadlineMs) throw error;
         await new Promise((resolve) => setTimeout(resolve, 20));
       }
     }
   }
 
   /** Connects as a server with a higher ID and waits for the first notification. */
-  async introduce(id: number): Promise<RawConnection> {
+  async connectAs(id: number): Promise<RawConnection> {
     const connection = await this.connect(encodeInitialMessage(sid(id), [this.addressOf(id)], false));
-    await hear(connection);
+    await receiveVote(connection);
     return connection;
   }
 }
 
-async function hear(connection: RawConnection): Promise<Vote> {
+async function receiveVote(connection: RawConnection): Promise<Vote> {
   return decodeNotification(await connection.receive()).vote;
 }
 
-async function hearUntil(connection: RawConnection, isIt: (vote: Vote) => boolean): Promise<Vote> {
+async function receiveVoteUntil(connection: RawConnection, predicate: (vote: Vote) => boolean): Promise<Vote> {
   for (;;) {
-    const vote = await hear(connection);
-    if (isIt(vote)) return vote;
+    const vote = await receiveVote(connection);
+    if (predicate(vote)) return vote;
   }
 }
 
 /** A connection that the test has accepted. */
-class Caller {
+class AcceptedConnection {
   private received: Buffer = Buffer.alloc(0);
-  private taken = 0;
+  private consumedBytes = 0;
   private wake = (): void => {};
 
   constructor(socket: Socket) {
@@ -445,37 +450,37 @@ class Caller {
         this.wake = resolve;
       });
     }
-    this.taken = Math.max(this.taken, sizeBytes);
+    this.consumedBytes = Math.max(this.consumedBytes, sizeBytes);
     return this.received.subarray(0, sizeBytes);
   }
 
   /** Returns the frame that follows the bytes read so far. */
   async readFrame(): Promise<Buffer> {
-    const from = this.taken;
+    const from = this.consumedBytes;
     const lengthBytes = (await this.read(from + 4)).readInt32BE(from);
     return (await this.read(from + 4 + lengthBytes)).subarray(from + 4);
   }
 }
 
-interface CallersListener {
+interface TestListener {
   readonly address: { readonly host: string; readonly port: number };
-  next(): Promise<Caller>;
+  next(): Promise<AcceptedConnection>;
   /**
    * Writes to all current and future connections. The server may have connected on its own just before it was asked to
    * connect back, and then replaces that connection, so the test cannot know which one it reads.
    */
-  say(bytes: Buffer): void;
+  broadcast(bytes: Buffer): void;
 }
 
-async function listen(port = 0): Promise<CallersListener> {
-  const callers: Caller[] = [];
-  let said: Buffer = Buffer.alloc(0);
+async function listen(port = 0): Promise<TestListener> {
+  const acceptedConnections: AcceptedConnection[] = [];
+  let greeting: Buffer = Buffer.alloc(0);
   let wake = (): void => {};
   const sockets = new Set<Socket>();
   const server: Server = createServer((socket) => {
     sockets.add(socket);
-    callers.push(new Caller(socket));
-    if (said.length > 0) socket.write(said);
+    acceptedConnections.push(new AcceptedConnection(socket));
+    if (greeting.length > 0) socket.write(greeting);
     wake();
   });
   await new Promise<void>((resolve) => server.listen(port, HOST, resolve));
@@ -485,17 +490,17 @@ async function listen(port = 0): Promise<CallersListener> {
   });
   return {
     address: { host: HOST, port: (server.address() as AddressInfo).port },
-    say(bytes) {
-      said = bytes;
+    broadcast(bytes) {
+      greeting = bytes;
       for (const socket of sockets) socket.write(bytes);
     },
     async next() {
-      while (callers.length === 0) {
+      while (acceptedConnections.length === 0) {
         await new Promise<void>((resolve) => {
           wake = resolve;
         });
       }
-      return callers.shift() as Caller;
+      return acceptedConnections.shift() as AcceptedConnection;
     },
   };
 }

@@ -46,7 +46,7 @@ const weighted = (weights: Record<number, number>): QuorumVerifier => {
   });
 };
 
-function said(from: Candidate, electionEpoch: number, state: PeerState = 'looking'): Vote {
+function voteFor(from: Candidate, electionEpoch: number, state: PeerState = 'looking'): Vote {
   return { ...from, electionEpoch: BigInt(electionEpoch), state, version: NOTIFICATION_VERSION };
 }
 
@@ -101,21 +101,21 @@ describe('the total order', () => {
   });
 
   test('ranks the placeholder candidate of an observer below every server', () => {
-    const nobody = { leader: serverId(-(2n ** 63n)), zxid: zxid(-(2n ** 63n)), peerEpoch: -(2n ** 63n) };
-    expect(totalOrderPredicate(candidate(0, 0, 1), nobody, three)).toBe(true);
-    expect(totalOrderPredicate(nobody, candidate(0, 0, 1), three)).toBe(false);
+    const placeholder = { leader: serverId(-(2n ** 63n)), zxid: zxid(-(2n ** 63n)), peerEpoch: -(2n ** 63n) };
+    expect(totalOrderPredicate(candidate(0, 0, 1), placeholder, three)).toBe(true);
+    expect(totalOrderPredicate(placeholder, candidate(0, 0, 1), three)).toBe(false);
   });
 });
 
 describe('a quorum', () => {
-  const vote = said(candidate(1, 10, 3), 1);
+  const vote = voteFor(candidate(1, 10, 3), 1);
 
   test('is more than half of the voters casting the same vote', () => {
     const round = roundOf(1, [ensemble(5)]);
     const votes = new Map<ServerId, Vote>();
     votes.set(sid(1), vote).set(sid(2), vote);
     expect(round.hasQuorum(votes, vote)).toBe(false);
-    votes.set(sid(3), said(candidate(1, 10, 4), 1)).set(sid(4), said(candidate(1, 10, 3), 2));
+    votes.set(sid(3), voteFor(candidate(1, 10, 4), 1)).set(sid(4), voteFor(candidate(1, 10, 3), 2));
     expect(round.hasQuorum(votes, vote)).toBe(false);
     votes.set(sid(5), vote);
     expect(round.hasQuorum(votes, vote)).toBe(true);
@@ -137,28 +137,28 @@ describe('a quorum', () => {
 describe('a vote from a looking server', () => {
   test('initially names the server itself', () => {
     const round = roundOf(2);
-    expect(round.vote).toEqual(said(candidate(1, 10, 2), 1));
-    expect([...round.votes]).toEqual([[sid(2), said(candidate(1, 10, 2), 1)]]);
+    expect(round.vote).toEqual(voteFor(candidate(1, 10, 2), 1));
+    expect([...round.votes]).toEqual([[sid(2), voteFor(candidate(1, 10, 2), 1)]]);
     proves('ED-05');
   });
 
   test('is adopted and broadcast if it is better', () => {
     proves('EL-05');
     const round = roundOf(2);
-    expect(round.onLookingNotification(sid(1), said(candidate(1, 10, 1), 1))).toBe(false);
+    expect(round.onLookingNotification(sid(1), voteFor(candidate(1, 10, 1), 1))).toBe(false);
     expect(round.proposal).toEqual(candidate(1, 10, 2));
-    expect(round.onLookingNotification(sid(3), said(candidate(1, 10, 3), 1))).toBe(true);
-    expect(round.vote).toEqual(said(candidate(1, 10, 3), 1));
+    expect(round.onLookingNotification(sid(3), voteFor(candidate(1, 10, 3), 1))).toBe(true);
+    expect(round.vote).toEqual(voteFor(candidate(1, 10, 3), 1));
     expect([...round.votes.keys()]).toEqual([sid(2), sid(1), sid(3)]);
     expect(round.votes.get(sid(2))).toEqual(round.vote);
     // A duplicate changes nothing.
-    expect(round.onLookingNotification(sid(3), said(candidate(1, 10, 3), 1))).toBe(false);
+    expect(round.onLookingNotification(sid(3), voteFor(candidate(1, 10, 3), 1))).toBe(false);
   });
 
   test('in an earlier round is ignored', () => {
     proves('EL-05');
     const round = new ElectionRound({ id: sid(1), initialVote: candidate(1, 10, 1), verifiers: [ensemble(3)] }, 5n);
-    expect(round.onLookingNotification(sid(3), said(candidate(9, 99, 3), 4))).toBe(false);
+    expect(round.onLookingNotification(sid(3), voteFor(candidate(9, 99, 3), 4))).toBe(false);
     expect(round.proposal).toEqual(candidate(1, 10, 1));
     expect([...round.votes.keys()]).toEqual([sid(1)]);
   });
@@ -166,36 +166,36 @@ describe('a vote from a looking server', () => {
   test('in a later round advances this server to that round and clears its votes', () => {
     proves('EL-05');
     const round = roundOf(2);
-    round.onLookingNotification(sid(3), said(candidate(2, 5, 3), 1));
+    round.onLookingNotification(sid(3), voteFor(candidate(2, 5, 3), 1));
     expect(round.proposal).toMatchObject(candidate(2, 5, 3));
     // This vote is worse than both the proposal and the initial vote, so the new round starts with the initial vote.
-    expect(round.onLookingNotification(sid(1), said(candidate(1, 10, 1), 4))).toBe(true);
+    expect(round.onLookingNotification(sid(1), voteFor(candidate(1, 10, 1), 4))).toBe(true);
     expect(round.electionEpoch).toBe(4n);
-    expect(round.vote).toEqual(said(candidate(1, 10, 2), 4));
+    expect(round.vote).toEqual(voteFor(candidate(1, 10, 2), 4));
     expect(new Map(round.votes)).toEqual(
       new Map([
-        [sid(1), said(candidate(1, 10, 1), 4)],
-        [sid(2), said(candidate(1, 10, 2), 4)],
+        [sid(1), voteFor(candidate(1, 10, 1), 4)],
+        [sid(2), voteFor(candidate(1, 10, 2), 4)],
       ]),
     );
   });
 
   test('in a later round is adopted immediately if it is better than the initial vote', () => {
     const round = roundOf(2);
-    expect(round.onLookingNotification(sid(1), said(candidate(1, 11, 1), 4))).toBe(true);
-    expect(round.vote).toEqual(said(candidate(1, 11, 1), 4));
+    expect(round.onLookingNotification(sid(1), voteFor(candidate(1, 11, 1), 4))).toBe(true);
+    expect(round.vote).toEqual(voteFor(candidate(1, 11, 1), 4));
   });
 
   test('counts only if both sender and candidate are voters', () => {
     proves('EL-12');
     const round = roundOf(2, [ensemble(3, 1)]);
     for (const sender of [4, 9, -1]) {
-      expect(round.onLookingNotification(sid(sender), said(candidate(1, 99, 3), 7))).toBe(false);
-      expect(round.onEstablishedNotification(sid(sender), said(candidate(1, 99, 3), 1, 'following'))).toBeNull();
+      expect(round.onLookingNotification(sid(sender), voteFor(candidate(1, 99, 3), 7))).toBe(false);
+      expect(round.onEstablishedNotification(sid(sender), voteFor(candidate(1, 99, 3), 1, 'following'))).toBeNull();
     }
     for (const leader of [4, 9, -1]) {
-      expect(round.onLookingNotification(sid(1), said(candidate(1, 99, leader), 7))).toBe(false);
-      expect(round.onEstablishedNotification(sid(1), said(candidate(1, 99, leader), 1, 'following'))).toBeNull();
+      expect(round.onLookingNotification(sid(1), voteFor(candidate(1, 99, leader), 7))).toBe(false);
+      expect(round.onEstablishedNotification(sid(1), voteFor(candidate(1, 99, leader), 1, 'following'))).toBeNull();
     }
     expect([...round.votes.keys()]).toEqual([sid(2)]);
     expect(round.outOfElection.size).toBe(0);
@@ -204,14 +204,14 @@ describe('a vote from a looking server', () => {
 
   test('counts if its sender is a voter only in the proposed configuration', () => {
     const round = roundOf(2, [ensemble(3), ensemble(4, 0, 9n)]);
-    expect(round.onLookingNotification(sid(4), said(candidate(1, 11, 4), 1))).toBe(true);
+    expect(round.onLookingNotification(sid(4), voteFor(candidate(1, 11, 4), 1))).toBe(true);
   });
 
   test('is adopted by an observer, whose own vote is not counted', () => {
     const round = roundOf(4, [ensemble(3, 1)], candidate(-1, -1, -9));
     expect(round.votes.size).toBe(0);
-    expect(round.onLookingNotification(sid(1), said(candidate(0, 0, 1), 1))).toBe(true);
-    expect(round.vote).toEqual(said(candidate(0, 0, 1), 1));
+    expect(round.onLookingNotification(sid(1), voteFor(candidate(0, 0, 1), 1))).toBe(true);
+    expect(round.vote).toEqual(voteFor(candidate(0, 0, 1), 1));
     expect([...round.votes.keys()]).toEqual([sid(1)]);
   });
 });
@@ -221,7 +221,7 @@ describe('the finalize wait', () => {
     proves('EL-06');
     const round = roundOf(3);
     expect(round.remainingWaitMs(1000)).toBeNull();
-    round.onLookingNotification(sid(1), said(candidate(1, 10, 3), 1));
+    round.onLookingNotification(sid(1), voteFor(candidate(1, 10, 3), 1));
     expect(round.remainingWaitMs(1000)).toBe(FINALIZE_WAIT_MS);
     expect(round.remainingWaitMs(1150.5)).toBe(49.5);
     expect(round.remainingWaitMs(1200)).toBe(0);
@@ -230,10 +230,10 @@ describe('the finalize wait', () => {
 
   test('is not extended by votes that change nothing', () => {
     const round = roundOf(3, [ensemble(5)]);
-    for (const id of [1, 2]) round.onLookingNotification(sid(id), said(candidate(1, 10, 3), 1));
+    for (const id of [1, 2]) round.onLookingNotification(sid(id), voteFor(candidate(1, 10, 3), 1));
     expect(round.remainingWaitMs(0)).toBe(200);
-    round.onLookingNotification(sid(4), said(candidate(1, 9, 4), 1));
-    round.onLookingNotification(sid(1), said(candidate(1, 10, 3), 1));
+    round.onLookingNotification(sid(4), voteFor(candidate(1, 9, 4), 1));
+    round.onLookingNotification(sid(1), voteFor(candidate(1, 10, 3), 1));
     expect(round.remainingWaitMs(150)).toBe(50);
     proves('ED-02');
   });
@@ -241,11 +241,11 @@ describe('the finalize wait', () => {
   test('restarts after a better vote', () => {
     proves('EL-06');
     const round = roundOf(1, [ensemble(5)]);
-    for (const id of [2, 3]) round.onLookingNotification(sid(id), said(candidate(1, 10, 3), 1));
+    for (const id of [2, 3]) round.onLookingNotification(sid(id), voteFor(candidate(1, 10, 3), 1));
     expect(round.remainingWaitMs(0)).toBe(200);
-    round.onLookingNotification(sid(5), said(candidate(1, 10, 5), 1));
+    round.onLookingNotification(sid(5), voteFor(candidate(1, 10, 5), 1));
     expect(round.remainingWaitMs(100)).toBeNull();
-    for (const id of [2, 3]) round.onLookingNotification(sid(id), said(candidate(1, 10, 5), 1));
+    for (const id of [2, 3]) round.onLookingNotification(sid(id), voteFor(candidate(1, 10, 5), 1));
     expect(round.remainingWaitMs(190)).toBe(200);
     expect(round.remainingWaitMs(389)).toBe(1);
     expect(round.remainingWaitMs(390)).toBe(0);
@@ -253,21 +253,21 @@ describe('the finalize wait', () => {
 
   test('restarts for the same candidate in a later round', () => {
     const round = roundOf(3);
-    round.onLookingNotification(sid(1), said(candidate(1, 10, 3), 1));
+    round.onLookingNotification(sid(1), voteFor(candidate(1, 10, 3), 1));
     expect(round.remainingWaitMs(0)).toBe(200);
-    round.onLookingNotification(sid(2), said(candidate(1, 10, 3), 2));
+    round.onLookingNotification(sid(2), voteFor(candidate(1, 10, 3), 2));
     expect(round.remainingWaitMs(100)).toBe(200);
     expect(round.remainingWaitMs(250)).toBe(50);
   });
 
   test('restarts if the quorum was lost in between', () => {
     const round = roundOf(3);
-    round.onLookingNotification(sid(1), said(candidate(1, 10, 3), 1));
+    round.onLookingNotification(sid(1), voteFor(candidate(1, 10, 3), 1));
     expect(round.remainingWaitMs(0)).toBe(200);
     // Server 1 follows another leader, which replaces its earlier vote.
-    round.onEstablishedNotification(sid(1), said(candidate(2, 0, 2), 1, 'following'));
+    round.onEstablishedNotification(sid(1), voteFor(candidate(2, 0, 2), 1, 'following'));
     expect(round.remainingWaitMs(100)).toBeNull();
-    round.onLookingNotification(sid(1), said(candidate(1, 10, 3), 1));
+    round.onLookingNotification(sid(1), voteFor(candidate(1, 10, 3), 1));
     expect(round.remainingWaitMs(150)).toBe(200);
   });
 
@@ -284,11 +284,11 @@ describe('a vote from a following or leading server', () => {
   test('is accepted if a quorum agrees and the leader confirms it', () => {
     proves('EL-08', 'EL-09');
     const round = roundOf(1, [ensemble(5)], candidate(1, 12, 1));
-    expect(round.onEstablishedNotification(sid(2), said(leader, 7, 'following'))).toBeNull();
-    expect(round.onEstablishedNotification(sid(4), said(leader, 7, 'following'))).toBeNull();
+    expect(round.onEstablishedNotification(sid(2), voteFor(leader, 7, 'following'))).toBeNull();
+    expect(round.onEstablishedNotification(sid(4), voteFor(leader, 7, 'following'))).toBeNull();
     expect(round.electionEpoch).toBe(1n);
-    const word = said(leader, 7, 'leading');
-    expect(round.onEstablishedNotification(sid(3), word)).toEqual(word);
+    const leaderVote = voteFor(leader, 7, 'leading');
+    expect(round.onEstablishedNotification(sid(3), leaderVote)).toEqual(leaderVote);
     expect(round.electionEpoch).toBe(7n);
   });
 
@@ -296,45 +296,45 @@ describe('a vote from a following or leading server', () => {
     proves('EL-09');
     const round = roundOf(1, [ensemble(5)]);
     for (const id of [2, 4, 5, 3]) {
-      expect(round.onEstablishedNotification(sid(id), said(leader, 7, 'following'))).toBeNull();
+      expect(round.onEstablishedNotification(sid(id), voteFor(leader, 7, 'following'))).toBeNull();
     }
   });
 
   test('may be from an earlier round, which this server then adopts', () => {
     proves('EL-08');
     const round = new ElectionRound({ id: sid(1), initialVote: candidate(1, 10, 1), verifiers: [ensemble(3)] }, 9n);
-    round.onEstablishedNotification(sid(2), said(leader, 4, 'following'));
-    expect(round.onEstablishedNotification(sid(3), said(leader, 4, 'leading'))).not.toBeNull();
+    round.onEstablishedNotification(sid(2), voteFor(leader, 4, 'following'));
+    expect(round.onEstablishedNotification(sid(3), voteFor(leader, 4, 'leading'))).not.toBeNull();
     expect(round.electionEpoch).toBe(4n);
   });
 
   test('is counted with votes for the same leader from other rounds', () => {
     proves('EL-08', 'EL-10');
     const round = roundOf(1, [ensemble(3)]);
-    round.onEstablishedNotification(sid(2), said({ ...leader, zxid: zxid(4n) }, 6, 'following'));
-    expect(round.onEstablishedNotification(sid(3), said(leader, 7, 'leading'))).not.toBeNull();
+    round.onEstablishedNotification(sid(2), voteFor({ ...leader, zxid: zxid(4n) }, 6, 'following'));
+    expect(round.onEstablishedNotification(sid(3), voteFor(leader, 7, 'leading'))).not.toBeNull();
   });
 
   test('is not counted with votes from another epoch', () => {
     proves('EL-10');
     const round = roundOf(1);
-    round.onEstablishedNotification(sid(2), said({ ...leader, peerEpoch: 2n }, 6, 'following'));
-    expect(round.onEstablishedNotification(sid(3), said(leader, 7, 'leading'))).toBeNull();
+    round.onEstablishedNotification(sid(2), voteFor({ ...leader, peerEpoch: 2n }, 6, 'following'));
+    expect(round.onEstablishedNotification(sid(3), voteFor(leader, 7, 'leading'))).toBeNull();
   });
 
   test('is not counted with looking votes from another round', () => {
     const round = roundOf(1, [ensemble(3)]);
-    round.onLookingNotification(sid(2), said(leader, 1));
-    expect(round.votes.get(sid(1))).toEqual(said(leader, 1));
-    expect(round.onEstablishedNotification(sid(3), said(leader, 2, 'leading'))).toBeNull();
+    round.onLookingNotification(sid(2), voteFor(leader, 1));
+    expect(round.votes.get(sid(1))).toEqual(voteFor(leader, 1));
+    expect(round.onEstablishedNotification(sid(3), voteFor(leader, 2, 'leading'))).toBeNull();
   });
 
   test('is counted with looking votes from the same round', () => {
     proves('EL-08');
     const round = roundOf(1, [ensemble(3)]);
     // This server also votes for 3. Together with the leader's vote, that is a quorum, and no finalize wait is needed.
-    round.onLookingNotification(sid(2), said(leader, 1));
-    expect(round.onEstablishedNotification(sid(3), said(leader, 1, 'leading'))).not.toBeNull();
+    round.onLookingNotification(sid(2), voteFor(leader, 1));
+    expect(round.onEstablishedNotification(sid(3), voteFor(leader, 1, 'leading'))).not.toBeNull();
     expect(round.electionEpoch).toBe(1n);
   });
 
@@ -342,51 +342,52 @@ describe('a vote from a following or leading server', () => {
     proves('EL-09');
     const own = candidate(1, 10, 1);
     const other = roundOf(1, [ensemble(3)]);
-    for (const id of [2, 3]) expect(other.onEstablishedNotification(sid(id), said(own, 5, 'following'))).toBeNull();
+    for (const id of [2, 3]) expect(other.onEstablishedNotification(sid(id), voteFor(own, 5, 'following'))).toBeNull();
     const same = roundOf(1, [ensemble(3)]);
-    expect(same.onEstablishedNotification(sid(2), said(own, 1, 'following'))).not.toBeNull();
+    expect(same.onEstablishedNotification(sid(2), voteFor(own, 1, 'following'))).not.toBeNull();
   });
 
   test('is replaced by the next vote from the same server', () => {
     const round = roundOf(1, [ensemble(5)]);
-    round.onEstablishedNotification(sid(2), said(leader, 7, 'following'));
-    round.onEstablishedNotification(sid(3), said(leader, 7, 'leading'));
-    round.onEstablishedNotification(sid(2), said(candidate(1, 10, 4), 8, 'following'));
-    expect(round.onEstablishedNotification(sid(5), said(leader, 7, 'following'))).toBeNull();
-    expect(round.onEstablishedNotification(sid(4), said(leader, 7, 'following'))).not.toBeNull();
+    round.onEstablishedNotification(sid(2), voteFor(leader, 7, 'following'));
+    round.onEstablishedNotification(sid(3), voteFor(leader, 7, 'leading'));
+    round.onEstablishedNotification(sid(2), voteFor(candidate(1, 10, 4), 8, 'following'));
+    expect(round.onEstablishedNotification(sid(5), voteFor(leader, 7, 'following'))).toBeNull();
+    expect(round.onEstablishedNotification(sid(4), voteFor(leader, 7, 'following'))).not.toBeNull();
   });
 });
 
 describe('a reply', () => {
-  const mine = (state: PeerState, round: number) => ({ state, electionEpoch: BigInt(round) });
-  const heard = (state: PeerState, round: number) => said(candidate(1, 10, 2), round, state);
+  const ownState = (state: PeerState, round: number) => ({ state, electionEpoch: BigInt(round) });
+  const received = (state: PeerState, round: number) => voteFor(candidate(1, 10, 2), round, state);
 
   test('is sent to every looking server by a server that is not looking', () => {
     proves('EL-11');
     for (const state of ['following', 'leading', 'observing'] as const) {
-      for (const round of [1, 5, 9]) expect(shouldReply(mine(state, 5), heard('looking', round), true)).toBe(true);
+      for (const round of [1, 5, 9])
+        expect(shouldReply(ownState(state, 5), received('looking', round), true)).toBe(true);
     }
   });
 
   test('is sent to a voter in an earlier round', () => {
     proves('EL-05');
-    expect(shouldReply(mine('looking', 5), heard('looking', 4), true)).toBe(true);
-    expect(shouldReply(mine('looking', 5), heard('looking', 5), true)).toBe(false);
-    expect(shouldReply(mine('looking', 5), heard('looking', 6), true)).toBe(false);
+    expect(shouldReply(ownState('looking', 5), received('looking', 4), true)).toBe(true);
+    expect(shouldReply(ownState('looking', 5), received('looking', 5), true)).toBe(false);
+    expect(shouldReply(ownState('looking', 5), received('looking', 6), true)).toBe(false);
   });
 
   test('is sent to a non-voter, unless both are looking and its round is later', () => {
     proves('EL-12');
-    expect(shouldReply(mine('looking', 5), heard('looking', 5), false)).toBe(true);
-    expect(shouldReply(mine('looking', 5), heard('looking', 4), false)).toBe(true);
-    expect(shouldReply(mine('looking', 5), heard('looking', 6), false)).toBe(false);
-    expect(shouldReply(mine('leading', 5), heard('looking', 6), false)).toBe(true);
+    expect(shouldReply(ownState('looking', 5), received('looking', 5), false)).toBe(true);
+    expect(shouldReply(ownState('looking', 5), received('looking', 4), false)).toBe(true);
+    expect(shouldReply(ownState('looking', 5), received('looking', 6), false)).toBe(false);
+    expect(shouldReply(ownState('leading', 5), received('looking', 6), false)).toBe(true);
   });
 
   test('is never sent to a server that is not looking, which prevents an endless exchange', () => {
     for (const state of ['following', 'leading', 'observing'] as const) {
-      expect(shouldReply(mine('looking', 5), heard(state, 4), true)).toBe(false);
-      expect(shouldReply(mine('following', 5), heard(state, 4), false)).toBe(false);
+      expect(shouldReply(ownState('looking', 5), received(state, 4), true)).toBe(false);
+      expect(shouldReply(ownState('following', 5), received(state, 4), false)).toBe(false);
     }
   });
 });

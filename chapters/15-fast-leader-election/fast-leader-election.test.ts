@@ -95,19 +95,19 @@ class Fixture implements ElectingPeer, ElectionConnections {
   }
 
   // Test controls
-  look(): Promise<Vote | null> {
+  lookForLeader(): Promise<Vote | null> {
     this.currentVote = null;
     return this.election.lookForLeader();
   }
 
   /** Delivers a notification from another server. */
-  hear(from: number, vote: Partial<Vote> & { readonly leader: ServerId }, config = ''): void {
-    const whole = { zxid: this.lastZxid, peerEpoch: 1n, electionEpoch: 1n, state: 'looking' as const, version: 2 };
-    this.election.received(sid(from), encodeNotification({ vote: { ...whole, ...vote }, config }));
+  receive(from: number, vote: Partial<Vote> & { readonly leader: ServerId }, config = ''): void {
+    const defaults = { zxid: this.lastZxid, peerEpoch: 1n, electionEpoch: 1n, state: 'looking' as const, version: 2 };
+    this.election.received(sid(from), encodeNotification({ vote: { ...defaults, ...vote }, config }));
   }
 
   /** Returns the notifications sent since the last call, as `recipient:leader`. */
-  said(): string[] {
+  takeSent(): string[] {
     return this.sent.splice(0).map(({ to, vote }) => `${to}:${vote.leader}`);
   }
 }
@@ -116,7 +116,7 @@ describe('lookForLeader', () => {
   test('starts a round and sends a vote for this server to all other voters', () => {
     proves('EL-02', 'EL-03', 'QC-10');
     const peer = new Fixture({ verifier: ensemble(3, 1) });
-    void peer.look();
+    void peer.lookForLeader();
     expect(peer.election.logicalClock).toBe(1n);
     const vote = { leader: 2n, zxid: 0x1_0000_000an, peerEpoch: 1n, electionEpoch: 1n, state: 'looking', version: 2 };
     const config = peer.verifier.toText();
@@ -126,44 +126,44 @@ describe('lookForLeader', () => {
   test('also notifies the voters of a newer proposed configuration', () => {
     proves('EL-03');
     const peer = new Fixture({ verifier: ensemble(3), lastSeenVerifier: ensemble(5, 0, 7n) });
-    void peer.look();
-    expect(peer.said()).toEqual(['1:2', '3:2', '4:2', '5:2']);
+    void peer.lookForLeader();
+    expect(peer.takeSent()).toEqual(['1:2', '3:2', '4:2', '5:2']);
     const older = new Fixture({ verifier: ensemble(3, 0, 8n), lastSeenVerifier: ensemble(5, 0, 7n) });
-    void older.look();
-    expect(older.said()).toEqual(['1:2', '3:2']);
+    void older.lookForLeader();
+    expect(older.takeSent()).toEqual(['1:2', '3:2']);
   });
 
   test('on a joining server votes for no candidate, unless that server is the most up to date', async () => {
     const newcomer = { id: 4, verifier: ensemble(3), lastSeenVerifier: ensemble(5, 0, 7n) };
     const peer = new Fixture(newcomer);
-    void peer.look();
+    void peer.lookForLeader();
     expect(new Set(peer.sent.splice(0).map(({ vote }) => vote.leader))).toEqual(new Set([-(2n ** 63n)]));
     await peer.simulation.runFor(1000);
-    expect(peer.said().every((said) => !said.endsWith(':4'))).toBe(true);
-    peer.hear(1, { leader: sid(3), zxid: zxid(0x1_0000_0009n) });
+    expect(peer.takeSent().every((said) => !said.endsWith(':4'))).toBe(true);
+    peer.receive(1, { leader: sid(3), zxid: zxid(0x1_0000_0009n) });
     await peer.simulation.runFor(2000);
-    expect(peer.said()).toEqual(expect.arrayContaining(['1:4', '2:4', '3:4', '5:4']));
+    expect(peer.takeSent()).toEqual(expect.arrayContaining(['1:4', '2:4', '3:4', '5:4']));
     expect(peer.election.logicalClock).toBe(2n);
 
     const other = new Fixture(newcomer);
-    void other.look();
-    other.hear(1, { leader: sid(3) });
+    void other.lookForLeader();
+    other.receive(1, { leader: sid(3) });
     await other.simulation.runFor(2000);
-    expect(other.said().at(-1)).toMatch(/:3$/);
+    expect(other.takeSent().at(-1)).toMatch(/:3$/);
   });
 
   test('on an observer votes for no candidate', () => {
     proves('EL-02', 'EL-16');
     const peer = new Fixture({ id: 4, role: 'observer', verifier: ensemble(3, 1) });
-    void peer.look();
-    expect(peer.said()).toEqual([1, 2, 3].map((to) => `${to}:${-(2n ** 63n)}`));
+    void peer.lookForLeader();
+    expect(peer.takeSent()).toEqual([1, 2, 3].map((to) => `${to}:${-(2n ** 63n)}`));
   });
 
   test('sets the state and vote, and resolves its promise', async () => {
     proves('EL-06', 'EL-07');
     const peer = new Fixture({ id: 3 });
-    const end = peer.look();
-    peer.hear(1, { leader: sid(3) });
+    const end = peer.lookForLeader();
+    peer.receive(1, { leader: sid(3) });
     await peer.simulation.runFor(199);
     expect(peer.currentVote).toBeNull();
     await peer.simulation.runFor(2);
@@ -178,51 +178,51 @@ describe('lookForLeader', () => {
   ])('puts the %s with ID %i into the state %s', async (role, id, state) => {
     proves('EL-07');
     const peer = new Fixture({ id, role, verifier: ensemble(3, 1) });
-    void peer.look();
-    for (const from of [1, 3]) peer.hear(from, { leader: sid(3), state: from === 3 ? 'leading' : 'following' });
+    void peer.lookForLeader();
+    for (const from of [1, 3]) peer.receive(from, { leader: sid(3), state: from === 3 ? 'leading' : 'following' });
     expect(peer.currentVote).toMatchObject({ leader: 3n, state });
   });
 
   test('replies in the current format even if it learned the leader from an older one', async () => {
     proves('NF-6');
     const peer = new Fixture();
-    void peer.look();
+    void peer.lookForLeader();
     for (const from of [1, 3]) {
-      peer.hear(from, { leader: sid(3), state: from === 3 ? 'leading' : 'following', version: 0 });
+      peer.receive(from, { leader: sid(3), state: from === 3 ? 'leading' : 'following', version: 0 });
     }
     peer.sent.splice(0);
-    peer.hear(1, { leader: sid(1) });
+    peer.receive(1, { leader: sid(1) });
     expect(peer.sent).toMatchObject([{ to: 1n, vote: { leader: 3n, version: 2 }, config: peer.verifier.toText() }]);
   });
 
   test('starts one round after the previous election', async () => {
     proves('EL-03');
     const peer = new Fixture();
-    void peer.look();
+    void peer.lookForLeader();
     for (const from of [1, 3]) {
-      peer.hear(from, { leader: sid(3), electionEpoch: 7n, state: from === 3 ? 'leading' : 'following' });
+      peer.receive(from, { leader: sid(3), electionEpoch: 7n, state: from === 3 ? 'leading' : 'following' });
     }
     expect(peer.election.logicalClock).toBe(7n);
-    void peer.look();
+    void peer.lookForLeader();
     expect(peer.election.logicalClock).toBe(8n);
   });
 
   test('wraps around after the maximum round number', () => {
     const peer = new Fixture({ lastRound: 2n ** 63n - 1n });
-    void peer.look();
+    void peer.lookForLeader();
     expect(peer.sent[0]?.vote.electionEpoch).toBe(-(2n ** 63n));
   });
 
   test('resolves to null when the election is shut down', async () => {
     const peer = new Fixture();
-    const end = peer.look();
+    const end = peer.lookForLeader();
     peer.election.shutdown();
     expect([await end, peer.isHalted, peer.currentVote]).toEqual([null, true, null]);
-    peer.said();
-    peer.hear(1, { leader: sid(3), electionEpoch: 5n });
+    peer.takeSent();
+    peer.receive(1, { leader: sid(3), electionEpoch: 5n });
     await peer.simulation.runFor(1000);
-    expect(peer.said()).toEqual([]);
-    expect(await peer.look()).toBeNull();
+    expect(peer.takeSent()).toEqual([]);
+    expect(await peer.lookForLeader()).toBeNull();
   });
 });
 
@@ -230,56 +230,56 @@ describe('the notification timeout', () => {
   test('resends the vote after 200, 400, 800 … ms, up to 60 s', async () => {
     proves('EL-04');
     const peer = new Fixture({ verifier: ensemble(5) });
-    void peer.look();
+    void peer.lookForLeader();
     await peer.simulation.runFor(300_000);
     const times = [...new Set(peer.sent.map(({ atMs }) => atMs))];
-    const pauses = times.slice(1).map((timeMs, index) => timeMs - (times[index] as number));
-    expect(pauses.slice(0, 11)).toEqual([200, 400, 800, 1600, 3200, 6400, 12_800, 25_600, 51_200, 60_000, 60_000]);
+    const intervalsMs = times.slice(1).map((timeMs, index) => timeMs - (times[index] as number));
+    expect(intervalsMs.slice(0, 11)).toEqual([200, 400, 800, 1600, 3200, 6400, 12_800, 25_600, 51_200, 60_000, 60_000]);
     expect(peer.sent).toHaveLength(4 * times.length);
   });
 
   test('only reconnects if no notification could be delivered', async () => {
     proves('EL-04');
     const peer = new Fixture();
-    void peer.look();
-    peer.said();
+    void peer.lookForLeader();
+    peer.takeSent();
     peer.hasDelivered = false;
     await peer.simulation.runFor(650);
-    expect([peer.said(), peer.connectAlls]).toEqual([[], 2]);
+    expect([peer.takeSent(), peer.connectAlls]).toEqual([[], 2]);
   });
 
   test('restarts on a notification from a voter, but not from an observer', async () => {
     proves('EL-04');
     const peer = new Fixture({ verifier: ensemble(5, 1) });
-    void peer.look();
-    peer.said();
+    void peer.lookForLeader();
+    peer.takeSent();
     for (const _ of [1, 2, 3, 4]) {
       await peer.simulation.runFor(150);
-      peer.hear(1, { leader: sid(1), zxid: zxid(1n) });
+      peer.receive(1, { leader: sid(1), zxid: zxid(1n) });
     }
-    expect(peer.said()).toEqual([]);
+    expect(peer.takeSent()).toEqual([]);
     for (const _ of [1, 2]) {
       await peer.simulation.runFor(150);
-      peer.hear(6, { leader: sid(1), zxid: zxid(1n), electionEpoch: 9n });
+      peer.receive(6, { leader: sid(1), zxid: zxid(1n), electionEpoch: 9n });
     }
-    expect(peer.said()).toHaveLength(4);
+    expect(peer.takeSent()).toHaveLength(4);
   });
 
   test('resets to the minimum when a new voter appears', async () => {
     proves('EL-04', 'ED-01');
     const peer = new Fixture({ verifier: ensemble(5) });
-    void peer.look();
+    void peer.lookForLeader();
     await peer.simulation.runFor(20_000);
-    peer.said();
-    peer.hear(1, { leader: sid(1) });
+    peer.takeSent();
+    peer.receive(1, { leader: sid(1) });
     await peer.simulation.runFor(201);
-    expect(peer.said()).toHaveLength(4);
+    expect(peer.takeSent()).toHaveLength(4);
     await peer.simulation.runFor(401);
-    peer.said();
+    peer.takeSent();
     // A duplicate does not reset it.
-    peer.hear(1, { leader: sid(1) });
+    peer.receive(1, { leader: sid(1) });
     await peer.simulation.runFor(700);
-    expect(peer.said()).toHaveLength(0);
+    expect(peer.takeSent()).toHaveLength(0);
   });
 });
 
@@ -287,65 +287,65 @@ describe('a vote', () => {
   test('is adopted and broadcast if it is better', () => {
     proves('EL-05');
     const peer = new Fixture();
-    void peer.look();
-    peer.said();
-    peer.hear(1, { leader: sid(1) });
-    expect(peer.said()).toEqual([]);
-    peer.hear(3, { leader: sid(3) });
-    expect(peer.said()).toEqual(['1:3', '3:3']);
+    void peer.lookForLeader();
+    peer.takeSent();
+    peer.receive(1, { leader: sid(1) });
+    expect(peer.takeSent()).toEqual([]);
+    peer.receive(3, { leader: sid(3) });
+    expect(peer.takeSent()).toEqual(['1:3', '3:3']);
   });
 
   test('is ignored if the zxid of either side is unknown', () => {
     proves('EL-05');
     const peer = new Fixture();
-    void peer.look();
-    peer.said();
-    peer.hear(3, { leader: sid(3), zxid: zxid(-1n), peerEpoch: 9n });
-    expect(peer.said()).toEqual([]);
+    void peer.lookForLeader();
+    peer.takeSent();
+    peer.receive(3, { leader: sid(3), zxid: zxid(-1n), peerEpoch: 9n });
+    expect(peer.takeSent()).toEqual([]);
     peer.lastZxid = zxid(-1n);
-    peer.hear(3, { leader: sid(3), zxid: zxid(0x1_0000_00ffn) });
-    expect(peer.said()).toEqual([]);
+    peer.receive(3, { leader: sid(3), zxid: zxid(0x1_0000_00ffn) });
+    expect(peer.takeSent()).toEqual([]);
   });
 
   test('is resent to a server that was still following when it first received it', () => {
     const peer = new Fixture();
-    void peer.look();
-    peer.hear(1, { leader: sid(3), electionEpoch: 0n, state: 'following' });
-    peer.said();
-    peer.hear(1, { leader: sid(1) });
-    expect(peer.said()).toEqual(['1:2']);
-    peer.hear(1, { leader: sid(1) });
-    expect(peer.said()).toEqual([]);
+    void peer.lookForLeader();
+    peer.receive(1, { leader: sid(3), electionEpoch: 0n, state: 'following' });
+    peer.takeSent();
+    peer.receive(1, { leader: sid(1) });
+    expect(peer.takeSent()).toEqual(['1:2']);
+    peer.receive(1, { leader: sid(1) });
+    expect(peer.takeSent()).toEqual([]);
   });
 
   test('from an observer gets a reply but is not counted', () => {
     proves('EL-12', 'ED-04');
     const peer = new Fixture({ verifier: ensemble(3, 1) });
-    void peer.look();
-    peer.said();
-    peer.hear(4, { leader: sid(3), peerEpoch: 9n });
-    expect(peer.said()).toEqual(['4:2']);
+    void peer.lookForLeader();
+    peer.takeSent();
+    peer.receive(4, { leader: sid(3), peerEpoch: 9n });
+    expect(peer.takeSent()).toEqual(['4:2']);
     expect(peer.election.round?.votes.has(sid(4))).toBe(false);
   });
 
   test('in the OBSERVING state is ignored', () => {
     const peer = new Fixture();
-    void peer.look();
-    peer.said();
-    for (const from of [1, 3]) peer.hear(from, { leader: sid(3), state: 'observing' });
-    expect([peer.said(), peer.currentVote, peer.election.round?.votes.size]).toEqual([[], null, 1]);
+    void peer.lookForLeader();
+    peer.takeSent();
+    for (const from of [1, 3]) peer.receive(from, { leader: sid(3), state: 'observing' });
+    expect([peer.takeSent(), peer.currentVote, peer.election.round?.votes.size]).toEqual([[], null, 1]);
   });
 
   test('that is malformed is dropped', () => {
     proves('NF-8');
     const peer = new Fixture();
-    void peer.look();
-    peer.said();
+    void peer.lookForLeader();
+    peer.takeSent();
     const message = encodeNotification({ vote: { ...peer.election.round?.vote } as Vote, config: 'x' });
     for (let sizeBytes = 0; sizeBytes < message.length; sizeBytes++) {
       if (sizeBytes !== 28 && sizeBytes !== 40) peer.election.received(sid(1), message.subarray(0, sizeBytes));
     }
-    expect([peer.said(), peer.election.round?.votes.size]).toEqual([[], 1]);
+    expect([peer.takeSent(), peer.election.round?.votes.size]).toEqual([[], 1]);
     const { logEntries } = peer.simulation.machine('me');
     expect(logEntries.at(-1)?.message).toBe('dropping a malformed notification from server 1');
   });
@@ -355,40 +355,40 @@ describe('a reply', () => {
   test('tells a looking server the leader and the round in which it was elected', async () => {
     proves('EL-11');
     const peer = new Fixture({ id: 3 });
-    void peer.look();
-    peer.hear(1, { leader: sid(3) });
+    void peer.lookForLeader();
+    peer.receive(1, { leader: sid(3) });
     await peer.simulation.runFor(300);
-    peer.said();
+    peer.takeSent();
     peer.currentVote = { ...(peer.currentVote as Vote), peerEpoch: 2n };
-    peer.hear(2, { leader: sid(2), electionEpoch: 9n });
+    peer.receive(2, { leader: sid(2), electionEpoch: 9n });
     expect(peer.sent).toMatchObject([
       { to: 2n, vote: { leader: 3n, state: 'leading', electionEpoch: 1n, peerEpoch: 2n } },
     ]);
     expect(peer.looking).toEqual([sid(2)]);
-    peer.said();
-    peer.hear(2, { leader: sid(3), electionEpoch: 9n, state: 'following' });
-    expect([peer.said(), peer.looking]).toEqual([[], [sid(2)]]);
+    peer.takeSent();
+    peer.receive(2, { leader: sid(3), electionEpoch: 9n, state: 'following' });
+    expect([peer.takeSent(), peer.looking]).toEqual([[], [sid(2)]]);
   });
 
   test('tells a server in an earlier round the current round', () => {
     proves('EL-05');
     const peer = new Fixture({ lastRound: 4n });
-    void peer.look();
-    peer.said();
-    peer.hear(1, { leader: sid(1), electionEpoch: 4n });
+    void peer.lookForLeader();
+    peer.takeSent();
+    peer.receive(1, { leader: sid(1), electionEpoch: 4n });
     expect(peer.sent).toMatchObject([{ to: 1n, vote: { leader: 2n, electionEpoch: 5n, state: 'looking' } }]);
   });
 
   test('is not sent by an observer', () => {
     const peer = new Fixture({ id: 4, role: 'observer', verifier: ensemble(3, 1), lastRound: 4n });
-    void peer.look();
-    peer.said();
-    peer.hear(1, { leader: sid(1), electionEpoch: 4n });
-    expect(peer.said()).toEqual([]);
-    for (const from of [1, 3]) peer.hear(from, { leader: sid(3), state: from === 3 ? 'leading' : 'following' });
+    void peer.lookForLeader();
+    peer.takeSent();
+    peer.receive(1, { leader: sid(1), electionEpoch: 4n });
+    expect(peer.takeSent()).toEqual([]);
+    for (const from of [1, 3]) peer.receive(from, { leader: sid(3), state: from === 3 ? 'leading' : 'following' });
     expect(peer.currentVote?.state).toBe('observing');
-    peer.hear(1, { leader: sid(1), electionEpoch: 4n });
-    expect(peer.said()).toEqual([]);
+    peer.receive(1, { leader: sid(1), electionEpoch: 4n });
+    expect(peer.takeSent()).toEqual([]);
   });
 });
 
@@ -396,26 +396,26 @@ describe('a newer configuration', () => {
   test('is passed to the peer only while it is looking', async () => {
     proves('EL-13');
     const peer = new Fixture({ verifier: ensemble(3, 0, 0x10n) });
-    void peer.look();
-    for (const version of ['f', '10', '11']) peer.hear(1, { leader: sid(1) }, `server.1=a:1:2\nversion=${version}`);
+    void peer.lookForLeader();
+    for (const version of ['f', '10', '11']) peer.receive(1, { leader: sid(1) }, `server.1=a:1:2\nversion=${version}`);
     expect(peer.configs).toEqual(['server.1=a:1:2\nversion=11']);
     await peer.simulation.runFor(400);
     expect(peer.currentVote).toBeNull();
-    peer.hear(3, { leader: sid(2), state: 'following' });
-    peer.hear(1, { leader: sid(2), state: 'following' });
+    peer.receive(3, { leader: sid(2), state: 'following' });
+    peer.receive(1, { leader: sid(2), state: 'following' });
     await peer.simulation.runFor(400);
     expect(peer.currentVote?.state).toBe('leading');
-    peer.hear(1, { leader: sid(1) }, 'version=12');
+    peer.receive(1, { leader: sid(1) }, 'version=12');
     expect(peer.configs).toHaveLength(1);
   });
 
   test('can shut down the election immediately', async () => {
     proves('EL-13');
     const peer = new Fixture();
-    const end = peer.look();
-    peer.said();
+    const end = peer.lookForLeader();
+    peer.takeSent();
     peer.processNewerConfig = () => peer.election.shutdown();
-    peer.hear(3, { leader: sid(3) }, 'version=1');
-    expect([await end, peer.said()]).toEqual([null, []]);
+    peer.receive(3, { leader: sid(3) }, 'version=1');
+    expect([await end, peer.takeSent()]).toEqual([null, []]);
   });
 });

@@ -43,8 +43,8 @@ test('the five-server panel, and a leader that starts a new election', async () 
     `within ${agreed?.atMs} ms all vote for server 5, and after ${lastMs} ms all have said so to each other. ` +
       `Then nothing is said for ${(decided?.atMs ?? 0) - lastMs} ms.`,
   );
-  const anew = { afterFrame: frames.length - 1, action: { kind: 'new election', server: 5 } } as const;
-  const { leader } = (await scenario('five-peers', [anew])).zoo;
+  const reelection = { afterFrame: frames.length - 1, action: { kind: 'new election', server: 5 } } as const;
+  const { leader } = (await scenario('five-peers', [reelection])).zoo;
   expect(TEXT.answerTo('Server 5 leads four followers')).toBe(`Server ${leader?.id}`);
   expect(TEXT.prose).toContain(`Server ${leader?.id} leads, in round ${leader?.vote?.electionEpoch}.`);
 });
@@ -55,11 +55,11 @@ test('the byte-by-byte notification', async () => {
   const config = zoo.verifier.toText();
   const bytes = encodeNotification({ vote, config });
   const sizeBytes = bytes.length - config.length;
-  const [, shown = ''] = /```text\n(0{8} [\s\S]*?)```/.exec(TEXT.source) ?? [];
-  const fields = shown.trim().split('\n').slice(0, -1);
+  const [, documented = ''] = /```text\n(0{8} [\s\S]*?)```/.exec(TEXT.source) ?? [];
+  const fields = documented.trim().split('\n').slice(0, -1);
   expect(fields.map((line) => line.split(' ')[0]).join('')).toBe(bytes.toString('hex', 0, sizeBytes));
-  expect(shown).toContain(`the leader that it wants: ${vote.leader}\n`);
-  expect(shown).toContain(`\n${config.split('\n')[0]} …  ${config.split('\n').at(-1)}\n`);
+  expect(documented).toContain(`the leader that it wants: ${vote.leader}\n`);
+  expect(documented).toContain(`\n${config.split('\n')[0]} …  ${config.split('\n').at(-1)}\n`);
   expect(TEXT.prose).toContain(`A notification has ${sizeBytes} bytes and the sender's configuration`);
 });
 
@@ -74,8 +74,8 @@ test('how late server 5 can start and still win', async () => {
   expect(TEXT.prose).toContain(`Tried with ${seeds} seeds each`);
   const table = TEXT.table('| server 5 starts at | ideal network | normal | faulty |');
   expect(table).toHaveLength(3);
-  let inTimeMs = 0;
-  for (const [when = '', ...shown] of table) {
+  let latestWinningStartMs = 0;
+  for (const [when = '', ...documented] of table) {
     const startMs = Number(/(\d+) ms/.exec(when)?.[1]);
     const counts: string[] = [];
     for (const network of ['ideal', 'normal', 'faulty'] as const) {
@@ -87,10 +87,10 @@ test('how late server 5 can start and still win', async () => {
       }
       counts.push(`${led}`);
     }
-    expect([when, ...shown]).toEqual([when, ...counts]);
-    if (counts[0] === `${seeds}`) inTimeMs = startMs;
+    expect([when, ...documented]).toEqual([when, ...counts]);
+    if (counts[0] === `${seeds}`) latestWinningStartMs = startMs;
   }
-  expect(TEXT.answerTo('Five servers with the same log')).toBe(`Up to ${inTimeMs} ms`);
+  expect(TEXT.answerTo('Five servers with the same log')).toBe(`Up to ${latestWinningStartMs} ms`);
 });
 
 test('the number of notifications', async () => {
@@ -120,12 +120,12 @@ test('a late server follows the established leader despite a later round and a l
   await zoo.simulation.runFor(5100);
   const { entries } = zoo.transcript;
   const decided = entries.findIndex((entry) => by('zk5')(entry) && entry.text.startsWith('follows'));
-  const shown = entries
+  const documented = entries
     .slice(0, decided + 1)
     .filter((entry) => entry.atMs > 5000 && (entry.kind === 'server' || isNotification(entry)))
     .filter((entry) => !/zk[23]/.test(zoo.transcript.text([entry])));
   // The replies carry the leader's new epoch, but the zxid and round with which it was elected.
-  expect(TEXT.source).toContain(`\`\`\`text\n${zoo.transcript.text(shown)}\`\`\``);
+  expect(TEXT.source).toContain(`\`\`\`text\n${zoo.transcript.text(documented)}\`\`\``);
   proves('EL-14');
   const { leader, electionEpoch } = zoo.server(5).vote ?? {};
   expect(TEXT.answerTo('Servers 1 to 4 have been working')).toBe(
@@ -137,11 +137,13 @@ test('the partitioned leader', async () => {
   const { entries } = await scenario('leader-cut-off');
   const at = (machine: string, text: string): number =>
     entries.find((entry) => by(machine)(entry) && entry.text === text)?.atMs ?? Number.NaN;
-  const gaveUpMs = at('zk3', 'returns to LOOKING: lost its quorum of followers');
-  const alone = entries.filter((entry) => isNotification(entry) && by('zk3')(entry) && entry.atMs >= gaveUpMs);
+  const steppedDownMs = at('zk3', 'returns to LOOKING: lost its quorum of followers');
+  const partitionedNotifications = entries.filter(
+    (entry) => isNotification(entry) && by('zk3')(entry) && entry.atMs >= steppedDownMs,
+  );
   const healedMs = at('zk3', 'reachable again');
-  const moments = [...new Set(alone.map(({ atMs }) => atMs))].filter((atMs) => atMs < healedMs);
-  const pauses = moments.slice(1).map((atMs, index) => Math.round(atMs - (moments[index] as number)));
+  const timesMs = [...new Set(partitionedNotifications.map(({ atMs }) => atMs))].filter((atMs) => atMs < healedMs);
+  const intervalsMs = timesMs.slice(1).map((atMs, index) => Math.round(atMs - (timesMs[index] as number)));
   expect(TEXT.table('| ms | with seed 15 |')).toEqual([
     [formatRoundedMs(at('zk3', 'isolated from all other servers')), 'server 3 leads, and is cut off'],
     [
@@ -150,14 +152,14 @@ test('the partitioned leader', async () => {
     ],
     [formatRoundedMs(at('zk1', 'follows server 2, round 2')), '1 follows 2'],
     [formatRoundedMs(at('zk2', 'synchronized, epoch 3')), '2 leads in epoch 3'],
-    [formatRoundedMs(gaveUpMs), '3 has heard nothing of a quorum for four seconds, and gives up'],
+    [formatRoundedMs(steppedDownMs), '3 has heard nothing of a quorum for four seconds, and gives up'],
     [
-      `${formatRoundedMs(moments[1] as number)} to ${formatRoundedMs(moments.at(-1) as number)}`,
-      `3 votes for itself again and again, after pauses of ${pauses.join(', ')} ms`,
+      `${formatRoundedMs(timesMs[1] as number)} to ${formatRoundedMs(timesMs.at(-1) as number)}`,
+      `3 votes for itself again and again, after pauses of ${intervalsMs.join(', ')} ms`,
     ],
     [formatRoundedMs(healedMs), 'everybody is heard again'],
     [formatRoundedMs(at('zk3', 'follows server 2, round 2')), '3 follows 2'],
   ]);
-  const bothLeadMs = gaveUpMs - at('zk2', 'leads, round 2');
+  const bothLeadMs = steppedDownMs - at('zk2', 'leads, round 2');
   expect(TEXT.prose).toContain(`For ${(bothLeadMs / 1000).toFixed(1)} seconds two servers believe that they lead.`);
 });

@@ -34,7 +34,7 @@ function anyNotification(random: SeededRandom): Buffer {
 }
 
 /** Overwrites some bytes and sometimes truncates the message. */
-function damaged(bytes: Buffer, random: SeededRandom): Buffer {
+function corrupt(bytes: Buffer, random: SeededRandom): Buffer {
   const copy = Buffer.from(bytes);
   for (let i = random.integer(4); i > 0; i--) copy[random.integer(copy.length)] = random.integer(256);
   return random.withProbability(1 / 4) ? copy.subarray(0, random.integer(copy.length + 1)) : copy;
@@ -47,21 +47,25 @@ function framed(message: Buffer): Buffer {
 }
 
 /** Everything that one connection sends: an initial message and some notifications, possibly corrupted. */
-function anySpeech(random: SeededRandom, id: bigint): Buffer {
+function anyStream(random: SeededRandom, id: bigint): Buffer {
   const addresses = [{ host: random.withProbability(1 / 2) ? 'zk1' : 'nowhere', port: random.integer(65_536) }];
   const parts = [encodeInitialMessage(serverId(id), addresses, random.withProbability(1 / 2))];
   for (let i = random.integer(6); i > 0; i--) parts.push(framed(anyNotification(random)));
-  return random.withProbability(1 / 2) ? Buffer.concat(parts) : damaged(Buffer.concat(parts), random);
+  return random.withProbability(1 / 2) ? Buffer.concat(parts) : corrupt(Buffer.concat(parts), random);
 }
 
 /** Opens `calls` connections to random servers and sends random data on each. */
-async function beHostile(zoo: SimulatedElection, calls: number, idOf: (random: SeededRandom) => bigint): Promise<void> {
+async function sendRandomStreams(
+  zoo: SimulatedElection,
+  calls: number,
+  idOf: (random: SeededRandom) => bigint,
+): Promise<void> {
   const random = zoo.simulation.random.fork('hostile');
   const { network } = zoo.simulation.machine('hostile').world;
   for (let call = 0; call < calls; call++) {
     const to = [...zoo.servers.values()][random.integer(zoo.servers.size)]?.name as string;
     const connection = network.connect({ host: to, port: ELECTION_PORT }, { data: () => {}, closed: () => {} });
-    connection.write(anySpeech(random, idOf(random)));
+    connection.write(anyStream(random, idOf(random)));
     if (random.withProbability(1 / 2)) connection.end();
     await zoo.simulation.runFor(random.integer(100));
   }
@@ -71,13 +75,13 @@ describe('random messages', () => {
   test('from unknown IDs have no effect, during or after an election', async () => {
     for (let seed = 1; seed <= 20; seed++) {
       const zoo = new SimulatedElection({ ...createElectionPlan(seed, { faults: 0 }), network: 'normal' });
-      await beHostile(zoo, 60, (random) => {
+      await sendRandomStreams(zoo, 60, (random) => {
         const id = anyLong(random);
         return id >= 1n && id <= 9n ? id + 100n : id;
       });
       await zoo.runUntilSettled(20_000);
       const { leader } = zoo;
-      await beHostile(zoo, 30, () => 1000n);
+      await sendRandomStreams(zoo, 30, () => 1000n);
       expect([zoo.isSettled(), zoo.leader]).toEqual([true, leader]);
     }
   });
@@ -88,7 +92,7 @@ describe('random messages', () => {
         { ...createElectionPlan(seed, { faults: 0 }), network: 'normal' },
         { isChecked: false },
       );
-      await beHostile(zoo, 60, (random) => BigInt(1 + random.integer(zoo.servers.size)));
+      await sendRandomStreams(zoo, 60, (random) => BigInt(1 + random.integer(zoo.servers.size)));
       await zoo.runUntilSettled(60_000);
     }
   });

@@ -68,9 +68,9 @@ describe('a notification', () => {
     proves('NF-8');
     const bytes = encodeNotification({ vote, config });
     for (let sizeBytes = 0; sizeBytes < bytes.length; sizeBytes++) {
-      const cut = () => decodeNotification(bytes.subarray(0, sizeBytes));
-      if (sizeBytes === 28 || sizeBytes === 40) expect(cut).not.toThrow();
-      else expect(cut).toThrow(NotificationError);
+      const decodeTruncated = () => decodeNotification(bytes.subarray(0, sizeBytes));
+      if (sizeBytes === 28 || sizeBytes === 40) expect(decodeTruncated).not.toThrow();
+      else expect(decodeTruncated).toThrow(NotificationError);
     }
   });
 
@@ -91,24 +91,26 @@ describe('a notification', () => {
   });
 
   test('of arbitrary bytes either decodes or throws NotificationError', () => {
-    const damaged = fc.tuple(fc.uint8Array({ maxLength: 60 }), fc.nat(120), fc.nat(120)).map(([bytes, at, cut]) => {
-      const damage = Buffer.concat([encodeNotification({ vote, config }), Buffer.alloc(40)]);
-      damage.set(bytes.subarray(0, damage.length - Math.min(at, damage.length)), Math.min(at, damage.length));
-      return damage.subarray(0, cut);
-    });
-    let refused = 0;
+    const corrupted = fc
+      .tuple(fc.uint8Array({ maxLength: 60 }), fc.nat(120), fc.nat(120))
+      .map(([bytes, at, decodeTruncated]) => {
+        const buffer = Buffer.concat([encodeNotification({ vote, config }), Buffer.alloc(40)]);
+        buffer.set(bytes.subarray(0, buffer.length - Math.min(at, buffer.length)), Math.min(at, buffer.length));
+        return buffer.subarray(0, decodeTruncated);
+      });
+    let rejectedCount = 0;
     fc.assert(
-      fc.property(fc.oneof(damaged, fc.uint8Array({ maxLength: 200 }).map(Buffer.from)), (bytes) => {
+      fc.property(fc.oneof(corrupted, fc.uint8Array({ maxLength: 200 }).map(Buffer.from)), (bytes) => {
         try {
           expect(decodeNotification(bytes).vote.state).toMatch(/ing$/);
         } catch (error) {
           expect(error).toBeInstanceOf(NotificationError);
-          refused++;
+          rejectedCount++;
         }
       }),
       { numRuns: 2000 },
     );
-    expect(refused).toBeGreaterThan(100);
+    expect(rejectedCount).toBeGreaterThan(100);
   });
 });
 

@@ -27,7 +27,7 @@ class Fixture {
   /** The messages that managers received, as `from->to: text`. */
   readonly received: string[] = [];
   /** The managers' events. */
-  readonly notices: string[] = [];
+  readonly events: string[] = [];
   /** The configured election addresses. */
   readonly config = new Map<ServerId, Address[]>();
 
@@ -47,7 +47,7 @@ class Fixture {
       {
         id: sid(id),
         electionAddresses: [{ host: `s${id}`, port: PORT }],
-        onEvent: (what: QuorumCnxEvent, peer) => this.notices.push(`${id} ${what}: ${peer}`),
+        onEvent: (kind: QuorumCnxEvent, peer) => this.events.push(`${id} ${kind}: ${peer}`),
         ...options,
       },
       {
@@ -73,17 +73,17 @@ class Fixture {
    * @returns a list to which accepted connections are appended
    */
   async rawListener(port = PORT): Promise<RawPeer[]> {
-    const callers: RawPeer[] = [];
+    const accepted: RawPeer[] = [];
     const { network } = this.simulation.machine('raw').world;
     await this.simulation.settle(
       network.listen({ host: '', port }, (connection) => {
-        const caller = new RawPeer();
-        caller.connection = connection;
-        connection.setHandler(caller);
-        callers.push(caller);
+        const acceptedPeer = new RawPeer();
+        acceptedPeer.connection = connection;
+        connection.setHandler(acceptedPeer);
+        accepted.push(acceptedPeer);
       }),
     );
-    return callers;
+    return accepted;
   }
 
   run(ms: number): Promise<void> {
@@ -91,7 +91,7 @@ class Fixture {
   }
 
   /** The initial messages in the transcript, one per connection, as `from -> to`. */
-  introductions(): string[] {
+  initialMessages(): string[] {
     return this.transcript.entries.flatMap((entry) =>
       entry.kind === 'message' && entry.text.startsWith('this is') ? `${entry.from} -> ${entry.to}` : [],
     );
@@ -105,20 +105,20 @@ class Fixture {
 
 class RawPeer {
   connection: Connection | null = null;
-  heard: Buffer = Buffer.alloc(0);
+  receivedBytes: Buffer = Buffer.alloc(0);
   isClosed = false;
   data(chunk: Buffer): void {
-    this.heard = Buffer.concat([this.heard, chunk]);
+    this.receivedBytes = Buffer.concat([this.receivedBytes, chunk]);
   }
   closed(): void {
     this.isClosed = true;
   }
 }
 
-const intro = (id: bigint | number, addresses: Address[] = [{ host: 'raw', port: PORT }]): Buffer =>
+const initialMessage = (id: bigint | number, addresses: Address[] = [{ host: 'raw', port: PORT }]): Buffer =>
   encodeInitialMessage(serverId(BigInt(id)), addresses, addresses.length > 1);
 
-function bare(id: bigint | number): Buffer {
+function bareId(id: bigint | number): Buffer {
   const bytes = Buffer.alloc(8);
   bytes.writeBigInt64BE(BigInt(id));
   return bytes;
@@ -141,8 +141,8 @@ describe('the server with the higher ID', () => {
     two.send(sid(1), Buffer.from('hello'));
     await zoo.run(10);
     expect(zoo.received).toEqual(['2->1: hello']);
-    expect(zoo.introductions()).toEqual(['s2 -> s1']);
-    expect(zoo.notices).toEqual([]);
+    expect(zoo.initialMessages()).toEqual(['s2 -> s1']);
+    expect(zoo.events).toEqual([]);
   });
 
   test('connects back when the server with the lower ID connects to it', async () => {
@@ -153,12 +153,12 @@ describe('the server with the higher ID', () => {
     one.send(sid(2), Buffer.from('hello'));
     await zoo.run(10);
     expect(zoo.received).toEqual(['1->2: hello']);
-    expect(zoo.introductions()).toEqual(['s1 -> s2', 's2 -> s1']);
-    expect(zoo.notices).toEqual(['1 connect-back requested: 2', '2 connecting back: 1']);
+    expect(zoo.initialMessages()).toEqual(['s1 -> s2', 's2 -> s1']);
+    expect(zoo.events).toEqual(['1 connect-back requested: 2', '2 connecting back: 1']);
     two.send(sid(1), Buffer.from('hello yourself'));
     await zoo.run(10);
     expect(zoo.received).toEqual(['1->2: hello', '2->1: hello yourself']);
-    expect(zoo.introductions()).toHaveLength(2);
+    expect(zoo.initialMessages()).toHaveLength(2);
   });
 
   test('owns the only surviving connection if both connect at the same time', async () => {
@@ -171,12 +171,12 @@ describe('the server with the higher ID', () => {
     await zoo.run(50);
     expect([...new Set(zoo.received)].sort()).toEqual(['1->2: from 1', '2->1: from 2']);
     expect([one.isConnectedTo(sid(2)), two.isConnectedTo(sid(1))]).toEqual([true, true]);
-    const before = zoo.introductions().length;
+    const before = zoo.initialMessages().length;
     one.send(sid(2), Buffer.from('again'));
     two.send(sid(1), Buffer.from('again'));
     await zoo.run(50);
     expect(zoo.received.slice(-2)).toEqual(['1->2: again', '2->1: again']);
-    expect(zoo.introductions()).toHaveLength(before);
+    expect(zoo.initialMessages()).toHaveLength(before);
   });
 
   test('replaces its old connection with a new one', async () => {
@@ -184,14 +184,14 @@ describe('the server with the higher ID', () => {
     const zoo = new Fixture(1);
     zoo.config.set(sid(7), [{ host: 'raw', port: PORT }]);
     const one = await zoo.manager(1);
-    const first = zoo.raw(1, intro(7));
+    const first = zoo.raw(1, initialMessage(7));
     await zoo.run(10);
-    const second = zoo.raw(1, intro(7));
+    const second = zoo.raw(1, initialMessage(7));
     await zoo.run(10);
     expect([first.isClosed, second.isClosed, one.isConnectedTo(sid(7))]).toEqual([true, false, true]);
     one.send(sid(7), Buffer.from('hello'));
     await zoo.run(10);
-    expect([first.heard.length, second.heard]).toEqual([0, frame('hello')]);
+    expect([first.receivedBytes.length, second.receivedBytes]).toEqual([0, frame('hello')]);
   });
 
   test('drops its stale connection when the server with the lower ID connects again', async () => {
@@ -202,14 +202,14 @@ describe('the server with the higher ID', () => {
     zoo.config.set(sid(1), [{ host: 'raw', port: PORT }]);
     two.send(sid(1), Buffer.from('hello'));
     await zoo.run(10);
-    const knock = zoo.raw(2, intro(1));
+    const connectBackRequest = zoo.raw(2, initialMessage(1));
     await zoo.run(10);
     expect(silent.map(({ isClosed }) => isClosed)).toEqual([true, false]);
-    expect(knock.isClosed).toBe(true);
+    expect(connectBackRequest.isClosed).toBe(true);
     // The last message is resent.
-    const [first, second] = silent.map(({ heard }) => heard);
+    const [first, second] = silent.map(({ receivedBytes }) => receivedBytes);
     expect(second).toEqual(first);
-    expect(zoo.notices).toEqual(['2 connecting back: 1', '2 last message resent: 1']);
+    expect(zoo.events).toEqual(['2 connecting back: 1', '2 last message resent: 1']);
   });
 });
 
@@ -265,7 +265,7 @@ describe('messages', () => {
     two.connectAll();
     await zoo.run(10);
     expect(zoo.received).toEqual(['2->1: hello', '2->1: hello']);
-    expect(zoo.notices).toEqual(['2 last message resent: 1']);
+    expect(zoo.events).toEqual(['2 last message resent: 1']);
   });
 
   test('are not resent if there is a newer one', async () => {
@@ -302,14 +302,14 @@ describe('messages', () => {
     const zoo = new Fixture(1);
     await zoo.manager(1);
     const longest = Buffer.alloc(524_288, 'x');
-    const peer = zoo.raw(1, intro(7), frame('ok'), frame(longest));
+    const peer = zoo.raw(1, initialMessage(7), frame('ok'), frame(longest));
     await zoo.run(2000);
     expect(zoo.received.map((text) => text.length)).toEqual([8, 6 + 524_288]);
     expect(peer.isClosed).toBe(false);
     for (const lengthBytes of [0, -1, 524_289, 0x7fff_ffff]) {
       const length = Buffer.alloc(4);
       length.writeInt32BE(lengthBytes);
-      const wrong = zoo.raw(1, intro(8), length, frame('never'));
+      const wrong = zoo.raw(1, initialMessage(8), length, frame('never'));
       await zoo.run(100);
       expect([lengthBytes, wrong.isClosed, zoo.received.length]).toEqual([lengthBytes, true, 2]);
     }
@@ -318,9 +318,9 @@ describe('messages', () => {
   test('are reassembled from arbitrary chunks', async () => {
     const zoo = new Fixture(1);
     await zoo.manager(1);
-    const bytes = Buffer.concat([intro(7), frame('one'), frame('two')]);
+    const bytes = Buffer.concat([initialMessage(7), frame('one'), frame('two')]);
     zoo.raw(1, ...Array.from(bytes, (_, index) => bytes.subarray(index, index + 1)));
-    zoo.raw(1, Buffer.concat([intro(8), frame('three'), frame('four')]));
+    zoo.raw(1, Buffer.concat([initialMessage(8), frame('three'), frame('four')]));
     await zoo.run(500);
     expect(zoo.received.sort()).toEqual(['7->1: one', '7->1: two', '8->1: four', '8->1: three']);
   });
@@ -330,12 +330,12 @@ describe('messages', () => {
     const zoo = new Fixture(1);
     const one = await zoo.manager(1);
     one.send(sid(9), Buffer.from('hello'));
-    zoo.raw(1, intro(9));
+    zoo.raw(1, initialMessage(9));
     await zoo.run(10);
     expect([one.isConnectedTo(sid(9)), zoo.received]).toEqual([true, []]);
     one.send(sid(9), Buffer.from('hello'));
     await zoo.run(10);
-    expect(zoo.introductions()).toEqual(['raw -> s1']);
+    expect(zoo.initialMessages()).toEqual(['raw -> s1']);
   });
 });
 
@@ -347,55 +347,55 @@ describe('a connecting peer', () => {
     network.listen = (address, accept) =>
       listen(address, (connection) => accept(Object.assign(connection, { acceptClaim: (id: ServerId) => id === 3n })));
     await zoo.manager(2);
-    const peers = [1, 3, 4].map((id) => zoo.raw(2, intro(id), frame('hello')));
+    const peers = [1, 3, 4].map((id) => zoo.raw(2, initialMessage(id), frame('hello')));
     await zoo.run(20);
     expect(peers.map(({ isClosed }) => isClosed)).toEqual([true, false, true]);
-    expect([zoo.received, zoo.notices]).toEqual([['3->2: hello'], []]);
+    expect([zoo.received, zoo.events]).toEqual([['3->2: hello'], []]);
   });
 
   test('may send only its ID', async () => {
     proves('QC-02');
     const zoo = new Fixture(1);
     const one = await zoo.manager(1);
-    const peer = zoo.raw(1, bare(7), frame('hello'));
+    const peer = zoo.raw(1, bareId(7), frame('hello'));
     await zoo.run(10);
     expect(zoo.received).toEqual(['7->1: hello']);
     one.send(sid(7), Buffer.from('you too'));
     await zoo.run(10);
-    expect(peer.heard).toEqual(frame('you too'));
+    expect(peer.receivedBytes).toEqual(frame('you too'));
   });
 
   test('with a lower ID is connected back to at its advertised address, or else at the configured one', async () => {
     proves('QC-04', 'QC-05');
     const zoo = new Fixture(3);
     await zoo.manager(3);
-    const callers = await zoo.rawListener();
+    const accepted = await zoo.rawListener();
     const others = await zoo.rawListener(3889);
-    for (const said of [
-      intro(1, [{ host: 'raw', port: 3889 }]),
-      intro(2, [{ host: '0.0.0.0', port: PORT }]),
-      bare(2),
+    for (const advertised of [
+      initialMessage(1, [{ host: 'raw', port: 3889 }]),
+      initialMessage(2, [{ host: '0.0.0.0', port: PORT }]),
+      bareId(2),
     ]) {
       zoo.config.set(sid(2), [{ host: 'raw', port: PORT }]);
-      zoo.raw(3, said);
+      zoo.raw(3, advertised);
       await zoo.run(20);
     }
-    expect([others.length, callers.length]).toEqual([1, 2]);
-    const said = decodeInitialMessage(others[0]?.heard as Buffer)?.message;
-    expect(said).toEqual({ sender: 3n, addresses: [{ host: 's3', port: PORT }] });
+    expect([others.length, accepted.length]).toEqual([1, 2]);
+    const advertised = decodeInitialMessage(others[0]?.receivedBytes as Buffer)?.message;
+    expect(advertised).toEqual({ sender: 3n, addresses: [{ host: 's3', port: PORT }] });
   });
 
   test('without an ID is assigned a negative one', async () => {
     proves('QC-03');
     const zoo = new Fixture(1);
     await zoo.manager(1);
-    const callers = await zoo.rawListener();
+    const accepted = await zoo.rawListener();
     for (const _ of [1, 2]) {
-      zoo.raw(1, intro(MAX_ID));
+      zoo.raw(1, initialMessage(MAX_ID));
       await zoo.run(20);
     }
-    expect(zoo.notices).toEqual(['1 connecting back: -1', '1 connecting back: -2']);
-    for (const caller of callers) caller.connection?.write(frame('hello'));
+    expect(zoo.events).toEqual(['1 connecting back: -1', '1 connecting back: -2']);
+    for (const acceptedPeer of accepted) acceptedPeer.connection?.write(frame('hello'));
     await zoo.run(20);
     expect(zoo.received).toEqual(['-1->1: hello', '-2->1: hello']);
   });
@@ -403,7 +403,7 @@ describe('a connecting peer', () => {
   test('that claims the ID of this server is rejected', async () => {
     const zoo = new Fixture(1);
     const one = await zoo.manager(1);
-    const peer = zoo.raw(1, intro(1), frame('hello'));
+    const peer = zoo.raw(1, initialMessage(1), frame('hello'));
     await zoo.run(20);
     expect([peer.isClosed, one.isConnectedTo(sid(1)), zoo.received]).toEqual([true, false, []]);
     expect(zoo.warnings(1)[0]).toMatch(/as server 1, which is this server's ID/);
@@ -413,7 +413,7 @@ describe('a connecting peer', () => {
     proves('QC-09');
     const zoo = new Fixture(1);
     await zoo.manager(1, { handshakeTimeoutMs: 4000 });
-    const peers = [zoo.raw(1), zoo.raw(1, intro(7).subarray(0, 25)), zoo.raw(1, intro(8))];
+    const peers = [zoo.raw(1), zoo.raw(1, initialMessage(7).subarray(0, 25)), zoo.raw(1, initialMessage(8))];
     await zoo.run(3990);
     expect(peers.map(({ isClosed }) => isClosed)).toEqual([false, false, false]);
     await zoo.run(20);
@@ -424,9 +424,14 @@ describe('a connecting peer', () => {
     proves('QC-02');
     const zoo = new Fixture(1);
     await zoo.manager(1);
-    const nonsense = [bare(-1), bare(-65534), intro(7, [{ host: 'a b', port: 1 }]), Buffer.from('GET / HTTP/1.1\r\n')];
+    const malformed = [
+      bareId(-1),
+      bareId(-65534),
+      initialMessage(7, [{ host: 'a b', port: 1 }]),
+      Buffer.from('GET / HTTP/1.1\r\n'),
+    ];
     // The last one parses as a bare ID followed by an invalid length.
-    const peers = nonsense.map((bytes) => zoo.raw(1, bytes, frame('hello')));
+    const peers = malformed.map((bytes) => zoo.raw(1, bytes, frame('hello')));
     await zoo.run(20);
     expect(peers.map(({ isClosed }) => isClosed)).toEqual([true, true, true, true]);
     expect(zoo.received).toEqual([]);
@@ -445,10 +450,10 @@ describe('a connecting peer', () => {
     proves('ED-09');
     const zoo = new Fixture(2);
     const one = await zoo.manager(1);
-    const member = zoo.raw(1, intro(2));
+    const member = zoo.raw(1, initialMessage(2));
     const peers: RawPeer[] = [];
     for (let id = 1000; id < 1105; id++) {
-      peers.push(zoo.raw(1, intro(id)));
+      peers.push(zoo.raw(1, initialMessage(id)));
       await zoo.run(5);
     }
     expect(peers.filter(({ isClosed }) => isClosed)).toEqual(peers.slice(0, 5));
@@ -464,17 +469,17 @@ describe('a connecting peer', () => {
     const zoo = new Fixture(2);
     const one = await zoo.manager(1);
     for (const id of [2, 9]) {
-      const first = zoo.raw(1, intro(id));
+      const first = zoo.raw(1, initialMessage(id));
       await zoo.run(10);
       one.send(sid(id), Buffer.from('hello'));
       await zoo.run(10);
-      expect(first.heard).toEqual(frame('hello'));
+      expect(first.receivedBytes).toEqual(frame('hello'));
       first.connection?.destroy();
       await zoo.run(10);
     }
-    const again = [2, 9].map((id) => zoo.raw(1, intro(id)));
+    const again = [2, 9].map((id) => zoo.raw(1, initialMessage(id)));
     await zoo.run(10);
-    expect(again.map(({ heard }) => heard.length)).toEqual([frame('hello').length, 0]);
+    expect(again.map(({ receivedBytes }) => receivedBytes.length)).toEqual([frame('hello').length, 0]);
   });
 
   test('outside the configuration is connected back to only while fewer than 20 such attempts are pending', async () => {
@@ -482,19 +487,19 @@ describe('a connecting peer', () => {
     const zoo = new Fixture(1);
     zoo.config.clear();
     await zoo.manager(5000, { electionAddresses: [{ host: 's5000', port: PORT }] });
-    const asked: string[] = [];
+    const connectAttempts: string[] = [];
     zoo.simulation.onEvent((event) => {
-      if (event.kind === 'connect' && event.from === 's5000') asked.push(event.to);
+      if (event.kind === 'connect' && event.from === 's5000') connectAttempts.push(event.to);
     });
     zoo.simulation.machine('hole');
     zoo.simulation.network.partition('s5000', 'hole');
     const addresses = Array.from({ length: 30 }, (_, port) => ({ host: 'hole', port: 1 + port }));
-    for (let id = 1; id <= 30; id++) zoo.raw(5000, intro(id, addresses));
+    for (let id = 1; id <= 30; id++) zoo.raw(5000, initialMessage(id, addresses));
     await zoo.run(20);
-    expect(asked).toHaveLength(20);
+    expect(connectAttempts).toHaveLength(20);
     // Only eight of the thirty addresses that each peer advertised are tried.
     await zoo.run(20_000);
-    expect(asked).toHaveLength(160);
+    expect(connectAttempts).toHaveLength(160);
   });
 });
 
@@ -505,16 +510,16 @@ describe('an outgoing connection', () => {
     await zoo.manager(1);
     const two = await zoo.manager(2);
     zoo.simulation.network.partition('s1', 's2');
-    const asked: number[] = [];
+    const connectAttempts: number[] = [];
     zoo.simulation.onEvent((event) => {
-      if (event.kind === 'connect') asked.push(event.atMs);
+      if (event.kind === 'connect') connectAttempts.push(event.atMs);
     });
     for (let ms = 0; ms < 6000; ms += 100) {
       two.send(sid(1), Buffer.from(`at ${ms}`));
       await zoo.run(100);
     }
-    expect(asked).toHaveLength(2);
-    expect((asked[1] as number) - (asked[0] as number)).toBeGreaterThanOrEqual(5000);
+    expect(connectAttempts).toHaveLength(2);
+    expect((connectAttempts[1] as number) - (connectAttempts[0] as number)).toBeGreaterThanOrEqual(5000);
     expect(zoo.warnings(2)).toEqual([
       expect.stringMatching(/cannot open an election connection to server 1: .*ETIMEDOUT/),
     ]);
@@ -547,7 +552,7 @@ describe('an outgoing connection', () => {
   test('advertises all addresses only if multiAddress is enabled', async () => {
     proves('QC-01');
     const zoo = new Fixture(1);
-    const callers = await zoo.rawListener();
+    const accepted = await zoo.rawListener();
     zoo.config.set(sid(1), [{ host: 'raw', port: PORT }]);
     const electionAddresses = [
       { host: 's2', port: PORT },
@@ -560,8 +565,8 @@ describe('an outgoing connection', () => {
       await zoo.run(10);
       two.halt();
     }
-    const said = callers.map(({ heard }) => decodeInitialMessage(heard)?.message.addresses);
-    expect(said).toEqual([electionAddresses.slice(0, 1), electionAddresses]);
+    const advertised = accepted.map(({ receivedBytes }) => decodeInitialMessage(receivedBytes)?.message.addresses);
+    expect(advertised).toEqual([electionAddresses.slice(0, 1), electionAddresses]);
   });
 });
 
@@ -590,8 +595,8 @@ describe('an address that accepts connections and drops them', () => {
     const { zoo, attemptsMs } = await behindProxy();
     zoo.config.set(sid(to), [{ host: 'raw', port: PORT }]);
     await sendFor(zoo, await zoo.manager(2), to, 8000);
-    const pausesMs = attemptsMs.slice(1).map((atMs, index) => atMs - (attemptsMs[index] as number));
-    expect(pausesMs.map((ms) => Math.round(ms / 100) * 100)).toEqual([0, 0, 100, 200, 400, 800, 1600, 2000, 2000]);
+    const intervalsMs = attemptsMs.slice(1).map((atMs, index) => atMs - (attemptsMs[index] as number));
+    expect(intervalsMs.map((ms) => Math.round(ms / 100) * 100)).toEqual([0, 0, 100, 200, 400, 800, 1600, 2000, 2000]);
   });
 
   test.each([1, 3])('does not hide the second address of a server (server 2 to server %i)', async (to) => {
@@ -630,10 +635,10 @@ describe('listening', () => {
   test('is retried while the port is in use', async () => {
     proves('QC-13');
     const zoo = new Fixture(1);
-    const taken = await zoo.simulation.settle(
+    const occupant = await zoo.simulation.settle(
       zoo.simulation.machine('s1').world.network.listen({ host: '', port: PORT }, () => {}),
     );
-    zoo.simulation.schedule(1500, () => void taken.close());
+    zoo.simulation.schedule(1500, () => void occupant.close());
     const one = await zoo.manager(1);
     expect(zoo.simulation.nowMs).toBeGreaterThanOrEqual(2000);
     expect(zoo.warnings(1)).toHaveLength(2);
@@ -651,10 +656,10 @@ describe('listening', () => {
   test('is retried indefinitely if bindRetries is 0', async () => {
     proves('QC-13');
     const zoo = new Fixture(1);
-    const taken = await zoo.simulation.settle(
+    const occupant = await zoo.simulation.settle(
       zoo.simulation.machine('s1').world.network.listen({ host: '', port: PORT }, () => {}),
     );
-    zoo.simulation.schedule(60_500, () => void taken.close());
+    zoo.simulation.schedule(60_500, () => void occupant.close());
     await zoo.manager(1, { bindRetries: 0 });
     expect(zoo.warnings(1).length).toBeGreaterThan(50);
   });
@@ -689,7 +694,7 @@ test('a halted manager closes all connections and sends nothing more', async () 
   const zoo = new Fixture(3);
   await zoo.manager(1);
   const two = await zoo.manager(2);
-  const peers = [zoo.raw(2), zoo.raw(2, intro(3))];
+  const peers = [zoo.raw(2), zoo.raw(2, initialMessage(3))];
   two.send(sid(1), Buffer.from('hello'));
   await zoo.run(10);
   two.halt();

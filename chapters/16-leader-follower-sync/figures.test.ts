@@ -15,9 +15,9 @@ async function rejoin(serving: RecordedEnsemble, id: number): Promise<string[][]
   const startMs = zoo.simulation.nowMs;
   await zoo.settle(zoo.member(id).start());
   await zoo.simulation.runFor(1000);
-  const own = `zoo${id}`;
-  const rows = serving.rowsSince(startMs).filter(([, from = '', to = '']) => to !== '' && [from, to].includes(own));
-  const end = rows.findIndex(([, , , what]) => what === 'UPTODATE');
+  const name = `zoo${id}`;
+  const rows = serving.rowsSince(startMs).filter(([, from = '', to = '']) => to !== '' && [from, to].includes(name));
+  const end = rows.findIndex(([, , , packet]) => packet === 'UPTODATE');
   return rows.slice(0, end + 1).map(([, ...row]) => row);
 }
 
@@ -68,12 +68,12 @@ test('the table of synchronization plans', () => {
     const index = committed.findLastIndex((txn) => txn.zxid <= from);
     return index < 0 ? null : committed.slice(index);
   };
-  const lasts = [at(2, 3), at(2, 1), at(1, 5), at(1, 4), at(2, 0), at(2, 4), at(1, 6), at(0, 0)];
-  const rows = lasts.map((last) => {
+  const lastZxids = [at(2, 3), at(2, 1), at(1, 5), at(1, 4), at(2, 0), at(2, 4), at(1, 6), at(0, 0)];
+  const rows = lastZxids.map((last) => {
     const plan = planSync(last, at(2, 3), historyFrom);
     const missing = plan.kind === 'snap' ? 'the whole tree' : `${plan.missing.length} transactions`;
-    const back = plan.kind === 'trunc' ? `, back to 0x${hex(plan.truncZxid)}` : '';
-    return [`0x${hex(last)}`, plan.kind.toUpperCase(), `${missing}${back}`];
+    const truncation = plan.kind === 'trunc' ? `, back to 0x${hex(plan.truncZxid)}` : '';
+    return [`0x${hex(last)}`, plan.kind.toUpperCase(), `${missing}${truncation}`];
   });
   expect(TEXT.table("| the follower's last one | it is sent | |")).toEqual(rows);
 });

@@ -14,7 +14,7 @@ import { proves } from '#testing/harness/proves.js';
 const OPTIONS = { extendedTypes: true, digest: true };
 
 /** Builds a tree with nodes 1 to `count`, and two sessions. */
-function dataOf(count: number, dataBytes: number): TreeAndSessions {
+function buildState(count: number, dataBytes: number): TreeAndSessions {
   const sessionTimeoutsMs = new Map([
     [sessionId(0x1_0000_0000_0001n), 4000],
     [sessionId(-5n), 30_000],
@@ -36,7 +36,7 @@ function receive({ simulation, learner }: ChannelPair, last: DataTree['lastProce
 describe('a snapshot stream', () => {
   test('delivers the tree, sessions and ACLs while the leader keeps applying writes', async () => {
     const pair = await createChannelPair();
-    const data = dataOf(400, 3000);
+    const data = buildState(400, 3000);
     const last = data.tree.lastProcessedZxid;
     const sent = sendSnapshot(pair.leader, data);
     for (let id = 401; id <= 420; id++) create(data, id);
@@ -51,21 +51,21 @@ describe('a snapshot stream', () => {
 
   test('that is corrupt yields an error or some tree, and never hangs', async () => {
     const random = new SeededRandom(1);
-    const whole = await bytesOf(dataOf(6, 20));
-    const endings = new Set<string>();
+    const original = await encodeStream(buildState(6, 20));
+    const outcomes = new Set<string>();
     for (let seed = 1; seed <= 400; seed++) {
       const pair = await createChannelPair(seed);
-      pair.leader.send(corrupted(whole, random));
-      const ending = receive(pair, DataTree.fresh(OPTIONS).lastProcessedZxid).then(
+      pair.leader.send(corrupted(original, random));
+      const outcome = receive(pair, DataTree.fresh(OPTIONS).lastProcessedZxid).then(
         () => 'a tree',
         (error: unknown) => {
           expect(error).toBeInstanceOf(ChannelError);
           return (error as Error).message.replace(/".*"|-?\d+/g, '…');
         },
       );
-      endings.add(await ending);
+      outcomes.add(await outcome);
     }
-    expect([...endings].sort()).toEqual([
+    expect([...outcomes].sort()).toEqual([
       'a tree',
       'sent a malformed packet: Unreasonable length = …',
       'sent a snapshot with the wrong signature: …',
@@ -77,7 +77,7 @@ describe('a snapshot stream', () => {
 });
 
 /** Returns the bytes of the snapshot stream. */
-async function bytesOf(data: TreeAndSessions): Promise<Buffer> {
+async function encodeStream(data: TreeAndSessions): Promise<Buffer> {
   const { simulation, leader } = await createChannelPair();
   const sent: Buffer[] = [];
   simulation.onEvent((event) => {
@@ -89,8 +89,8 @@ async function bytesOf(data: TreeAndSessions): Promise<Buffer> {
 }
 
 /** Overwrites a few bytes or removes a range. */
-function corrupted(whole: Buffer, random: SeededRandom): Buffer {
-  const bytes = Buffer.from(whole);
+function corrupted(original: Buffer, random: SeededRandom): Buffer {
+  const bytes = Buffer.from(original);
   const at = random.integer(bytes.length);
   if (random.integer(4) === 0) return Buffer.concat([bytes.subarray(0, at), bytes.subarray(at + random.integer(50))]);
   for (let i = random.integer(3); i >= 0; i--) bytes[random.integer(bytes.length)] = random.integer(256);

@@ -7,23 +7,23 @@ import type { LoggedTxn } from '#32-storage/committed-log.js';
 import { proves } from '#testing/harness/proves.js';
 
 /** `2.3` is transaction 3 of epoch 2. */
-function number(text: string): Zxid {
+function parseZxid(text: string): Zxid {
   const [epoch = '', counter = ''] = text.split('.');
   return zxid((BigInt(epoch) << 32n) + BigInt(counter));
 }
 const txns = (text: string): LoggedTxn[] =>
-  text.split(' ').map((each) => ({ zxid: number(each), bytes: Buffer.from(each) }));
-const textOf = (missing: readonly LoggedTxn[]): string => missing.map(({ bytes }) => bytes.toString()).join(' ');
+  text.split(' ').map((each) => ({ zxid: parseZxid(each), bytes: Buffer.from(each) }));
+const formatTxns = (missing: readonly LoggedTxn[]): string => missing.map(({ bytes }) => bytes.toString()).join(' ');
 
 /** @returns the history from `first`, or from its predecessor if it lacks `first`; null if the history starts later */
-function from(history: readonly LoggedTxn[], first: Zxid): LoggedTxn[] | null {
+function historyFrom(history: readonly LoggedTxn[], first: Zxid): LoggedTxn[] | null {
   const at = history.findLastIndex((txn) => txn.zxid <= first);
   return at === -1 ? null : history.slice(at);
 }
 
 function plan(learner: string, leader: string): SyncPlan {
   const history = txns(leader);
-  return planSync(number(learner), history.at(-1)?.zxid ?? zxid(0n), (first) => from(history, first));
+  return planSync(parseZxid(learner), history.at(-1)?.zxid ?? zxid(0n), (first) => historyFrom(history, first));
 }
 
 describe('planSync', () => {
@@ -45,10 +45,12 @@ describe('planSync', () => {
     ],
     ['the histories diverged before a later epoch', '1.5', '1.2 1.4 2.1', 'snap', '', 'SY-7'],
     ["the leader's history does not reach back far enough", '1.1', '1.4 1.5', 'snap', '', 'SY-6'],
-  ])('when %s', (_what, learner, leader, how, missing, id) => {
-    const made = plan(learner, leader);
-    expect(made.kind === 'trunc' ? `trunc ${textOf(txnsUpTo(leader, made.truncZxid).slice(-1))}` : made.kind).toBe(how);
-    expect(made.kind === 'snap' ? '' : textOf(made.missing)).toBe(missing);
+  ])('when %s', (_description, learner, leader, expectedKind, missing, id) => {
+    const syncPlan = plan(learner, leader);
+    expect(
+      syncPlan.kind === 'trunc' ? `trunc ${formatTxns(txnsUpTo(leader, syncPlan.truncZxid).slice(-1))}` : syncPlan.kind,
+    ).toBe(expectedKind);
+    expect(syncPlan.kind === 'snap' ? '' : formatTxns(syncPlan.missing)).toBe(missing);
     proves(id);
   });
 
@@ -61,18 +63,19 @@ describe('planSync', () => {
         fc.nat(),
         fc.nat({ max: 2 }),
         fc.nat({ max: 3 }),
-        (lengths, shared, lost, forgotten) => {
-          const leader = lengths.flatMap((length, i) => txns(epochOf(i + 1, length)));
+        (lengths, shared, lost, evictedCount) => {
+          const leader = lengths.flatMap((length, i) => txns(txnsOfEpoch(i + 1, length)));
           const learner = leader.slice(0, 1 + (shared % leader.length));
           const last = learner.at(-1)?.zxid ?? zxid(0n);
           // Uncommitted proposals that only the learner received before the epoch ended.
           const isEndOfEpoch = !leader.some(({ zxid: other }) => other === last + 1n);
-          if (isEndOfEpoch) for (let i = 1; i <= lost; i++) learner.push({ zxid: zxid(last + BigInt(i)), bytes: LOST });
-          const known = leader.slice(forgotten % leader.length);
+          if (isEndOfEpoch)
+            for (let i = 1; i <= lost; i++) learner.push({ zxid: zxid(last + BigInt(i)), bytes: UNCOMMITTED_BYTES });
+          const retained = leader.slice(evictedCount % leader.length);
           const lastOf = (history: readonly LoggedTxn[]): Zxid => history.at(-1)?.zxid ?? zxid(0n);
-          const made = planSync(lastOf(learner), lastOf(leader), (first) => from(known, first));
-          kinds.add(made.kind);
-          expect(textOf(followed(made, learner, leader))).toBe(textOf(leader));
+          const syncPlan = planSync(lastOf(learner), lastOf(leader), (first) => historyFrom(retained, first));
+          kinds.add(syncPlan.kind);
+          expect(formatTxns(applyPlan(syncPlan, learner, leader))).toBe(formatTxns(leader));
         },
       ),
       { numRuns: 2000 },
@@ -82,13 +85,17 @@ describe('planSync', () => {
 });
 
 const txnsUpTo = (text: string, last: Zxid): LoggedTxn[] => txns(text).filter((txn) => txn.zxid <= last);
-const epochOf = (epoch: number, length: number): string =>
+const txnsOfEpoch = (epoch: number, length: number): string =>
   Array.from({ length }, (_, i) => `${epoch}.${i + 1}`).join(' ');
-const LOST = Buffer.from('lost');
+const UNCOMMITTED_BYTES = Buffer.from('lost');
 
 /** Returns the learner's history after it has carried out the plan. */
-function followed(made: SyncPlan, learner: readonly LoggedTxn[], leader: readonly LoggedTxn[]): readonly LoggedTxn[] {
-  if (made.kind === 'snap') return leader;
-  const kept = made.kind === 'diff' ? learner : learner.filter((txn) => txn.zxid <= made.truncZxid);
-  return [...kept, ...made.missing];
+function applyPlan(
+  syncPlan: SyncPlan,
+  learner: readonly LoggedTxn[],
+  leader: readonly LoggedTxn[],
+): readonly LoggedTxn[] {
+  if (syncPlan.kind === 'snap') return leader;
+  const kept = syncPlan.kind === 'diff' ? learner : learner.filter((txn) => txn.zxid <= syncPlan.truncZxid);
+  return [...kept, ...syncPlan.missing];
 }

@@ -19,17 +19,17 @@ const MULTI_ADDRESS = { 'multiAddress.enabled': 'true' };
 const SILENT = { info() {}, warn() {}, error() {} };
 
 /** One address per member. Its ports are proxied to the member, and refuse connections while the network is down. */
-class OneNetwork implements AsyncDisposable {
+class SwitchableNetwork implements AsyncDisposable {
   readonly ports = new Map<number, MemberPorts>();
-  private gates: SwitchableProxy[] = [];
+  private proxies: SwitchableProxy[] = [];
   private readonly members: readonly EnsembleMember[];
 
   private constructor(members: readonly EnsembleMember[]) {
     this.members = members;
   }
 
-  static async among(members: Iterable<EnsembleMember>): Promise<OneNetwork> {
-    const network = new OneNetwork([...members]);
+  static async create(members: Iterable<EnsembleMember>): Promise<SwitchableNetwork> {
+    const network = new SwitchableNetwork([...members]);
     for (const { id } of network.members)
       network.ports.set(id, { quorumPort: await freePort(), electionPort: await freePort() });
     await network.up();
@@ -38,16 +38,16 @@ class OneNetwork implements AsyncDisposable {
 
   async up(): Promise<void> {
     for (const { id, quorumPort, electionPort } of this.members) {
-      const here = this.ports.get(id) as MemberPorts;
-      this.gates.push(
-        await startSwitchableProxy(quorumPort, here.quorumPort),
-        await startSwitchableProxy(electionPort, here.electionPort),
+      const ports = this.ports.get(id) as MemberPorts;
+      this.proxies.push(
+        await startSwitchableProxy(quorumPort, ports.quorumPort),
+        await startSwitchableProxy(electionPort, ports.electionPort),
       );
     }
   }
 
   async down(): Promise<void> {
-    for (const gate of this.gates.splice(0)) await gate[Symbol.asyncDispose]();
+    for (const proxy of this.proxies.splice(0)) await proxy[Symbol.asyncDispose]();
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -61,8 +61,8 @@ describeWithPeers([peers.apacheServer], 'members with two addresses each', () =>
     { implementations: ['apache', 'ours', 'ours'] },
   ])('form an ensemble over whichever network is up: $implementations', async ({ implementations }) => {
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], { ...GENEROUS_LIMITS, ...MULTI_ADDRESS });
-    await using one = await OneNetwork.among(zoo.members.values());
-    await using other = await OneNetwork.among(zoo.members.values());
+    await using one = await SwitchableNetwork.create(zoo.members.values());
+    await using other = await SwitchableNetwork.create(zoo.members.values());
     zoo.portsFor = (_, { id }) => [one, other].flatMap(({ ports }) => ports.get(id) ?? []);
     const properties = { 'zookeeper.multiAddress.enabled': 'true' };
     await Promise.all(

@@ -45,7 +45,7 @@ describeWithPeers([peers.apacheServer], 'members that are killed while clients w
     await load.waitForWrites(100);
     const before = await mismatches();
     await load.waitForWrites(100);
-    await expectAllThere(zoo, load);
+    await expectNoWriteLost(zoo, load);
     expect(await mismatches()).toEqual(before);
   });
 });
@@ -57,7 +57,7 @@ async function digestMismatches(zoo: EnsembleUnderTest, id: number): Promise<num
   return Number(line.exec(report)?.[1]);
 }
 
-async function expectAllThere(zoo: EnsembleUnderTest, load: EnsembleLoad): Promise<void> {
+async function expectNoWriteLost(zoo: EnsembleUnderTest, load: EnsembleLoad): Promise<void> {
   const acknowledged = await load.stop();
   const tree = await readConvergedTree(zoo);
   expect(acknowledged.filter((path) => !(path in tree))).toEqual([]);

@@ -17,10 +17,10 @@ const NODES = ['/kazoo', '/c', '/shell', '/node'] as const;
 describeWithPeers([peers.kazoo, peers.cClient, peers.zkCli], 'third-party clients', () => {
   test('keep their sessions while every member is killed once', async () => {
     await using zoo = await startEnsemble(3, { config: { tickTime: 500, maxSessionTimeout: 40_000 } });
-    const us = await connect(zoo.connectString, { sessionTimeoutMs: 20_000 });
+    const verifier = await connect(zoo.connectString, { sessionTimeoutMs: 20_000 });
     const stats = async (): Promise<Stat[]> => {
-      await us.sync('/'); // the nodes were created through other members
-      return Promise.all(NODES.map(async (path) => (await us.getData(path)).stat));
+      await verifier.sync('/'); // the nodes were created through other members
+      return Promise.all(NODES.map(async (path) => (await verifier.getData(path)).stat));
     };
 
     await using kazoo = spawnInteractive(systemPython, ['-c', kazooProgram(zoo.connectString)]);
@@ -54,12 +54,12 @@ describeWithPeers([peers.kazoo, peers.cClient, peers.zkCli], 'third-party client
     }
     expect(await stats()).toEqual(before);
 
-    for (const path of NODES) await us.setData(path, 'after');
+    for (const path of NODES) await verifier.setData(path, 'after');
     await kazoo.waitFor(/data after\n/);
     await cClient.waitFor(/CHANGED_EVENT state = CONNECTED_STATE for path \/c\n/);
     await shell.waitFor(/state:SyncConnected type:NodeDataChanged path:\/shell\n/);
     expect(await event).toBe('NODE_DATA_CHANGED[3]@/node');
-    await us.close();
+    await verifier.close();
   });
 });
 

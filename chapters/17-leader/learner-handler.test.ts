@@ -58,22 +58,22 @@ class ScriptedLearner {
   static async join(): Promise<ScriptedLearner> {
     const learner = await ScriptedLearner.connect();
     await learner.catchUp(PacketType.followerInfo, 3n);
-    learner.say(PacketType.ack, epochZxid(EPOCH));
-    await learner.hear(PacketType.upToDate);
-    learner.say(PacketType.ack, epochZxid(EPOCH));
+    learner.send(PacketType.ack, epochZxid(EPOCH));
+    await learner.readUntil(PacketType.upToDate);
+    learner.send(PacketType.ack, epochZxid(EPOCH));
     return learner;
   }
 
   /** Runs the handshake up to NEWLEADER, without acknowledging it. */
-  async catchUp(as: number, id: bigint): Promise<void> {
-    this.say(as, zxid(0n), encodeLearnerInfo(id, 0n));
-    await this.hear(PacketType.leaderInfo);
-    this.say(PacketType.ackEpoch, zxid(0n), encodeInt(0));
-    await this.hear(PacketType.newLeader);
+  async catchUp(infoType: number, id: bigint): Promise<void> {
+    this.send(infoType, zxid(0n), encodeLearnerInfo(id, 0n));
+    await this.readUntil(PacketType.leaderInfo);
+    this.send(PacketType.ackEpoch, zxid(0n), encodeInt(0));
+    await this.readUntil(PacketType.newLeader);
   }
 
-  say(type: number, number = NONE, data: Uint8Array | null = null, authinfo: Id[] | null = null): void {
-    this.channel.send(encodeRawPacket(type, number, data, authinfo));
+  send(type: number, packetZxid = NONE, data: Uint8Array | null = null, authinfo: Id[] | null = null): void {
+    this.channel.send(encodeRawPacket(type, packetZxid, data, authinfo));
   }
 
   next(): Promise<QuorumPacket> {
@@ -81,17 +81,17 @@ class ScriptedLearner {
   }
 
   /** Reads the snapshot that follows a SNAP. */
-  async takeTree(last: Zxid): Promise<void> {
+  async readSnapshot(last: Zxid): Promise<void> {
     await zoo.settle(receiveSnapshot(this.channel, { extendedTypes: true, digest: true }, last));
   }
 
   /** Reads up to the next packet of this type, replying to pings and recording proposals on the way. */
-  async hear(type: number): Promise<QuorumPacket> {
+  async readUntil(type: number): Promise<QuorumPacket> {
     for (;;) {
       const packet = await this.next();
       if (packet.type === PacketType.proposal) this.proposed.push(packet);
       if (packet.type === type) return packet;
-      if (packet.type === PacketType.ping) this.say(PacketType.ping, packet.zxid, Buffer.alloc(0));
+      if (packet.type === PacketType.ping) this.send(PacketType.ping, packet.zxid, Buffer.alloc(0));
     }
   }
 
@@ -103,7 +103,7 @@ class ScriptedLearner {
     archive.writeInt(opcode);
     if (typeof body === 'number') archive.writeInt(body);
     else if (body !== null) body[0].write(archive, body[1]);
-    this.say(PacketType.request, NONE, archive.bytes(), []);
+    this.send(PacketType.request, NONE, archive.bytes(), []);
   }
 
   create(path: string, session = SESSION): void {
@@ -111,31 +111,31 @@ class ScriptedLearner {
   }
 
   /** Waits for the next committed transaction. */
-  async committed(): Promise<Transaction> {
-    const { zxid: number } = await this.hear(PacketType.commit);
+  async nextCommit(): Promise<Transaction> {
+    const { zxid: packetZxid } = await this.readUntil(PacketType.commit);
     const proposal = this.proposed.shift();
-    expect(proposal?.zxid).toBe(number);
+    expect(proposal?.zxid).toBe(packetZxid);
     return decodeTransaction(proposal?.data ?? Buffer.alloc(0));
   }
 }
 
 test('a follower goes through discovery and synchronization, and then receives pings', async () => {
   const learner = await ScriptedLearner.connect();
-  learner.say(PacketType.followerInfo, zxid(0n), encodeLearnerInfo(3n, 0n));
+  learner.send(PacketType.followerInfo, zxid(0n), encodeLearnerInfo(3n, 0n));
   expect(await learner.next()).toEqual({
     type: PacketType.leaderInfo,
     zxid: epochZxid(EPOCH),
     data: Buffer.from('00010000', 'hex'),
     authinfo: null,
   });
-  learner.say(PacketType.ackEpoch, zxid(0n), encodeInt(0));
+  learner.send(PacketType.ackEpoch, zxid(0n), encodeInt(0));
   expect(await learner.next()).toMatchObject({ type: PacketType.diff, data: null });
   const newLeader = await learner.next();
   expect(newLeader).toMatchObject({ type: PacketType.newLeader, zxid: epochZxid(EPOCH) });
   expect(newLeader.data?.toString()).toBe(zoo.verifier.toText());
-  learner.say(PacketType.ack, epochZxid(EPOCH));
+  learner.send(PacketType.ack, epochZxid(EPOCH));
   expect(await learner.next()).toEqual({ type: PacketType.upToDate, zxid: NONE, data: null, authinfo: null });
-  learner.say(PacketType.ack, epochZxid(EPOCH));
+  learner.send(PacketType.ack, epochZxid(EPOCH));
   expect(await learner.next()).toMatchObject({ type: PacketType.ping, data: null });
   proves('QP-03', 'QP-10', 'QP-11', 'QP-12', 'QP-13', 'QP-17', 'QP-18', 'SY-14', 'ZB-06', 'ZB-08');
 });
@@ -146,12 +146,12 @@ describe('a connecting learner', () => {
     // Larger than the connection's buffers, so the transfer cannot finish until the learner reads.
     for (let node = 1; node <= 8; node++) await zoo.settle(client.create(`/${node}`, Buffer.alloc(1_000_000)));
     const learner = await ScriptedLearner.connect();
-    learner.say(PacketType.followerInfo, zxid(0n), encodeLearnerInfo(3n, 0n));
-    await learner.hear(PacketType.leaderInfo);
-    learner.say(PacketType.ackEpoch, zxid(7n), encodeInt(0));
-    const { zxid: last } = await learner.hear(PacketType.snap);
+    learner.send(PacketType.followerInfo, zxid(0n), encodeLearnerInfo(3n, 0n));
+    await learner.readUntil(PacketType.leaderInfo);
+    learner.send(PacketType.ackEpoch, zxid(7n), encodeInt(0));
+    const { zxid: last } = await learner.readUntil(PacketType.snap);
     await zoo.settle(client.create('/meanwhile'));
-    await learner.takeTree(last);
+    await learner.readSnapshot(last);
     const types = [await learner.next(), await learner.next(), await learner.next()].map(({ type }) => type);
     expect(types).toEqual([PacketType.proposal, PacketType.commit, PacketType.newLeader]);
     proves('SY-11', 'SY-14');
@@ -166,20 +166,20 @@ describe('a connecting learner', () => {
       'uses protocol version 0x0,',
     ],
     ['a newer configuration', PacketType.followerInfo, encodeLearnerInfo(3n, 7n), 'a newer configuration: version 7'],
-  ])('with %s is rejected', async (_what, type, data, why) => {
+  ])('with %s is rejected', async (_description, type, data, reason) => {
     const learner = await ScriptedLearner.connect();
-    learner.say(type, zxid(0n), data);
+    learner.send(type, zxid(0n), data);
     await expect(learner.next()).rejects.toThrow(ChannelError);
-    expect(warnings()).toEqual([expect.stringContaining(why)]);
+    expect(warnings()).toEqual([expect.stringContaining(reason)]);
     proves('ZB-05');
   });
 
   test('without a server id is assigned one', async () => {
     const learner = await ScriptedLearner.connect();
-    learner.say(PacketType.observerInfo, zxid(0n));
-    await learner.hear(PacketType.leaderInfo);
-    learner.say(PacketType.ackEpoch, zxid(0n), encodeInt(0));
-    await learner.hear(PacketType.newLeader);
+    learner.send(PacketType.observerInfo, zxid(0n));
+    await learner.readUntil(PacketType.leaderInfo);
+    learner.send(PacketType.ackEpoch, zxid(0n), encodeInt(0));
+    await learner.readUntil(PacketType.newLeader);
     const log = zoo.member(2).machine.logEntries.map(({ message }) => message);
     expect(log).toContainEqual(expect.stringMatching(/^synchronizing observer -1:/));
     proves('ZB-26');
@@ -202,8 +202,8 @@ describe('a connecting learner', () => {
     ]);
     await follower.catchUp(PacketType.followerInfo, 3n);
     for (const ready of [first, follower]) {
-      ready.say(PacketType.ack, epochZxid(EPOCH));
-      await ready.hear(PacketType.upToDate);
+      ready.send(PacketType.ack, epochZxid(EPOCH));
+      await ready.readUntil(PacketType.upToDate);
     }
     await third.catchUp(PacketType.observerInfo, 8n);
     proves('CF-59');
@@ -211,13 +211,13 @@ describe('a connecting learner', () => {
 
   test('must acknowledge NEWLEADER before it sends anything else', async () => {
     const learner = await ScriptedLearner.connect();
-    learner.say(PacketType.followerInfo, zxid(0n), encodeLearnerInfo(3n, 0n));
-    await learner.hear(PacketType.leaderInfo);
-    learner.say(PacketType.ackEpoch, zxid(0n), encodeInt(0));
-    await learner.hear(PacketType.newLeader);
-    learner.say(PacketType.ack, epochZxid(EPOCH + 1n));
-    learner.say(PacketType.ping, NONE, Buffer.alloc(0));
-    await expect(learner.hear(PacketType.upToDate)).rejects.toThrow(ChannelError);
+    learner.send(PacketType.followerInfo, zxid(0n), encodeLearnerInfo(3n, 0n));
+    await learner.readUntil(PacketType.leaderInfo);
+    learner.send(PacketType.ackEpoch, zxid(0n), encodeInt(0));
+    await learner.readUntil(PacketType.newLeader);
+    learner.send(PacketType.ack, epochZxid(EPOCH + 1n));
+    learner.send(PacketType.ping, NONE, Buffer.alloc(0));
+    await expect(learner.readUntil(PacketType.upToDate)).rejects.toThrow(ChannelError);
     expect(warnings()).toEqual([expect.stringContaining('sent PING instead of ACK')]);
     proves('ZB-28', 'ZB-30');
   });
@@ -228,33 +228,33 @@ describe('in the broadcast phase', () => {
   beforeEach(async () => {
     learner = await ScriptedLearner.join();
     learner.request(OpCode.createSession, TIMEOUT_MS);
-    expect((await learner.committed()).body).toEqual({ type: OpCode.createSession, record: { timeOut: TIMEOUT_MS } });
+    expect((await learner.nextCommit()).body).toEqual({ type: OpCode.createSession, record: { timeOut: TIMEOUT_MS } });
   });
 
   test('a forwarded write is proposed and committed, even if it fails', async () => {
     learner.create('/a');
     learner.create('/a');
-    const [made, refused] = [await learner.committed(), await learner.committed()];
-    expect(made).toMatchObject({ header: { clientId: SESSION, cxid: 2 }, body: { record: { path: '/a' } } });
-    expect(refused).toMatchObject({ header: { cxid: 3 }, body: { record: { err: ErrorCode.NodeExists } } });
+    const [created, rejected] = [await learner.nextCommit(), await learner.nextCommit()];
+    expect(created).toMatchObject({ header: { clientId: SESSION, cxid: 2 }, body: { record: { path: '/a' } } });
+    expect(rejected).toMatchObject({ header: { cxid: 3 }, body: { record: { err: ErrorCode.NodeExists } } });
     proves('QP-01', 'QP-02', 'QP-04', 'ZB-35');
   });
 
   test('a write of an unknown or moved session becomes an error transaction', async () => {
     learner.create('/a', 99n);
-    expect((await learner.committed()).body.record).toEqual({ err: ErrorCode.SessionExpired });
+    expect((await learner.nextCommit()).body.record).toEqual({ err: ErrorCode.SessionExpired });
     const client = await zoo.settle(zoo.connect('alice', { to: 1 }));
-    await learner.committed();
+    await learner.nextCommit();
     learner.create('/a', client.sessionId);
-    expect((await learner.committed()).body.record).toEqual({ err: ErrorCode.SessionMoved });
+    expect((await learner.nextCommit()).body.record).toEqual({ err: ErrorCode.SessionMoved });
     proves('ZB-34');
   });
 
   test('a forwarded sync is answered after the commits that precede it', async () => {
     learner.create('/a');
     learner.request(OpCode.sync, [SyncRequest, { path: '/' }]);
-    await learner.committed();
-    expect(await learner.hear(PacketType.sync)).toEqual({
+    await learner.nextCommit();
+    expect(await learner.readUntil(PacketType.sync)).toEqual({
       type: PacketType.sync,
       zxid: 0n,
       data: null,
@@ -264,31 +264,31 @@ describe('in the broadcast phase', () => {
   });
 
   test('REVALIDATE reports whether a session is open', async () => {
-    for (const [session, answer] of [
+    for (const [session, isOpen] of [
       [SESSION, 1],
       [99n, 0],
     ] as const) {
-      const question = Buffer.alloc(12);
-      question.writeBigInt64BE(session);
-      question.writeInt32BE(TIMEOUT_MS, 8);
-      learner.say(PacketType.revalidate, NONE, question);
-      const { zxid: number, data } = await learner.hear(PacketType.revalidate);
-      expect([number, data]).toEqual([NONE, Buffer.concat([question.subarray(0, 8), Buffer.from([answer])])]);
+      const payload = Buffer.alloc(12);
+      payload.writeBigInt64BE(session);
+      payload.writeInt32BE(TIMEOUT_MS, 8);
+      learner.send(PacketType.revalidate, NONE, payload);
+      const { zxid: packetZxid, data } = await learner.readUntil(PacketType.revalidate);
+      expect([packetZxid, data]).toEqual([NONE, Buffer.concat([payload.subarray(0, 8), Buffer.from([isOpen])])]);
     }
     proves('QP-06');
   });
 
   test('ping replies keep a session alive, and it expires when they omit it', async () => {
-    const heard = Buffer.alloc(12);
-    heard.writeBigInt64BE(SESSION);
-    heard.writeInt32BE(TIMEOUT_MS, 8);
+    const activeSessions = Buffer.alloc(12);
+    activeSessions.writeBigInt64BE(SESSION);
+    activeSessions.writeInt32BE(TIMEOUT_MS, 8);
     const startMs = zoo.simulation.nowMs;
     let lastHeardMs = startMs;
     for (;;) {
-      const { type, zxid: number, data } = await learner.next();
+      const { type, zxid: packetZxid, data } = await learner.next();
       const isTouched = zoo.simulation.nowMs < startMs + 4 * TIMEOUT_MS;
       if (isTouched) lastHeardMs = zoo.simulation.nowMs;
-      if (type === PacketType.ping) learner.say(type, number, isTouched ? heard : Buffer.alloc(0));
+      if (type === PacketType.ping) learner.send(type, packetZxid, isTouched ? activeSessions : Buffer.alloc(0));
       else {
         expect(decodeTransaction(data ?? Buffer.alloc(0)).header.type).toBe(OpCode.closeSession);
         break;
@@ -300,11 +300,11 @@ describe('in the broadcast phase', () => {
   });
 
   test('a follower that replies to pings but acknowledges no proposal is disconnected after syncLimit', async () => {
-    for (let i = 0; i < 3; i++) learner.say(PacketType.ping, (await learner.hear(PacketType.ping)).zxid);
+    for (let i = 0; i < 3; i++) learner.send(PacketType.ping, (await learner.readUntil(PacketType.ping)).zxid);
     learner.create('/a');
-    const { zxid: proposed } = await learner.hear(PacketType.proposal);
+    const { zxid: proposed } = await learner.readUntil(PacketType.proposal);
     const proposedMs = zoo.simulation.nowMs;
-    await expect(learner.hear(PacketType.snap)).rejects.toThrow(ChannelError);
+    await expect(learner.readUntil(PacketType.snap)).rejects.toThrow(ChannelError);
     expect(zoo.simulation.nowMs - proposedMs).toBeGreaterThanOrEqual(10_000);
     expect(zoo.simulation.nowMs - proposedMs).toBeLessThan(12_500);
     expect(warnings()).toEqual([
@@ -314,8 +314,8 @@ describe('in the broadcast phase', () => {
   });
 
   test('a learner that sends a PROPOSAL is disconnected', async () => {
-    learner.say(PacketType.proposal);
-    await expect(learner.hear(PacketType.snap)).rejects.toThrow(ChannelError);
+    learner.send(PacketType.proposal);
+    await expect(learner.readUntil(PacketType.snap)).rejects.toThrow(ChannelError);
     expect(warnings()).toEqual([expect.stringContaining('sent an unexpected PROPOSAL')]);
   });
 });

@@ -17,38 +17,38 @@ const verifier = parseQuorum(SERVERS.join('\n'), 'servers');
 const LEADER = serverId(1n);
 
 /** The effects on the sink, in order, such as `followers: commit 1`. */
-let done: string[];
+let effects: string[];
 let proposals: Proposals<LoggedTxn>;
 beforeEach(() => {
-  done = [];
+  effects = [];
   proposals = new Proposals({ id: LEADER, verifier }, 1n, {
-    sendToFollowers: (packet) => done.push(`followers: ${formatPacket(packet)}`),
-    sendToObservers: (packet) => done.push(`observers: ${formatPacket(packet)}`),
-    log: (txn) => done.push(`log ${counterOf(txn.zxid)}`),
-    apply: (txn) => done.push(`apply ${counterOf(txn.zxid)}`),
+    sendToFollowers: (packet) => effects.push(`followers: ${formatPacket(packet)}`),
+    sendToObservers: (packet) => effects.push(`observers: ${formatPacket(packet)}`),
+    log: (txn) => effects.push(`log ${counterOf(txn.zxid)}`),
+    apply: (txn) => effects.push(`apply ${counterOf(txn.zxid)}`),
   });
 });
 
 const NAMES = new Map<number, string>(Object.entries(PacketType).map(([name, type]) => [type, name]));
-const counterOf = (number: bigint): bigint => BigInt.asUintN(32, number);
+const counterOf = (txnZxid: bigint): bigint => BigInt.asUintN(32, txnZxid);
 
 function formatPacket(bytes: Buffer): string {
-  const { type, zxid: number, data } = QuorumPacket.read(new BinaryInputArchive(bytes));
-  return [NAMES.get(type), counterOf(number), ...(data ? [data] : [])].join(' ');
+  const { type, zxid: txnZxid, data } = QuorumPacket.read(new BinaryInputArchive(bytes));
+  return [NAMES.get(type), counterOf(txnZxid), ...(data ? [data] : [])].join(' ');
 }
 
-const numbered = (counter: bigint): Zxid => zxid(0x1_0000_0000n + counter);
+const zxidAt = (counter: bigint): Zxid => zxid(0x1_0000_0000n + counter);
 const propose = (...counters: bigint[]): boolean[] =>
-  counters.map((counter) => proposals.propose({ zxid: numbered(counter), bytes: Buffer.from(`txn${counter}`) }));
-const acknowledge = (id: bigint, counter: bigint): void => proposals.processAck(serverId(id), numbered(counter));
-const applied = (): string[] => done.filter((text) => text.startsWith('apply')).map((text) => text.slice(6));
+  counters.map((counter) => proposals.propose({ zxid: zxidAt(counter), bytes: Buffer.from(`txn${counter}`) }));
+const acknowledge = (id: bigint, counter: bigint): void => proposals.processAck(serverId(id), zxidAt(counter));
+const applied = (): string[] => effects.filter((text) => text.startsWith('apply')).map((text) => text.slice(6));
 
 test('a proposal goes to the followers before the leader logs it, and to observers only once committed', () => {
   propose(1n);
-  expect(done.splice(0)).toEqual(['followers: proposal 1 txn1', 'log 1']);
+  expect(effects.splice(0)).toEqual(['followers: proposal 1 txn1', 'log 1']);
   acknowledge(1n, 1n);
   acknowledge(2n, 1n);
-  expect(done).toEqual(['followers: commit 1', 'observers: inform 1 txn1', 'apply 1']);
+  expect(effects).toEqual(['followers: commit 1', 'observers: inform 1 txn1', 'apply 1']);
   proves('ZB-09');
 });
 
@@ -69,7 +69,7 @@ describe('a proposal is committed', () => {
     acknowledge(1n, 3n);
     acknowledge(2n, 2n);
     expect(applied()).toEqual(['1', '2']);
-    expect(proposals.outstandingProposals.map(({ zxid: number }) => number)).toEqual([numbered(3n)]);
+    expect(proposals.outstandingProposals.map(({ zxid: txnZxid }) => txnZxid)).toEqual([zxidAt(3n)]);
     acknowledge(3n, 3n);
     expect(applied()).toEqual(['1', '2', '3']);
   });
@@ -105,58 +105,58 @@ test("proposals are rejected once the epoch's zxid counter is exhausted", () => 
 });
 
 describe('a read barrier', () => {
-  let told: string[];
+  let released: string[];
   /** @returns the heartbeat id that is sent to the followers */
-  const ask = (name: string): Zxid => {
-    proposals.readBarrier(() => told.push(name));
+  const addBarrier = (name: string): Zxid => {
+    proposals.readBarrier(() => released.push(name));
     return proposals.pingZxid;
   };
-  const answer = (call: Zxid, ...ids: bigint[]): void => {
-    for (const id of ids) proposals.onPingReply(serverId(id), call);
+  const replyToPing = (heartbeatId: Zxid, ...ids: bigint[]): void => {
+    for (const id of ids) proposals.onPingReply(serverId(id), heartbeatId);
   };
   beforeEach(() => {
-    told = [];
+    released = [];
   });
 
   test('is released with all earlier ones when a quorum has replied to its heartbeat', () => {
-    ask('first');
-    const second = ask('second');
-    expect(done.at(-1)).toBe(`followers: ping ${second}`);
-    answer(second, 4n, 5n);
-    expect(told).toEqual([]);
-    answer(second, 2n);
-    expect(told).toEqual(['first', 'second']);
-    expect([proposals.pendingSyncCount, proposals.pingZxid]).toEqual([0, numbered(0n)]);
+    addBarrier('first');
+    const second = addBarrier('second');
+    expect(effects.at(-1)).toBe(`followers: ping ${second}`);
+    replyToPing(second, 4n, 5n);
+    expect(released).toEqual([]);
+    replyToPing(second, 2n);
+    expect(released).toEqual(['first', 'second']);
+    expect([proposals.pendingSyncCount, proposals.pingZxid]).toEqual([0, zxidAt(0n)]);
   });
 
   test('is not released by replies to earlier heartbeats or ordinary pings', () => {
-    const first = ask('first');
-    ask('second');
-    answer(first, 2n, 3n);
-    answer(numbered(0n), 2n, 3n);
-    expect(told).toEqual(['first']);
+    const first = addBarrier('first');
+    addBarrier('second');
+    replyToPing(first, 2n, 3n);
+    replyToPing(zxidAt(0n), 2n, 3n);
+    expect(released).toEqual(['first']);
   });
 
   test('waits for the proposals that were outstanding when it was set', () => {
     propose(1n);
-    answer(ask('first'), 2n, 3n);
-    expect(told).toEqual([]);
+    replyToPing(addBarrier('first'), 2n, 3n);
+    expect(released).toEqual([]);
     acknowledge(2n, 1n);
     acknowledge(3n, 1n);
-    expect(told).toEqual(['first']);
+    expect(released).toEqual(['first']);
   });
 
   test("is released before a later proposal commits, because that proposal's ACKs confirm the leadership", () => {
-    ask('first');
+    addBarrier('first');
     acknowledge(2n, 0n);
-    expect(told).toEqual([]);
+    expect(released).toEqual([]);
     propose(1n);
-    proposals.readBarrier(() => told.push(`second after ${applied()}`));
+    proposals.readBarrier(() => released.push(`second after ${applied()}`));
     propose(2n);
     acknowledge(2n, 2n);
-    expect(told).toEqual(['first']);
+    expect(released).toEqual(['first']);
     acknowledge(3n, 2n);
-    expect(told).toEqual(['first', 'second after 1']);
+    expect(released).toEqual(['first', 'second after 1']);
     expect(applied()).toEqual(['1', '2']);
   });
 });

@@ -13,18 +13,18 @@ test("how often a follower's read is stale", async () => {
     const serving = await RecordedEnsemble.start();
     const { zoo } = serving;
     const [w1, w2] = [await serving.client('w1', 3), await serving.client('w2', 1)];
-    const isOld = async (data: string, isSynced: boolean): Promise<boolean> => {
+    const isStale = async (data: string, isSynced: boolean): Promise<boolean> => {
       await zoo.settle(w1.setData('/payout', data));
       if (afterMs > 0) await zoo.simulation.runFor(afterMs);
       if (isSynced) void w2.sync('/payout');
       return (await zoo.settle(w2.getData('/payout'))).data?.toString() !== data;
     };
-    let [old, oldAfterSync] = [0, 0];
+    let [stale, staleAfterSync] = [0, 0];
     for (let read = 0; read < READS; read++) {
-      if (await isOld(`batch=${read}`, false)) old++;
-      if (await isOld(`synced=${read}`, true)) oldAfterSync++;
+      if (await isStale(`batch=${read}`, false)) stale++;
+      if (await isStale(`synced=${read}`, true)) staleAfterSync++;
     }
-    rows.push([`${afterMs} ms`, `${old}`, `${oldAfterSync}`]);
+    rows.push([`${afterMs} ms`, `${stale}`, `${staleAfterSync}`]);
   }
   expect(TEXT.prose).toContain(`Of ${READS} such reads`);
   expect(TEXT.table('| `w2` asks after | old | old, with `sync` before it |')).toEqual(rows);

@@ -23,7 +23,7 @@ interface Case {
 }
 
 /** Kills the victims one after another while the observers' clients write. Server 5 also loses its disk. */
-async function survives(
+async function expectToSurviveKills(
   zoo: EnsembleUnderTest,
   { implementations }: Case,
   victims: readonly ('leader' | 'follower' | number)[],
@@ -54,7 +54,7 @@ describeWithPeers([peers.apacheServer], 'observers in a mixed ensemble', () => {
     { implementations: ['ours', 'ours', 'ours', 'apache', 'apache'] },
   ])('keep serving when the leader or an observer is killed: $implementations', async (members) => {
     await using zoo = await EnsembleUnderTest.plan(VOTERS, OBSERVERS, SETTINGS);
-    await survives(zoo, members, ['leader', 4, 5]);
+    await expectToSurviveKills(zoo, members, ['leader', 4, 5]);
     proves('ZB-19');
   });
 
@@ -64,7 +64,7 @@ describeWithPeers([peers.apacheServer], 'observers in a mixed ensemble', () => {
   ])('use followers as observer masters: $implementations', async (members) => {
     const settings = { ...SETTINGS, observerMasterPort: `${await freePort()}` };
     await using zoo = await EnsembleUnderTest.plan(VOTERS, OBSERVERS, settings);
-    await survives(zoo, members, ['follower', 5, 'leader']);
+    await expectToSurviveKills(zoo, members, ['follower', 5, 'leader']);
     const leader = await zoo.waitUntilServing();
     for (const id of OBSERVERS) {
       const masterOf = async (): Promise<number> => {

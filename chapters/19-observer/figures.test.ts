@@ -10,7 +10,11 @@ const MASTER_PORT = 2191;
 
 const write = (client: ZooKeeper, data: string) => client.setData('/payout', data);
 
-async function timesOf(serving: RecordedEnsemble, count: number, action: () => Promise<unknown>): Promise<number[]> {
+async function measureLatencies(
+  serving: RecordedEnsemble,
+  count: number,
+  action: () => Promise<unknown>,
+): Promise<number[]> {
   const timesMs: number[] = [];
   for (let i = 0; i < count; i++) timesMs.push(await serving.measureMs(action));
   return timesMs;
@@ -50,10 +54,10 @@ test('the packets that the leader sends per write', async () => {
 async function twoDataCenters(singapore: readonly number[], observers: number): Promise<RecordedEnsemble> {
   const serving = await RecordedEnsemble.start({ observers });
   const { zoo } = serving;
-  const there = [...singapore.map((id) => `zoo${id}`), 'w2'];
-  const here = [...zoo.members.map(({ machine }) => machine.name), 'w1'].filter((name) => !there.includes(name));
-  for (const one of there) {
-    for (const other of here) {
+  const remote = [...singapore.map((id) => `zoo${id}`), 'w2'];
+  const local = [...zoo.members.map(({ machine }) => machine.name), 'w1'].filter((name) => !remote.includes(name));
+  for (const one of remote) {
+    for (const other of local) {
       zoo.simulation.network.setLatency(one, other, WAN_LATENCY_MS);
       zoo.simulation.network.setLatency(other, one, WAN_LATENCY_MS);
     }
@@ -62,8 +66,8 @@ async function twoDataCenters(singapore: readonly number[], observers: number): 
 }
 
 const WAN_LATENCY_MS = [80, 82] as const;
-const FEW = 30;
-const about = (timesMs: readonly number[]): string => `${Math.round(median(timesMs))} ms`;
+const SAMPLE_COUNT = 30;
+const formatMedian = (timesMs: readonly number[]): string => `${Math.round(median(timesMs))} ms`;
 
 test('the latency of a remote client', async () => {
   const rows: string[][] = [];
@@ -77,9 +81,9 @@ test('the latency of a remote client', async () => {
     await serving.zoo.simulation.runFor(1000);
     rows.push([
       what,
-      about(await timesOf(serving, FEW, () => far.getData('/payout'))),
-      about(await timesOf(serving, FEW, () => write(far, 'batch=8'))),
-      about(await timesOf(serving, FEW, () => write(near, 'batch=9'))),
+      formatMedian(await measureLatencies(serving, SAMPLE_COUNT, () => far.getData('/payout'))),
+      formatMedian(await measureLatencies(serving, SAMPLE_COUNT, () => write(far, 'batch=8'))),
+      formatMedian(await measureLatencies(serving, SAMPLE_COUNT, () => write(near, 'batch=9'))),
     ]);
   }
   expect(TEXT.table('| `w2` is connected to | it reads in | it writes in | `w1` writes in |')).toEqual(rows);
@@ -88,9 +92,9 @@ test('the latency of a remote client', async () => {
 test('the latency of a quorum that needs a remote voter', async () => {
   const serving = await twoDataCenters([1], 0);
   const client = await serving.client('w1', 3);
-  const before = about(await timesOf(serving, FEW, () => write(client, 'batch=8')));
+  const before = formatMedian(await measureLatencies(serving, SAMPLE_COUNT, () => write(client, 'batch=8')));
   serving.zoo.member(2).crash();
-  const after = about(await timesOf(serving, FEW, () => write(client, 'batch=9')));
+  const after = formatMedian(await measureLatencies(serving, SAMPLE_COUNT, () => write(client, 'batch=9')));
   expect(TEXT.prose).toContain(`Before, half of the writes took ${before} at most. Now they take ${after}.`);
 });
 
@@ -112,7 +116,9 @@ test('how long failover takes', async () => {
       times[name].push(zoo.simulation.nowMs - startMs);
     }
   }
-  expect(TEXT.prose).toContain(`serves again after ${about(times.zoo1)}, the observer after ${about(times.zoo4)}`);
+  expect(TEXT.prose).toContain(
+    `serves again after ${formatMedian(times.zoo1)}, the observer after ${formatMedian(times.zoo4)}`,
+  );
 });
 
 test('observers stop serving when the voters lose their quorum', async () => {

@@ -37,12 +37,12 @@ function mastersOf(): Map<number, SimulatedMember> {
 }
 
 /** Connects to a follower's observer master port as the unknown server 99, and sends these packets. */
-async function callFollower(...said: readonly Uint8Array[]): Promise<QuorumChannel> {
+async function connectToMaster(...packets: readonly Uint8Array[]): Promise<QuorumChannel> {
   const { clock, network } = zoo.simulation.machine('zoo99').world;
   const channel = new QuorumChannel(clock);
   channel.setMaxPacketBytes(1_000_000);
   await zoo.settle(channel.connect(network, { host: follower().machine.name, port: MASTER_PORT }));
-  for (const packet of said) channel.send(packet);
+  for (const packet of packets) channel.send(packet);
   return channel;
 }
 
@@ -67,19 +67,19 @@ test('followers report their number of synchronized observers', () => {
 describe('an observer master', () => {
   const epoch = epochZxid(1n);
   const info = encodeRawPacket(PacketType.observerInfo, zxid(0n), encodeLearnerInfo(99n, 0n));
-  const promise = (last: Zxid): Uint8Array => encodeRawPacket(PacketType.ackEpoch, last, encodeInt(0));
+  const ackEpoch = (last: Zxid): Uint8Array => encodeRawPacket(PacketType.ackEpoch, last, encodeInt(0));
 
   test('rejects a follower', async () => {
     const other = encodeRawPacket(PacketType.followerInfo, zxid(0n), encodeLearnerInfo(99n, 0n));
-    expect(await disconnectReason(await callFollower(other))).toMatch(
+    expect(await disconnectReason(await connectToMaster(other))).toMatch(
       /tried to follow this server, which is not the leader$/,
     );
     proves('ZB-37');
   });
 
   test('disconnects an observer that acknowledges a transaction', async () => {
-    const vote = encodeRawPacket(PacketType.ack, zxid(epoch + 1n));
-    const channel = await callFollower(info, promise(epoch), encodeRawPacket(PacketType.ack, epoch), vote);
+    const txnAck = encodeRawPacket(PacketType.ack, zxid(epoch + 1n));
+    const channel = await connectToMaster(info, ackEpoch(epoch), encodeRawPacket(PacketType.ack, epoch), txnAck);
     expect(await disconnectReason(channel)).toMatch(/acknowledged a transaction although it is an observer$/);
     proves('ZB-37');
   });
@@ -88,7 +88,7 @@ describe('an observer master', () => {
     const client = await zoo.settle(zoo.connect('alice'));
     await zoo.simulation.runFor(1000);
     const next = zxid((follower().peer?.database.lastLoggedZxid ?? 0n) + 1n);
-    const channel = await callFollower(info, promise(next));
+    const channel = await connectToMaster(info, ackEpoch(next));
     expect((await zoo.settle(channel.readPacket())).type).toBe(PacketType.leaderInfo);
     const answer = channel.readPacket();
     await zoo.settle(client.create('/a'));

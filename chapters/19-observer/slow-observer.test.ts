@@ -63,8 +63,8 @@ test("the leader's queue for an observer on a slow link stays within the limit",
     network.setLatency(from, to, [900, 1000]);
   }
   await write(serving);
-  const [complaint = ''] = warnings(serving);
-  const unreadBytes = Number(/(\d+) bytes are waiting to be sent to it$/.exec(complaint)?.[1]);
+  const [warning = ''] = warnings(serving);
+  const unreadBytes = Number(/(\d+) bytes are waiting to be sent to it$/.exec(warning)?.[1]);
   expect(unreadBytes).toBeGreaterThan(LIMIT_BYTES);
   expect(unreadBytes).toBeLessThan(LIMIT_BYTES + 3 * DATA.length);
   network.heal();

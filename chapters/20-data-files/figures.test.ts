@@ -16,12 +16,12 @@ import { chapterText } from '#testing/harness/chapter-text.node.js';
 import { temporaryDirectory } from '#testing/harness/platform.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
-const FOLDER = '/data/version-2';
-const LOG = `${FOLDER}/log.1`;
+const DATA_DIR = '/data/version-2';
+const LOG = `${DATA_DIR}/log.1`;
 
 /** Creates `/payout` and then updates it. */
-async function twoWrites(): Promise<SimulatedServer> {
-  const zoo = await oneWrite();
+async function runTwoWrites(): Promise<SimulatedServer> {
+  const zoo = await runOneWrite();
   await zoo.settle((await clientOf(zoo)).setData('/payout', 'batch=8'));
   await zoo.simulation.runFor(50);
   return zoo;
@@ -31,7 +31,7 @@ const clients = new WeakMap<SimulatedServer, ZooKeeper>();
 const clientOf = async (zoo: SimulatedServer): Promise<ZooKeeper> =>
   clients.get(zoo) ?? (await zoo.settle(zoo.connect('w1')));
 
-async function oneWrite(): Promise<SimulatedServer> {
+async function runOneWrite(): Promise<SimulatedServer> {
   const zoo = new SimulatedServer({ seed: 7 });
   await zoo.settle(zoo.start());
   const w1 = await clientOf(zoo);
@@ -45,44 +45,46 @@ async function snapshotOf(zoo: SimulatedServer): Promise<Buffer> {
   const { disk } = zoo.machine.world;
   const tree = zoo.server?.tree as DataTree;
   const sessions = new Map([[SESSION, 30_000]]);
-  return disk.readFile(await zoo.settle(takeSnapshot(disk, FOLDER, tree, sessions, { lastZxid: true })));
+  return disk.readFile(await zoo.settle(takeSnapshot(disk, DATA_DIR, tree, sessions, { lastZxid: true })));
 }
 
 /** The session of client `w1`. */
 const SESSION = sessionId(0x19b76daa7d00000n);
 
-let folder: string;
+let dir: string;
 beforeEach(() => {
-  folder = temporaryDirectory('zoowalk-files-');
-  mkdirSync(join(folder, 'version-2'));
+  dir = temporaryDirectory('zoowalk-files-');
+  mkdirSync(join(dir, 'version-2'));
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-const put = (name: string, bytes: Uint8Array): void => writeFileSync(join(folder, 'version-2', name), bytes);
+const writeDataFile = (name: string, bytes: Uint8Array): void => writeFileSync(join(dir, 'version-2', name), bytes);
 
 /** Returns the output of `zoowalk files`, with the temporary directory shown as /data. */
-async function toolText(...args: readonly string[]): Promise<string> {
-  const { out, errors } = await runFilesCommand(args.map((arg) => arg.replace('/data', folder)));
+async function runFilesTool(...args: readonly string[]): Promise<string> {
+  const { out, errors } = await runFilesCommand(args.map((arg) => arg.replace('/data', dir)));
   expect(errors).toEqual([]);
-  return onOneLine(out).replaceAll(folder, '/data');
+  return normalizeWhitespace(out).replaceAll(dir, '/data');
 }
 
 /** Normalizes whitespace, because the chapter wraps long lines. */
-const onOneLine = (lines: readonly string[]): string => lines.join(' ').replace(/\s+/g, ' ').trim();
+const normalizeWhitespace = (lines: readonly string[]): string => lines.join(' ').replace(/\s+/g, ' ').trim();
 
 const logOf = (zoo: SimulatedServer): Buffer => zoo.machine.disk.currentBytes(LOG) ?? Buffer.alloc(0);
 
-const linesOf = (log: Buffer): string[] => [...dumpLog(bufferSource('log.1', log), (ms) => new Date(ms).toISOString())];
+const dumpLines = (log: Buffer): string[] => [
+  ...dumpLog(bufferSource('log.1', log), (ms) => new Date(ms).toISOString()),
+];
 
 /** Returns the start offset of each transaction, followed by the end offset of the last. */
-const offsetsIn = (log: Buffer): number[] =>
-  linesOf(log).map((line) => Number(/^@(\d+)|offset (\d+)/.exec(line)?.slice(1).find(Boolean)));
+const entryOffsets = (log: Buffer): number[] =>
+  dumpLines(log).map((line) => Number(/^@(\d+)|offset (\d+)/.exec(line)?.slice(1).find(Boolean)));
 
 test('the file list and the log dump', async () => {
-  const zoo = await twoWrites();
-  const names = zoo.machine.world.disk.list(FOLDER);
+  const zoo = await runTwoWrites();
+  const names = zoo.machine.world.disk.list(DATA_DIR);
   expect(TEXT.table('| file | |').map(([name]) => name?.replaceAll('`', ''))).toEqual(names.reverse());
-  expect(onOneLine(TEXT.fenceAfter('### A log'))).toBe(onOneLine(linesOf(logOf(zoo))));
+  expect(normalizeWhitespace(TEXT.fenceAfter('### A log'))).toBe(normalizeWhitespace(dumpLines(logOf(zoo))));
   expect(TEXT.prose).toContain(`up to ${logOf(zoo).length / 1024} KiB`);
 });
 
@@ -93,19 +95,19 @@ function rowsOf(
   fields: readonly Field[],
 ): { readonly rows: string[][]; readonly end: number } {
   let at = from;
-  const rows = fields.map(([sizeBytes, what, isHidden]) => {
+  const rows = fields.map(([sizeBytes, description, isHidden]) => {
     const hex = file.toString('hex', at, at + sizeBytes).replace(/(.{8})(?=.)/g, '$1 ');
     at += sizeBytes;
-    return [`${at - sizeBytes}`, isHidden ? `${sizeBytes} bytes` : `\`${hex}\``, what];
+    return [`${at - sizeBytes}`, isHidden ? `${sizeBytes} bytes` : `\`${hex}\``, description];
   });
   return { rows, end: at };
 }
 
-type Field = readonly [sizeBytes: number, what: string, isHidden?: true];
+type Field = readonly [sizeBytes: number, description: string, isHidden?: true];
 
 test('the byte layout of a log entry', async () => {
-  const log = logOf(await twoWrites());
-  const [, start = 0, next = 0] = offsetsIn(log);
+  const log = logOf(await runTwoWrites());
+  const [, start = 0, next = 0] = entryOffsets(log);
   const { rows, end } = rowsOf(log, start, [
     [8, 'the checksum'],
     [4, 'the length of the body: 98'],
@@ -127,9 +129,11 @@ test('the byte layout of a log entry', async () => {
 });
 
 test('the snapshot dump and the byte layout of a snapshot', async () => {
-  const snapshot = await snapshotOf(await twoWrites());
-  put('snapshot.3', snapshot);
-  expect(onOneLine(TEXT.fenceAfter('### A snapshot'))).toBe(await toolText('snapshot', '/data/version-2/snapshot.3'));
+  const snapshot = await snapshotOf(await runTwoWrites());
+  writeDataFile('snapshot.3', snapshot);
+  expect(normalizeWhitespace(TEXT.fenceAfter('### A snapshot'))).toBe(
+    await runFilesTool('snapshot', '/data/version-2/snapshot.3'),
+  );
   const { rows, end } = rowsOf(snapshot, 0, [
     [16, '`ZKSN`, the format version, and the unused dbid'],
     [16, 'one session: its ID and its timeout of 30,000 ms'],
@@ -155,27 +159,27 @@ test('the snapshot dump and the byte layout of a snapshot', async () => {
 });
 
 test('the output of compare for two snapshots', async () => {
-  put('snapshot.2', await snapshotOf(await oneWrite()));
-  put('snapshot.3', await snapshotOf(await twoWrites()));
-  expect(onOneLine(TEXT.fenceAfter('**What has changed between two snapshots?**'))).toBe(
-    await toolText('compare', '/data/version-2/snapshot.2', '/data/version-2/snapshot.3'),
+  writeDataFile('snapshot.2', await snapshotOf(await runOneWrite()));
+  writeDataFile('snapshot.3', await snapshotOf(await runTwoWrites()));
+  expect(normalizeWhitespace(TEXT.fenceAfter('**What has changed between two snapshots?**'))).toBe(
+    await runFilesTool('compare', '/data/version-2/snapshot.2', '/data/version-2/snapshot.3'),
   );
 });
 
 test('the output of repair for a corrupt log', async () => {
-  const zoo = await twoWrites();
+  const zoo = await runTwoWrites();
   const log = logOf(zoo);
-  put('snapshot.0', zoo.machine.world.disk.readFile(`${FOLDER}/snapshot.0`));
-  put('log.1', flipped(log, (offsetsIn(log)[1] ?? 0) + 40));
-  const [command = '', ...said] = TEXT.fenceAfter('## When something is damaged');
+  writeDataFile('snapshot.0', zoo.machine.world.disk.readFile(`${DATA_DIR}/snapshot.0`));
+  writeDataFile('log.1', flipBit(log, (entryOffsets(log)[1] ?? 0) + 40));
+  const [command = '', ...output] = TEXT.fenceAfter('## When something is damaged');
   expect(command).toBe('$ zoowalk files repair /data --dry-run');
-  expect(onOneLine(said)).toBe(await toolText('repair', '/data', '--dry-run'));
-  for (const [more, last] of [
+  expect(normalizeWhitespace(output)).toBe(await runFilesTool('repair', '/data', '--dry-run'));
+  for (const [extraArgs, last] of [
     [[], '0x1'],
     [['--past-damage'], '0x3'],
   ] as const) {
-    const into = join(folder, `new-${more.length}`);
-    await runFilesCommand(['repair', folder, '--into', into, ...more]);
+    const into = join(dir, `new-${extraArgs.length}`);
+    await runFilesCommand(['repair', dir, '--into', into, ...extraArgs]);
     const { out } = await runFilesCommand(['check', into]);
     // `/payout` is missing; with it there would be 6.
     expect(out.at(-1)).toContain(`recover 5 nodes at zxid ${last};`);
@@ -184,31 +188,33 @@ test('the output of repair for a corrupt log', async () => {
 
 test('the outcome of startup after each kind of log corruption', async () => {
   const rows: string[][] = [];
-  for (const [what, damage] of [
+  for (const [description, corrupt] of [
     ['the last 63 bytes are gone', (log: Buffer, [, , last = 0]: number[]) => log.subarray(0, last + 20)],
-    ['a bit of the last transaction has changed', (log: Buffer, [, , last = 0]: number[]) => flipped(log, last + 40)],
-    ['a bit of the second one has changed', (log: Buffer, [, second = 0]: number[]) => flipped(log, second + 40)],
+    ['a bit of the last transaction has changed', (log: Buffer, [, , last = 0]: number[]) => flipBit(log, last + 40)],
+    ['a bit of the second one has changed', (log: Buffer, [, second = 0]: number[]) => flipBit(log, second + 40)],
   ] as const) {
-    const zoo = await twoWrites();
+    const zoo = await runTwoWrites();
     const log = logOf(zoo);
     zoo.crash();
     zoo.machine.restart();
     const file = zoo.machine.world.disk.open(LOG, 'create');
-    file.writeNow(damage(log, offsetsIn(log)), 0);
+    file.writeNow(corrupt(log, entryOffsets(log)), 0);
     file.syncNow();
     file.close();
     const logged = zoo.machine.logEntries.length;
-    const refusal = await zoo.settle(zoo.start()).then(
+    const startupError = await zoo.settle(zoo.start()).then(
       () => null,
       (error: Error) => error.message,
     );
-    const said = (refusal ?? zoo.machine.logEntries[logged]?.message ?? '').replace(`${LOG}: `, '').split(';')[0];
-    rows.push([what, `${refusal === null ? 'goes on' : 'stops'}: ${said}`]);
+    const output = (startupError ?? zoo.machine.logEntries[logged]?.message ?? '')
+      .replace(`${LOG}: `, '')
+      .split(';')[0];
+    rows.push([description, `${startupError === null ? 'goes on' : 'stops'}: ${output}`]);
   }
   expect(TEXT.table('| what has happened to `log.1` | the next start |')).toEqual(rows);
 });
 
-function flipped(log: Buffer, at: number): Buffer {
+function flipBit(log: Buffer, at: number): Buffer {
   const copy = Buffer.from(log);
   copy[at] = (copy[at] as number) ^ 1;
   return copy;

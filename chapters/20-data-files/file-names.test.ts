@@ -12,7 +12,7 @@ import {
 } from '#20-data-files/file-names.js';
 import { proves } from '#testing/harness/proves.js';
 
-const FOLDER = [
+const FILE_NAMES = [
   'acceptedEpoch',
   'currentEpoch',
   'log.1',
@@ -56,8 +56,8 @@ describe('data file names', () => {
   });
 
   it('sort by zxid, ignoring unrelated names', () => {
-    expect(sortLogNames(FOLDER).map((file) => file.name)).toEqual(['log.1', 'log.9', 'log.a', 'log.100000001']);
-    expect(sortSnapshotNames(FOLDER).map((file) => file.name)).toEqual([
+    expect(sortLogNames(FILE_NAMES).map((file) => file.name)).toEqual(['log.1', 'log.9', 'log.a', 'log.100000001']);
+    expect(sortSnapshotNames(FILE_NAMES).map((file) => file.name)).toEqual([
       'snapshot.100000000',
       'snapshot.a.snappy',
       'snapshot.9.gz',
@@ -66,7 +66,7 @@ describe('data file names', () => {
   });
 
   it('determine which logs may contain transactions from a given zxid on', () => {
-    const logs = sortLogNames(FOLDER);
+    const logs = sortLogNames(FILE_NAMES);
     const names = (from: bigint) => logsFrom(logs, zxid(from)).map((log) => log.name);
     expect(names(0n)).toEqual(['log.1', 'log.9', 'log.a', 'log.100000001']);
     expect(names(9n)).toEqual(['log.9', 'log.a', 'log.100000001']);

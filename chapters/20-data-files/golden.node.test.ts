@@ -31,11 +31,11 @@ function copySnapshot(source: ByteSource) {
   const writer = new SnapshotWriter();
   writer.writeHeader(sessions, acls);
   for (const node of nodes) writer.writeNode(...node);
-  writer.finish(endOf(sections));
+  writer.finish(toTrailer(sections));
   return { sessions, nodes, sections, bytes: writer.drain() };
 }
 
-function endOf({ digest, lastProcessedZxid }: SnapshotSections): SnapshotTrailer {
+function toTrailer({ digest, lastProcessedZxid }: SnapshotSections): SnapshotTrailer {
   return { ...(digest && { digest }), ...(lastProcessedZxid !== null && { lastProcessedZxid }) };
 }
 

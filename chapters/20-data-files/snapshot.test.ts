@@ -55,23 +55,23 @@ const SMALL: Contents = {
 /** @param drainEvery the number of nodes written between calls to `drain` */
 function write(contents: Contents, end: SnapshotTrailer = {}, drainEvery = 1): Buffer {
   const writer = new SnapshotWriter();
-  const pieces: Buffer[] = [];
+  const chunks: Buffer[] = [];
   writer.writeHeader(contents.sessions, contents.acls);
   contents.nodes.forEach(({ path, data, aclId, stat }, i) => {
-    if (i % drainEvery === 0) pieces.push(Buffer.from(writer.drain()));
+    if (i % drainEvery === 0) chunks.push(Buffer.from(writer.drain()));
     writer.writeNode(path, data, aclId, stat);
   });
   writer.finish(end);
-  pieces.push(Buffer.from(writer.drain()));
+  chunks.push(Buffer.from(writer.drain()));
   expect(writer.pendingBytes).toBe(0);
-  return Buffer.concat(pieces);
+  return Buffer.concat(chunks);
 }
 
-function read(bytes: Buffer, options: SnapshotOptions = {}, pieceBytes = bytes.length + 1) {
+function read(bytes: Buffer, options: SnapshotOptions = {}, readSizeBytes = bytes.length + 1) {
   const sessions = new Map<SessionId, number>();
   const acls = new Map<bigint, readonly ACL[]>();
   const nodes: Node[] = [];
-  const source = withShortReads(bufferSource(PATH, bytes), pieceBytes);
+  const source = withShortReads(bufferSource(PATH, bytes), readSizeBytes);
   const sections = readSnapshot(
     source,
     {
@@ -85,13 +85,13 @@ function read(bytes: Buffer, options: SnapshotOptions = {}, pieceBytes = bytes.l
 }
 
 /** Reads the nodes through the `SnapshotLoader` interface that recovery uses. */
-function readForTree(bytes: Buffer, options: SnapshotOptions, pieceBytes: number): Node[] {
+function readForTree(bytes: Buffer, options: SnapshotOptions, readSizeBytes: number): Node[] {
   const nodes: Node[] = [];
   const treeNode = (path: string, node: DataNode): void => {
     const stat = Object.fromEntries(Object.keys(STAT).map((name) => [name, node[name as keyof StatPersisted]]));
     nodes.push({ path, data: node.data, aclId: BigInt(node.aclId), stat: stat as unknown as StatPersisted });
   };
-  readSnapshot(withShortReads(bufferSource(PATH, bytes), pieceBytes), { session() {}, acl() {}, treeNode }, options);
+  readSnapshot(withShortReads(bufferSource(PATH, bytes), readSizeBytes), { session() {}, acl() {}, treeNode }, options);
   return nodes;
 }
 
@@ -153,12 +153,12 @@ describe('a snapshot', () => {
         fc.constantFrom<SnapshotTrailer>({}, { digest: DIGEST }, { digest: EMPTY_DIGEST, lastProcessedZxid: zxid(5n) }),
         fc.integer({ min: 1, max: 500 }),
         fc.integer({ min: 1, max: 500 }),
-        (sessions, acls, nodes, end, windowBytes, pieceBytes) => {
+        (sessions, acls, nodes, end, windowBytes, readSizeBytes) => {
           const contents = { sessions: new Map(sessions), acls: new Map(acls), nodes };
-          const found = read(write(contents, end, 3), { windowBytes }, pieceBytes);
-          expect(found.contents).toEqual(contents);
-          expect(found.sections).toEqual({ digest: null, lastProcessedZxid: null, ...end });
-          expect(readForTree(write(contents, end, 3), { windowBytes }, pieceBytes)).toEqual(nodes);
+          const result = read(write(contents, end, 3), { windowBytes }, readSizeBytes);
+          expect(result.contents).toEqual(contents);
+          expect(result.sections).toEqual({ digest: null, lastProcessedZxid: null, ...end });
+          expect(readForTree(write(contents, end, 3), { windowBytes }, readSizeBytes)).toEqual(nodes);
         },
       ),
     );
@@ -167,18 +167,18 @@ describe('a snapshot', () => {
 
   it('is rejected if truncated anywhere except at the end of a section', () => {
     const bytes = write(SMALL, { digest: DIGEST, lastProcessedZxid: zxid(5n) });
-    const whole = [bytes.length, bytes.length - 21, bytes.length - 21 - 33];
+    const sectionEnds = [bytes.length, bytes.length - 21, bytes.length - 21 - 33];
     for (let sizeBytes = 0; sizeBytes <= bytes.length; sizeBytes++) {
-      const cut = bytes.subarray(0, sizeBytes);
-      if (whole.includes(sizeBytes)) {
-        expect(read(cut).contents).toEqual(SMALL);
-        expect(isValidSnapshotTail(sized(cut))).toBe(true);
+      const truncated = bytes.subarray(0, sizeBytes);
+      if (sectionEnds.includes(sizeBytes)) {
+        expect(read(truncated).contents).toEqual(SMALL);
+        expect(isValidSnapshotTail(sized(truncated))).toBe(true);
       } else if (sizeBytes === bytes.length - 33) {
         // A digest section truncated to 21 bytes has the length of a last-zxid section, so it fails the checksum
         // instead.
-        expect(errorOf(() => read(cut)).reason).toBe('checksum');
+        expect(errorOf(() => read(truncated)).reason).toBe('checksum');
       } else {
-        expect(errorOf(() => read(cut)).reason, `truncated at ${sizeBytes}`).toBe('end-of-data');
+        expect(errorOf(() => read(truncated)).reason, `truncated at ${sizeBytes}`).toBe('end-of-data');
       }
     }
   });
@@ -255,8 +255,8 @@ describe('invalid counts and lengths', () => {
   it('are rejected', () => {
     expect(errorOf(() => read(followedBy('ffffffff'))).message).toContain('invalid number of sessions: -1');
     expect(errorOf(() => read(followedBy('00000000 80000000'))).message).toContain('invalid number of ACLs');
-    const manyLines = followedBy('00000000 00000001 0000000000000001 7fffffff', '00'.repeat(5000));
-    expect(errorOf(() => read(manyLines)).message).toContain('invalid number of ACL entries: 2147483647');
+    const hugeAcl = followedBy('00000000 00000001 0000000000000001 7fffffff', '00'.repeat(5000));
+    expect(errorOf(() => read(hugeAcl)).message).toContain('invalid number of ACL entries: 2147483647');
     expect(errorOf(() => read(followedBy('00000000 00000000 ffffffff'))).message).toContain('a node has a null path');
   });
 
@@ -265,7 +265,7 @@ describe('invalid counts and lengths', () => {
     expect(errorOf(() => read(followedBy('00000000 00000000 7fffffff'))).reason).toBe('unreasonable-length');
     let largestRead = 0;
     const source = bufferSource(PATH, followedBy('00000000 00000000 7fffffff', '00'.repeat(100)));
-    const watched = {
+    const instrumented = {
       path: PATH,
       read(into: Uint8Array, position: number) {
         largestRead = Math.max(largestRead, into.length);
@@ -274,7 +274,7 @@ describe('invalid counts and lengths', () => {
     };
     const visitor = { session() {}, acl() {}, node() {} };
     const options = { maxElementBytes: 0x7fffffff, windowBytes: 64 };
-    expect(errorOf(() => readSnapshot(watched, visitor, options)).reason).toBe('end-of-data');
+    expect(errorOf(() => readSnapshot(instrumented, visitor, options)).reason).toBe('end-of-data');
     expect(largestRead).toBeLessThan(300);
   });
 });

@@ -20,7 +20,7 @@ import { thrownBy } from '#testing/harness/thrown-by.js';
 
 const PATH = '/data/version-2/log.1';
 const LAST: TxnLogOptions = { isLastLog: true };
-const CUT: TxnLogOptions = { isLastLog: true, onTornTail: 'cut' };
+const MAY_TRUNCATE: TxnLogOptions = { isLastLog: true, onTornTail: 'cut' };
 
 function read(bytes: Buffer, options: TxnLogOptions = {}) {
   const log = readTxnLog(bufferSource(PATH, bytes), options);
@@ -31,7 +31,7 @@ function read(bytes: Buffer, options: TxnLogOptions = {}) {
 const errorOf = (run: () => unknown): TxnLogError => thrownBy(TxnLogError, run);
 
 /** Returns a copy of the log with `bytes` written at offset `at`. */
-function damaged(log: SampleLog, at: number, ...bytes: number[]): Buffer {
+function overwritten(log: SampleLog, at: number, ...bytes: number[]): Buffer {
   const copy = Buffer.from(log.bytes);
   copy.set(bytes, at);
   return copy;
@@ -71,10 +71,10 @@ describe('reading a log', () => {
       maxLength: 20,
     });
     fc.assert(
-      fc.property(transactions, fc.nat(100), fc.integer({ min: 1, max: 400 }), (values, padding, pieceBytes) => {
+      fc.property(transactions, fc.nat(100), fc.integer({ min: 1, max: 400 }), (values, padding, readSizeBytes) => {
         const written = values.map(([bytes, digest], i) => createNode(i, bytes, digest));
         const { bytes, boundaries } = sampleLog(written, padding);
-        const log = readTxnLog(withShortReads(bufferSource(PATH, bytes), pieceBytes), LAST);
+        const log = readTxnLog(withShortReads(bufferSource(PATH, bytes), readSizeBytes), LAST);
         const entries = [...log];
         expect(entries.map((entry) => entry.transaction)).toEqual(written);
         expect(entries.map((entry) => entry.startBytes)).toEqual(boundaries.slice(0, -1));
@@ -101,14 +101,14 @@ describe('reading a log', () => {
     const written = sampleTransactions(4);
     const log = sampleLog(written);
     for (let sizeBytes = 16; sizeBytes <= log.bytes.length; sizeBytes++) {
-      const whole = log.boundaries.filter((end) => end <= sizeBytes).length - 1;
+      const intact = log.boundaries.filter((end) => end <= sizeBytes).length - 1;
       const atBoundary = log.boundaries.includes(sizeBytes);
       // The first four bytes of an entry are zeros, so they look like padding and are equally harmless.
-      const isZeros = log.bytes.subarray(log.boundaries[whole], sizeBytes).every((byte) => byte === 0);
+      const isZeros = log.bytes.subarray(log.boundaries[intact], sizeBytes).every((byte) => byte === 0);
       const reason = atBoundary ? 'end-of-file' : isZeros ? 'padding' : 'partial-entry';
       const { transactions, end } = read(log.bytes.subarray(0, sizeBytes));
-      expect(transactions, `truncated at ${sizeBytes}`).toEqual(written.slice(0, whole));
-      expect(end).toEqual({ reason, endBytes: log.boundaries[whole], needsTruncation: reason === 'partial-entry' });
+      expect(transactions, `truncated at ${sizeBytes}`).toEqual(written.slice(0, intact));
+      expect(end).toEqual({ reason, endBytes: log.boundaries[intact], needsTruncation: reason === 'partial-entry' });
     }
     proves('TL-04');
   });
@@ -119,8 +119,8 @@ describe('reading a log', () => {
     const lastStart = log.boundaries[2] as number;
     for (let at = 16; at < lastStart; at++) {
       for (let bit = 0; bit < 8; bit++) {
-        const bytes = damaged(log, at, (log.bytes[at] as number) ^ (1 << bit));
-        for (const options of [{}, CUT]) {
+        const bytes = overwritten(log, at, (log.bytes[at] as number) ^ (1 << bit));
+        for (const options of [{}, MAY_TRUNCATE]) {
           const error = errorOf(() => read(bytes, options));
           expect(error.offsetBytes).toBe(log.boundaries[at < (log.boundaries[1] as number) ? 0 : 1]);
         }
@@ -133,7 +133,7 @@ describe('reading a log', () => {
     const log = sampleLog(written, 30);
     for (let at = log.boundaries[2] as number; at < (log.boundaries[3] as number); at++) {
       for (let bit = 0; bit < 8; bit++) {
-        const { transactions, end } = read(damaged(log, at, (log.bytes[at] as number) ^ (1 << bit)), CUT);
+        const { transactions, end } = read(overwritten(log, at, (log.bytes[at] as number) ^ (1 << bit)), MAY_TRUNCATE);
         expect(transactions).toEqual(written.slice(0, 2));
         expect(end).toMatchObject({ endBytes: log.boundaries[2], needsTruncation: true });
       }
@@ -143,15 +143,15 @@ describe('reading a log', () => {
   it('reports a checksum mismatch with its offset, both checksums and the remedy', () => {
     const log = sampleLog(sampleTransactions(2));
     const at = (log.boundaries[1] as number) + 40;
-    const error = errorOf(() => read(damaged(log, at, 0xee), LAST));
+    const error = errorOf(() => read(overwritten(log, at, 0xee), LAST));
     const start = log.boundaries[1] as number;
     const bytes = log.bytes;
     expect(error.reason).toBe('checksum');
     expect(error.message).toContain(
       `${PATH}: the log entry at offset ${start} has a checksum mismatch (stored 0x${bytes.readUInt32BE(start + 4).toString(16)}`,
     );
-    const found = adler32(damaged(log, at, 0xee), start + 12, bytes.length - 1);
-    expect(error.message).toContain(`computed 0x${found.toString(16)}`);
+    const actual = adler32(overwritten(log, at, 0xee), start + 12, bytes.length - 1);
+    expect(error.message).toContain(`computed 0x${actual.toString(16)}`);
     expect(error.message).toContain(`truncate -s ${start} ${PATH}`);
     proves('TL-04');
   });
@@ -160,14 +160,14 @@ describe('reading a log', () => {
     const log = sampleLog([createNode(1, Buffer.alloc(500))]);
     expect(errorOf(() => read(log.bytes, { maxEntryBytes: 400 })).reason).toBe('unreasonable-length');
     expect(read(log.bytes, { maxEntryBytes: 700 }).transactions).toHaveLength(1);
-    expect(errorOf(() => read(damaged(log, 24, 0xff, 0xff, 0xff, 0xff))).reason).toBe('unreasonable-length');
+    expect(errorOf(() => read(overwritten(log, 24, 0xff, 0xff, 0xff, 0xff))).reason).toBe('unreasonable-length');
   });
 
   it('attributes a valid entry of unknown type to a newer version, not to a torn write', () => {
     const archive = new BinaryOutputArchive();
     encodeSerializedEntry(archive, Buffer.concat([Buffer.alloc(28), Buffer.from([0, 0, 0x7f, 0x7f])]));
     const bytes = Buffer.concat([sampleLog([]).bytes, archive.bytes()]);
-    const error = errorOf(() => read(bytes, CUT));
+    const error = errorOf(() => read(bytes, MAY_TRUNCATE));
     expect(error.reason).toBe('unreadable-transaction');
     expect(error.message).toContain('newer');
   });
@@ -180,30 +180,30 @@ describe('a torn tail', () => {
   const bodyOfThird = third + 30;
 
   it('is an error unless truncation is allowed and the log is the newest', () => {
-    const bytes = damaged(log, bodyOfThird, 0, 0, 0, 0, 0, 0, 0, 0);
+    const bytes = overwritten(log, bodyOfThird, 0, 0, 0, 0, 0, 0, 0, 0);
     expect(errorOf(() => read(bytes, LAST)).reason).toBe('checksum');
     expect(errorOf(() => read(bytes, { onTornTail: 'cut' })).reason).toBe('checksum');
-    expect(read(bytes, CUT)).toEqual({
+    expect(read(bytes, MAY_TRUNCATE)).toEqual({
       transactions: written.slice(0, 2),
       end: { reason: 'torn-entry', endBytes: third, needsTruncation: true },
     });
   });
 
   it('may contain an invalid length', () => {
-    const bytes = damaged(log, third + 8, 0x7f);
-    expect(read(bytes, CUT).end).toEqual({ reason: 'torn-entry', endBytes: third, needsTruncation: true });
+    const bytes = overwritten(log, third + 8, 0x7f);
+    expect(read(bytes, MAY_TRUNCATE).end).toEqual({ reason: 'torn-entry', endBytes: third, needsTruncation: true });
   });
 
   it('is corruption if a valid entry follows, even when truncation is allowed', () => {
-    const bytes = damaged(log, second + 30, 0, 0, 0, 0, 0, 0, 0, 0);
-    const error = errorOf(() => read(bytes, CUT));
+    const bytes = overwritten(log, second + 30, 0, 0, 0, 0, 0, 0, 0, 0);
+    const error = errorOf(() => read(bytes, MAY_TRUNCATE));
     expect(error).toMatchObject({ reason: 'checksum', offsetBytes: second });
     expect(error.message).toContain(`a valid entry follows at offset ${third}`);
   });
 
   it('is corruption if a valid entry follows a zeroed entry that looks like padding', () => {
-    const bytes = damaged(log, second, ...new Array<number>(third - second).fill(0));
-    for (const options of [{}, LAST, CUT]) {
+    const bytes = overwritten(log, second, ...new Array<number>(third - second).fill(0));
+    for (const options of [{}, LAST, MAY_TRUNCATE]) {
       expect(errorOf(() => read(bytes, options))).toMatchObject({ reason: 'entries-follow', offsetBytes: second });
     }
     expect(read(bytes, { checkPadding: false }).end).toEqual({
@@ -214,12 +214,12 @@ describe('a torn tail', () => {
   });
 
   it("is corruption if a valid entry follows a missing 'B'", () => {
-    const error = errorOf(() => read(damaged(log, third - 1, 0)));
+    const error = errorOf(() => read(overwritten(log, third - 1, 0)));
     expect(error).toMatchObject({ reason: 'entries-follow', offsetBytes: second });
   });
 
   it('may start with zeros, and then reads as padding that needs truncation', () => {
-    const bytes = damaged(log, third, ...new Array<number>(40).fill(0));
+    const bytes = overwritten(log, third, ...new Array<number>(40).fill(0));
     expect(read(bytes).end).toEqual({ reason: 'padding', endBytes: third, needsTruncation: true });
   });
 
@@ -260,14 +260,14 @@ describe('a torn tail', () => {
       Buffer.from([0, 0, 0, 0, 9, 9, 9, 9, 0, 0, 0, 50]),
       junk,
     ]);
-    expect(read(bytes, CUT).end).toEqual({ reason: 'partial-entry', endBytes: third, needsTruncation: true });
+    expect(read(bytes, MAY_TRUNCATE).end).toEqual({ reason: 'partial-entry', endBytes: third, needsTruncation: true });
   });
 
   it('may contain log entries embedded in node data', () => {
     const [first, last] = [log.boundaries[0], log.bytes.length] as const;
     const entry = sampleLog([createNode(4, Buffer.concat([log.bytes.subarray(first, last), Buffer.alloc(900)]))]);
     const bytes = Buffer.concat([log.bytes.subarray(0, end), entry.bytes.subarray(16, -600)]);
-    expect(read(bytes, CUT).end).toEqual({ reason: 'partial-entry', endBytes: end, needsTruncation: true });
+    expect(read(bytes, MAY_TRUNCATE).end).toEqual({ reason: 'partial-entry', endBytes: end, needsTruncation: true });
   });
 
   it('is treated as corruption if it has too many entry candidates to check', () => {
@@ -278,19 +278,19 @@ describe('a torn tail', () => {
       junk.writeInt32BE(1_000_000, at + 8);
     }
     const bytes = Buffer.concat([log.bytes.subarray(0, third), junk]);
-    expect(errorOf(() => read(bytes, CUT)).message).toContain('too many entry candidates follow');
+    expect(errorOf(() => read(bytes, MAY_TRUNCATE)).message).toContain('too many entry candidates follow');
   });
 
   it('with an all-zero sector is an incomplete batch, and may be truncated with the entries after it', () => {
     const entries = sampleLog(Array.from({ length: 4 }, (_, i) => createNode(i, Buffer.alloc(700, 0x30 + i))));
     const at = entries.boundaries[1] as number;
     const sector = Math.ceil(at / 512) * 512;
-    const lost = damaged(entries, sector, ...new Array<number>(512).fill(0));
-    expect(read(lost, CUT).end).toEqual({ reason: 'torn-batch', endBytes: at, needsTruncation: true });
+    const lost = overwritten(entries, sector, ...new Array<number>(512).fill(0));
+    expect(read(lost, MAY_TRUNCATE).end).toEqual({ reason: 'torn-batch', endBytes: at, needsTruncation: true });
     expect(errorOf(() => read(lost, LAST)).reason).toBe('checksum');
     const almost = Buffer.from(lost);
     almost[sector + 511] = 1;
-    expect(errorOf(() => read(almost, CUT)).message).toContain('a valid entry follows');
+    expect(errorOf(() => read(almost, MAY_TRUNCATE)).message).toContain('a valid entry follows');
   });
 
   it('may lack only its first bytes, which share a sector with the previous entry', () => {
@@ -299,13 +299,13 @@ describe('a torn tail', () => {
         createNode(1, Buffer.alloc(bytes)),
         ...[2, 3].map((id) => createNode(id, Buffer.alloc(700, 0x30 + id))),
       ]);
-    for (const leftBytes of [5, 6, 7, 8]) {
-      const shift = 512 - leftBytes - ((withFirst(0).boundaries[1] as number) % 512);
+    for (const lostBytes of [5, 6, 7, 8]) {
+      const shift = 512 - lostBytes - ((withFirst(0).boundaries[1] as number) % 512);
       const entries = withFirst((shift + 512) % 512);
       const at = entries.boundaries[1] as number;
-      expect((at + leftBytes) % 512).toBe(0);
-      const lost = damaged(entries, at, ...new Array<number>(leftBytes).fill(0));
-      expect(read(lost, CUT).end).toEqual({ reason: 'torn-batch', endBytes: at, needsTruncation: true });
+      expect((at + lostBytes) % 512).toBe(0);
+      const lost = overwritten(entries, at, ...new Array<number>(lostBytes).fill(0));
+      expect(read(lost, MAY_TRUNCATE).end).toEqual({ reason: 'torn-batch', endBytes: at, needsTruncation: true });
     }
   });
 
@@ -314,8 +314,8 @@ describe('a torn tail', () => {
       sampleLog([0, bytes, 700].map((length, i) => createNode(i + 1, Buffer.alloc(length, 'x'))));
     const entries = withSecond(1020 - (withSecond(0).boundaries[2] as number));
     expect(entries.boundaries[2]).toBe(1020);
-    const lost = damaged(entries, 512, ...new Array<number>(512).fill(0));
-    expect(read(lost, CUT).end).toEqual({
+    const lost = overwritten(entries, 512, ...new Array<number>(512).fill(0));
+    expect(read(lost, MAY_TRUNCATE).end).toEqual({
       reason: 'torn-batch',
       endBytes: entries.boundaries[1],
       needsTruncation: true,
@@ -324,8 +324,8 @@ describe('a torn tail', () => {
 
   it('with a corrupt length is corruption, even if the length points into the padding', () => {
     for (const highByte of [0, 1, 2]) {
-      const bytes = damaged(log, second + 9, highByte, 0xff);
-      expect(errorOf(() => read(bytes, CUT)).message, `${highByte}`).toContain('a valid entry follows');
+      const bytes = overwritten(log, second + 9, highByte, 0xff);
+      expect(errorOf(() => read(bytes, MAY_TRUNCATE)).message, `${highByte}`).toContain('a valid entry follows');
     }
   });
 
@@ -343,15 +343,15 @@ describe('a torn tail', () => {
           const sector = i * 512;
           if (isLost) bytes.fill(0, Math.max(from, sector), Math.max(from, sector + 512));
         });
-        const whole = wholeEntries(bytes, batch);
-        const firstBad = whole.indexOf(false);
-        const expected = firstBad === -1 ? whole.length : firstBad;
+        const intact = intactEntries(bytes, batch);
+        const firstBad = intact.indexOf(false);
+        const expected = firstBad === -1 ? intact.length : firstBad;
         expect(expected).toBeGreaterThanOrEqual(synced);
-        const { transactions, end: found } = read(bytes, CUT);
+        const { transactions, end: actual } = read(bytes, MAY_TRUNCATE);
         expect(transactions).toHaveLength(expected);
-        expect(found.endBytes).toBe(batch.boundaries[expected]);
-        const rest = bytes.subarray(found.endBytes);
-        expect(found.needsTruncation).toBe(rest.some((byte) => byte !== 0));
+        expect(actual.endBytes).toBe(batch.boundaries[expected]);
+        const rest = bytes.subarray(actual.endBytes);
+        expect(actual.needsTruncation).toBe(rest.some((byte) => byte !== 0));
       }),
     );
   });
@@ -365,18 +365,20 @@ describe('a log without a header', () => {
 
   it('is tolerated if it is all zeros or has a partial header, provided truncation is allowed', () => {
     const header = sampleLog([]).bytes;
-    const cutInside = Buffer.concat([header.subarray(0, 3), Buffer.alloc(70_000)]);
-    for (const bytes of [Buffer.alloc(9), Buffer.alloc(70_000), header.subarray(0, 7), cutInside]) {
-      expect(read(bytes, CUT).end.reason).toBe('no-header');
+    const partialHeader = Buffer.concat([header.subarray(0, 3), Buffer.alloc(70_000)]);
+    for (const bytes of [Buffer.alloc(9), Buffer.alloc(70_000), header.subarray(0, 7), partialHeader]) {
+      expect(read(bytes, MAY_TRUNCATE).end.reason).toBe('no-header');
       expect(errorOf(() => read(bytes, LAST)).reason).toBe('not-a-log');
     }
   });
 
   it('is an error if it has other content or valid entries follow', () => {
-    expect(errorOf(() => read(Buffer.from('this is some other file'), CUT)).message).toContain('0x74686973');
-    expect(errorOf(() => read(Buffer.from('ZKL\0\0\0\0\0\0\0\0\0\0\0\0!'), CUT)).reason).toBe('not-a-log');
+    expect(errorOf(() => read(Buffer.from('this is some other file'), MAY_TRUNCATE)).message).toContain('0x74686973');
+    expect(errorOf(() => read(Buffer.from('ZKL\0\0\0\0\0\0\0\0\0\0\0\0!'), MAY_TRUNCATE)).reason).toBe('not-a-log');
     const log = sampleLog(sampleTransactions(2), 50);
-    expect(errorOf(() => read(damaged(log, 0, ...new Array<number>(16).fill(0)), CUT)).reason).toBe('not-a-log');
+    expect(errorOf(() => read(overwritten(log, 0, ...new Array<number>(16).fill(0)), MAY_TRUNCATE)).reason).toBe(
+      'not-a-log',
+    );
   });
 });
 
@@ -390,7 +392,7 @@ it('the end of a log is available only after it has been read completely', () =>
 });
 
 /** Returns, for each entry of the original log, whether it is intact in `bytes`. */
-function wholeEntries(bytes: Buffer, log: SampleLog): boolean[] {
+function intactEntries(bytes: Buffer, log: SampleLog): boolean[] {
   return log.boundaries.slice(0, -1).map((start, i) => {
     const end = log.boundaries[i + 1] as number;
     return bytes.subarray(start, end).equals(log.bytes.subarray(start, end));

@@ -17,18 +17,20 @@ test('blocks waiters until it is removed, even if only briefly or while they are
   await zoo.settle(barrier.wait());
   await zoo.settle(barrier.set());
   await zoo.settle(barrier.set());
-  const went: number[] = [];
-  const waiting = others.map((other, index) => new Barrier(other, '/a/barrier').wait().then(() => went.push(index)));
+  const released: number[] = [];
+  const waiting = others.map((other, index) =>
+    new Barrier(other, '/a/barrier').wait().then(() => released.push(index)),
+  );
   const closed = waiting.pop();
   const sessionExpired = expect(closed).rejects.toMatchObject({ code: ErrorCode.SessionExpired });
   await expect(zoo.settle(barrier.wait({ timeoutMs: 500 }))).rejects.toMatchObject({ code: ErrorCode.RequestTimeout });
   await zoo.settle(others[2]?.close() ?? Promise.reject());
   await zoo.settle(sessionExpired);
-  expect(went).toEqual([]);
+  expect(released).toEqual([]);
   zoo.simulation.network.partition('carol', 'server');
   await zoo.settle(Promise.all([barrier.remove(), barrier.set()]));
   await zoo.settle(waiting[0] ?? Promise.reject());
-  expect(went).toEqual([0]);
+  expect(released).toEqual([0]);
   await zoo.settle(barrier.remove());
   await zoo.settle(barrier.remove());
   zoo.simulation.network.heal();

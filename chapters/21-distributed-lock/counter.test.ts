@@ -32,7 +32,7 @@ test('applies concurrent updates from several clients and leaves no child nodes 
 
 test.each(['the connection breaks', 'the server is killed'])(
   'adds exactly once if %s at any step while another client also adds',
-  async (what) => {
+  async (fault) => {
     const steps = await injectFaultAtEachStep(
       async () => {
         const run = await start();
@@ -41,7 +41,7 @@ test.each(['the connection breaks', 'the server is killed'])(
       },
       ({ alice }) => new Counter(alice, '/count').add(1),
       async ({ zoo, bob }) => {
-        if (what === 'the connection breaks') zoo.simulation.network.breakConnections('alice', 'server');
+        if (fault === 'the connection breaks') zoo.simulation.network.breakConnections('alice', 'server');
         else {
           zoo.kill();
           await zoo.settle(zoo.restart());
@@ -65,9 +65,9 @@ test('reports the outcome of an update that times out', async () => {
   zoo.simulation.network.partition('alice', 'server');
   const first = counter.add(1, { timeoutMs: 100 });
   const second = counter.add(1, { timeoutMs: 50 });
-  const late = { code: ErrorCode.RequestTimeout, operation: 'add', outcome: 'notDone' };
-  const refused = Promise.all([first, second].map((added) => expect(added).rejects.toMatchObject(late)));
-  await zoo.settle(refused);
+  const timedOut = { code: ErrorCode.RequestTimeout, operation: 'add', outcome: 'notDone' };
+  const rejections = Promise.all([first, second].map((added) => expect(added).rejects.toMatchObject(timedOut)));
+  await zoo.settle(rejections);
   zoo.simulation.network.heal();
   expect(await zoo.settle(counter.add(1))).toBe(1);
 });

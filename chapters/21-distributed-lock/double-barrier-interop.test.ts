@@ -36,24 +36,24 @@ describeWithPeers([peers.curator, peers.kazoo], 'a double barrier shared with Cu
     test('admits members once all have entered, and releases them once all are leaving', async () => {
       await using client = await connect(`127.0.0.1:${running.port}`);
       const barrier = new DoubleBarrier(client, '/migration', 3);
-      const haveCome = async (count: number): Promise<void> => {
+      const waitForMembers = async (count: number): Promise<void> => {
         for await (const _ of client.changes('/migration', { recursive: true })) {
           if ((await client.getChildren('/migration').catch(() => null))?.children.length === count) return;
         }
       };
       await using curator = spawnCurator(running.port, curatorProgram);
-      await haveCome(1);
+      await waitForMembers(1);
       await expect(barrier.enter({ timeoutMs: 100 })).rejects.toThrow('RequestTimeout');
-      await haveCome(1);
+      await waitForMembers(1);
       await using kazoo = spawnKazoo(running.port, kazooProgram);
-      await haveCome(2);
-      const together = await barrier.enter();
+      await waitForMembers(2);
+      const participation = await barrier.enter();
       await curator.waitFor(/inside\n/);
       await kazoo.waitFor(/inside\n/);
       curator.sendLine('leave');
-      await expect(together.leave({ timeoutMs: 100 })).rejects.toThrow('RequestTimeout');
+      await expect(participation.leave({ timeoutMs: 100 })).rejects.toThrow('RequestTimeout');
       kazoo.sendLine('leave');
-      await Promise.all([together.leave(), curator.waitFor(/outside\n/), kazoo.waitFor(/outside\n/)]);
+      await Promise.all([participation.leave(), curator.waitFor(/outside\n/), kazoo.waitFor(/outside\n/)]);
       expect((await client.exists('/migration'))?.numChildren ?? 0).toBe(0);
       proves('RE-11');
     });

@@ -18,7 +18,7 @@ test('in every round, no member starts before all have entered or finishes befor
   const { zoo, connect } = await start();
   const names = ['alice', 'bob', 'carol'];
   const barriers = (await connect(names)).map(barrierOf);
-  const said: string[] = [];
+  const leftovers: string[] = [];
   for (const round of [1, 2, 3]) {
     const inside: Participation[] = [];
     for (const [index, barrier] of barriers.entries()) {
@@ -35,9 +35,9 @@ test('in every round, no member starts before all have entered or finishes befor
       await zoo.simulation.runFor(1000);
     }
     expect(left).toHaveLength(3);
-    said.push(`${round}: ${zoo.nodes().filter(({ path }) => path.startsWith('/a/step/')).length}`);
+    leftovers.push(`${round}: ${zoo.nodes().filter(({ path }) => path.startsWith('/a/step/')).length}`);
   }
-  expect(said).toEqual(['1: 0', '2: 0', '3: 0']);
+  expect(leftovers).toEqual(['1: 0', '2: 0', '3: 0']);
 });
 
 test('lets a fast member enter the next round without blocking the current one', async () => {
@@ -62,13 +62,15 @@ test('does not count members that terminated without leaving', async () => {
   for (const client of first) await zoo.settle(client.close());
   expect(zoo.nodes().map(({ path }) => path)).toContain('/a/step/ready');
   const next = await connect(['dave', 'eve', 'frank']);
-  const early = { code: ErrorCode.RequestTimeout, operation: 'enter' };
-  await expect(zoo.settle(barrierOf(next[0]).enter({ timeoutMs: 1000 }))).rejects.toMatchObject(early);
+  const enterTimeout = { code: ErrorCode.RequestTimeout, operation: 'enter' };
+  await expect(zoo.settle(barrierOf(next[0]).enter({ timeoutMs: 1000 }))).rejects.toMatchObject(enterTimeout);
   const together = await zoo.settle(Promise.all(next.map((client) => barrierOf(client).enter())));
   await zoo.settle(next[0]?.close() ?? Promise.reject());
   await zoo.simulation.runUntil(() => together[0]?.signal.aborted === true);
-  const late = { code: ErrorCode.RequestTimeout, operation: 'leave' };
-  await expect(zoo.settle(together[1]?.leave({ timeoutMs: 1000 }) ?? Promise.reject())).rejects.toMatchObject(late);
+  const leaveTimeout = { code: ErrorCode.RequestTimeout, operation: 'leave' };
+  await expect(zoo.settle(together[1]?.leave({ timeoutMs: 1000 }) ?? Promise.reject())).rejects.toMatchObject(
+    leaveTimeout,
+  );
   await zoo.settle(Promise.all(together.slice(1).map((participation) => participation.leave())));
 });
 

@@ -42,17 +42,17 @@ class Workers {
  * Runs the page's scenario with any number of waiters. @returns the number of waiters notified and the number of
  * messages
  */
-async function wakeUp(watched: string, waiting: string): Promise<string[]> {
+async function measureWakeups(watched: string, waiting: string): Promise<string[]> {
   const workers = await Workers.of(Number(waiting) + 1);
   const { zoo } = workers;
-  const stage: Omit<EnsembleScenarioContext, 'zoo' | 'untilAgreed'> = {
+  const context: Omit<EnsembleScenarioContext, 'zoo' | 'untilAgreed'> = {
     choice: (name) => (name === 'waiters watch' ? watched : waiting),
     client: (name) => workers.client(name),
     packets: () => workers.packets(),
     wait: (durationMs) => new Promise((resolve) => void zoo.simulation.schedule(durationMs, resolve)),
     narrate: () => {},
   };
-  const outcome = await zoo.settle(herdEffect.run(stage as EnsembleScenarioContext));
+  const outcome = await zoo.settle(herdEffect.run(context as EnsembleScenarioContext));
   return outcome.match(/\d+/g) ?? [];
 }
 
@@ -62,7 +62,10 @@ test('the herd effect table', async () => {
   );
   const measured: string[][] = [];
   for (const [waiting = ''] of rows) {
-    const figures = [...(await wakeUp('the lock', waiting)), ...(await wakeUp('their predecessor', waiting))];
+    const figures = [
+      ...(await measureWakeups('the lock', waiting)),
+      ...(await measureWakeups('their predecessor', waiting)),
+    ];
     measured.push([
       waiting,
       ...figures.map((figure) => (figure.length > 4 ? formatThousands(Number(figure)) : figure)),
@@ -72,13 +75,13 @@ test('the herd effect table', async () => {
   expect(TEXT.answerTo('A hundred workers wait for this lock')).toBe('About 13 000');
 });
 
-const splitLock = (w1: string, bank = 'accepts every order'): Promise<EnsembleRun> =>
+const runPausedHolder = (w1: string, bank = 'accepts every order'): Promise<EnsembleRun> =>
   EnsembleRun.of(pausedLockHolder, { seed: 7, choices: { w1, 'the bank': bank } });
 
 test('the timeline of the paused lock holder', async () => {
-  const { entries, outcome } = await splitLock('does not check');
+  const { entries, outcome } = await runPausedHolder('does not check');
   const rows = TEXT.table('| ms | who | |');
-  const happened = entries.flatMap((entry) => {
+  const events = entries.flatMap((entry) => {
     if (!('machine' in entry)) return [];
     const { atMs, machine, text } = entry;
     if (text.includes('closeSession'))
@@ -89,17 +92,22 @@ test('the timeline of the paused lock holder', async () => {
       : [];
   });
   const plain = rows.map((row) => row.map((cell) => cell.replace(/^`(\w+)`$/, '$1')));
-  const told = happened.map(([atMs, who, text = '']) => [atMs, who, text.replace(/ for (w\d), token.*/, ' for `$1`')]);
-  expect(plain).toEqual(told);
+  const expectedRows = events.map(([atMs, machineName, text = '']) => [
+    atMs,
+    machineName,
+    text.replace(/ for (w\d), token.*/, ' for `$1`'),
+  ]);
+  expect(plain).toEqual(expectedRows);
   expect(outcome).toBe('batch 8 is paid 2 times');
 });
 
 test('checking the signal does not prevent a double payment, but a fencing token does', async () => {
-  expect((await splitLock('checks before paying')).outcome).toBe('batch 8 is paid once');
-  expect((await splitLock('checks, then pauses')).outcome).toBe('batch 8 is paid 2 times');
+  expect((await runPausedHolder('checks before paying')).outcome).toBe('batch 8 is paid once');
+  expect((await runPausedHolder('checks, then pauses')).outcome).toBe('batch 8 is paid 2 times');
   expect(TEXT.answerTo('w1 looks at lock.signal right before it pays')).toBe('Yes: it can stand still just then');
-  const { w1: ways = [] } = pausedLockHolder.choices ?? {};
-  for (const w1 of ways) expect((await splitLock(w1, 'rejects stale tokens')).outcome).toBe('batch 8 is paid once');
+  const { w1: behaviors = [] } = pausedLockHolder.choices ?? {};
+  for (const w1 of behaviors)
+    expect((await runPausedHolder(w1, 'rejects stale tokens')).outcome).toBe('batch 8 is paid once');
 });
 
 test('a fence accepts an old token until it has seen a newer one', () => {
@@ -111,10 +119,10 @@ test('a fence accepts an old token until it has seen a newer one', () => {
 test('who holds the lock after a waiter crashes or the holder disconnects', async () => {
   const workers = await Workers.of(3);
   const { zoo } = workers;
-  const has: string[] = [];
+  const holders: string[] = [];
   const acquire = async (name: string) => {
     const lock = await new Mutex(workers.client(name), '/payout/lock', name).acquire();
-    has.push(name);
+    holders.push(name);
     return lock;
   };
   const first = await zoo.settle(acquire('w1'));
@@ -123,13 +131,13 @@ test('who holds the lock after a waiter crashes or the holder disconnects', asyn
   zoo.simulation.machine('w2').kill();
   await zoo.simulation.runFor(60_000);
   const watched = workers.packets().findLast(({ from, text }) => from === 'w3' && text.startsWith('getData'));
-  expect([has, watched?.text]).toEqual([['w1'], `getData ${first.path} watch`]);
+  expect([holders, watched?.text]).toEqual([['w1'], `getData ${first.path} watch`]);
   expect(TEXT.answerTo('w2 dies. What does w3 do?')).toBe('It is woken, looks, and waits for w1');
 
   zoo.simulation.network.breakConnections('w1', 'server');
   await zoo.settle(workers.client('w1').until('suspended'));
   await zoo.settle(workers.client('w1').until('connected'));
-  expect([first.signal.aborted, has]).toEqual([true, ['w1']]);
+  expect([first.signal.aborted, holders]).toEqual([true, ['w1']]);
   expect(zoo.nodes().some(({ path }) => path === first.path)).toBe(true);
   expect(TEXT.answerTo('The connection of w1 breaks')).toBe('Its node is still the first, but lock.signal is aborted');
   await zoo.settle(first.release());

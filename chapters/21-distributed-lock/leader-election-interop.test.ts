@@ -44,18 +44,18 @@ describeWithPeers([peers.curator, peers.kazoo], "an election with Curator's Lead
     test('passes leadership between clients of all three libraries', async () => {
       await using client = await connect(`127.0.0.1:${running.port}`);
       const election = new LeaderElection(client, '/scheduler', 'ours');
-      const untilThere = async (count: number): Promise<void> => {
+      const waitForCandidates = async (count: number): Promise<void> => {
         for await (const _ of client.changes('/scheduler', { recursive: true })) {
           if ((await election.candidates()).length === count) return;
         }
       };
       const first = await election.lead();
       await using curator = spawnCurator(running.port, latchProgram);
-      await untilThere(2);
+      await waitForCandidates(2);
       await using kazoo = spawnKazoo(running.port, electionProgram);
-      await untilThere(3);
+      await waitForCandidates(3);
       const again = election.lead();
-      await untilThere(4);
+      await waitForCandidates(4);
       expect(await election.candidates()).toEqual(['ours', 'curator', 'kazoo', 'ours']);
       curator.sendLine('who leads?');
       await curator.waitFor(/the leader is ours\n/);

@@ -9,10 +9,10 @@ const CLIENTS = ['alice', 'bob', 'carol'];
 const SESSION_TIMEOUT_MS = 4000;
 const SEEDS = Array.from({ length: 4 }, (_, index) => index + 1);
 
-async function play(seed: number, withFreezes: boolean): Promise<LockWorkload> {
+async function runWorkload(seed: number, withFreezes: boolean): Promise<LockWorkload> {
   const zoo = new SimulatedEnsemble({ seed, server: { tickTimeMs: 500 } });
   const connect = (name: string) => zoo.connect(name, { sessionTimeoutMs: SESSION_TIMEOUT_MS });
-  const users = new LockWorkload({ path: '/locks/account', connect });
+  const workload = new LockWorkload({ path: '/locks/account', connect });
   const { simulation } = zoo;
   const plan = createEnsemblePlan(seed, { participants: 3, observers: 0 });
   const faults = new EnsembleFaultInjector(zoo, plan.disks, CLIENTS, () => false);
@@ -22,33 +22,33 @@ async function play(seed: number, withFreezes: boolean): Promise<LockWorkload> {
     const name = CLIENTS[simulation.random.integer(CLIENTS.length)] as string;
     simulation.schedule(atMs, () => simulation.machine(name).freeze(2 * SESSION_TIMEOUT_MS));
   }
-  const work = Promise.all(CLIENTS.map((name) => users.runClient(name)));
+  const work = Promise.all(CLIENTS.map((name) => workload.runClient(name)));
   await simulation.runFor(plan.durationMs);
   faults.healAll();
   // With all faults healed, give every client time to acquire the lock again.
   await simulation.runFor(plan.disks === 'slow' ? 60_000 : 20_000);
-  users.stop();
+  workload.stop();
   await zoo.settle(work);
-  return users;
+  return workload;
 }
 
 test('preserves mutual exclusion under server and network faults', async () => {
   for (const seed of SEEDS) {
-    const { writerSequence, overlaps, rejectedWrites } = await play(seed, false);
-    expect({ seed, overlaps, refused: rejectedWrites }).toEqual({ seed, overlaps: 0, refused: 0 });
+    const { writerSequence, overlaps, rejectedWrites } = await runWorkload(seed, false);
+    expect({ seed, overlaps, rejected: rejectedWrites }).toEqual({ seed, overlaps: 0, rejected: 0 });
     expect(writerSequence.length).toBeGreaterThan(20);
   }
 });
 
 test('fencing tokens reject writes from a holder that paused for longer than its session timeout', async () => {
-  let refused = 0;
+  let rejected = 0;
   for (const seed of SEEDS) {
-    const users = await play(seed, true);
-    refused += users.rejectedWrites;
-    expect(users.staleHolderCount).toBe(0);
+    const workload = await runWorkload(seed, true);
+    rejected += workload.rejectedWrites;
+    expect(workload.staleHolderCount).toBe(0);
     // Once a later holder has written, no write from an earlier holder is accepted.
-    expect(users.writerSequence).toHaveLength(new Set(users.acceptedWrites).size);
-    expect(users.writerSequence.length).toBeGreaterThan(20);
+    expect(workload.writerSequence).toHaveLength(new Set(workload.acceptedWrites).size);
+    expect(workload.writerSequence.length).toBeGreaterThan(20);
   }
-  expect(refused).toBeGreaterThan(0);
+  expect(rejected).toBeGreaterThan(0);
 });

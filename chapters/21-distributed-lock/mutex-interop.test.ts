@@ -52,7 +52,7 @@ class SharedLock(Lock):
     _EXCLUDE_NAMES = ['-lock-']
 lock = SharedLock(client, '/lock')`;
 
-async function takeTurns(client: ZooKeeper, mutex: Mutex): Promise<void> {
+async function contend(client: ZooKeeper, mutex: Mutex): Promise<void> {
   for (let round = 0; round < ROUNDS; round++) {
     const lock = await mutex.acquire();
     // Fails with NodeExists if another client is in the critical section.
@@ -63,7 +63,7 @@ async function takeTurns(client: ZooKeeper, mutex: Mutex): Promise<void> {
 }
 
 /** Waits until the lock has `count` contenders. */
-async function untilInLine(client: ZooKeeper, count: number): Promise<void> {
+async function waitForContenders(client: ZooKeeper, count: number): Promise<void> {
   for await (const _ of client.changes('/lock', { recursive: true })) {
     if ((await client.getChildren('/lock')).children.length === count) return;
   }
@@ -79,12 +79,12 @@ describeWithPeers([peers.kazoo, peers.curator], 'a mutex shared with Curator and
       const ours = await mutex.acquire();
       const others: InteractiveProcess[] = [];
       try {
-        for (const one of start) {
-          others.push(one());
-          await untilInLine(client, others.length + 1);
+        for (const spawn of start) {
+          others.push(spawn());
+          await waitForContenders(client, others.length + 1);
         }
         const again = mutex.acquire();
-        await untilInLine(client, others.length + 2);
+        await waitForContenders(client, others.length + 2);
         await ours.release();
         // The peers acquire the lock in FIFO order, each after its predecessor releases it.
         for (const other of others) {
@@ -92,7 +92,7 @@ describeWithPeers([peers.kazoo, peers.curator], 'a mutex shared with Curator and
           other.sendLine('let it go');
         }
         await (await again).release();
-        await Promise.all([takeTurns(client, mutex), ...others.map((other) => other.waitFor(/done\n/))]);
+        await Promise.all([contend(client, mutex), ...others.map((other) => other.waitFor(/done\n/))]);
       } finally {
         for (const other of others) await other[Symbol.asyncDispose]();
       }

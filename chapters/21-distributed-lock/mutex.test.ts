@@ -19,7 +19,7 @@ async function start() {
     alice: await connect('alice'),
     bob: await connect('bob'),
     /** The contenders in queue order. */
-    inLine: () =>
+    contenders: () =>
       zoo
         .nodes()
         .filter(({ path }) => path.startsWith(`${PATH}/`))
@@ -29,7 +29,7 @@ async function start() {
 }
 
 /** Appends `name` to the list once the lock is acquired. */
-function noted(name: string, seen: string[], lock: Promise<HeldLock>): Promise<HeldLock> {
+function recordAcquisition(name: string, seen: string[], lock: Promise<HeldLock>): Promise<HeldLock> {
   return lock.then((held) => {
     seen.push(name);
     return held;
@@ -38,19 +38,19 @@ function noted(name: string, seen: string[], lock: Promise<HeldLock>): Promise<H
 
 describe('Mutex', () => {
   test('grants the lock in FIFO order with increasing tokens', async () => {
-    const { zoo, alice, bob, connect, inLine } = await start();
+    const { zoo, alice, bob, connect, contenders } = await start();
     const carol = await connect('carol');
     const seen: string[] = [];
-    const first = await zoo.settle(noted('alice', seen, alice.mutex.acquire()));
-    const second = noted('bob', seen, bob.mutex.acquire());
+    const first = await zoo.settle(recordAcquisition('alice', seen, alice.mutex.acquire()));
+    const second = recordAcquisition('bob', seen, bob.mutex.acquire());
     await zoo.simulation.runFor(100);
-    const third = noted('carol', seen, carol.mutex.acquire());
+    const third = recordAcquisition('carol', seen, carol.mutex.acquire());
     await zoo.simulation.runFor(100);
-    expect([seen, inLine()]).toEqual([['alice'], ['alice', 'bob', 'carol']]);
+    expect([seen, contenders()]).toEqual([['alice'], ['alice', 'bob', 'carol']]);
     await zoo.settle(first.release());
     const [held] = [await zoo.settle(second)];
     await zoo.simulation.runFor(100);
-    expect([seen, inLine()]).toEqual([
+    expect([seen, contenders()]).toEqual([
       ['alice', 'bob'],
       ['bob', 'carol'],
     ]);
@@ -62,7 +62,7 @@ describe('Mutex', () => {
   test('wakes only the next waiter on release', async () => {
     const { zoo, alice, connect } = await start();
     const lock = await zoo.settle(alice.mutex.acquire());
-    const looks: string[] = [];
+    const listings: string[] = [];
     for (const name of ['bob', 'carol', 'dave', 'erin']) {
       const { client, mutex } = await connect(name);
       const getChildren = vi.spyOn(client, 'getChildren');
@@ -70,48 +70,48 @@ describe('Mutex', () => {
       void mutex.acquire();
       await zoo.simulation.runFor(100);
       getChildren.mockImplementation((path, options) => {
-        looks.push(name);
+        listings.push(name);
         return Object.getPrototypeOf(client).getChildren.call(client, path, options);
       });
     }
     await zoo.settle(lock.release());
     await zoo.simulation.runFor(1000);
-    expect(looks).toEqual(['bob']);
+    expect(listings).toEqual(['bob']);
   });
 
   test('removes a waiter from the queue when it times out or is aborted', async () => {
-    const { zoo, alice, bob, connect, inLine } = await start();
+    const { zoo, alice, bob, connect, contenders } = await start();
     const carol = await connect('carol');
     const lock = await zoo.settle(alice.mutex.acquire());
     const controller = new AbortController();
     const waiting = bob.mutex.acquire({ timeoutMs: 500 });
     await zoo.simulation.runFor(100);
     const next = carol.mutex.acquire();
-    const givenUp = bob.mutex.acquire({ signal: controller.signal });
-    givenUp.catch(() => {});
+    const aborted = bob.mutex.acquire({ signal: controller.signal });
+    aborted.catch(() => {});
     await expect(zoo.settle(waiting)).rejects.toMatchObject({ code: ErrorCode.RequestTimeout, operation: 'acquire' });
     controller.abort('enough');
-    await expect(zoo.settle(givenUp)).rejects.toMatchObject({ name: 'AbortError', cause: 'enough' });
+    await expect(zoo.settle(aborted)).rejects.toMatchObject({ name: 'AbortError', cause: 'enough' });
     await zoo.simulation.runFor(100);
-    expect(inLine()).toEqual(['alice', 'carol']);
+    expect(contenders()).toEqual(['alice', 'carol']);
     await zoo.settle(lock.release());
     await zoo.settle(next);
   });
 
   test('is reentrant, and is released with the last handle', async () => {
-    const { zoo, alice, bob, inLine } = await start();
+    const { zoo, alice, bob, contenders } = await start();
     const outer = await zoo.settle(alice.mutex.acquire({ within: undefined }));
     const inner = await zoo.settle(alice.mutex.acquire({ within: outer }));
-    expect([inner.token, inLine()]).toEqual([outer.token, ['alice']]);
+    expect([inner.token, contenders()]).toEqual([outer.token, ['alice']]);
     await zoo.settle(outer.release());
     await zoo.settle(outer.release());
-    expect([inner.signal.aborted, inLine()]).toEqual([false, ['alice']]);
+    expect([inner.signal.aborted, contenders()]).toEqual([false, ['alice']]);
     await zoo.settle(inner.release());
-    expect([inner.signal.aborted, inLine()]).toEqual([true, []]);
-    const anew = await zoo.settle(alice.mutex.acquire({ within: outer }));
-    expect(anew.token).toBeGreaterThan(outer.token);
+    expect([inner.signal.aborted, contenders()]).toEqual([true, []]);
+    const reacquired = await zoo.settle(alice.mutex.acquire({ within: outer }));
+    expect(reacquired.token).toBeGreaterThan(outer.token);
     const other = new Mutex(bob.client, '/locks/others');
-    await expect(other.acquire({ within: anew })).rejects.toThrow(
+    await expect(other.acquire({ within: reacquired })).rejects.toThrow(
       'the within option must be a lock held on /locks/others',
     );
   });
@@ -126,14 +126,14 @@ describe('Mutex', () => {
 
 describe('HeldLock.signal', () => {
   test('is aborted on connection loss, after which reentrant acquisition fails', async () => {
-    const { zoo, alice, inLine } = await start();
+    const { zoo, alice, contenders } = await start();
     const lock = await zoo.settle(alice.mutex.acquire());
     zoo.simulation.network.breakConnections('alice', 'server');
     await zoo.simulation.runUntil(() => lock.signal.aborted);
     expect(lock.signal.reason).toMatchObject({ code: ErrorCode.ConnectionLoss, path: lock.path });
     await expect(alice.mutex.acquire({ within: lock })).rejects.toBe(lock.signal.reason);
     await zoo.settle(lock.release());
-    expect(inLine()).toEqual([]);
+    expect(contenders()).toEqual([]);
   });
 
   test('is already aborted when it is first read after a long process pause', async () => {
@@ -170,13 +170,13 @@ describe('HeldLock.signal', () => {
   );
 
   test('is not aborted by a connection loss that happened while waiting', async () => {
-    const { zoo, alice, bob, inLine } = await start();
+    const { zoo, alice, bob, contenders } = await start();
     const lock = await zoo.settle(alice.mutex.acquire());
     const waiting = bob.mutex.acquire();
     await zoo.simulation.runFor(100);
     zoo.simulation.network.breakConnections('bob', 'server');
     await zoo.simulation.runFor(1000);
-    expect(inLine()).toEqual(['alice', 'bob']);
+    expect(contenders()).toEqual(['alice', 'bob']);
     const { length } = zoo.transcript.entries;
     await zoo.simulation.runFor(1000);
     expect(zoo.transcript.text(zoo.transcript.entries.slice(length))).toBe('');
@@ -185,7 +185,7 @@ describe('HeldLock.signal', () => {
   });
 
   test('is not aborted for a waiter that rejoined the queue after its node was deleted', async () => {
-    const { zoo, alice, bob, connect, inLine } = await start();
+    const { zoo, alice, bob, connect, contenders } = await start();
     const carol = await connect('carol');
     const lock = await zoo.settle(alice.mutex.acquire());
     const waiting = bob.mutex.acquire();
@@ -194,7 +194,7 @@ describe('HeldLock.signal', () => {
     await zoo.simulation.runFor(100);
     await zoo.settle(alice.client.delete(zoo.nodes().find(({ data }) => String(data) === 'bob')?.path ?? ''));
     await zoo.simulation.runFor(100);
-    expect(inLine()).toEqual(['alice', 'carol', 'bob']);
+    expect(contenders()).toEqual(['alice', 'carol', 'bob']);
     await zoo.settle(lock.release());
     await zoo.settle(third.then((held) => held.release()));
     expect((await zoo.settle(waiting)).signal.aborted).toBe(false);

@@ -48,7 +48,7 @@ while True:
 `;
 
 /** Takes items until the queue is empty, which includes waiting for the items that others have claimed. */
-async function untilEmpty(queue: Queue, take: () => Promise<void>): Promise<void> {
+async function drain(queue: Queue, take: () => Promise<void>): Promise<void> {
   while ((await queue.size()) > 0) await take();
 }
 
@@ -64,7 +64,7 @@ describeWithPeers([peers.curator, peers.kazoo], 'a queue shared with', () => {
       const queue = new Queue(client, '/jobs', { format });
       await queue.put('keep');
       await using other = start(running.port);
-      let said = await other.waitFor(/took keep;\n/);
+      let output = await other.waitFor(/took keep;\n/);
       // The peer is blocked on that item, so we get the next ones, including those that the peer put.
       const ours: string[] = [];
       const takeOne = async (): Promise<void> => {
@@ -73,16 +73,18 @@ describeWithPeers([peers.curator, peers.kazoo], 'a queue shared with', () => {
         ours.push(String(item.data));
         await item.done();
       };
-      if (!said.includes('ready')) said += await other.waitFor(/ready\n/);
+      if (!output.includes('ready')) output += await other.waitFor(/ready\n/);
       for (let index = 0; index < ITEMS; index++) await queue.put(`ours ${index}`);
       while (ours.length < ITEMS / 2) await takeOne();
       other.sendLine('go on');
-      await untilEmpty(queue, takeOne);
+      await drain(queue, takeOne);
       await queue.put('last');
-      said += await other.waitFor(/took last;\n/);
-      await untilEmpty(queue, takeOne);
-      const theirs = [...said.matchAll(/took (.*?);\n/g)].map(([, item]) => item);
-      const all = [format, 'ours'].flatMap((who) => Array.from({ length: ITEMS }, (_, index) => `${who} ${index}`));
+      output += await other.waitFor(/took last;\n/);
+      await drain(queue, takeOne);
+      const theirs = [...output.matchAll(/took (.*?);\n/g)].map(([, item]) => item);
+      const all = [format, 'ours'].flatMap((producer) =>
+        Array.from({ length: ITEMS }, (_, index) => `${producer} ${index}`),
+      );
       expect([...ours, ...theirs].sort()).toEqual([...all, 'keep', 'last'].sort());
       if (format === 'curator') proves('RE-15');
     });

@@ -10,8 +10,8 @@ async function start() {
   const zoo = new SimulatedServer({ seed: 1 });
   await zoo.settle(zoo.start());
   const [alice, bob] = await zoo.settle(Promise.all([zoo.connect('alice'), zoo.connect('bob')]));
-  const below = (path: string) => zoo.nodes().filter((node) => node.path.startsWith(`${path}/`)).length;
-  return { zoo, alice, bob, below };
+  const countDescendants = (path: string) => zoo.nodes().filter((node) => node.path.startsWith(`${path}/`)).length;
+  return { zoo, alice, bob, countDescendants };
 }
 
 type Run = Awaited<ReturnType<typeof start>>;
@@ -20,7 +20,7 @@ const textOf = (item: QueueItem): string => String(item.data);
 
 describe('Queue', () => {
   test('delivers each item to one consumer, in insertion order', async () => {
-    const { zoo, alice, bob, below } = await start();
+    const { zoo, alice, bob, countDescendants } = await start();
     const queues = [new Queue(alice, '/a/jobs'), new Queue(bob, '/a/jobs')] as const;
     const waiting = queues[0].take();
     await zoo.simulation.runFor(1000);
@@ -44,7 +44,7 @@ describe('Queue', () => {
     expect(Math.max(...taken.map((job, index) => Math.abs(job - index - 1)))).toBeLessThan(3);
     await zoo.settle((await zoo.settle(waiting)).done());
     await zoo.simulation.runFor(1000);
-    expect([below('/a/jobs/entries'), below('/a/jobs/taken')]).toEqual([0, 0]);
+    expect([countDescendants('/a/jobs/entries'), countDescendants('/a/jobs/taken')]).toEqual([0, 0]);
   });
 
   test('redelivers an unfinished item in its original position', async () => {
@@ -93,8 +93,8 @@ describe('Queue', () => {
     const queue = new Queue(alice, '/jobs', { maxItems: 2 });
     await zoo.settle(queue.put('1'));
     await zoo.settle(queue.put('2'));
-    const late = { code: ErrorCode.RequestTimeout, operation: 'put', outcome: 'notDone' };
-    await expect(zoo.settle(queue.put('3', { timeoutMs: 1000 }))).rejects.toMatchObject(late);
+    const timedOut = { code: ErrorCode.RequestTimeout, operation: 'put', outcome: 'notDone' };
+    await expect(zoo.settle(queue.put('3', { timeoutMs: 1000 }))).rejects.toMatchObject(timedOut);
     const third = queue.put('3');
     const item = await zoo.settle(new Queue(bob, '/jobs').take());
     expect(await zoo.settle(queue.size())).toBe(2);
@@ -130,9 +130,9 @@ describe('with a connection loss at any step,', () => {
 
   test('put adds the item exactly once', async () => {
     const put = ({ alice }: Run) => new Queue(alice, '/jobs').put('x');
-    const steps = await injectFaultAtEachStep(start, put, breakConnection, async ({ zoo, below }) => {
+    const steps = await injectFaultAtEachStep(start, put, breakConnection, async ({ zoo, countDescendants }) => {
       await zoo.simulation.runFor(5000);
-      expect([below('/jobs/entries'), below('/jobs')]).toEqual([1, 3]);
+      expect([countDescendants('/jobs/entries'), countDescendants('/jobs')]).toEqual([1, 3]);
     });
     expect(steps).toBeGreaterThan(10);
   });
@@ -145,10 +145,15 @@ describe('with a connection loss at any step,', () => {
 
   test('take and done remove the item', async () => {
     const work = async ({ alice }: Run) => (await new Queue(alice, '/jobs').take()).done();
-    const steps = await injectFaultAtEachStep(startWithItem, work, breakConnection, async ({ zoo, below }) => {
-      await zoo.simulation.runFor(5000);
-      expect([below('/jobs/entries'), below('/jobs/taken')]).toEqual([0, 0]);
-    });
+    const steps = await injectFaultAtEachStep(
+      startWithItem,
+      work,
+      breakConnection,
+      async ({ zoo, countDescendants }) => {
+        await zoo.simulation.runFor(5000);
+        expect([countDescendants('/jobs/entries'), countDescendants('/jobs/taken')]).toEqual([0, 0]);
+      },
+    );
     expect(steps).toBeGreaterThan(10);
   });
 
@@ -159,11 +164,11 @@ describe('with a connection loss at any step,', () => {
       controllers.set(run, controller);
       return new Queue(run.alice, '/jobs').take({ signal: controller.signal }).catch((error: Error) => error);
     };
-    const giveUp = (run: Run): void => {
+    const disconnectAndAbort = (run: Run): void => {
       breakConnection(run);
       controllers.get(run)?.abort();
     };
-    await injectFaultAtEachStep(startWithItem, take, giveUp, async ({ zoo, bob }, result) => {
+    await injectFaultAtEachStep(startWithItem, take, disconnectAndAbort, async ({ zoo, bob }, result) => {
       expect(result).toMatchObject({ name: 'AbortError' });
       expect(textOf(await zoo.settle(new Queue(bob, '/jobs').take({ timeoutMs: 5000 })))).toBe('x');
     });

@@ -34,7 +34,7 @@ for lock in (client.ReadLock('/lock', extra_lock_patterns=['__WRIT__']),
     sys.stdin.readline()
 `;
 
-async function untilInLine(client: ZooKeeper, count: number): Promise<void> {
+async function waitForContenders(client: ZooKeeper, count: number): Promise<void> {
   for await (const _ of client.changes('/lock', { recursive: true })) {
     if ((await client.getChildren('/lock')).children.length === count) return;
   }
@@ -56,15 +56,15 @@ describeWithPeers([peers.kazoo, peers.curator], 'a read-write lock shared with C
       await other.waitFor(/has it\n/);
       await reading.release();
       const writing = lock.write();
-      await untilInLine(client, 2);
+      await waitForContenders(client, 2);
       other.sendLine('release it');
       await other.waitFor(/released\n/);
       const written = await writing;
       // The peer requests the write lock and waits for ours.
       other.sendLine('go on');
-      await untilInLine(client, 2);
+      await waitForContenders(client, 2);
       const readingAgain = lock.read();
-      await untilInLine(client, 3);
+      await waitForContenders(client, 3);
       await written.release();
       expect(await other.waitFor(/has it\n/)).toBe('has it\n');
       expect((await client.getChildren('/lock')).children).toHaveLength(2);

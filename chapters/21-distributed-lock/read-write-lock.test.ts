@@ -13,27 +13,28 @@ async function start() {
 
 test('admits many readers or one writer, in FIFO order', async () => {
   const { zoo, lock } = await start();
-  const has: string[] = [];
-  const ask = async (name: string, how: 'read' | 'write'): Promise<() => Promise<void>> => {
-    const asked = lock[how]().then((held) => {
-      has.push(name);
+  const holders: string[] = [];
+  const request = async (name: string, mode: 'read' | 'write'): Promise<() => Promise<void>> => {
+    const acquisition = lock[mode]().then((held) => {
+      holders.push(name);
       return held;
     });
     await zoo.simulation.runFor(100);
-    return () => zoo.settle(asked.then((held: HeldLock) => held.release())).then(() => zoo.simulation.runFor(100));
+    return () =>
+      zoo.settle(acquisition.then((held: HeldLock) => held.release())).then(() => zoo.simulation.runFor(100));
   };
   const releases = [
-    await ask('reader 1', 'read'),
-    await ask('reader 2', 'read'),
-    await ask('writer 1', 'write'),
-    await ask('reader 3', 'read'),
-    await ask('reader 4', 'read'),
-    await ask('writer 2', 'write'),
+    await request('reader 1', 'read'),
+    await request('reader 2', 'read'),
+    await request('writer 1', 'write'),
+    await request('reader 3', 'read'),
+    await request('reader 4', 'read'),
+    await request('writer 2', 'write'),
   ];
-  const seen = [has.splice(0)];
+  const seen = [holders.splice(0)];
   for (const release of releases) {
     await release();
-    seen.push(has.splice(0));
+    seen.push(holders.splice(0));
   }
   expect(seen).toEqual([['reader 1', 'reader 2'], [], ['writer 1'], ['reader 3', 'reader 4'], [], ['writer 2'], []]);
 });
@@ -41,8 +42,8 @@ test('admits many readers or one writer, in FIFO order', async () => {
 test('is reentrant, and a write lock can be downgraded but a read lock not upgraded', async () => {
   const { zoo, lock } = await start();
   const writing = await zoo.settle(lock.write());
-  const has: string[] = [];
-  const others = [lock.write().then(() => has.push('writer')), lock.read().then(() => has.push('reader'))];
+  const holders: string[] = [];
+  const others = [lock.write().then(() => holders.push('writer')), lock.read().then(() => holders.push('reader'))];
   await zoo.simulation.runFor(1000);
   const again = await zoo.settle(lock.write({ within: writing }));
   const reading = await zoo.settle(lock.read({ within: again }));
@@ -50,16 +51,16 @@ test('is reentrant, and a write lock can be downgraded but a read lock not upgra
   await zoo.settle(writing.release());
   await zoo.settle(again.release());
   await zoo.simulation.runFor(1000);
-  expect([has, reading.signal.aborted, writing.signal.aborted]).toEqual([[], false, true]);
+  expect([holders, reading.signal.aborted, writing.signal.aborted]).toEqual([[], false, true]);
   await expect(lock.write({ within: reading })).rejects.toThrow(
     'cannot upgrade a read lock: release it before acquiring the write lock',
   );
   await zoo.settle(reading.release());
   await zoo.simulation.runFor(1000);
-  expect(has).toEqual([]);
+  expect(holders).toEqual([]);
   await zoo.settle(readingAgain.release());
   await zoo.settle(others[0] ?? Promise.reject());
-  expect(has).toEqual(['writer']);
+  expect(holders).toEqual(['writer']);
 });
 
 test('gives the next writer a higher token than a downgraded lock', async () => {
@@ -87,9 +88,9 @@ test('admits waiting readers when the writer downgrades', async () => {
 test('times out, and rejects unknown options', async () => {
   const { zoo, lock } = await start();
   await zoo.settle(lock.write());
-  const late = { code: ErrorCode.RequestTimeout };
-  await expect(zoo.settle(lock.read({ timeoutMs: 100 }))).rejects.toMatchObject({ ...late, operation: 'read' });
-  await expect(zoo.settle(lock.write({ timeoutMs: 100 }))).rejects.toMatchObject({ ...late, operation: 'write' });
+  const timedOut = { code: ErrorCode.RequestTimeout };
+  await expect(zoo.settle(lock.read({ timeoutMs: 100 }))).rejects.toMatchObject({ ...timedOut, operation: 'read' });
+  await expect(zoo.settle(lock.write({ timeoutMs: 100 }))).rejects.toMatchObject({ ...timedOut, operation: 'write' });
   await expect(lock.read({ timeout: 1 } as never)).rejects.toThrow('unknown option "timeout"');
   await expect(lock.write({ timeout: 1 } as never)).rejects.toThrow('unknown option "timeout"');
 });

@@ -92,7 +92,7 @@ test('no member passes a double barrier before all have entered, or exits before
     /** The last round for which each member has called `enter` and `leave`. */
     const entered = new Map(names.map((name) => [name, 0]));
     const left = new Map(names.map((name) => [name, 0]));
-    const least = (rounds: Map<string, number>) => Math.min(...rounds.values());
+    const minRound = (rounds: Map<string, number>) => Math.min(...rounds.values());
     const early: string[] = [];
     await runUnderFaults(seed, {
       names,
@@ -102,14 +102,14 @@ test('no member passes a double barrier before all have entered, or exits before
       work: async (client, name) => {
         const round = (entered.get(name) ?? 0) + 1;
         entered.set(name, round);
-        const together = await new DoubleBarrier(client, '/step', 3).enter();
-        if (least(entered) < round) early.push(`${name} enters round ${round}`);
+        const participation = await new DoubleBarrier(client, '/step', 3).enter();
+        if (minRound(entered) < round) early.push(`${name} enters round ${round}`);
         left.set(name, round);
-        await together.leave();
-        if (least(left) < round) early.push(`${name} leaves round ${round}`);
+        await participation.leave();
+        if (minRound(left) < round) early.push(`${name} leaves round ${round}`);
       },
     });
     expect({ seed, early: early.slice(0, 3) }).toEqual({ seed, early: [] });
-    expect(least(left)).toBeGreaterThan(10);
+    expect(minRound(left)).toBeGreaterThan(10);
   }
 });

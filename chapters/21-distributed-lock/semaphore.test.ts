@@ -6,25 +6,25 @@ import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 test('grants at most `count` leases at a time, in FIFO order', async () => {
   const zoo = new SimulatedServer({ seed: 1 });
   await zoo.settle(zoo.start());
-  const has: string[] = [];
-  const asked = [];
+  const holders: string[] = [];
+  const acquisitions = [];
   for (const name of ['alice', 'bob', 'carol', 'dave']) {
     const semaphore = new Semaphore(await zoo.settle(zoo.connect(name)), '/printers', 2, name);
     const lease = semaphore.acquire();
-    asked.push(lease);
-    void lease.then(() => has.push(name));
+    acquisitions.push(lease);
+    void lease.then(() => holders.push(name));
     await zoo.simulation.runFor(100);
   }
-  expect(has).toEqual(['alice', 'bob']);
+  expect(holders).toEqual(['alice', 'bob']);
   const late = new Semaphore(await zoo.settle(zoo.connect('erin')), '/printers', 2);
   await expect(zoo.settle(late.acquire({ timeoutMs: 500 }))).rejects.toMatchObject({ code: ErrorCode.RequestTimeout });
   // Release the second lease, to show that any free lease will do.
-  await zoo.settle(asked[1]?.then((lease) => lease.release()) ?? Promise.reject());
+  await zoo.settle(acquisitions[1]?.then((lease) => lease.release()) ?? Promise.reject());
   await zoo.simulation.runFor(100);
-  expect(has).toEqual(['alice', 'bob', 'carol']);
+  expect(holders).toEqual(['alice', 'bob', 'carol']);
   zoo.simulation.machine('alice').kill();
-  await zoo.settle(asked[3] ?? Promise.reject());
-  expect(has).toEqual(['alice', 'bob', 'carol', 'dave']);
+  await zoo.settle(acquisitions[3] ?? Promise.reject());
+  expect(holders).toEqual(['alice', 'bob', 'carol', 'dave']);
   await zoo.simulation.runFor(100);
   const inUse = zoo.nodes().filter(({ path }) => /^\/printers\/\w+\/./.test(path));
   expect(inUse.map(({ data }) => String(data)).sort()).toEqual(['carol', 'dave']);

@@ -12,37 +12,38 @@ import { createEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 
 const MACHINES = ['w1', 'w2', 'w3'];
-const FREE_NUMBERS = 4;
+const FREE_WORKER_IDS = 4;
 const SESSION_TIMEOUT_MS = 4000;
-const LONGEST_PAUSE_MS = 40;
-const LONGEST_JUMP_MS = 20_000;
+const MAX_PAUSE_MS = 40;
+const MAX_JUMP_MS = 20_000;
 
-interface Ids {
+interface IdGenerator {
   next(limits: { timeoutMs: number }): Promise<bigint | number>;
 }
 
 class Run {
   /** The process that generated each ID, identified by machine name and process number. */
-  readonly makers = new Map<bigint | number, string>();
-  readonly doubles: string[] = [];
+  readonly generatedBy = new Map<bigint | number, string>();
+  readonly duplicates: string[] = [];
   private readonly zoo: SimulatedEnsemble;
-  private programs = 0;
+  private processCount = 0;
   private isStopped = false;
 
   private constructor(seed: number) {
     this.zoo = new SimulatedEnsemble({ seed, server: { tickTimeMs: 500 } });
   }
 
-  static async of(seed: number, makeIds: (client: Client) => Ids): Promise<Run> {
+  static async of(seed: number, createGenerator: (client: Client) => IdGenerator): Promise<Run> {
     const run = new Run(seed);
     const { simulation } = run.zoo;
     const plan = createEnsemblePlan(seed, { participants: 3, observers: 0 });
     const faults = new EnsembleFaultInjector(run.zoo, plan.disks, MACHINES, () => false);
     await run.zoo.settle(run.zoo.startAll());
-    await run.takeMostNumbers();
+    await run.occupyMostWorkerIds();
     for (const fault of plan.faults) simulation.schedule(fault.atMs, () => faults.inject(fault));
-    for (let atMs = 0; atMs < plan.durationMs; atMs += 500) simulation.schedule(atMs, () => run.strikeWorker(makeIds));
-    for (const name of MACHINES) run.start(name, makeIds);
+    for (let atMs = 0; atMs < plan.durationMs; atMs += 500)
+      simulation.schedule(atMs, () => run.injectWorkerFault(createGenerator));
+    for (const name of MACHINES) run.start(name, createGenerator);
     await simulation.runFor(plan.durationMs);
     faults.healAll();
     await simulation.runFor(10_000);
@@ -51,56 +52,56 @@ class Run {
   }
 
   /** How often a worker ID passed to a different process. */
-  get changesOfHands(): number {
+  get workerIdHandovers(): number {
     const last = new Map<number, string>();
     let changes = 0;
-    for (const [id, maker] of this.makers) {
+    for (const [id, origin] of this.generatedBy) {
       const { worker } = snowflakeParts(BigInt(id));
-      if (last.get(worker) !== maker) changes++;
-      last.set(worker, maker);
+      if (last.get(worker) !== origin) changes++;
+      last.set(worker, origin);
     }
     return changes;
   }
 
-  private async takeMostNumbers(): Promise<void> {
+  private async occupyMostWorkerIds(): Promise<void> {
     const client = await this.zoo.settle(this.zoo.connect('w0'));
     await this.zoo.settle(client.ensurePath('/ids/workers'));
     const taken = Array.from(
-      { length: MAX_WORKERS - FREE_NUMBERS },
-      (_, number) => `/ids/workers/${FREE_NUMBERS + number}`,
+      { length: MAX_WORKERS - FREE_WORKER_IDS },
+      (_, number) => `/ids/workers/${FREE_WORKER_IDS + number}`,
     );
     await this.zoo.settle(client.multi(taken.map((path) => ({ op: 'create' as const, path }))));
   }
 
-  private strikeWorker(makeIds: (client: Client) => Ids): void {
+  private injectWorkerFault(createGenerator: (client: Client) => IdGenerator): void {
     const { random } = this.zoo.simulation;
     const name = MACHINES[random.integer(MACHINES.length)] as string;
     const machine = this.zoo.simulation.machine(name);
-    const what = random.integer(4);
-    if (what === 0) machine.freeze(random.integer(2 * SESSION_TIMEOUT_MS));
-    if (what === 1) {
+    const faultKind = random.integer(4);
+    if (faultKind === 0) machine.freeze(random.integer(2 * SESSION_TIMEOUT_MS));
+    if (faultKind === 1) {
       machine.crash();
       machine.restart();
-      this.start(name, makeIds);
+      this.start(name, createGenerator);
     }
-    if (what > 0) machine.jumpWallClock(random.integer(LONGEST_JUMP_MS) - LONGEST_JUMP_MS / 2);
+    if (faultKind > 0) machine.jumpWallClock(random.integer(MAX_JUMP_MS) - MAX_JUMP_MS / 2);
   }
 
-  private start(name: string, makeIds: (client: Client) => Ids): void {
-    const program = `${name} (program ${++this.programs})`;
-    void this.work(name, program, makeIds);
+  private start(name: string, createGenerator: (client: Client) => IdGenerator): void {
+    const program = `${name} (program ${++this.processCount})`;
+    void this.work(name, program, createGenerator);
   }
 
-  private async work(name: string, program: string, makeIds: (client: Client) => Ids): Promise<void> {
+  private async work(name: string, program: string, createGenerator: (client: Client) => IdGenerator): Promise<void> {
     while (!this.isStopped) {
       const client = await this.zoo.connect(name, { sessionTimeoutMs: SESSION_TIMEOUT_MS }).catch(ignoreSessionLoss);
       if (!client) continue;
-      const ids = makeIds(client);
+      const ids = createGenerator(client);
       for (let id = await ids.next({ timeoutMs: 5000 }).catch(ignoreSessionLoss); id !== null; ) {
-        const maker = this.makers.get(id);
-        if (maker !== undefined) this.doubles.push(`${id} was generated by both ${maker} and ${program}`);
-        this.makers.set(id, program);
-        const pauseMs = client.world.random.integer(LONGEST_PAUSE_MS);
+        const origin = this.generatedBy.get(id);
+        if (origin !== undefined) this.duplicates.push(`${id} was generated by both ${origin} and ${program}`);
+        this.generatedBy.set(id, program);
+        const pauseMs = client.world.random.integer(MAX_PAUSE_MS);
         await new Promise<void>((resolve) => {
           client.world.clock.schedule(pauseMs, resolve);
         });
@@ -118,16 +119,16 @@ const SEEDS = Array.from({ length: 2 }, (_, index) => index + 1);
 test('Snowflake IDs are unique under clock jumps and worker and server failures', async () => {
   for (const seed of SEEDS) {
     const run = await Run.of(seed, (client) => new SnowflakeIds(client, '/ids'));
-    expect({ seed, doubles: run.doubles }).toEqual({ seed, doubles: [] });
-    expect(run.makers.size).toBeGreaterThan(300);
-    expect(run.changesOfHands).toBeGreaterThan(5);
+    expect({ seed, duplicates: run.duplicates }).toEqual({ seed, duplicates: [] });
+    expect(run.generatedBy.size).toBeGreaterThan(300);
+    expect(run.workerIdHandovers).toBeGreaterThan(5);
   }
 });
 
 test('sequence numbers are unique under the same faults', async () => {
   for (const seed of SEEDS) {
     const run = await Run.of(seed, (client) => new Sequence(client, '/numbers', { blockSize: 5 }));
-    expect({ seed, doubles: run.doubles }).toEqual({ seed, doubles: [] });
-    expect(run.makers.size).toBeGreaterThan(300);
+    expect({ seed, duplicates: run.duplicates }).toEqual({ seed, duplicates: [] });
+    expect(run.generatedBy.size).toBeGreaterThan(300);
   }
 });

@@ -20,7 +20,8 @@ describe('Sequence', () => {
       Sequence,
     ];
     const seen: number[] = [];
-    for (let turn = 0; turn < 5; turn++) for (const one of [first, second]) seen.push(await zoo.settle(one.next()));
+    for (let turn = 0; turn < 5; turn++)
+      for (const sequence of [first, second]) seen.push(await zoo.settle(sequence.next()));
     expect(seen.slice(0, 6)).toEqual([1, 4, 2, 5, 3, 6]);
     expect(new Set(seen).size).toBe(10);
   });
@@ -44,16 +45,16 @@ describe('Sequence', () => {
     const orders = new Sequence(w1, PATH, { blockSize: 1 });
     zoo.simulation.network.partition('w1', 'server');
     const controller = new AbortController();
-    const late = orders.next({ timeoutMs: 50 });
-    const givenUp = orders.next({ signal: controller.signal });
-    const patient = orders.next();
-    givenUp.catch(() => {});
-    await expect(zoo.settle(late)).rejects.toMatchObject({ code: ErrorCode.RequestTimeout, path: PATH });
+    const timedOut = orders.next({ timeoutMs: 50 });
+    const aborted = orders.next({ signal: controller.signal });
+    const unlimited = orders.next();
+    aborted.catch(() => {});
+    await expect(zoo.settle(timedOut)).rejects.toMatchObject({ code: ErrorCode.RequestTimeout, path: PATH });
     controller.abort('enough');
-    await expect(givenUp).rejects.toMatchObject({ name: 'AbortError', cause: 'enough' });
+    await expect(aborted).rejects.toMatchObject({ name: 'AbortError', cause: 'enough' });
     await expect(orders.next({ signal: controller.signal })).rejects.toMatchObject({ name: 'AbortError' });
     zoo.simulation.network.heal('w1', 'server');
-    expect(await zoo.settle(patient)).toBe(1);
+    expect(await zoo.settle(unlimited)).toBe(1);
   });
 
   test('uses up its reserved numbers after the session ends, and then fails', async () => {

@@ -50,10 +50,10 @@ describe('SnowflakeIds', () => {
     await zoo.settle(ids.next());
     await zoo.simulation.runFor(5);
     const { eventCount } = zoo.simulation;
-    const made = await Promise.all(Array.from({ length: 2 * IDS_PER_MS }, () => ids.next()));
+    const generated = await Promise.all(Array.from({ length: 2 * IDS_PER_MS }, () => ids.next()));
     expect(zoo.simulation.eventCount).toBe(eventCount);
-    expect(made.map(aheadMs)).toEqual(made.map((_, index) => Math.floor(index / IDS_PER_MS)));
-    expect(made).toEqual([...new Set(made)].sort((one, other) => (one < other ? -1 : 1)));
+    expect(generated.map(aheadMs)).toEqual(generated.map((_, index) => Math.floor(index / IDS_PER_MS)));
+    expect(generated).toEqual([...new Set(generated)].sort((one, other) => (one < other ? -1 : 1)));
   });
 
   test('keeps generating IDs without a server until its reservation runs out', async () => {

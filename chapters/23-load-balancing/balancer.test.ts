@@ -17,10 +17,10 @@ const instance = (id: string, changes: Partial<ServiceInstance> = {}): ServiceIn
   ...changes,
 });
 
-class Calls {
+class BalancerHarness {
   nowMs = 1000;
   readonly balancer: Balancer;
-  readonly asked: string[] = [];
+  readonly called: string[] = [];
   readonly broken = new Set<string>();
 
   constructor(options: BalancerOptions = {}) {
@@ -30,55 +30,55 @@ class Calls {
   }
 
   /** Makes `count` calls in sequence. @returns the distinct instances that were called */
-  async make(count: number, tries = 1): Promise<string> {
-    this.asked.length = 0;
-    for (let made = 0; made < count; made++) {
-      await this.balancer.call(this.ask, { key: `${made}`, tries }).catch(() => {});
+  async send(count: number, tries = 1): Promise<string> {
+    this.called.length = 0;
+    for (let index = 0; index < count; index++) {
+      await this.balancer.call(this.handleCall, { key: `${index}`, tries }).catch(() => {});
     }
-    return [...new Set(this.asked)].sort().join(' ');
+    return [...new Set(this.called)].sort().join(' ');
   }
 
-  private readonly ask = async ({ id }: ServiceInstance): Promise<void> => {
-    this.asked.push(id);
+  private readonly handleCall = async ({ id }: ServiceInstance): Promise<void> => {
+    this.called.push(id);
     if (this.broken.has(id)) throw new Error(`${id} is broken`);
   };
 }
 
 test('a failed instance is skipped during its cooldown and then probed with one call', async () => {
-  const calls = new Calls({ strategy: 'roundRobin' });
+  const calls = new BalancerHarness({ strategy: 'roundRobin' });
   calls.broken.add('w2');
-  expect(await calls.make(3)).toBe('w1 w2 w3');
-  expect(await calls.make(20)).toBe('w1 w3');
+  expect(await calls.send(3)).toBe('w1 w2 w3');
+  expect(await calls.send(20)).toBe('w1 w3');
   calls.nowMs += 1000;
-  expect(await calls.make(20)).toBe('w1 w2 w3');
-  expect(calls.asked.filter((id) => id === 'w2')).toHaveLength(1);
+  expect(await calls.send(20)).toBe('w1 w2 w3');
+  expect(calls.called.filter((id) => id === 'w2')).toHaveLength(1);
   calls.broken.clear();
   calls.nowMs += 1000;
-  await calls.make(20);
-  expect(calls.asked.filter((id) => id === 'w2').length).toBeGreaterThan(5);
+  await calls.send(20);
+  expect(calls.called.filter((id) => id === 'w2').length).toBeGreaterThan(5);
 });
 
 test('while a probe is in flight, other calls go to other instances', async () => {
-  const calls = new Calls({ strategy: 'roundRobin' });
+  const calls = new BalancerHarness({ strategy: 'roundRobin' });
   calls.broken.add('w2');
-  await calls.make(3);
+  await calls.send(3);
   calls.nowMs += 1000;
-  const asked: string[] = [];
-  for (let made = 0; made < 9; made++) void calls.balancer.call(({ id }) => new Promise(() => asked.push(id)));
-  expect(asked.filter((id) => id === 'w2')).toHaveLength(1);
+  const called: string[] = [];
+  for (let index = 0; index < 9; index++) void calls.balancer.call(({ id }) => new Promise(() => called.push(id)));
+  expect(called.filter((id) => id === 'w2')).toHaveLength(1);
 });
 
 test('when all instances are in cooldown, all remain eligible', async () => {
-  const calls = new Calls();
+  const calls = new BalancerHarness();
   for (const id of ['w1', 'w2', 'w3']) calls.broken.add(id);
-  await calls.make(20);
-  expect(await calls.make(20)).toBe('w1 w2 w3');
+  await calls.send(20);
+  expect(await calls.send(20)).toBe('w1 w2 w3');
   calls.broken.clear();
   await expect(calls.balancer.call(async () => 'yes')).resolves.toBe('yes');
 });
 
 test('retries on another instance when tries allows it', async () => {
-  const calls = new Calls();
+  const calls = new BalancerHarness();
   calls.broken.add('w1').add('w2');
   await expect(
     calls.balancer.call(
@@ -92,28 +92,28 @@ test('retries on another instance when tries allows it', async () => {
 });
 
 test('an error that is not an instance failure is thrown at once and starts no cooldown', async () => {
-  const calls = new Calls({ strategy: 'roundRobin' });
+  const calls = new BalancerHarness({ strategy: 'roundRobin' });
   const aborted = new DOMException('the caller aborted', 'AbortError');
-  let asked = 0;
+  let called = 0;
   const call = () =>
     calls.balancer.call(
       async () => {
-        asked++;
+        called++;
         throw aborted;
       },
       { tries: 3 },
     );
-  for (let made = 0; made < 3; made++) await expect(call()).rejects.toBe(aborted);
-  expect(asked).toBe(3);
-  expect(await calls.make(9)).toBe('w1 w2 w3');
+  for (let index = 0; index < 3; index++) await expect(call()).rejects.toBe(aborted);
+  expect(called).toBe(3);
+  expect(await calls.send(9)).toBe('w1 w2 w3');
 });
 
 test('after an empty list, instances are kept until calls to them fail', async () => {
-  const calls = new Calls();
+  const calls = new BalancerHarness();
   calls.balancer.update([]);
-  expect(await calls.make(20)).toBe('w1 w2 w3');
+  expect(await calls.send(20)).toBe('w1 w2 w3');
   for (const id of ['w1', 'w2', 'w3']) calls.broken.add(id);
-  await calls.make(3);
+  await calls.send(3);
   await expect(calls.balancer.call(async () => {})).rejects.toThrow(NoInstanceError);
   calls.balancer.update([instance('w1')]);
   calls.balancer.update([instance('w1', { enabled: false })]);
@@ -121,22 +121,24 @@ test('after an empty list, instances are kept until calls to them fail', async (
 });
 
 test("a call's error is preserved when no instance is left to retry on", async () => {
-  const { balancer } = new Calls();
+  const { balancer } = new BalancerHarness();
   balancer.update([]);
   await expect(balancer.call(() => Promise.reject(new Error('refused')), { tries: 9 })).rejects.toThrow('refused');
 });
 
 test("a list update preserves an instance's cooldown unless the instance has restarted", async () => {
-  const calls = new Calls({ strategy: 'roundRobin' });
+  const calls = new BalancerHarness({ strategy: 'roundRobin' });
   calls.broken.add('w1').add('w2');
-  await calls.make(3);
+  await calls.send(3);
   calls.balancer.update([instance('w1', { payload: 1 }), instance('w2', { registeredMs: 2 }), instance('w3')]);
-  expect(await calls.make(9)).toBe('w2 w3');
+  expect(await calls.send(9)).toBe('w2 w3');
 });
 
 test('rejects invalid arguments', async () => {
-  expect(() => new Calls({ restMs: -1 })).toThrow('restMs must be an integer number of milliseconds, at least 0');
-  const { balancer } = new Calls();
+  expect(() => new BalancerHarness({ restMs: -1 })).toThrow(
+    'restMs must be an integer number of milliseconds, at least 0',
+  );
+  const { balancer } = new BalancerHarness();
   await expect(balancer.call(null as never)).rejects.toThrow('run must be a function');
   await expect(balancer.call(async () => {}, { tries: 0 })).rejects.toThrow('tries must be');
 });

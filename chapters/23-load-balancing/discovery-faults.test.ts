@@ -17,11 +17,11 @@ const QUIET_MS = 30_000;
 
 class Run {
   /** How many observed lists contained an instance twice. */
-  doubles = 0;
+  duplicates = 0;
   /** How often the list shrank. */
   departures = 0;
   /** The instances listed at the end, which should equal `alive`. */
-  found = '';
+  listed = '';
   readonly alive = new Set(WORKERS);
   private readonly zoo: SimulatedEnsemble;
 
@@ -33,17 +33,17 @@ class Run {
     const run = new Run(seed);
     const { simulation } = run.zoo;
     await run.zoo.settle(run.zoo.startAll());
-    for (const name of WORKERS) void run.offer(name);
+    for (const name of WORKERS) void run.registerWorker(name);
     const payout = await run.zoo.settle(run.find());
-    simulation.onEvent(() => run.look(payout));
+    simulation.onEvent(() => run.observe(payout));
     const plan = createEnsemblePlan(seed, { participants: 3, observers: 0 });
     const faults = new EnsembleFaultInjector(run.zoo, plan.disks, [...WORKERS, CALLER], () => false);
     for (const fault of plan.faults) simulation.schedule(fault.atMs, () => faults.inject(fault));
-    for (let atMs = 500; atMs < plan.durationMs; atMs += 2000) simulation.schedule(atMs, () => run.strikeWorker());
+    for (let atMs = 500; atMs < plan.durationMs; atMs += 2000) simulation.schedule(atMs, () => run.injectWorkerFault());
     await simulation.runFor(plan.durationMs);
     faults.healAll();
     await simulation.runFor(QUIET_MS);
-    run.found = namesIn(payout).join(' ');
+    run.listed = namesIn(payout).join(' ');
     return run;
   }
 
@@ -51,12 +51,12 @@ class Run {
     return openDiscovery(() => this.zoo.connect(name, { sessionTimeoutMs: SESSION_TIMEOUT_MS }), '/services');
   }
 
-  private async offer(name: string): Promise<void> {
+  private async registerWorker(name: string): Promise<void> {
     try {
       await (await this.open(name)).register({ name: 'payout', address: name, port: 8080 });
     } catch (error) {
       if (!(error instanceof ConnectError)) throw error;
-      await this.offer(name);
+      await this.registerWorker(name);
     }
   }
 
@@ -65,7 +65,7 @@ class Run {
   }
 
   /** Restarts a random worker, crashes it, or pauses it for longer than its session timeout. */
-  private strikeWorker(): void {
+  private injectWorkerFault(): void {
     const { simulation } = this.zoo;
     const name = WORKERS[simulation.random.integer(WORKERS.length)] as string;
     const machine = simulation.machine(name);
@@ -73,19 +73,19 @@ class Run {
       machine.crash();
       machine.restart();
       this.alive.add(name);
-      void this.offer(name);
+      void this.registerWorker(name);
     } else if (simulation.random.integer(2) === 0) {
       machine.crash();
       this.alive.delete(name);
     } else machine.freeze(3 * SESSION_TIMEOUT_MS);
   }
 
-  private last = WORKERS.length;
-  private look(payout: Balancer): void {
+  private lastListSize = WORKERS.length;
+  private observe(payout: Balancer): void {
     const names = namesIn(payout);
-    if (new Set(names).size < names.length) this.doubles++;
-    if (names.length < this.last) this.departures++;
-    this.last = names.length;
+    if (new Set(names).size < names.length) this.duplicates++;
+    if (names.length < this.lastListSize) this.departures++;
+    this.lastListSize = names.length;
   }
 }
 
@@ -95,10 +95,10 @@ test('the list converges to exactly the live instances and never contains a dupl
   let departures = 0;
   for (let seed = 1; seed <= 12; seed++) {
     const run = await Run.of(seed);
-    expect({ seed, doubles: run.doubles, found: run.found }).toEqual({
+    expect({ seed, duplicates: run.duplicates, listed: run.listed }).toEqual({
       seed,
-      doubles: 0,
-      found: [...run.alive].sort().join(' '),
+      duplicates: 0,
+      listed: [...run.alive].sort().join(' '),
     });
     departures += run.departures;
   }

@@ -50,7 +50,7 @@ describeWithPeers([peers.curatorDiscovery, peers.kazoo], 'services shared with C
       });
       const payout = await discovery.find('payout');
       await using curator = spawnCurator(running.port, curatorProgram);
-      await untilThere(payout, 'j', '10.0.0.7:8080');
+      await waitForInstances(payout, 'j', '10.0.0.7:8080');
       expect(payout.instances.find(({ id }) => id === 'j')).toMatchObject({
         address: '10.0.0.9',
         port: 8080,
@@ -61,7 +61,7 @@ describeWithPeers([peers.curatorDiscovery, peers.kazoo], 'services shared with C
       expect(await kazoo.waitFor(/all\n/)).toContain(
         "10.0.0.7:8080 10.0.0.7 8080 {'version': 2}\nj 10.0.0.9 8080 from Java\n",
       );
-      await untilThere(payout, 'j', 'p', '10.0.0.7:8080');
+      await waitForInstances(payout, 'j', 'p', '10.0.0.7:8080');
       expect(payout.instances.find(({ id }) => id === 'p')).toMatchObject({
         address: '10.0.0.5',
         port: 9000,
@@ -75,7 +75,7 @@ describeWithPeers([peers.curatorDiscovery, peers.kazoo], 'services shared with C
   });
 });
 
-async function untilThere(balancer: Balancer, ...ids: readonly string[]): Promise<void> {
-  const found = () => balancer.instances.map(({ id }) => id);
-  await expect.poll(found, { timeout: HANG_TIMEOUT_MS }).toEqual([...ids].sort());
+async function waitForInstances(balancer: Balancer, ...ids: readonly string[]): Promise<void> {
+  const instanceIds = () => balancer.instances.map(({ id }) => id);
+  await expect.poll(instanceIds, { timeout: HANG_TIMEOUT_MS }).toEqual([...ids].sort());
 }

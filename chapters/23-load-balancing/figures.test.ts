@@ -9,95 +9,97 @@ import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import { chapterText, formatThousands } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
-const LASTS_MS = 20_000;
+const DURATION_MS = 20_000;
 const SESSION_TIMEOUT_MS = 6000;
 
 interface Load {
   readonly trouble?: WorkerFault;
   readonly options?: BalancerOptions;
   readonly shops?: number;
-  readonly lastsMs?: number;
-  readonly begun?: (workers: ReadonlyMap<string, Worker>, shops: readonly Balancer[]) => void;
+  readonly durationMs?: number;
+  readonly onStart?: (workers: ReadonlyMap<string, Worker>, shops: readonly Balancer[]) => void;
 }
 
-async function begin(): Promise<SimulatedServer> {
+async function startServer(): Promise<SimulatedServer> {
   const zoo = new SimulatedServer({ seed: 7, config: { tickTimeMs: 2000 } });
   await zoo.settle(zoo.start());
   return zoo;
 }
 
-function ask(zoo: SimulatedServer, load: Load): Promise<RequestStats> {
-  const { trouble: fault = 'is healthy', options = {}, shops = 2, lastsMs = LASTS_MS, begun } = load;
+function runLoad(zoo: SimulatedServer, load: Load): Promise<RequestStats> {
+  const { trouble: fault = 'is healthy', options = {}, shops = 2, durationMs = DURATION_MS, onStart } = load;
   const { simulation } = zoo;
   const connect = (name: string) => zoo.connect(name, { sessionTimeoutMs: SESSION_TIMEOUT_MS });
   const names = Array.from({ length: shops }, (_, index) => `shop${index + 1}`);
-  return zoo.settle(runPayoutService({ simulation, connect, shops: names, options, fault }, lastsMs, begun));
+  return zoo.settle(runPayoutService({ simulation, connect, shops: names, options, fault }, durationMs, onStart));
 }
 
-const inShort = ({ failed, p99LatencyMs }: RequestStats): string =>
+const formatStats = ({ failed, p99LatencyMs }: RequestStats): string =>
   `${p99LatencyMs.toFixed(0)} ms${failed > 0 ? `, ${failed} without an answer` : ''}`;
 
 test('latency and failures by strategy', async () => {
   const rows: string[][] = [];
-  let asked = 0;
+  let requestCount = 0;
   for (const strategy of Object.keys(strategies) as StrategyName[]) {
     const row = [`\`${strategy}\``];
     for (const trouble of ['is healthy', 'is five times as slow', 'crashes'] as const) {
-      const answers = await ask(await begin(), { trouble, options: { strategy } });
-      row.push(inShort(answers));
-      asked = answers.total;
+      const stats = await runLoad(await startServer(), { trouble, options: { strategy } });
+      row.push(formatStats(stats));
+      requestCount = stats.total;
     }
     rows.push(row);
   }
   expect(TEXT.table('| `strategy` | all are well | `w3` is five times as slow | the power of `w3` fails |')).toEqual(
     rows,
   );
-  expect(TEXT.prose).toContain(`${asked} questions in 20 seconds`);
+  expect(TEXT.prose).toContain(`${requestCount} questions in 20 seconds`);
 });
 
 test('when each component learns that a worker has crashed', async () => {
-  const zoo = await begin();
+  const zoo = await startServer();
   const { simulation, transcript } = zoo;
   let startMs = 0;
   const rows: [string, string][] = [];
-  const note = (who: string): void => {
-    if (!rows.some(([, known]) => known === who)) rows.push([((simulation.nowMs - startMs) / 1000).toFixed(1), who]);
+  const recordFirst = (observer: string): void => {
+    if (!rows.some(([, known]) => known === observer))
+      rows.push([((simulation.nowMs - startMs) / 1000).toFixed(1), observer]);
   };
   const isFailure = (): boolean => {
-    note('a shop');
+    recordFirst('a shop');
     return true;
   };
-  await ask(zoo, {
+  await runLoad(zoo, {
     trouble: 'crashes',
     options: { isFailure },
-    begun: (_, [shop]) => {
+    onStart: (_, [shop]) => {
       startMs = simulation.nowMs;
-      note('`w3`');
-      const look = (): void => {
-        if (transcript.entries.some(({ kind, text }) => kind === 'log' && text.includes('expired'))) note('server');
-        if (shop?.instances.length === 2) note('`shop1`');
-        simulation.schedule(1, look);
+      recordFirst('`w3`');
+      const poll = (): void => {
+        if (transcript.entries.some(({ kind, text }) => kind === 'log' && text.includes('expired')))
+          recordFirst('server');
+        if (shop?.instances.length === 2) recordFirst('`shop1`');
+        simulation.schedule(1, poll);
       };
-      look();
+      poll();
     },
   });
-  expect(TEXT.table('| seconds | who | |').map(([seconds, who]) => [seconds, who])).toEqual(rows);
+  expect(TEXT.table('| seconds | who | |').map(([seconds, observer]) => [seconds, observer])).toEqual(rows);
 });
 
 test('calls succeed during a ZooKeeper outage', async () => {
-  const zoo = await begin();
+  const zoo = await startServer();
   const { simulation } = zoo;
   const lists = new Set<number | undefined>();
-  const begun: Load['begun'] = (_, [shop]) => {
-    const look = (): void => {
+  const onStart: Load['onStart'] = (_, [shop]) => {
+    const poll = (): void => {
       lists.add(shop?.instances.length);
-      simulation.schedule(1, look);
+      simulation.schedule(1, poll);
     };
-    look();
+    poll();
     zoo.crash();
     simulation.schedule(15_000, () => void zoo.restart());
   };
-  const { total, failed } = await ask(zoo, { lastsMs: 40_000, begun });
+  const { total, failed } = await runLoad(zoo, { durationMs: 40_000, onStart });
   expect([...lists]).toEqual([3]);
   expect(failed).toBe(0);
   expect(TEXT.answerTo('ZooKeeper is down for 15 seconds')).toBe('All three, all the time');
@@ -109,13 +111,13 @@ test('calls succeed during a ZooKeeper outage', async () => {
 
 test('failures without a cooldown', async () => {
   const options = { strategy: 'random', restMs: 0 } as const;
-  const { failed } = await ask(await begin(), { trouble: 'crashes', options });
+  const { failed } = await runLoad(await startServer(), { trouble: 'crashes', options });
   expect(TEXT.prose).toContain(`${failed} questions had no answer`);
 });
 
 test('balancing on load figures that the workers publish', async () => {
-  const askBy = async (name: 'leastLoaded' | 'twoChoices', everyMs: number): Promise<string> => {
-    const zoo = await begin();
+  const runWithPublishedLoad = async (name: 'leastLoaded' | 'twoChoices', everyMs: number): Promise<string> => {
+    const zoo = await startServer();
     const choose = strategies[name](zoo.simulation.random.fork('choices'));
     let published = new Map<string, number>();
     const strategy: Strategy = (candidates) => {
@@ -125,26 +127,30 @@ test('balancing on load figures that the workers publish', async () => {
       });
       return choose(seen).candidate;
     };
-    const begun: Load['begun'] = (workers) => {
+    const onStart: Load['onStart'] = (workers) => {
       const publish = (): void => {
         published = new Map(Array.from(workers, ([address, { queueLength }]) => [address, queueLength]));
         zoo.simulation.schedule(everyMs, publish);
       };
       publish();
     };
-    return inShort(await ask(zoo, { options: { strategy }, begun }));
+    return formatStats(await runLoad(zoo, { options: { strategy }, onStart }));
   };
   const rows: string[][] = [];
   for (const everyMs of [100, 1000]) {
-    rows.push([`${everyMs} ms`, await askBy('leastLoaded', everyMs), await askBy('twoChoices', everyMs)]);
+    rows.push([
+      `${everyMs} ms`,
+      await runWithPublishedLoad('leastLoaded', everyMs),
+      await runWithPublishedLoad('twoChoices', everyMs),
+    ]);
   }
   expect(TEXT.table('| published every | the least loaded | the better of two |')).toEqual(rows);
 });
 
 test('many callers with little traffic each', async () => {
-  const lost = async (strategy: StrategyName): Promise<number> =>
-    (await ask(await begin(), { trouble: 'is five times as slow', options: { strategy }, shops: 50 })).failed;
-  const [random, twoChoices] = [await lost('random'), await lost('twoChoices')];
+  const countFailures = async (strategy: StrategyName): Promise<number> =>
+    (await runLoad(await startServer(), { trouble: 'is five times as slow', options: { strategy }, shops: 50 })).failed;
+  const [random, twoChoices] = [await countFailures('random'), await countFailures('twoChoices')];
   expect(TEXT.prose).toContain(`${twoChoices} questions without an answer, where \`random\` has ${random}`);
 });
 

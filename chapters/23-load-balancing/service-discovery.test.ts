@@ -22,7 +22,7 @@ class Services {
   }
 
   /** Registers an instance of the payout service. */
-  async offer(machine: string) {
+  async registerWorker(machine: string) {
     const discovery = await this.open(machine);
     return this.zoo.settle(discovery.register({ name: 'payout', address: machine, port: 8080 }));
   }
@@ -38,10 +38,10 @@ const addresses = (balancer: Balancer): string => balancer.instances.map(({ addr
 test('an instance is listed with its latest data until it deregisters', async () => {
   const services = await Services.start();
   const { zoo } = services;
-  const w1 = await services.offer('w1');
+  const w1 = await services.registerWorker('w1');
   const payout = await services.find();
   expect(addresses(payout)).toBe('w1');
-  const w2 = await services.offer('w2');
+  const w2 = await services.registerWorker('w2');
   await zoo.settle(w1.update({ payload: { version: 2 } }));
   await zoo.simulation.runFor(100);
   expect(addresses(payout)).toBe('w1 w2');
@@ -59,7 +59,7 @@ test('an instance is listed with its latest data until it deregisters', async ()
 test('a crashed instance leaves the list, and a paused one returns', async () => {
   const services = await Services.start();
   const { simulation } = services.zoo;
-  for (const name of ['w1', 'w2', 'w3']) await services.offer(name);
+  for (const name of ['w1', 'w2', 'w3']) await services.registerWorker(name);
   const payout = await services.find();
   simulation.machine('w1').crash();
   simulation.machine('w2').freeze(3 * SESSION_TIMEOUT_MS);
@@ -72,12 +72,12 @@ test('a crashed instance leaves the list, and a paused one returns', async () =>
 test('a restarted process replaces its old registration', async () => {
   const services = await Services.start();
   const { simulation } = services.zoo;
-  await services.offer('w1');
+  await services.registerWorker('w1');
   const payout = await services.find();
   const [before] = payout.instances;
   simulation.machine('w1').crash();
   simulation.machine('w1').restart();
-  await services.offer('w1');
+  await services.registerWorker('w1');
   await simulation.runFor(100);
   expect(addresses(payout)).toBe('w1');
   expect(payout.instances[0]?.registeredMs).toBeGreaterThan(before?.registeredMs ?? 0);
@@ -100,7 +100,7 @@ test('two IDs at the same endpoint are listed as one instance', async () => {
 test('the list stays complete during and after a ZooKeeper outage', async () => {
   const services = await Services.start();
   const { zoo } = services;
-  for (const name of ['w1', 'w2', 'w3']) await services.offer(name);
+  for (const name of ['w1', 'w2', 'w3']) await services.registerWorker(name);
   const payout = await services.find();
   const seen = new Set<string>();
   zoo.simulation.onEvent(() => seen.add(addresses(payout)));
@@ -111,7 +111,7 @@ test('the list stays complete during and after a ZooKeeper outage', async () => 
   await zoo.simulation.runFor(10 * SESSION_TIMEOUT_MS);
   expect([...seen]).toEqual(['w1 w2 w3']);
   // The list is being watched again.
-  await services.offer('w4');
+  await services.registerWorker('w4');
   await zoo.simulation.runFor(100);
   expect(addresses(payout)).toBe('w1 w2 w3 w4');
 });
@@ -119,7 +119,7 @@ test('the list stays complete during and after a ZooKeeper outage', async () => 
 test('a deleted registration is recreated, but one taken over by another process is not', async () => {
   const services = await Services.start();
   const { zoo } = services;
-  const w1 = await services.offer('w1');
+  const w1 = await services.registerWorker('w1');
   const admin = await zoo.settle(zoo.connect('admin'));
   await zoo.settle(admin.delete(w1.path));
   await zoo.simulation.runFor(100);
@@ -148,7 +148,7 @@ test('an authentication failure is reported instead of being retried in a new se
 test('close completes during an outage, and register survives a short request timeout', async () => {
   const services = await Services.start();
   const { zoo } = services;
-  const w1 = await services.offer('w1');
+  const w1 = await services.registerWorker('w1');
   zoo.crash();
   await zoo.settle(w1.close());
   const connect = () => zoo.connect('w2', { sessionTimeoutMs: SESSION_TIMEOUT_MS, requestTimeoutMs: 100 });
@@ -167,7 +167,7 @@ test('close completes during an outage, and register survives a short request ti
 test('nodes with invalid data are ignored', async () => {
   const services = await Services.start();
   const { zoo } = services;
-  await services.offer('w1');
+  await services.registerWorker('w1');
   const admin = await zoo.settle(zoo.connect('admin'));
   const data = ['', 'null', '[]', '{', '7', '{"name":"payout","id":"x"}', null];
   await zoo.settle(Promise.all(data.map((text, index) => admin.create(`/services/payout/${index}`, text))));

@@ -6,7 +6,7 @@ import { SeededRandom } from '#simulator/world/seeded-random.js';
 const candidate = (id: string, underWay = 0): Candidate => ({ instance: { id } as Candidate['instance'], underWay });
 
 /** Counts how often each candidate is picked. */
-function chosen(name: StrategyName, candidates: readonly Candidate[], times: number): Record<string, number> {
+function countPicks(name: StrategyName, candidates: readonly Candidate[], times: number): Record<string, number> {
   const strategy = strategies[name](new SeededRandom(7));
   const counts: Record<string, number> = {};
   for (let time = 0; time < times; time++) {
@@ -19,18 +19,18 @@ function chosen(name: StrategyName, candidates: readonly Candidate[], times: num
 test('every strategy spreads calls evenly over equal instances', () => {
   const members = ['a', 'b', 'c', 'd'].map((id) => candidate(id));
   for (const name of Object.keys(strategies) as StrategyName[]) {
-    const counts = Object.values(chosen(name, members, 4000));
+    const counts = Object.values(countPicks(name, members, 4000));
     expect(counts).toHaveLength(4);
     expect(Math.min(...counts)).toBeGreaterThan(700);
   }
-  expect(chosen('roundRobin', members, 400)).toEqual({ a: 100, b: 100, c: 100, d: 100 });
+  expect(countPicks('roundRobin', members, 400)).toEqual({ a: 100, b: 100, c: 100, d: 100 });
 });
 
 test('leastLoaded picks the least busy instance, and twoChoices never picks the busiest', () => {
   const members = [candidate('a', 5), candidate('b', 1), candidate('c', 3)];
-  expect(chosen('leastLoaded', members, 100)).toEqual({ b: 100 });
-  expect(Object.keys(chosen('twoChoices', members, 100)).sort()).toEqual(['b', 'c']);
-  expect(chosen('twoChoices', members.slice(0, 1), 3)).toEqual({ a: 3 });
+  expect(countPicks('leastLoaded', members, 100)).toEqual({ b: 100 });
+  expect(Object.keys(countPicks('twoChoices', members, 100)).sort()).toEqual(['b', 'c']);
+  expect(countPicks('twoChoices', members.slice(0, 1), 3)).toEqual({ a: 3 });
 });
 
 test('consistent hashing moves only the keys of a member that leaves or joins', () => {
@@ -52,8 +52,8 @@ test('consistent hashing moves only the keys of a member that leaves or joins', 
 test("a key returns to its member after that member's cooldown", () => {
   const members = ['a', 'b', 'c', 'd'].map((id) => candidate(id));
   const strategy = strategies.consistentHash();
-  const ownersAmong = (some: readonly Candidate[]) =>
-    Array.from({ length: 1000 }, (_, key) => strategy(some, `${key}`).instance.id);
+  const ownersAmong = (available: readonly Candidate[]) =>
+    Array.from({ length: 1000 }, (_, key) => strategy(available, `${key}`).instance.id);
   const all = ownersAmong(members);
   const without = ownersAmong(members.slice(1));
   expect(without).not.toContain('a');

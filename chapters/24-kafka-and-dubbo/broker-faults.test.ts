@@ -37,7 +37,7 @@ class Run {
   readonly zoo: SimulatedEnsemble;
   readonly brokers = new Map<number, Broker>();
   /** For each controller epoch, the brokers that sent requests in it. */
-  readonly ordersOf = new Map<number, Set<number>>();
+  readonly sendersByEpoch = new Map<number, Set<number>>();
   refused = 0;
 
   constructor(seed: number) {
@@ -55,7 +55,7 @@ class Run {
     const admin = await run.zoo.settle(run.zoo.connect('admin'));
     await run.zoo.settle(admin.create(topicPath('payout'), encodeTopic(REPLICAS)));
     for (const fault of plan.faults) simulation.schedule(fault.atMs, () => faults.inject(fault));
-    for (let atMs = 500; atMs < plan.durationMs; atMs += 1500) simulation.schedule(atMs, () => run.disturb());
+    for (let atMs = 500; atMs < plan.durationMs; atMs += 1500) simulation.schedule(atMs, () => run.injectBrokerFault());
     // An administrator periodically forces a controller election.
     for (let atMs = 2000; atMs < plan.durationMs; atMs += 5000) {
       simulation.schedule(atMs, () => void admin.delete(CONTROLLER_PATH).catch(() => {}));
@@ -69,10 +69,13 @@ class Run {
   private async start(id: number): Promise<void> {
     const machine = this.zoo.simulation.machine(`w${id}`);
     const { clock, random } = machine.world;
-    const sendRequest = (to: number, order: LeaderAndIsrRequest): void => {
-      this.ordersOf.set(order.controllerEpoch, (this.ordersOf.get(order.controllerEpoch) ?? new Set()).add(id));
+    const sendRequest = (to: number, request: LeaderAndIsrRequest): void => {
+      this.sendersByEpoch.set(
+        request.controllerEpoch,
+        (this.sendersByEpoch.get(request.controllerEpoch) ?? new Set()).add(id),
+      );
       clock.schedule(random.integer(50), () => {
-        if (this.brokers.get(to)?.handleLeaderAndIsr(order) === false) this.refused++;
+        if (this.brokers.get(to)?.handleLeaderAndIsr(request) === false) this.refused++;
       });
     };
     const connect = () => this.zoo.connect(`w${id}`, { sessionTimeoutMs: SESSION_TIMEOUT_MS });
@@ -85,7 +88,7 @@ class Run {
   }
 
   /** Stops brokers, or changes an ISR and sometimes pauses the controller just as it is notified. */
-  private disturb(): void {
+  private injectBrokerFault(): void {
     const { simulation } = this.zoo;
     const { random } = simulation;
     const id = 1 + random.integer(IDS.length);
@@ -95,9 +98,9 @@ class Run {
     }
     if (random.integer(4) === 0) {
       // Stop the broker and its likely successor as leader at almost the same time.
-      const leaving = [id, 1 + (id % IDS.length)].map((one) => [one, this.brokers.get(one)] as const);
-      for (const [one, broker] of leaving) {
-        simulation.schedule(random.integer(5), () => this.stop(one, () => void broker?.close()));
+      const leaving = [id, 1 + (id % IDS.length)].map((brokerId) => [brokerId, this.brokers.get(brokerId)] as const);
+      for (const [brokerId, broker] of leaving) {
+        simulation.schedule(random.integer(5), () => this.stop(brokerId, () => void broker?.close()));
       }
       return;
     }
@@ -112,10 +115,10 @@ class Run {
   }
 
   /** Stops a broker and restarts it later. */
-  private stop(id: number, how: () => void): void {
+  private stop(id: number, shutDown: () => void): void {
     const { simulation } = this.zoo;
     if (!this.brokers.delete(id)) return;
-    how();
+    shutDown();
     simulation.schedule(simulation.random.integer(3 * SESSION_TIMEOUT_MS), () => {
       const machine = simulation.machine(`w${id}`);
       if (!machine.isRunning) machine.restart();
@@ -135,13 +138,13 @@ test('each epoch has one controller, and every elected leader is alive and was i
   for (const seed of SEEDS) {
     const {
       checker: { history, violation },
-      ordersOf,
+      sendersByEpoch,
       brokers,
-      refused: old,
+      refused: rejectedInRun,
     } = await Run.of(seed);
-    refused += old;
+    refused += rejectedInRun;
     expect(violation).toBeNull();
-    for (const [epoch, brokersOfTerm] of ordersOf)
+    for (const [epoch, brokersOfTerm] of sendersByEpoch)
       expect({ seed, epoch, acted: brokersOfTerm.size }).toEqual({ seed, epoch, acted: 1 });
     for (const transaction of history) {
       const { zxid } = transaction.header;
@@ -162,12 +165,12 @@ test('each epoch has one controller, and every elected leader is alive and was i
     const controllers = [...brokers.values()].filter(({ controllerEpoch }) => controllerEpoch !== null);
     expect(controllers).toHaveLength(1);
     for (const partition of REPLICAS.keys()) {
-      const known = [...brokers.values()].flatMap(
+      const states = [...brokers.values()].flatMap(
         (broker) => broker.partitions.get(`payout-${partition}`)?.state ?? [],
       );
-      expect(known).toHaveLength((REPLICAS[partition] as number[]).length);
-      expect(new Set(known.map(({ leader, leaderEpoch }) => `${leader} ${leaderEpoch}`)).size).toBe(1);
-      expect(known[0]?.leader).toBeGreaterThan(0);
+      expect(states).toHaveLength((REPLICAS[partition] as number[]).length);
+      expect(new Set(states.map(({ leader, leaderEpoch }) => `${leader} ${leaderEpoch}`)).size).toBe(1);
+      expect(states[0]?.leader).toBeGreaterThan(0);
     }
   }
   expect(refused).toBeGreaterThan(0);

@@ -15,7 +15,7 @@ const TEXT = chapterText(import.meta.dirname);
 const SESSION_TIMEOUT_MS = 6000;
 
 /** A server whose clients have one session each, with counters for their requests. */
-class Installation {
+class Deployment {
   readonly zoo = new SimulatedServer({
     seed: 7,
     network: IDEAL_NETWORK,
@@ -24,10 +24,10 @@ class Installation {
   private entriesBefore = 0;
   private zxidBefore = 0n;
 
-  static async start(): Promise<Installation> {
-    const installation = new Installation();
-    await installation.zoo.settle(installation.zoo.start());
-    return installation;
+  static async start(): Promise<Deployment> {
+    const deployment = new Deployment();
+    await deployment.zoo.settle(deployment.zoo.start());
+    return deployment;
   }
 
   connector(name: string) {
@@ -35,7 +35,7 @@ class Installation {
   }
 
   /** Resets the counters. */
-  begin(): void {
+  resetCounters(): void {
     this.entriesBefore = this.zoo.transcript.entries.length;
     this.zxidBefore = this.zoo.server?.tree.lastProcessedZxid ?? 0n;
   }
@@ -78,13 +78,13 @@ class Installation {
 }
 
 test("Kafka's znode layout", async () => {
-  const installation = await Installation.start();
-  await installation.startKafka(1);
-  const nodes = new Map(installation.zoo.nodes().map(({ path, data }) => [path, data && String(Buffer.from(data))]));
-  const shown = TEXT.fenceAfter('are the brokers 1, 2 and 3:').map((line) => line.split(/ +(.*)/));
+  const deployment = await Deployment.start();
+  await deployment.startKafka(1);
+  const nodes = new Map(deployment.zoo.nodes().map(({ path, data }) => [path, data && String(Buffer.from(data))]));
+  const listedNodes = TEXT.fenceAfter('are the brokers 1, 2 and 3:').map((line) => line.split(/ +(.*)/));
   const withData = [...nodes].filter(([path, data]) => data && path !== '/' && !path.startsWith('/zookeeper'));
-  expect(shown.map(([path]) => path).sort()).toEqual(withData.map(([path]) => path).sort());
-  for (const [path = '', json = ''] of shown) {
+  expect(listedNodes.map(([path]) => path).sort()).toEqual(withData.map(([path]) => path).sort());
+  for (const [path = '', json = ''] of listedNodes) {
     const data: unknown = JSON.parse(nodes.get(path) ?? '');
     if (path === '/controller_epoch') expect(data).toBe(Number(json));
     else expect(data).toMatchObject(JSON.parse(json));
@@ -99,18 +99,22 @@ test("Dubbo's node names", () => {
 });
 
 test('the timeline of a paused controller', async () => {
-  const storyOf = async (choices: Record<string, string>): Promise<string[][]> => {
+  const timelineOf = async (choices: Record<string, string>): Promise<string[][]> => {
     const { entries } = await EnsembleRun.of(zombieController, { seed: 7, choices });
-    const said = entries.flatMap((entry) =>
+    const narration = entries.flatMap((entry) =>
       entry.kind === 'program' ? [[formatRoundedMs(entry.atMs), `\`${entry.machine}\``, entry.text]] : [],
     );
-    return said.slice(said.findIndex(([, , text]) => text?.startsWith('pauses')));
+    return narration.slice(narration.findIndex(([, , text]) => text?.startsWith('pauses')));
   };
-  const story = await storyOf({});
-  expect(TEXT.table('| ms | who | |')).toEqual(story);
-  const credulous = await storyOf({ 'a stale request': 'is accepted' });
-  const [wrongMs, rightMs] = ['accepts a request from epoch 1', 'accepts a request from epoch 2'].map((words) =>
-    Number(credulous.findLast(([, who, text]) => who === '`w2`' && text?.startsWith(words))?.[0]?.replace(' ', '')),
+  const timeline = await timelineOf({});
+  expect(TEXT.table('| ms | who | |')).toEqual(timeline);
+  const unfenced = await timelineOf({ 'a stale request': 'is accepted' });
+  const [wrongMs, rightMs] = ['accepts a request from epoch 1', 'accepts a request from epoch 2'].map((prefix) =>
+    Number(
+      unfenced
+        .findLast(([, machineName, text]) => machineName === '`w2`' && text?.startsWith(prefix))?.[0]
+        ?.replace(' ', ''),
+    ),
   );
   expect(((rightMs ?? 0) - (wrongMs ?? 0)) / 50).toBeCloseTo(1, 0);
   expect(TEXT.prose).toContain('some fifty milliseconds here');
@@ -119,18 +123,18 @@ test('the timeline of a paused controller', async () => {
 test('the cost of a broker crash', async () => {
   const rows: string[][] = [];
   for (const partitions of [3, 30, 300]) {
-    const installation = await Installation.start();
-    await installation.startKafka(partitions);
-    installation.begin();
-    installation.zoo.simulation.machine('w1').crash();
-    await installation.zoo.simulation.runFor(3 * SESSION_TIMEOUT_MS);
-    const reads = installation.requests(/^(exists|getData|getChildren)/);
-    rows.push([`${partitions}`, `${reads}`, `${installation.writes}`]);
-    installation.begin();
-    installation.zoo.simulation.machine('w1').restart();
-    await installation.startBroker(1);
-    await installation.zoo.simulation.runFor(1000);
-    expect(installation.writes).toBe(2);
+    const deployment = await Deployment.start();
+    await deployment.startKafka(partitions);
+    deployment.resetCounters();
+    deployment.zoo.simulation.machine('w1').crash();
+    await deployment.zoo.simulation.runFor(3 * SESSION_TIMEOUT_MS);
+    const reads = deployment.requests(/^(exists|getData|getChildren)/);
+    rows.push([`${partitions}`, `${reads}`, `${deployment.writes}`]);
+    deployment.resetCounters();
+    deployment.zoo.simulation.machine('w1').restart();
+    await deployment.startBroker(1);
+    await deployment.zoo.simulation.runFor(1000);
+    expect(deployment.writes).toBe(2);
   }
   expect(TEXT.table('| partitions | reads | writes |')).toEqual(rows);
   expect(TEXT.prose).toContain('When `w1` comes back, it costs two writes');
@@ -143,24 +147,24 @@ test('the cost of a rolling restart of a service', async () => {
     [10, 10],
     [10, 100],
   ] as const) {
-    const installation = await Installation.start();
-    const { zoo } = installation;
-    const offered: ServiceRegistry[] = [];
-    for (let index = 0; index < providers; index++) offered.push(await installation.provide(`p${index}`));
+    const deployment = await Deployment.start();
+    const { zoo } = deployment;
+    const providerRegistries: ServiceRegistry[] = [];
+    for (let index = 0; index < providers; index++) providerRegistries.push(await deployment.provide(`p${index}`));
     let [lists, urls] = [0, 0];
     const consume = async (name: string): Promise<void> => {
-      const registry = await ServiceRegistry.open(installation.connector(name));
-      await registry.consume(`consumer://${name}/shop.Payout?application=shop`, (_, told) => {
+      const registry = await ServiceRegistry.open(deployment.connector(name));
+      await registry.consume(`consumer://${name}/shop.Payout?application=shop`, (_, providerUrls) => {
         lists++;
-        urls += told.length;
+        urls += providerUrls.length;
       });
     };
     await zoo.settle(Promise.all(Array.from({ length: consumers }, (_, index) => consume(`c${index}`))));
     [lists, urls] = [0, 0];
-    for (const [index, registry] of offered.entries()) {
+    for (const [index, registry] of providerRegistries.entries()) {
       await zoo.settle(registry.close());
       await zoo.simulation.runFor(100);
-      await installation.provide(`p${index}`);
+      await deployment.provide(`p${index}`);
       await zoo.simulation.runFor(100);
     }
     rows.push(
@@ -173,9 +177,9 @@ test('the cost of a rolling restart of a service', async () => {
 test('the cost of a session expiration for a consumer', async () => {
   const costs: number[] = [];
   for (const services of [1, 30]) {
-    const installation = await Installation.start();
-    const { zoo } = installation;
-    const registry = await zoo.settle(ServiceRegistry.open(installation.connector('alice')));
+    const deployment = await Deployment.start();
+    const { zoo } = deployment;
+    const registry = await zoo.settle(ServiceRegistry.open(deployment.connector('alice')));
     const urls = Array.from(
       { length: services },
       (_, index) => `consumer://alice/shop.Service${index}?application=shop`,
@@ -183,9 +187,9 @@ test('the cost of a session expiration for a consumer', async () => {
     await zoo.settle(Promise.all(urls.map((url) => registry.consume(url, () => {}))));
     zoo.simulation.machine('alice').freeze(3 * SESSION_TIMEOUT_MS);
     await zoo.simulation.runFor(2 * SESSION_TIMEOUT_MS);
-    installation.begin();
+    deployment.resetCounters();
     await zoo.simulation.runFor(4 * SESSION_TIMEOUT_MS);
-    costs.push(installation.requests());
+    costs.push(deployment.requests());
   }
   expect(TEXT.prose).toContain(
     `sends ${costs[0]} requests until it knows again what it knew before. One that calls 30 services sends ${costs[1]}.`,

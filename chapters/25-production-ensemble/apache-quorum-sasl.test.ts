@@ -9,15 +9,15 @@ import { proves } from '#testing/harness/proves.js';
 import { peers } from '#testing/peers/peers.node.js';
 import { EnsembleUnderTest, GENEROUS_LIMITS } from '#testing/processes/ensemble-under-test.node.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'zoowalk-quorum-sasl-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const dir = mkdtempSync(join(tmpdir(), 'zoowalk-quorum-sasl-'));
+afterAll(() => rmSync(dir, { recursive: true }));
 const MODULE = 'org.apache.zookeeper.server.auth.DigestLoginModule';
 
 describeWithPeers([peers.apacheServer], "SASL between Apache's servers and ours", () => {
   test('either implementation can lead, and writes replicate to all servers', async () => {
-    const properties = { 'java.security.auth.login.config': join(folder, 'jaas.conf') };
+    const properties = { 'java.security.auth.login.config': join(dir, 'jaas.conf') };
     writeFileSync(
-      join(folder, 'jaas.conf'),
+      join(dir, 'jaas.conf'),
       `QuorumServer { ${MODULE} required user_zoo="secret"; };
 QuorumLearner { ${MODULE} required username="zoo" password="secret"; };\n`,
     );

@@ -10,20 +10,20 @@ import { proves } from '#testing/harness/proves.js';
 import { peers } from '#testing/peers/peers.node.js';
 import { EnsembleUnderTest, GENEROUS_LIMITS } from '#testing/processes/ensemble-under-test.node.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'zoowalk-quorum-tls-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const dir = mkdtempSync(join(tmpdir(), 'zoowalk-quorum-tls-'));
+afterAll(() => rmSync(dir, { recursive: true }));
 
 describeWithPeers([peers.apacheServer], "TLS between Apache's servers and ours", () => {
   test('the ensemble elects a leader, and writes replicate to all servers', async () => {
     const authority = new CertificateAuthority();
     const { key, cert } = authority.issue('CN=a server');
-    writeFileSync(join(folder, 'own.pem'), key + cert);
-    writeFileSync(join(folder, 'ca.pem'), authority.cert);
+    writeFileSync(join(dir, 'own.pem'), key + cert);
+    writeFileSync(join(dir, 'ca.pem'), authority.cert);
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], {
       ...GENEROUS_LIMITS,
       sslQuorum: 'true',
-      'ssl.quorum.keyStore.location': join(folder, 'own.pem'),
-      'ssl.quorum.trustStore.location': join(folder, 'ca.pem'),
+      'ssl.quorum.keyStore.location': join(dir, 'own.pem'),
+      'ssl.quorum.trustStore.location': join(dir, 'ca.pem'),
     });
     await Promise.all([zoo.startApache(1), zoo.startZoowalk(2), zoo.startZoowalk(3)]);
     await zoo.waitUntilServing();

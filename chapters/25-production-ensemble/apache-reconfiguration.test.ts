@@ -24,15 +24,15 @@ const SETTINGS = {
   skipACL: 'yes',
 };
 const IDS = [1, 2, 3, 4];
-const other = (maker: Implementation): Implementation => (maker === 'ours' ? 'apache' : 'ours');
+const other = (implementation: Implementation): Implementation => (implementation === 'ours' ? 'apache' : 'ours');
 
 describeWithPeers([peers.apacheServer, peers.zkCli], 'a mixed ensemble', () => {
   test.each<{ leads: Implementation }>([{ leads: 'ours' }, { leads: 'apache' }])(
     'reconfigures under write load, initially led by $leads',
     async ({ leads }) => {
-      const makers = new Map<number, Implementation>(IDS.map((id) => [id, id === 3 ? leads : other(leads)]));
+      const implementations = new Map<number, Implementation>(IDS.map((id) => [id, id === 3 ? leads : other(leads)]));
       await using zoo = await EnsembleUnderTest.plan(IDS, [], SETTINGS, [4]);
-      const start = (id: number) => zoo.start(id, makers.get(id) as Implementation);
+      const start = (id: number) => zoo.start(id, implementations.get(id) as Implementation);
       // Of two empty servers, the one with the higher ID wins.
       await Promise.all([1, 3].map(start));
       expect(await zoo.waitUntilServing()).toBe(3);
@@ -43,7 +43,7 @@ describeWithPeers([peers.apacheServer, peers.zkCli], 'a mixed ensemble', () => {
       await using admin = await connect(zoo.connectString, { sessionTimeoutMs: 30_000 });
 
       /** Waits until all servers report the same configuration, and returns it. */
-      const agreed = async (): Promise<string> => {
+      const waitForSameConfig = async (): Promise<string> => {
         let texts: string[] = [];
         const isSame = async (): Promise<boolean> => {
           texts = await Promise.all(IDS.map((id) => configOf(zoo, id)));
@@ -56,21 +56,21 @@ describeWithPeers([peers.apacheServer, peers.zkCli], 'a mixed ensemble', () => {
         );
         return texts[0] ?? '';
       };
-      const change = async (wanted: Reconfiguration): Promise<string> => {
+      const change = async (reconfiguration: Reconfiguration): Promise<string> => {
         // If the change disconnects the client, its outcome is unknown. The change is idempotent, so retry it.
         for (let isKnown = false; !isKnown; ) {
           await admin.until('connected');
-          isKnown = await admin.reconfigure(wanted).then(() => true, isUnknown);
+          isKnown = await admin.reconfigure(reconfiguration).then(() => true, ignoreConnectionLoss);
         }
         await zoo.waitUntilServing();
         await load.waitForWrites(50);
-        return agreed();
+        return waitForSameConfig();
       };
 
       // Use Apache's shell, connected to server 1.
       const joined = await runZkCliCommand({ port: zoo.member(1).clientPort }, 'reconfig', '-add', zoo.serverSpecOf(4));
       expect(joined.stdout).toContain('Committed new configuration:');
-      expect(await agreed()).toContain(zoo.serverSpecOf(4));
+      expect(await waitForSameConfig()).toContain(zoo.serverSpecOf(4));
 
       // The leader is removed and continues as a non-voting follower.
       expect(await change({ leaving: [3] })).not.toContain('server.3=');
@@ -84,9 +84,9 @@ describeWithPeers([peers.apacheServer, peers.zkCli], 'a mixed ensemble', () => {
       const acknowledged = await load.stop();
       await admin.close();
       for (const id of IDS) await zoo.kill(id);
-      await Promise.all(IDS.map((id) => zoo.start(id, other(makers.get(id) as Implementation))));
+      await Promise.all(IDS.map((id) => zoo.start(id, other(implementations.get(id) as Implementation))));
       await zoo.waitUntilServing();
-      expect(await agreed()).toBe(last);
+      expect(await waitForSameConfig()).toBe(last);
       const tree = await readConvergedTree(zoo);
       expect(acknowledged.filter((path) => !(path in tree))).toEqual([]);
       proves('RC-05', 'RC-07', 'RC-12', 'RC-13', 'ZB-21', 'ZB-22', 'FI-2');
@@ -95,7 +95,7 @@ describeWithPeers([peers.apacheServer, peers.zkCli], 'a mixed ensemble', () => {
 });
 
 /** Returns false after a connection loss, which leaves the outcome unknown, and rethrows any other error. */
-function isUnknown(error: unknown): false {
+function ignoreConnectionLoss(error: unknown): false {
   if (error instanceof KeeperException && error.code === ErrorCode.ConnectionLoss) return false;
   throw error;
 }

@@ -18,16 +18,16 @@ import { runProgram } from '#testing/processes/child-process.node.js';
 import { programArguments } from '#testing/processes/zoowalk-process.node.js';
 
 const authority = new CertificateAuthority();
-const folder = mkdtempSync(join(tmpdir(), 'zoowalk-apache-tls-'));
+const dir = mkdtempSync(join(tmpdir(), 'zoowalk-apache-tls-'));
 const PASSWORD = 'a-password';
-afterAll(() => rmSync(folder, { recursive: true }));
-const at = (name: string): string => join(folder, name);
+afterAll(() => rmSync(dir, { recursive: true }));
+const pathOf = (name: string): string => join(dir, name);
 
 /** The `ssl.…` settings of a server. A client uses the same keys with the prefix `zookeeper.`. */
 const stores = (name: string): Record<string, string> => ({
-  'ssl.keyStore.location': at(`${name}.p12`),
+  'ssl.keyStore.location': pathOf(`${name}.p12`),
   'ssl.keyStore.password': PASSWORD,
-  'ssl.trustStore.location': at('trust.jks'),
+  'ssl.trustStore.location': pathOf('trust.jks'),
   'ssl.trustStore.password': PASSWORD,
 });
 const asProperties = (config: Readonly<Record<string, string>>): Record<string, string> =>
@@ -40,22 +40,22 @@ describeWithPeers([peers.apacheServer, peers.zkCli], "TLS with Apache's server a
       ['w1', 'CN=w1,EMAIL=w1@example.com,OU=Zahlungen für ÄÖ <1>,DC=example'],
     ] as const) {
       const { key, cert } = authority.issue(subject);
-      writeFileSync(at(`${name}.pem`), key + cert);
+      writeFileSync(pathOf(`${name}.pem`), key + cert);
       const args = [
         'pkcs12',
         '-export',
         '-in',
-        at(`${name}.pem`),
+        pathOf(`${name}.pem`),
         '-out',
-        at(`${name}.p12`),
+        pathOf(`${name}.p12`),
         '-passout',
         `pass:${PASSWORD}`,
       ];
       expect(await runProgram('/usr/bin/openssl', args)).toMatchObject({ exitCode: 0 });
     }
-    writeFileSync(at('ca.pem'), authority.cert);
-    const trust = ['-importcert', '-noprompt', '-alias', 'ca', '-file', at('ca.pem'), '-storetype', 'JKS'];
-    await keytool(...trust, '-keystore', at('trust.jks'), '-storepass', PASSWORD);
+    writeFileSync(pathOf('ca.pem'), authority.cert);
+    const trust = ['-importcert', '-noprompt', '-alias', 'ca', '-file', pathOf('ca.pem'), '-storetype', 'JKS'];
+    await keytool(...trust, '-keystore', pathOf('trust.jks'), '-storepass', PASSWORD);
   });
 
   test("a client has the same identity on both servers, and our shell accepts Apache's client configuration", async () => {
@@ -79,11 +79,11 @@ describeWithPeers([peers.apacheServer, peers.zkCli], "TLS with Apache's server a
 
     const configuration = { 'zookeeper.client.secure': 'true', ...asProperties(stores('w1')) };
     const lines = Object.entries(configuration).map(([key, value]) => `${key}=${value}\n`);
-    writeFileSync(at('client.cfg'), lines.join(''));
+    writeFileSync(pathOf('client.cfg'), lines.join(''));
     const args = [
       'cli',
       '-client-configuration',
-      at('client.cfg'),
+      pathOf('client.cfg'),
       '-server',
       `127.0.0.1:${securePort}`,
       'get',

@@ -26,7 +26,7 @@ syncLimit=5
 reconfigEnabled=true
 clientPort=2181
 `;
-const OWN_LIST = `${HEAD}\n# the servers\n${THREE}\npeerType=participant\n`;
+const STATIC_CONFIG = `${HEAD}\n# the servers\n${THREE}\npeerType=participant\n`;
 
 const line = (id: number, client = ';0.0.0.0:2181'): string => `server.${id}=zoo${id}:2888:3888:participant${client}`;
 const configuration = (version: string, ...ids: number[]): QuorumVerifier =>
@@ -38,7 +38,7 @@ class Server {
   readonly machine = this.simulation.machine('zoo1');
   readonly failures: unknown[] = [];
 
-  constructor(zooCfg = OWN_LIST) {
+  constructor(zooCfg = STATIC_CONFIG) {
     for (const directory of ['/data', '/conf']) this.disk.makeDirectories(directory);
     this.disk.syncDirectory('/');
     this.write('/data/myid', '1');
@@ -93,8 +93,8 @@ class Server {
     return this.simulation.settle(store.pending ?? Promise.resolve());
   }
 
-  keepInForce(inForce: QuorumVerifier, store = this.store()): Promise<void> {
-    store.saveCommitted(inForce);
+  commit(committedConfig: QuorumVerifier, store = this.store()): Promise<void> {
+    store.saveCommitted(committedConfig);
     return this.flush(store);
   }
 }
@@ -103,9 +103,9 @@ describe('when a configuration is committed', () => {
   test('zoo.cfg points to it and keeps its other settings', async () => {
     const server = new Server();
     const next = configuration('100000005', 1, 2, 4);
-    await server.keepInForce(next);
+    await server.commit(next);
     expect(server.names).toEqual(['zoo.cfg', 'zoo.cfg.bak', 'zoo.cfg.dynamic.100000005']);
-    expect(server.text('zoo.cfg.bak')).toBe(OWN_LIST);
+    expect(server.text('zoo.cfg.bak')).toBe(STATIC_CONFIG);
     expect(server.text('zoo.cfg')).toBe(
       `${HEAD.replace('clientPort=2181\n', '')}\n# the servers\ndynamicConfigFile=/conf/zoo.cfg.dynamic.100000005\n`,
     );
@@ -117,16 +117,16 @@ describe('when a configuration is committed', () => {
 
   test('clientPort stays in zoo.cfg if the server line has no client port', async () => {
     const server = new Server();
-    await server.keepInForce(configuration('5', 1, 2, 3));
-    await server.keepInForce(parseQuorum(`${THREE}\nversion=6`, 'a list without ports for clients'));
+    await server.commit(configuration('5', 1, 2, 3));
+    await server.commit(parseQuorum(`${THREE}\nversion=6`, 'a list without ports for clients'));
     expect(server.text('zoo.cfg')).toContain('\nclientPort=2181\ndynamicConfigFile=/conf/zoo.cfg.dynamic.6\n');
     expect(server.read().server.clientPort).toBe(2181);
   });
 
   test('characters outside Latin-1 are escaped, and others are preserved', async () => {
     const server = new Server();
-    server.write('/conf/zoo.cfg', `\xef\xbb\xbf# f\xc3\xbcr \xe2\x82\xac\n${OWN_LIST}`);
-    await server.keepInForce(configuration('5', 1, 2, 3));
+    server.write('/conf/zoo.cfg', `\xef\xbb\xbf# f\xc3\xbcr \xe2\x82\xac\n${STATIC_CONFIG}`);
+    await server.commit(configuration('5', 1, 2, 3));
     expect(server.text('zoo.cfg').split('\n')[0]).toBe('# f\xfcr \\u20ac');
   });
 
@@ -134,9 +134,9 @@ describe('when a configuration is committed', () => {
     const server = new Server();
     const store = server.store();
     store.saveProposed(configuration('7', 1, 2));
-    await server.keepInForce(configuration('5', 1, 2, 3), store);
+    await server.commit(configuration('5', 1, 2, 3), store);
     expect(server.read()).toMatchObject({ quorum: { version: 5n }, lastSeenQuorum: { version: 7n } });
-    await server.keepInForce(configuration('7', 1, 2), store);
+    await server.commit(configuration('7', 1, 2), store);
     expect(server.names).not.toContain('zoo.cfg.dynamic.next');
   });
 });
@@ -146,17 +146,17 @@ test('the newest saved configuration survives a power loss at any step', async (
   for (let isDone = false; !isDone; steps++) {
     const server = new Server();
     const store = server.store();
-    await server.keepInForce(configuration('5', 1, 2, 3), store);
+    await server.commit(configuration('5', 1, 2, 3), store);
     let stepsLeft = steps;
     server.simulation.onEvent((event) => {
       if ('path' in event && stepsLeft-- === 0) server.machine.crash();
     });
     const next = configuration('100000009', 1, 4, 5);
-    let kept = 5n;
+    let savedVersion = 5n;
     const change = async (): Promise<void> => {
       store.saveProposed(next);
       await store.pending;
-      kept = next.version;
+      savedVersion = next.version;
       store.saveCommitted(next);
       await store.pending;
       isDone = true;
@@ -168,7 +168,7 @@ test('the newest saved configuration survives a power loss at any step', async (
     const { quorum, lastSeenQuorum } = server.read();
     const newest = [quorum.version, lastSeenQuorum?.version ?? 0n].reduce((one, other) => (one > other ? one : other));
     // A save that had not completed may or may not have survived.
-    expect([kept, next.version], `after ${steps} steps`).toContain(newest);
+    expect([savedVersion, next.version], `after ${steps} steps`).toContain(newest);
     if (isDone) expect(quorum.toText()).toBe(next.toText());
   }
   expect(steps).toBeGreaterThan(15);
@@ -180,9 +180,9 @@ describe('a server that is not in the configuration', () => {
     const server = new Server();
     const store = server.store();
     store.saveProposed(configuration('5', 2, 3));
-    await server.keepInForce(configuration('5', 2, 3), store);
+    await server.commit(configuration('5', 2, 3), store);
     expect(server.names).toEqual(['zoo.cfg']);
-    await server.keepInForce(configuration('6', 1, 2, 3), store);
+    await server.commit(configuration('6', 1, 2, 3), store);
     expect(server.read().quorum.version).toBe(6n);
     proves('RC-15');
   });
@@ -190,8 +190,8 @@ describe('a server that is not in the configuration', () => {
   test('cannot restart after it was removed, and reports why', async () => {
     const server = new Server();
     const store = server.store();
-    await server.keepInForce(configuration('5', 1, 2, 3), store);
-    await server.keepInForce(configuration('6', 2, 3), store);
+    await server.commit(configuration('5', 1, 2, 3), store);
+    await server.commit(configuration('6', 2, 3), store);
     expect(() => server.read()).toThrow(
       '/data/myid, line 1 is "1", but /conf/zoo.cfg.dynamic.6 has no server.1; it has server.2, server.3',
     );
@@ -202,7 +202,7 @@ test('a failed write is fatal unless only the version has changed', async () => 
   const server = new Server();
   const store = server.store();
   server.machine.disk.faults.limitBytes = server.machine.disk.usedBytes;
-  await server.keepInForce(parseQuorum(`${THREE}\nversion=5`, 'the same list'), store);
+  await server.commit(parseQuorum(`${THREE}\nversion=5`, 'the same list'), store);
   expect(server.machine.logEntries.at(-1)?.message).toMatch(/cannot write .* the membership is unchanged/);
   expect(await server.simulation.settle(store.probe())).toBeInstanceOf(DiskError);
   expect([store.pending, server.failures]).toEqual([null, []]);
@@ -211,17 +211,17 @@ test('a failed write is fatal unless only the version has changed', async () => 
   expect(server.failures).toEqual([expect.any(DiskError)]);
   // The barrier stays up, even when the disk has room again.
   server.machine.disk.faults.limitBytes = Number.POSITIVE_INFINITY;
-  await expect(server.keepInForce(configuration('6', 1, 2), store)).rejects.toThrow(DiskError);
+  await expect(server.commit(configuration('6', 1, 2), store)).rejects.toThrow(DiskError);
   expect(server.read().quorum.allMembers.size).toBe(3);
 });
 
 test.skipIf(isWindows)(
   'zoo.cfg and its backup keep restrictive permissions, because they may contain passwords',
   async () => {
-    const folder = mkdtempSync(`${tmpdir()}/zoowalk-conf-`);
-    onTestFinished(() => rmSync(folder, { recursive: true }));
-    const zooCfg = `${folder}/zoo.cfg`;
-    writeFileSync(zooCfg, OWN_LIST, { mode: 0o600 });
+    const dir = mkdtempSync(`${tmpdir()}/zoowalk-conf-`);
+    onTestFinished(() => rmSync(dir, { recursive: true }));
+    const zooCfg = `${dir}/zoo.cfg`;
+    writeFileSync(zooCfg, STATIC_CONFIG, { mode: 0o600 });
     const owner = { id: serverId(1n), zooCfg, committed: configuration('0', 1, 2, 3), clientAddress: null };
     const files = new ConfigurationFiles(realWorld(), { ...owner, onFailure: () => {} });
     files.saveCommitted(configuration('100000000', 1, 2, 3));

@@ -14,33 +14,33 @@ import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 
-const allServe = ({ simulation, members }: SimulatedEnsemble): Promise<void> =>
+const untilAllServing = ({ simulation, members }: SimulatedEnsemble): Promise<void> =>
   simulation.runUntil(() => members.every(({ peer }) => peer?.report.isServing === true));
 
 /** An ensemble with a client that writes about thirty times a second and ignores failures. */
-class WrittenEnsemble {
+class EnsembleUnderLoad {
   readonly zoo: SimulatedEnsemble;
   private longestPauseMs = 0;
-  private isOver = false;
+  private isStopped = false;
   private writes: Promise<void> = Promise.resolve();
 
   private constructor(options: Partial<SimulatedEnsembleOptions>) {
     this.zoo = new SimulatedEnsemble({ seed: 7, ...options });
   }
 
-  static async start(options: Partial<SimulatedEnsembleOptions> = {}): Promise<WrittenEnsemble> {
-    const written = new WrittenEnsemble(options);
-    const { zoo } = written;
+  static async start(options: Partial<SimulatedEnsembleOptions> = {}): Promise<EnsembleUnderLoad> {
+    const loaded = new EnsembleUnderLoad(options);
+    const { zoo } = loaded;
     await zoo.settle(zoo.startAll());
-    await allServe(zoo);
-    written.writes = written.write();
+    await untilAllServing(zoo);
+    loaded.writes = loaded.write();
     await zoo.simulation.runFor(1000);
-    return written;
+    return loaded;
   }
 
   /** @returns the longest gap between two successful writes */
   async stop(): Promise<string> {
-    this.isOver = true;
+    this.isStopped = true;
     await this.zoo.settle(this.writes);
     return `${(this.longestPauseMs / 1000).toFixed(1)} s`;
   }
@@ -50,7 +50,7 @@ class WrittenEnsemble {
     const client = await this.zoo.connect('w1', { sessionTimeoutMs: 20_000 });
     await client.create('/payout');
     let lastMs = clock.monotonicMs();
-    while (!this.isOver) {
+    while (!this.isStopped) {
       try {
         await client.setData('/payout', 'batch=8');
         const pauseMs = clock.monotonicMs() - lastMs;
@@ -66,7 +66,7 @@ class WrittenEnsemble {
 
 test('write latency by server placement', async () => {
   const rows: string[][] = [];
-  for (const [name, apartMs, sites] of [
+  for (const [name, latencyMs, sites] of [
     ['one room', 0, 'aaa'],
     ['three buildings, half a millisecond apart', 0.5, 'abc'],
     ['two in one city, the third 40 ms away', 40, 'baa'],
@@ -77,7 +77,7 @@ test('write latency by server placement', async () => {
     const { network } = serving.zoo.simulation;
     for (const one of [1, 2, 3]) {
       for (const other of [1, 2, 3].filter((id) => sites[id - 1] !== sites[one - 1]))
-        network.setLatency(`zoo${one}`, `zoo${other}`, [apartMs + 0.2, apartMs + 0.2]);
+        network.setLatency(`zoo${one}`, `zoo${other}`, [latencyMs + 0.2, latencyMs + 0.2]);
     }
     const times: string[] = [];
     for (const to of [3, 2]) {
@@ -99,14 +99,14 @@ test('write downtime after a leader failure', async () => {
     [500, 5],
   ] as const) {
     const pauses: string[] = [];
-    for (const how of ['killed', 'gone'] as const) {
+    for (const failure of ['killed', 'gone'] as const) {
       const server = { tickTimeMs, maxSessionTimeoutMs: 20_000 };
-      const written = await WrittenEnsemble.start({ server, peer: { syncLimitTicks, initLimitTicks: 10 } });
-      const { leader, simulation } = written.zoo;
-      if (how === 'killed') leader?.kill();
+      const loaded = await EnsembleUnderLoad.start({ server, peer: { syncLimitTicks, initLimitTicks: 10 } });
+      const { leader, simulation } = loaded.zoo;
+      if (failure === 'killed') leader?.kill();
       else simulation.network.isolate(leader?.machine.name ?? '');
       await simulation.runFor(20_000);
-      pauses.push(await written.stop());
+      pauses.push(await loaded.stop());
     }
     rows.push([`${tickTimeMs}`, `${syncLimitTicks}`, ...pauses]);
   }
@@ -126,7 +126,7 @@ test('the number of failovers by restart order', async () => {
       await zoo.settle(zoo.member(id).stop());
       await zoo.simulation.runFor(2000);
       await zoo.settle(zoo.member(id).start());
-      await allServe(zoo);
+      await untilAllServing(zoo);
       if (zoo.leader !== leaders.at(-1)) leaders.push(zoo.leader);
     }
     newLeaders.push(leaders.length - 1);
@@ -137,7 +137,7 @@ test('the number of failovers by restart order', async () => {
 });
 
 /** `zoo1` stops after batch 7, batch 8 is committed without it, and then `zoo3` loses its disk. */
-async function afterABadDay(): Promise<{
+async function loseLeaderDisk(): Promise<{
   zoo: SimulatedEnsemble;
   batchAt: (id: number) => Promise<string | undefined>;
 }> {
@@ -164,7 +164,7 @@ const startTogether = async (zoo: SimulatedEnsemble, ...ids: number[]): Promise<
 };
 
 test('a server with an empty disk forms a quorum with a stale one and loses a write', async () => {
-  const { zoo, batchAt } = await afterABadDay();
+  const { zoo, batchAt } = await loseLeaderDisk();
   zoo.member(2).crash();
   await startTogether(zoo, 1, 3);
   expect(await batchAt(1)).toBe('batch=7');
@@ -174,7 +174,7 @@ test('a server with an empty disk forms a quorum with a stale one and loses a wr
 });
 
 test('no write is lost if the most up-to-date server is in the first quorum', async () => {
-  const { zoo, batchAt } = await afterABadDay();
+  const { zoo, batchAt } = await loseLeaderDisk();
   await zoo.simulation.runUntil(() => zoo.member(2).state === 'looking');
   await startTogether(zoo, 3);
   await startTogether(zoo, 1);

@@ -8,15 +8,15 @@ import { CertificateAuthority } from '#testing/fixtures/certificates.node.js';
 import { runProgram } from '#testing/processes/child-process.node.js';
 import { EnsembleUnderTest, eventually, GENEROUS_LIMITS } from '#testing/processes/ensemble-under-test.node.js';
 
-const folder = createTempDirectory();
-afterAll(() => removeTempDirectory(folder));
+const dir = createTempDirectory();
+afterAll(() => removeTempDirectory(dir));
 const authority = new CertificateAuthority();
-writeFileSync(join(folder, 'ca.pem'), authority.cert);
+writeFileSync(join(dir, 'ca.pem'), authority.cert);
 
 function keyStoreFor(host: string): string {
   const { key, cert } = authority.issue('CN=a server', { hosts: [host] });
-  writeFileSync(join(folder, `${host}.pem`), key + cert);
-  return join(folder, `${host}.pem`);
+  writeFileSync(join(dir, `${host}.pem`), key + cert);
+  return join(dir, `${host}.pem`);
 }
 
 /** Changes the configuration with which each member starts. */
@@ -36,10 +36,10 @@ test('with the recipe of the TLS page, servers form an ensemble and a client cer
   const page = readFileSync(new URL('../../site/tls.md', import.meta.url), 'utf8');
   const [, commands = ''] = /```sh\n([\s\S]*?)```/.exec(page) ?? [];
   const [, lines = ''] = /```ini\n([\s\S]*?)```/.exec(page) ?? [];
-  expect(await runProgram('bash', ['-e'], { stdin: commands, cwd: folder })).toMatchObject({ exitCode: 0 });
+  expect(await runProgram('bash', ['-e'], { stdin: commands, cwd: dir })).toMatchObject({ exitCode: 0 });
   await using zoo = await EnsembleUnderTest.plan([1, 2], [99], GENEROUS_LIMITS, [99]);
   configure(zoo, (id) => {
-    const own = lines.replace('zoo1', id === 99 ? 'w1' : `zoo${id}`).replaceAll(/=(?=.*\.pem)/g, `=${folder}/`);
+    const own = lines.replace('zoo1', id === 99 ? 'w1' : `zoo${id}`).replaceAll(/=(?=.*\.pem)/g, `=${dir}/`);
     return Object.fromEntries(own.split('\n').flatMap((line) => (line === '' ? [] : [line.split('=')])));
   });
   await Promise.all([zoo.startZoowalk(1), zoo.startZoowalk(2)]);
@@ -56,7 +56,7 @@ test.skipIf(process.platform !== 'linux')('a server is admitted only while it is
   const moved = (line: string): string => line.replace('127.0.0.1', hostOf(3));
   configure(zoo, (id, config) => ({
     'ssl.quorum.keyStore.location': keyStoreFor(hostOf(id)),
-    'ssl.quorum.trustStore.location': join(folder, 'ca.pem'),
+    'ssl.quorum.trustStore.location': join(dir, 'ca.pem'),
     ...(config['server.3'] && { 'server.3': moved(config['server.3']) }),
   }));
   await zoo.startZoowalk(1);

@@ -13,15 +13,15 @@ import { proves } from '#testing/harness/proves.js';
 
 const TEXT = chapterText(import.meta.dirname);
 
-const CHANGING = { server: { skipAcl: true }, peer: { reconfigEnabled: true } };
+const RECONFIG_OPTIONS = { server: { skipAcl: true }, peer: { reconfigEnabled: true } };
 const line = (id: number): string => `server.${id}=zoo${id}:2888:3888:participant;2181`;
-const listOf = (version: number, ...ids: number[]): QuorumVerifier =>
+const configurationOf = (version: number, ...ids: number[]): QuorumVerifier =>
   parseQuorum([...ids.map(line), `version=${version}`].join('\n'), 'a list');
 
 test('the quorums before, during and after a reconfiguration', () => {
-  const [before, after] = [listOf(1, 1, 2, 3), listOf(2, 3, 4, 5)];
+  const [before, after] = [configurationOf(1, 1, 2, 3), configurationOf(2, 3, 4, 5)];
   const store = { saveProposed: () => {}, saveCommitted: () => {} };
-  const moments = [
+  const phases = [
     new Membership(before, null, store),
     new Membership(before, after, store),
     new Membership(after, null, store),
@@ -34,21 +34,18 @@ test('the quorums before, during and after a reconfiguration', () => {
   ];
   const rows = sets.map((ids) => {
     const set = new Set(ids.map((id) => serverId(BigInt(id))));
-    return [
-      ids.map((id) => `zoo${id}`).join(', '),
-      ...moments.map((each) => (each.containsQuorum(set) ? 'yes' : 'no')),
-    ];
+    return [ids.map((id) => `zoo${id}`).join(', '), ...phases.map((each) => (each.containsQuorum(set) ? 'yes' : 'no'))];
   });
   expect(TEXT.table('| these servers agree | before | meanwhile | after |')).toEqual(rows);
   proves('ZB-10');
 });
 
 test('the messages when a server joins', async () => {
-  const serving = await RecordedEnsemble.start(CHANGING);
+  const serving = await RecordedEnsemble.start(RECONFIG_OPTIONS);
   const { zoo } = serving;
   const zoo4 = new SimulatedMember(zoo.simulation, {
     ...zoo.configuration,
-    quorum: listOf(0, 1, 2, 3, 4),
+    quorum: configurationOf(0, 1, 2, 3, 4),
     myId: serverId(4n),
   });
   await zoo.settle(zoo4.start());
@@ -56,11 +53,11 @@ test('the messages when a server joins', async () => {
   const admin = await serving.client('admin', 1);
   const startMs = zoo.simulation.nowMs;
   await zoo.settle(admin.reconfigure({ joining: [line(4)] }));
-  expect(TEXT.fenceAfter('the first change is said like this')).toEqual(inGroups(serving.rowsSince(startMs)));
+  expect(TEXT.fenceAfter('the first change is said like this')).toEqual(summarizeMessages(serving.rowsSince(startMs)));
 });
 
 test('observers cannot all be promoted at once', async () => {
-  const { zoo } = await RecordedEnsemble.start({ ...CHANGING, participants: 2, observers: 3 });
+  const { zoo } = await RecordedEnsemble.start({ ...RECONFIG_OPTIONS, participants: 2, observers: 3 });
   const admin = await zoo.settle(zoo.connect('admin'));
   const code = (...ids: number[]): Promise<unknown> =>
     zoo.settle(
@@ -81,37 +78,37 @@ test('observers cannot all be promoted at once', async () => {
 });
 
 /** Summarizes the messages with one line per type, merging their senders and recipients. */
-function inGroups(rows: readonly (readonly string[])[]): string[] {
-  const said = rows.flatMap(([, from = '', to = '', what = '']) => {
-    const [type = ''] = what.split(' ');
+function summarizeMessages(rows: readonly (readonly string[])[]): string[] {
+  const messages = rows.flatMap(([, from = '', to = '', description = '']) => {
+    const [type = ''] = description.split(' ');
     return type === 'has' || type === 'reply' ? [] : [{ from, to, type }];
   });
-  return [...new Set(said.map(({ type }) => type))].map((type) => {
+  return [...new Set(messages.map(({ type }) => type))].map((type) => {
     const names = (end: 'from' | 'to'): string =>
-      [...new Set(said.filter((one) => one.type === type).map((one) => one[end]))].sort().join(', ');
+      [...new Set(messages.filter((one) => one.type === type).map((one) => one[end]))].sort().join(', ');
     return `${names('from')} -> ${names('to')}: ${type}`;
   });
 }
 
 /** The longest gap between two successful writes of a client that writes every 25 ms. */
-async function longestPauseMs(seed: number, disturb: (serving: RecordedEnsemble) => void): Promise<number> {
-  const serving = await RecordedEnsemble.start({ ...CHANGING, participants: 4, seed });
+async function longestPauseMs(seed: number, injectFault: (serving: RecordedEnsemble) => void): Promise<number> {
+  const serving = await RecordedEnsemble.start({ ...RECONFIG_OPTIONS, participants: 4, seed });
   const { simulation } = serving.zoo;
   await serving.client('first', 1);
   const w1 = await serving.zoo.settle(serving.zoo.connect('w1'));
-  const answeredMs = [simulation.nowMs];
+  const replyTimesMs = [simulation.nowMs];
   const write = (): void => {
     w1.setData('/payout', 'batch=8').then(
-      () => answeredMs.push(simulation.nowMs),
+      () => replyTimesMs.push(simulation.nowMs),
       () => {},
     );
     simulation.schedule(25, write);
   };
   write();
   await simulation.runFor(200);
-  disturb(serving);
+  injectFault(serving);
   await simulation.runFor(2500);
-  return Math.max(...answeredMs.slice(1).map((atMs, index) => atMs - (answeredMs[index] ?? atMs)));
+  return Math.max(...replyTimesMs.slice(1).map((atMs, index) => atMs - (replyTimesMs[index] ?? atMs)));
 }
 
 test('how long clients wait when the leader is removed, and when it crashes', async () => {

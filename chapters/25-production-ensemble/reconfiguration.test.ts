@@ -22,14 +22,14 @@ const line = (id: number, role = 'participant', port = 2181): string =>
   `server.${id}=zoo${id}:2888:3888:${role};0.0.0.0:${port}`;
 
 /** Whether a server is serving, under a voting leader and in its configured role. */
-function isInItsPlace({ id, state, leader, peer }: SimulatedMember): boolean {
+function isServingInRole({ id, state, leader, peer }: SimulatedMember): boolean {
   if (!peer?.report.isServing || peer.server === null || leader === null || !peer.verifier.votingMembers.has(leader))
     return false;
   return (state === 'observing') === peer.verifier.observingMembers.has(id);
 }
 
 /** An ensemble with an admin client that may reconfigure it. */
-class ChangingEnsemble {
+class ReconfigurableEnsemble {
   readonly zoo: SimulatedEnsemble;
   readonly members: SimulatedMember[];
   admin!: ZooKeeper;
@@ -46,8 +46,8 @@ class ChangingEnsemble {
     this.members = [...this.zoo.members];
   }
 
-  static async start(options: Partial<SimulatedEnsembleOptions> = {}): Promise<ChangingEnsemble> {
-    const ensemble = new ChangingEnsemble(options);
+  static async start(options: Partial<SimulatedEnsembleOptions> = {}): Promise<ReconfigurableEnsemble> {
+    const ensemble = new ReconfigurableEnsemble(options);
     const { zoo } = ensemble;
     await zoo.settle(zoo.startAll());
     await zoo.untilAgreed();
@@ -76,7 +76,7 @@ class ChangingEnsemble {
   }
 
   /** Submits the changes concurrently and returns the result code of each. */
-  refused(...changes: Reconfiguration[]): Promise<(number | undefined)[]> {
+  resultCodes(...changes: Reconfiguration[]): Promise<(number | undefined)[]> {
     const codes = changes.map((change) =>
       this.admin.reconfigure(change).then(
         () => ErrorCode.OK,
@@ -87,11 +87,11 @@ class ChangingEnsemble {
   }
 
   /** Waits until all running servers are serving with the same configuration, and returns it. */
-  async agreed(): Promise<string> {
+  async waitForSameConfig(): Promise<string> {
     const running = (): SimulatedMember[] => this.members.filter(({ peer }) => peer !== null);
     const texts = (): Set<string> => new Set(running().map(({ peer }) => peer?.verifier.toText() ?? ''));
     await this.zoo.simulation.runUntil(
-      () => texts().size === 1 && this.zoo.isAgreed(running()) && running().every((member) => isInItsPlace(member)),
+      () => texts().size === 1 && this.zoo.isAgreed(running()) && running().every((member) => isServingInRole(member)),
     );
     return [...texts()].join();
   }
@@ -108,17 +108,17 @@ class ChangingEnsemble {
 
 describe('a configuration', () => {
   test('from zoo.cfg gets a version from its first leader', async () => {
-    const ensemble = await ChangingEnsemble.start();
-    expect(await ensemble.agreed()).toBe([line(1), line(2), line(3), 'version=100000000'].join('\n'));
+    const ensemble = await ReconfigurableEnsemble.start();
+    expect(await ensemble.waitForSameConfig()).toBe([line(1), line(2), line(3), 'version=100000000'].join('\n'));
     const { data, stat } = await ensemble.zoo.settle(ensemble.admin.getConfig());
-    expect([String(data), stat.version]).toEqual([await ensemble.agreed(), -1]);
+    expect([String(data), stat.version]).toEqual([await ensemble.waitForSameConfig(), -1]);
     proves('RC-06');
   });
 
   test('is persisted on every server', async () => {
-    const ensemble = await ChangingEnsemble.start();
+    const ensemble = await ReconfigurableEnsemble.start();
     const text = await ensemble.change({ members: [line(1), line(2), line(3, 'observer')] });
-    await ensemble.agreed();
+    await ensemble.waitForSameConfig();
     // The files are written in the background. configuration-stalls.test.ts covers the time until they are durable.
     const isDurable = ({ peer }: SimulatedMember): boolean => peer?.member.configurationStore.pending === null;
     await ensemble.zoo.simulation.runUntil(() => ensemble.members.every(isDurable));
@@ -133,14 +133,14 @@ describe('a configuration', () => {
 
 describe('a running ensemble', () => {
   test('adds non-voting followers, which then count toward the quorum', async () => {
-    const ensemble = await ChangingEnsemble.start();
+    const ensemble = await ReconfigurableEnsemble.start();
     for (const id of [4, 5]) await ensemble.startNew(id);
     expect(ensemble.states()).toEqual(['following', 'following', 'leading', 'following', 'following']);
     const changed: string[] = [];
     await ensemble.zoo.settle(ensemble.admin.getConfig({ watch: ({ type }) => changed.push(type) }));
     const text = await ensemble.change({ joining: [line(4), line(5)] });
     expect(text.split('\n').slice(0, -1)).toEqual([1, 2, 3, 4, 5].map((id) => line(id)));
-    expect(await ensemble.agreed()).toBe(text);
+    expect(await ensemble.waitForSameConfig()).toBe(text);
     expect(changed).toEqual(['NodeDataChanged']);
     const alice = await ensemble.zoo.settle(ensemble.zoo.connect('alice', { to: 3 }));
     for (const id of [1, 2]) ensemble.member(id).crash();
@@ -150,11 +150,11 @@ describe('a running ensemble', () => {
   });
 
   test('can be reconfigured when its data is older than its configuration, as after restoring a backup', async () => {
-    const ensemble = await ChangingEnsemble.start({ participants: 5 });
+    const ensemble = await ReconfigurableEnsemble.start({ participants: 5 });
     const { zoo } = ensemble;
     for (let i = 0; i < 9; i++) await zoo.settle(ensemble.admin.create(`/${i}`));
     await ensemble.change({ joining: [line(1, 'observer')] });
-    await ensemble.agreed();
+    await ensemble.waitForSameConfig();
     for (const member of ensemble.members) member.crash();
     const data = `${zoo.configuration.server.dataDir}/version-2`;
     for (const { machine } of ensemble.members) {
@@ -162,26 +162,26 @@ describe('a running ensemble', () => {
       for (const name of machine.world.disk.list(data)) machine.world.disk.remove(`${data}/${name}`);
     }
     await zoo.settle(zoo.startAll());
-    await ensemble.agreed();
+    await ensemble.waitForSameConfig();
     ensemble.admin = await zoo.settle(zoo.connect('bob'));
     const text = await ensemble.change({ leaving: [2] });
-    expect(await ensemble.agreed()).toBe(text);
+    expect(await ensemble.waitForSameConfig()).toBe(text);
   });
 
   test('moves its only voter to another port', async () => {
-    const ensemble = await ChangingEnsemble.start({ participants: 2, peer: { standaloneEnabled: false } });
+    const ensemble = await ReconfigurableEnsemble.start({ participants: 2, peer: { standaloneEnabled: false } });
     const { zoo } = ensemble;
     ensemble.admin = await zoo.settle(zoo.connect('bob', { to: 2 }));
     const text = await ensemble.change({ members: [line(1, 'observer'), line(2).replace('2888', '2889')] });
     await zoo.simulation.runFor(30_000);
-    expect(ensemble.members.map(isInItsPlace)).toEqual([true, true]);
-    expect(await ensemble.agreed()).toBe(text);
+    expect(ensemble.members.map(isServingInRole)).toEqual([true, true]);
+    expect(await ensemble.waitForSameConfig()).toBe(text);
   });
 
   test('removes a server, which continues as a non-voting follower', async () => {
-    const ensemble = await ChangingEnsemble.start({ participants: 4 });
+    const ensemble = await ReconfigurableEnsemble.start({ participants: 4 });
     await ensemble.change({ leaving: [1] });
-    await ensemble.agreed();
+    await ensemble.waitForSameConfig();
     expect(ensemble.member(1).state).toBe('following');
     const alice = await ensemble.zoo.settle(ensemble.zoo.connect('alice', { to: 4 }));
     ensemble.member(2).crash();
@@ -193,56 +193,56 @@ describe('a running ensemble', () => {
   });
 
   test('hands over leadership without an election when the leader is removed', async () => {
-    const ensemble = await ChangingEnsemble.start({ participants: 4 });
+    const ensemble = await ReconfigurableEnsemble.start({ participants: 4 });
     expect(ensemble.member(4).state).toBe('leading');
     const { electionsWon } = ensemble;
     await ensemble.change({ leaving: [4] });
-    await ensemble.agreed();
+    await ensemble.waitForSameConfig();
     expect(ensemble.states()).toEqual(['following', 'following', 'leading', 'following']);
     expect(ensemble.electionsWon).toBe(electionsWon);
     proves('ZB-21', 'ZB-22');
   });
 
   test('turns a voter into an observer, and an observer into a voter', async () => {
-    const ensemble = await ChangingEnsemble.start({ observers: 1 });
+    const ensemble = await ReconfigurableEnsemble.start({ observers: 1 });
     await ensemble.change({ joining: [line(1, 'observer'), line(4)] });
-    await ensemble.agreed();
+    await ensemble.waitForSameConfig();
     expect(ensemble.states()).toEqual(['observing', 'following', 'leading', 'following']);
     await ensemble.change({ joining: [line(3, 'observer'), line(1)] });
-    await ensemble.agreed();
+    await ensemble.waitForSameConfig();
     expect(ensemble.states()[2]).toBe('observing');
     proves('RC-13');
   });
 
   test('moves servers to other ports', async () => {
-    const ensemble = await ChangingEnsemble.start();
+    const ensemble = await ReconfigurableEnsemble.start();
     const { zoo } = ensemble;
-    const stays = await zoo.settle(zoo.connect('alice', { to: 1 }));
+    const connectedClient = await zoo.settle(zoo.connect('alice', { to: 1 }));
     const moved = 'server.1=zoo1:2889:3889:participant;0.0.0.0:2182';
     await ensemble.change({ joining: [moved] });
-    expect(await ensemble.agreed()).toContain(moved);
-    await zoo.settle(stays.create('/payout'));
-    expect(stays.status).toBe('connected');
+    expect(await ensemble.waitForSameConfig()).toContain(moved);
+    await zoo.settle(connectedClient.create('/payout'));
+    expect(connectedClient.status).toBe('connected');
     await expect(zoo.settle(zoo.connect('bob', { to: 1, connectTimeoutMs: 3000 }))).rejects.toThrow();
     // A restarted server reaches server 1 at its new election port, and the leader at its old ports.
     ensemble.member(2).crash();
     await zoo.settle(ensemble.member(2).start());
-    await ensemble.agreed();
+    await ensemble.waitForSameConfig();
     // A leader whose quorum port changes must step down.
     await ensemble.change({ joining: ['server.3=zoo3:2889:3889:participant;2181'] });
-    // The followers keep their old vote until their role has ended, which `agreed` alone would accept.
+    // The followers keep their old vote until their role has ended, which `waitForSameConfig` alone would accept.
     await zoo.simulation.runUntil(() => [1, 2].some((id) => ensemble.member(id).state === 'leading'));
-    await ensemble.agreed();
+    await ensemble.waitForSameConfig();
     expect(ensemble.member(3).state).toBe('following');
   });
 
   test('keeps the old client port if the new one is in use', async () => {
-    const ensemble = await ChangingEnsemble.start();
+    const ensemble = await ReconfigurableEnsemble.start();
     const { zoo } = ensemble;
     const { network } = ensemble.member(1).machine.world;
     await zoo.settle(network.listen({ host: '', port: 2182 }, () => {}));
     await ensemble.change({ joining: [line(1, 'participant', 2182)] });
-    await ensemble.agreed();
+    await ensemble.waitForSameConfig();
     const alice = await zoo.settle(zoo.connect('alice', { to: 1 }));
     await zoo.settle(alice.create('/payout'));
     const messages = ensemble.member(1).machine.logEntries.map(({ message }) => message);
@@ -250,7 +250,7 @@ describe('a running ensemble', () => {
   });
 
   test('switches to groups and weights', async () => {
-    const ensemble = await ChangingEnsemble.start({ participants: 5 });
+    const ensemble = await ReconfigurableEnsemble.start({ participants: 5 });
     const groups = [
       'group.1=1:2:3',
       'group.2=4:5',
@@ -262,9 +262,9 @@ describe('a running ensemble', () => {
     ];
     const text = await ensemble.change({ members: [...[1, 2, 3, 4, 5].map((id) => line(id)), ...groups] });
     expect(text.split('\n')).toEqual(expect.arrayContaining(groups));
-    await ensemble.agreed();
+    await ensemble.waitForSameConfig();
     expect(ensemble.member(5).state).toBe('following');
-    expect(await ensemble.refused({ leaving: [1] })).toEqual([ErrorCode.BadArguments]);
+    expect(await ensemble.resultCodes({ leaving: [1] })).toEqual([ErrorCode.BadArguments]);
     ensemble.member(4).crash();
     await ensemble.zoo.simulation.runFor(60_000);
     expect(ensemble.states()).not.toContain('leading');
@@ -277,7 +277,7 @@ describe('an ensemble that is partitioned during a reconfiguration', () => {
     ['the leaving servers', [1, 2]],
     ['the joining servers', [4, 5]],
   ])('commits nothing without %s', async (_, missing) => {
-    const ensemble = await ChangingEnsemble.start();
+    const ensemble = await ReconfigurableEnsemble.start();
     const { zoo } = ensemble;
     for (const id of [4, 5]) await ensemble.startNew(id);
     const admin = await zoo.settle(zoo.connect('alice', { to: 3 }));
@@ -294,17 +294,17 @@ describe('an ensemble that is partitioned during a reconfiguration', () => {
     // Servers that saw the proposal need a joint quorum. Those that did not continue with the old configuration.
     expect(leaders.map(({ id }) => missing.includes(Number(id)))).toEqual(missing.includes(1) ? [true] : []);
     network.heal();
-    await ensemble.agreed();
+    await ensemble.waitForSameConfig();
     const bob = await zoo.settle(zoo.connect('bob'));
     await zoo.settle(bob.create('/payout'));
     proves('ZB-10');
   });
 
   test('a server that syncs in the meantime does not treat the change as committed', async () => {
-    const ensemble = await ChangingEnsemble.start();
+    const ensemble = await ReconfigurableEnsemble.start();
     const { zoo } = ensemble;
     for (const id of [4, 5]) await ensemble.startNew(id);
-    const before = await ensemble.agreed();
+    const before = await ensemble.waitForSameConfig();
     const admin = await zoo.settle(zoo.connect('alice', { to: 3 }));
     ensemble.member(1).kill();
     for (const id of [4, 5]) zoo.simulation.network.partition('zoo3', `zoo${id}`);
@@ -315,20 +315,20 @@ describe('an ensemble that is partitioned during a reconfiguration', () => {
     expect(ensemble.member(1).peer?.verifier.toText()).toBe(before);
     zoo.simulation.network.heal();
     const { data } = await zoo.settle(change);
-    expect(await ensemble.agreed()).toBe(String(data));
+    expect(await ensemble.waitForSameConfig()).toBe(String(data));
   });
 });
 
 describe('a client that tracks the server list', () => {
   test('keeps its session after the servers that it first used are removed', async () => {
-    const ensemble = await ChangingEnsemble.start();
+    const ensemble = await ReconfigurableEnsemble.start();
     const { zoo } = ensemble;
     for (const id of [4, 5]) await ensemble.startNew(id);
     const alice = await zoo.settle(zoo.connect('alice', { to: 1 }));
     const stop = alice.followServerList();
     await ensemble.change({ joining: [line(4), line(5)] });
     await ensemble.change({ leaving: [1, 2] });
-    await ensemble.agreed();
+    await ensemble.waitForSameConfig();
     for (const id of [1, 2]) ensemble.member(id).crash();
     await zoo.settle(alice.until('connected'));
     await zoo.settle(alice.create('/payout'));
@@ -349,7 +349,7 @@ describe('a client that tracks the server list', () => {
 
 describe('a reconfiguration is rejected', () => {
   test('if its quorum depends on a follower that has not yet learned that it is an observer', async () => {
-    const ensemble = await ChangingEnsemble.start({ observers: 1 });
+    const ensemble = await ReconfigurableEnsemble.start({ observers: 1 });
     const { member } = ensemble.member(3).peer ?? expect.unreachable();
     const change = new ReconfigCoordinator(member, () => new Set([1n, 2n, 4n].map(serverId)));
     const request = { joiningServers: line(4), leavingServers: '1,2', newMembers: null, curConfigId: -1n };
@@ -368,18 +368,18 @@ describe('a reconfiguration is rejected', () => {
       ErrorCode.NewConfigNoQuorum,
     ],
   ])('%s', async (_, change, code) => {
-    const ensemble = await ChangingEnsemble.start();
-    expect(await ensemble.refused(change)).toEqual([code]);
+    const ensemble = await ReconfigurableEnsemble.start();
+    expect(await ensemble.resultCodes(change)).toEqual([code]);
     proves('RC-07', 'RC-08', 'RC-09');
   });
 
   test('without permission, or while another one is in progress', async () => {
-    const ensemble = await ChangingEnsemble.start({ server: { skipAcl: false } });
-    expect(await ensemble.refused({ leaving: [1] })).toEqual([ErrorCode.NoAuth]);
+    const ensemble = await ReconfigurableEnsemble.start({ server: { skipAcl: false } });
+    expect(await ensemble.resultCodes({ leaving: [1] })).toEqual([ErrorCode.NoAuth]);
     proves('RC-11');
-    const other = await ChangingEnsemble.start();
+    const other = await ReconfigurableEnsemble.start();
     const both = [4, 5].map((id) => ({ joining: [line(id, 'observer')] }));
-    expect(await other.refused(...both)).toEqual([ErrorCode.OK, ErrorCode.ReconfigInProgress]);
+    expect(await other.resultCodes(...both)).toEqual([ErrorCode.OK, ErrorCode.ReconfigInProgress]);
     proves('RC-08');
   });
 });

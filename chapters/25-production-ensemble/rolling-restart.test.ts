@@ -10,7 +10,7 @@ import { EnsembleLoad } from '#testing/workloads/ensemble-load.node.js';
 const SETTINGS = { tickTime: '500', initLimit: '30', syncLimit: '15', maxSessionTimeout: '20000' };
 
 /** The leader's `zk_synced_followers`, as `echo mntr | nc` shows it. */
-async function followersInStep(zoo: EnsembleUnderTest, leader: number): Promise<string | undefined> {
+async function syncedFollowers(zoo: EnsembleUnderTest, leader: number): Promise<string | undefined> {
   const report = await sendFourLetterWord(zoo.member(leader).clientPort, 'mntr').catch(() => '');
   return /^zk_synced_followers\t(\d+)/m.exec(report)?.[1];
 }
@@ -21,14 +21,14 @@ describeWithPeers([peers.apacheServer], 'an Apache ensemble', () => {
     await using zoo = await EnsembleUnderTest.plan(ids, [], SETTINGS);
     await Promise.all(ids.map((id) => zoo.startApache(id)));
     const load = await zoo.waitUntilServing().then(() => EnsembleLoad.start(zoo.connectString, '/load'));
-    for (const maker of ['ours', 'apache'] as const) {
+    for (const implementation of ['ours', 'apache'] as const) {
       const first = await zoo.waitUntilServing();
       for (const id of [...ids.filter((other) => other !== first), first]) {
         await load.waitForWrites(50);
         await zoo.stop(id);
-        await load.pauseWhile(zoo.start(id, maker));
+        await load.pauseWhile(zoo.start(id, implementation));
         const leader = await zoo.waitUntilServing();
-        await eventually('both followers are synced', async () => (await followersInStep(zoo, leader)) === '2');
+        await eventually('both followers are synced', async () => (await syncedFollowers(zoo, leader)) === '2');
       }
     }
     const acknowledged = await load.stop();

@@ -15,7 +15,7 @@ import { HANG_TIMEOUT_MS } from '#testing/processes/child-process.node.js';
 
 describeServers('four-letter words', (server) => {
   const running = useSharedServer(server, { config: { tickTime: '2000', maxClientCnxns: '0' } });
-  const ask = (word: string) => sendFourLetterWord(running.port, word);
+  const send = (word: string) => sendFourLetterWord(running.port, word);
   const hexId = (session: RawSession) => `0x${BigInt.asUintN(64, session.id).toString(16)}`;
 
   /** Runs `run` in a new session and then closes it, so that it does not show up in the next test. */
@@ -26,7 +26,7 @@ describeServers('four-letter words', (server) => {
   }
 
   test('conf shows the effective configuration and the data directories', async () => {
-    expect((await ask('conf')).replace(/Size=\d+$/gm, 'Size=N').split('\n')).toEqual([
+    expect((await send('conf')).replace(/Size=\d+$/gm, 'Size=N').split('\n')).toEqual([
       `clientPort=${running.port}`,
       'secureClientPort=-1',
       `dataDir=${running.dataDir}/version-2`,
@@ -47,9 +47,9 @@ describeServers('four-letter words', (server) => {
   test('EnsembleView parses the server’s srvr and mntr replies', async () => {
     const lines = `server.1=127.0.0.1:1:2;127.0.0.1:${running.port}\nserver.2=127.0.0.1:3:4;127.0.0.1:5`;
     const viewer = { server: null, id: serverId(2n), verifier: parseQuorum(lines, 'the configuration') };
-    const [seen] = await new EnsembleView(realWorld(), viewer, { words: new Map(), clientPort: 5 }).members();
-    expect(seen).toMatchObject({ mode: 'standalone', unavailableReason: null, isQueried: true });
-    expect(Object.fromEntries(seen?.metrics ?? [])).toMatchObject({
+    const [member] = await new EnsembleView(realWorld(), viewer, { words: new Map(), clientPort: 5 }).members();
+    expect(member).toMatchObject({ mode: 'standalone', unavailableReason: null, isQueried: true });
+    expect(Object.fromEntries(member?.metrics ?? [])).toMatchObject({
       'Latency min/avg/max': expect.stringMatching(/^\d+\/[\d.]+\/\d+$/),
       Outstanding: '0',
       Zxid: expect.stringMatching(/^0x[\da-f]+$/),
@@ -59,7 +59,7 @@ describeServers('four-letter words', (server) => {
   });
 
   test('dirs shows the size of the data directories', async () => {
-    expect(await ask('dirs')).toMatch(/^datadir_size: [1-9]\d+\nlogdir_size: [1-9]\d+\n$/);
+    expect(await send('dirs')).toMatch(/^datadir_size: [1-9]\d+\nlogdir_size: [1-9]\d+\n$/);
     proves('FL-04');
   });
 
@@ -67,7 +67,7 @@ describeServers('four-letter words', (server) => {
     await withSession(async (session) => {
       await createNode(session, '/cons');
       await session.call('ping', null);
-      const line = async () => (await ask('cons')).split('\n').find((text) => text.includes(hexId(session)));
+      const line = async () => (await send('cons')).split('\n').find((text) => text.includes(hexId(session)));
       const start = (counts: string) => `^ /127\\.0\\.0\\.1:\\d+\\[\\d\\]\\(queued=0,${counts},sid=${hexId(session)}`;
       const times = (last: string, number: string) =>
         `est=\\d{13},to=10000${last},lresp=${number},llat=${number},minlat=${number},avglat=${number},maxlat=${number}\\)$`;
@@ -77,13 +77,13 @@ describeServers('four-letter words', (server) => {
         .toMatch(
           new RegExp(`${start('recved=3,sent=3')},lop=PING,${times(',lcxid=0x1,lzxid=0x[1-9a-f][0-9a-f]*', '\\d+')}`),
         );
-      expect(await ask('crst')).toBe('Connection stats reset.\n');
+      expect(await send('crst')).toBe('Connection stats reset.\n');
       expect(await line()).toMatch(
         new RegExp(`${start('recved=0,sent=0')},lop=NA,${times(',lzxid=0xffffffffffffffff', '0')}`),
       );
       proves('FL-02', 'FL-03');
     });
-    expect(await ask('cons')).toMatch(/^ \/127\.0\.0\.1:\d+\[\d\]\(queued=0,recved=1,sent=0\)\n\n$/);
+    expect(await send('cons')).toMatch(/^ \/127\.0\.0\.1:\d+\[\d\]\(queued=0,recved=1,sent=0\)\n\n$/);
   });
 
   test('cons abbreviates each operation’s name', async () => {
@@ -92,9 +92,9 @@ describeServers('four-letter words', (server) => {
         name: N,
         request: RequestOf<N>,
       ): Promise<string | undefined> => {
-        await ask('crst');
+        await send('crst');
         await session.call(name, request);
-        const last = async () => /lop=(\w+)/.exec((await ask('cons')).split(hexId(session))[1] ?? '')?.[1];
+        const last = async () => /lop=(\w+)/.exec((await send('cons')).split(hexId(session))[1] ?? '')?.[1];
         await expect.poll(last, { timeout: HANG_TIMEOUT_MS }).not.toBe('NA');
         return last();
       };
@@ -124,7 +124,7 @@ describeServers('four-letter words', (server) => {
     await withSession(async (session) => {
       await createNode(session, '/dump', { flags: 1 });
       const date = '\\w{3} \\w{3} \\d\\d \\d\\d:\\d\\d:\\d\\d \\S+ \\d{4}';
-      const text = await ask('dump');
+      const text = await send('dump');
       expect(text).toMatch(
         new RegExp(
           `^SessionTracker dump:\\nSession Sets \\(\\d\\)/\\(1\\):\\n(0 expire at ${date}:\\n)*1 expire at ${date}:\\n\\t${hexId(session)}\\n` +
@@ -150,20 +150,20 @@ describeServers('four-letter words', (server) => {
       await withSession(async (second) => {
         await second.call('getData', { path: '/watched', watch: true });
         await second.call('exists', { path: '/missing', watch: true });
-        expect(await ask('wchs')).toBe('2 connections watching 2 paths\nTotal watches:3\n');
+        expect(await send('wchs')).toBe('2 connections watching 2 paths\nTotal watches:3\n');
         const [one, two] = [hexId(first), hexId(second)];
         const groups = (text: string) => text.split(/\n(?!\t)/).map((group) => group.split('\n\t').sort());
-        expect(groups(await ask('wchp'))).toHaveLength(4);
-        expect(groups(await ask('wchp'))).toEqual(
+        expect(groups(await send('wchp'))).toHaveLength(4);
+        expect(groups(await send('wchp'))).toEqual(
           expect.arrayContaining([['/watched', one, two].sort(), ['/missing', two].sort(), ['']]),
         );
-        expect(groups(await ask('wchc'))).toEqual(
+        expect(groups(await send('wchc'))).toEqual(
           expect.arrayContaining([['/watched', one].sort(), ['/missing', '/watched', two].sort(), ['']]),
         );
       });
     });
-    expect(await ask('wchs')).toBe('0 connections watching 0 paths\nTotal watches:0\n');
-    expect([await ask('wchp'), await ask('wchc')]).toEqual(['\n', '\n']);
+    expect(await send('wchs')).toBe('0 connections watching 0 paths\nTotal watches:0\n');
+    expect([await send('wchp'), await send('wchc')]).toEqual(['\n', '\n']);
     proves('FL-13', 'FL-14');
   });
 
@@ -172,7 +172,7 @@ describeServers('four-letter words', (server) => {
       await createNode(session, '/mntr', { data: '12345', flags: 1 });
       await session.call('getData', { path: '/mntr', watch: true });
       await session.call('getChildren', { path: '/', watch: true });
-      const text = await ask('mntr');
+      const text = await send('mntr');
       expect(text).toMatch(
         /^zk_version\t\d+\.\d+\.\d+-.*, built on \d{4}-\d\d-\d\d \d\d:\d\d UTC\nzk_server_state\tstandalone\n/,
       );
@@ -198,31 +198,31 @@ describeServers('four-letter words', (server) => {
       for (const name of ['max_latency', 'packets_received', 'znode_count', 'approximate_data_size', 'uptime']) {
         expect(values.get(`zk_${name}`)).toMatch(/^[1-9]\d*$/);
       }
-      const srvr = await ask('srvr');
+      const srvr = await send('srvr');
       expect(srvr).toContain(`\nNode count: ${values.get('zk_znode_count')}\n`);
       proves('FL-15');
     });
   });
 
   test('srst resets the server statistics', async () => {
-    expect(await ask('srst')).toBe('Server stats reset.\n');
-    expect(await ask('srvr')).toMatch(/\nLatency min\/avg\/max: 0\/0\.0\/0\nReceived: 1\nSent: 1\n/);
-    expect(await ask('mntr')).toMatch(/\nzk_cnt_updatelatency\t0\n/);
+    expect(await send('srst')).toBe('Server stats reset.\n');
+    expect(await send('srvr')).toMatch(/\nLatency min\/avg\/max: 0\/0\.0\/0\nReceived: 1\nSent: 1\n/);
+    expect(await send('mntr')).toMatch(/\nzk_cnt_updatelatency\t0\n/);
     proves('FL-12');
   });
 
   test('hash lists the tree digest after every 128th transaction', async () => {
     await withSession(async (session) => {
       for (let i = 0; i < 130; i++) await createNode(session, `/hash-${i}`);
-      expect(await ask('hash')).toMatch(/^80: -?\d+\n(100: -?\d+\n)?$/);
+      expect(await send('hash')).toMatch(/^80: -?\d+\n(100: -?\d+\n)?$/);
       proves('FL-17');
     });
   });
 
   test('isro reports read-write mode, and gtmk and stmk return the trace mask', async () => {
-    expect(await ask('isro')).toBe('rw');
-    expect(await ask('gtmk')).toMatch(/^\d+$/);
-    expect(await ask(`stmk${'\0'.repeat(8)}`)).toBe('0');
+    expect(await send('isro')).toBe('rw');
+    expect(await send('gtmk')).toMatch(/^\d+$/);
+    expect(await send(`stmk${'\0'.repeat(8)}`)).toBe('0');
     proves('FL-07', 'FL-08', 'FL-16');
   });
 });

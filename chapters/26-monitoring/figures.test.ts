@@ -8,10 +8,10 @@ import { chapterText, formatThousands } from '#testing/harness/chapter-text.node
 const TEXT = chapterText(import.meta.dirname);
 
 /** A fault or a misbehaving client, injected when the workload starts. */
-type Ailment = (zoo: SimulatedEnsemble) => void;
+type Fault = (zoo: SimulatedEnsemble) => void;
 
 /** A server's metrics, rounded and formatted as in the text. */
-type Numbers = ReadonlyMap<string, string>;
+type MetricValues = ReadonlyMap<string, string>;
 
 const WORK_MS = 3000;
 
@@ -30,7 +30,7 @@ async function ensemble(ids: readonly number[]): Promise<SimulatedEnsemble> {
  * @param ids the servers to start
  * @returns the metrics of each server, empty for one that is down
  */
-async function patient(ails: Ailment = () => {}, ids: readonly number[] = [1, 2, 3]): Promise<Numbers[]> {
+async function measure(injectFault: Fault = () => {}, ids: readonly number[] = [1, 2, 3]): Promise<MetricValues[]> {
   const zoo = await ensemble(ids);
   const untilMs = zoo.simulation.nowMs + WORK_MS;
   for (let index = 0; index < 6; index++) {
@@ -41,7 +41,7 @@ async function patient(ails: Ailment = () => {}, ids: readonly number[] = [1, 2,
     await zoo.settle(client.create(`/payout/${name}`));
     void work(zoo, client, `/payout/${name}`, untilMs);
   }
-  ails(zoo);
+  injectFault(zoo);
   await zoo.simulation.runFor(WORK_MS);
   return zoo.members.map(({ peer }) => {
     const server = peer?.server;
@@ -59,18 +59,18 @@ async function work(zoo: SimulatedEnsemble, client: ZooKeeper, path: string, unt
 }
 
 /** Formats table rows as in the text: the metric name, then its value in each column. */
-const rowsOf = (names: readonly string[], columns: readonly (Numbers | undefined)[]): string[][] =>
-  names.map((name) => [`\`${name}\``, ...columns.map((numbers) => numbers?.get(name) ?? '–')]);
+const rowsOf = (names: readonly string[], columns: readonly (MetricValues | undefined)[]): string[][] =>
+  names.map((name) => [`\`${name}\``, ...columns.map((values) => values?.get(name) ?? '–')]);
 
 // ---------------------------------------------------------------------------------------------- faults
 
 const slowDisks =
-  (...ids: readonly number[]): Ailment =>
+  (...ids: readonly number[]): Fault =>
   (zoo) => {
     for (const id of ids) zoo.member(id).machine.disk.faults.syncMs = [30, 90];
   };
 
-const farLeader: Ailment = ({ simulation: { network } }) => {
+const distantLeader: Fault = ({ simulation: { network } }) => {
   for (const other of ['zoo1', 'zoo2']) {
     network.setLatency('zoo3', other, [25, 35]);
     network.setLatency(other, 'zoo3', [25, 35]);
@@ -78,13 +78,13 @@ const farLeader: Ailment = ({ simulation: { network } }) => {
 };
 
 /** A client that runs an endless loop against zoo1. */
-const program =
-  (name: string, live: (connect: () => Promise<ZooKeeper>) => Promise<void>): Ailment =>
+const clientLoop =
+  (name: string, loop: (connect: () => Promise<ZooKeeper>) => Promise<void>): Fault =>
   (zoo) => {
-    live(() => zoo.connect(name, { to: 1 })).catch(() => {});
+    loop(() => zoo.connect(name, { to: 1 })).catch(() => {});
   };
 
-const hasty = program('hasty', async (connect) => {
+const reconnectingClient = clientLoop('hasty', async (connect) => {
   for (;;) {
     const client = await connect();
     await client.getData('/payout');
@@ -92,18 +92,18 @@ const hasty = program('hasty', async (connect) => {
   }
 });
 
-const untidy = program('untidy', async (connect) => {
+const nodeLeakingClient = clientLoop('untidy', async (connect) => {
   const client = await connect();
   for (let message = 0; ; message++) await client.create(`/payout/message${message}`);
 });
 
-const waiting = program('waiting', async (connect) => {
+const watchLeakingClient = clientLoop('waiting', async (connect) => {
   const client = await connect();
   for (let job = 0; ; job++) await client.exists(`/payout/job${job}`, { watch: () => {} });
 });
 
 /** Partitions zoo1 from the leader after one second. */
-const cutOff: Ailment = (zoo) => {
+const partitionFollower: Fault = (zoo) => {
   const { clock } = zoo.member(3).machine.world;
   clock.schedule(1000, () => zoo.simulation.network.partition('zoo1', 'zoo3'));
 };
@@ -111,34 +111,34 @@ const cutOff: Ailment = (zoo) => {
 // ------------------------------------------------------------------------------------------------ runs
 
 test('one server’s metrics under five different faults', async () => {
-  const patients = [
-    await patient(),
-    await patient(slowDisks(1, 2)),
-    await patient(farLeader),
-    await patient(hasty),
-    await patient(untidy),
-    await patient(waiting),
+  const runs = [
+    await measure(),
+    await measure(slowDisks(1, 2)),
+    await measure(distantLeader),
+    await measure(reconnectingClient),
+    await measure(nodeLeakingClient),
+    await measure(watchLeakingClient),
   ];
-  const shown = ['avg_updatelatency', 'avg_fsynctime', 'cnt_updatelatency', 'connection_request_count'];
+  const names = ['avg_updatelatency', 'avg_fsynctime', 'cnt_updatelatency', 'connection_request_count'];
   const rows = rowsOf(
-    [...shown, 'znode_count', 'watch_count'],
-    patients.map(([zoo1]) => zoo1),
+    [...names, 'znode_count', 'watch_count'],
+    runs.map(([zoo1]) => zoo1),
   );
   expect(TEXT.table('| `zoo1` | healthy | A | B | C | D | E |')).toEqual(rows);
 });
 
 test('the metrics of a follower that is partitioned from the leader', async () => {
-  const servers = await patient(cutOff);
+  const servers = await measure(partitionFollower);
   const rows = rowsOf(['avg_updatelatency', 'avg_readlatency', 'outstanding_requests', 'Zxid'], servers);
   expect(TEXT.table('| | `zoo1` | `zoo2` | `zoo3`, which leads |')).toEqual(rows);
-  const [zxid = 0, , leaders = 0] = servers.map((numbers) => Number(numbers.get('Zxid')));
+  const [zxid = 0, , leaders = 0] = servers.map((values) => Number(values.get('Zxid')));
   expect(TEXT.prose).toContain(`Its last transaction is ${leaders - zxid} behind`);
 });
 
 test('write latency with one slow disk, with all servers up and with one down', async () => {
-  const leaders = [await patient(slowDisks(1)), await patient(slowDisks(1), [1, 3])].map(([, , zoo3]) => zoo3);
+  const leaders = [await measure(slowDisks(1)), await measure(slowDisks(1), [1, 3])].map(([, , zoo3]) => zoo3);
   const rows = rowsOf(['avg_updatelatency', 'avg_1_ack_latency', 'avg_2_ack_latency', 'avg_3_ack_latency'], leaders);
   expect(TEXT.table('| `zoo3` | all three run | `zoo2` is away |')).toEqual(rows);
-  const [three, two] = leaders.map((numbers) => numbers?.get('avg_updatelatency'));
+  const [three, two] = leaders.map((values) => values?.get('avg_updatelatency'));
   expect(TEXT.answerTo('How long does a write take at the leader')).toBe(`${three} ms, and then ${two} ms`);
 });

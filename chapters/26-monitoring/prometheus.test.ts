@@ -19,7 +19,7 @@ import { spawnManaged } from '#testing/processes/child-process.node.js';
 import { eventually } from '#testing/processes/ensemble-under-test.node.js';
 
 /** The metrics used by ZooKeeper's Grafana dashboard (10465) and by the alerts in its monitoring guide. */
-const ASKED_FOR = `
+const REQUIRED_METRICS = `
   znode_count ephemerals_count global_sessions local_sessions approximate_data_size packets_received packets_sent
   unrecoverable_error_count digest_mismatches_count startup_txns_loaded_count startup_txns_loaded_sum dbinittime_count
   dbinittime_sum quorum_size leader_uptime learners synced_non_voting_followers synced_observers election_time
@@ -35,7 +35,7 @@ const ASKED_FOR = `
   .split(/\s+/);
 
 /** The alerting rules in the chapter's text. */
-const ALARMS = chapterText(import.meta.dirname)
+const ALERT_RULES = chapterText(import.meta.dirname)
   .fenceAfter('For Prometheus they are these rules', 'yaml')
   .join('\n');
 
@@ -64,15 +64,15 @@ beforeAll(async () => {
 });
 
 test('every metric used by the dashboard and the alerts is exported by some member', () => {
-  const ofProcess = new Map([
+  const processMetrics = new Map([
     ['open_file_descriptor_count', 20],
     ['max_file_descriptor_count', 1024],
     ...memoryMetrics(),
   ]);
-  const texts = zoo.members.map(({ peer }) => formatPrometheus(peer ?? { server: null }, ofProcess)).join('');
+  const texts = zoo.members.map(({ peer }) => formatPrometheus(peer ?? { server: null }, processMetrics)).join('');
   const names = new Set(texts.split('\n').map((line) => line.split(/[ {]/)[0] ?? ''));
-  expect(ASKED_FOR.filter((name) => !names.has(name))).toEqual([]);
-  const used = [...ALARMS.matchAll(/expr: (.*)/g)].flatMap(
+  expect(REQUIRED_METRICS.filter((name) => !names.has(name))).toEqual([]);
+  const used = [...ALERT_RULES.matchAll(/expr: (.*)/g)].flatMap(
     ([, rule = '']) => rule.match(/\b[a-z]+_[a-z_]+\b(?!\()/g) ?? [],
   );
   expect(used).toContain('synced_followers');
@@ -96,18 +96,18 @@ test('a member without a leader exports election metrics but no tree metrics', a
 
 describeWithPeers([peers.prometheus], 'Prometheus', () => {
   test('scrapes three members and fires the chapter’s alerts when servers crash', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'zoowalk-prometheus-'));
+    const dir = mkdtempSync(join(tmpdir(), 'zoowalk-prometheus-'));
     const [one, two] = [await withoutServers(1), await withoutServers(1, 2)];
-    let shown = zoo;
+    let scraped = zoo;
     const targets: string[] = [];
     const servers: MetricsServer[] = [];
     for (const { id } of zoo.members) {
       const server = new MetricsServer({
         get server() {
-          return shown.member(id).peer?.server ?? null;
+          return scraped.member(id).peer?.server ?? null;
         },
         get metrics() {
-          return shown.member(id).peer?.metrics;
+          return scraped.member(id).peer?.metrics;
         },
       });
       servers.push(server);
@@ -116,20 +116,20 @@ describeWithPeers([peers.prometheus], 'Prometheus', () => {
       onTestFinished(() => server.close());
       targets.push(`'127.0.0.1:${port}'`);
     }
-    const file = join(folder, 'prometheus.yml');
-    writeFileSync(join(folder, 'alarms.yml'), ALARMS);
+    const file = join(dir, 'prometheus.yml');
+    writeFileSync(join(dir, 'alarms.yml'), ALERT_RULES);
     const scraping = `[{ job_name: zookeeper, static_configs: [{ targets: [${targets}] }] }]`;
-    const often = 'scrape_interval: 200ms, evaluation_interval: 200ms';
-    writeFileSync(file, `{ global: { ${often} }, rule_files: [alarms.yml], scrape_configs: ${scraping} }`);
+    const intervals = 'scrape_interval: 200ms, evaluation_interval: 200ms';
+    writeFileSync(file, `{ global: { ${intervals} }, rule_files: [alarms.yml], scrape_configs: ${scraping} }`);
     const port = await freePort();
-    const storage = `--storage.tsdb.path=${join(folder, 'data')}`;
+    const storage = `--storage.tsdb.path=${join(dir, 'data')}`;
     const args = [`--config.file=${file}`, `--web.listen-address=127.0.0.1:${port}`, storage];
     const prometheus = spawnManaged(prometheusBinary, args, { stdio: 'ignore' });
     onTestFinished(() => {
       prometheus.kill('SIGKILL');
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(dir, { recursive: true, force: true });
     });
-    const ask = async (query: string): Promise<string[]> => {
+    const queryValues = async (query: string): Promise<string[]> => {
       const response = await fetch(`http://127.0.0.1:${port}/api/v1/query?query=${encodeURIComponent(query)}`);
       const { data } = (await response.json()) as { data: { result: { value: [number, string] }[] } };
       return data.result.map(({ value }) => value[1]);
@@ -137,16 +137,16 @@ describeWithPeers([peers.prometheus], 'Prometheus', () => {
     // `up` is 0 for a target whose output Prometheus cannot parse.
     await eventually(
       'all three targets have been scraped',
-      async () => (await ask('up == 1').catch(() => [])).length === 3,
+      async () => (await queryValues('up == 1').catch(() => [])).length === 3,
     );
-    expect(await ask('max(synced_followers)')).toEqual(['2']);
-    expect(await ask('count(election_time_count > 0)')).toEqual(['3']);
+    expect(await queryValues('max(synced_followers)')).toEqual(['2']);
+    expect(await queryValues('count(election_time_count > 0)')).toEqual(['3']);
     // The leader exports one series per voter.
-    expect(await ask('ack_latency{quantile="0.99"} > 0')).toHaveLength(3);
+    expect(await queryValues('ack_latency{quantile="0.99"} > 0')).toHaveLength(3);
     proves('ME-11');
 
     /** Returns the names of the pending and firing alerts. */
-    const alarms = async (): Promise<string> => {
+    const activeAlerts = async (): Promise<string> => {
       const response = await fetch(`http://127.0.0.1:${port}/api/v1/alerts`);
       const { data } = (await response.json()) as { data: { alerts: { labels: { alertname: string } }[] } };
       return data.alerts
@@ -155,17 +155,21 @@ describeWithPeers([peers.prometheus], 'Prometheus', () => {
         .join();
     };
     // Wait for alerts caused by missing data before the first scrape to resolve.
-    await eventually('no alert is active', async () => (await alarms()) === '');
-    shown = one;
+    await eventually('no alert is active', async () => (await activeAlerts()) === '');
+    scraped = one;
     await servers[0]?.close();
     await eventually(
       'the alerts report one missing server',
-      async () => (await alarms()) === 'FollowerIsMissing,ServerIsGone',
-      alarms,
+      async () => (await activeAlerts()) === 'FollowerIsMissing,ServerIsGone',
+      activeAlerts,
     );
-    shown = two;
+    scraped = two;
     await servers[1]?.close();
     const expected = 'ServerIsGone,ServerIsGone,ServerServesNobody';
-    await eventually('the alerts report the loss of quorum', async () => (await alarms()) === expected, alarms);
+    await eventually(
+      'the alerts report the loss of quorum',
+      async () => (await activeAlerts()) === expected,
+      activeAlerts,
+    );
   });
 });

@@ -34,9 +34,9 @@ export class AsyncDataDirs extends DataDirs {
   }
 
   override async isValid(snapshot: SnapshotFileName): Promise<boolean> {
-    const isWhole = await super.isValid(snapshot);
+    const isValid = await super.isValid(snapshot);
     await this.refresh();
-    return isWhole;
+    return isValid;
   }
 
   override async remove(file: SnapshotFileName | LogFileName): Promise<void> {

@@ -15,22 +15,22 @@ import { programArguments, startZoowalkProcess } from '#testing/processes/zoowal
 
 const TEXT = chapterText(import.meta.dirname);
 
-let folder: string;
+let dir: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'zoowalk-copies-'));
+  dir = mkdtempSync(join(tmpdir(), 'zoowalk-copies-'));
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 /**
  * Runs the shell block that follows `words` in the chapter, with `/data` and `/backup` replaced by test directories.
  * @throws {Error} (as a rejection) if a command fails
  */
-async function runCommandsOf(words: string, dataDir: string): Promise<string> {
-  const folders: Record<string, string> = { data: dataDir, backup: join(folder, 'backup') };
+async function runChapterCommands(words: string, dataDir: string): Promise<string> {
+  const dirs: Record<string, string> = { data: dataDir, backup: join(dir, 'backup') };
   const program = [process.execPath, ...programArguments()].map((part) => `'${part}'`).join(' ');
   const script = TEXT.fenceAfter(words, 'bash')
     .join('\n')
-    .replace(/(?<= )\/(data|backup)\b/g, (_, name: string) => folders[name] ?? '')
+    .replace(/(?<= )\/(data|backup)\b/g, (_, name: string) => dirs[name] ?? '')
     .replaceAll('npx zoowalk', program);
   const { exitCode, stdout, stderr } = await runProgram('sh', ['-e', '-c', script]);
   if (exitCode !== 0) throw new Error(`${script}\nexited with ${exitCode}: ${stderr}`);
@@ -41,7 +41,10 @@ async function runCommandsOf(words: string, dataDir: string): Promise<string> {
  * Takes a backup while a client keeps writing.
  * @returns the number of writes acknowledged before the backup began, and the output of checking the backup
  */
-async function backUpWhileWriting(connectString: string, dataDir: string): Promise<{ batches: number; said: string }> {
+async function backUpWhileWriting(
+  connectString: string,
+  dataDir: string,
+): Promise<{ batches: number; checkOutput: string }> {
   const client = await connect(connectString);
   await client.create('/payout');
   let batches = 0;
@@ -52,14 +55,14 @@ async function backUpWhileWriting(connectString: string, dataDir: string): Promi
   while (batches < 200) await write();
   const before = batches;
   let isCopied = false;
-  const copied = runCommandsOf('### A backup', dataDir).finally(() => {
+  const copied = runChapterCommands('### A backup', dataDir).finally(() => {
     isCopied = true;
   });
   while (!isCopied) await write();
   // The accidental deletion that the restore must undo.
   await client.delete('/payout');
   await client.close();
-  return { batches: before, said: await copied };
+  return { batches: before, checkOutput: await copied };
 }
 
 async function expectBatchesFrom(connectString: string, first: number): Promise<void> {
@@ -72,22 +75,22 @@ async function expectBatchesFrom(connectString: string, first: number): Promise<
 const CONFIG = { snapCount: 50 };
 
 test('a restored standalone server has every write acknowledged before the backup', async () => {
-  const dataDir = join(folder, 'data');
+  const dataDir = join(dir, 'data');
   await using server = await startServer({ dataDir, config: CONFIG, quiet: true });
-  const { batches, said } = await backUpWhileWriting(server.connectString, dataDir);
-  expect(said).toContain('Startup would recover ');
+  const { batches, checkOutput } = await backUpWhileWriting(server.connectString, dataDir);
+  expect(checkOutput).toContain('Startup would recover ');
   await server.stop();
-  await runCommandsOf('### Back to the backup', dataDir);
+  await runChapterCommands('### Back to the backup', dataDir);
   await server.restart();
   await expectBatchesFrom(server.connectString, batches);
 });
 
 test("an ensemble restored from one member's backup has every write acknowledged before the backup", async () => {
-  await using zoo = await startEnsemble(3, { dataDir: join(folder, 'zoo'), config: CONFIG });
+  await using zoo = await startEnsemble(3, { dataDir: join(dir, 'zoo'), config: CONFIG });
   const dataDirOf = (id: number): string => join(zoo.dataDir, String(id), 'data');
   const { batches } = await backUpWhileWriting(zoo.connectString, dataDirOf(2));
   await Promise.all(zoo.members.map((member) => member.kill()));
-  for (const { id } of zoo.members) await runCommandsOf('### Back to the backup', dataDirOf(id));
+  for (const { id } of zoo.members) await runChapterCommands('### Back to the backup', dataDirOf(id));
   await Promise.all(zoo.members.map((member) => member.restart()));
   await zoo.leader();
   for (const { connectString } of zoo.members) await expectBatchesFrom(connectString, batches);
@@ -112,16 +115,18 @@ test('an HTTP snapshot taken under concurrent writes has no partial multi and ex
   for (let i = 0; i < 100; i++) await writer.create(`/filler${i}`, 'x'.repeat(300_000));
   await writer.create('/last', '0');
   await writer.create('/secret', 'pin', { acl: aclFor(0) });
-  let isTaken = false;
-  const taken = command('snapshot').finally(() => {
-    isTaken = true;
+  let isSnapshotDone = false;
+  const snapshotResponse = command('snapshot').finally(() => {
+    isSnapshotDone = true;
   });
-  for (let round = 1; !isTaken; round++) {
+  for (let round = 1; !isSnapshotDone; round++) {
     await writer.setACL('/secret', aclFor(round));
     await writer.multi(['/first', '/last'].map((path) => ({ op: 'setData', path, data: String(round) }) as const));
   }
   await writer.close();
-  expect((await command('restore', { method: 'POST', body: await (await taken).arrayBuffer() })).status).toBe(200);
+  expect(
+    (await command('restore', { method: 'POST', body: await (await snapshotResponse).arrayBuffer() })).status,
+  ).toBe(200);
   const reader = await connect(`127.0.0.1:${server.port}`);
   await expect(reader.getData('/secret')).rejects.toThrow('NoAuth');
   expect((await reader.getData('/last')).data).toEqual((await reader.getData('/first')).data);
@@ -145,9 +150,9 @@ test('the data of a standalone server that joins two empty ones is set aside, an
   const joined = await zoo.startZoowalk(1);
   await joined.waitForLog(/set aside as \S+\/version-2\/discarded\.1\.unrelated\.\*/);
   await zoo.waitUntilServing();
-  expect(await runCommandsOf('### Discarded history', dataDir)).toContain('Startup would recover ');
+  expect(await runChapterCommands('### Discarded history', dataDir)).toContain('Startup would recover ');
   for (const id of zoo.members.keys()) await zoo.kill(id);
-  for (const member of zoo.members.values()) await runCommandsOf('### Back to the backup', member.dataDir);
+  for (const member of zoo.members.values()) await runChapterCommands('### Back to the backup', member.dataDir);
   await Promise.all([1, 2, 3].map((id) => zoo.startZoowalk(id)));
   await zoo.waitUntilServing();
   await expectBatchesFrom(zoo.connectString, 7);

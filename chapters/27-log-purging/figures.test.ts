@@ -8,11 +8,11 @@ import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 
-const FOLDERS = { snapshotDirectory: '/data/version-2', logDirectory: '/data/version-2' };
+const DIRECTORIES = { snapshotDirectory: '/data/version-2', logDirectory: '/data/version-2' };
 const WRITES = 100;
 
 /** Returns a stopped server that has logged 100 writes, with a snapshot every 10 to 20. */
-async function writtenFolder(): Promise<SimulatedServer> {
+async function stoppedServerWithData(): Promise<SimulatedServer> {
   const zoo = new SimulatedServer({ seed: 7, config: { snapCount: 20 } });
   await zoo.settle(zoo.start());
   const client = await zoo.settle(zoo.connect('w1'));
@@ -23,46 +23,46 @@ async function writtenFolder(): Promise<SimulatedServer> {
   return zoo;
 }
 
-const foldersOf = (zoo: SimulatedServer): DataDirs => new DataDirs(zoo.machine.world, FOLDERS);
+const dataDirsOf = (zoo: SimulatedServer): DataDirs => new DataDirs(zoo.machine.world, DIRECTORIES);
 
 test('the purge decision for each file in the data directory', async () => {
-  const zoo = await writtenFolder();
-  const folders = foldersOf(zoo);
-  const verdicts = planPurge(folders, await zoo.settle(findNewestValidSnapshots(folders, 3)), 3);
-  const rows = verdicts.map(({ file, reason }) => [`\`${file.name}\``, reason === 'outdated' ? 'goes' : 'stays']);
+  const zoo = await stoppedServerWithData();
+  const dirs = dataDirsOf(zoo);
+  const decisions = planPurge(dirs, await zoo.settle(findNewestValidSnapshots(dirs, 3)), 3);
+  const rows = decisions.map(({ file, reason }) => [`\`${file.name}\``, reason === 'outdated' ? 'goes' : 'stays']);
   expect(TEXT.table('| file | |')).toEqual(rows);
 });
 
-type Tidy = (zoo: SimulatedServer) => Promise<unknown>;
+type Cleanup = (zoo: SimulatedServer) => Promise<unknown>;
 
 const removeAll = async (
   zoo: SimulatedServer,
-  isOne: (name: string, newest: readonly string[]) => boolean,
+  shouldRemove: (name: string, newest: readonly string[]) => boolean,
 ): Promise<void> => {
-  const { snapshots, logs } = foldersOf(zoo);
+  const { snapshots, logs } = dataDirsOf(zoo);
   const newest = [snapshots[0]?.name ?? '', logs.at(-1)?.name ?? ''];
   for (const { name } of [...snapshots, ...logs]) {
-    if (isOne(name, newest)) zoo.machine.world.disk.remove(`${FOLDERS.logDirectory}/${name}`);
+    if (shouldRemove(name, newest)) zoo.machine.world.disk.remove(`${DIRECTORIES.logDirectory}/${name}`);
   }
 };
 
 /** Strategies for freeing disk space, keyed by their row labels. */
-const WAYS: Readonly<Record<string, Tidy>> = {
+const CLEANUP_STRATEGIES: Readonly<Record<string, Cleanup>> = {
   nothing: async () => {},
   'all but the newest log and the newest snapshot': (zoo) => removeAll(zoo, (name, newest) => !newest.includes(name)),
   'all logs but the newest': (zoo) =>
     removeAll(zoo, (name, newest) => name.startsWith('log') && !newest.includes(name)),
   'all logs': (zoo) => removeAll(zoo, (name) => name.startsWith('log')),
   'all snapshots': (zoo) => removeAll(zoo, (name) => name.startsWith('snapshot')),
-  'what `zoowalk purge` removes': (zoo) => zoo.settle(purge(foldersOf(zoo), 3)),
+  'what `zoowalk purge` removes': (zoo) => zoo.settle(purge(dataDirsOf(zoo), 3)),
 };
 
-/** @returns what the server recovers after the cleanup, if the `damaged` newest snapshots are corrupt */
-async function startAfter(tidy: Tidy, damaged: number): Promise<string> {
-  const zoo = await writtenFolder();
-  await tidy(zoo);
-  for (const snapshot of foldersOf(zoo).snapshots.slice(0, damaged))
-    corruptSnapshot(zoo.machine.world.disk, FOLDERS, snapshot, 100);
+/** @returns what the server recovers after the cleanup, if the `corruptCount` newest snapshots are corrupt */
+async function startAfter(cleanUp: Cleanup, corruptCount: number): Promise<string> {
+  const zoo = await stoppedServerWithData();
+  await cleanUp(zoo);
+  for (const snapshot of dataDirsOf(zoo).snapshots.slice(0, corruptCount))
+    corruptSnapshot(zoo.machine.world.disk, DIRECTORIES, snapshot, 100);
   const hasStarted = await zoo.settle(zoo.start()).then(
     () => true,
     () => false,
@@ -75,8 +75,8 @@ async function startAfter(tidy: Tidy, damaged: number): Promise<string> {
 
 test('the outcome of recovery after each cleanup strategy', async () => {
   const rows: string[][] = [];
-  for (const [removed, tidy] of Object.entries(WAYS)) {
-    rows.push([removed, await startAfter(tidy, 0), await startAfter(tidy, 1), await startAfter(tidy, 2)]);
+  for (const [removed, cleanUp] of Object.entries(CLEANUP_STRATEGIES)) {
+    rows.push([removed, await startAfter(cleanUp, 0), await startAfter(cleanUp, 1), await startAfter(cleanUp, 2)]);
   }
   expect(
     TEXT.table('| somebody has removed | all snapshots are well | the newest is damaged | the two newest are |'),

@@ -16,7 +16,7 @@ const SETTINGS = { ...DATABASE_SETTINGS, snapCount: 6 };
 const DIRECTORIES = { snapshotDirectory: '/data/version-2', logDirectory: '/logs/version-2' };
 
 /** A database on a simulated machine, with helpers to write to it, corrupt it and check it. */
-class Keeper {
+class PurgeFixture {
   readonly simulation: Simulation;
   readonly machine: SimulatedMachine;
   readonly random: SeededRandom;
@@ -29,12 +29,12 @@ class Keeper {
     this.random = new SeededRandom(seed);
   }
 
-  get folders(): DataDirs {
+  get dirs(): DataDirs {
     return new DataDirs(this.machine.world, DIRECTORIES);
   }
 
   get names(): string[] {
-    return [...this.folders.snapshots.toReversed(), ...this.folders.logs].map(({ name }) => name);
+    return [...this.dirs.snapshots.toReversed(), ...this.dirs.logs].map(({ name }) => name);
   }
 
   open(settings: Partial<DatabaseSettings> = {}): Promise<Database> {
@@ -58,13 +58,13 @@ class Keeper {
   }
 
   /** Flips a bit in up to two of the newest snapshots, leaving at least one valid. */
-  async damageSnapshots(): Promise<void> {
+  async corruptSnapshots(): Promise<void> {
     const { disk } = this.machine.world;
-    const whole = [];
-    for (const snapshot of this.folders.snapshots) {
-      if (await this.simulation.settle(this.folders.isValid(snapshot))) whole.push(snapshot);
+    const valid = [];
+    for (const snapshot of this.dirs.snapshots) {
+      if (await this.simulation.settle(this.dirs.isValid(snapshot))) valid.push(snapshot);
     }
-    for (const snapshot of whole.slice(0, Math.min(2, whole.length - 1))) {
+    for (const snapshot of valid.slice(0, Math.min(2, valid.length - 1))) {
       corruptSnapshot(disk, DIRECTORIES, snapshot, this.random.integer(2 ** 20));
     }
   }
@@ -76,95 +76,95 @@ class Keeper {
 }
 
 test('retains three snapshots and the logs that follow the oldest of them', async () => {
-  const keeper = new Keeper(1);
-  const database = await keeper.open();
-  await keeper.write(database, 60);
-  await keeper.simulation.runUntilIdle();
-  const whole = await keeper.simulation.settle(findNewestValidSnapshots(keeper.folders, 3));
-  const before = keeper.names;
-  const kept = planPurge(keeper.folders, whole, 3).filter(({ reason }) => reason !== 'outdated');
-  const removed = await keeper.simulation.settle(purge(keeper.folders, 3));
+  const fixture = new PurgeFixture(1);
+  const database = await fixture.open();
+  await fixture.write(database, 60);
+  await fixture.simulation.runUntilIdle();
+  const valid = await fixture.simulation.settle(findNewestValidSnapshots(fixture.dirs, 3));
+  const before = fixture.names;
+  const retained = planPurge(fixture.dirs, valid, 3).filter(({ reason }) => reason !== 'outdated');
+  const removed = await fixture.simulation.settle(purge(fixture.dirs, 3));
   expect(removed.length).toBeGreaterThan(6);
-  expect(keeper.names).toEqual(kept.map(({ file }) => file.name));
-  expect([...removed.map(({ name }) => name), ...keeper.names].sort()).toEqual(before.sort());
-  expect(keeper.folders.snapshots).toHaveLength(3);
-  keeper.expectNoGap();
+  expect(fixture.names).toEqual(retained.map(({ file }) => file.name));
+  expect([...removed.map(({ name }) => name), ...fixture.names].sort()).toEqual(before.sort());
+  expect(fixture.dirs.snapshots).toHaveLength(3);
+  fixture.expectNoGap();
   proves('FI-5');
 });
 
 test('deletes nothing while there are fewer valid snapshots than the retain count', async () => {
-  const keeper = new Keeper(1);
-  await keeper.write(await keeper.open(), 60);
-  await keeper.simulation.runUntilIdle();
-  const before = keeper.names;
-  const count = keeper.folders.snapshots.length;
-  expect(await keeper.simulation.settle(purge(keeper.folders, count + 1))).toEqual([]);
-  expect(keeper.names).toEqual(before);
+  const fixture = new PurgeFixture(1);
+  await fixture.write(await fixture.open(), 60);
+  await fixture.simulation.runUntilIdle();
+  const before = fixture.names;
+  const count = fixture.dirs.snapshots.length;
+  expect(await fixture.simulation.settle(purge(fixture.dirs, count + 1))).toEqual([]);
+  expect(fixture.names).toEqual(before);
 });
 
 test('keeps a snapshot from another server that replaced the data after the snapshots were verified', async () => {
-  const keeper = new Keeper(1);
-  const database = await keeper.open();
-  await keeper.write(database, 60);
-  await keeper.simulation.runUntilIdle();
-  const whole = await keeper.simulation.settle(findNewestValidSnapshots(keeper.folders, 3));
-  const other = new Keeper(2);
+  const fixture = new PurgeFixture(1);
+  const database = await fixture.open();
+  await fixture.write(database, 60);
+  await fixture.simulation.runUntilIdle();
+  const valid = await fixture.simulation.settle(findNewestValidSnapshots(fixture.dirs, 3));
+  const other = new PurgeFixture(2);
   const shorter = await other.open();
   await other.write(shorter, 5);
-  await keeper.simulation.settle(database.replaceWith({ tree: shorter.tree, sessionTimeoutsMs: new Map() }));
-  expect(planPurge(keeper.folders, whole, 3)).toEqual([]);
-  expect(keeper.names).toEqual(['snapshot.5']);
+  await fixture.simulation.settle(database.replaceWith({ tree: shorter.tree, sessionTimeoutsMs: new Map() }));
+  expect(planPurge(fixture.dirs, valid, 3)).toEqual([]);
+  expect(fixture.names).toEqual(['snapshot.5']);
 });
 
 test('two concurrent purges are safe', async () => {
-  const keeper = new Keeper(1);
-  await keeper.write(await keeper.open(), 60);
-  await keeper.simulation.runUntilIdle();
-  const both = Promise.all([purge(keeper.folders, 3), purge(keeper.folders, 3)]);
-  await keeper.simulation.settle(both);
-  expect(keeper.folders.snapshots).toHaveLength(3);
-  keeper.expectNoGap();
+  const fixture = new PurgeFixture(1);
+  await fixture.write(await fixture.open(), 60);
+  await fixture.simulation.runUntilIdle();
+  const both = Promise.all([purge(fixture.dirs, 3), purge(fixture.dirs, 3)]);
+  await fixture.simulation.settle(both);
+  expect(fixture.dirs.snapshots).toHaveLength(3);
+  fixture.expectNoGap();
 });
 
 test('a stopped purge deletes no further files', async () => {
-  const keeper = new Keeper(1);
-  await keeper.write(await keeper.open(), 60);
-  await keeper.simulation.runUntilIdle();
-  const before = keeper.names.length;
-  const removed = await keeper.simulation.settle(purge(keeper.folders, 3, () => keeper.names.length < before));
+  const fixture = new PurgeFixture(1);
+  await fixture.write(await fixture.open(), 60);
+  await fixture.simulation.runUntilIdle();
+  const before = fixture.names.length;
+  const removed = await fixture.simulation.settle(purge(fixture.dirs, 3, () => fixture.names.length < before));
   expect(removed).toHaveLength(1);
-  expect(keeper.names).toHaveLength(before - 1);
+  expect(fixture.names).toHaveLength(before - 1);
 });
 
 const SEEDS = Array.from({ length: 8 }, (_, index) => index + 1);
 
 describe('a server that purges while it writes', () => {
   test.each(SEEDS)('loses no acknowledged write to power losses and corrupt snapshots (seed %i)', async (seed) => {
-    const keeper = new Keeper(seed);
+    const fixture = new PurgeFixture(seed);
     let purged = 0;
     for (let start = 0; start < 12; start++) {
-      const database = await keeper.open({ purgeIntervalMs: 20 });
-      expect(Number(database.tree.lastProcessedZxid)).toBe(keeper.acknowledged);
-      expect(database.tree.nodeCount).toBe((await new Keeper(0).open()).tree.nodeCount + keeper.acknowledged);
-      await keeper.write(database, keeper.random.integer(40));
-      keeper.machine.crash();
-      keeper.machine.restart();
-      keeper.expectNoGap();
-      purged += keeper.folders.snapshots.some(({ zxid }) => zxid === 0n) ? 0 : 1;
-      if (keeper.random.integer(3) === 0) await keeper.damageSnapshots();
+      const database = await fixture.open({ purgeIntervalMs: 20 });
+      expect(Number(database.tree.lastProcessedZxid)).toBe(fixture.acknowledged);
+      expect(database.tree.nodeCount).toBe((await new PurgeFixture(0).open()).tree.nodeCount + fixture.acknowledged);
+      await fixture.write(database, fixture.random.integer(40));
+      fixture.machine.crash();
+      fixture.machine.restart();
+      fixture.expectNoGap();
+      purged += fixture.dirs.snapshots.some(({ zxid }) => zxid === 0n) ? 0 : 1;
+      if (fixture.random.integer(3) === 0) await fixture.corruptSnapshots();
     }
     expect(purged).toBeGreaterThan(0);
   });
 
   test('stops purging when the server closes, and does not keep the process alive', async () => {
-    const keeper = new Keeper(1);
-    const database = await keeper.open({ purgeIntervalMs: 20 });
-    await keeper.write(database, 60);
-    await keeper.simulation.settle(database.close());
-    await keeper.simulation.runUntilIdle();
-    const left = keeper.names;
-    await keeper.simulation.runFor(1000);
-    expect(keeper.names).toEqual(left);
+    const fixture = new PurgeFixture(1);
+    const database = await fixture.open({ purgeIntervalMs: 20 });
+    await fixture.write(database, 60);
+    await fixture.simulation.settle(database.close());
+    await fixture.simulation.runUntilIdle();
+    const remaining = fixture.names;
+    await fixture.simulation.runFor(1000);
+    expect(fixture.names).toEqual(remaining);
     proves('FI-6');
   });
 });

@@ -12,73 +12,76 @@ const TEXT = chapterText(import.meta.dirname);
 const LONG_MS = 20_000;
 
 /** The participants' outcomes after the coordinator crashes at the given step, and again after it restarts. */
-async function deathAfter(protocol: Protocol, steps: number): Promise<{ alone: Outcome[]; back: Outcome[] }> {
-  const trial = new CommitCluster(protocol);
-  const { nodes } = trial;
+async function outcomesAfterCrash(
+  protocol: Protocol,
+  steps: number,
+): Promise<{ whileDown: Outcome[]; afterRestart: Outcome[] }> {
+  const cluster = new CommitCluster(protocol);
+  const { nodes } = cluster;
   nodes.crashAfter(COORDINATOR, steps);
-  await trial.begin();
+  await cluster.begin();
   await nodes.simulation.runFor(LONG_MS);
-  const alone = trial.outcomes();
+  const whileDown = cluster.outcomes();
   await nodes.simulation.settle(nodes.restart(COORDINATOR));
   await nodes.simulation.runFor(LONG_MS);
-  return { alone, back: trial.outcomes() };
+  return { whileDown, afterRestart: cluster.outcomes() };
 }
 
-async function rowsOf(protocol: Protocol, deaths: Readonly<Record<string, number>>): Promise<string[][]> {
+async function rowsOf(protocol: Protocol, crashPoints: Readonly<Record<string, number>>): Promise<string[][]> {
   const rows: string[][] = [];
-  for (const [when, steps] of Object.entries(deaths)) {
-    const { alone, back } = await deathAfter(protocol, steps);
-    expect(new Set(back).size).toBe(1);
-    rows.push([when, ...alone, back[0] as string]);
+  for (const [crashPoint, steps] of Object.entries(crashPoints)) {
+    const { whileDown, afterRestart } = await outcomesAfterCrash(protocol, steps);
+    expect(new Set(afterRestart).size).toBe(1);
+    rows.push([crashPoint, ...whileDown, afterRestart[0] as string]);
   }
   return rows;
 }
 
 test('the message trace of one transaction', async () => {
-  const trial = new CommitCluster('two phases');
-  await trial.begin();
-  await trial.nodes.simulation.runFor(1000);
-  const told = trial.nodes.entries.map((entry) =>
+  const cluster = new CommitCluster('two phases');
+  await cluster.begin();
+  await cluster.nodes.simulation.runFor(1000);
+  const trace = cluster.nodes.entries.map((entry) =>
     entry.kind === 'protocolMessage' ? `${entry.from} → ${entry.to}: ${entry.text}` : `${entry.machine} ${entry.text}`,
   );
-  expect(TEXT.fenceAfter('This is the whole of it')).toEqual(told);
+  expect(TEXT.fenceAfter('This is the whole of it')).toEqual(trace);
 });
 
 test('two-phase commit blocks when the coordinator crashes', async () => {
-  const deaths = { 'it has asked all': 3, 'its decision is on its disk': 4, 'it has told `bank1`': 5 };
+  const crashPoints = { 'it has asked all': 3, 'its decision is on its disk': 4, 'it has told `bank1`': 5 };
   expect(TEXT.table('| `w1` dies when | `bank1` | `bank2` | `ledger` | when `w1` is back |')).toEqual(
-    await rowsOf('two phases', deaths),
+    await rowsOf('two phases', crashPoints),
   );
 });
 
 test('three-phase commit does not block when the coordinator crashes', async () => {
-  const deaths = {
+  const crashPoints = {
     'it has asked all': 3,
     'it has told `bank1` that all are ready': 4,
     'it has told all that they are': 6,
     'its decision is on its disk': 7,
   };
   expect(TEXT.table('| `w1` dies when | `bank1` | `bank2` | `ledger` | and later |')).toEqual(
-    await rowsOf('three phases', deaths),
+    await rowsOf('three phases', crashPoints),
   );
 });
 
 test('the outcomes of a network partition at any moment', async () => {
   const counts: string[][] = [];
   for (const protocol of ['two phases', 'three phases'] as const) {
-    const ends = { same: 0, waits: 0, split: 0 };
+    const tally = { same: 0, waits: 0, split: 0 };
     for (let tenth = 0; tenth < 100; tenth++) {
-      const trial = new CommitCluster(protocol);
-      await trial.begin();
-      await trial.nodes.simulation.runFor(tenth / 10);
-      trial.nodes.partition(COORDINATOR, 'bank1');
-      await trial.nodes.simulation.runFor(LONG_MS);
-      const outcomes = new Set(trial.outcomes());
+      const cluster = new CommitCluster(protocol);
+      await cluster.begin();
+      await cluster.nodes.simulation.runFor(tenth / 10);
+      cluster.nodes.partition(COORDINATOR, 'bank1');
+      await cluster.nodes.simulation.runFor(LONG_MS);
+      const outcomes = new Set(cluster.outcomes());
       // A participant that never received PREPARE has effectively aborted.
       if (outcomes.delete('nothing')) outcomes.add('abort');
-      ends[outcomes.has('waits') ? 'waits' : outcomes.size > 1 ? 'split' : 'same']++;
+      tally[outcomes.has('waits') ? 'waits' : outcomes.size > 1 ? 'split' : 'same']++;
     }
-    counts.push([protocol, ...Object.values(ends).map(String)]);
+    counts.push([protocol, ...Object.values(tally).map(String)]);
   }
   expect(TEXT.table('| | all do the same | some wait | some have done it, others have not |')).toEqual(counts);
 });

@@ -28,8 +28,8 @@ beforeEach(() => {
 });
 
 const join = (id: bigint, accepted: bigint): Promise<bigint> => newEpoch.getEpochToPropose(serverId(id), accepted);
-const promise = (id: bigint, known: StateSummary | null): Promise<void> =>
-  newEpoch.waitForEpochAck(serverId(id), known);
+const ackEpoch = (id: bigint, summary: StateSummary | null): Promise<void> =>
+  newEpoch.waitForEpochAck(serverId(id), summary);
 
 /** @returns whether the promise resolves without any further input */
 async function isSettled(waiting: Promise<unknown>): Promise<boolean> {
@@ -71,20 +71,20 @@ describe('ACKEPOCH', () => {
   });
 
   test("from a quorum makes the new epoch the leader's current epoch", async () => {
-    const leader = promise(1n, { epoch: 4n, zxid: LAST });
+    const leader = ackEpoch(1n, { epoch: 4n, zxid: LAST });
     expect(await isSettled(leader)).toBe(false);
     expect(epochs.current).toBe(4n);
-    await promise(2n, { epoch: 4n, zxid: zxid(0n) });
+    await ackEpoch(2n, { epoch: 4n, zxid: zxid(0n) });
     await leader;
     expect(epochs.current).toBe(6n);
     proves('ZB-29');
   });
 
   test('for an epoch that was already accepted does not count, but still waits for the quorum', async () => {
-    promise(1n, { epoch: 4n, zxid: LAST });
-    const again = promise(2n, null);
+    ackEpoch(1n, { epoch: 4n, zxid: LAST });
+    const again = ackEpoch(2n, null);
     expect(await isSettled(again)).toBe(false);
-    await promise(3n, { epoch: 3n, zxid: zxid(0x3_0000_0001n) });
+    await ackEpoch(3n, { epoch: 3n, zxid: zxid(0x3_0000_0001n) });
     await again;
     proves('ZB-04');
   });
@@ -100,13 +100,13 @@ describe('ACKEPOCH', () => {
       { epoch: 4n, zxid: zxid(LAST + 1n) },
       'epoch 4 and zxid 0x400000008, the leader has epoch 4 and zxid 0x400000007',
     ],
-  ])('from a server with %s is rejected, without affecting the others', async (_what, known, message) => {
-    const leader = promise(1n, { epoch: 4n, zxid: LAST });
-    await expect(promise(3n, known)).rejects.toThrow(`is ahead of the leader: it has ${message}`);
+  ])('from a server with %s is rejected, without affecting the others', async (_description, summary, message) => {
+    const leader = ackEpoch(1n, { epoch: 4n, zxid: LAST });
+    await expect(ackEpoch(3n, summary)).rejects.toThrow(`is ahead of the leader: it has ${message}`);
     expect(await isSettled(leader)).toBe(false);
-    await promise(2n, { epoch: 4n, zxid: LAST });
+    await ackEpoch(2n, { epoch: 4n, zxid: LAST });
     // Once a quorum has acknowledged the epoch, a server that is ahead may join. It receives the quorum's history.
-    await promise(3n, known);
+    await ackEpoch(3n, summary);
     proves('ZB-04');
   });
 });

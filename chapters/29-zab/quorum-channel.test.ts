@@ -130,7 +130,7 @@ describe('a channel', () => {
 
 test('corrupt input yields packets or an error, and never hangs', async () => {
   const random = new SeededRandom(1);
-  const endings = new Set<string>();
+  const outcomes = new Set<string>();
   for (let seed = 1; seed <= 200; seed++) {
     ({ simulation, leader, learner } = await createChannelPair(seed));
     const bytes = Buffer.concat(Array.from({ length: 5 }, (_, i) => proposal(i, random.integer(30))));
@@ -143,9 +143,9 @@ test('corrupt input yields packets or an error, and never hangs', async () => {
     );
     const error = await simulation.settle(reading.then(() => null).catch((reason: unknown) => reason));
     expect(error).toBeInstanceOf(ChannelError);
-    endings.add((error as ChannelError).message.replace(/[-\d]+/g, 'N'));
+    outcomes.add((error as ChannelError).message.replace(/[-\d]+/g, 'N'));
   }
-  expect([...endings].sort()).toEqual([
+  expect([...outcomes].sort()).toEqual([
     'sent a malformed packet: Unreasonable length = N',
     'sent a malformed packet: Unreasonable length = N for a vector',
     'timed out: nothing received for N ms',

@@ -8,8 +8,8 @@ import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 
-const told = (trial: PaxosCluster | MultiPaxosCluster, from = 0): string[] =>
-  trial.nodes.entries
+const traceOf = (cluster: PaxosCluster | MultiPaxosCluster, from = 0): string[] =>
+  cluster.nodes.entries
     .slice(from)
     .map((entry) =>
       entry.kind === 'protocolMessage'
@@ -18,25 +18,25 @@ const told = (trial: PaxosCluster | MultiPaxosCluster, from = 0): string[] =>
     );
 
 test('the message trace of one decision', async () => {
-  const trial = new PaxosCluster();
-  await trial.nodes.start();
-  trial.server('zoo1')?.propose('w1 leads');
-  await trial.nodes.simulation.runFor(200);
-  expect(TEXT.fenceAfter('Nobody else wants anything')).toEqual(told(trial));
+  const cluster = new PaxosCluster();
+  await cluster.nodes.start();
+  cluster.server('zoo1')?.propose('w1 leads');
+  await cluster.nodes.simulation.runFor(200);
+  expect(TEXT.fenceAfter('Nobody else wants anything')).toEqual(traceOf(cluster));
 });
 
 test('a new proposer adopts a value that may have been chosen', async () => {
-  const trial = new PaxosCluster();
-  const { nodes } = trial;
+  const cluster = new PaxosCluster();
+  const { nodes } = cluster;
   await nodes.start();
   // zoo1 crashes after it has sent its ACCEPT messages and accepted the value itself.
-  trial.server('zoo1')?.propose('w1 leads');
+  cluster.server('zoo1')?.propose('w1 leads');
   nodes.crashAfter('zoo1', 7);
   await nodes.simulation.runFor(200);
   const from = nodes.entries.length;
-  trial.server('zoo3')?.propose('w3 leads');
+  cluster.server('zoo3')?.propose('w3 leads');
   await nodes.simulation.runFor(200);
-  expect(TEXT.fenceAfter('`zoo3` begins with its own wish')).toEqual(told(trial, from));
+  expect(TEXT.fenceAfter('`zoo3` begins with its own wish')).toEqual(traceOf(cluster, from));
 });
 
 test('the cost of dueling proposers', async () => {
@@ -45,17 +45,17 @@ test('the cost of dueling proposers', async () => {
     let attempts = 0;
     let longestMs = 0;
     for (let seed = 0; seed < 100; seed++) {
-      const trial = new PaxosCluster({ seed, servers: 5, network: { latencyMs: [0.1, 5] } });
-      const { nodes } = trial;
+      const cluster = new PaxosCluster({ seed, servers: 5, network: { latencyMs: [0.1, 5] } });
+      const { nodes } = cluster;
       await nodes.start();
       const startMs = nodes.simulation.nowMs;
-      for (const name of trial.servers.slice(0, count)) {
-        nodes.simulation.schedule(nodes.simulation.random.integer(20), () => trial.server(name)?.propose(name));
+      for (const name of cluster.servers.slice(0, count)) {
+        nodes.simulation.schedule(nodes.simulation.random.integer(20), () => cluster.server(name)?.propose(name));
       }
-      await nodes.simulation.run({ until: () => trial.chosen.size > 0 });
+      await nodes.simulation.run({ until: () => cluster.chosen.size > 0 });
       longestMs = Math.max(longestMs, nodes.simulation.nowMs - startMs);
-      const asked = told(trial).filter((line) => line.includes('PREPARE'));
-      attempts += new Set(asked.map((line) => line.split(' ').at(-1))).size;
+      const prepares = traceOf(cluster).filter((line) => line.includes('PREPARE'));
+      attempts += new Set(prepares.map((line) => line.split(' ').at(-1))).size;
     }
     rows.push([String(count), (attempts / 100).toFixed(1), `${longestMs.toFixed(0)} ms`]);
   }
@@ -76,25 +76,25 @@ async function sentByZab(participants: number): Promise<Map<string, number>> {
   const from = transcript.entries.length;
   await zoo.settle(client.setData('/payout', 'batch=7'));
   await zoo.simulation.runFor(50);
-  return counted(transcript.entries.slice(from).map(({ text }) => text));
+  return countByType(transcript.entries.slice(from).map(({ text }) => text));
 }
 
 async function sentByPaxos(servers: number): Promise<Map<string, number>> {
-  const trial = new MultiPaxosCluster(servers);
-  await trial.nodes.start();
-  await trial.elect('zoo1');
-  const from = trial.nodes.entries.length;
-  trial.propose('zoo1', 'batch=7');
-  await trial.settle();
-  return counted(
-    trial.nodes.entries
+  const cluster = new MultiPaxosCluster(servers);
+  await cluster.nodes.start();
+  await cluster.elect('zoo1');
+  const from = cluster.nodes.entries.length;
+  cluster.propose('zoo1', 'batch=7');
+  await cluster.settle();
+  return countByType(
+    cluster.nodes.entries
       .slice(from)
       .filter(({ kind }) => kind === 'protocolMessage')
       .map(({ text }) => text),
   );
 }
 
-function counted(texts: readonly string[]): Map<string, number> {
+function countByType(texts: readonly string[]): Map<string, number> {
   const counts = new Map<string, number>();
   for (const name of texts.map((text) => text.split(' ')[0] as string)) {
     if (name !== 'PING') counts.set(name, (counts.get(name) ?? 0) + 1);
@@ -112,7 +112,7 @@ test('the messages per write in ZAB and Multi-Paxos', async () => {
       const all = [...sent.values()].reduce((sum, count) => sum + count, 0);
       rows.push([
         `${name}, ${servers} servers`,
-        [...sent].map(([what, count]) => `${count} ${what}`).join(', '),
+        [...sent].map(([type, count]) => `${count} ${type}`).join(', '),
         String(all),
       ]);
     }
@@ -121,19 +121,19 @@ test('the messages per write in ZAB and Multi-Paxos', async () => {
 });
 
 test('a gap in the Multi-Paxos log violates primary order', async () => {
-  const trial = new MultiPaxosCluster();
-  const { nodes } = trial;
+  const cluster = new MultiPaxosCluster();
+  const { nodes } = cluster;
   await nodes.start();
-  await trial.elect('zoo1');
+  await cluster.elect('zoo1');
   for (const other of ['zoo2', 'zoo3']) nodes.crash(other);
-  trial.propose('zoo1', 'create /payout');
-  await trial.settle();
+  cluster.propose('zoo1', 'create /payout');
+  await cluster.settle();
   for (const other of ['zoo2', 'zoo3']) await nodes.simulation.settle(nodes.restart(other));
-  trial.propose('zoo1', 'create /payout/w1');
-  await trial.settle();
+  cluster.propose('zoo1', 'create /payout/w1');
+  await cluster.settle();
   nodes.crash('zoo1');
-  await trial.elect('zoo2');
-  expect(TEXT.fenceAfter('has this log')).toEqual(trial.server('zoo2').log);
-  const { invariant, details } = trial.findViolation('zoo2') ?? {};
+  await cluster.elect('zoo2');
+  expect(TEXT.fenceAfter('has this log')).toEqual(cluster.server('zoo2').log);
+  const { invariant, details } = cluster.findViolation('zoo2') ?? {};
   expect(TEXT.fenceAfter('asked about this log')).toEqual([`${invariant}: ${details}`]);
 });

@@ -13,24 +13,24 @@ test('the fault run detects proposers that ignore previously accepted values', a
     onPromise.call(this, from, ballot, null);
   };
   try {
-    const breaches: (string | null)[] = [];
-    for (let seed = 0; seed < 40; seed++) breaches.push(await new PaxosFaultRun(seed).run());
-    expect(breaches.filter((breach) => breach?.startsWith('two values were chosen')).length).toBeGreaterThan(0);
+    const violations: (string | null)[] = [];
+    for (let seed = 0; seed < 40; seed++) violations.push(await new PaxosFaultRun(seed).run());
+    expect(violations.filter((violation) => violation?.startsWith('two values were chosen')).length).toBeGreaterThan(0);
   } finally {
     SingleDecreePaxos.prototype.onPromise = onPromise;
   }
 });
 
 test('no value is chosen without a majority', async () => {
-  const trial = new PaxosCluster();
-  await trial.nodes.start();
-  trial.nodes.partition('zoo1');
-  trial.server('zoo1')?.propose('me');
-  await trial.nodes.simulation.runFor(2000);
-  expect([...trial.chosen]).toEqual([]);
-  trial.server('zoo2')?.propose('you');
-  await trial.nodes.simulation.runFor(2000);
-  trial.nodes.heal();
-  await trial.nodes.simulation.runFor(2000);
-  expect([...trial.chosen]).toEqual(['you']);
+  const cluster = new PaxosCluster();
+  await cluster.nodes.start();
+  cluster.nodes.partition('zoo1');
+  cluster.server('zoo1')?.propose('me');
+  await cluster.nodes.simulation.runFor(2000);
+  expect([...cluster.chosen]).toEqual([]);
+  cluster.server('zoo2')?.propose('you');
+  await cluster.nodes.simulation.runFor(2000);
+  cluster.nodes.heal();
+  await cluster.nodes.simulation.runFor(2000);
+  expect([...cluster.chosen]).toEqual(['you']);
 });

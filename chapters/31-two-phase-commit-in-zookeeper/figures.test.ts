@@ -48,12 +48,12 @@ test('unanimity blocks where a quorum does not', async () => {
 
 /** Retries until the write succeeds. */
 async function untilWritten({ zoo }: RecordedEnsemble, client: ZooKeeper): Promise<void> {
-  const tryIt = (): Promise<boolean> =>
+  const tryWrite = (): Promise<boolean> =>
     client.setData('/payout', 'batch=9').then(
       () => true,
       () => false,
     );
-  while (!(await tryIt())) await new Promise<void>((resolve) => zoo.simulation.schedule(100, resolve));
+  while (!(await tryWrite())) await new Promise<void>((resolve) => zoo.simulation.schedule(100, resolve));
 }
 
 test('the table of three outstanding proposals', () => {

@@ -38,10 +38,10 @@ import { writeAllTxnTypes } from '#testing/workloads/all-txn-types.js';
 function expectDigestsToMatch(dataDir: string, harmless = /truncating a torn write/): number {
   const warnings: string[] = [];
   const log = { info() {}, warn: (message: string) => void warnings.push(message), error() {} };
-  const folder = join(dataDir, 'version-2');
+  const dir = join(dataDir, 'version-2');
   const { digestsCompared, digestMismatches } = recover(new RealDisk(), log, {
-    snapshotDirectory: folder,
-    logDirectory: folder,
+    snapshotDirectory: dir,
+    logDirectory: dir,
     extendedTypes: true,
     digest: true,
     maxElementBytes: 2_097_150,
@@ -63,9 +63,9 @@ describeWithPeers([peers.apacheServer], 'a data directory', () => {
       const first = await startOnDataDir(writer, null, SNAP_COUNT);
       const { dataDir } = first;
       onTestFinished(() => first[Symbol.asyncDispose]());
-      const lives: RawSession[] = [];
+      const openSessions: RawSession[] = [];
       onTestFinished(() => {
-        for (const live of lives) live[Symbol.dispose]();
+        for (const openedSession of openSessions) openedSession[Symbol.dispose]();
       });
       using root = await openSession(first.port);
       await createNode(root, '/queue');
@@ -73,7 +73,7 @@ describeWithPeers([peers.apacheServer], 'a data directory', () => {
       let server = first;
       let digests = 0;
       for (const [round, next] of ([other, writer, other] as const).entries()) {
-        lives.push(await writeAllTxnTypes(server.port, `/round-${round}`, 150));
+        openSessions.push(await writeAllTxnTypes(server.port, `/round-${round}`, 150));
         using session = await openSession(server.port);
         expect(await sequential(session)).toBe(`/queue/n-000000000${round}`);
         const before = await readVisibleState(server.port);
@@ -127,30 +127,30 @@ describeWithPeers([peers.apacheServer], 'a data directory', () => {
 });
 
 /** The server is killed after this many complete workloads, while others are in flight. */
-const WHOLE_LOADS = 4;
+const COMPLETED_WORKLOADS = 4;
 
 /**
  * Kills the server while three clients are writing.
  * @returns the roots of the subtrees whose writes were all acknowledged
  */
 async function killUnderLoad(server: ServerProcess): Promise<string[]> {
-  const whole: string[] = [];
-  let reach = (): void => {};
+  const completedRoots: string[] = [];
+  let onEnough = (): void => {};
   const enough = new Promise<void>((resolve) => {
-    reach = resolve;
+    onEnough = resolve;
   });
   const writers = ['w1', 'w2', 'w3'].map(async (name) => {
     for (let round = 0; ; round++) {
       const root = `/${name}-${round}`;
       (await writeAllTxnTypes(server.port, root, 40))[Symbol.dispose]();
-      whole.push(root);
-      if (whole.length === WHOLE_LOADS) reach();
+      completedRoots.push(root);
+      if (completedRoots.length === COMPLETED_WORKLOADS) onEnough();
     }
   });
   await Promise.race([enough, ...writers]);
   await server.kill('SIGKILL');
   await Promise.allSettled(writers);
-  return whole;
+  return completedRoots;
 }
 
 describeWithPeers([peers.apacheServer], 'a server that is killed under load', () => {
@@ -165,7 +165,7 @@ describeWithPeers([peers.apacheServer], 'a server that is killed under load', ()
     async (writer, other) => {
       await using killed = await startOnDataDir(writer, null, SNAP_COUNT);
       const { dataDir } = killed;
-      const whole = await killUnderLoad(killed);
+      const completedRoots = await killUnderLoad(killed);
       expectDigestsToMatch(dataDir, harmless);
       const history = mkdtempSync(join(tmpdir(), 'zoowalk-history-'));
       onTestFinished(() => rmSync(history, { recursive: true, force: true }));
@@ -175,11 +175,13 @@ describeWithPeers([peers.apacheServer], 'a server that is killed under load', ()
       for (const path of snapshots) rmSync(path);
 
       await using reader = await startOnDataDir(other, dataDir, NO_SNAPSHOTS);
-      const found = await readVisibleState(reader.port);
+      const recovered = await readVisibleState(reader.port);
       await reader.kill();
-      await using repeated = await startOnDataDir(writer, history, NO_SNAPSHOTS);
-      expect(await readVisibleState(repeated.port)).toEqual(found);
-      const counts = whole.map((root) => Object.keys(found.tree).filter((path) => path.startsWith(`${root}/`)).length);
+      await using replayed = await startOnDataDir(writer, history, NO_SNAPSHOTS);
+      expect(await readVisibleState(replayed.port)).toEqual(recovered);
+      const counts = completedRoots.map(
+        (root) => Object.keys(recovered.tree).filter((path) => path.startsWith(`${root}/`)).length,
+      );
       expect(new Set(counts)).toEqual(new Set([counts[0]]));
       expect(counts[0]).toBeGreaterThan(50);
     },
@@ -202,9 +204,10 @@ describeWithPeers([peers.apacheServer], 'a compressed snapshot', () => {
     });
     const before = await readVisibleState(second.port);
     await second.kill('SIGTERM');
-    const isPacked = (name: string) => name.endsWith(`.${method}`);
-    expect(dataFilesOf(first.dataDir, isPacked)).toHaveLength(1);
-    for (const path of dataFilesOf(first.dataDir, (name) => parseSnapshotName(name) && !isPacked(name))) rmSync(path);
+    const isCompressed = (name: string) => name.endsWith(`.${method}`);
+    expect(dataFilesOf(first.dataDir, isCompressed)).toHaveLength(1);
+    for (const path of dataFilesOf(first.dataDir, (name) => parseSnapshotName(name) && !isCompressed(name)))
+      rmSync(path);
     await using third = await startOnDataDir(reader, first.dataDir, NO_SNAPSHOTS);
     expect((await readVisibleState(third.port)).tree).toEqual(before.tree);
     proves('SN-01', 'SN-07');
@@ -228,8 +231,8 @@ describeWithPeers([peers.apacheServer], "Apache's server starts from the log of 
     await createNode(other, '/after');
     await ours.kill('SIGKILL');
 
-    await using apaches = await startApacheServer({ dataDir: ours.dataDir });
-    using reader = await openSession(apaches.port);
+    await using apache = await startApacheServer({ dataDir: ours.dataDir });
+    using reader = await openSession(apache.port);
     expect(Object.keys(await readTree(reader)).sort()).toEqual([
       '/',
       '/after',

@@ -18,7 +18,7 @@ async function mismatchesOf(zoo: EnsembleUnderTest, id: number): Promise<number>
 }
 
 /** Writes every type of transaction in one session, including failed ones. */
-async function writeEveryKind(connectString: string, path: string): Promise<void> {
+async function writeEveryTxnType(connectString: string, path: string): Promise<void> {
   const client = await connect(connectString);
   await client.create(path, 'x'.repeat(100_000));
   await client.create(`${path}/lock-`, '', { mode: CreateMode.ephemeralSequential });
@@ -44,24 +44,24 @@ const wipe = (zoo: EnsembleUnderTest, id: number): void =>
 describeWithPeers([peers.apacheServer], 'a member whose two peers lose their disks', () => {
   test.each<Implementation>(['ours', 'apache'])(
     'reports a digest mismatch only while it has diverged (leader: %s)',
-    async (maker) => {
+    async (implementation) => {
       await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], SETTINGS);
       const others = zoo.connectStringOf(2, 3);
       const startOthers = async (): Promise<void> => {
-        await Promise.all([zoo.start(2, maker), zoo.start(3, maker)]);
+        await Promise.all([zoo.start(2, implementation), zoo.start(3, implementation)]);
         await zoo.waitUntilServing();
       };
       await startOthers();
-      await writeEveryKind(others, '/old');
+      await writeEveryTxnType(others, '/old');
       await zoo.startZoowalk(1);
       await zoo.waitUntilServing();
-      await writeEveryKind(zoo.connectStringOf(1), '/served');
+      await writeEveryTxnType(zoo.connectStringOf(1), '/served');
       expect(await mismatchesOf(zoo, 1)).toBe(0);
 
       for (const id of [1, 2, 3]) await zoo.kill(id);
       for (const id of [2, 3]) wipe(zoo, id);
       await startOthers();
-      for (const path of ['/new1', '/new2', '/new3']) await writeEveryKind(others, path);
+      for (const path of ['/new1', '/new2', '/new3']) await writeEveryTxnType(others, path);
       const diverged = await zoo.startZoowalk(1);
       await diverged.waitForLog(/ERROR.*digest mismatch at zxid 0x1000000/i);
       await zoo.waitUntilServing();
@@ -75,7 +75,7 @@ describeWithPeers([peers.apacheServer], 'a member whose two peers lose their dis
         await zoo.waitUntilServing();
         isServing = true;
       });
-      for (let round = 0; !isServing; round++) await writeEveryKind(others, `/during${round}`);
+      for (let round = 0; !isServing; round++) await writeEveryTxnType(others, `/during${round}`);
       await serving;
       await readConvergedTree(zoo);
       expect(await mismatchesOf(zoo, 1)).toBe(0);
@@ -86,7 +86,7 @@ describeWithPeers([peers.apacheServer], 'a member whose two peers lose their dis
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], SETTINGS);
     await Promise.all([1, 2].map((id) => zoo.startZoowalk(id)));
     await zoo.waitUntilServing();
-    for (const path of ['/old1', '/old2']) await writeEveryKind(zoo.connectStringOf(1), path);
+    for (const path of ['/old1', '/old2']) await writeEveryTxnType(zoo.connectStringOf(1), path);
     for (const id of [1, 2]) await zoo.kill(id);
     wipe(zoo, 2);
     await Promise.all([2, 3].map((id) => zoo.startZoowalk(id)));

@@ -23,27 +23,27 @@ describeWithPeers([peers.apacheServer], 'Apache’s file tools and ours', () => 
   describe.each<ServerName>(['zoowalk', 'apache'])('with files written by %s', (writer) => {
     let logs: string[];
     let snapshots: string[];
-    let folder: ServerProcess;
-    let shown: VisibleState;
+    let firstServer: ServerProcess;
+    let visibleState: VisibleState;
     beforeAll(async () => {
-      folder = await startOnDataDir(writer, null, NO_SNAPSHOTS);
-      (await writeAllTxnTypes(folder.port, '/first', 40))[Symbol.dispose]();
-      shown = await readVisibleState(folder.port);
-      await folder.kill('SIGKILL');
-      await using again = await startOnDataDir(writer, folder.dataDir, 150);
-      (await writeAllTxnTypes(again.port, '/second', 40))[Symbol.dispose]();
-      await waitForSnapshot(again);
-      await again.kill('SIGTERM');
-      logs = dataFilesOf(folder.dataDir, parseLogName);
-      snapshots = dataFilesOf(folder.dataDir, parseSnapshotName);
-      return () => folder[Symbol.asyncDispose]();
+      firstServer = await startOnDataDir(writer, null, NO_SNAPSHOTS);
+      (await writeAllTxnTypes(firstServer.port, '/first', 40))[Symbol.dispose]();
+      visibleState = await readVisibleState(firstServer.port);
+      await firstServer.kill('SIGKILL');
+      await using restarted = await startOnDataDir(writer, firstServer.dataDir, 150);
+      (await writeAllTxnTypes(restarted.port, '/second', 40))[Symbol.dispose]();
+      await waitForSnapshot(restarted);
+      await restarted.kill('SIGTERM');
+      logs = dataFilesOf(firstServer.dataDir, parseLogName);
+      snapshots = dataFilesOf(firstServer.dataDir, parseSnapshotName);
+      return () => firstServer[Symbol.asyncDispose]();
     });
 
     test('report the same transactions in the logs', async () => {
       const kinds = new Set<string>();
       for (const log of logs) {
         const ours = transactionsOf(await runOurs('log', log));
-        expect(ours).toEqual(apachesTransactionsOf(await runApaches('persistence.TxnLogToolkit', '-d', log)));
+        expect(ours).toEqual(parseApacheTxns(await runApacheTool('persistence.TxnLogToolkit', '-d', log)));
         for (const { type } of ours) kinds.add(type);
       }
       expect(logs.length).toBeGreaterThan(1);
@@ -56,7 +56,7 @@ describeWithPeers([peers.apacheServer], 'Apache’s file tools and ours', () => 
     test('report the same nodes in the snapshots', async () => {
       for (const snapshot of snapshots) {
         const ours = nodesOf(await runOurs('snapshot', snapshot));
-        expect(ours).toEqual(apachesNodesOf(await runApaches('SnapshotFormatter', snapshot)));
+        expect(ours).toEqual(parseApacheNodes(await runApacheTool('SnapshotFormatter', snapshot)));
         expect(ours.length).toBeGreaterThanOrEqual(4);
       }
       expect(snapshots.length).toBeGreaterThan(1);
@@ -64,11 +64,13 @@ describeWithPeers([peers.apacheServer], 'Apache’s file tools and ours', () => 
     });
 
     test('find the state that clients saw in the snapshot taken at startup', async () => {
-      const atStart = snapshots.find((path) => parseSnapshotName(path.replace(/.*\//, ''))?.zxid === shown.zxids[1]);
+      const atStart = snapshots.find(
+        (path) => parseSnapshotName(path.replace(/.*\//, ''))?.zxid === visibleState.zxids[1],
+      );
       const inSnapshot = nodesOf(await runOurs('snapshot', atStart ?? 'none'));
-      expect(inSnapshot.map(({ path }) => path)).toEqual(Object.keys(shown.tree));
+      expect(inSnapshot.map(({ path }) => path)).toEqual(Object.keys(visibleState.tree));
       expect(inSnapshot.map(({ czxid, mzxid, version }) => ({ czxid, mzxid, version }))).toEqual(
-        Object.values(shown.tree).map(({ stat: { czxid, mzxid, version } }) => ({ czxid, mzxid, version })),
+        Object.values(visibleState.tree).map(({ stat: { czxid, mzxid, version } }) => ({ czxid, mzxid, version })),
       );
     });
   });
@@ -82,41 +84,41 @@ async function runOurs(kind: 'log' | 'snapshot', file: string): Promise<readonly
 }
 
 /** Runs one of Apache's tools, and rejects if it fails or reports corruption. */
-async function runApaches(tool: string, ...args: string[]): Promise<string> {
+async function runApacheTool(tool: string, ...args: string[]): Promise<string> {
   const java = [...jvmOptions(['/usr/share/java/slf4j-nop.jar']), `org.apache.zookeeper.server.${tool}`];
   const { exitCode, stdout, stderr } = await runProgram(javaBinary, [...java, ...args]);
-  const isFine = exitCode === 0 && stderr === '' && !/CRC ERROR|Exception|corrupt/i.test(stdout);
-  if (!isFine) throw new Error(`${tool} ${args.join(' ')} exited with ${exitCode}:\n${stdout}\n${stderr}`);
+  const succeeded = exitCode === 0 && stderr === '' && !/CRC ERROR|Exception|corrupt/i.test(stdout);
+  if (!succeeded) throw new Error(`${tool} ${args.join(' ')} exited with ${exitCode}:\n${stdout}\n${stderr}`);
   return stdout;
 }
 
-interface ToldTransaction {
+interface ReportedTxn {
   readonly session: string;
   readonly cxid: number;
   readonly zxid: string;
   readonly type: string;
 }
 
-function transactionsOf(lines: readonly string[]): ToldTransaction[] {
-  const told = lines.slice(0, -1).map((line) => {
+function transactionsOf(lines: readonly string[]): ReportedTxn[] {
+  const reported = lines.slice(0, -1).map((line) => {
     const [, zxid, session, cxid, type] =
       /^@\d+ {2}0x(\w+) {2}\S+ {2}session 0x(\w+) {2}cxid (\d+) {2}(\w+)/.exec(line) ?? [];
-    return { session, cxid: Number(cxid), zxid, type: type?.toLowerCase() } as ToldTransaction;
+    return { session, cxid: Number(cxid), zxid, type: type?.toLowerCase() } as ReportedTxn;
   });
-  expect(lines.at(-1)).toMatch(new RegExp(`^${told.length} transactions?; `));
-  return told;
+  expect(lines.at(-1)).toMatch(new RegExp(`^${reported.length} transactions?; `));
+  return reported;
 }
 
-function apachesTransactionsOf(text: string): ToldTransaction[] {
-  const told = [...text.matchAll(/^\d+\/.* session 0x(\w+) cxid 0x(\w+) zxid 0x(\w+) (\w+)/gm)].map(
+function parseApacheTxns(text: string): ReportedTxn[] {
+  const reported = [...text.matchAll(/^\d+\/.* session 0x(\w+) cxid 0x(\w+) zxid 0x(\w+) (\w+)/gm)].map(
     ([, session, cxid, zxid, type]) =>
-      ({ session, cxid: Number(`0x${cxid}`), zxid, type: type?.toLowerCase() }) as ToldTransaction,
+      ({ session, cxid: Number(`0x${cxid}`), zxid, type: type?.toLowerCase() }) as ReportedTxn,
   );
-  expect(text).toContain(`EOF reached after ${told.length} txns.`);
-  return told;
+  expect(text).toContain(`EOF reached after ${reported.length} txns.`);
+  return reported;
 }
 
-interface ToldNode {
+interface ReportedNode {
   readonly path: string;
   readonly dataLength: number;
   readonly czxid: bigint;
@@ -128,21 +130,21 @@ interface ToldNode {
   readonly ephemeralOwner: bigint;
 }
 
-const byPath = (a: ToldNode, b: ToldNode): number => (a.path < b.path ? -1 : 1);
+const byPath = (a: ReportedNode, b: ReportedNode): number => (a.path < b.path ? -1 : 1);
 
-function nodesOf(lines: readonly string[]): ToldNode[] {
+function nodesOf(lines: readonly string[]): ReportedNode[] {
   const nodes = lines.filter((line) => line.startsWith('"'));
   expect(lines.at(-1)).toMatch(new RegExp(`^${nodes.length} nodes with `));
   return nodes
     .map((line) => {
       const [, path, size] = /^("(?:[^"\\]|\\.)*") {2}(\S+)/.exec(line) ?? [];
       const field = (name: string) => new RegExp(` ${name} (-?\\w+)`).exec(line)?.[1] ?? '';
-      return toldNode(JSON.parse(path ?? '') as string, size === 'null' ? 0 : Number(size), field);
+      return reportedNode(JSON.parse(path ?? '') as string, size === 'null' ? 0 : Number(size), field);
     })
     .sort(byPath);
 }
 
-function apachesNodesOf(text: string): ToldNode[] {
+function parseApacheNodes(text: string): ReportedNode[] {
   const blocks = text.split('----\n').filter((block) => block.startsWith('/'));
   expect(text).toMatch(new RegExp(`^ZNode Details \\(count=${blocks.length + 1}\\):`));
   const names: Record<string, string> = {
@@ -155,12 +157,12 @@ function apachesNodesOf(text: string): ToldNode[] {
   return blocks
     .map((block) => {
       const field = (name: string) => new RegExp(`^ {2}${names[name] ?? name} = (-?\\w+)$`, 'm').exec(block)?.[1] ?? '';
-      return toldNode(block.split('\n')[0] ?? '', Number(field('dataLength')), field);
+      return reportedNode(block.split('\n')[0] ?? '', Number(field('dataLength')), field);
     })
     .sort(byPath);
 }
 
-function toldNode(path: string, dataLength: number, field: (name: string) => string): ToldNode {
+function reportedNode(path: string, dataLength: number, field: (name: string) => string): ReportedNode {
   return {
     path,
     dataLength,

@@ -16,12 +16,12 @@ import { createNode } from '#testing/fixtures/sample-log.js';
 const SLICE_BYTES = 0x4_0000;
 const DENY_ALL: ACL[] = [{ perms: 0, id: { scheme: 'world', id: 'anyone' } }];
 
-let stored: DataDirFixture;
+let fixture: DataDirFixture;
 beforeEach(() => {
-  stored = new DataDirFixture();
+  fixture = new DataDirFixture();
 });
 
-const open = (): Promise<Database> => stored.simulation.settle(openDatabase(stored.machine.world, DATABASE_SETTINGS));
+const open = (): Promise<Database> => fixture.simulation.settle(openDatabase(fixture.machine.world, DATABASE_SETTINGS));
 
 test('a backup holds exactly the state at its zxid despite concurrent writes', async () => {
   const before = fc.array(operationArbitrary, { minLength: 20, maxLength: 40 });
@@ -36,18 +36,18 @@ test('a backup holds exactly the state at its zxid despite concurrent writes', a
   };
   await fc.assert(
     fc.asyncProperty(before, during, async (earlier, later) => {
-      stored = new DataDirFixture();
+      fixture = new DataDirFixture();
       const database = await open();
       const model = new ModelTree();
       for (const choice of [filler, ...earlier]) database.apply(model.next(choice));
       const expected = { tree: describeTree(database.tree), sessions: new Map(database.sessionTimeoutsMs) };
-      const taken = database.takePointInTimeSnapshot();
+      const snapshotDone = database.takePointInTimeSnapshot();
       for (const [choice, steps] of later) {
         database.apply(model.next(choice));
-        if (steps > 0) await stored.simulation.step();
+        if (steps > 0) await fixture.simulation.step();
       }
-      await stored.simulation.settle(taken);
-      const restored = stored.recover();
+      await fixture.simulation.settle(snapshotDone);
+      const restored = fixture.recover();
       expect({ tree: describeTree(restored.tree), sessions: restored.sessionTimeoutsMs }).toEqual(expected);
       expect(restored).toMatchObject({ replayed: 0, isComplete: true, digestsCompared: 1, digestMismatches: 0 });
       expect(database.tree.observers.size).toBe(0);
@@ -65,10 +65,10 @@ test('a truncation does not use a fuzzy snapshot that holds effects of the disca
     database.apply(transaction);
   };
   write(1);
-  const taken = database.takeSnapshot();
+  const snapshotDone = database.takeSnapshot();
   write(2);
-  await stored.simulation.settle(taken);
-  expect(await stored.simulation.settle(database.truncateTo(zxid(1n)))).toBe(false);
+  await fixture.simulation.settle(snapshotDone);
+  expect(await fixture.simulation.settle(database.truncateTo(zxid(1n)))).toBe(false);
 });
 
 describe.each([
@@ -81,7 +81,7 @@ describe.each([
     writer.writeNode('/', null, -1n, newStat(NO_ZXID, 0, NO_SESSION));
     writer.writeNode('/secret', Buffer.from('pin'), aclId, { ...newStat(zxid(1n), 0, NO_SESSION), aversion: 1 });
     writer.finish(hasDigest ? { digest: { zxid: zxid(2n), version: DIGEST_VERSION, digest: 1n } } : {});
-    const file = stored.disk.open(`${SNAPSHOT_DIR}/${name}`, 'create');
+    const file = fixture.disk.open(`${SNAPSHOT_DIR}/${name}`, 'create');
     file.writeNow(writer.drain(), 0);
     file.close();
   }
@@ -92,9 +92,9 @@ describe.each([
     const database = await open();
     writeFuzzySnapshot('uploaded');
     const data = database.readReplacement({ name: 'uploaded', zxid: NO_ZXID, compression: 'none' });
-    await stored.simulation.settle(database.replaceWith(data));
+    await fixture.simulation.settle(database.replaceWith(data));
     expect(aclsIn(database.tree)).toEqual([null, DENY_ALL]);
-    expect(aclsIn(stored.recoverAfterCrash().tree)).toEqual([null, DENY_ALL]);
+    expect(aclsIn(fixture.recoverAfterCrash().tree)).toEqual([null, DENY_ALL]);
   });
 
   test('denies access to the node when no digest reveals that the log is missing', async () => {
@@ -106,7 +106,7 @@ describe.each([
     writeFuzzySnapshot('snapshot.1');
     const database = await open();
     expect(aclsIn(database.tree)).toEqual([null, DENY_ALL]);
-    await stored.simulation.settle(database.takeSnapshot());
-    expect(aclsIn(stored.recoverAfterCrash().tree)).toEqual([null, DENY_ALL]);
+    await fixture.simulation.settle(database.takeSnapshot());
+    expect(aclsIn(fixture.recoverAfterCrash().tree)).toEqual([null, DENY_ALL]);
   });
 });

@@ -9,78 +9,78 @@ import { type Database, openDatabase } from '#32-storage/database.js';
 import { DATABASE_SETTINGS, DataDirFixture, LOG_DIR, SNAPSHOT_DIR } from '#testing/fixtures/data-dir-fixture.js';
 import { createNode } from '#testing/fixtures/sample-log.js';
 
-const open = (stored: DataDirFixture, snapshotCompression: SnapshotCompression): Promise<Database> =>
-  stored.simulation.settle(openDatabase(stored.machine.world, { ...DATABASE_SETTINGS, snapshotCompression }));
+const open = (fixture: DataDirFixture, snapshotCompression: SnapshotCompression): Promise<Database> =>
+  fixture.simulation.settle(openDatabase(fixture.machine.world, { ...DATABASE_SETTINGS, snapshotCompression }));
 
 /** Creates nodes and then takes a snapshot. */
-async function write(stored: DataDirFixture, database: Database, first: number, last: number): Promise<void> {
+async function write(fixture: DataDirFixture, database: Database, first: number, last: number): Promise<void> {
   for (let number = first; number <= last; number++) {
     const transaction = createNode(number, Buffer.alloc(50_000, `${number} `), null);
     database.append(transaction);
     database.commitNow();
     database.apply(transaction);
   }
-  await stored.simulation.settle(database.takeSnapshot());
+  await fixture.simulation.settle(database.takeSnapshot());
 }
 
-function restart(stored: DataDirFixture): void {
-  stored.machine.crash();
-  stored.machine.restart();
+function restart(fixture: DataDirFixture): void {
+  fixture.machine.crash();
+  fixture.machine.restart();
 }
 
-const names = (stored: DataDirFixture): string[] =>
-  stored.disk.list(SNAPSHOT_DIR).filter((name) => name.startsWith('s'));
+const names = (fixture: DataDirFixture): string[] =>
+  fixture.disk.list(SNAPSHOT_DIR).filter((name) => name.startsWith('s'));
 
 describe.each(['gz', 'snappy'] as const)('snapshots compressed with %s', (compression) => {
   test('are written, pass validation and can be loaded', async () => {
-    const stored = new DataDirFixture();
-    const database = await open(stored, compression);
-    await write(stored, database, 1, 30);
-    expect(names(stored)).toEqual([`snapshot.0.${compression}`, `snapshot.1e.${compression}`]);
-    const folders = new DataDirs(stored.machine.world, { snapshotDirectory: SNAPSHOT_DIR, logDirectory: LOG_DIR });
-    const whole = await stored.simulation.settle(findNewestValidSnapshots(folders, 9));
-    expect(whole.map(({ name }) => name)).toEqual(names(stored).reverse());
-    restart(stored);
-    const again = await open(stored, 'none');
-    expect(again.tree.nodeCount).toBe(database.tree.nodeCount);
-    expect(again.tree.require('/node-30').data?.length).toBe(50_000);
-    expect(stored.warnings).toEqual([]);
+    const fixture = new DataDirFixture();
+    const database = await open(fixture, compression);
+    await write(fixture, database, 1, 30);
+    expect(names(fixture)).toEqual([`snapshot.0.${compression}`, `snapshot.1e.${compression}`]);
+    const dirs = new DataDirs(fixture.machine.world, { snapshotDirectory: SNAPSHOT_DIR, logDirectory: LOG_DIR });
+    const valid = await fixture.simulation.settle(findNewestValidSnapshots(dirs, 9));
+    expect(valid.map(({ name }) => name)).toEqual(names(fixture).reverse());
+    restart(fixture);
+    const reopened = await open(fixture, 'none');
+    expect(reopened.tree.nodeCount).toBe(database.tree.nodeCount);
+    expect(reopened.tree.require('/node-30').data?.length).toBe(50_000);
+    expect(fixture.warnings).toEqual([]);
   });
 
   test('are skipped with a warning if they are truncated', async () => {
-    const stored = new DataDirFixture();
-    const database = await open(stored, 'none');
-    await write(stored, database, 1, 5);
-    restart(stored);
-    await write(stored, await open(stored, compression), 6, 9);
+    const fixture = new DataDirFixture();
+    const database = await open(fixture, 'none');
+    await write(fixture, database, 1, 5);
+    restart(fixture);
+    await write(fixture, await open(fixture, compression), 6, 9);
     const newest = `${SNAPSHOT_DIR}/snapshot.9.${compression}`;
-    stored.corrupt(newest, (bytes) => bytes.subarray(0, bytes.length - 20));
-    const folders = new DataDirs(stored.machine.world, { snapshotDirectory: SNAPSHOT_DIR, logDirectory: LOG_DIR });
-    const whole = await stored.simulation.settle(findNewestValidSnapshots(folders, 9));
-    expect(whole.map(({ name }) => name)).toEqual(['snapshot.5', 'snapshot.0']);
-    restart(stored);
-    const { tree } = await open(stored, compression);
+    fixture.corrupt(newest, (bytes) => bytes.subarray(0, bytes.length - 20));
+    const dirs = new DataDirs(fixture.machine.world, { snapshotDirectory: SNAPSHOT_DIR, logDirectory: LOG_DIR });
+    const valid = await fixture.simulation.settle(findNewestValidSnapshots(dirs, 9));
+    expect(valid.map(({ name }) => name)).toEqual(['snapshot.5', 'snapshot.0']);
+    restart(fixture);
+    const { tree } = await open(fixture, compression);
     expect(tree.lastProcessedZxid).toBe(9n);
-    expect(stored.warnings).toEqual([expect.stringContaining(`skipping an unusable snapshot: ${newest}: `)]);
+    expect(fixture.warnings).toEqual([expect.stringContaining(`skipping an unusable snapshot: ${newest}: `)]);
   });
 });
 
 test('restoring a fuzzy snapshot logs a warning', async () => {
-  const stored = new DataDirFixture();
-  const database = await open(stored, 'none');
-  await write(stored, database, 1, 30);
+  const fixture = new DataDirFixture();
+  const database = await open(fixture, 'none');
+  await write(fixture, database, 1, 30);
   const exact = { name: 'snapshot.1e', zxid: zxid(30n), compression: 'none' } as const;
   expect(database.readReplacement(exact).tree.nodeCount).toBe(database.tree.nodeCount);
-  expect(stored.warnings).toEqual([]);
+  expect(fixture.warnings).toEqual([]);
 
-  const taken = database.takeSnapshot();
-  await stored.simulation.step();
+  const snapshotDone = database.takeSnapshot();
+  await fixture.simulation.step();
   const late = createNode(31, Buffer.from('late'), null);
   database.append(late);
   database.commitNow();
   database.apply(late);
-  await stored.simulation.settle(taken);
+  await fixture.simulation.settle(snapshotDone);
   // The zxid continues from the last transaction, even though the snapshot does not contain it.
   expect(database.readReplacement(exact).tree.lastProcessedZxid).toBe(31n);
-  expect(stored.warnings).toEqual([expect.stringContaining('snapshot.1e is a fuzzy snapshot')]);
+  expect(fixture.warnings).toEqual([expect.stringContaining('snapshot.1e is a fuzzy snapshot')]);
 });

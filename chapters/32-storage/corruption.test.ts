@@ -31,12 +31,14 @@ beforeAll(async () => {
   const simulation = new Simulation({ seed: 1 });
   machine = simulation.machine('server');
   const settings = { ...DATABASE_SETTINGS, txnLogSizeLimitBytes: 400, preAllocSizeBytes: 512 };
-  const work = new DatabaseWorkload(machine.world, { settings, isMember: false }, [{ history: HISTORY, minLength: 0 }]);
-  const write = (count: number): Promise<void> => work.write(Array.from({ length: count }, () => 1));
-  await simulation.settle(work.start().then(() => write(IN_SNAPSHOT)));
-  await simulation.settle(work.database.takeSnapshot());
+  const workload = new DatabaseWorkload(machine.world, { settings, isMember: false }, [
+    { history: HISTORY, minLength: 0 },
+  ]);
+  const write = (count: number): Promise<void> => workload.write(Array.from({ length: count }, () => 1));
+  await simulation.settle(workload.start().then(() => write(IN_SNAPSHOT)));
+  await simulation.settle(workload.database.takeSnapshot());
   await simulation.settle(write(LENGTH - IN_SNAPSHOT));
-  await simulation.settle(work.database.close());
+  await simulation.settle(workload.database.close());
   const { disk } = machine.world;
   snapshots = disk.list(SNAPSHOT_DIR).map((name) => `${SNAPSHOT_DIR}/${name}`);
   const needed = logsFrom(sortLogNames(disk.list(LOG_DIR)), zxid(BigInt(IN_SNAPSHOT + 1)));
@@ -59,11 +61,11 @@ function startWith(path: string, bytes: Uint8Array | null): string {
   };
   write(path, bytes);
   try {
-    const found = recover(new DryRunDisk(disk), log, settings);
-    if (!HISTORY.matches(found)) return found.isComplete ? 'WRONG DATA' : 'refused';
-    const missing = LENGTH - HISTORY.lengthAt(found.tree.lastProcessedZxid);
+    const recovered = recover(new DryRunDisk(disk), log, settings);
+    if (!HISTORY.matches(recovered)) return recovered.isComplete ? 'WRONG DATA' : 'refused';
+    const missing = LENGTH - HISTORY.lengthAt(recovered.tree.lastProcessedZxid);
     if (missing === 0) return 'all data';
-    if (!found.isComplete) return 'refused';
+    if (!recovered.isComplete) return 'refused';
     return warnings.some((warning) => warning.includes(path)) ? `warned: ${missing} lost` : `SILENT: ${missing} lost`;
   } catch (error) {
     if (!(error instanceof RecoveryError || error instanceof TxnLogError)) throw error;
@@ -89,24 +91,24 @@ function write(path: string, bytes: Uint8Array | null): void {
 const bytesOf = (path: string): Buffer => files.get(path) as Buffer;
 
 /** Applies a corruption at each offset of a file in turn, and returns the distinct outcomes. */
-function outcomes(path: string, damage: (bytes: Buffer, at: number) => Uint8Array, stepBytes = 5): string[] {
-  const found = new Set<string>();
+function outcomes(path: string, corrupt: (bytes: Buffer, at: number) => Uint8Array, stepBytes = 5): string[] {
+  const distinct = new Set<string>();
   for (let at = 0; at < bytesOf(path).length; at += stepBytes)
-    found.add(startWith(path, damage(Buffer.from(bytesOf(path)), at)));
-  return [...found].sort();
+    distinct.add(startWith(path, corrupt(Buffer.from(bytesOf(path)), at)));
+  return [...distinct].sort();
 }
 
-const changed = (bytes: Buffer, at: number): Buffer => {
+const flipBits = (bytes: Buffer, at: number): Buffer => {
   bytes.writeUInt8(bytes.readUInt8(at) ^ 0x41, at);
   return bytes;
 };
-const cutOff = (bytes: Buffer, at: number): Buffer => bytes.subarray(0, at);
+const truncateAt = (bytes: Buffer, at: number): Buffer => bytes.subarray(0, at);
 
 test('a corrupt, truncated or missing snapshot loses no data', () => {
   expect(snapshots).toHaveLength(2);
   for (const path of snapshots) {
-    expect(outcomes(path, changed), path).toEqual(['all data']);
-    expect(outcomes(path, cutOff, 11), path).toEqual(['all data']);
+    expect(outcomes(path, flipBits), path).toEqual(['all data']);
+    expect(outcomes(path, truncateAt, 11), path).toEqual(['all data']);
     expect(startWith(path, null), path).toBe('all data');
   }
 });
@@ -114,13 +116,13 @@ test('a corrupt, truncated or missing snapshot loses no data', () => {
 test('recovery fails if data is missing from any log but the newest', () => {
   expect(logs.length).toBeGreaterThan(3);
   for (const path of logs.slice(0, -1)) {
-    expect(outcomes(path, changed), path).toEqual(['all data', 'refused']);
-    expect(outcomes(path, cutOff, 11), path).toEqual(['all data', 'refused']);
+    expect(outcomes(path, flipBits), path).toEqual(['all data', 'refused']);
+    expect(outcomes(path, truncateAt, 11), path).toEqual(['all data', 'refused']);
     expect(startWith(path, null), path).toBe('refused');
   }
 });
 
 test('corruption in the newest log loses at most the last transaction, with a warning, like a torn write', () => {
   const path = logs.at(-1) as string;
-  expect(outcomes(path, changed, 1)).toEqual(['all data', 'refused', 'warned: 1 lost']);
+  expect(outcomes(path, flipBits, 1)).toEqual(['all data', 'refused', 'warned: 1 lost']);
 });

@@ -43,69 +43,69 @@ interface Scenario {
   /** Whether the server is an ensemble member. Default: standalone. */
   readonly isMember?: boolean;
   /** Setup, which runs without faults. */
-  readonly before?: (work: DatabaseWorkload) => Promise<void>;
+  readonly before?: (workload: DatabaseWorkload) => Promise<void>;
   /** A power loss after `before`, so that `run` must begin with a restart. Default: none. */
-  readonly thenPowerCut?: PowerLossMode;
-  readonly run: (work: DatabaseWorkload) => Promise<void>;
+  readonly thenPowerLoss?: PowerLossMode;
+  readonly run: (workload: DatabaseWorkload) => Promise<void>;
 }
 
-const writeSome = async (work: DatabaseWorkload): Promise<void> => {
-  await work.start();
-  await work.write([4, 4, 4, 4, 4, 4]);
+const writeSome = async (workload: DatabaseWorkload): Promise<void> => {
+  await workload.start();
+  await workload.write([4, 4, 4, 4, 4, 4]);
 };
 
 const SCENARIOS: Readonly<Record<string, Scenario>> = {
   'writing with log rolls, snapshots and purges': {
-    run: async (work) => {
-      await work.start();
+    run: async (workload) => {
+      await workload.start();
       for (let round = 0; round < 4; round++) {
-        await work.write([1, 3, 2, 4]);
-        await work.purge();
+        await workload.write([1, 3, 2, 4]);
+        await workload.purge();
       }
     },
   },
   'a snapshot with concurrent writes': {
     history: LARGE_NODES,
-    before: async (work) => {
-      await work.start();
-      await work.write([6]);
+    before: async (workload) => {
+      await workload.start();
+      await workload.write([6]);
     },
-    run: async (work) => {
-      await work.write([1, 1, 1, 1, 1, 1, 1, 1, 1]);
+    run: async (workload) => {
+      await workload.write([1, 1, 1, 1, 1, 1, 1, 1, 1]);
       // Waits for the snapshot.
-      await work.database.close();
+      await workload.database.close();
     },
   },
   'recovery after a power loss': {
     before: writeSome,
-    thenPowerCut: 'torn',
-    run: async (work) => {
-      await work.start();
-      await work.write([1]);
+    thenPowerLoss: 'torn',
+    run: async (workload) => {
+      await workload.start();
+      await workload.write([1]);
     },
   },
   'recovery of an ensemble member after a power loss': {
     isMember: true,
     before: writeSome,
-    thenPowerCut: 'emptied',
-    run: async (work) => {
-      await work.start();
-      await work.write([1]);
+    thenPowerLoss: 'emptied',
+    run: async (workload) => {
+      await workload.start();
+      await workload.write([1]);
     },
   },
   'a slow follower logging transactions that are already committed': {
     isMember: true,
-    run: async (work) => {
-      await work.start();
-      await work.writeAsSlowFollower([1, 3, 2, 4, 4, 1, 3, 2, 4, 4, 2, 6]);
+    run: async (workload) => {
+      await workload.start();
+      await workload.writeAsSlowFollower([1, 3, 2, 4, 4, 1, 3, 2, 4, 4, 2, 6]);
     },
   },
   'truncating to the leader’s zxid': {
     isMember: true,
     before: writeSome,
-    run: async (work) => {
-      await work.truncateTo(5, OTHERS);
-      await work.write([2, 1]);
+    run: async (workload) => {
+      await workload.truncateTo(5, OTHERS);
+      await workload.write([2, 1]);
     },
   },
   ...Object.fromEntries(
@@ -114,9 +114,9 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
       {
         isMember: true,
         before: writeSome,
-        run: async (work) => {
-          await work.replaceWith(OTHERS, length);
-          await work.write([2, 1]);
+        run: async (workload) => {
+          await workload.replaceWith(OTHERS, length);
+          await workload.write([2, 1]);
         },
       },
     ]),
@@ -124,11 +124,11 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
   'a new epoch': {
     history: TWO_EPOCHS,
     isMember: true,
-    before: async (work) => {
-      await work.start();
-      await work.write([10]);
+    before: async (workload) => {
+      await workload.start();
+      await workload.write([10]);
     },
-    run: takePart,
+    run: joinEpoch,
   },
 };
 
@@ -136,125 +136,129 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
  * Joins epoch 1 as a follower would: records the epoch and logs its first transactions.
  * @throws {EpochFileError} (as a rejection) if the log is ahead of the epoch files
  */
-async function takePart(work: DatabaseWorkload): Promise<void> {
-  const epochs = Epochs.load(work.world, SNAPSHOT_DIR, work.database.lastLoggedZxid);
+async function joinEpoch(workload: DatabaseWorkload): Promise<void> {
+  const epochs = Epochs.load(workload.world, SNAPSHOT_DIR, workload.database.lastLoggedZxid);
   epochs.setAccepted(1n);
   epochs.prepareCurrent(1n);
-  await work.write([2, 1]);
+  await workload.write([2, 1]);
   epochs.setCurrent(1n);
-  await work.write([1]);
+  await workload.write([1]);
 }
 
 /** A fault that is injected just before a disk operation. */
-interface Trouble {
+interface Fault {
   readonly at: ReadonlySet<DiskCall>;
-  strike(machine: SimulatedMachine, call: DiskCall): void;
+  inject(machine: SimulatedMachine, call: DiskCall): void;
   /** A power loss after the fault has stopped the server. Default: only the process ends. */
-  readonly thenPowerCut?: PowerLossMode;
+  readonly thenPowerLoss?: PowerLossMode;
 }
 
-const powerCut = (fate: PowerLossMode): Trouble => ({ at: MUTATING_CALLS, strike: (machine) => machine.crash(fate) });
+const powerLoss = (mode: PowerLossMode): Fault => ({ at: MUTATING_CALLS, inject: (machine) => machine.crash(mode) });
 
-const failure = (thenPowerCut?: PowerLossMode): Trouble => ({
+const failure = (thenPowerLoss?: PowerLossMode): Fault => ({
   at: MUTATING_CALLS,
-  strike: ({ disk: { faults } }, call) => {
+  inject: ({ disk: { faults } }, call) => {
     if (call === 'sync' || call === 'syncNow') faults.failSyncs = 1;
     else if (call === 'syncDirectory') faults.failDirectorySyncs = 1;
     else if (call === 'write' || call === 'writeNow' || call === 'truncate') faults.failWrites = 1;
     else faults.failNameChanges = 1;
   },
-  ...(thenPowerCut && { thenPowerCut }),
+  ...(thenPowerLoss && { thenPowerLoss }),
 });
 
-const TROUBLES: Readonly<Record<string, Trouble>> = {
-  'a power loss that drops all unsynced writes': powerCut('lost'),
-  'a power loss that leaves empty files': powerCut('emptied'),
-  'a power loss that tears the last write': powerCut('torn'),
-  'a power loss that persists writes out of order': powerCut('reordered'),
-  'a power loss with a random outcome': powerCut('any'),
-  'a process kill': { at: MUTATING_CALLS, strike: (machine) => machine.kill() },
+const FAULTS: Readonly<Record<string, Fault>> = {
+  'a power loss that drops all unsynced writes': powerLoss('lost'),
+  'a power loss that leaves empty files': powerLoss('emptied'),
+  'a power loss that tears the last write': powerLoss('torn'),
+  'a power loss that persists writes out of order': powerLoss('reordered'),
+  'a power loss with a random outcome': powerLoss('any'),
+  'a process kill': { at: MUTATING_CALLS, inject: (machine) => machine.kill() },
   'an I/O error': failure(),
   'an I/O error followed by a power loss': failure('any'),
   'a full disk': {
     at: MUTATING_CALLS,
-    strike: ({ disk }) => {
+    inject: ({ disk }) => {
       disk.faults.limitBytes = disk.usedBytes;
     },
   },
   'a read error': {
     at: READ_CALLS,
-    strike: ({ disk }) => {
+    inject: ({ disk }) => {
       disk.faults.failReads = 1;
     },
   },
 };
 
 /** Runs the scenario with the fault at the given step. Returns false if the workload has fewer steps. */
-async function play(scenario: Scenario, trouble: Trouble, step: number): Promise<boolean> {
+async function runWithFault(scenario: Scenario, fault: Fault, step: number): Promise<boolean> {
   const simulation = new Simulation({ seed: step });
   const machine = simulation.machine('server');
-  const { history = OURS, isMember = false, before, thenPowerCut, run } = scenario;
+  const { history = OURS, isMember = false, before, thenPowerLoss, run } = scenario;
   const options = { settings: SETTINGS, isMember };
   let stepsLeft = Number.POSITIVE_INFINITY;
-  const begin = (possible: DatabaseWorkload['allowedStates']): DatabaseWorkload => {
+  const createWorkload = (allowedStates: DatabaseWorkload['allowedStates']): DatabaseWorkload => {
     const { world } = machine;
     const disk = interceptDisk(world.disk, (call) => {
-      if (trouble.at.has(call) && stepsLeft-- === 0) trouble.strike(machine, call);
+      if (fault.at.has(call) && stepsLeft-- === 0) fault.inject(machine, call);
     });
-    return new DatabaseWorkload({ ...world, disk }, options, possible);
+    return new DatabaseWorkload({ ...world, disk }, options, allowedStates);
   };
 
-  let work = begin([{ history, minLength: 0 }]);
-  if (before) await simulation.settle(before(work));
-  if (thenPowerCut) {
-    machine.crash(thenPowerCut);
+  let workload = createWorkload([{ history, minLength: 0 }]);
+  if (before) await simulation.settle(before(workload));
+  if (thenPowerLoss) {
+    machine.crash(thenPowerLoss);
     machine.restart();
-    work = begin(work.allowedStates);
+    workload = createWorkload(workload.allowedStates);
   }
   stepsLeft = step;
-  await untilOver(simulation, machine, run(work));
-  const wasStruck = stepsLeft < 0;
+  await runUntilStopped(simulation, machine, run(workload));
+  const wasInjected = stepsLeft < 0;
   stepsLeft = Number.POSITIVE_INFINITY;
-  if (trouble.thenPowerCut) machine.crash(trouble.thenPowerCut);
+  if (fault.thenPowerLoss) machine.crash(fault.thenPowerLoss);
   else machine.kill();
   Object.assign(machine.disk.faults, HEALTHY_DISK);
 
   // Restart twice: the repairs made by the first recovery, and the writes after it, must be durable too.
   for (let starts = 0; starts < 2; starts++) {
     machine.restart();
-    work = begin(work.allowedStates);
-    await simulation.settle(work.start().then(() => (isMember ? takePart(work) : work.write([1, 2]))));
+    workload = createWorkload(workload.allowedStates);
+    await simulation.settle(workload.start().then(() => (isMember ? joinEpoch(workload) : workload.write([1, 2]))));
     machine.crash('lost');
   }
-  return wasStruck;
+  return wasInjected;
 }
 
 /**
  * Runs until the workload finishes or fails, or the machine is down. Only data loss fails the test: a server may stop
  * on a disk error.
  */
-async function untilOver(simulation: Simulation, machine: SimulatedMachine, running: Promise<void>): Promise<void> {
+async function runUntilStopped(
+  simulation: Simulation,
+  machine: SimulatedMachine,
+  running: Promise<void>,
+): Promise<void> {
   let failure: unknown = null;
-  let isOver = false;
+  let isDone = false;
   running.then(
     () => {
-      isOver = true;
+      isDone = true;
     },
     (error) => {
-      isOver = true;
+      isDone = true;
       failure = error;
     },
   );
-  await simulation.run({ until: () => isOver || !machine.isRunning });
+  await simulation.run({ until: () => isDone || !machine.isRunning });
   if (failure instanceof DataLossError) throw failure;
 }
 
 test.each(Object.entries(SCENARIOS))('%s survives every fault at every step', async (_, scenario) => {
   let runs = 0;
-  for (const [name, trouble] of Object.entries(TROUBLES)) {
-    for (let step = 0, isThere = true; isThere; step++) {
+  for (const [name, fault] of Object.entries(FAULTS)) {
+    for (let step = 0, hasStep = true; hasStep; step++) {
       try {
-        isThere = await play(scenario, trouble, step);
+        hasStep = await runWithFault(scenario, fault, step);
       } catch (error) {
         throw new Error(`${name}, at step ${step}`, { cause: error });
       }

@@ -49,10 +49,11 @@ test.each([
 });
 
 test('a member whose fuzzy snapshot is ahead of its log compares only after the end of the snapshot', async () => {
-  const stored = new DataDirFixture();
-  const open = (): Promise<Database> => stored.simulation.settle(openDatabase(stored.machine.world, DATABASE_SETTINGS));
+  const fixture = new DataDirFixture();
+  const open = (): Promise<Database> =>
+    fixture.simulation.settle(openDatabase(fixture.machine.world, DATABASE_SETTINGS));
   const leader = newTree();
-  const decide = (transaction: Transaction): Transaction => {
+  const withLeaderDigest = (transaction: Transaction): Transaction => {
     const treeDigest = applyAll(leader, [transaction]).digest?.value ?? 0n;
     return { ...transaction, digest: { version: 2, treeDigest } };
   };
@@ -68,16 +69,16 @@ test('a member whose fuzzy snapshot is ahead of its log compares only after the 
   const first = await open();
   commit(
     first,
-    [1, 2].map((id) => decide(createNode(id, Buffer.alloc(0x4_0000), null))),
+    [1, 2].map((id) => withLeaderDigest(createNode(id, Buffer.alloc(0x4_0000), null))),
   );
-  const taken = first.takeSnapshot();
-  const unlogged = [3, 4].map((id) => decide(update(id)));
+  const snapshotDone = first.takeSnapshot();
+  const unlogged = [3, 4].map((id) => withLeaderDigest(update(id)));
   commit(first, unlogged);
-  await stored.simulation.settle(taken);
+  await fixture.simulation.settle(snapshotDone);
 
   const second = await open();
   expect(second.isComplete).toBe(false);
-  commit(second, [...unlogged, decide(update(5))]);
+  commit(second, [...unlogged, withLeaderDigest(update(5))]);
   expect(second.digestMismatches).toBe(0);
   commit(second, [{ ...update(6), digest: { version: 2, treeDigest: 1n } }]);
   expect(second.digestMismatches).toBe(1);

@@ -44,7 +44,7 @@ test('group commit: writes per fsync', async () => {
 });
 
 test('a fuzzy snapshot holds a state that never existed', async () => {
-  const stored = new DataDirFixture();
+  const fixture = new DataDirFixture();
   let last = 0n;
   const txn = (body: TxnBody): Transaction => {
     const header = { clientId: NO_SESSION, cxid: 0, zxid: zxid(++last), time: 0, type: body.type };
@@ -63,26 +63,26 @@ test('a fuzzy snapshot holds a state that never existed', async () => {
   ];
   const tree = applyAll(newTree(), before);
   const rows: string[][] = [];
-  const note = (when: string, of: DataTree): void => {
+  const addRow = (when: string, of: DataTree): void => {
     rows.push([when, ...['/payout/w1', '/payout/w2'].map((path) => `${of.get(path)?.data}`)]);
   };
-  note('before', tree);
+  addRow('before', tree);
   const move = txn({ type: OpCode.multi, record: { steps: [set('/payout/w1', '40'), set('/payout/w2', '60')] } });
-  const stop = stored.simulation.onEvent((event) => {
+  const stop = fixture.simulation.onEvent((event) => {
     if (event.kind !== 'write') return;
     stop();
     applyAll(tree, [move]);
   });
-  await stored.writeSnapshot(tree);
-  note('after', tree);
-  note('in the snapshot', stored.recover().tree);
-  stored.writeLog(...before, move);
-  note('after a start, with the log', stored.recover().tree);
+  await fixture.writeSnapshot(tree);
+  addRow('after', tree);
+  addRow('in the snapshot', fixture.recover().tree);
+  fixture.writeLog(...before, move);
+  addRow('after a start, with the log', fixture.recover().tree);
   expect(TEXT.table('| | `/payout/w1` | `/payout/w2` |')).toEqual(rows);
-  expect(stored.disk.list(SNAPSHOT_DIR)).toEqual(['snapshot.4']);
+  expect(fixture.disk.list(SNAPSHOT_DIR)).toEqual(['snapshot.4']);
 });
 
-const FOLDER = '/data/version-2';
+const DATA_DIR = '/data/version-2';
 
 /** Returns a crashed server that has logged fifty writes. */
 async function fiftyWrites(): Promise<{ zoo: SimulatedServer; names: string[]; newest: string }> {
@@ -94,12 +94,12 @@ async function fiftyWrites(): Promise<{ zoo: SimulatedServer; names: string[]; n
   await zoo.simulation.runFor(100);
   zoo.crash();
   zoo.machine.restart();
-  const names = zoo.machine.world.disk.list(FOLDER);
+  const names = zoo.machine.world.disk.list(DATA_DIR);
   return { zoo, names, newest: sortSnapshotNames(names)[0]?.name ?? '' };
 }
 
-function damage(zoo: SimulatedServer, name: string): void {
-  const file = zoo.machine.world.disk.open(`${FOLDER}/${name}`, 'write');
+function flipBit(zoo: SimulatedServer, name: string): void {
+  const file = zoo.machine.world.disk.open(`${DATA_DIR}/${name}`, 'write');
   const byte = Buffer.alloc(1);
   file.read(byte, 100);
   file.writeNow(Buffer.from([(byte[0] as number) ^ 1]), 100);
@@ -110,22 +110,22 @@ function damage(zoo: SimulatedServer, name: string): void {
 test('the directory listing, and recovery from a corrupt snapshot', async () => {
   const { zoo, names, newest } = await fiftyWrites();
   expect(TEXT.fenceAfter('### How often').join(' ').split(/\s+/)).toEqual(names);
-  damage(zoo, newest);
+  flipBit(zoo, newest);
   const logged = zoo.machine.logEntries.length;
   await zoo.settle(zoo.start());
-  const said = TEXT.fenceAfter('One bit of the newest snapshot').join(' ');
-  expect(zoo.machine.logEntries[logged]?.message).toContain(said.replace(/ …$/, ''));
-  expect(said).toContain(newest);
+  const quoted = TEXT.fenceAfter('One bit of the newest snapshot').join(' ');
+  expect(zoo.machine.logEntries[logged]?.message).toContain(quoted.replace(/ …$/, ''));
+  expect(quoted).toContain(newest);
   const w2 = await zoo.settle(zoo.connect('w2'));
   expect((await zoo.settle(w2.getData('/payout'))).data?.toString()).toBe('batch=50');
 });
 
 test('recovery fails with a corrupt snapshot and a missing log', async () => {
   const { zoo, names, newest } = await fiftyWrites();
-  damage(zoo, newest);
+  flipBit(zoo, newest);
   const lastLog = names.findLast((name) => name.startsWith('log.'));
-  zoo.machine.world.disk.remove(`${FOLDER}/${lastLog}`);
-  const said = TEXT.fenceAfter('And somebody has removed').join(' ');
+  zoo.machine.world.disk.remove(`${DATA_DIR}/${lastLog}`);
+  const quoted = TEXT.fenceAfter('And somebody has removed').join(' ');
   expect(TEXT.prose).toContain(`removed \`${lastLog}\``);
-  await expect(zoo.settle(zoo.start())).rejects.toThrow(said.replace(/ …$/, ''));
+  await expect(zoo.settle(zoo.start())).rejects.toThrow(quoted.replace(/ …$/, ''));
 });

@@ -26,9 +26,9 @@ const SETTINGS = { ...DATABASE_SETTINGS, txnLogSizeLimitBytes: 300 };
 
 let simulation: Simulation;
 let machine: SimulatedMachine;
-beforeEach(() => begin(1));
+beforeEach(() => resetSimulation(1));
 
-function begin(seed: number): void {
+function resetSimulation(seed: number): void {
   simulation = new Simulation({ seed });
   machine = simulation.machine('server');
 }
@@ -71,7 +71,7 @@ test.each([
   ['after a failed fsync', 1],
 ])('makeDurable persists the log of a process that exited %s', async (_, failSyncs) => {
   for (let seed = 1; seed <= 10; seed++) {
-    begin(seed);
+    resetSimulation(seed);
     const database = await open();
     write(database, 1, 1);
     machine.disk.faults.failSyncs = failSyncs;
@@ -115,7 +115,7 @@ describe('the history for a lagging learner', () => {
   test.each([
     ['crosses into an epoch whose first transaction is in the log', 0x2_0000_0001, [2, 0x2_0000_0001]],
     ['is unavailable if the start of an epoch is only in a snapshot', 0x2_0000_0008, undefined],
-  ])('%s', async (_what, next, expected) => {
+  ])('%s', async (_name, next, expected) => {
     const database = await open();
     write(database, 1, 2);
     const { header, ...rest } = transaction(3);
@@ -144,7 +144,7 @@ describe('the history for a lagging learner', () => {
     write(later, 12, 13);
     const last = await reopen();
     expect([await history(last, 12), await history(last, 9)]).toEqual([[12, 13], undefined]);
-    begin(1);
+    resetSimulation(1);
     write(await open(), 1, 30, 100_000);
     const large = await reopen();
     expect(await history(large, 25)).toEqual(numbers(25, 30));
@@ -186,13 +186,13 @@ describe('applyUncommitted', () => {
 });
 
 describe('truncateTo', () => {
-  const cutBackTo = (database: Database, id: number): Promise<boolean> =>
+  const truncateTo = (database: Database, id: number): Promise<boolean> =>
     simulation.settle(database.truncateTo(zxid(BigInt(id))));
 
   test('discards later transactions on disk and in memory, and allows new writes', async () => {
     const database = await open();
     write(database, 1, 20);
-    expect(await cutBackTo(database, 8)).toBe(true);
+    expect(await truncateTo(database, 8)).toBe(true);
     expect([nodesOf(database), database.lastLoggedZxid, database.committedLog.length]).toEqual([numbers(1, 8), 8n, 0]);
     write(database, 9, 10, 50);
     expect(nodesOf(await reopen())).toEqual(numbers(1, 10));
@@ -204,19 +204,19 @@ describe('truncateTo', () => {
     write(database, 1, 9);
     await simulation.settle(database.takeSnapshot());
     write(database, 10, 12);
-    expect(await cutBackTo(database, 8)).toBe(true);
+    expect(await truncateTo(database, 8)).toBe(true);
     expect(nodesOf(await reopen())).toEqual(numbers(1, 8));
   });
 
   test.each([
     ['no snapshot is old enough', 4, 3],
     ['the target zxid is not in the log', 4, 15],
-  ])('changes nothing when %s', async (_what, first, last) => {
+  ])('changes nothing when %s', async (_name, first, last) => {
     const database = await open();
     await simulation.settle(database.replaceWith(otherData(first)));
     write(database, first + 1, 10);
     const before = nodesOf(database);
-    expect(await cutBackTo(database, last)).toBe(false);
+    expect(await truncateTo(database, last)).toBe(false);
     expect([nodesOf(database), database.lastLoggedZxid]).toEqual([before, 10n]);
     write(database, 11, 11);
     expect(nodesOf(await reopen())).toEqual([...before, 11].sort((a, b) => a - b));
@@ -245,9 +245,9 @@ describe('replaceWith', () => {
       0,
     ]);
     write(database, 6, 7);
-    const again = await reopen();
-    expect(nodesOf(again)).toEqual([6, 7, ...numbers(101, 104)]);
-    expect([...again.sessionTimeoutsMs]).toEqual([[7n, 4000]]);
+    const reopened = await reopen();
+    expect(nodesOf(reopened)).toEqual([6, 7, ...numbers(101, 104)]);
+    expect([...reopened.sessionTimeoutsMs]).toEqual([[7n, 4000]]);
     proves('LS-1');
   });
 });

@@ -21,7 +21,7 @@ import { PipelinedWriter, type WrittenNode } from '#testing/workloads/pipelined-
 
 /** A hundred kills in total, over four data directories. */
 const ROUNDS = 25;
-const FOLDERS = [1, 2, 3, 4];
+const DIRECTORY_SEEDS = [1, 2, 3, 4];
 const WRITERS = 4;
 const DATA_BYTES = 1000;
 
@@ -35,7 +35,8 @@ afterEach(() => rmSync(dataDir, { recursive: true, force: true }));
 const CONFIG = { snapCount: '60', 'autopurge.purgeInterval': '1' };
 const start = (): Promise<ZoowalkProcess> => startZoowalkProcess({ dataDir, config: CONFIG });
 
-const filesOf = (isOne: (name: string) => unknown): string[] => readdirSync(join(dataDir, 'version-2')).filter(isOne);
+const filesOf = (matches: (name: string) => unknown): string[] =>
+  readdirSync(join(dataDir, 'version-2')).filter(matches);
 
 async function openWriters(port: number): Promise<PipelinedWriter[]> {
   using session = await openSession(port);
@@ -45,34 +46,34 @@ async function openWriters(port: number): Promise<PipelinedWriter[]> {
 }
 
 /** Checks the server's tree against the writers' records. Returns the number of writes applied but not acknowledged. */
-async function settle(server: ServerProcess, writers: readonly PipelinedWriter[]): Promise<number> {
+async function verifyWrites(server: ServerProcess, writers: readonly PipelinedWriter[]): Promise<number> {
   using session = await openSession(server.port);
-  const found = new Map<string, WrittenNode>();
+  const nodes = new Map<string, WrittenNode>();
   for (const [path, { data, stat }] of Object.entries(await readTree(session))) {
-    found.set(path, { data: Buffer.from(data ?? '', 'base64').toString(), version: stat.version, mzxid: stat.mzxid });
+    nodes.set(path, { data: Buffer.from(data ?? '', 'base64').toString(), version: stat.version, mzxid: stat.mzxid });
   }
   await session.close();
-  return writers.reduce((sum, writer) => sum + writer.reconcile(found), 0);
+  return writers.reduce((sum, writer) => sum + writer.reconcile(nodes), 0);
 }
 
 /** Runs the writers and signals the server at the specified moment. */
 async function writeUntil(
   server: ZoowalkProcess,
   writers: readonly PipelinedWriter[],
-  moment: Moment,
-): Promise<{ acknowledged: number; ending: ExitStatus }> {
+  killPoint: KillPoint,
+): Promise<{ acknowledged: number; exitStatus: ExitStatus }> {
   let acknowledged = 0;
   const onAcknowledged = (): void => {
-    if (++acknowledged !== moment.acknowledged) return;
-    const send = (): void => void server.kill(moment.signal);
-    if (moment.file === null) send();
-    else whenThereIs(moment.file, send);
+    if (++acknowledged !== killPoint.acknowledged) return;
+    const send = (): void => void server.kill(killPoint.signal);
+    if (killPoint.file === null) send();
+    else onFileCreated(killPoint.file, send);
   };
   await Promise.all(writers.map((writer) => writer.writeUntilClosed(server.port, onAcknowledged)));
-  return { acknowledged, ending: await server.exited };
+  return { acknowledged, exitStatus: await server.exited };
 }
 
-interface Moment {
+interface KillPoint {
   readonly signal: NodeJS.Signals;
   /** Send the signal after this many acknowledged writes. */
   readonly acknowledged: number;
@@ -81,7 +82,7 @@ interface Moment {
 }
 
 /** Calls `then` once, when a file of this kind appears. */
-function whenThereIs(kind: string, then: () => void): void {
+function onFileCreated(kind: string, then: () => void): void {
   const watcher = watch(join(dataDir, 'version-2'), (event, name) => {
     if (event !== 'rename' || !name?.startsWith(`${kind}.`)) return;
     watcher.close();
@@ -89,34 +90,34 @@ function whenThereIs(kind: string, then: () => void): void {
   });
 }
 
-const drawMoment = (random: SeededRandom, round: number): Moment => ({
+const randomKillPoint = (random: SeededRandom, round: number): KillPoint => ({
   signal: 'SIGKILL',
   acknowledged: 20 + random.integer(150),
   file: (['unfinished.snapshot', 'log', null] as const)[round % 3] ?? null,
 });
 
 describe('a server that is killed', () => {
-  test.each(FOLDERS)(
+  test.each(DIRECTORY_SEEDS)(
     `${ROUNDS} times while writing logs and snapshots keeps all acknowledged writes (%i)`,
-    async (folder) => {
-      const random = new SeededRandom(testSeed + folder);
+    async (seedOffset) => {
+      const random = new SeededRandom(testSeed + seedOffset);
       const writers: PipelinedWriter[] = [];
       const logs = new Set<string>();
       const snapshots = new Set<string>();
       for (let round = 1; round <= ROUNDS; round++) {
         await using server = await start();
         if (round === 1) writers.push(...(await openWriters(server.port)));
-        else await settle(server, writers);
-        const moment = drawMoment(random, round);
-        const { acknowledged, ending } = await writeUntil(server, writers, moment);
-        expect(acknowledged).toBeGreaterThanOrEqual(moment.acknowledged);
-        expect(ending).toEqual({ exitCode: null, signal: 'SIGKILL' });
+        else await verifyWrites(server, writers);
+        const killPoint = randomKillPoint(random, round);
+        const { acknowledged, exitStatus } = await writeUntil(server, writers, killPoint);
+        expect(acknowledged).toBeGreaterThanOrEqual(killPoint.acknowledged);
+        expect(exitStatus).toEqual({ exitCode: null, signal: 'SIGKILL' });
         expect(server.logText()).not.toContain(' ERROR ');
         for (const name of filesOf(parseLogName)) logs.add(name);
         for (const name of filesOf(parseSnapshotName)) snapshots.add(name);
       }
       await using server = await start();
-      await settle(server, writers);
+      await verifyWrites(server, writers);
       // More than one per startup, so logs were also rolled and snapshots taken under load.
       expect(logs.size).toBeGreaterThan(ROUNDS);
       expect(snapshots.size).toBeGreaterThan(ROUNDS);
@@ -132,14 +133,14 @@ describeWithPeers([peers.apacheServer], 'the data directory of a killed server',
     for (let round = 1; round <= 3; round++) {
       await using server = await start();
       if (round === 1) writers.push(...(await openWriters(server.port)));
-      else await settle(server, writers);
-      await writeUntil(server, writers, drawMoment(random, round));
+      else await verifyWrites(server, writers);
+      await writeUntil(server, writers, randomKillPoint(random, round));
     }
     // A torn write would keep Apache's server from starting, so let ours truncate it first.
     await using ours = await start();
     await ours.kill('SIGTERM');
-    await using apaches = await startApacheServer({ dataDir });
-    await settle(apaches, writers);
+    await using apache = await startApacheServer({ dataDir });
+    await verifyWrites(apache, writers);
   });
 });
 
@@ -149,12 +150,12 @@ describe('graceful shutdown', () => {
     async (signal) => {
       await using server = await start();
       const writers = await openWriters(server.port);
-      const { acknowledged, ending } = await writeUntil(server, writers, { signal, acknowledged: 300, file: null });
+      const { acknowledged, exitStatus } = await writeUntil(server, writers, { signal, acknowledged: 300, file: null });
       expect(acknowledged).toBeGreaterThanOrEqual(300);
-      expect(ending).toEqual({ exitCode: 0, signal: null });
+      expect(exitStatus).toEqual({ exitCode: 0, signal: null });
       expect(server.logText()).not.toContain(' ERROR ');
-      await using again = await start();
-      await settle(again, writers);
+      await using restarted = await start();
+      await verifyWrites(restarted, writers);
     },
   );
 });
@@ -178,8 +179,8 @@ describe('a second server', () => {
     expect(filesAndSizes()).toEqual(before);
     await createNode(session, '/after');
     await first.kill();
-    await using again = await start();
-    using reader = await openSession(again.port);
+    await using restarted = await start();
+    using reader = await openSession(restarted.port);
     const { children } = await reader.ok('getChildren', { path: '/', watch: false });
     expect(children?.sort()).toEqual(['after', 'before', 'zookeeper']);
   });

@@ -16,10 +16,10 @@ const WITH_LAST_ZXID = { lastZxid: true };
 /** The amount written before other transactions can run. */
 const SLICE_BYTES = 0x4_0000;
 
-let stored: DataDirFixture;
+let fixture: DataDirFixture;
 
 beforeEach(() => {
-  stored = new DataDirFixture();
+  fixture = new DataDirFixture();
 });
 
 /** Creates a node whose data fills a slice, so that each node is written in a slice of its own. */
@@ -34,8 +34,8 @@ const next = (tree: DataTree): bigint => {
 };
 
 /** Recovers without a log, and returns each node's path and the start of its data. */
-function found(): Record<string, string> {
-  const { tree } = stored.recoverAfterCrash();
+function recoveredNodes(): Record<string, string> {
+  const { tree } = fixture.recoverAfterCrash();
   return Object.fromEntries(
     Object.entries(describeTree(tree).nodes)
       .filter(([path]) => path !== '/' && !path.startsWith('/zookeeper'))
@@ -43,15 +43,15 @@ function found(): Record<string, string> {
   );
 }
 
-const names = (): string[] => stored.disk.list(SNAPSHOT_DIR);
+const names = (): string[] => fixture.disk.list(SNAPSHOT_DIR);
 
 /** Takes a snapshot, and runs `changes[n]` after the nth slice. */
-async function takeWhile(tree: DataTree, changes: Record<number, () => void>): Promise<void> {
+async function snapshotWithChanges(tree: DataTree, changes: Record<number, () => void>): Promise<void> {
   let slices = 0;
-  const stop = stored.simulation.onEvent((event) => {
+  const stop = fixture.simulation.onEvent((event) => {
     if (event.kind === 'write') changes[++slices]?.();
   });
-  await stored.writeSnapshot(tree);
+  await fixture.writeSnapshot(tree);
   stop();
   expect(slices).toBeGreaterThan(Math.max(...Object.keys(changes).map(Number)));
 }
@@ -62,8 +62,8 @@ describe('a snapshot', () => {
     create(tree, '/a');
     create(tree, '/a/b');
     const sessions = new Map([[sessionId(7n), 4000]]);
-    expect(await stored.writeSnapshot(tree, sessions)).toBe(`${SNAPSHOT_DIR}/snapshot.2`);
-    const recovered = stored.recoverAfterCrash();
+    expect(await fixture.writeSnapshot(tree, sessions)).toBe(`${SNAPSHOT_DIR}/snapshot.2`);
+    const recovered = fixture.recoverAfterCrash();
     expect(describeTree(recovered.tree)).toEqual(describeTree(tree));
     expect(recovered.sessionTimeoutsMs).toEqual(sessions);
     proves('SE-20');
@@ -72,19 +72,19 @@ describe('a snapshot', () => {
   test('has the estimated size, apart from its header and trailer', async () => {
     const tree = newTree();
     for (let i = 0; i < 1000; i++) create(tree, `/node-${i}`);
-    const bytes = stored.disk.readFile(await stored.writeSnapshot(tree)).length;
+    const bytes = fixture.disk.readFile(await fixture.writeSnapshot(tree)).length;
     expect(Math.abs(bytes - approximateSnapshotBytes(tree))).toBeLessThan(300);
   });
 
   test('atomically replaces an older one with the same name', async () => {
     const tree = newTree();
-    await stored.writeSnapshot(tree);
-    const before = stored.disk.readFile(`${SNAPSHOT_DIR}/snapshot.0`);
-    const second = takeSnapshot(stored.disk, SNAPSHOT_DIR, tree, new Map([[sessionId(1n), 1]]), WITH_LAST_ZXID);
-    await stored.simulation.step();
-    expect(stored.disk.readFile(`${SNAPSHOT_DIR}/snapshot.0`)).toEqual(before);
-    await stored.simulation.settle(second);
-    expect(stored.recoverAfterCrash().sessionTimeoutsMs.size).toBe(1);
+    await fixture.writeSnapshot(tree);
+    const before = fixture.disk.readFile(`${SNAPSHOT_DIR}/snapshot.0`);
+    const second = takeSnapshot(fixture.disk, SNAPSHOT_DIR, tree, new Map([[sessionId(1n), 1]]), WITH_LAST_ZXID);
+    await fixture.simulation.step();
+    expect(fixture.disk.readFile(`${SNAPSHOT_DIR}/snapshot.0`)).toEqual(before);
+    await fixture.simulation.settle(second);
+    expect(fixture.recoverAfterCrash().sessionTimeoutsMs.size).toBe(1);
     expect(names()).toEqual(['snapshot.0']);
   });
 });
@@ -99,44 +99,44 @@ describe('while a snapshot is taken', () => {
 
   // Each node ends a slice.
   test('each node is written in the state that it has when it is reached', async () => {
-    await takeWhile(tree, {
+    await snapshotWithChanges(tree, {
       1: () => {
         tree.setData('/a', Buffer.alloc(SLICE_BYTES, 'late'), 1, zxid(next(tree)), 0);
         tree.setData('/b', Buffer.alloc(SLICE_BYTES, '!b'), 1, zxid(next(tree)), 0);
       },
     });
-    expect(found()).toEqual({ '/a': '/a', '/b': '!b', '/b/c': '/b/c' });
+    expect(recoveredNodes()).toEqual({ '/a': '/a', '/b': '!b', '/b/c': '/b/c' });
     expect(names()).toEqual(['snapshot.3']);
   });
 
   test('a node deleted before it is reached is omitted', async () => {
-    await takeWhile(tree, { 1: () => tree.deleteNode('/b/c', zxid(next(tree))) });
-    expect(found()).toEqual({ '/a': '/a', '/b': '/b' });
+    await snapshotWithChanges(tree, { 1: () => tree.deleteNode('/b/c', zxid(next(tree))) });
+    expect(recoveredNodes()).toEqual({ '/a': '/a', '/b': '/b' });
   });
 
   test('a node deleted after it was written remains', async () => {
-    await takeWhile(tree, { 1: () => tree.deleteNode('/a', zxid(next(tree))) });
-    expect(found()).toEqual({ '/a': '/a', '/b': '/b', '/b/c': '/b/c' });
+    await snapshotWithChanges(tree, { 1: () => tree.deleteNode('/a', zxid(next(tree))) });
+    expect(recoveredNodes()).toEqual({ '/a': '/a', '/b': '/b', '/b/c': '/b/c' });
   });
 
   test('a new node is omitted, wherever it is in the tree', async () => {
-    await takeWhile(tree, {
+    await snapshotWithChanges(tree, {
       1: () => {
         create(tree, '/a/new');
         create(tree, '/b/new');
       },
     });
-    expect(found()).toEqual({ '/a': '/a', '/b': '/b', '/b/c': '/b/c' });
+    expect(recoveredNodes()).toEqual({ '/a': '/a', '/b': '/b', '/b/c': '/b/c' });
   });
 
   test('a node deleted and recreated before it is reached is omitted', async () => {
-    await takeWhile(tree, {
+    await snapshotWithChanges(tree, {
       1: () => {
         tree.deleteNode('/b/c', zxid(next(tree)));
         create(tree, '/b/c', '+c');
       },
     });
-    expect(found()).toEqual({ '/a': '/a', '/b': '/b' });
+    expect(recoveredNodes()).toEqual({ '/a': '/a', '/b': '/b' });
   });
 
   test('a node that is given an ACL missing from the table keeps its earlier ACL and data', async () => {
@@ -144,36 +144,36 @@ describe('while a snapshot is taken', () => {
     const last: ACL[] = [{ perms: 2, id: { scheme: 'ip', id: '192.0.2.1' } }];
     for (const path of ['/b', '/b/c']) tree.setAcl(path, owner, 1);
     next(tree);
-    await takeWhile(tree, {
+    await snapshotWithChanges(tree, {
       1: () => {
         tree.setAcl('/b', last, 2);
         next(tree);
         tree.setData('/b', Buffer.from('secret'), 1, zxid(next(tree)), 0);
       },
     });
-    const lists = new Map<bigint, readonly ACL[]>();
-    const named: Record<string, bigint> = {};
-    const file = stored.disk.open(`${SNAPSHOT_DIR}/snapshot.4`, 'read');
+    const acls = new Map<bigint, readonly ACL[]>();
+    const aclIdByPath: Record<string, bigint> = {};
+    const file = fixture.disk.open(`${SNAPSHOT_DIR}/snapshot.4`, 'read');
     readSnapshot(file, {
       session() {},
-      acl: (id, acl) => lists.set(id, acl),
-      node: (path, _, aclId) => (named[path] = aclId),
+      acl: (id, acl) => acls.set(id, acl),
+      node: (path, _, aclId) => (aclIdByPath[path] = aclId),
     });
     file.close();
-    expect(lists.get(named['/b/c'] ?? 0n)).toEqual(owner);
-    expect(lists.get(named['/b'] ?? 0n)).toEqual(owner);
-    expect(found()['/b']).toBe('/b');
-    expect(Object.values(named).filter((id) => id !== -1n && !lists.has(id))).toEqual([]);
+    expect(acls.get(aclIdByPath['/b/c'] ?? 0n)).toEqual(owner);
+    expect(acls.get(aclIdByPath['/b'] ?? 0n)).toEqual(owner);
+    expect(recoveredNodes()['/b']).toBe('/b');
+    expect(Object.values(aclIdByPath).filter((id) => id !== -1n && !acls.has(id))).toEqual([]);
   });
 
   test('a whole subtree may be deleted', async () => {
-    await takeWhile(tree, {
+    await snapshotWithChanges(tree, {
       1: () => {
         tree.deleteNode('/b/c', zxid(next(tree)));
         tree.deleteNode('/b', zxid(next(tree)));
       },
     });
-    expect(found()).toEqual({ '/a': '/a' });
+    expect(recoveredNodes()).toEqual({ '/a': '/a' });
   });
 });
 
@@ -189,15 +189,15 @@ test('a fuzzy snapshot plus its log recovers the exact tree for any interleaving
   let digests = 0;
   await fc.assert(
     fc.asyncProperty(choices, later, async (before, during) => {
-      stored = new DataDirFixture();
-      const { simulation } = stored;
+      fixture = new DataDirFixture();
+      const { simulation } = fixture;
       const model = new ModelTree();
       const tree = applyAll(
         newTree(),
         before.map((choice) => model.next(choice)),
       );
-      const log = stored.newLog();
-      const taken = takeSnapshot(stored.disk, SNAPSHOT_DIR, tree, new Map(), WITH_LAST_ZXID);
+      const log = fixture.newLog();
+      const snapshotDone = takeSnapshot(fixture.disk, SNAPSHOT_DIR, tree, new Map(), WITH_LAST_ZXID);
       for (const [choice, steps] of during) {
         const transaction = model.next(choice);
         log.append(transaction);
@@ -205,14 +205,14 @@ test('a fuzzy snapshot plus its log recovers the exact tree for any interleaving
         applyAll(tree, [transaction]);
         for (let i = 0; i < steps; i++) await simulation.step();
       }
-      await simulation.settle(taken);
-      const recovered = stored.recoverAfterCrash();
+      await simulation.settle(snapshotDone);
+      const recovered = fixture.recoverAfterCrash();
       expect(describeTree(recovered.tree)).toEqual(describeTree(tree));
       expect(recovered.replayed).toBe(during.length);
       // Digests are compared only from the snapshot's last transaction onward.
       expect(recovered.digestMismatches).toBe(0);
       digests += recovered.digestsCompared;
-      expect(stored.warnings).toEqual([]);
+      expect(fixture.warnings).toEqual([]);
     }),
     { numRuns: 100 },
   );
@@ -228,49 +228,49 @@ describe('an interrupted snapshot', () => {
   };
 
   test('is never loaded after a power loss at any step', async () => {
-    const whole = new Set<boolean>();
+    const wasLoaded = new Set<boolean>();
     for (let seed = 0; seed < 60; seed++) {
-      stored = new DataDirFixture(seed);
-      await stored.writeSnapshot(newTree());
-      const taken = takeSnapshot(stored.disk, SNAPSHOT_DIR, large(), new Map(), WITH_LAST_ZXID);
-      taken.catch(() => {});
-      const steps = stored.simulation.random.integer(10);
-      for (let i = 0; i < steps; i++) await stored.simulation.step();
-      const nodes = Object.keys(found()).sort();
-      whole.add(nodes.length > 0);
+      fixture = new DataDirFixture(seed);
+      await fixture.writeSnapshot(newTree());
+      const snapshotDone = takeSnapshot(fixture.disk, SNAPSHOT_DIR, large(), new Map(), WITH_LAST_ZXID);
+      snapshotDone.catch(() => {});
+      const steps = fixture.simulation.random.integer(10);
+      for (let i = 0; i < steps; i++) await fixture.simulation.step();
+      const nodes = Object.keys(recoveredNodes()).sort();
+      wasLoaded.add(nodes.length > 0);
       if (nodes.length > 0) expect(nodes).toEqual(['/a', '/b', '/c']);
     }
-    expect(whole).toEqual(new Set([true, false]));
+    expect(wasLoaded).toEqual(new Set([true, false]));
   });
 
   test.each(['failWrites', 'failSyncs', 'failNameChanges'] as const)('leaves no file after %s', async (fault) => {
-    await stored.writeSnapshot(newTree());
-    stored.machine.disk.faults[fault] = 1;
-    await expect(stored.writeSnapshot(large())).rejects.toMatchObject({ code: 'EIO' });
+    await fixture.writeSnapshot(newTree());
+    fixture.machine.disk.faults[fault] = 1;
+    await expect(fixture.writeSnapshot(large())).rejects.toMatchObject({ code: 'EIO' });
     expect(names()).toEqual(['snapshot.0']);
-    expect(found()).toEqual({});
+    expect(recoveredNodes()).toEqual({});
   });
 
   test('frees its space if the disk is full', async () => {
-    await stored.writeSnapshot(newTree());
-    const { usedBytes } = stored.machine.disk;
-    stored.machine.disk.faults.limitBytes = usedBytes + 2 * SLICE_BYTES;
-    await expect(stored.writeSnapshot(large())).rejects.toMatchObject({ code: 'ENOSPC' });
-    expect(stored.machine.disk.usedBytes).toBe(usedBytes);
+    await fixture.writeSnapshot(newTree());
+    const { usedBytes } = fixture.machine.disk;
+    fixture.machine.disk.faults.limitBytes = usedBytes + 2 * SLICE_BYTES;
+    await expect(fixture.writeSnapshot(large())).rejects.toMatchObject({ code: 'ENOSPC' });
+    expect(fixture.machine.disk.usedBytes).toBe(usedBytes);
   });
 
   test('is removed at the next startup', () => {
     for (const name of ['unfinished.snapshot.5', 'snapshot.2', 'log.1', 'notes']) {
-      stored.disk.open(`${SNAPSHOT_DIR}/${name}`, 'create').close();
+      fixture.disk.open(`${SNAPSHOT_DIR}/${name}`, 'create').close();
     }
-    removeUnfinishedSnapshots(stored.disk, SNAPSHOT_DIR);
+    removeUnfinishedSnapshots(fixture.disk, SNAPSHOT_DIR);
     expect(names()).toEqual(['log.1', 'notes', 'snapshot.2']);
   });
 
   test('does not prevent startup if it cannot be removed', () => {
-    stored.disk.open(`${SNAPSHOT_DIR}/unfinished.snapshot.5`, 'create').close();
-    stored.machine.disk.faults.failNameChanges = 1;
-    removeUnfinishedSnapshots(stored.disk, SNAPSHOT_DIR);
+    fixture.disk.open(`${SNAPSHOT_DIR}/unfinished.snapshot.5`, 'create').close();
+    fixture.machine.disk.faults.failNameChanges = 1;
+    removeUnfinishedSnapshots(fixture.disk, SNAPSHOT_DIR);
     expect(names()).toEqual(['unfinished.snapshot.5']);
   });
 });

@@ -20,9 +20,9 @@ let machine: SimulatedMachine;
 let disk: Disk;
 let log: TxnLog;
 
-beforeEach(() => begin());
+beforeEach(() => resetSimulation());
 
-function begin(settings: Partial<TxnLogSettings> = {}, seed = 1): void {
+function resetSimulation(settings: Partial<TxnLogSettings> = {}, seed = 1): void {
   simulation = new Simulation({ seed });
   machine = simulation.machine('server');
   disk = machine.world.disk;
@@ -81,7 +81,7 @@ describe('a commit', () => {
   });
 
   test('does not fsync if forceSync is off', async () => {
-    begin({ forceSync: false });
+    resetSimulation({ forceSync: false });
     machine.disk.faults.failSyncs = Number.POSITIVE_INFINITY;
     await write(transaction(1));
     log.append(transaction(2));
@@ -176,7 +176,7 @@ describe('rolling the log', () => {
   });
 
   test('happens at the file size limit, without resetting sizeBytes', async () => {
-    begin({ txnLogSizeLimitBytes: 3000 });
+    resetSimulation({ txnLogSizeLimitBytes: 3000 });
     for (let zxid = 1; zxid <= 6; zxid++) await write(transaction(zxid, 1000));
     expect(files()).toEqual({ 'log.1': [1, 2, 3], 'log.4': [4, 5, 6] });
     const bytesOfSix = log.sizeBytes;
@@ -230,14 +230,14 @@ describe('preallocation', () => {
   });
 
   test.each([0, -1])('is disabled by a step of %i', async (preAllocSizeBytes) => {
-    begin({ preAllocSizeBytes });
+    resetSimulation({ preAllocSizeBytes });
     await write(transaction(1), transaction(2));
     expect(sizeOf('log.1')).toBe(log.sizeBytes);
     expect(files()).toEqual({ 'log.1': [1, 2] });
   });
 
   test('is capped at 128 KiB per step', async () => {
-    begin({ preAllocSizeBytes: 64 * 0x10_0000 });
+    resetSimulation({ preAllocSizeBytes: 64 * 0x10_0000 });
     await write(transaction(1));
     expect(sizeOf('log.1')).toBe(0x2_0000);
   });
@@ -301,13 +301,13 @@ describe('a disk error', () => {
     machine.disk.faults[fault] = 1;
     log.append(transaction(2));
     expect(() => log.commitNow()).toThrow('EIO');
-    const namesThen = disk.list(DIRECTORY);
-    const bytesThen = namesThen.map(sizeOf);
+    const namesAfterFailure = disk.list(DIRECTORY);
+    const sizesAfterFailure = namesAfterFailure.map(sizeOf);
     log.append(transaction(3));
     expect(() => log.commitNow()).toThrow('EIO');
     expect(await failureOf(log.commit())).toMatchObject({ code: 'EIO' });
-    expect(disk.list(DIRECTORY)).toEqual(namesThen);
-    expect(namesThen.map(sizeOf)).toEqual(bytesThen);
+    expect(disk.list(DIRECTORY)).toEqual(namesAfterFailure);
+    expect(namesAfterFailure.map(sizeOf)).toEqual(sizesAfterFailure);
     expect(read(disk, 'log.1').map(({ header }) => header.zxid)).toEqual([1n]);
   });
 
@@ -358,28 +358,28 @@ const action: fc.Arbitrary<Action> = fc.oneof(
 test('any sequence of appends, commits and rolls keeps all committed transactions in correctly named files', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(action, { maxLength: 40 }), fc.constantFrom(0, 1000, 8192), async (actions, step) => {
-      begin({ preAllocSizeBytes: step });
+      resetSimulation({ preAllocSizeBytes: step });
       let appended = 0;
       let committed = 0;
-      for (const does of actions) {
-        if (typeof does === 'number') log.append(transaction(++appended, does));
-        else if (does === 'roll') log.roll();
+      for (const nextAction of actions) {
+        if (typeof nextAction === 'number') log.append(transaction(++appended, nextAction));
+        else if (nextAction === 'roll') log.roll();
         else {
-          if (does === 'commit') await commit();
+          if (nextAction === 'commit') await commit();
           else log.commitNow();
           committed = appended;
         }
       }
-      const found = files();
-      expect(Object.values(found).flat()).toEqual(Array.from({ length: committed }, (_, i) => i + 1));
-      for (const [name, zxids] of Object.entries(found)) expect(name).toBe(`log.${zxids[0]?.toString(16)}`);
+      const recovered = files();
+      expect(Object.values(recovered).flat()).toEqual(Array.from({ length: committed }, (_, i) => i + 1));
+      for (const [name, zxids] of Object.entries(recovered)) expect(name).toBe(`log.${zxids[0]?.toString(16)}`);
     }),
     { numRuns: 60 },
   );
 });
 
 describe('a non-blocking log', () => {
-  beforeEach(() => begin({ isNonBlocking: true }));
+  beforeEach(() => resetSimulation({ isNonBlocking: true }));
 
   function append(zxid: number, dataBytes?: number): void {
     const txn = transaction(zxid, dataBytes);
@@ -426,7 +426,7 @@ describe('a non-blocking log', () => {
 
 test('after a power loss at any moment, the log is a prefix that includes every acknowledged transaction', async () => {
   for (let seed = 0; seed < 300; seed++) {
-    begin({ preAllocSizeBytes: 1024, isNonBlocking: seed >= 150 }, seed);
+    resetSimulation({ preAllocSizeBytes: 1024, isNonBlocking: seed >= 150 }, seed);
     let acknowledged = 0;
     let appended = 0;
     simulation.schedule(simulation.random.integer(30), () => machine.crash());
@@ -440,9 +440,9 @@ test('after a power loss at any moment, the log is a prefix that includes every 
     })();
     writing.catch(() => {});
     await simulation.run({ until: () => !machine.isRunning });
-    const found = Object.values(files(machine.restart().disk)).flat();
-    expect(found.length, `seed ${seed}`).toBeGreaterThanOrEqual(acknowledged);
-    expect(found.length).toBeLessThanOrEqual(appended);
-    expect(found).toEqual(found.map((_, i) => i + 1));
+    const recovered = Object.values(files(machine.restart().disk)).flat();
+    expect(recovered.length, `seed ${seed}`).toBeGreaterThanOrEqual(acknowledged);
+    expect(recovered.length).toBeLessThanOrEqual(appended);
+    expect(recovered).toEqual(recovered.map((_, i) => i + 1));
   }
 });

@@ -20,7 +20,7 @@ test('the Raft logs after each leader change', async () => {
   for (const atMs of [39, 79, 139, 219]) {
     await simulation.runFor(startMs + atMs - simulation.nowMs);
     rows.push(
-      nodes.names.map((name) => logText(nodes.persistedBy(name) as unknown as readonly RaftPersistentRecord[])),
+      nodes.names.map((name) => formatLog(nodes.persistedBy(name) as unknown as readonly RaftPersistentRecord[])),
     );
   }
   const header = '| what has happened | zoo1 | zoo2 | zoo3 |';
@@ -29,15 +29,15 @@ test('the Raft logs after each leader change', async () => {
   expect(later).toContain(`| \`zoo3\` leads in term 4 | ${rows[3]?.join(' | ')} |`);
 });
 
-function logText(kept: readonly RaftPersistentRecord[]): string {
-  const log = kept.findLast((entry) => entry.kind === 'log')?.log ?? [];
+function formatLog(records: readonly RaftPersistentRecord[]): string {
+  const log = records.findLast((entry) => entry.kind === 'log')?.log ?? [];
   return log.map(({ term, value }) => `${value} (${term})`).join(', ') || 'nothing';
 }
 
 describeServers('a ZooKeeper watch after a disconnect', (server) => {
   test('reports that something changed, but not each change', async () => {
     await using running = await server.start();
-    await using gate = await startSwitchableProxy(running.port);
+    await using proxy = await startSwitchableProxy(running.port);
     const operator = await connect(`127.0.0.1:${running.port}`);
     for (const [path, data] of [
       ['/payout', ''],
@@ -47,26 +47,26 @@ describeServers('a ZooKeeper watch after a disconnect', (server) => {
     ] as const) {
       await operator.create(path, data);
     }
-    const w1 = await connect(`127.0.0.1:${gate.port}`, { sessionTimeoutMs: 40_000 });
-    const told: string[] = [];
-    let bothTold = (): void => {};
-    const listened = new Promise<void>((resolve) => {
-      bothTold = resolve;
+    const w1 = await connect(`127.0.0.1:${proxy.port}`, { sessionTimeoutMs: 40_000 });
+    const events: string[] = [];
+    let onBothEvents = (): void => {};
+    const bothEvents = new Promise<void>((resolve) => {
+      onBothEvents = resolve;
     });
     const watch = ({ type, path }: { type: string; path: string | null }): void => {
       // The watch also receives connection events, which have no path.
-      if (path !== null && told.push(`${type} ${path}`) === 2) bothTold();
+      if (path !== null && events.push(`${type} ${path}`) === 2) onBothEvents();
     };
     await w1.getData('/payout/currency', { watch });
     await w1.getChildren('/payout/workers', { watch });
-    gate.disconnect();
+    proxy.disconnect();
     await operator.setData('/payout/currency', 'USD');
     await operator.setData('/payout/currency', 'EUR');
     await operator.create('/payout/workers/w3', '10.0.0.3');
     await operator.delete('/payout/workers/w3');
-    gate.forwardTo(running.port);
-    await listened;
-    expect(TEXT.fenceAfter('ZooKeeper tells `w1`').toSorted()).toEqual(told.toSorted());
+    proxy.forwardTo(running.port);
+    await bothEvents;
+    expect(TEXT.fenceAfter('ZooKeeper tells `w1`').toSorted()).toEqual(events.toSorted());
     expect(String((await w1.getData('/payout/currency')).data)).toBe('EUR');
     expect((await w1.getChildren('/payout/workers')).children).toEqual(['w2']);
     await Promise.all([w1.close(), operator.close()]);
@@ -74,8 +74,8 @@ describeServers('a ZooKeeper watch after a disconnect', (server) => {
 });
 
 describeWithPeers([peers.etcd, peers.etcdctl], 'an etcd watch after a disconnect', () => {
-  const commandsAfter = (words: string): string[][] =>
-    TEXT.fenceAfter(words, 'bash').map((line) =>
+  const commandsAfter = (precedingText: string): string[][] =>
+    TEXT.fenceAfter(precedingText, 'bash').map((line) =>
       line
         .replace(/ +#.*$/, '')
         .split(' ')
@@ -88,8 +88,8 @@ describeWithPeers([peers.etcd, peers.etcdctl], 'an etcd watch after a disconnect
     const watch = commands.pop() ?? [];
     for (const command of commands) await etcd.ctl(...command);
     await using watching = etcd.spawnCtl(...watch);
-    const told = await watching.waitFor(/DELETE\n.+\n\n/);
-    expect(TEXT.fenceAfter('etcd tells `w1`')).toEqual(told.trimEnd().split('\n'));
+    const events = await watching.waitFor(/DELETE\n.+\n\n/);
+    expect(TEXT.fenceAfter('etcd tells `w1`')).toEqual(events.trimEnd().split('\n'));
 
     const [compact = [], ...rest] = commandsAfter('forgets what is older');
     await etcd.ctl(...compact);

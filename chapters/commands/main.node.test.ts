@@ -13,27 +13,27 @@ import { programArguments } from '#testing/processes/zoowalk-process.node.js';
 
 const args = programArguments();
 
-let folder: string;
+let dir: string;
 beforeEach(() => {
-  folder = temporaryDirectory('zoowalk Jürgen 测试 ');
+  dir = temporaryDirectory('zoowalk Jürgen 测试 ');
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-const zoowalk = (...own: string[]): Promise<RunResult> =>
-  runProgram(process.execPath, [...args, ...own], { cwd: folder });
+const zoowalk = (...extraArgs: string[]): Promise<RunResult> =>
+  runProgram(process.execPath, [...args, ...extraArgs], { cwd: dir });
 
 interface Started {
   readonly child: ChildProcess;
   readonly port: number;
   /** The output up to and including the startup banner. */
-  readonly greeting: string;
+  readonly banner: string;
   readonly exitCode: Promise<number | null>;
 }
 
 /** Starts `zoowalk server` and waits for its startup banner. */
-function startZoowalk(...own: string[]): Promise<Started> {
-  const child = spawnManaged(process.execPath, [...args, 'server', ...own], {
-    cwd: folder,
+function startZoowalk(...extraArgs: string[]): Promise<Started> {
+  const child = spawnManaged(process.execPath, [...args, 'server', ...extraArgs], {
+    cwd: dir,
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   const exitCode = new Promise<number | null>((resolve) => child.once('exit', resolve));
@@ -43,7 +43,7 @@ function startZoowalk(...own: string[]): Promise<Started> {
       output?.on('data', (text) => {
         printed += text;
         const [, port] = /Serving ZooKeeper clients on (?:localhost|127\.0\.0\.1):(\d+)/.exec(printed) ?? [];
-        if (port !== undefined) resolve({ child, port: Number(port), greeting: printed, exitCode });
+        if (port !== undefined) resolve({ child, port: Number(port), banner: printed, exitCode });
       });
     }
     void exitCode.then((code) => reject(new Error(`the server exited with ${code}:\n${printed}`)));
@@ -52,27 +52,23 @@ function startZoowalk(...own: string[]): Promise<Started> {
 
 describe('zoowalk server', { timeout: HANG_TIMEOUT_MS }, () => {
   test('without a zoo.cfg, uses ./zoowalk-data, prints a banner and stops on SIGTERM', async () => {
-    const { child, port, greeting, exitCode } = await startZoowalk(
-      '-DclientPort=0',
-      '-D',
-      '4lw.commands.whitelist=ruok',
-    );
-    expect(greeting).toContain(`Data: ${diskPath(folder, 'zoowalk-data')}\n`);
-    expect(greeting).toContain(`Try:  npx zoowalk cli -server localhost:${port}\n`);
-    expect(greeting.split('\n').filter((line) => line.length > 80 && !line.startsWith('Data:'))).toEqual([]);
+    const { child, port, banner, exitCode } = await startZoowalk('-DclientPort=0', '-D', '4lw.commands.whitelist=ruok');
+    expect(banner).toContain(`Data: ${diskPath(dir, 'zoowalk-data')}\n`);
+    expect(banner).toContain(`Try:  npx zoowalk cli -server localhost:${port}\n`);
+    expect(banner.split('\n').filter((line) => line.length > 80 && !line.startsWith('Data:'))).toEqual([]);
     expect(await sendFourLetterWord(port, 'ruok')).toBe('imok');
-    expect(readFileSync(join(folder, 'zoowalk-data/.gitignore'), 'utf8')).toBe('*\n');
+    expect(readFileSync(join(dir, 'zoowalk-data/.gitignore'), 'utf8')).toBe('*\n');
     child.kill('SIGTERM');
     expect(await exitCode).toBe(exitStatusAfter('SIGTERM').exitCode);
   });
 
   test('reads a zoo.cfg as ISO 8859-1', async () => {
-    const file = join(folder, 'zoo.cfg');
+    const file = join(dir, 'zoo.cfg');
     writeFileSync(file, `dataDir=d\\u00e4t\xe4\nclientPort=0\nclientPortAddress=127.0.0.1\n`, 'latin1');
-    const { child, greeting, exitCode } = await startZoowalk(file);
-    expect(greeting).toContain('Serving ZooKeeper clients on 127.0.0.1:');
-    expect(existsSync(join(folder, 'dätä'))).toBe(true);
-    expect(existsSync(join(folder, 'zoowalk-data'))).toBe(false);
+    const { child, banner, exitCode } = await startZoowalk(file);
+    expect(banner).toContain('Serving ZooKeeper clients on 127.0.0.1:');
+    expect(existsSync(join(dir, 'dätä'))).toBe(true);
+    expect(existsSync(join(dir, 'zoowalk-data'))).toBe(false);
     child.kill('SIGINT');
     expect(await exitCode).toBe(exitStatusAfter('SIGINT').exitCode);
   });
@@ -91,14 +87,14 @@ describe('zoowalk server', { timeout: HANG_TIMEOUT_MS }, () => {
     expect(second).toEqual({
       exitCode: 3,
       stdout: '',
-      stderr: `${diskPath(folder, 'zoowalk-data')} is in use by another server, process ${first.child.pid} on ${hostname()}; stop that server or choose a different dataDir\n`,
+      stderr: `${diskPath(dir, 'zoowalk-data')} is in use by another server, process ${first.child.pid} on ${hostname()}; stop that server or choose a different dataDir\n`,
     });
     first.child.kill('SIGKILL');
     await first.exitCode;
     const third = await startZoowalk('-DclientPort=0');
     third.child.kill('SIGTERM');
     expect(await third.exitCode).toBe(exitStatusAfter('SIGTERM').exitCode);
-    expect(readdirSync(join(folder, 'zoowalk-data')).sort()).toEqual(['.gitignore', 'version-2']);
+    expect(readdirSync(join(dir, 'zoowalk-data')).sort()).toEqual(['.gitignore', 'version-2']);
   });
 
   test.skipIf(isWindows)('ignores SIGHUP when it has no terminal', async () => {
@@ -109,16 +105,16 @@ describe('zoowalk server', { timeout: HANG_TIMEOUT_MS }, () => {
   });
 
   test('warns about unknown configuration keys', async () => {
-    writeFileSync(join(folder, 'zoo.cfg'), 'dataDir=data\nclientPort=0\nticktime=5\n');
-    const { child, greeting, exitCode } = await startZoowalk('zoo.cfg');
-    expect(greeting).toMatch(/WARN {2}zoo\.cfg, line 3: ticktime has no effect: unknown or unsupported key\n/);
+    writeFileSync(join(dir, 'zoo.cfg'), 'dataDir=data\nclientPort=0\nticktime=5\n');
+    const { child, banner, exitCode } = await startZoowalk('zoo.cfg');
+    expect(banner).toMatch(/WARN {2}zoo\.cfg, line 3: ticktime has no effect: unknown or unsupported key\n/);
     child.kill('SIGTERM');
     await exitCode;
   });
 
   test('--log-format json makes all output JSON', async () => {
-    const { child, greeting, exitCode } = await startZoowalk('--log-format', 'json', '-DclientPort=0', '-Dticktime=5');
-    const entries = greeting.trimEnd().split('\n');
+    const { child, banner, exitCode } = await startZoowalk('--log-format', 'json', '-DclientPort=0', '-Dticktime=5');
+    const entries = banner.trimEnd().split('\n');
     expect(entries.map((line) => JSON.parse(line))).toMatchObject([
       { level: 'warn', message: expect.stringContaining('-Dticktime has no effect') },
       { level: 'info', message: expect.stringMatching(/^Serving ZooKeeper clients on /) },
@@ -151,9 +147,9 @@ describe('a startup failure prints one line and sets the exit code', { timeout: 
       /^.+\/zoowalk-data\S* does not exist and zookeeper\.datadir\.autocreate is false; create the directory or set the property to true\n$/,
     ],
     [['server', '-DclientPort=0', '-DdataDir=file/data'], 3, /^cannot list .+\/file: not a directory \(ENOTDIR\)\n$/],
-  ])('%j', async (own, exitCode, message) => {
-    writeFileSync(join(folder, 'file'), '');
-    const result = await zoowalk(...own);
+  ])('%j', async (extraArgs, exitCode, message) => {
+    writeFileSync(join(dir, 'file'), '');
+    const result = await zoowalk(...extraArgs);
     expect(result).toMatchObject({ exitCode, stdout: '', stderr: expect.stringMatching(message) });
   });
 
@@ -163,7 +159,7 @@ describe('a startup failure prints one line and sets the exit code', { timeout: 
       other.listen(0, '127.0.0.1', () => resolve((other.address() as { port: number }).port));
     });
     try {
-      mkdirSync(join(folder, 'data'));
+      mkdirSync(join(dir, 'data'));
       const result = await zoowalk('server', `-DclientPort=${port}`, '-DclientPortAddress=127.0.0.1', '-DdataDir=data');
       expect(result).toEqual({
         exitCode: 1,
@@ -171,7 +167,7 @@ describe('a startup failure prints one line and sets the exit code', { timeout: 
         stderr: `cannot listen on 127.0.0.1:${port}: address already in use (EADDRINUSE); set clientPort to a free port\n`,
       });
       await zoowalk('server', `-DclientPort=${port}`, '-DclientPortAddress=127.0.0.1');
-      expect(existsSync(join(folder, 'zoowalk-data'))).toBe(false);
+      expect(existsSync(join(dir, 'zoowalk-data'))).toBe(false);
     } finally {
       other.close();
     }

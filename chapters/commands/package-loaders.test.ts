@@ -27,10 +27,10 @@ afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 const tool = (name: string): string => join(project, 'node_modules/.bin', name);
 
 /** Creates a directory with these files in the consumer project, and returns its path. */
-function folderWith(files: Readonly<Record<string, string>>): string {
-  const folder = mkdtempSync(join(packed.consumer, 'case-'));
-  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-  return folder;
+function createCaseDir(files: Readonly<Record<string, string>>): string {
+  const dir = mkdtempSync(join(packed.consumer, 'case-'));
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(dir, name), text);
+  return dir;
 }
 
 const IMPORT = "import { connect, DiskError, KeeperException, startServer } from 'zoowalk';\n";
@@ -53,7 +53,7 @@ async function use() {
 `;
 
 /** Extracts an example from the page "Use it in your tests". */
-function shownTest(file: string): string {
+function siteExample(file: string): string {
   const page = readFileSync(join(project, 'site/use-it-in-your-tests.md'), 'utf8');
   const [, text] = page.split(` title="${file}"\n`)[1]?.match(/^([\s\S]*?)```/) ?? [];
   if (text === undefined) throw new Error(`the page has no example named ${file}`);
@@ -75,30 +75,37 @@ describe('the package loads in', () => {
       'a.test.mjs',
     ],
     ['vitest', 'a.test.ts', `import { test } from 'vitest';\n${IMPORT}${USE}test('a', use);`, tool('vitest'), 'run'],
-    ['vitest, with the site’s example', 'a.test.ts', shownTest('leader.test.ts'), tool('vitest'), 'run'],
-    ['node:test, with the site’s example', 'a.mjs', shownTest('leader.test.mjs'), process.execPath, '--test', 'a.mjs'],
+    ['vitest, with the site’s example', 'a.test.ts', siteExample('leader.test.ts'), tool('vitest'), 'run'],
+    [
+      'node:test, with the site’s example',
+      'a.mjs',
+      siteExample('leader.test.mjs'),
+      process.execPath,
+      '--test',
+      'a.mjs',
+    ],
   ])('%s', async (_, file, program, command, ...args) => {
-    const { stdout, stderr } = await runOrThrow(command, args, folderWith({ [file]: program }));
+    const { stdout, stderr } = await runOrThrow(command, args, createCaseDir({ [file]: program }));
     expect(`${stdout}${stderr}`).not.toMatch(/warning/i);
   });
 
   test('an ES module bundled by esbuild', async () => {
-    const folder = folderWith({ 'a.ts': `${IMPORT}${USE}await use();` });
+    const dir = createCaseDir({ 'a.ts': `${IMPORT}${USE}await use();` });
     const options = ['--bundle', '--platform=node', '--format=esm', '--outfile=whole.mjs'];
-    await runOrThrow(tool('esbuild'), ['a.ts', ...options], folder);
-    await runOrThrow(process.execPath, ['whole.mjs'], folder);
+    await runOrThrow(tool('esbuild'), ['a.ts', ...options], dir);
+    await runOrThrow(process.execPath, ['whole.mjs'], dir);
   });
 
   test('Jest with its default configuration', async (context) => {
     const jest = await installJest();
     if (jest.missing !== null && !peersAreRequired()) context.skip(`npm cannot install Jest here: ${jest.missing}`);
     expect(jest.missing).toBeNull();
-    const folder = folderWith({
+    const dir = createCaseDir({
       'a.test.js': `${REQUIRE}${USE}test('a', use);`,
-      'shown-by-the-site.test.js': shownTest('leader.test.js'),
+      'shown-by-the-site.test.js': siteExample('leader.test.js'),
       'package.json': '{ "private": true }',
     });
-    const { stderr } = await runOrThrow(process.execPath, [jest.program], folder);
+    const { stderr } = await runOrThrow(process.execPath, [jest.program], dir);
     expect(stderr).toContain('2 passed, 2 total');
     expect(stderr).not.toContain('did not exit');
   });
@@ -109,15 +116,15 @@ describe('the package loads in', () => {
  * others together.
  */
 async function installJest(): Promise<{ program: string; missing: string | null }> {
-  const folder = join(project, 'node_modules/.cache/zoowalk-jest');
-  const program = join(folder, 'node_modules/jest/bin/jest.js');
+  const dir = join(project, 'node_modules/.cache/zoowalk-jest');
+  const program = join(dir, 'node_modules/jest/bin/jest.js');
   // npm writes this file last, so it marks a complete installation.
-  if (existsSync(join(folder, 'node_modules/.package-lock.json'))) return { program, missing: null };
-  mkdirSync(folder, { recursive: true });
-  writeFileSync(join(folder, 'package.json'), '{ "private": true }');
+  if (existsSync(join(dir, 'node_modules/.package-lock.json'))) return { program, missing: null };
+  mkdirSync(dir, { recursive: true });
+  writeFileSync(join(dir, 'package.json'), '{ "private": true }');
   // The date fixes the versions of Jest and of all its dependencies.
   const install = ['install', '--prefer-offline', '--no-audit', '--no-fund', '--before=2026-10-01', 'jest@30'];
-  const { exitCode, stderr } = await runProgram('npm', install, { cwd: folder, timeoutMs: 2 * HANG_TIMEOUT_MS });
+  const { exitCode, stderr } = await runProgram('npm', install, { cwd: dir, timeoutMs: 2 * HANG_TIMEOUT_MS });
   return { program, missing: exitCode === 0 ? null : stderr };
 }
 
@@ -129,9 +136,9 @@ describe('the example in README.md', () => {
     test('payments get unique IDs and use the current settings', async () => {
       await using running = await server.start();
       const address = `127.0.0.1:${running.port}`;
-      const folder = folderWith({ 'payout.mjs': program });
+      const dir = createCaseDir({ 'payout.mjs': program });
       const pay = async (): Promise<string[]> => {
-        const { stdout, stderr } = await runOrThrow(process.execPath, ['payout.mjs', address], folder);
+        const { stdout, stderr } = await runOrThrow(process.execPath, ['payout.mjs', address], dir);
         expect(stderr).toBe('');
         return stdout.trimEnd().split('\n');
       };
@@ -144,7 +151,7 @@ describe('the example in README.md', () => {
       const payments = paid.map((line) => /^payment (\d{18}): (100 ... for .+)$/.exec(line)?.slice(1) ?? line);
       expect(new Set(payments.map(([id]) => id)).size).toBe(6);
       const both = (currency: string) => ['alice', 'bob'].map((payee) => `100 ${currency} for ${payee}`);
-      expect(payments.map(([, what]) => what)).toEqual([...both('EUR'), ...both('EUR'), ...both('CHF')]);
+      expect(payments.map(([, description]) => description)).toEqual([...both('EUR'), ...both('EUR'), ...both('CHF')]);
     });
   });
 });
@@ -157,7 +164,7 @@ test('startEnsemble runs its members from the installed package', async () => {
     console.log(await client.create('/a'));
     await client.close();
     await zoo.close();`;
-  const { stdout } = await runOrThrow(process.execPath, ['a.mjs'], folderWith({ 'a.mjs': program }));
+  const { stdout } = await runOrThrow(process.execPath, ['a.mjs'], createCaseDir({ 'a.mjs': program }));
   expect(stdout).toBe('/a\n');
 });
 
@@ -167,7 +174,7 @@ test('import and require expose the same objects for every export', async () => 
     import * as imported from 'zoowalk';
     const required = createRequire(import.meta.url)('zoowalk');
     console.log(Object.keys(required).filter((name) => required[name] === imported[name]).join());`;
-  const { stdout } = await runOrThrow(process.execPath, ['a.mjs'], folderWith({ 'a.mjs': program }));
+  const { stdout } = await runOrThrow(process.execPath, ['a.mjs'], createCaseDir({ 'a.mjs': program }));
   expect(stdout.trim().split(',').sort()).toEqual(Object.keys(sources).sort());
 });
 
@@ -214,27 +221,27 @@ describe('a strict TypeScript program compiles and runs with', () => {
     // What `module: commonjs` meant before TypeScript 6.
     { module: 'commonjs', moduleResolution: 'node10', extension: 'ts', ignoreDeprecations: '6.0' },
   ];
-  const folderOf = ({ moduleResolution, extension }: (typeof cases)[number]) =>
+  const dirOf = ({ moduleResolution, extension }: (typeof cases)[number]) =>
     join(packed.consumer, `${moduleResolution}-${extension}`);
 
   // Build all cases in one run, because most of the time goes into loading the Node.js and standard library
   // declarations.
   beforeAll(async () => {
     for (const options of cases) {
-      const { extension, ...own } = options;
+      const { extension, ...moduleOptions } = options;
       // Check the package's own declarations only once, because that also checks those of Node.js.
       const skipLibCheck = options !== cases[1];
-      const config = { compilerOptions: { ...STRICT, ...own, skipLibCheck }, files: [`a.${extension}`] };
-      mkdirSync(folderOf(options));
-      writeFileSync(join(folderOf(options), `a.${extension}`), PROGRAM);
-      writeFileSync(join(folderOf(options), 'tsconfig.json'), JSON.stringify(config));
+      const config = { compilerOptions: { ...STRICT, ...moduleOptions, skipLibCheck }, files: [`a.${extension}`] };
+      mkdirSync(dirOf(options));
+      writeFileSync(join(dirOf(options), `a.${extension}`), PROGRAM);
+      writeFileSync(join(dirOf(options), 'tsconfig.json'), JSON.stringify(config));
     }
-    await runOrThrow(tool('tsc'), ['--build', ...cases.map(folderOf)], packed.consumer);
+    await runOrThrow(tool('tsc'), ['--build', ...cases.map(dirOf)], packed.consumer);
   });
 
   test.each(cases)('module $module, moduleResolution $moduleResolution: a .$extension file', async (options) => {
     const compiled = `a.${options.extension.replace('ts', 'js')}`;
-    const { stdout } = await runOrThrow(process.execPath, [compiled], folderOf(options));
+    const { stdout } = await runOrThrow(process.execPath, [compiled], dirOf(options));
     expect(stdout).toBe('/job-0000000000 x 0 /a check true\n');
   });
 });

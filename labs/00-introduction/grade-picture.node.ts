@@ -7,7 +7,7 @@ import { EventEmitter, once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { startServer } from '#commands/server/start-server.node.js';
-import { paint, say, startWorker } from './grade-workers.node.js';
+import { paint, printLine, startWorker } from './grade-workers.node.js';
 
 const SESSION_TIMEOUT_MS = 2000;
 /** The number of payments to show before and after the leader is killed. */
@@ -68,8 +68,8 @@ async function killPayer(): Promise<void> {
   const ended = once(worker, 'close');
   worker.kill('SIGKILL');
   await ended;
-  say(name, paint.bad(`is killed. Its session will expire in about ${SESSION_TIMEOUT_MS / 1000} s.`));
+  printLine(name, paint.bad(`is killed. Its session will expire in about ${SESSION_TIMEOUT_MS / 1000} s.`));
   await once(payments, 'payment');
-  say(name, 'restarted, and is waiting for leadership');
+  printLine(name, 'restarted, and is waiting for leadership');
   start(name);
 }

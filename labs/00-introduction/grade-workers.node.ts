@@ -24,12 +24,12 @@ export function startWorker(
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   createInterface({ input: worker.stdout as Readable }).on('line', (line) => {
-    say(name, line);
+    printLine(name, line);
     onLine();
   });
   return worker;
 }
 
-export function say(name: string, text: string): void {
+export function printLine(name: string, text: string): void {
   console.log(`  ${paint.bold(name)}  ${text}`);
 }

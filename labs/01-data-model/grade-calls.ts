@@ -24,14 +24,14 @@ const GAPS = {
 } as const;
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 
-const FOLDERS = ['/a', '/b'];
+const PARENTS = ['/a', '/b'];
 /** Only leaves get an owner, because an ephemeral node cannot have children. */
 const LEAVES = ['/a/x', '/a/y', '/b/x', '/c'];
 const OWNERS = [NO_SESSION, ALICE, ALICE, BOB, CONTAINER_OWNER, ttlOwner(1000)];
 const ACLS = [null, [...READ_ACL_UNSAFE], [...CREATOR_ALL_ACL]];
 /** 2^30 overflows a signed 32-bit int when `stat` doubles it. */
 const COUNTS = [0, 1, 2, 3, 4, 2 ** 30];
-const LATEST = 12;
+const MAX_ZXID = 12;
 
 interface Step {
   readonly call: keyof typeof GAPS;
@@ -48,56 +48,56 @@ interface Step {
   readonly paths: readonly string[] | null;
 }
 
-interface Table {
+interface Fixture {
   readonly test: TreeUnderTest;
-  heard: string[];
+  events: string[];
 }
 
-export const TREE_GAME: ComparisonSpec<TreeModule, Table, Step> = {
+export const TREE_COMPARISON: ComparisonSpec<TreeModule, Fixture, Step> = {
   setup: ({ DataTree }, attempt) => {
-    const table: Table = { test: new TreeUnderTest(attempt, DataTree), heard: [] };
-    table.test.tree.listener = listenerOf(table);
-    return table;
+    const fixture: Fixture = { test: new TreeUnderTest(attempt, DataTree), events: [] };
+    fixture.test.tree.listener = listenerOf(fixture);
+    return fixture;
   },
   generate: (random) => {
-    const path = oneOf(random, [...FOLDERS, ...LEAVES]);
+    const path = oneOf(random, [...PARENTS, ...LEAVES]);
     return {
       call: oneOf(random, CALLS),
       path,
       owner: LEAVES.includes(path) ? oneOf(random, OWNERS) : NO_SESSION,
       data: oneOf(random, [null, '', 'batch=100 €']),
       acl: oneOf(random, ACLS),
-      at: 1 + random.integer(LATEST),
+      at: 1 + random.integer(MAX_ZXID),
       count: oneOf(random, COUNTS),
       parentCVersion: random.integer(5) - 1,
       paths: random.integer(4) === 0 ? null : LEAVES.filter(() => random.withProbability(1 / 2)),
     };
   },
   gapOf: ({ call }) => GAPS[call],
-  apply: (table, step) => {
-    table.heard = [];
+  apply: (fixture, step) => {
+    fixture.events = [];
     try {
-      return play(table.test, step);
+      return applyStep(fixture.test, step);
     } catch (error) {
       if (error instanceof KeeperException) return errorCodeName(error.code);
       throw error;
     }
   },
-  observe: ({ test: { tree }, heard }) => {
-    const numbers: Record<string, Record<string, unknown>> = {};
+  observe: ({ test: { tree }, events }) => {
+    const fields: Record<string, Record<string, unknown>> = {};
     for (const [path, node] of tree.entries()) {
       if (path.startsWith('/zookeeper')) continue;
-      for (const [name, value] of Object.entries({ ...tree.stat(node), ACL: rightsOf(tree.acl(node)) })) {
-        numbers[name] ??= {};
-        numbers[name][path] = typeof value === 'bigint' ? `0x${hex(value)}` : value;
+      for (const [name, value] of Object.entries({ ...tree.stat(node), ACL: formatAcl(tree.acl(node)) })) {
+        fields[name] ??= {};
+        fields[name][path] = typeof value === 'bigint' ? `0x${hex(value)}` : value;
       }
     }
-    const lists = [...tree.acls.entries()].map(({ acl }) => rightsOf(acl)).sort();
-    return { 'listener events': heard, ...numbers, 'cached ACLs': lists };
+    const cachedAcls = [...tree.acls.entries()].map(({ acl }) => formatAcl(acl)).sort();
+    return { 'listener events': events, ...fields, 'cached ACLs': cachedAcls };
   },
 };
 
-function play(test: TreeUnderTest, step: Step): unknown {
+function applyStep(test: TreeUnderTest, step: Step): unknown {
   const { call, path, owner, data, acl, at, count, parentCVersion, paths } = step;
   switch (call) {
     case 'restoreNode':
@@ -112,19 +112,20 @@ function play(test: TreeUnderTest, step: Step): unknown {
       return test.delete(path, at);
     case 'killSession': {
       // The contract does not specify what happens if another owner's node has replaced a listed one, so skip those.
-      const isItsOwn = (node: DataNode | undefined): boolean => node === undefined || node.ephemeralOwner === ALICE;
-      return test.killSession(ALICE, paths?.filter((each) => isItsOwn(test.tree.get(each))) ?? null);
+      const isOwnedOrAbsent = (node: DataNode | undefined): boolean =>
+        node === undefined || node.ephemeralOwner === ALICE;
+      return test.killSession(ALICE, paths?.filter((each) => isOwnedOrAbsent(test.tree.get(each))) ?? null);
     }
   }
 }
 
-const listenerOf = (table: Table): TreeListener => ({
+const listenerOf = (fixture: Fixture): TreeListener => ({
   nodeCreated: (path, zxid, acl, parentAcl) =>
-    table.heard.push(`created ${path}, ${zxid}: ${rightsOf(acl)}; its parent: ${rightsOf(parentAcl)}`),
+    fixture.events.push(`created ${path}, ${zxid}: ${formatAcl(acl)}; its parent: ${formatAcl(parentAcl)}`),
   nodeDeleted: (path, zxid, acl, parentAcl) =>
-    table.heard.push(`deleted ${path}, ${zxid}: ${rightsOf(acl)}; its parent: ${rightsOf(parentAcl)}`),
-  dataChanged: (path, zxid, acl) => table.heard.push(`changed ${path}, ${zxid}: ${rightsOf(acl)}`),
+    fixture.events.push(`deleted ${path}, ${zxid}: ${formatAcl(acl)}; its parent: ${formatAcl(parentAcl)}`),
+  dataChanged: (path, zxid, acl) => fixture.events.push(`changed ${path}, ${zxid}: ${formatAcl(acl)}`),
 });
 
-const rightsOf = (acl: readonly ACL[] | null): string =>
+const formatAcl = (acl: readonly ACL[] | null): string =>
   acl === null ? 'the open ACL' : acl.map(({ perms, id }) => `${id.scheme} has ${perms}`).join(', ');

@@ -9,7 +9,7 @@ import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
 /** The Stat fields except the two timestamps. */
-type Numbers = { -readonly [name in Exclude<keyof Stat, 'ctime' | 'mtime'>]: Stat[name] };
+type StatFields = { -readonly [name in Exclude<keyof Stat, 'ctime' | 'mtime'>]: Stat[name] };
 
 const MODES = [
   CreateMode.persistent,
@@ -27,32 +27,32 @@ const DATA = [null, '', 'batch=100', 'batch=200'];
 export async function randomOperations(attempt: SimulatedAttempt, count: number): Promise<void> {
   const { zoo, random } = attempt;
   const client = await zoo.settle(zoo.connect('alice'));
-  const ledger = new Ledger(attempt, client);
+  const model = new StatModel(attempt, client);
   for (let i = 0; i < count; i++) {
-    const leaf = ledger.anyOf((_, { numChildren }) => numChildren === 0);
+    const leaf = model.randomPath((_, { numChildren }) => numChildren === 0);
     switch (random.integer(5)) {
       case 0:
       case 1:
-        await ledger.create(pick(random, MODES), pick(random, DATA));
+        await model.create(pick(random, MODES), pick(random, DATA));
         break;
       case 2:
-        if (leaf) await ledger.delete(leaf);
+        if (leaf) await model.delete(leaf);
         break;
       case 3:
-        if (leaf) await ledger.setData(leaf, pick(random, DATA));
+        if (leaf) await model.setData(leaf, pick(random, DATA));
         break;
       default:
-        if (leaf) await ledger.setAcl(leaf);
+        if (leaf) await model.setAcl(leaf);
     }
   }
-  await ledger.checkAll();
+  await model.checkAll();
 }
 
 /** Issues requests and tracks the expected Stat of every node. */
-class Ledger {
+class StatModel {
   private readonly attempt: SimulatedAttempt;
   private readonly client: ZooKeeper;
-  private readonly nodes = new Map<string, Numbers>();
+  private readonly nodes = new Map<string, StatFields>();
   /** The paths of ephemeral nodes, which cannot have children. */
   private readonly childless = new Set<string>();
   private creates = 0;
@@ -62,17 +62,17 @@ class Ledger {
     this.client = client;
   }
 
-  anyOf(isMeant: (path: string, numbers: Numbers) => boolean): string | undefined {
-    const paths = [...this.nodes].filter(([path, numbers]) => isMeant(path, numbers)).map(([path]) => path);
+  randomPath(predicate: (path: string, fields: StatFields) => boolean): string | undefined {
+    const paths = [...this.nodes].filter(([path, fields]) => predicate(path, fields)).map(([path]) => path);
     return paths.length === 0 ? undefined : pick(this.attempt.random, paths);
   }
 
   async create(mode: CreateMode, data: string | null): Promise<void> {
     const { zoo } = this.attempt;
-    const parent = this.anyOf((path) => !this.childless.has(path)) ?? '';
-    const asked = `${parent}/n${++this.creates}${isSequential(mode) ? '-' : ''}`;
+    const parent = this.randomPath((path) => !this.childless.has(path)) ?? '';
+    const requestedPath = `${parent}/n${++this.creates}${isSequential(mode) ? '-' : ''}`;
     const options = isTtl(mode) ? { mode, ttlMs: 1_000_000 } : { mode };
-    const { path, stat } = await zoo.settle(this.client.createWithStat(asked, data, options));
+    const { path, stat } = await zoo.settle(this.client.createWithStat(requestedPath, data, options));
     if (isEphemeral(mode)) this.childless.add(path);
     const zxid = this.lastZxid;
     this.nodes.set(path, {
@@ -100,17 +100,17 @@ class Ledger {
 
   async setData(path: string, data: string | null): Promise<void> {
     const stat = await this.attempt.zoo.settle(this.client.setData(path, data));
-    const numbers = this.nodes.get(path) as Numbers;
-    numbers.version++;
-    numbers.mzxid = this.lastZxid;
-    numbers.dataLength = data?.length ?? 0;
+    const fields = this.nodes.get(path) as StatFields;
+    fields.version++;
+    fields.mzxid = this.lastZxid;
+    fields.dataLength = data?.length ?? 0;
     this.compare(path, stat, `after setData to ${data === null ? 'null' : `'${data}'`}`);
     await this.check(parentOf(path), `after setData of ${path}`);
   }
 
   async setAcl(path: string): Promise<void> {
     const stat = await this.attempt.zoo.settle(this.client.setACL(path, OPEN_ACL_UNSAFE));
-    (this.nodes.get(path) as Numbers).aversion++;
+    (this.nodes.get(path) as StatFields).aversion++;
     this.compare(path, stat, 'after setACL');
   }
 
@@ -138,16 +138,17 @@ class Ledger {
   }
 
   private compare(path: string, stat: Stat, when: string): void {
-    const expected = this.nodes.get(path) as Numbers;
-    const wrong = (Object.keys(expected) as (keyof Numbers)[]).filter((name) => stat[name] !== expected[name]);
-    if (wrong.length === 0) return;
-    const text = (numbers: Numbers): string => wrong.map((name) => `${name} ${shownNumber(numbers[name])}`).join(', ');
+    const expected = this.nodes.get(path) as StatFields;
+    const mismatched = (Object.keys(expected) as (keyof StatFields)[]).filter((name) => stat[name] !== expected[name]);
+    if (mismatched.length === 0) return;
+    const text = (fields: StatFields): string =>
+      mismatched.map((name) => `${name} ${formatField(fields[name])}`).join(', ');
     this.attempt.fail(text(expected), text(stat), `the Stat of ${path} ${when}`);
   }
 }
 
 /** Formats zxids and session ids in hex, as the diagram does. */
-export const shownNumber = (value: bigint | number): string =>
+export const formatField = (value: bigint | number): string =>
   typeof value === 'bigint' ? `0x${hex(value)}` : String(value);
 
 export const parentOf = (path: string): string => path.slice(0, path.lastIndexOf('/'));

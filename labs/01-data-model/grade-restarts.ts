@@ -14,7 +14,7 @@ import { bufferSource } from '#20-data-files/io/byte-source.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
 import type { NodeView } from '#simulator/cluster/server/data-views.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
-import { pick, shownNumber, shuffled } from './grade-clients.js';
+import { formatField, pick, shuffled } from './grade-clients.js';
 
 /** A snapshot starts after between half this many and this many transactions. */
 const SNAP_COUNT = 60;
@@ -23,17 +23,17 @@ const LARGE_BYTES = 300_000;
 const EARLY = ['/early0', '/early1', '/early2'];
 const LATE = ['/late0', '/late1', '/late2'];
 
-export type Work = (stage: Stage) => Promise<void>;
+export type Workload = (stage: WorkloadContext) => Promise<void>;
 
-interface Stage {
+interface WorkloadContext {
   readonly attempt: SimulatedAttempt;
   /** The writers. Each may own ephemeral nodes under all six parents. */
   readonly clients: readonly ZooKeeper[];
-  isSnapshotBegun(): boolean;
+  isSnapshotStarted(): boolean;
   isSnapshotDone(): boolean;
 }
 
-export async function expectTheSameAfterRestart(attempt: SimulatedAttempt, work: Work): Promise<void> {
+export async function expectSameTreeAfterRestart(attempt: SimulatedAttempt, workload: Workload): Promise<void> {
   const zoo = attempt.server({ config: { snapCount: SNAP_COUNT } });
   let snapshot: 'none' | 'begun' | 'done' = 'none';
   await zoo.settle(zoo.start());
@@ -55,10 +55,10 @@ export async function expectTheSameAfterRestart(attempt: SimulatedAttempt, work:
       attempt.record('the snapshot completes');
     }
   });
-  await work({
+  await workload({
     attempt,
     clients,
-    isSnapshotBegun: () => snapshot !== 'none',
+    isSnapshotStarted: () => snapshot !== 'none',
     isSnapshotDone: () => snapshot === 'done',
   });
   const before = zoo.nodes();
@@ -68,9 +68,9 @@ export async function expectTheSameAfterRestart(attempt: SimulatedAttempt, work:
 }
 
 /** All clients create, update and delete nodes under all six parents, in bursts, until the snapshot completes. */
-export async function busyWriters({ attempt, clients, isSnapshotDone }: Stage): Promise<void> {
+export async function busyWriters({ attempt, clients, isSnapshotDone }: WorkloadContext): Promise<void> {
   const { zoo, random } = attempt;
-  for (let burst = 0; burst < MOST_BURSTS && !isSnapshotDone(); burst++) {
+  for (let burst = 0; burst < MAX_BURSTS && !isSnapshotDone(); burst++) {
     const requests: Promise<unknown>[] = [];
     for (const client of clients) for (let i = 0; i < 3; i++) requests.push(write(client));
     await zoo.settle(Promise.allSettled(requests));
@@ -98,7 +98,12 @@ export async function busyWriters({ attempt, clients, isSnapshotDone }: Stage): 
 }
 
 /** Closes sessions one after another during the snapshot. Each owns a node under all six parents. */
-export async function sessionsThatEnd({ attempt, clients, isSnapshotBegun, isSnapshotDone }: Stage): Promise<void> {
+export async function closingSessions({
+  attempt,
+  clients,
+  isSnapshotStarted,
+  isSnapshotDone,
+}: WorkloadContext): Promise<void> {
   const { zoo, random } = attempt;
   const [alice, ...others] = clients as [ZooKeeper, ...ZooKeeper[]];
   const parents = [...EARLY, ...LATE];
@@ -107,8 +112,8 @@ export async function sessionsThatEnd({ attempt, clients, isSnapshotBegun, isSna
       await zoo.settle(client.create(`${parent}/worker${index}`, '', { mode: CreateMode.ephemeral }));
     }
   }
-  for (let i = 0; !isSnapshotBegun() && i < SNAP_COUNT; i++) await zoo.settle(alice.setData('/early0', ''));
-  if (!isSnapshotBegun()) throw new Error('no snapshot was started');
+  for (let i = 0; !isSnapshotStarted() && i < SNAP_COUNT; i++) await zoo.settle(alice.setData('/early0', ''));
+  if (!isSnapshotStarted()) throw new Error('no snapshot was started');
   for (const client of others) {
     await zoo.simulation.runFor(1 + random.integer(15));
     attempt.record('a client that owns a node under each of the six parents closes its session');
@@ -117,18 +122,18 @@ export async function sessionsThatEnd({ attempt, clients, isSnapshotBegun, isSna
   await zoo.simulation.runUntil(isSnapshotDone);
 }
 
-const MOST_BURSTS = 400;
+const MAX_BURSTS = 400;
 
 function compare(attempt: SimulatedAttempt, before: readonly NodeView[], after: readonly NodeView[]): void {
   const paths = (nodes: readonly NodeView[]): string[] => nodes.map(({ path }) => path);
   attempt.equal(paths(after), paths(before), 'the paths after the restart');
   for (const [index, { path, stat, data }] of before.entries()) {
     const now = after[index] as NodeView;
-    const wrong = (Object.keys(stat) as (keyof Stat)[]).filter((name) => stat[name] !== now.stat[name]);
-    const text = (numbers: Stat): string => wrong.map((name) => `${name} ${shownNumber(numbers[name])}`).join(', ');
-    if (wrong.length > 0) {
-      const why = wrong.includes('pzxid') ? ` (transaction ${transaction(attempt, stat.pzxid)})` : '';
-      attempt.fail(text(stat) + why, text(now.stat), `the Stat of ${path} after the restart`);
+    const mismatched = (Object.keys(stat) as (keyof Stat)[]).filter((name) => stat[name] !== now.stat[name]);
+    const text = (fields: Stat): string => mismatched.map((name) => `${name} ${formatField(fields[name])}`).join(', ');
+    if (mismatched.length > 0) {
+      const detail = mismatched.includes('pzxid') ? ` (transaction ${transaction(attempt, stat.pzxid)})` : '';
+      attempt.fail(text(stat) + detail, text(now.stat), `the Stat of ${path} after the restart`);
     }
     attempt.equal(now.data?.length, data?.length, `the data of ${path} after the restart`);
   }
@@ -143,8 +148,8 @@ function transaction({ zoo }: SimulatedAttempt, zxid: bigint): string {
     for (const { transaction: txn } of readTxnLog(bufferSource(path, bytes))) {
       if (txn.header.zxid !== zxid) continue;
       const { type, record } = txn.body;
-      const what = record !== null && 'path' in record ? record.path : `of session 0x${hex(txn.header.clientId)}`;
-      return `0x${hex(zxid)} was ${opCodeName(type)} ${what}`;
+      const subject = record !== null && 'path' in record ? record.path : `of session 0x${hex(txn.header.clientId)}`;
+      return `0x${hex(zxid)} was ${opCodeName(type)} ${subject}`;
     }
   }
   return `0x${hex(zxid)}`;

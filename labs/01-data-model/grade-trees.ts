@@ -13,7 +13,7 @@ import type { Attempt } from '../runner/checks/attempt.js';
 export const ALICE = sessionId(0x100000000000001n);
 export const BOB = sessionId(0x100000000000002n);
 
-type Numbers = Partial<{ -readonly [name in keyof Stat]: Stat[name] | number }>;
+type StatFields = Partial<{ -readonly [name in keyof Stat]: Stat[name] | number }>;
 
 /** By default, transactions get the zxids 1, 2, 3 and so on, and the times 1000, 2000, 3000. */
 export class TreeUnderTest {
@@ -30,11 +30,11 @@ export class TreeUnderTest {
   // ------------------------------------------------------------------------------------------ operations
 
   /** Inserts a node as if from a snapshot, which does not depend on any gap. */
-  restore(path: string, numbers: Numbers = {}, data: string | null = ''): DataNode {
-    const given = Object.entries(numbers).map(([name, value]) => `${name} ${shown(name, value)}`);
-    const text = `${data === null ? 'null data' : `data '${data}'`}${given.map((each) => `, ${each}`).join('')}`;
+  restore(path: string, fields: StatFields = {}, data: string | null = ''): DataNode {
+    const formattedFields = Object.entries(fields).map(([name, value]) => `${name} ${formatField(name, value)}`);
+    const text = `${data === null ? 'null data' : `data '${data}'`}${formattedFields.map((each) => `, ${each}`).join('')}`;
     this.attempt.record(`restore ${path} from a snapshot with ${text}`);
-    const stat = { ...newStat(zxid(0n), 0, NO_SESSION), ...withZxids(numbers) };
+    const stat = { ...newStat(zxid(0n), 0, NO_SESSION), ...withZxids(fields) };
     const node = new DataNode(data === null ? null : Buffer.from(data), this.tree.acls.acquire(null), stat);
     this.tree.restoreNode(path, node);
     return node;
@@ -45,9 +45,9 @@ export class TreeUnderTest {
     { data = '', owner = NO_SESSION, acl = null as ACL[] | null, parentCVersion = 1, at = this.lastZxid + 1 } = {},
   ): DataNode {
     this.lastZxid = at;
-    const whose = owner === NO_SESSION ? '' : `, ephemeralOwner 0x${hex(owner)}`;
+    const ownerSuffix = owner === NO_SESSION ? '' : `, ephemeralOwner 0x${hex(owner)}`;
     this.attempt.record(
-      `createNode('${path}', '${data}', …) in transaction ${at}${whose}, with parentCVersion ${parentCVersion}`,
+      `createNode('${path}', '${data}', …) in transaction ${at}${ownerSuffix}, with parentCVersion ${parentCVersion}`,
     );
     const stat = newStat(zxid(BigInt(at)), at * 1000, owner);
     return this.tree.createNode(path, Buffer.from(data), acl, stat, parentCVersion);
@@ -76,22 +76,24 @@ export class TreeUnderTest {
 
   killSession(owner: SessionId, paths: readonly string[] | null): string[] {
     const at = ++this.lastZxid;
-    const named = paths === null ? 'null' : `[${paths.join(', ')}]`;
-    this.attempt.record(`killSession(0x${hex(owner)}, ${named}) in transaction ${at}`);
+    const formattedPaths = paths === null ? 'null' : `[${paths.join(', ')}]`;
+    this.attempt.record(`killSession(0x${hex(owner)}, ${formattedPaths}) in transaction ${at}`);
     return this.tree.killSession(owner, paths, zxid(BigInt(at)));
   }
 
   // ------------------------------------------------------------------------------------------ assertions
 
   /** Asserts the given fields of the Stat that clients see. */
-  expectStat(path: string, expected: Numbers): void {
+  expectStat(path: string, expected: StatFields): void {
     const node = this.tree.get(path);
     if (node === undefined) this.attempt.fail(`a node ${path}`, 'no such node');
     const stat = this.tree.stat(node);
-    const wrong = Object.entries(withZxids(expected)).filter(([name, value]) => stat[name as keyof Stat] !== value);
-    if (wrong.length === 0) return;
-    const text = (numberOf: (name: string) => unknown): string =>
-      wrong.map(([name]) => `${name} ${shown(name, numberOf(name))}`).join(', ');
+    const mismatched = Object.entries(withZxids(expected)).filter(
+      ([name, value]) => stat[name as keyof Stat] !== value,
+    );
+    if (mismatched.length === 0) return;
+    const text = (fieldOf: (name: string) => unknown): string =>
+      mismatched.map(([name]) => `${name} ${formatField(name, fieldOf(name))}`).join(', ');
     this.attempt.fail(
       text((name) => expected[name as keyof Stat]),
       text((name) => stat[name as keyof Stat]),
@@ -102,8 +104,8 @@ export class TreeUnderTest {
   /** Asserts which nodes exist, ignoring the reserved ones. */
   expectPaths(...expected: string[]): void {
     const paths = [...this.tree.entries()].map(([path]) => path);
-    const own = paths.filter((path) => path !== '/' && !path.startsWith('/zookeeper'));
-    this.attempt.equal(own, expected, 'the paths in the tree');
+    const userPaths = paths.filter((path) => path !== '/' && !path.startsWith('/zookeeper'));
+    this.attempt.equal(userPaths, expected, 'the paths in the tree');
   }
 
   expectError(run: () => unknown, code: ErrorCode): void {
@@ -123,11 +125,11 @@ export class TreeUnderTest {
 const ZXIDS = new Set(['czxid', 'mzxid', 'pzxid']);
 
 /** Converts zxids, which the checks write as plain numbers, to bigints. */
-const withZxids = (numbers: Numbers): Partial<Stat> =>
+const withZxids = (fields: StatFields): Partial<Stat> =>
   Object.fromEntries(
-    Object.entries(numbers).map(([name, value]) => [name, ZXIDS.has(name) ? BigInt(value) : value]),
+    Object.entries(fields).map(([name, value]) => [name, ZXIDS.has(name) ? BigInt(value) : value]),
   ) as Partial<Stat>;
 
-function shown(name: string, value: unknown): string {
+function formatField(name: string, value: unknown): string {
   return name === 'ephemeralOwner' && typeof value === 'bigint' ? `0x${hex(value)}` : String(value);
 }

@@ -7,12 +7,12 @@ import { NO_SESSION, type SessionId, sessionId, zxid } from '#06-network-protoco
 import { slope } from '../runner/checks/bench-checks.js';
 
 /** The number of sessions to close, which is the same at every tree size. */
-const ENDED_SESSIONS = 500;
+const CLOSED_SESSIONS = 500;
 const DATA = Buffer.from('batch=100');
 /** A session that owns nodes and stays open. */
-const THERE = sessionId(0x200000000000001n);
+const LIVE_SESSION = sessionId(0x200000000000001n);
 
-class Grower {
+class TreeBuilder {
   readonly tree = DataTree.fresh({ extendedTypes: false });
   private lastZxid = 0n;
 
@@ -28,7 +28,7 @@ class Grower {
     this.tree.deleteNode(path, zxid(++this.lastZxid));
   }
 
-  end(owner: SessionId): void {
+  closeSession(owner: SessionId): void {
     this.tree.killSession(owner, [...this.tree.ephemerals(owner)], zxid(++this.lastZxid));
   }
 }
@@ -39,15 +39,15 @@ const pathsOf = (count: number): string[] => Array.from({ length: count }, (_, i
  * Returns a prepopulated tree. Trees are reused because the garbage collector moves new objects, which distorts the
  * timing.
  */
-function growerWith(paths: readonly string[], owner: SessionId): Grower {
+function builderWith(paths: readonly string[], owner: SessionId): TreeBuilder {
   const key = `${paths.length} ${owner}`;
-  const grower = growers.get(key) ?? new Grower();
-  if (!growers.has(key)) for (const path of ['/payout', ...paths]) grower.create(path, owner);
-  growers.set(key, grower);
-  return grower;
+  const builder = builders.get(key) ?? new TreeBuilder();
+  if (!builders.has(key)) for (const path of ['/payout', ...paths]) builder.create(path, owner);
+  builders.set(key, builder);
+  return builder;
 }
 
-const growers = new Map<string, Grower>();
+const builders = new Map<string, TreeBuilder>();
 
 export default [
   slope({
@@ -59,13 +59,13 @@ export default [
     sizes: [250, 1000, 4000],
     limit: 1.5,
     prepare: (size) => {
-      const grower = growerWith(pathsOf(size), NO_SESSION);
+      const builder = builderWith(pathsOf(size), NO_SESSION);
       const paths = pathsOf(size).map((path) => `${path}-new`);
       return () => {
         for (const path of paths) {
-          grower.create(path);
-          grower.setData(path);
-          grower.delete(path);
+          builder.create(path);
+          builder.setData(path);
+          builder.delete(path);
         }
       };
     },
@@ -79,12 +79,14 @@ export default [
     sizes: [250, 2000, 16_000],
     limit: 0.5,
     prepare: (size) => {
-      const grower = growerWith(pathsOf(size), THERE);
-      const owners = Array.from({ length: ENDED_SESSIONS }, (_, index) => sessionId(THERE + 1n + BigInt(index)));
+      const builder = builderWith(pathsOf(size), LIVE_SESSION);
+      const owners = Array.from({ length: CLOSED_SESSIONS }, (_, index) =>
+        sessionId(LIVE_SESSION + 1n + BigInt(index)),
+      );
       return () => {
         for (const owner of owners) {
-          for (const name of ['a', 'b']) grower.create(`/payout/${owner}${name}`, owner);
-          grower.end(owner);
+          for (const name of ['a', 'b']) builder.create(`/payout/${owner}${name}`, owner);
+          builder.closeSession(owner);
         }
       };
     },

@@ -3,28 +3,29 @@
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { READ_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
-import { TREE_GAME } from './grade-calls.js';
+import { TREE_COMPARISON } from './grade-calls.js';
 import { randomOperations } from './grade-clients.js';
-import { busyWriters, expectTheSameAfterRestart, sessionsThatEnd } from './grade-restarts.js';
+import { busyWriters, closingSessions, expectSameTreeAfterRestart } from './grade-restarts.js';
 import { ALICE, BOB, TreeUnderTest } from './grade-trees.js';
 
-const EACH_ITS_OWN = 'Each Stat field tracks one kind of change, and no other operation affects it.';
-const ONE_TRACE = 'A create or delete updates only the Stat fields of the parent that describe its children.';
-const FORWARDS = 'Replay is idempotent: a transaction fills in what is missing and never rolls back newer state.';
-const WITH_ITS_SESSION = 'An ephemeral node is deleted when its own session ends, regardless of other sessions.';
-const AS_PROMISED = 'Each method does what its doc comment specifies.';
+const INDEPENDENT_FIELDS = 'Each Stat field tracks one kind of change, and no other operation affects it.';
+const PARENT_UPDATE = 'A create or delete updates only the Stat fields of the parent that describe its children.';
+const IDEMPOTENT_REPLAY =
+  'Replay is idempotent: a transaction fills in what is missing and never rolls back newer state.';
+const EPHEMERAL_LIFETIME = 'An ephemeral node is deleted when its own session ends, regardless of other sessions.';
+const MATCHES_CONTRACT = 'Each method does what its doc comment specifies.';
 
 // ---------------------------------------------------------------------------------------- 01.1 building the Stat
 
-unit({ gap: '01.1', name: "stat() reports the node's fields", invariant: EACH_ITS_OWN }, (attempt) => {
+unit({ gap: '01.1', name: "stat() reports the node's fields", invariant: INDEPENDENT_FIELDS }, (attempt) => {
   const tree = new TreeUnderTest(attempt);
-  const numbers = { czxid: 11, mzxid: 12, pzxid: 13, ctime: 14, mtime: 15, version: 16, aversion: 17 };
-  tree.restore('/payout', numbers, 'batch=100 €');
-  tree.expectStat('/payout', { ...numbers, dataLength: 13, numChildren: 0, cversion: 0, ephemeralOwner: 0n as never });
+  const fields = { czxid: 11, mzxid: 12, pzxid: 13, ctime: 14, mtime: 15, version: 16, aversion: 17 };
+  tree.restore('/payout', fields, 'batch=100 €');
+  tree.expectStat('/payout', { ...fields, dataLength: 13, numChildren: 0, cversion: 0, ephemeralOwner: 0n as never });
 });
 
 unit(
-  { gap: '01.1', name: 'cversion counts both creates and deletes of children', invariant: EACH_ITS_OWN },
+  { gap: '01.1', name: 'cversion counts both creates and deletes of children', invariant: INDEPENDENT_FIELDS },
   (attempt) => {
     const tree = new TreeUnderTest(attempt);
     tree.restore('/payout', { cversion: 5 });
@@ -37,7 +38,7 @@ unit(
   },
 );
 
-unit({ gap: '01.1', name: 'an ephemeral node reports its owner', invariant: EACH_ITS_OWN }, (attempt) => {
+unit({ gap: '01.1', name: 'an ephemeral node reports its owner', invariant: INDEPENDENT_FIELDS }, (attempt) => {
   const tree = new TreeUnderTest(attempt);
   tree.restore('/leader', { ephemeralOwner: ALICE });
   tree.expectStat('/leader', { ephemeralOwner: ALICE });
@@ -45,15 +46,18 @@ unit({ gap: '01.1', name: 'an ephemeral node reports its owner', invariant: EACH
 
 // ------------------------------------------------------------------------------------------ 01.2 creating a node
 
-unit({ gap: '01.2', name: 'a new node takes its Stat from the transaction', invariant: EACH_ITS_OWN }, (attempt) => {
-  const tree = new TreeUnderTest(attempt);
-  tree.create('/payout', { at: 7, data: 'batch=100' });
-  tree.expectPaths('/payout');
-  tree.expectStat('/payout', { czxid: 7, mzxid: 7, pzxid: 7, ctime: 7000, mtime: 7000, dataLength: 9 });
-  tree.expectStat('/payout', { version: 0, cversion: 0, aversion: 0, numChildren: 0 });
-});
+unit(
+  { gap: '01.2', name: 'a new node takes its Stat from the transaction', invariant: INDEPENDENT_FIELDS },
+  (attempt) => {
+    const tree = new TreeUnderTest(attempt);
+    tree.create('/payout', { at: 7, data: 'batch=100' });
+    tree.expectPaths('/payout');
+    tree.expectStat('/payout', { czxid: 7, mzxid: 7, pzxid: 7, ctime: 7000, mtime: 7000, dataLength: 9 });
+    tree.expectStat('/payout', { version: 0, cversion: 0, aversion: 0, numChildren: 0 });
+  },
+);
 
-unit({ gap: '01.2', name: "a create updates the parent's cversion and pzxid", invariant: ONE_TRACE }, (attempt) => {
+unit({ gap: '01.2', name: "a create updates the parent's cversion and pzxid", invariant: PARENT_UPDATE }, (attempt) => {
   const tree = new TreeUnderTest(attempt);
   tree.create('/payout');
   tree.create('/payout/a', { parentCVersion: 1 });
@@ -64,7 +68,7 @@ unit({ gap: '01.2', name: "a create updates the parent's cversion and pzxid", in
 });
 
 unit(
-  { gap: '01.2', name: 'a replayed create does not change a parent that is newer', invariant: FORWARDS },
+  { gap: '01.2', name: 'a replayed create does not change a parent that is newer', invariant: IDEMPOTENT_REPLAY },
   (attempt) => {
     const tree = new TreeUnderTest(attempt);
     tree.restore('/payout', { cversion: 5, pzxid: 9 });
@@ -79,7 +83,7 @@ unit(
   {
     gap: '01.2',
     name: 'a create of an existing node keeps its data, but updates its ACL and its parent',
-    invariant: FORWARDS,
+    invariant: IDEMPOTENT_REPLAY,
   },
   (attempt) => {
     const tree = new TreeUnderTest(attempt);
@@ -97,7 +101,7 @@ unit(
 
 // ------------------------------------------------------------------------------------------ 01.3 updating a node
 
-unit({ gap: '01.3', name: 'setData updates version, mzxid and mtime', invariant: EACH_ITS_OWN }, (attempt) => {
+unit({ gap: '01.3', name: 'setData updates version, mzxid and mtime', invariant: INDEPENDENT_FIELDS }, (attempt) => {
   const tree = new TreeUnderTest(attempt);
   tree.create('/payout');
   tree.create('/payout/config', { data: 'batch=100' });
@@ -107,17 +111,20 @@ unit({ gap: '01.3', name: 'setData updates version, mzxid and mtime', invariant:
   tree.expectStat('/payout', { mzxid: 1, pzxid: 2, version: 0, cversion: 1 });
 });
 
-unit({ gap: '01.3', name: 'setAcl replaces the ACL and updates only aversion', invariant: EACH_ITS_OWN }, (attempt) => {
-  const tree = new TreeUnderTest(attempt);
-  tree.create('/payout');
-  const node = tree.setAcl('/payout', READ_ACL_UNSAFE as never, 1);
-  tree.expectStat('/payout', { aversion: 1, version: 0, mzxid: 1, mtime: 1000, pzxid: 1 });
-  attempt.equal(tree.tree.acl(node), READ_ACL_UNSAFE as never, 'the ACL of /payout');
-});
+unit(
+  { gap: '01.3', name: 'setAcl replaces the ACL and updates only aversion', invariant: INDEPENDENT_FIELDS },
+  (attempt) => {
+    const tree = new TreeUnderTest(attempt);
+    tree.create('/payout');
+    const node = tree.setAcl('/payout', READ_ACL_UNSAFE as never, 1);
+    tree.expectStat('/payout', { aversion: 1, version: 0, mzxid: 1, mtime: 1000, pzxid: 1 });
+    attempt.equal(tree.tree.acl(node), READ_ACL_UNSAFE as never, 'the ACL of /payout');
+  },
+);
 
 // ------------------------------------------------------------------------------------------ 01.4 deleting a node
 
-unit({ gap: '01.4', name: "a delete is reflected in the parent's Stat", invariant: ONE_TRACE }, (attempt) => {
+unit({ gap: '01.4', name: "a delete is reflected in the parent's Stat", invariant: PARENT_UPDATE }, (attempt) => {
   const tree = new TreeUnderTest(attempt);
   tree.create('/payout');
   tree.create('/payout/a', { parentCVersion: 1 });
@@ -131,7 +138,7 @@ unit({ gap: '01.4', name: "a delete is reflected in the parent's Stat", invarian
 // ---------------------------------------------------------------------------------------- 01.5 closing a session
 
 unit(
-  { gap: '01.5', name: "killSession deletes the session's nodes and no others", invariant: WITH_ITS_SESSION },
+  { gap: '01.5', name: "killSession deletes the session's nodes and no others", invariant: EPHEMERAL_LIFETIME },
   (attempt) => {
     const tree = new TreeUnderTest(attempt);
     tree.create('/w1', { owner: ALICE });
@@ -145,7 +152,7 @@ unit(
 );
 
 unit(
-  { gap: '01.5', name: "a null path list deletes all of the session's nodes", invariant: WITH_ITS_SESSION },
+  { gap: '01.5', name: "a null path list deletes all of the session's nodes", invariant: EPHEMERAL_LIFETIME },
   (attempt) => {
     const tree = new TreeUnderTest(attempt);
     tree.create('/w1', { owner: ALICE });
@@ -156,7 +163,11 @@ unit(
 );
 
 unit(
-  { gap: '01.5', name: 'nodes that the transaction omits are also deleted, and returned', invariant: WITH_ITS_SESSION },
+  {
+    gap: '01.5',
+    name: 'nodes that the transaction omits are also deleted, and returned',
+    invariant: EPHEMERAL_LIFETIME,
+  },
   (attempt) => {
     const tree = new TreeUnderTest(attempt);
     tree.create('/w1', { owner: ALICE });
@@ -172,7 +183,7 @@ simulated(
   {
     gap: '01.1',
     name: 'clients see the correct Stat for every kind of node',
-    invariant: EACH_ITS_OWN,
+    invariant: INDEPENDENT_FIELDS,
     points: 3,
     seeds: 8,
   },
@@ -187,25 +198,30 @@ simulated(
   {
     gap: '01.4',
     name: 'every Stat is unchanged after a restart from a fuzzy snapshot',
-    invariant: FORWARDS,
+    invariant: IDEMPOTENT_REPLAY,
     points: 3,
     seeds: 10,
   },
-  (attempt) => expectTheSameAfterRestart(attempt, busyWriters),
+  (attempt) => expectSameTreeAfterRestart(attempt, busyWriters),
 );
 
 simulated(
   {
     gap: '01.5',
     name: 'every Stat is unchanged after a restart when sessions closed during the snapshot',
-    invariant: FORWARDS,
+    invariant: IDEMPOTENT_REPLAY,
     points: 3,
     seeds: 10,
   },
-  (attempt) => expectTheSameAfterRestart(attempt, sessionsThatEnd),
+  (attempt) => expectSameTreeAfterRestart(attempt, closingSessions),
 );
 
 compared(
-  { gap: '01.5', name: 'random transactions on a tree that may be ahead of them', invariant: AS_PROMISED, points: 2 },
-  TREE_GAME,
+  {
+    gap: '01.5',
+    name: 'random transactions on a tree that may be ahead of them',
+    invariant: MATCHES_CONTRACT,
+    points: 2,
+  },
+  TREE_COMPARISON,
 );

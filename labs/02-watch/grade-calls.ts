@@ -30,7 +30,7 @@ const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 const NAMES = ['bob', 'dave'];
 const PATHS = ['/a', '/a/b', '/ab'];
 const MODES = [1, 2, 4];
-const SETS_OF_MODES = [1, 2, 3, 4, 5, 6, 7];
+const MODE_MASKS = [1, 2, 3, 4, 5, 6, 7];
 
 const NODE_ACL: ACL[] = withDisplayName([], "the node's ACL");
 const PARENT_ACL: ACL[] = withDisplayName([], "the parent's ACL");
@@ -44,13 +44,13 @@ interface Step {
   /** A mask of modes, for `contains` and `remove`. */
   readonly modes: number;
   /** The watchers to suppress in `trigger`. */
-  readonly toldBefore: readonly string[];
+  readonly suppressed: readonly string[];
   /** Which of the tree's watch sets to use. */
   readonly set: 'data' | 'children';
 }
 
-export const WATCH_GAME: ComparisonSpec<WatchModule, Table, Step> = {
-  setup: (module, attempt) => new Table(module, attempt),
+export const WATCH_COMPARISON: ComparisonSpec<WatchModule, Fixture, Step> = {
+  setup: (module, attempt) => new Fixture(module, attempt),
   generate: (random) => {
     const call = random.integer(3) === 0 ? 'add' : oneOf(random, CALLS);
     return {
@@ -59,26 +59,26 @@ export const WATCH_GAME: ComparisonSpec<WatchModule, Table, Step> = {
       path: oneOf(random, call.startsWith('node') ? PATHS : ['/', ...PATHS]),
       name: oneOf(random, NAMES),
       mode: oneOf(random, MODES),
-      modes: oneOf(random, SETS_OF_MODES),
-      toldBefore: NAMES.filter(() => random.integer(4) === 0),
+      modes: oneOf(random, MODE_MASKS),
+      suppressed: NAMES.filter(() => random.integer(4) === 0),
       set: oneOf(random, ['data', 'children']),
     };
   },
   gapOf: ({ call }) => GAPS[call],
-  apply: (table, step) => table.play(step),
-  observe: (table) => table.look(),
-  simplify: (step) => (step.toldBefore.length === 0 ? [] : [{ ...step, toldBefore: [] }]),
+  apply: (fixture, step) => fixture.apply(step),
+  observe: (fixture) => fixture.observe(),
+  simplify: (step) => (step.suppressed.length === 0 ? [] : [{ ...step, suppressed: [] }]),
 };
 
 /** A standalone `WatchManager` and a `TreeWatches`. Dave sets his watch again whenever `trigger` notifies him. */
-class Table {
+class Fixture {
   private readonly attempt: Attempt;
   private readonly watches: WatchManager;
   private readonly tree: TreeWatches;
   private readonly listeners = new Map(NAMES.map((name) => [name, new Listener(name)]));
-  private heard: string[] = [];
+  private events: string[] = [];
   /** The last result of `watchersOf`, which later operations must not change. */
-  private given: ReadonlySet<Watcher> = new Set();
+  private lastWatchers: ReadonlySet<Watcher> = new Set();
   private lastZxid = 0n;
 
   constructor({ WatchManager, TreeWatches }: WatchModule, attempt: Attempt) {
@@ -87,11 +87,11 @@ class Table {
     this.tree = attempt.construct('tree', TreeWatches);
   }
 
-  play({ call, path, name, mode, modes, toldBefore, set }: Step): unknown {
+  apply({ call, path, name, mode, modes, suppressed, set }: Step): unknown {
     const { attempt, watches, tree } = this;
     const watcher = this.listener(name);
-    const at = zxid(++this.lastZxid);
-    this.heard = [];
+    const eventZxid = zxid(++this.lastZxid);
+    this.events = [];
     switch (call) {
       case 'add':
         return watches.add(path, watcher, mode);
@@ -102,12 +102,12 @@ class Table {
       case 'removeWatcher':
         return watches.removeWatcher(watcher);
       case 'watchersOf':
-        this.given = watches.watchersOf(path);
-        return namesOf(this.given);
+        this.lastWatchers = watches.watchersOf(path);
+        return namesOf(this.lastWatchers);
       case 'trigger': {
-        this.whenTold((who) => watches.add(path, who));
-        const before = new Set(toldBefore.map((each) => this.listener(each)));
-        return namesOf(watches.trigger(path, EventType.NodeDataChanged, at, NODE_ACL, before)).sort();
+        this.recordEvents((notified) => watches.add(path, notified));
+        const before = new Set(suppressed.map((each) => this.listener(each)));
+        return namesOf(watches.trigger(path, EventType.NodeDataChanged, eventZxid, NODE_ACL, before)).sort();
       }
       case 'addOneShot':
         attempt.record(`tree.${set}.add('${path}', ${name})`);
@@ -117,24 +117,24 @@ class Table {
         return tree[call](path, watcher);
       case 'nodeCreated':
       case 'nodeDeleted':
-        this.whenTold(() => {});
-        return tree[call](path, at, NODE_ACL, PARENT_ACL);
+        this.recordEvents(() => {});
+        return tree[call](path, eventZxid, NODE_ACL, PARENT_ACL);
       case 'dataChanged':
-        this.whenTold(() => {});
-        return tree.dataChanged(path, at, NODE_ACL);
+        this.recordEvents(() => {});
+        return tree.dataChanged(path, eventZxid, NODE_ACL);
     }
   }
 
-  look(): Record<string, unknown> {
+  observe(): Record<string, unknown> {
     const { watchCount, pathCount, watcherCount } = this.watches;
-    const held = [...this.entries()].flatMap(([path, modes]) =>
+    const registered = [...this.entries()].flatMap(([path, modes]) =>
       [...modes].map(([watcher, mode]) => `${namesOf([watcher])} at ${path}: ${mode}`),
     );
     return {
-      'delivered events': this.heard,
-      'registered watches': held.sort(),
+      'delivered events': this.events,
+      'registered watches': registered.sort(),
       'the counts': { watchCount, pathCount, watcherCount },
-      'the previous result of watchersOf': namesOf(this.given),
+      'the previous result of watchersOf': namesOf(this.lastWatchers),
     };
   }
 
@@ -144,8 +144,8 @@ class Table {
     if (typeof watches.entries === 'function') return watches.entries();
     return ['/', ...PATHS].map((path) => {
       const modes = [...this.listeners.values()].map((watcher) => {
-        const held = MODES.filter((mode) => watches.contains(path, watcher, mode));
-        return [watcher, held.reduce((all, mode) => all | mode, 0)] as const;
+        const registered = MODES.filter((mode) => watches.contains(path, watcher, mode));
+        return [watcher, registered.reduce((all, mode) => all | mode, 0)] as const;
       });
       return [path, modes.filter(([, mode]) => mode !== 0)];
     });
@@ -155,12 +155,14 @@ class Table {
     return this.listeners.get(name) as Listener;
   }
 
-  /** @param again what dave does when he is notified */
-  private whenTold(again: (dave: Listener) => void): void {
+  /** @param rewatch what dave does when he is notified */
+  private recordEvents(rewatch: (dave: Listener) => void): void {
     for (const each of this.listeners.values()) {
-      each.whenTold = () => {
-        this.heard.push(`${each.name}: ${each.told()}, ${each.zxidTold}, with ${inspect(each.aclTold)}`);
-        if (each.name === 'dave') again(each);
+      each.onEvent = () => {
+        this.events.push(
+          `${each.name}: ${each.drainEvents()}, ${each.lastEventZxid}, with ${inspect(each.lastEventAcl)}`,
+        );
+        if (each.name === 'dave') rewatch(each);
       };
     }
   }

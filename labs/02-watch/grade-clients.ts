@@ -11,20 +11,20 @@ import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
 export type Kind = 'data' | 'exist' | 'child' | 'persistent' | 'recursive';
 export const ONE_SHOT: readonly Kind[] = ['data', 'exist', 'child'];
-export const STAYING: readonly Kind[] = ['persistent', 'recursive'];
+export const PERSISTENT_KINDS: readonly Kind[] = ['persistent', 'recursive'];
 
 /** Only a few paths, so that watches overlap. `/a` is a string prefix of `/ab` without being its ancestor. */
 const PATHS = ['/a', '/ab', '/a/b', '/a/b/c', '/a/d'];
 const NAMES = ['bob', 'carol', 'dave'];
 const SESSION_TIMEOUT_MS = 10_000;
 /** A client drops a connection after two thirds of the session timeout without a response. */
-const CUT_OFF_MS = 8000;
+const PARTITION_MS = 8000;
 
-export class Audience {
+export class WatchingClients {
   private readonly attempt: SimulatedAttempt;
   private readonly alice: ZooKeeper;
   private readonly watchers = new Map<string, ZooKeeper>();
-  private readonly account = new Account();
+  private readonly model = new WatchModel();
   private entriesSeen = 0;
 
   private constructor(attempt: SimulatedAttempt, alice: ZooKeeper) {
@@ -32,17 +32,17 @@ export class Audience {
     this.alice = alice;
   }
 
-  static async of(attempt: SimulatedAttempt): Promise<Audience> {
+  static async of(attempt: SimulatedAttempt): Promise<WatchingClients> {
     const zoo = attempt.server();
     await zoo.settle(zoo.start());
     const options = { sessionTimeoutMs: SESSION_TIMEOUT_MS };
-    const audience = new Audience(attempt, await zoo.settle(zoo.connect('alice', options)));
-    for (const name of NAMES) audience.watchers.set(name, await zoo.settle(zoo.connect(name, options)));
-    return audience;
+    const clients = new WatchingClients(attempt, await zoo.settle(zoo.connect('alice', options)));
+    for (const name of NAMES) clients.watchers.set(name, await zoo.settle(zoo.connect(name, options)));
+    return clients;
   }
 
   /** Sets random watches of these kinds and changes random nodes, checking the notifications after each change. */
-  async play(kinds: readonly Kind[], changes: number): Promise<void> {
+  async runRandomChanges(kinds: readonly Kind[], changes: number): Promise<void> {
     const { random } = this.attempt;
     for (let i = 0; i < changes; i++) {
       for (let count = random.integer(3); count > 0; count--) {
@@ -56,15 +56,15 @@ export class Audience {
   /**
    * Disconnects every watcher: one closes its session, one crashes, and one is partitioned until its session expires.
    */
-  async leaveOneByOne(): Promise<void> {
+  async disconnectAll(): Promise<void> {
     const { zoo, random } = this.attempt;
-    const [closing, crashing, lost] = shuffled(random, NAMES) as [string, string, string];
+    const [closing, crashing, partitioned] = shuffled(random, NAMES) as [string, string, string];
     this.attempt.record(`${closing} closes its session`);
     await zoo.settle((this.watchers.get(closing) as ZooKeeper).close());
     this.attempt.record(`${crashing} loses power`);
     zoo.simulation.machine(crashing).crash();
-    this.attempt.record(`${lost} is partitioned permanently`);
-    zoo.simulation.network.partition(lost, 'server');
+    this.attempt.record(`${partitioned} is partitioned permanently`);
+    zoo.simulation.network.partition(partitioned, 'server');
     await zoo.simulation.runFor(3 * SESSION_TIMEOUT_MS);
     const { data, children } = zoo.server?.watches ?? this.attempt.fail('a server', 'none');
     for (const [name, { watchCount, pathCount, watcherCount }] of Object.entries({ data, children })) {
@@ -74,7 +74,7 @@ export class Audience {
   }
 
   /** Partitions bob while nodes change, then lets him reconnect. */
-  async missSomething(): Promise<void> {
+  async reconnectAfterPartition(): Promise<void> {
     const { zoo, random } = this.attempt;
     for (const path of ['/a', '/a/b', '/ab']) await this.perform('create', path);
     for (const [kind, path] of [
@@ -92,27 +92,27 @@ export class Audience {
     zoo.simulation.network.partition('bob', 'server');
     if (random.withProbability(0.5)) zoo.simulation.network.breakConnections('bob', 'server');
     const missed = shuffled(random, ['setData /a', 'create /a/d', 'setData /ab'] as const);
-    for (const what of missed) {
-      const [name, path] = what.split(' ') as [Change, string];
-      await this.perform(name, path, { isHeard: false });
+    for (const change of missed) {
+      const [name, path] = change.split(' ') as [Change, string];
+      await this.perform(name, path, { isNotified: false });
     }
-    await zoo.simulation.runFor(CUT_OFF_MS - 1000);
+    await zoo.simulation.runFor(PARTITION_MS - 1000);
     this.entriesSeen = zoo.transcript.entries.length;
     this.attempt.record("bob's partition heals");
     zoo.simulation.network.heal('bob', 'server');
-    await zoo.simulation.runUntil(() => this.watchers.get('bob')?.state === 'SyncConnected' && this.isBack());
+    await zoo.simulation.runUntil(() => this.watchers.get('bob')?.state === 'SyncConnected' && this.hasReconnected());
     await zoo.simulation.runFor(500);
-    this.account.cameBack('bob', ['NodeDataChanged /a', 'NodeCreated /a/d', 'NodeChildrenChanged /a']);
+    this.model.onReconnected('bob', ['NodeDataChanged /a', 'NodeCreated /a/d', 'NodeChildrenChanged /a']);
     this.compare();
-    for (const what of ['setData /a', 'setData /a/b', 'setData /a/b', 'setData /ab', 'delete /a/d']) {
-      const [name, path] = what.split(' ') as [Change, string];
+    for (const change of ['setData /a', 'setData /a/b', 'setData /a/b', 'setData /ab', 'delete /a/d']) {
+      const [name, path] = change.split(' ') as [Change, string];
       await this.perform(name, path);
       this.compare();
     }
   }
 
   /** Creates and deletes a node that only alice may read. Only the child watch on its readable parent may fire. */
-  async keepSecrets(ofAliceAlone: readonly ACL[]): Promise<void> {
+  async checkReadPermission(privateAcl: readonly ACL[]): Promise<void> {
     const { zoo } = this.attempt;
     this.alice.addAuthInfo('digest', 'alice:secret');
     await this.perform('create', '/a');
@@ -121,16 +121,16 @@ export class Audience {
     await this.watch('dave', 'exist', '/a/b');
     this.compare();
     this.attempt.record('alice creates /a/b, which only she may read');
-    await zoo.settle(this.alice.create('/a/b', '', { acl: ofAliceAlone }));
+    await zoo.settle(this.alice.create('/a/b', '', { acl: privateAcl }));
     await zoo.simulation.runFor(50);
-    this.account.expect('carol', 'NodeChildrenChanged /a');
-    this.account.forget('carol', 'child', '/a');
+    this.model.expect('carol', 'NodeChildrenChanged /a');
+    this.model.removeWatch('carol', 'child', '/a');
     this.compare();
     await this.watch('carol', 'child', '/a');
     this.attempt.record('alice deletes /a/b');
     await zoo.settle(this.alice.delete('/a/b'));
     await zoo.simulation.runFor(50);
-    this.account.expect('carol', 'NodeChildrenChanged /a');
+    this.model.expect('carol', 'NodeChildrenChanged /a');
     this.compare();
   }
 
@@ -139,7 +139,7 @@ export class Audience {
   private async watch(name: string, kind: Kind, path: string): Promise<void> {
     const client = this.watchers.get(name) as ZooKeeper;
     const watch = (): void => {};
-    const asked = {
+    const request = {
       data: () => client.getData(path, { watch }),
       exist: () => client.exists(path, { watch }),
       child: () => client.getChildren(path, { watch }),
@@ -147,7 +147,7 @@ export class Audience {
       recursive: () => client.addWatch(path, { watch, recursive: true }),
     }[kind]();
     const isSet = await this.attempt.zoo.settle(
-      asked.then(
+      request.then(
         () => true,
         (error) => {
           if (error instanceof KeeperException) return false;
@@ -155,31 +155,31 @@ export class Audience {
         },
       ),
     );
-    if (isSet) this.account.watch(name, kind, path);
+    if (isSet) this.model.watch(name, kind, path);
   }
 
   /** Makes a random change that is valid in the current tree. */
   private async change(): Promise<void> {
     const { random } = this.attempt;
-    const possible = PATHS.flatMap((path) => this.account.possible(path).map((what) => ({ what, path })));
-    const { what, path } = pick(random, possible);
-    await this.perform(what, path);
+    const validChanges = PATHS.flatMap((path) => this.model.validChanges(path).map((change) => ({ change, path })));
+    const { change, path } = pick(random, validChanges);
+    await this.perform(change, path);
   }
 
-  private async perform(what: Change, path: string, { isHeard = true } = {}): Promise<void> {
+  private async perform(change: Change, path: string, { isNotified: isNotified = true } = {}): Promise<void> {
     const { zoo } = this.attempt;
     const { alice } = this;
-    const doIt = {
+    const actions = {
       create: (): Promise<unknown> => alice.create(path),
       delete: () => alice.delete(path),
       setData: () => alice.setData(path, 'x'),
     };
-    await zoo.settle(doIt[what]());
+    await zoo.settle(actions[change]());
     await zoo.simulation.runFor(5);
-    this.account.changed(what, path, isHeard);
+    this.model.changed(change, path, isNotified);
   }
 
-  private isBack(): boolean {
+  private hasReconnected(): boolean {
     const since = this.attempt.zoo.transcript.entries.slice(this.entriesSeen);
     return since.some((entry) => entry.kind === 'packet' && entry.to === 'bob' && entry.text.startsWith('connected'));
   }
@@ -192,9 +192,9 @@ export class Audience {
     this.entriesSeen = entries.length;
     for (const name of NAMES) {
       const events = since.filter((entry) => entry.kind === 'packet' && entry.to === name && isEvent(entry.text));
-      const heard = events.map(({ text }) => text.slice(EVENT.length));
-      const { expected, why } = this.account.take(name);
-      this.attempt.equal(textOf(heard), textOf(expected), `${name}'s events (${name} has ${why})`);
+      const received = events.map(({ text }) => text.slice(EVENT.length));
+      const { expected, watchSummary } = this.model.drainExpected(name);
+      this.attempt.equal(textOf(received), textOf(expected), `${name}'s events (${name} has ${watchSummary})`);
     }
   }
 }
@@ -206,50 +206,56 @@ const isEvent = (text: string): boolean => text.startsWith(EVENT);
 const textOf = (events: readonly string[]): string => (events.length === 0 ? 'nothing' : events.join(', '));
 
 /** A simple model of the tree and all watches, which predicts each client's events. */
-class Account {
+class WatchModel {
   private readonly nodes = new Set(['/']);
   private watches: { readonly name: string; readonly kind: Kind; readonly path: string }[] = [];
   private readonly expected = new Map<string, string[]>();
   /** The one-shot watches that have fired, oldest first. */
-  private readonly gone: string[] = [];
+  private readonly fired: string[] = [];
   /** The watches before the last change. */
-  private before: Account['watches'] = [];
+  private before: WatchModel['watches'] = [];
 
-  possible(path: string): Change[] {
+  validChanges(path: string): Change[] {
     if (!this.nodes.has(path)) return this.nodes.has(parentOf(path)) ? ['create'] : [];
     const hasChildren = [...this.nodes].some((other) => other !== '/' && parentOf(other) === path);
     return hasChildren ? ['setData'] : ['setData', 'delete'];
   }
 
   watch(name: string, kind: Kind, path: string): void {
-    this.forget(name, kind, path);
+    this.removeWatch(name, kind, path);
     this.watches.push({ name, kind, path });
     this.before = this.watches;
   }
 
-  changed(what: Change, path: string, isHeard: boolean): void {
+  changed(change: Change, path: string, isNotified: boolean): void {
     this.before = this.watches;
-    if (what === 'create') this.nodes.add(path);
-    if (what === 'delete') this.nodes.delete(path);
-    if (!isHeard) return;
-    const event = { create: 'NodeCreated', delete: 'NodeDeleted', setData: 'NodeDataChanged' }[what];
-    const isMeant = new Set(['data', 'exist', 'persistent', 'recursive', ...(what === 'delete' ? ['child'] : [])]);
-    this.tell(
+    if (change === 'create') this.nodes.add(path);
+    if (change === 'delete') this.nodes.delete(path);
+    if (!isNotified) return;
+    const event = { create: 'NodeCreated', delete: 'NodeDeleted', setData: 'NodeDataChanged' }[change];
+    const matchingKinds = new Set([
+      'data',
+      'exist',
+      'persistent',
+      'recursive',
+      ...(change === 'delete' ? ['child'] : []),
+    ]);
+    this.notify(
       `${event} ${path}`,
-      ({ kind, path: at }) => isMeant.has(kind) && (at === path || isAbove(at, kind, path)),
+      ({ kind, path: at }) => matchingKinds.has(kind) && (at === path || isRecursiveAncestor(at, kind, path)),
     );
-    if (what === 'setData') return;
+    if (change === 'setData') return;
     const parent = parentOf(path);
-    this.tell(`NodeChildrenChanged ${parent}`, ({ kind, path: at }) => at === parent && LISTS.has(kind));
+    this.notify(`NodeChildrenChanged ${parent}`, ({ kind, path: at }) => at === parent && CHILD_LIST_KINDS.has(kind));
   }
 
   /** Expects these events after a reconnect, and removes the one-shot watches that they fire. */
-  cameBack(name: string, events: readonly string[]): void {
+  onReconnected(name: string, events: readonly string[]): void {
     this.expected.set(name, [...events]);
     for (const event of events) {
       const [type, path] = event.split(' ') as [string, string];
       for (const kind of type === 'NodeChildrenChanged' ? ['child'] : ['data', 'exist']) {
-        this.forget(name, kind as Kind, path);
+        this.removeWatch(name, kind as Kind, path);
       }
     }
   }
@@ -258,37 +264,37 @@ class Account {
     this.expected.set(name, [...(this.expected.get(name) ?? []), event]);
   }
 
-  forget(name: string, kind: Kind, path: string): void {
+  removeWatch(name: string, kind: Kind, path: string): void {
     this.watches = this.watches.filter((watch) => watch.name !== name || watch.kind !== kind || watch.path !== path);
   }
 
   /** The events expected for a client since the last call, and a description of its watches for the failure message. */
-  take(name: string): { readonly expected: readonly string[]; readonly why: string } {
+  drainExpected(name: string): { readonly expected: readonly string[]; readonly watchSummary: string } {
     const expected = this.expected.get(name) ?? [];
     this.expected.delete(name);
     const held = this.before.filter((watch) => watch.name === name).map(({ kind, path }) => `${kind} ${path}`);
-    const gone = this.gone.filter((each) => each.startsWith(`${name} `)).slice(-MOST_GONE);
-    const had = gone.length === 0 ? '' : `, and had ${gone.map((each) => each.slice(name.length + 1)).join(', ')}`;
-    return { expected, why: (held.length === 0 ? 'no watches' : `the watches ${held.join(', ')}`) + had };
+    const fired = this.fired.filter((each) => each.startsWith(`${name} `)).slice(-MAX_FIRED_SHOWN);
+    const had = fired.length === 0 ? '' : `, and had ${fired.map((each) => each.slice(name.length + 1)).join(', ')}`;
+    return { expected, watchSummary: (held.length === 0 ? 'no watches' : `the watches ${held.join(', ')}`) + had };
   }
 
   /** Notifies each matching client once, and removes the one-shot watches that fired. */
-  private tell(event: string, isFor: (watch: Account['watches'][number]) => boolean): void {
-    const told = this.watches.filter(isFor);
-    for (const name of new Set(told.map(({ name }) => name))) this.expect(name, event);
-    this.watches = this.watches.filter((watch) => !told.includes(watch) || !ONE_SHOT.includes(watch.kind));
-    for (const { name, kind, path } of told.filter(({ kind }) => ONE_SHOT.includes(kind))) {
-      this.gone.push(`${name} ${kind} ${path} until ${event}`);
+  private notify(event: string, matches: (watch: WatchModel['watches'][number]) => boolean): void {
+    const matched = this.watches.filter(matches);
+    for (const name of new Set(matched.map(({ name }) => name))) this.expect(name, event);
+    this.watches = this.watches.filter((watch) => !matched.includes(watch) || !ONE_SHOT.includes(watch.kind));
+    for (const { name, kind, path } of matched.filter(({ kind }) => ONE_SHOT.includes(kind))) {
+      this.fired.push(`${name} ${kind} ${path} until ${event}`);
     }
   }
 }
 
-const MOST_GONE = 4;
+const MAX_FIRED_SHOWN = 4;
 
 /** The kinds of watch that fire on NodeChildrenChanged. */
-const LISTS: ReadonlySet<Kind> = new Set(['child', 'persistent']);
+const CHILD_LIST_KINDS: ReadonlySet<Kind> = new Set(['child', 'persistent']);
 
-const isAbove = (at: string, kind: Kind, path: string): boolean =>
+const isRecursiveAncestor = (at: string, kind: Kind, path: string): boolean =>
   kind === 'recursive' && path.startsWith(at === '/' ? '/' : `${at}/`);
 
 const parentOf = (path: string): string => path.slice(0, Math.max(1, path.lastIndexOf('/')));

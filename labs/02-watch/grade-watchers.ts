@@ -8,8 +8,8 @@ import { NO_ZXID, type Zxid, zxid } from '#06-network-protocol/ids.js';
 export class Listener implements Watcher {
   readonly name: string;
   /** Called on each event. */
-  whenTold: () => void = () => {};
-  private heard: string[] = [];
+  onEvent: () => void = () => {};
+  private events: string[] = [];
   private lastZxid: Zxid = NO_ZXID;
   private lastAcl: readonly ACL[] | null = null;
 
@@ -18,22 +18,22 @@ export class Listener implements Watcher {
   }
 
   process(type: EventType, path: string, zxid: Zxid, acl: readonly ACL[] | null): void {
-    this.heard.push(`${nameOf(type)} ${path}`);
+    this.events.push(`${nameOf(type)} ${path}`);
     this.lastZxid = zxid;
     this.lastAcl = acl;
-    this.whenTold();
+    this.onEvent();
   }
 
   /** The events received since the last call. */
-  told(): string[] {
-    return this.heard.splice(0);
+  drainEvents(): string[] {
+    return this.events.splice(0);
   }
 
-  get zxidTold(): Zxid {
+  get lastEventZxid(): Zxid {
     return this.lastZxid;
   }
 
-  get aclTold(): readonly ACL[] | null {
+  get lastEventAcl(): readonly ACL[] | null {
     return this.lastAcl;
   }
 
@@ -48,7 +48,7 @@ export const listeners = (...names: string[]): Listener[] => names.map((name) =>
 /** The watchers' names, for failure messages. */
 export const namesOf = (watchers: Iterable<Watcher>): string[] => [...watchers].map((each) => (each as Listener).name);
 
-export const AT = zxid(7n);
+export const EVENT_ZXID = zxid(7n);
 
 const nameOf = (type: EventType): string =>
   Object.entries(EventType).find(([, value]) => value === type)?.[0] ?? String(type);

@@ -5,8 +5,8 @@ import { EventType } from '#06-network-protocol/event-types.js';
 import { zxid } from '#06-network-protocol/ids.js';
 import { slope } from '../runner/checks/bench-checks.js';
 
-const AT = zxid(7n);
-const PATHS_EACH = 5;
+const EVENT_ZXID = zxid(7n);
+const PATHS_PER_WATCHER = 5;
 
 const watchersOf = (count: number): Watcher[] => Array.from({ length: count }, () => ({ process() {} }));
 const pathsOf = (count: number): string[] => Array.from({ length: count }, (_, index) => `/payout/order${index}`);
@@ -19,7 +19,7 @@ function managerWith(count: number): WatchManager {
   const manager = managers.get(count) ?? new WatchManager();
   if (!managers.has(count)) {
     for (const [index, watcher] of watchersOf(count).entries()) {
-      for (let i = 0; i < PATHS_EACH; i++) manager.add(`/there/${(index * 7 + i) % count}`, watcher);
+      for (let i = 0; i < PATHS_PER_WATCHER; i++) manager.add(`/there/${(index * 7 + i) % count}`, watcher);
     }
   }
   managers.set(count, manager);
@@ -42,7 +42,7 @@ export default [
       const watchers = watchersOf(size);
       return () => {
         for (const [index, watcher] of watchers.entries()) {
-          for (let i = 0; i < PATHS_EACH; i++) manager.add(`/payout/${(index * 7 + i) % size}`, watcher);
+          for (let i = 0; i < PATHS_PER_WATCHER; i++) manager.add(`/payout/${(index * 7 + i) % size}`, watcher);
           manager.removeWatcher(watcher);
         }
       };
@@ -64,7 +64,7 @@ export default [
       return () => {
         for (const path of paths) {
           manager.add(path, watcher);
-          manager.trigger(path, EventType.NodeDataChanged, AT, null);
+          manager.trigger(path, EventType.NodeDataChanged, EVENT_ZXID, null);
         }
       };
     },

@@ -4,27 +4,28 @@ import { TreeWatches, WatchManager, WatchMode } from '#02-watch/watch-manager.js
 import { EventType } from '#06-network-protocol/event-types.js';
 import { CREATOR_ALL_ACL } from '#06-network-protocol/znode/acls.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
-import { WATCH_GAME } from './grade-calls.js';
-import { Audience, ONE_SHOT, STAYING } from './grade-clients.js';
-import { AT, type Listener, listeners, namesOf } from './grade-watchers.js';
+import { WATCH_COMPARISON } from './grade-calls.js';
+import { ONE_SHOT, PERSISTENT_KINDS, WatchingClients } from './grade-clients.js';
+import { EVENT_ZXID, type Listener, listeners, namesOf } from './grade-watchers.js';
 
 const { standard, persistent, recursive } = WatchMode;
 const { NodeDataChanged } = EventType;
 
-const SIDE_BY_SIDE = 'A watcher can hold any combination of watch modes on a path, each independent of the others.';
-const BOTH_TABLES = 'The two tables are consistent, and a removed watch leaves no entry behind.';
-const ONCE = 'A watcher is notified once per event, however many of its watches match.';
-const ONE_SHOT_GOES = 'A one-shot watch is removed when it fires; persistent and recursive watches are not.';
-const RIGHT_EVENT = 'A change triggers exactly the watches that match it.';
-const AS_PROMISED = 'Each method does what its doc comment specifies.';
+const INDEPENDENT_MODES =
+  'A watcher can hold any combination of watch modes on a path, each independent of the others.';
+const CONSISTENT_TABLES = 'The two tables are consistent, and a removed watch leaves no entry behind.';
+const NOTIFIED_ONCE = 'A watcher is notified once per event, however many of its watches match.';
+const ONE_SHOT_REMOVED = 'A one-shot watch is removed when it fires; persistent and recursive watches are not.';
+const MATCHING_WATCHES = 'A change triggers exactly the watches that match it.';
+const MATCHES_CONTRACT = 'Each method does what its doc comment specifies.';
 const IN_ORDER = 'A client receives events in the order of the changes, with none lost or duplicated.';
 
-type Table = Pick<WatchManager, 'watchCount' | 'pathCount' | 'watcherCount'>;
-const countsOf = ({ watchCount, pathCount, watcherCount }: Table) => ({ watchCount, pathCount, watcherCount });
+type WatchCounts = Pick<WatchManager, 'watchCount' | 'pathCount' | 'watcherCount'>;
+const countsOf = ({ watchCount, pathCount, watcherCount }: WatchCounts) => ({ watchCount, pathCount, watcherCount });
 
 // ------------------------------------------------------------------------------------------ 02.1 adding a watch
 
-unit({ gap: '02.1', name: 'a watch belongs to one watcher and one path', invariant: SIDE_BY_SIDE }, (attempt) => {
+unit({ gap: '02.1', name: 'a watch belongs to one watcher and one path', invariant: INDEPENDENT_MODES }, (attempt) => {
   const watches = attempt.construct('watches', WatchManager);
   const [bob, carol] = listeners('bob', 'carol') as [Listener, Listener];
   watches.add('/payout', bob);
@@ -33,7 +34,7 @@ unit({ gap: '02.1', name: 'a watch belongs to one watcher and one path', invaria
   attempt.equal(watches.contains('/payout/leader', bob), false);
 });
 
-unit({ gap: '02.1', name: 'a watcher can hold several modes on one path', invariant: SIDE_BY_SIDE }, (attempt) => {
+unit({ gap: '02.1', name: 'a watcher can hold several modes on one path', invariant: INDEPENDENT_MODES }, (attempt) => {
   const watches = attempt.construct('watches', WatchManager);
   const [bob] = listeners('bob') as [Listener];
   watches.add('/payout', bob, standard);
@@ -46,7 +47,7 @@ unit({ gap: '02.1', name: 'a watcher can hold several modes on one path', invari
 
 // ---------------------------------------------------------------------------------------- 02.2 removing watches
 
-unit({ gap: '02.2', name: 'remove() returns whether the watch existed', invariant: BOTH_TABLES }, (attempt) => {
+unit({ gap: '02.2', name: 'remove() returns whether the watch existed', invariant: CONSISTENT_TABLES }, (attempt) => {
   const watches = attempt.construct('watches', WatchManager);
   const [bob, carol] = listeners('bob', 'carol') as [Listener, Listener];
   watches.add('/payout', bob);
@@ -57,7 +58,7 @@ unit({ gap: '02.2', name: 'remove() returns whether the watch existed', invarian
   attempt.equal(watches.contains('/payout', carol), true);
 });
 
-unit({ gap: '02.2', name: 'modes are removed independently', invariant: SIDE_BY_SIDE }, (attempt) => {
+unit({ gap: '02.2', name: 'modes are removed independently', invariant: INDEPENDENT_MODES }, (attempt) => {
   const watches = attempt.construct('watches', WatchManager);
   const [bob] = listeners('bob') as [Listener];
   watches.add('/payout', bob, standard);
@@ -69,7 +70,7 @@ unit({ gap: '02.2', name: 'modes are removed independently', invariant: SIDE_BY_
 });
 
 unit(
-  { gap: '02.2', name: "removeWatcher() removes all of a connection's watches", invariant: BOTH_TABLES },
+  { gap: '02.2', name: "removeWatcher() removes all of a connection's watches", invariant: CONSISTENT_TABLES },
   (attempt) => {
     const watches = attempt.construct('watches', WatchManager);
     const [bob, carol] = listeners('bob', 'carol') as [Listener, Listener];
@@ -80,9 +81,9 @@ unit(
     attempt.equal(watches.contains('/payout', carol), true);
     attempt.record('1000 connections each watch /payout and then close');
     const before = entriesIn(watches);
-    for (const passer of listeners(...Array.from({ length: 1000 }, (_, i) => `client${i}`))) {
-      watches.add('/payout', passer);
-      watches.removeWatcher(passer);
+    for (const connection of listeners(...Array.from({ length: 1000 }, (_, i) => `client${i}`))) {
+      watches.add('/payout', connection);
+      watches.removeWatcher(connection);
     }
     attempt.equal(entriesIn(watches) - before, 0, 'the number of table entries that they leave behind');
   },
@@ -97,7 +98,7 @@ function entriesIn(watches: WatchManager): number {
 // ----------------------------------------------------------------------------- 02.3 finding a path's watchers
 
 unit(
-  { gap: '02.3', name: 'the watchers of a path are listed in registration order', invariant: RIGHT_EVENT },
+  { gap: '02.3', name: 'the watchers of a path are listed in registration order', invariant: MATCHING_WATCHES },
   (attempt) => {
     const watches = attempt.construct('watches', WatchManager);
     const [bob, carol, dave] = listeners('bob', 'carol', 'dave') as [Listener, Listener, Listener];
@@ -109,7 +110,7 @@ unit(
   },
 );
 
-unit({ gap: '02.3', name: 'only recursive watches match descendants', invariant: RIGHT_EVENT }, (attempt) => {
+unit({ gap: '02.3', name: 'only recursive watches match descendants', invariant: MATCHING_WATCHES }, (attempt) => {
   const watches = attempt.construct('watches', WatchManager);
   const [bob, carol, dave] = listeners('bob', 'carol', 'dave') as [Listener, Listener, Listener];
   watches.add('/payout', bob, recursive);
@@ -121,27 +122,27 @@ unit({ gap: '02.3', name: 'only recursive watches match descendants', invariant:
 
 // ---------------------------------------------------------------------------------------- 02.4 firing an event
 
-unit({ gap: '02.4', name: 'a one-shot watch fires once', invariant: ONE_SHOT_GOES }, (attempt) => {
+unit({ gap: '02.4', name: 'a one-shot watch fires once', invariant: ONE_SHOT_REMOVED }, (attempt) => {
   const watches = attempt.construct('watches', WatchManager);
   const [bob] = listeners('bob') as [Listener];
   watches.add('/payout', bob);
-  attempt.equal(namesOf(watches.trigger('/payout', NodeDataChanged, AT, null)), ['bob']);
-  attempt.equal(bob.told(), ['NodeDataChanged /payout'], "bob's events");
-  attempt.equal(bob.zxidTold, AT, "the zxid of bob's event");
-  attempt.equal(namesOf(watches.trigger('/payout', NodeDataChanged, AT, null)), []);
-  attempt.equal(bob.told(), [], "bob's events after the second trigger");
+  attempt.equal(namesOf(watches.trigger('/payout', NodeDataChanged, EVENT_ZXID, null)), ['bob']);
+  attempt.equal(bob.drainEvents(), ['NodeDataChanged /payout'], "bob's events");
+  attempt.equal(bob.lastEventZxid, EVENT_ZXID, "the zxid of bob's event");
+  attempt.equal(namesOf(watches.trigger('/payout', NodeDataChanged, EVENT_ZXID, null)), []);
+  attempt.equal(bob.drainEvents(), [], "bob's events after the second trigger");
 });
 
-unit({ gap: '02.4', name: 'persistent and recursive watches keep firing', invariant: ONE_SHOT_GOES }, (attempt) => {
+unit({ gap: '02.4', name: 'persistent and recursive watches keep firing', invariant: ONE_SHOT_REMOVED }, (attempt) => {
   const watches = attempt.construct('watches', WatchManager);
   const [bob, carol] = listeners('bob', 'carol') as [Listener, Listener];
   watches.add('/payout/config', bob, persistent);
   watches.add('/payout/config', bob, standard);
   watches.add('/payout', carol, recursive);
-  for (let i = 0; i < 2; i++) watches.trigger('/payout/config', NodeDataChanged, AT, null);
+  for (let i = 0; i < 2; i++) watches.trigger('/payout/config', NodeDataChanged, EVENT_ZXID, null);
   const twice = ['NodeDataChanged /payout/config', 'NodeDataChanged /payout/config'];
-  attempt.equal(bob.told(), twice, "bob's events");
-  attempt.equal(carol.told(), twice, "carol's events");
+  attempt.equal(bob.drainEvents(), twice, "bob's events");
+  attempt.equal(carol.drainEvents(), twice, "carol's events");
   attempt.equal(watches.contains('/payout/config', bob, standard), false);
 });
 
@@ -149,15 +150,15 @@ unit(
   {
     gap: '02.4',
     name: 'a watch that is set during its notification fires on the next event',
-    invariant: ONE_SHOT_GOES,
+    invariant: ONE_SHOT_REMOVED,
   },
   (attempt) => {
     const watches = attempt.construct('watches', WatchManager);
     const [bob] = listeners('bob') as [Listener];
-    bob.whenTold = () => watches.add('/payout', bob);
+    bob.onEvent = () => watches.add('/payout', bob);
     watches.add('/payout', bob);
-    for (let i = 0; i < 3; i++) watches.trigger('/payout', NodeDataChanged, AT, null);
-    attempt.equal(bob.told().length, 3, "the number of bob's events");
+    for (let i = 0; i < 3; i++) watches.trigger('/payout', NodeDataChanged, EVENT_ZXID, null);
+    attempt.equal(bob.drainEvents().length, 3, "the number of bob's events");
   },
 );
 
@@ -167,7 +168,7 @@ unit(
   {
     gap: '02.5',
     name: "a create triggers the node's data watches and the parent's child watches",
-    invariant: RIGHT_EVENT,
+    invariant: MATCHING_WATCHES,
   },
   (attempt) => {
     const watches = attempt.construct('watches', TreeWatches);
@@ -175,34 +176,42 @@ unit(
     watches.data.add('/payout/leader', bob);
     watches.data.add('/payout', bob);
     watches.children.add('/payout', carol);
-    watches.nodeCreated('/payout/leader', AT, null, null);
-    attempt.equal(bob.told(), ['NodeCreated /payout/leader'], "bob's events (data watches on the node and its parent)");
-    attempt.equal(carol.told(), ['NodeChildrenChanged /payout'], "carol's events (child watch on /payout)");
+    watches.nodeCreated('/payout/leader', EVENT_ZXID, null, null);
+    attempt.equal(
+      bob.drainEvents(),
+      ['NodeCreated /payout/leader'],
+      "bob's events (data watches on the node and its parent)",
+    );
+    attempt.equal(carol.drainEvents(), ['NodeChildrenChanged /payout'], "carol's events (child watch on /payout)");
   },
 );
 
-unit({ gap: '02.5', name: 'a delete notifies each watcher once', invariant: ONCE }, (attempt) => {
+unit({ gap: '02.5', name: 'a delete notifies each watcher once', invariant: NOTIFIED_ONCE }, (attempt) => {
   const watches = attempt.construct('watches', TreeWatches);
   const [bob, carol, dave] = listeners('bob', 'carol', 'dave') as [Listener, Listener, Listener];
   watches.data.add('/payout/leader', bob);
   watches.children.add('/payout/leader', bob);
   watches.children.add('/payout/leader', carol);
   watches.children.add('/payout', dave);
-  watches.nodeDeleted('/payout/leader', AT, null, null);
-  attempt.equal(bob.told(), ['NodeDeleted /payout/leader'], "bob's events (data and child watches on the node)");
-  attempt.equal(carol.told(), ['NodeDeleted /payout/leader'], "carol's events (child watch on the node)");
-  attempt.equal(dave.told(), ['NodeChildrenChanged /payout'], "dave's events (child watch on /payout)");
+  watches.nodeDeleted('/payout/leader', EVENT_ZXID, null, null);
+  attempt.equal(bob.drainEvents(), ['NodeDeleted /payout/leader'], "bob's events (data and child watches on the node)");
+  attempt.equal(carol.drainEvents(), ['NodeDeleted /payout/leader'], "carol's events (child watch on the node)");
+  attempt.equal(dave.drainEvents(), ['NodeChildrenChanged /payout'], "dave's events (child watch on /payout)");
 });
 
 unit(
-  { gap: '02.5', name: 'a persistent watch fires for the node and for its list of children', invariant: RIGHT_EVENT },
+  {
+    gap: '02.5',
+    name: 'a persistent watch fires for the node and for its list of children',
+    invariant: MATCHING_WATCHES,
+  },
   (attempt) => {
     const watches = attempt.construct('watches', TreeWatches);
     const [bob] = listeners('bob') as [Listener];
     watches.addPersistent('/payout', bob);
-    watches.dataChanged('/payout', AT, null);
-    watches.nodeCreated('/payout/leader', AT, null, null);
-    attempt.equal(bob.told(), ['NodeDataChanged /payout', 'NodeChildrenChanged /payout'], "bob's events");
+    watches.dataChanged('/payout', EVENT_ZXID, null);
+    watches.nodeCreated('/payout/leader', EVENT_ZXID, null, null);
+    attempt.equal(bob.drainEvents(), ['NodeDataChanged /payout', 'NodeChildrenChanged /payout'], "bob's events");
   },
 );
 
@@ -211,17 +220,23 @@ unit(
 simulated(
   { gap: '02.1', name: 'every kind of watch on a few overlapping paths', invariant: IN_ORDER, points: 3, seeds: 12 },
   async (attempt) => {
-    const audience = await Audience.of(attempt);
-    await audience.play([...ONE_SHOT, ...STAYING], 60);
+    const clients = await WatchingClients.of(attempt);
+    await clients.runRandomChanges([...ONE_SHOT, ...PERSISTENT_KINDS], 60);
   },
 );
 
 simulated(
-  { gap: '02.2', name: 'closed connections leave no watches behind', invariant: BOTH_TABLES, points: 3, seeds: 6 },
+  {
+    gap: '02.2',
+    name: 'closed connections leave no watches behind',
+    invariant: CONSISTENT_TABLES,
+    points: 3,
+    seeds: 6,
+  },
   async (attempt) => {
-    const audience = await Audience.of(attempt);
-    await audience.play([...ONE_SHOT, ...STAYING], 20);
-    await audience.leaveOneByOne();
+    const clients = await WatchingClients.of(attempt);
+    await clients.runRandomChanges([...ONE_SHOT, ...PERSISTENT_KINDS], 20);
+    await clients.disconnectAll();
   },
 );
 
@@ -234,8 +249,8 @@ simulated(
     seeds: 6,
   },
   async (attempt) => {
-    const audience = await Audience.of(attempt);
-    await audience.missSomething();
+    const clients = await WatchingClients.of(attempt);
+    await clients.reconnectAfterPartition();
   },
 );
 
@@ -243,13 +258,13 @@ simulated(
   {
     gap: '02.5',
     name: 'only clients with READ permission are notified',
-    invariant: RIGHT_EVENT,
+    invariant: MATCHING_WATCHES,
     points: 2,
     seeds: 2,
   },
   async (attempt) => {
-    const audience = await Audience.of(attempt);
-    await audience.keepSecrets(CREATOR_ALL_ACL);
+    const clients = await WatchingClients.of(attempt);
+    await clients.checkReadPermission(CREATOR_ALL_ACL);
   },
 );
 
@@ -257,8 +272,8 @@ compared(
   {
     gap: '02.5',
     name: 'random sequences of watch operations and events',
-    invariant: AS_PROMISED,
+    invariant: MATCHES_CONTRACT,
     points: 2,
   },
-  WATCH_GAME,
+  WATCH_COMPARISON,
 );

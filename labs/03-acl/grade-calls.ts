@@ -13,7 +13,7 @@ const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 const PERMS = [Perms.read, Perms.write, Perms.admin, Perms.read | Perms.admin, Perms.all];
 
 /** Ids that a stored ACL can contain. */
-const NAMED: readonly Id[] = [
+const STORED_IDS: readonly Id[] = [
   ANYONE,
   login('w1'),
   login('w2'),
@@ -23,8 +23,8 @@ const NAMED: readonly Id[] = [
   { scheme: 'sasl', id: 'w1' },
 ];
 /** Ids that a client can send, including invalid ones. */
-const ASKED: readonly Id[] = [
-  ...NAMED,
+const REQUESTED_IDS: readonly Id[] = [
+  ...STORED_IDS,
   AUTH,
   AUTH,
   { scheme: 'auth', id: 'w3' },
@@ -39,46 +39,46 @@ const CLIENTS: readonly Identities[] = [clientOf(), clientOf('w1'), clientOf('w2
 interface Step {
   readonly call: keyof typeof GAPS;
   readonly acl: readonly ACL[] | null;
-  readonly needed: number;
+  readonly requiredPerms: number;
   readonly client: Identities;
   readonly skipACL: 'yes' | 'no';
 }
 
-export const ACCESS_GAME: ComparisonSpec<AccessModule, Record<'yes' | 'no', AccessControl>, Step> = {
+export const ACCESS_COMPARISON: ComparisonSpec<AccessModule, Record<'yes' | 'no', AccessControl>, Step> = {
   setup: ({ AccessControl }, attempt) => ({
     no: accessControl(attempt, 'no', AccessControl),
     yes: accessControl(attempt, 'yes', AccessControl),
   }),
   generate: (random) => {
     const call = oneOf(random, CALLS);
-    const isNodes = call === 'permits' || call === 'redactFor';
+    const isStoredAcl = call === 'permits' || call === 'redactFor';
     // Occasionally exceed the size limit, but only if duplicates are counted.
     const isLong = random.integer(8) === 0;
-    const ids = isLong ? [login('w1'), login('w2')] : isNodes ? NAMED : ASKED;
+    const ids = isLong ? [login('w1'), login('w2')] : isStoredAcl ? STORED_IDS : REQUESTED_IDS;
     const acl = Array.from({ length: isLong ? 14 : random.integer(4) }, () =>
       entry(oneOf(random, PERMS), oneOf(random, ids)),
     );
     return {
       call,
       acl: acl.length === 0 && call !== 'redactFor' && random.withProbability(0.5) ? null : acl,
-      needed: oneOf(random, PERMS),
+      requiredPerms: oneOf(random, PERMS),
       client: oneOf(random, CLIENTS),
       skipACL: random.integer(8) === 0 ? 'yes' : 'no',
     };
   },
   gapOf: ({ call }) => GAPS[call],
-  apply: (table, { call, acl, needed, client, skipACL }) => {
-    const access = table[skipACL];
+  apply: (controls, { call, acl, requiredPerms, client, skipACL }) => {
+    const access = controls[skipACL];
     switch (call) {
       case 'permits':
-        return access.permits(acl, needed, client);
+        return access.permits(acl, requiredPerms, client);
       case 'expandEntry':
         return (acl ?? []).map((one) => outcomeOf(() => access.expandEntry(one, client)));
       case 'normalize':
         return outcomeOf(() => access.normalize(acl, client));
       case 'redactFor': {
-        const shown = access.redactFor(acl ?? [], client);
-        return { redacted: shown, "the node's stored ACL": acl };
+        const redacted = access.redactFor(acl ?? [], client);
+        return { redacted, "the node's stored ACL": acl };
       }
     }
   },

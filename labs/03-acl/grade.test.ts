@@ -3,14 +3,14 @@
 import { Perms } from '#06-network-protocol/znode/acls.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { ANYONE, AUTH, accessControl, clientOf, entry, login, network, outcomeOf, SUPER } from './grade-access.js';
-import { ACCESS_GAME } from './grade-calls.js';
-import { Staff } from './grade-staff.js';
+import { ACCESS_COMPARISON } from './grade-calls.js';
+import { AclClients } from './grade-clients.js';
 
 const ONE_ENTRY = "A single entry of the node's own ACL must both grant the permission and match the client.";
-const WHO_IT_IS = "An entry must name a valid identity; auth stands for the client's authenticated identities.";
+const VALID_IDENTITY = "An entry must name a valid identity; auth stands for the client's authenticated identities.";
 const NOTHING_INHERITED = 'Every node has its own ACL from its creation, and inherits nothing from its parent.';
 const NO_HASHES = 'Only a client with ADMIN permission sees the password hashes in an ACL.';
-const AS_PROMISED = 'Each method does what its doc comment specifies.';
+const MATCHES_CONTRACT = 'Each method does what its doc comment specifies.';
 
 const { read, write, create, all } = Perms;
 
@@ -48,7 +48,7 @@ unit(
 // ---------------------------------------------------------------------------------------- 03.2 expanding an entry
 
 unit(
-  { gap: '03.2', name: "auth expands to the client's authenticated identities", invariant: WHO_IT_IS },
+  { gap: '03.2', name: "auth expands to the client's authenticated identities", invariant: VALID_IDENTITY },
   (attempt) => {
     const access = accessControl(attempt);
     attempt.equal(access.expandEntry(entry(all, AUTH), clientOf('w1')), [entry(all, login('w1'))]);
@@ -60,15 +60,18 @@ unit(
   },
 );
 
-unit({ gap: '03.2', name: 'any other entry expands to itself or is rejected', invariant: WHO_IT_IS }, (attempt) => {
-  const access = accessControl(attempt);
-  attempt.equal(access.expandEntry(entry(read, login('w2')), clientOf('w1')), [entry(read, login('w2'))]);
-  attempt.equal(
-    outcomeOf(() => access.expandEntry(entry(read, network('localhost')), clientOf('w1'))),
-    'InvalidACL',
-    'a host name instead of an IP address',
-  );
-});
+unit(
+  { gap: '03.2', name: 'any other entry expands to itself or is rejected', invariant: VALID_IDENTITY },
+  (attempt) => {
+    const access = accessControl(attempt);
+    attempt.equal(access.expandEntry(entry(read, login('w2')), clientOf('w1')), [entry(read, login('w2'))]);
+    attempt.equal(
+      outcomeOf(() => access.expandEntry(entry(read, network('localhost')), clientOf('w1'))),
+      'InvalidACL',
+      'a host name instead of an IP address',
+    );
+  },
+);
 
 // ---------------------------------------------------------------------------------------- 03.3 normalizing an ACL
 
@@ -114,12 +117,12 @@ simulated(
     seeds: 10,
   },
   async (attempt) => {
-    const staff = await Staff.of(attempt);
-    await staff.work(60);
+    const clients = await AclClients.of(attempt);
+    await clients.runRandomRequests(60);
   },
 );
 
 compared(
-  { gap: '03.4', name: 'random calls with random ACLs and identities', invariant: AS_PROMISED, points: 4 },
-  ACCESS_GAME,
+  { gap: '03.4', name: 'random calls with random ACLs and identities', invariant: MATCHES_CONTRACT, points: 4 },
+  ACCESS_COMPARISON,
 );

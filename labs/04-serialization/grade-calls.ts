@@ -31,10 +31,10 @@ const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 const STRINGS = ['w1', '', '\0', '\u007f\u0080', '\u07ff\u0800', '💰', 'é'.repeat(9), 'a'.repeat(40)];
 const BUFFERS = ['00ff', '', '61'.repeat(9), '62'.repeat(40)];
 const LISTS: readonly (readonly (number | null)[])[] = [[1], [], [1, null, 3], Array.from({ length: 20 }, () => 5)];
-const WRITTEN_FOR_NULL = 7;
+const NULL_ELEMENT_BYTE = 7;
 
-const LONGEST_ELEMENT_BYTES = 4;
-const LENGTHS = [2, 0, -1, -2, LONGEST_ELEMENT_BYTES, LONGEST_ELEMENT_BYTES + 1, 0x7fffffff, -0x80000000];
+const MAX_ELEMENT_BYTES = 4;
+const LENGTHS = [2, 0, -1, -2, MAX_ELEMENT_BYTES, MAX_ELEMENT_BYTES + 1, 0x7fffffff, -0x80000000];
 const CONTENT = fromHex('77 31 c3 a9 00 ff');
 
 interface Step {
@@ -50,13 +50,13 @@ interface Step {
   readonly isFile: boolean;
 }
 
-interface Table {
+interface Fixture {
   readonly module: ArchiveModule;
   readonly attempt: Attempt;
   archive: BinaryOutputArchive | null;
 }
 
-export const ARCHIVE_GAME: ComparisonSpec<ArchiveModule, Table, Step> = {
+export const ARCHIVE_COMPARISON: ComparisonSpec<ArchiveModule, Fixture, Step> = {
   setup: (module, attempt) => ({ module, attempt, archive: null }),
   generate: (random) => ({
     call: oneOf(random, CALLS),
@@ -69,8 +69,8 @@ export const ARCHIVE_GAME: ComparisonSpec<ArchiveModule, Table, Step> = {
     isFile: random.integer(3) === 0,
   }),
   gapOf: ({ call }) => GAPS[call],
-  apply: (table, step) => (step.call.startsWith('read') ? read(table, step) : write(table, step)),
-  observe: ({ archive }) => (archive ? { 'archive.bytes()': spaced(archive.bytes()) } : {}),
+  apply: (fixture, step) => (step.call.startsWith('read') ? read(fixture, step) : write(fixture, step)),
+  observe: ({ archive }) => (archive ? { 'archive.bytes()': formatHex(archive.bytes()) } : {}),
   simplify: simplifyToward<Step>({
     text: 'w1',
     bytes: '00ff',
@@ -81,16 +81,16 @@ export const ARCHIVE_GAME: ComparisonSpec<ArchiveModule, Table, Step> = {
   }),
 };
 
-function write(table: Table, { call, text, bytes, list, isNull }: Step): unknown {
-  const { module, attempt } = table;
+function write(fixture: Fixture, { call, text, bytes, list, isNull }: Step): unknown {
+  const { module, attempt } = fixture;
   if (call === 'juteStringByteLength') return attempt.function(call, module.juteStringByteLength)(text);
   if (call === 'writeJuteString') {
     const memory = Buffer.alloc(48, 0xee);
     const end = attempt.function(call, module.writeJuteString)(memory, 1, text);
     return { memory: toHex(memory), end };
   }
-  table.archive ??= attempt.construct('archive', module.BinaryOutputArchive, 8);
-  const { archive } = table;
+  fixture.archive ??= attempt.construct('archive', module.BinaryOutputArchive, 8);
+  const { archive } = fixture;
   if (call === 'writeByte') archive.writeByte(1);
   if (call === 'writeInt') archive.writeInt(2);
   if (call === 'writeLong') archive.writeLong(3n);
@@ -100,18 +100,18 @@ function write(table: Table, { call, text, bytes, list, isNull }: Step): unknown
   if (call === 'writeBuffer') archive.writeBuffer(isNull ? null : fromHex(bytes));
   if (call === 'writeVector')
     archive.writeVector(isNull ? null : list, function writeElement(to, value) {
-      to.writeByte(value ?? WRITTEN_FOR_NULL);
+      to.writeByte(value ?? NULL_ELEMENT_BYTE);
     });
   return undefined;
 }
 
-function read({ module, attempt }: Table, { call, length, contentBytes, isFile }: Step): unknown {
+function read({ module, attempt }: Fixture, { call, length, contentBytes, isFile }: Step): unknown {
   const data = fromHex(int(length), toHex(CONTENT.subarray(0, contentBytes)));
   // A network chunk can contain other messages before and after this one.
   const memory = Buffer.concat([fromHex('ee'), data, fromHex('6161616161')]);
   const archive = isFile
-    ? attempt.construct('file', fileClass(module, data), NOTHING, 0, 0, LONGEST_ELEMENT_BYTES)
-    : attempt.construct('archive', module.BinaryInputArchive, memory, 1, 1 + data.length, LONGEST_ELEMENT_BYTES);
+    ? attempt.construct('file', fileClass(module, data), EMPTY_BUFFER, 0, 0, MAX_ELEMENT_BYTES)
+    : attempt.construct('archive', module.BinaryInputArchive, memory, 1, 1 + data.length, MAX_ELEMENT_BYTES);
   try {
     if (call === 'readInt') return [archive.readInt(), archive.readInt()];
     if (call === 'readString') return archive.readString();
@@ -127,8 +127,8 @@ function read({ module, attempt }: Table, { call, length, contentBytes, isFile }
     if (!(error instanceof module.ArchiveError)) throw error;
     const { reason, message } = error;
     // The contract specifies the error message only for the length of a string or buffer.
-    const isOfLength = reason === 'unreasonable-length' && call !== 'readVector';
-    return { thrown: `ArchiveError ${reason}${isOfLength ? `, ${message}` : ''}` };
+    const isLengthError = reason === 'unreasonable-length' && call !== 'readVector';
+    return { thrown: `ArchiveError ${reason}${isLengthError ? `, ${message}` : ''}` };
   }
 }
 
@@ -147,6 +147,6 @@ function fileClass({ BinaryInputArchive: Archive }: ArchiveModule, data: Buffer)
   };
 }
 
-const NOTHING = Buffer.alloc(0);
+const EMPTY_BUFFER = Buffer.alloc(0);
 
-const spaced = (bytes: Buffer): string => bytes.toString('hex').replace(/..(?=.)/g, '$& ');
+const formatHex = (bytes: Buffer): string => bytes.toString('hex').replace(/..(?=.)/g, '$& ');

@@ -51,11 +51,11 @@ export class ForeignClient {
   async call(...requests: readonly string[]): Promise<Reply[]> {
     this.peer.send(...requests);
     const replies: Reply[] = [];
-    for (const _ of requests) replies.push(replyOf(await this.peer.readFrame()));
+    for (const _ of requests) replies.push(parseReply(await this.peer.readFrame()));
     return replies;
   }
 }
 
-function replyOf(frame: Buffer): Reply {
+function parseReply(frame: Buffer): Reply {
   return { xid: frame.readInt32BE(0), error: frame.readInt32BE(12), body: frame.subarray(REPLY_HEADER_BYTES) };
 }

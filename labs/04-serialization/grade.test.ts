@@ -15,21 +15,21 @@ import { bufferSource } from '#20-data-files/io/byte-source.js';
 import { SourceInputArchive } from '#20-data-files/io/source-input-archive.js';
 import { fromHex, int, text, toHex } from '../runner/checks/bytes.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
-import { ARCHIVE_GAME } from './grade-calls.js';
+import { ARCHIVE_COMPARISON } from './grade-calls.js';
 import { ForeignClient, type Reply } from './grade-foreign-client.js';
 
-const ALL_IS_KEPT = 'Later writes never change or reorder the bytes already written.';
-const FEW_COPIES = 'The cost of writing a message is linear in its length.';
+const OUTPUT_IS_PRESERVED = 'Later writes never change or reorder the bytes already written.';
+const LINEAR_COST = 'The cost of writing a message is linear in its length.';
 const SAME_BYTES = 'Every implementation encodes a value as the same bytes.';
-const OWN_BYTES_ONLY = 'A reader never reads past the end of its message.';
-const NOT_BELIEVED = 'An untrusted length is validated before it is used.';
+const NO_READ_PAST_END = 'A reader never reads past the end of its message.';
+const LENGTHS_ARE_VALIDATED = 'An untrusted length is validated before it is used.';
 const NULL_IS_NOT_EMPTY = 'Null and empty values remain distinct.';
-const AS_PROMISED = 'Each function behaves as its doc comment specifies.';
-const GIVEN_BACK = 'Reading returns the values that were written.';
+const MATCHES_CONTRACT = 'Each function behaves as its doc comment specifies.';
+const ROUND_TRIP = 'Reading returns the values that were written.';
 
 // ------------------------------------------------------------------------------------- 04.1 grow the buffer
 
-unit({ gap: '04.1', name: 'growing the buffer preserves its contents', invariant: ALL_IS_KEPT }, (attempt) => {
+unit({ gap: '04.1', name: 'growing the buffer preserves its contents', invariant: OUTPUT_IS_PRESERVED }, (attempt) => {
   const archive = attempt.construct('archive', BinaryOutputArchive, 4);
   archive.writeInt(1);
   archive.writeInt(2);
@@ -37,15 +37,18 @@ unit({ gap: '04.1', name: 'growing the buffer preserves its contents', invariant
   attempt.equal(toHex(archive.bytes()), '00 00 00 01 00 00 00 02 03');
 });
 
-unit({ gap: '04.1', name: 'a buffer with enough capacity is not replaced', invariant: ALL_IS_KEPT }, (attempt) => {
-  const archive = attempt.construct('archive', BinaryOutputArchive, 16);
-  for (let value = 1; value <= 4; value++) archive.writeInt(value);
-  attempt.equal(archive.capacityBytes, 16);
-  attempt.equal(archive.position, 16);
-});
+unit(
+  { gap: '04.1', name: 'a buffer with enough capacity is not replaced', invariant: OUTPUT_IS_PRESERVED },
+  (attempt) => {
+    const archive = attempt.construct('archive', BinaryOutputArchive, 16);
+    for (let value = 1; value <= 4; value++) archive.writeInt(value);
+    attempt.equal(archive.capacityBytes, 16);
+    attempt.equal(archive.position, 16);
+  },
+);
 
 unit(
-  { gap: '04.1', name: 'the buffer is reallocated rarely, not on every write', invariant: FEW_COPIES },
+  { gap: '04.1', name: 'the buffer is reallocated rarely, not on every write', invariant: LINEAR_COST },
   (attempt) => {
     const archive = new BinaryOutputArchive(16);
     attempt.record('call writeInt up to 100,000 times on an archive with an initial capacity of 16 bytes');
@@ -73,16 +76,16 @@ unit({ gap: '04.2', name: "a string's length is counted in bytes", invariant: SA
 
 unit({ gap: '04.2', name: 'each UTF-16 code unit is encoded separately', invariant: SAME_BYTES }, (attempt) => {
   const write = attempt.function('writeJuteString', writeJuteString);
-  const written = (value: string, lengthBytes: number): string => {
+  const encode = (value: string, lengthBytes: number): string => {
     const memory = Buffer.alloc(lengthBytes + 2, 0xee);
     write(memory, 1, value);
     return toHex(memory);
   };
-  attempt.equal(written('w1', 2), 'ee 77 31 ee');
-  attempt.equal(written('\u007f\u0080', 3), 'ee 7f c2 80 ee');
-  attempt.equal(written('\u07ff\u0800', 5), 'ee df bf e0 a0 80 ee');
-  attempt.equal(written('é€', 5), 'ee c3 a9 e2 82 ac ee');
-  attempt.equal(written('💰', 6), 'ee ed a0 bd ed b2 b0 ee');
+  attempt.equal(encode('w1', 2), 'ee 77 31 ee');
+  attempt.equal(encode('\u007f\u0080', 3), 'ee 7f c2 80 ee');
+  attempt.equal(encode('\u07ff\u0800', 5), 'ee df bf e0 a0 80 ee');
+  attempt.equal(encode('é€', 5), 'ee c3 a9 e2 82 ac ee');
+  attempt.equal(encode('💰', 6), 'ee ed a0 bd ed b2 b0 ee');
 });
 
 unit(
@@ -121,7 +124,7 @@ unit(
 // --------------------------------------------------------------------------------------- 04.3 consume bytes
 
 unit(
-  { gap: '04.3', name: 'values are read in the order in which they were written', invariant: GIVEN_BACK },
+  { gap: '04.3', name: 'values are read in the order in which they were written', invariant: ROUND_TRIP },
   (attempt) => {
     const archive = attempt.construct('archive', BinaryInputArchive, fromHex('ff 00000064 0000000100000002 01'));
     attempt.equal(archive.readByte(), -1);
@@ -132,7 +135,7 @@ unit(
   },
 );
 
-unit({ gap: '04.3', name: 'a truncated value throws an ArchiveError', invariant: OWN_BYTES_ONLY }, (attempt) => {
+unit({ gap: '04.3', name: 'a truncated value throws an ArchiveError', invariant: NO_READ_PAST_END }, (attempt) => {
   const archive = attempt.construct('archive', BinaryInputArchive, fromHex('00000064 0000'));
   attempt.equal(archive.readInt(), 100);
   attempt.equal(
@@ -145,7 +148,7 @@ unit({ gap: '04.3', name: 'a truncated value throws an ArchiveError', invariant:
 
 // ---------------------------------------------------------------------------- 04.4 read strings and buffers
 
-unit({ gap: '04.4', name: 'strings and buffers are decoded', invariant: GIVEN_BACK }, (attempt) => {
+unit({ gap: '04.4', name: 'strings and buffers are decoded', invariant: ROUND_TRIP }, (attempt) => {
   const archive = attempt.construct(
     'archive',
     BinaryInputArchive,
@@ -165,7 +168,7 @@ unit({ gap: '04.4', name: 'null is read as null, and empty as empty', invariant:
   attempt.equal(archive.readBuffer(), Buffer.alloc(0));
 });
 
-unit({ gap: '04.4', name: 'an out-of-range length is rejected', invariant: NOT_BELIEVED }, (attempt) => {
+unit({ gap: '04.4', name: 'an out-of-range length is rejected', invariant: LENGTHS_ARE_VALIDATED }, (attempt) => {
   for (const length of [-2, -2_147_483_648, 101, 2_147_483_647]) {
     const bytes = fromHex(int(length), '00'.repeat(200));
     const archive = attempt.construct('archive', BinaryInputArchive, bytes, 0, bytes.length, 100);
@@ -184,7 +187,7 @@ unit({ gap: '04.4', name: 'an out-of-range length is rejected', invariant: NOT_B
 });
 
 unit(
-  { gap: '04.4', name: 'a length that exceeds the remaining data is an error', invariant: OWN_BYTES_ONLY },
+  { gap: '04.4', name: 'a length that exceeds the remaining data is an error', invariant: NO_READ_PAST_END },
   (attempt) => {
     for (const read of ['readString', 'readBuffer'] as const) {
       const archive = attempt.construct('archive', BinaryInputArchive, fromHex('00000005 62617463'));
@@ -215,7 +218,7 @@ unit(
   {
     gap: '04.5',
     name: 'a truncated vector is an error, but one that is not fully buffered is not',
-    invariant: OWN_BYTES_ONLY,
+    invariant: NO_READ_PAST_END,
   },
   (attempt) => {
     const archive = attempt.construct('archive', BinaryInputArchive, fromHex('00000003 00000001 00000002'));
@@ -235,19 +238,19 @@ unit(
   {
     gap: '04.5',
     name: "the chapter's create request is an error if it is truncated anywhere",
-    invariant: OWN_BYTES_ONLY,
+    invariant: NO_READ_PAST_END,
   },
   (attempt) => {
     attempt.record('call CreateRequest.read on the first 0, 1, … 61 bytes');
-    for (let length = 0; length < CHAPTERS_REQUEST.length; length++) {
-      const archive = new BinaryInputArchive(CHAPTERS_REQUEST.subarray(0, length));
+    for (let length = 0; length < SAMPLE_REQUEST.length; length++) {
+      const archive = new BinaryInputArchive(SAMPLE_REQUEST.subarray(0, length));
       attempt.equal(
         reasonOf(() => CreateRequest.read(archive)),
         'end-of-data',
         `the reason of the error with ${length} bytes`,
       );
     }
-    const request = CreateRequest.read(new BinaryInputArchive(CHAPTERS_REQUEST));
+    const request = CreateRequest.read(new BinaryInputArchive(SAMPLE_REQUEST));
     attempt.equal(request.path, '/payout/config', 'the path read from all 62 bytes');
     attempt.equal(
       request.acl,
@@ -258,7 +261,7 @@ unit(
 );
 
 /** The body of `create('/payout/config', 'batch=100')`, as real clients send it. */
-const CHAPTERS_REQUEST = fromHex(
+const SAMPLE_REQUEST = fromHex(
   text('/payout/config'),
   text('batch=100'),
   int(1) + int(31) + text('world') + text('anyone'),
@@ -281,7 +284,7 @@ function reasonOf(read: () => unknown): string {
 // ----------------------------------------------------------------------------------------- simulated checks
 
 simulated(
-  { gap: '04.4', name: 'data that clients store is read back unchanged', invariant: GIVEN_BACK, points: 2, seeds: 6 },
+  { gap: '04.4', name: 'data that clients store is read back unchanged', invariant: ROUND_TRIP, points: 2, seeds: 6 },
   async (attempt) => {
     const zoo = attempt.server();
     await zoo.settle(zoo.start());
@@ -294,14 +297,20 @@ simulated(
       await zoo.settle(client.create(path, data));
     }
     for (const [path, data] of stored) {
-      const { data: got } = await zoo.settle(bob.getData(path));
-      attempt.equal(got && toHex(got), toHex(Buffer.from(data)), `the data of ${path}`);
+      const { data: actual } = await zoo.settle(bob.getData(path));
+      attempt.equal(actual && toHex(actual), toHex(Buffer.from(data)), `the data of ${path}`);
     }
   },
 );
 
 simulated(
-  { gap: '04.1', name: 'a mix of large and small values round-trips', invariant: ALL_IS_KEPT, points: 2, seeds: 4 },
+  {
+    gap: '04.1',
+    name: 'a mix of large and small values round-trips',
+    invariant: OUTPUT_IS_PRESERVED,
+    points: 2,
+    seeds: 4,
+  },
   async (attempt) => {
     const zoo = attempt.server();
     await zoo.settle(zoo.start());
@@ -310,37 +319,42 @@ simulated(
       const path = `/of-${sizeBytes}-bytes`;
       const data = Buffer.alloc(sizeBytes, 'batch=100;');
       await zoo.settle(alice.create(path, data));
-      const { data: got } = await zoo.settle(alice.getData(path));
-      attempt.equal(got?.length, sizeBytes, `the length of the data of ${path}`);
-      attempt.assert(got?.equals(data) ?? false, `the data written to ${path}`, 'different data');
+      const { data: actual } = await zoo.settle(alice.getData(path));
+      attempt.equal(actual?.length, sizeBytes, `the length of the data of ${path}`);
+      attempt.assert(actual?.equals(data) ?? false, `the data written to ${path}`, 'different data');
     }
   },
 );
 
 simulated(
-  { gap: '04.4', name: 'a restarted server recovers its data from disk', invariant: GIVEN_BACK, points: 2, seeds: 4 },
+  { gap: '04.4', name: 'a restarted server recovers its data from disk', invariant: ROUND_TRIP, points: 2, seeds: 4 },
   async (attempt) => {
     const zoo = attempt.server({ config: { snapCount: 10 } });
     await zoo.settle(zoo.start());
     const alice = await zoo.settle(zoo.connect('alice'));
-    const datas = Array.from({ length: 14 }, (_, index) =>
+    const payloads = Array.from({ length: 14 }, (_, index) =>
       Buffer.alloc((index === 2 ? 400_000 : 30_000) + attempt.random.integer(60_000), `data ${index};`),
     );
-    for (const [index, data] of datas.entries()) await zoo.settle(alice.create(`/payout-${'x'.repeat(index)}`, data));
+    for (const [index, data] of payloads.entries())
+      await zoo.settle(alice.create(`/payout-${'x'.repeat(index)}`, data));
     const longId = `payout:${'x'.repeat(300_000)}`;
     await zoo.settle(alice.create('/guarded', '', { acl: [{ perms: 1, id: { scheme: 'digest', id: longId } }] }));
     attempt.record('the server stops and restarts');
     await zoo.settle(zoo.stop());
     const before = zoo.transcript.entries.length;
     await zoo.settle(zoo.restart());
-    const complaint = zoo.transcript.entries
+    const warning = zoo.transcript.entries
       .slice(before)
       .find((entry) => entry.kind === 'log' && entry.machine === 'server' && entry.text.startsWith(WARNING));
-    attempt.assert(!complaint, 'a recovery without warnings', `a warning: ${complaint?.text.slice(WARNING.length)}`);
-    for (const [index, data] of datas.entries()) {
+    attempt.assert(!warning, 'a recovery without warnings', `a warning: ${warning?.text.slice(WARNING.length)}`);
+    for (const [index, data] of payloads.entries()) {
       const path = `/payout-${'x'.repeat(index)}`;
-      const got = zoo.server?.tree.get(path)?.data;
-      attempt.assert(got?.equals(data) ?? false, `${path} with its data`, got ? 'different data' : 'no such znode');
+      const actual = zoo.server?.tree.get(path)?.data;
+      attempt.assert(
+        actual?.equals(data) ?? false,
+        `${path} with its data`,
+        actual ? 'different data' : 'no such znode',
+      );
     }
   },
 );
@@ -349,7 +363,7 @@ simulated(
   {
     gap: '04.5',
     name: 'an inflated vector count does not allocate memory',
-    invariant: NOT_BELIEVED,
+    invariant: LENGTHS_ARE_VALIDATED,
     points: 2,
     seeds: 3,
   },
@@ -362,8 +376,8 @@ simulated(
       const before = process.memoryUsage().heapUsed;
       const [reply] = await client.call(client.create('/lie', text('batch=100'), int(count)));
       attempt.equal(outcomeOf(reply), 'MarshallingError', 'the reply');
-      const takenMb = Math.round((process.memoryUsage().heapUsed - before) / 1e6);
-      attempt.assert(takenMb < 100, 'almost no memory allocated for the request', `${takenMb} MB`);
+      const allocatedMb = Math.round((process.memoryUsage().heapUsed - before) / 1e6);
+      attempt.assert(allocatedMb < 100, 'almost no memory allocated for the request', `${allocatedMb} MB`);
     }
     const [last] = await client.call(client.create('/good', text('batch=100')));
     attempt.equal(outcomeOf(last), 'OK', 'the reply to a subsequent valid request');
@@ -374,10 +388,10 @@ compared(
   {
     gap: '04.5',
     name: 'random writes and reads match the reference implementation',
-    invariant: AS_PROMISED,
+    invariant: MATCHES_CONTRACT,
     points: 2,
   },
-  ARCHIVE_GAME,
+  ARCHIVE_COMPARISON,
 );
 
 const WARNING = 'log warn: ';

@@ -8,7 +8,7 @@ import { TokenReader } from '#05-jute/token-reader.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
 import { canonical } from './grade-canonical.js';
-import { MODULE, mapOf, POSITION, primitive, recordNamed, shownType, typeOf, vectorOf } from './grade-types.js';
+import { formatType, MODULE, mapOf, POSITION, primitive, recordNamed, typeOf, vectorOf } from './grade-types.js';
 
 type CompilerModule = typeof import('#05-jute/jute-compiler.js');
 type RecordParser = InstanceType<CompilerModule['RecordParser']>;
@@ -17,8 +17,10 @@ const GAPS = { type: '05.1', field: '05.3', record: '05.3', writeField: '05.4', 
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 
 /** The same class name in several modules. */
-const KNOWN = [MODULE, 'bank', 'bank.payout', `${MODULE}.bank`].map((module) => recordNamed(module, 'Worker'));
-const [worker, ...otherWorkers] = KNOWN.map(typeOf) as [Type, Type, Type, Type];
+const DECLARED_RECORDS = [MODULE, 'bank', 'bank.payout', `${MODULE}.bank`].map((module) =>
+  recordNamed(module, 'Worker'),
+);
+const [worker, ...otherWorkers] = DECLARED_RECORDS.map(typeOf) as [Type, Type, Type, Type];
 const int = primitive('int');
 const ustring = primitive('ustring');
 
@@ -39,7 +41,7 @@ const TYPES: readonly Type[] = [
   mapOf(int, vectorOf(worker)),
 ];
 /** Types that are invalid for a field of class Payout. */
-const REFUSED_TYPES: readonly Type[] = [
+const INVALID_TYPES: readonly Type[] = [
   mapOf(primitive('buffer'), int),
   mapOf(vectorOf(int), int),
   vectorOf(mapOf(mapOf(int, int), int)),
@@ -50,7 +52,7 @@ const REFUSED_TYPES: readonly Type[] = [
 ];
 /** A long field's name determines its TypeScript type. */
 const NAMES = ['batch', 'zxid', 'ctime', 'sessionId', 'owner'];
-const SLIPS = ['', ';', '}', '>', ',', 'int', 'Worker', 'batch'];
+const REPLACEMENT_TOKENS = ['', ';', '}', '>', ',', 'int', 'Worker', 'batch'];
 
 /** Matches if a type starts with a record name instead of a keyword. */
 const TYPE_BY_NAME = /(?:^|[<,])\s*(?!(?:int|long|buffer|boolean|double|ustring|vector|map)\b)\w/;
@@ -63,7 +65,7 @@ interface Step {
   readonly types: readonly Type[];
   readonly name: string;
   /** Whether the last of several fields has the same name as the first. */
-  readonly isNamedTwice: boolean;
+  readonly hasDuplicateName: boolean;
   /** Where each field has a comment. */
   readonly comments: (typeof COMMENTS)[number];
   /** The class name: either a new one or one that is already declared. */
@@ -76,12 +78,12 @@ interface Step {
   readonly slipAt: number;
 }
 
-interface Table {
+interface Fixture {
   readonly module: CompilerModule;
   readonly attempt: Attempt;
 }
 
-export const COMPILER_GAME: ComparisonSpec<CompilerModule, Table, Step> = {
+export const COMPILER_COMPARISON: ComparisonSpec<CompilerModule, Fixture, Step> = {
   setup: (module, attempt) => ({ module, attempt }),
   generate: (random) => {
     // Inject at most one mistake, because with two it is unspecified which is reported.
@@ -89,13 +91,13 @@ export const COMPILER_GAME: ComparisonSpec<CompilerModule, Table, Step> = {
     const types = Array.from({ length: 1 + random.integer(3) }, () => oneOf(random, TYPES));
     return {
       call: oneOf(random, CALLS),
-      types: mistake === 'type' ? [oneOf(random, REFUSED_TYPES)] : types,
+      types: mistake === 'type' ? [oneOf(random, INVALID_TYPES)] : types,
       name: oneOf(random, NAMES),
-      isNamedTwice: mistake === 'name',
+      hasDuplicateName: mistake === 'name',
       comments: oneOf(random, COMMENTS),
       className: oneOf(random, ['Payout', 'Payout', 'Worker']),
       next: oneOf(random, ['end', '']),
-      slip: mistake === 'slip' ? oneOf(random, SLIPS) : null,
+      slip: mistake === 'slip' ? oneOf(random, REPLACEMENT_TOKENS) : null,
       slipAt: random.integer(100),
     };
   },
@@ -104,7 +106,7 @@ export const COMPILER_GAME: ComparisonSpec<CompilerModule, Table, Step> = {
     const { call, types, name } = step;
     if (call !== 'writeField' && call !== 'readField') return parse(module, attempt, step);
     const type = types[0] as Type;
-    attempt.record(`${call} for the field: ${shownType(type)} ${name};`);
+    attempt.record(`${call} for the field: ${formatType(type)} ${name};`);
     return canonical(module[call]({ name, position: POSITION, type, comment: [] }));
   },
   simplify: (step) => [
@@ -124,14 +126,14 @@ function parse({ RecordParser }: CompilerModule, attempt: Attempt, step: Step): 
   const { call, types } = step;
   const text = textOf(step);
   const tokens = new TokenReader('t.jute', text);
-  const known = new SymbolTable(tokens);
-  for (const record of KNOWN) known.add(record);
-  const parser = new RecordParser(tokens, known);
-  if (types.some((type) => /[A-Z]/.test(shownType(type))))
-    attempt.record(`declared records: ${KNOWN.map(qualifiedName).join(', ')}`);
+  const symbols = new SymbolTable(tokens);
+  for (const record of DECLARED_RECORDS) symbols.add(record);
+  const parser = new RecordParser(tokens, symbols);
+  if (types.some((type) => /[A-Z]/.test(formatType(type))))
+    attempt.record(`declared records: ${DECLARED_RECORDS.map(qualifiedName).join(', ')}`);
   attempt.record(`${call}('${MODULE}') on the input: ${text}`);
   try {
-    const result = resultOf(parser, call, known);
+    const result = resultOf(parser, call, symbols);
     return { ...result, 'the next token': tokens.peek().text };
   } catch (error) {
     if (!(error instanceof JuteError)) throw error;
@@ -139,45 +141,49 @@ function parse({ RecordParser }: CompilerModule, attempt: Attempt, step: Step): 
   }
 }
 
-function resultOf(parser: RecordParser, call: Step['call'], known: SymbolTable): Record<string, unknown> {
-  if (call === 'type') return { type: told(parser.type(MODULE), known) };
-  if (call === 'field') return fieldTold(parser.field(MODULE), known);
+function resultOf(parser: RecordParser, call: Step['call'], symbols: SymbolTable): Record<string, unknown> {
+  if (call === 'type') return { type: describeType(parser.type(MODULE), symbols) };
+  if (call === 'field') return describeField(parser.field(MODULE), symbols);
   const record = parser.record(MODULE);
   const { module, name, path, position, comment, fields } = record;
   return {
     name: `${module}.${name} in ${path}:${position.line}:${position.column}`,
     comment,
-    fields: fields.map((field) => fieldTold(field, known)),
-    isKnown: known.get(qualifiedName(record)) === record,
+    fields: fields.map((field) => describeField(field, symbols)),
+    isKnown: symbols.get(qualifiedName(record)) === record,
   };
 }
 
-function fieldTold({ type, name, position, comment }: FieldDeclaration, known: SymbolTable): Record<string, unknown> {
-  return { field: `${told(type, known)} ${name}, at ${position.line}:${position.column}`, comment };
+function describeField(
+  { type, name, position, comment }: FieldDeclaration,
+  symbols: SymbolTable,
+): Record<string, unknown> {
+  return { field: `${describeType(type, symbols)} ${name}, at ${position.line}:${position.column}`, comment };
 }
 
 /** Describes a type using qualified record names, and flags a record that is a copy of its declaration. */
-function told(type: Type, known: SymbolTable): string {
-  if (type.kind === 'vector') return `vector<${told(type.element, known)}>`;
-  if (type.kind === 'map') return `map<${told(type.key, known)}, ${told(type.value, known)}>`;
-  if (type.kind !== 'record') return shownType(type);
+function describeType(type: Type, symbols: SymbolTable): string {
+  if (type.kind === 'vector') return `vector<${describeType(type.element, symbols)}>`;
+  if (type.kind === 'map') return `map<${describeType(type.key, symbols)}, ${describeType(type.value, symbols)}>`;
+  if (type.kind !== 'record') return formatType(type);
   const name = qualifiedName(type.record);
-  return known.get(name) === type.record ? name : `a copy of ${name}`;
+  return symbols.get(name) === type.record ? name : `a copy of ${name}`;
 }
 
-function textOf({ call, types, name, isNamedTwice, comments, className, next, slip, slipAt }: Step): string {
+function textOf({ call, types, name, hasDuplicateName, comments, className, next, slip, slipAt }: Step): string {
   const tokensOf = (text: string): string[] => text.match(/\w+|[^\w\s]/g) ?? [];
   const has = (where: string): boolean => call !== 'type' && comments.includes(where);
   const fields = types.map((type, index) => [
     ...(has('above') ? ['\n// above\n'] : []),
-    ...tokensOf(shownType(type)),
-    index === 0 || (isNamedTwice && index === types.length - 1) ? name : `more${index}`,
+    ...tokensOf(formatType(type)),
+    index === 0 || (hasDuplicateName && index === types.length - 1) ? name : `more${index}`,
     ';',
     ...(has('behind') ? ['// behind\n'] : []),
   ]);
-  const about = has('above') ? ['// A class.\n'] : [];
-  const parts = call === 'record' ? [...about, 'class', className, '{', ...fields.flat(), '}'] : (fields[0] ?? []);
-  const places = parts.flatMap((part, index) => (part.includes('//') ? [] : [index]));
-  const text = slip === null ? parts : parts.with(places[slipAt % places.length] as number, slip);
+  const classComment = has('above') ? ['// A class.\n'] : [];
+  const parts =
+    call === 'record' ? [...classComment, 'class', className, '{', ...fields.flat(), '}'] : (fields[0] ?? []);
+  const tokenIndexes = parts.flatMap((part, index) => (part.includes('//') ? [] : [index]));
+  const text = slip === null ? parts : parts.with(tokenIndexes[slipAt % tokenIndexes.length] as number, slip);
   return [...text, next].filter((part) => part !== '').join(' ');
 }

@@ -6,14 +6,14 @@
  */
 
 const CODE = Symbol('code');
-type Named = ((...args: unknown[]) => unknown) & { readonly [CODE]: string };
+type Symbolic = ((...args: unknown[]) => unknown) & { readonly [CODE]: string };
 
 /** @param code an expression; it is returned unchanged if it cannot be evaluated */
 export function canonical(code: string): string {
   const [, call = code, brand = ''] = /^(.*?)( as \w+)?$/s.exec(code) ?? [];
   const scope = new Proxy(
     {},
-    { has: () => true, get: (_, name) => (typeof name === 'string' ? named(name) : undefined) },
+    { has: () => true, get: (_, name) => (typeof name === 'string' ? symbolic(name) : undefined) },
   );
   try {
     return codeOf(new Function('scope', `with (scope) { return ${call}; }`)(scope)) + brand;
@@ -23,17 +23,17 @@ export function canonical(code: string): string {
 }
 
 /** Creates a symbolic value that represents a piece of code. */
-function named(code: string): Named {
+function symbolic(code: string): Symbolic {
   return new Proxy(() => {}, {
-    get: (_, name) => (name === CODE ? code : named(`${code}.${String(name)}`)),
-    apply: (_, __, args: unknown[]) => named(`${code}(${args.map(codeOf).join(', ')})`),
-  }) as unknown as Named;
+    get: (_, name) => (name === CODE ? code : symbolic(`${code}.${String(name)}`)),
+    apply: (_, __, args: unknown[]) => symbolic(`${code}(${args.map(codeOf).join(', ')})`),
+  }) as unknown as Symbolic;
 }
 
 function codeOf(value: unknown): string {
   if (typeof value !== 'function') return String(value);
-  const code = (value as Named)[CODE];
+  const code = (value as Symbolic)[CODE];
   if (code !== undefined) return code;
   const parameters = ['a', 'value'].slice(0, value.length);
-  return `(${parameters.join(', ')}) => ${codeOf(value(...parameters.map(named)))}`;
+  return `(${parameters.join(', ')}) => ${codeOf(value(...parameters.map(symbolic)))}`;
 }

@@ -11,7 +11,7 @@ import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 /** The expected type of the module generated from proto.jute. */
 export type Proto = typeof import('#05-jute/records/proto.js');
 
-export interface Answer {
+export interface Reply {
   /** The name of the error code, such as `OK` or `NoNode`. */
   readonly outcome: string;
   readonly body: BinaryInputArchive;
@@ -51,15 +51,15 @@ export class GeneratedClient {
   }
 
   /** Sends one request and reads the header of its reply. */
-  async call<T>(type: OpCode, record: RecordType<T>, value: T): Promise<Answer> {
+  async call<T>(type: OpCode, record: RecordType<T>, value: T): Promise<Reply> {
     return this.send(type, `${record.name}`, (archive) => record.write(archive, value));
   }
 
   /** @param writeBody writes the request body, after the header */
-  async send(type: OpCode, what: string, writeBody: (archive: BinaryOutputArchive) => void): Promise<Answer> {
+  async send(type: OpCode, description: string, writeBody: (archive: BinaryOutputArchive) => void): Promise<Reply> {
     const { RequestHeader, ReplyHeader } = this.proto;
     const xid = ++this.lastXid;
-    this.attempt.record(`send ${opCodeName(type)} with ${what}`);
+    this.attempt.record(`send ${opCodeName(type)} with ${description}`);
     this.peer.send(
       frameOf((archive) => {
         RequestHeader.write(archive, { xid, type });

@@ -11,13 +11,13 @@ export const CHAPTER = join(import.meta.dirname, '../../chapters/05-jute');
 const OPTIONS = { importPrefix: '#05-jute/records/', command: 'npm run jute' };
 
 /** Reads the .jute files in a subdirectory of the chapter. */
-export function sourcesIn(folder: string): Source[] {
-  const names = readdirSync(join(CHAPTER, folder)).filter((name) => name.endsWith('.jute'));
-  return names.sort().map((name) => ({ path: name, text: readFileSync(join(CHAPTER, folder, name), 'utf8') }));
+export function sourcesIn(dir: string): Source[] {
+  const names = readdirSync(join(CHAPTER, dir)).filter((name) => name.endsWith('.jute'));
+  return names.sort().map((name) => ({ path: name, text: readFileSync(join(CHAPTER, dir, name), 'utf8') }));
 }
 
 /** @throws {JuteError} */
-export function compiled(sources: readonly Source[]): GeneratedFile[] {
+export function compileSources(sources: readonly Source[]): GeneratedFile[] {
   return compileJute(sources, (path) => sources.find((source) => source.path === path) ?? null, OPTIONS);
 }
 
@@ -28,20 +28,20 @@ export type Records = Readonly<Record<string, RecordType<never>>>;
  * Transpiles and evaluates generated code.
  * @returns the record types of each file, keyed by base name, such as `data`
  */
-export async function evaluated(files: readonly GeneratedFile[]): Promise<ReadonlyMap<string, Records>> {
+export async function evaluateModules(files: readonly GeneratedFile[]): Promise<ReadonlyMap<string, Records>> {
   // Imported lazily, because loading TypeScript takes longer than running all the unit checks.
   const { default: ts } = await import('typescript');
   const options = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022 };
   const modules = new Map<string, Records>();
   const load = (name: string): unknown => {
     if (name === '#05-jute/elements.js') return elements;
-    const own = name.replace(OPTIONS.importPrefix, '').replace(/\.js$/, '');
-    const known = modules.get(own);
-    if (known !== undefined) return known;
-    const file = files.find((file) => file.name === `${own}.ts`);
+    const moduleName = name.replace(OPTIONS.importPrefix, '').replace(/\.js$/, '');
+    const cached = modules.get(moduleName);
+    if (cached !== undefined) return cached;
+    const file = files.find((file) => file.name === `${moduleName}.ts`);
     if (file === undefined) throw new Error(`the generated code imports ${name}, which does not exist`);
     const exports: Record<string, RecordType<never>> = {};
-    modules.set(own, exports);
+    modules.set(moduleName, exports);
     const { outputText } = ts.transpileModule(file.text, { compilerOptions: options, fileName: file.name });
     new Function('exports', 'require', outputText)(exports, load);
     return exports;
@@ -51,10 +51,11 @@ export async function evaluated(files: readonly GeneratedFile[]): Promise<Readon
 }
 
 /** Returns the line at `index`, plus enough following lines to be recognizable. */
-function from(lines: readonly string[], index: number): string {
-  const shown: string[] = [];
-  for (let i = index; i < lines.length && shown.join('').length < 20; i++) shown.push((lines[i] as string).trim());
-  return shown.length === 0 ? 'the end of the file' : shown.join(' ⏎ ');
+function excerpt(lines: readonly string[], index: number): string {
+  const excerptLines: string[] = [];
+  for (let i = index; i < lines.length && excerptLines.join('').length < 20; i++)
+    excerptLines.push((lines[i] as string).trim());
+  return excerptLines.length === 0 ? 'the end of the file' : excerptLines.join(' ⏎ ');
 }
 
 /** Returns the first line that differs, or null if the texts are equal. */
@@ -65,7 +66,7 @@ export function firstDifference(
   const [gotLines, expectedLines] = [got.split('\n'), expected.split(/\r?\n/)];
   for (let i = 0; i < Math.max(gotLines.length, expectedLines.length); i++) {
     if (gotLines[i] !== expectedLines[i])
-      return { line: i + 1, got: from(gotLines, i), expected: from(expectedLines, i) };
+      return { line: i + 1, got: excerpt(gotLines, i), expected: excerpt(expectedLines, i) };
   }
   return null;
 }

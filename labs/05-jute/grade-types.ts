@@ -18,14 +18,14 @@ export function recordNamed(module: string, name: string): RecordDeclaration {
 }
 
 /** Formats a type in Jute syntax. Records from other modules get qualified names. */
-export function shownType(type: Type): string {
+export function formatType(type: Type): string {
   switch (type?.kind) {
     case 'primitive':
       return type.name;
     case 'vector':
-      return `vector<${shownType(type.element)}>`;
+      return `vector<${formatType(type.element)}>`;
     case 'map':
-      return `map<${shownType(type.key)}, ${shownType(type.value)}>`;
+      return `map<${formatType(type.key)}, ${formatType(type.value)}>`;
     case 'record':
       return type.record.module === MODULE ? type.record.name : qualifiedName(type.record);
     default:

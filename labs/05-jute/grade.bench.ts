@@ -2,7 +2,7 @@
 import { compileJute } from '#05-jute/codegen/compile-files.js';
 import { slope } from '../runner/checks/bench-checks.js';
 
-const IN_PROPORTION = 'The cost of compiling a file is linear in its length.';
+const LINEAR_COST = 'The cost of compiling a file is linear in its length.';
 
 const OPTIONS = { importPrefix: './', command: 'npm run jute' };
 
@@ -17,7 +17,7 @@ export default [
   slope({
     gap: '05.3',
     name: 'the cost per class does not grow with the length of the file',
-    invariant: IN_PROPORTION,
+    invariant: LINEAR_COST,
     points: 2,
     unit: 'classes',
     sizes: [200, 800, 3200],

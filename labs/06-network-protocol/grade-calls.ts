@@ -24,7 +24,7 @@ const STREAM = Buffer.concat(
     return Buffer.concat([fromHex(int(bytes)), Buffer.alloc(bytes, index + 1)]);
   }),
 );
-const BEHIND = '61'.repeat(8);
+const TRAILING_HEX = '61'.repeat(8);
 const ALL = 1000;
 
 interface MultiStep {
@@ -45,13 +45,13 @@ interface Step {
   /** The size of the stream's next chunk. */
   readonly chunkBytes: number;
   /** The maximum number of frames to read before the parser must buffer the rest. */
-  readonly taken: number;
+  readonly maxFrames: number;
   readonly steps: readonly MultiStep[];
   /** The number of bytes to truncate from the end of the encoded steps. */
-  readonly cutBytes: number;
+  readonly truncatedBytes: number;
 }
 
-interface Table {
+interface Fixture {
   readonly module: FramingModule;
   readonly attempt: Attempt;
   parser: FrameParser | null;
@@ -59,42 +59,42 @@ interface Table {
   arrivedBytes: number;
 }
 
-export const FRAMING_GAME: ComparisonSpec<FramingModule, Table, Step> = {
+export const FRAMING_COMPARISON: ComparisonSpec<FramingModule, Fixture, Step> = {
   setup: (module, attempt) => ({ module, attempt, parser: null, arrivedBytes: 0 }),
   generate: (random) => ({
     call: oneOf(random, CALLS),
     frames: Array.from({ length: random.integer(3) }, () => random.integer(3)),
     end: oneOf(random, ENDS),
     chunkBytes: oneOf(random, [0, 1, 2, 3, 5, 9, 30, 120]),
-    taken: oneOf(random, [ALL, ALL, 0, 1]),
+    maxFrames: oneOf(random, [ALL, ALL, 0, 1]),
     steps: Array.from({ length: random.integer(4) }, () => ({
       type: oneOf(random, TYPES),
       err: oneOf(random, ERRORS),
       value: random.integer(3) === 0 ? null : random.integer(10),
     })),
-    cutBytes: oneOf(random, [0, 0, 1, 9]),
+    truncatedBytes: oneOf(random, [0, 0, 1, 9]),
   }),
   gapOf: ({ call }) => GAPS[call],
   apply,
-  simplify: simplifyToward<Step>({ frames: [], end: '', taken: ALL, steps: [], cutBytes: 0 }),
+  simplify: simplifyToward<Step>({ frames: [], end: '', maxFrames: ALL, steps: [], truncatedBytes: 0 }),
 };
 
-function apply(table: Table, step: Step): unknown {
-  const { module, attempt } = table;
+function apply(fixture: Fixture, step: Step): unknown {
+  const { module, attempt } = fixture;
   switch (step.call) {
     case 'one chunk': {
       const parser = attempt.construct('parser', module.FrameParser, MAX_FRAME_BYTES);
       const frames = step.frames.map((bytes) => int(bytes) + '61'.repeat(bytes));
       // The chunk is a view, with unrelated bytes after its end.
-      const memory = fromHex(...frames, step.end, BEHIND);
-      parser.push(memory.subarray(0, memory.length - BEHIND.length / 2));
+      const memory = fromHex(...frames, step.end, TRAILING_HEX);
+      parser.push(memory.subarray(0, memory.length - TRAILING_HEX.length / 2));
       return framesOf(module, parser, ALL);
     }
     case 'next chunk':
-      return goOn(table, step);
+      return pushNextChunk(fixture, step);
     case 'writeSteps': {
       const archive = new BinaryOutputArchive();
-      attempt.record(`writeSteps: ${stepsText(step.steps)}`);
+      attempt.record(`writeSteps: ${formatSteps(step.steps)}`);
       module.writeSteps(
         archive,
         step.steps,
@@ -106,7 +106,7 @@ function apply(table: Table, step: Step): unknown {
       return toHex(archive.bytes());
     }
     case 'readSteps':
-      return readBack(table, step);
+      return readBack(fixture, step);
   }
 }
 
@@ -114,10 +114,10 @@ function apply(table: Table, step: Step): unknown {
  * Calls `next` until it returns false, and checks that this last call changed nothing. After a length error, it calls
  * `next` once more, which must throw again.
  */
-function framesOf({ FrameLengthError }: FramingModule, parser: FrameParser, most: number): string[] {
+function framesOf({ FrameLengthError }: FramingModule, parser: FrameParser, maxFrames: number): string[] {
   const found: string[] = [];
-  let refusals = 0;
-  while (found.length < most && refusals < 2) {
+  let lengthErrors = 0;
+  while (found.length < maxFrames && lengthErrors < 2) {
     const { start, end } = parser;
     try {
       if (parser.next()) {
@@ -128,35 +128,35 @@ function framesOf({ FrameLengthError }: FramingModule, parser: FrameParser, most
       break;
     } catch (error) {
       if (!(error instanceof FrameLengthError)) throw error;
-      refusals++;
+      lengthErrors++;
       found.push(`FrameLengthError of ${error.lengthBytes}`);
     }
   }
   return found;
 }
 
-function goOn(table: Table, { chunkBytes, taken }: Step): unknown {
-  const { module, attempt, arrivedBytes } = table;
-  table.parser ??= attempt.construct('parser', module.FrameParser, MAX_FRAME_BYTES);
-  const { parser } = table;
+function pushNextChunk(fixture: Fixture, { chunkBytes, maxFrames }: Step): unknown {
+  const { module, attempt, arrivedBytes } = fixture;
+  fixture.parser ??= attempt.construct('parser', module.FrameParser, MAX_FRAME_BYTES);
+  const { parser } = fixture;
   const chunk = Buffer.from(STREAM.subarray(arrivedBytes, arrivedBytes + chunkBytes));
-  table.arrivedBytes += chunk.length;
+  fixture.arrivedBytes += chunk.length;
   parser.push(chunk);
-  const frames = framesOf(module, parser, taken);
+  const frames = framesOf(module, parser, maxFrames);
   parser.saveRemainder();
   // Simulate the network reusing the buffer.
   chunk.fill(0xdb);
   return { frames, bufferedBytes: parser.bufferedBytes };
 }
 
-function readBack({ module, attempt }: Table, { steps, cutBytes }: Step): unknown {
+function readBack({ module, attempt }: Fixture, { steps, truncatedBytes }: Step): unknown {
   const written = steps.map(
     ({ type, err, value }) => `${int(type)} 00 ${int(err)} ${value === null ? '' : int(value)}`,
   );
-  const bytes = fromHex(...written, LAST_HEADER, cutBytes === 0 ? '0000002a' : '');
-  const archive = new BinaryInputArchive(bytes, 0, bytes.length - cutBytes);
-  const missing = cutBytes === 0 ? '; an int follows them' : `; the last ${cutBytes} bytes are missing`;
-  attempt.record(`readSteps: ${stepsText(steps)}${missing}`);
+  const bytes = fromHex(...written, LAST_HEADER, truncatedBytes === 0 ? '0000002a' : '');
+  const archive = new BinaryInputArchive(bytes, 0, bytes.length - truncatedBytes);
+  const missing = truncatedBytes === 0 ? '; an int follows them' : `; the last ${truncatedBytes} bytes are missing`;
+  attempt.record(`readSteps: ${formatSteps(steps)}${missing}`);
   let index = 0;
   const read = module.readSteps<string>(archive, (type, before) => {
     const hasRecord = steps[index++]?.value !== null;
@@ -165,7 +165,7 @@ function readBack({ module, attempt }: Table, { steps, cutBytes }: Step): unknow
   return { steps: read, trailingBytes: archive.remainingBytes };
 }
 
-const stepsText = (steps: readonly MultiStep[]): string =>
+const formatSteps = (steps: readonly MultiStep[]): string =>
   steps
     .map(({ type, err, value }) => `type ${type}, err ${err}, ${value === null ? 'no record' : `record ${value}`}`)
     .join('; ') || 'none';

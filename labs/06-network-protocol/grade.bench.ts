@@ -8,8 +8,8 @@ const SAME_COST = 'The cost per byte does not depend on how the stream is split.
 
 function pushInChunks(bytes: Buffer, chunkBytes: number): void {
   const parser = new FrameParser(bytes.length);
-  for (let at = 0; at < bytes.length; at += chunkBytes) {
-    parser.push(bytes.subarray(at, at + chunkBytes));
+  for (let offset = 0; offset < bytes.length; offset += chunkBytes) {
+    parser.push(bytes.subarray(offset, offset + chunkBytes));
     while (parser.next());
     parser.saveRemainder();
   }

@@ -6,14 +6,14 @@ import type { Attempt } from '../runner/checks/attempt.js';
 import { fromHex, toHex } from '../runner/checks/bytes.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { RawClient } from '../runner/checks/raw-client.js';
-import { FRAMING_GAME, LAST_HEADER, MAX_FRAME_BYTES } from './grade-calls.js';
+import { FRAMING_COMPARISON, LAST_HEADER, MAX_FRAME_BYTES } from './grade-calls.js';
 
 const EVERY_FRAME = 'Every frame is delivered exactly once and in order, wherever the network splits the stream.';
-const OWN_BYTES = 'A frame contains exactly the number of bytes that its length prefix specifies.';
-const REFUSED_AT_ONCE = 'An invalid length is rejected before any payload is buffered for it.';
+const EXACT_LENGTH = 'A frame contains exactly the number of bytes that its length prefix specifies.';
+const REJECTED_EARLY = 'An invalid length is rejected before any payload is buffered for it.';
 const NOTHING_LOST = 'Unread bytes are preserved, even after the memory of their chunk is reused.';
 const SAME_BYTES = 'Every implementation encodes the same steps as the same bytes.';
-const AS_PROMISED = 'Each function does what its doc comment specifies.';
+const MATCHES_CONTRACT = 'Each function does what its doc comment specifies.';
 const ALL_STEPS = 'Reading returns all the steps that were written, and consumes nothing after them.';
 
 /** All complete frames, as hex. */
@@ -27,13 +27,16 @@ const parserOf = (attempt: Attempt): FrameParser => attempt.construct('parser', 
 
 // ------------------------------------------------------------------------------------ 06.1 finding the next frame
 
-unit({ gap: '06.1', name: 'a frame that is entirely within one chunk is found', invariant: OWN_BYTES }, (attempt) => {
-  const parser = parserOf(attempt);
-  parser.push(fromHex('00000003 610262'));
-  attempt.equal(parser.next(), true);
-  attempt.equal(toHex(parser.buffer.subarray(parser.start, parser.end)), '61 02 62', 'the bytes from start to end');
-  attempt.equal(parser.next(), false);
-});
+unit(
+  { gap: '06.1', name: 'a frame that is entirely within one chunk is found', invariant: EXACT_LENGTH },
+  (attempt) => {
+    const parser = parserOf(attempt);
+    parser.push(fromHex('00000003 610262'));
+    attempt.equal(parser.next(), true);
+    attempt.equal(toHex(parser.buffer.subarray(parser.start, parser.end)), '61 02 62', 'the bytes from start to end');
+    attempt.equal(parser.next(), false);
+  },
+);
 
 unit(
   { gap: '06.1', name: 'four frames in one chunk are found, including two empty ones', invariant: EVERY_FRAME },
@@ -44,7 +47,7 @@ unit(
   },
 );
 
-unit({ gap: '06.1', name: 'a partial frame is not returned', invariant: OWN_BYTES }, (attempt) => {
+unit({ gap: '06.1', name: 'a partial frame is not returned', invariant: EXACT_LENGTH }, (attempt) => {
   for (const bytes of ['', '000000', '00000003', '00000003 6102']) {
     const parser = parserOf(attempt);
     parser.push(fromHex(bytes));
@@ -53,7 +56,7 @@ unit({ gap: '06.1', name: 'a partial frame is not returned', invariant: OWN_BYTE
   }
 });
 
-unit({ gap: '06.1', name: 'only lengths from 0 to the limit are accepted', invariant: REFUSED_AT_ONCE }, (attempt) => {
+unit({ gap: '06.1', name: 'only lengths from 0 to the limit are accepted', invariant: REJECTED_EARLY }, (attempt) => {
   const parser = parserOf(attempt);
   parser.push(fromHex('00000064', '61'.repeat(100)));
   attempt.equal(parser.next(), true);
@@ -161,8 +164,8 @@ simulated(
     await zoo.settle(zoo.start());
     const alice = await zoo.settle(zoo.connect('alice'));
     const paths = Array.from({ length: 40 }, (_, index) => `/n${index}`);
-    const made = await zoo.settle(Promise.all(paths.map((path) => alice.create(path, `data of ${path}`))));
-    attempt.equal(made, paths, 'the replies to all creates, in order');
+    const createdPaths = await zoo.settle(Promise.all(paths.map((path) => alice.create(path, `data of ${path}`))));
+    attempt.equal(createdPaths, paths, 'the replies to all creates, in order');
     const read = await zoo.settle(Promise.all(paths.map((path) => alice.getData(path))));
     attempt.equal(
       read.map(({ data }) => data?.toString('latin1')),
@@ -176,7 +179,7 @@ simulated(
   {
     gap: '06.1',
     name: 'an oversized length closes the connection immediately',
-    invariant: REFUSED_AT_ONCE,
+    invariant: REJECTED_EARLY,
     points: 2,
     seeds: 3,
   },
@@ -205,12 +208,12 @@ simulated(
     await zoo.settle(zoo.start());
     const [alice, bob] = await zoo.settle(Promise.all([zoo.connect('alice'), zoo.connect('bob')]));
     const sizes = Array.from({ length: 8 }, () => attempt.random.integer(200_000));
-    const work = sizes.flatMap((sizeBytes, index) => [
+    const requests = sizes.flatMap((sizeBytes, index) => [
       alice.create(`/large${index}`, Buffer.alloc(sizeBytes, 'large')),
       bob.create(`/small${index}`, 'small'),
       alice.exists('/'),
     ]);
-    await zoo.settle(Promise.all(work));
+    await zoo.settle(Promise.all(requests));
     for (const [index, sizeBytes] of sizes.entries()) {
       const { data } = await zoo.settle(bob.getData(`/large${index}`));
       attempt.equal(data?.length, sizeBytes, `the length of the data of /large${index}`);
@@ -224,6 +227,6 @@ simulated(
 );
 
 compared(
-  { gap: '06.4', name: 'randomly split streams and random lists of steps', invariant: AS_PROMISED, points: 2 },
-  FRAMING_GAME,
+  { gap: '06.4', name: 'randomly split streams and random lists of steps', invariant: MATCHES_CONTRACT, points: 2 },
+  FRAMING_COMPARISON,
 );

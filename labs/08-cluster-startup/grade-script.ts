@@ -13,7 +13,7 @@ import type { Attempt } from '../runner/checks/attempt.js';
 export const TICK_MS = 1000;
 
 export const voteFor = (leader: bigint, state: PeerState = 'looking'): Vote =>
-  shownAs(`a vote for server ${leader}, ${state}`, {
+  withDisplayText(`a vote for server ${leader}, ${state}`, {
     leader: serverId(leader),
     zxid: NO_ZXID,
     peerEpoch: 0n,
@@ -22,7 +22,7 @@ export const voteFor = (leader: bigint, state: PeerState = 'looking'): Vote =>
     version: 2,
   });
 
-export interface ScriptOptions {
+export interface ScriptedPeerOptions {
   /** The role of this server, which is always server 1. Default: participant. */
   readonly role?: PeerRole;
   readonly observerElectionDelayMs?: number;
@@ -32,38 +32,42 @@ export interface ScriptOptions {
   readonly Machine?: typeof PeerStateMachine;
 }
 
-export class Script {
+export class ScriptedPeer {
   readonly machine: PeerStateMachine;
   /** The elections and roles that started and ended, in order. */
-  readonly happened: string[] = [];
+  readonly events: string[] = [];
   readonly simulation = new Simulation({ seed: 1 });
   /** If false, creating the next role throws. */
-  canBegin = true;
-  private search: { resolve(vote: Vote | null): void; reject(error: unknown): void } | null = null;
-  private acting: { resolve(): void; reject(error: unknown): void } | null = null;
-  private readonly elections: { isShut: boolean }[] = [];
+  canStartRole = true;
+  private pendingElection: { resolve(vote: Vote | null): void; reject(error: unknown): void } | null = null;
+  private pendingRole: { resolve(): void; reject(error: unknown): void } | null = null;
+  private readonly elections: { isShutDown: boolean }[] = [];
   private failure: { readonly error: unknown } | null = null;
   private readonly attempt: Attempt;
   /** The role in the committed configuration. */
   private role: PeerRole;
 
-  constructor(attempt: Attempt, options: ScriptOptions = {}) {
+  constructor(attempt: Attempt, options: ScriptedPeerOptions = {}) {
     const { role = 'participant', observerElectionDelayMs = 0, random, Machine = PeerStateMachine } = options;
     this.attempt = attempt;
     this.role = role;
     const { clock, log } = this.simulation.machine('server').world;
-    const begin = (vote: Vote): Role => this.makeRole(vote);
-    const parts: PeerStateDependencies = {
+    const begin = (vote: Vote): Role => this.createRole(vote);
+    const deps: PeerStateDependencies = {
       world: { clock, log, random: random ?? { integer: (below) => below - 1 } },
       id: serverId(1n),
       role: () => this.role,
-      createElection: () => this.makeElection(),
+      createElection: () => this.createElection(),
       roles: { leading: begin, following: begin, observing: begin },
       tickTimeMs: TICK_MS,
       observerElectionDelayMs,
     };
     const delay = observerElectionDelayMs === 0 ? '' : `, observers wait up to ${observerElectionDelayMs} ms`;
-    this.machine = attempt.construct('machine', Machine, shownAs(`server 1, a tick is ${TICK_MS} ms${delay}`, parts));
+    this.machine = attempt.construct(
+      'machine',
+      Machine,
+      withDisplayText(`server 1, a tick is ${TICK_MS} ms${delay}`, deps),
+    );
   }
 
   /** Changes this server's configured role. */
@@ -85,49 +89,49 @@ export class Script {
    * Advances the simulation.
    * @returns the events since the last call
    */
-  async after(forMs = 0): Promise<string[]> {
-    await this.simulation.runFor(forMs);
-    if (forMs > 0) this.attempt.record(`${forMs} ms have passed`);
+  async runFor(durationMs = 0): Promise<string[]> {
+    await this.simulation.runFor(durationMs);
+    if (durationMs > 0) this.attempt.record(`${durationMs} ms have passed`);
     if (this.failure) throw this.failure.error;
-    return this.happened.splice(0);
+    return this.events.splice(0);
   }
 
   /** Ends the election with a winner. */
   elect(leader: bigint): void {
     this.attempt.record(`server ${leader} wins the election`);
-    this.search?.resolve(voteFor(leader));
-    this.search = null;
+    this.pendingElection?.resolve(voteFor(leader));
+    this.pendingElection = null;
   }
 
   shutDown(): void {
     this.attempt.record('the election reports that it was shut down');
-    for (const election of this.elections) election.isShut = true;
-    this.search?.resolve(null);
-    this.search = null;
+    for (const election of this.elections) election.isShutDown = true;
+    this.pendingElection?.resolve(null);
+    this.pendingElection = null;
   }
 
-  failSearch(error: Error): void {
+  failElection(error: Error): void {
     this.attempt.record(`the election fails: ${error.name}`);
-    this.search?.reject(error);
-    this.search = null;
+    this.pendingElection?.reject(error);
+    this.pendingElection = null;
   }
 
   endRole(): void {
     this.attempt.record('the role ends');
-    this.acting?.resolve();
+    this.pendingRole?.resolve();
   }
 
   failRole(error: Error): void {
     this.attempt.record(`the role fails: ${error.name}`);
-    this.acting?.reject(error);
+    this.pendingRole?.reject(error);
   }
 
   get isLooking(): boolean {
-    return this.search !== null;
+    return this.pendingElection !== null;
   }
 
-  get isActing(): boolean {
-    return this.acting !== null;
+  get hasRole(): boolean {
+    return this.pendingRole !== null;
   }
 
   /** The machine's vote, read without recording the access. */
@@ -136,7 +140,7 @@ export class Script {
   }
 
   /** Describes the machine's state and vote. */
-  get told(): string {
+  get description(): string {
     const { vote } = this;
     const state = this.attempt.withoutRecording(() => this.machine.state);
     return `${state}, ${vote ? `its vote is for server ${vote.leader}, ${vote.state}` : 'no vote'}`;
@@ -144,51 +148,51 @@ export class Script {
 
   /** The number of elections that still hold their port. */
   get openElections(): number {
-    return this.elections.filter(({ isShut }) => !isShut).length;
+    return this.elections.filter(({ isShutDown }) => !isShutDown).length;
   }
 
-  private happens(what: string): void {
-    this.happened.push(what);
-    this.attempt.record(what);
+  private recordEvent(event: string): void {
+    this.events.push(event);
+    this.attempt.record(event);
   }
 
-  private makeElection(): Election {
-    const election = { isShut: false };
+  private createElection(): Election {
+    const election = { isShutDown: false };
     const number = this.elections.push(election);
     return {
       lookForLeader: () =>
         new Promise((resolve, reject) => {
-          this.happens(`election ${number} starts`);
-          this.search = { resolve, reject };
-          if (election.isShut) resolve(null);
+          this.recordEvent(`election ${number} starts`);
+          this.pendingElection = { resolve, reject };
+          if (election.isShutDown) resolve(null);
         }),
       shutdown: () => {
-        election.isShut = true;
-        this.search?.resolve(null);
+        election.isShutDown = true;
+        this.pendingElection?.resolve(null);
       },
     };
   }
 
-  private makeRole(vote: Vote): Role {
+  private createRole(vote: Vote): Role {
     const { state, leader } = vote;
-    if (!this.canBegin) throw new NetworkError('EADDRINUSE', 'the quorum port is in use');
+    if (!this.canStartRole) throw new NetworkError('EADDRINUSE', 'the quorum port is in use');
     return {
       run: () => {
-        this.happens(`${state} under ${leader} starts`);
+        this.recordEvent(`${state} under ${leader} starts`);
         return new Promise<void>((resolve, reject) => {
-          this.acting = { resolve, reject };
+          this.pendingRole = { resolve, reject };
         }).finally(() => {
-          this.acting = null;
-          this.happens(`${state} under ${leader} ends`);
+          this.pendingRole = null;
+          this.recordEvent(`${state} under ${leader} ends`);
         });
       },
       // Stopping takes time, because connections must be closed.
-      stop: () => void this.simulation.schedule(TICK_MS / 10, () => this.acting?.resolve()),
+      stop: () => void this.simulation.schedule(TICK_MS / 10, () => this.pendingRole?.resolve()),
     };
   }
 }
 
 /** Gives a large value a short display name for reports. */
-function shownAs<T extends object>(text: string, value: T): T {
+function withDisplayText<T extends object>(text: string, value: T): T {
   return Object.defineProperty(value, Symbol.for('nodejs.util.inspect.custom'), { value: () => text });
 }

@@ -5,29 +5,29 @@ import { QUORUM_PORT, SimulatedEnsemble } from '#simulator/cluster/ensemble/simu
 import type { Attempt } from '../runner/checks/attempt.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
-import { LIFE_GAME } from './grade-calls.js';
-import { Script, TICK_MS, voteFor } from './grade-script.js';
+import { PEER_COMPARISON } from './grade-calls.js';
+import { ScriptedPeer, TICK_MS, voteFor } from './grade-script.js';
 
-const AT_ONCE = 'When an election ends, the state and the vote change synchronously.';
+const SYNCHRONOUS_TRANSITION = 'When an election ends, the state and the vote change synchronously.';
 const ONE_ROLE = 'A role ends before the next role or election starts.';
-const GOES_ON = 'The server looks for a leader again whenever a role ends; only a fatal error stops it.';
-const NO_STORM = 'A server with short-lived roles backs off instead of causing constant elections.';
-const AS_PROMISED = 'Each method behaves as its doc comment specifies.';
-const CLEAN_END = 'A stopped server leaves no election, role or open port behind.';
+const KEEPS_RUNNING = 'The server looks for a leader again whenever a role ends; only a fatal error stops it.';
+const BACKS_OFF = 'A server with short-lived roles backs off instead of causing constant elections.';
+const MATCHES_CONTRACT = 'Each method behaves as its doc comment specifies.';
+const CLEAN_SHUTDOWN = 'A stopped server leaves no election, role or open port behind.';
 
 // ------------------------------------------------------------------------------------------------ 08.1 elected
 
-unit({ gap: '08.1', name: 'the winner leads and the others follow', invariant: AT_ONCE }, (attempt) => {
-  const { machine } = new Script(attempt);
+unit({ gap: '08.1', name: 'the winner leads and the others follow', invariant: SYNCHRONOUS_TRANSITION }, (attempt) => {
+  const { machine } = new ScriptedPeer(attempt);
   machine.elected(voteFor(1n));
   attempt.equal(machine.state, 'leading', 'the state of server 1 after server 1 is elected');
-  const other = new Script(attempt);
+  const other = new ScriptedPeer(attempt);
   other.machine.elected(voteFor(3n));
   attempt.equal(other.machine.state, 'following', 'the state of server 1 after server 3 is elected');
 });
 
-unit({ gap: '08.1', name: 'the current vote contains the new state', invariant: AT_ONCE }, (attempt) => {
-  const { machine } = new Script(attempt);
+unit({ gap: '08.1', name: 'the current vote contains the new state', invariant: SYNCHRONOUS_TRANSITION }, (attempt) => {
+  const { machine } = new ScriptedPeer(attempt);
   machine.elected(voteFor(3n));
   attempt.equal(machine.vote, voteFor(3n, 'following'), 'the vote');
 });
@@ -41,32 +41,38 @@ function expectError(attempt: Attempt, error: unknown, type: new (...args: never
 
 // ------------------------------------------------------------------------------------------ 08.2 lookForLeader
 
-unit({ gap: '08.2', name: 'the vote that the election returns takes effect', invariant: AT_ONCE }, async (attempt) => {
-  const script = new Script(attempt);
-  const looking = script.begin(script.machine.lookForLeader());
-  attempt.equal(await script.after(), ['election 1 starts'], 'the events');
-  script.elect(3n);
-  await looking;
-  attempt.equal(script.machine.state, 'following', 'the state');
-  void script.begin(script.machine.lookForLeader());
-  attempt.equal(await script.after(), ['election 1 starts'], 'the events of the second call');
-});
+unit(
+  { gap: '08.2', name: 'the vote that the election returns takes effect', invariant: SYNCHRONOUS_TRANSITION },
+  async (attempt) => {
+    const script = new ScriptedPeer(attempt);
+    const looking = script.begin(script.machine.lookForLeader());
+    attempt.equal(await script.runFor(), ['election 1 starts'], 'the events');
+    script.elect(3n);
+    await looking;
+    attempt.equal(script.machine.state, 'following', 'the state');
+    void script.begin(script.machine.lookForLeader());
+    attempt.equal(await script.runFor(), ['election 1 starts'], 'the events of the second call');
+  },
+);
 
-unit({ gap: '08.2', name: 'elected is not called twice for one election', invariant: AT_ONCE }, async (attempt) => {
-  const script = new Script(attempt);
-  const looking = script.begin(script.machine.lookForLeader());
-  await script.after();
-  script.machine.elected(voteFor(1n));
-  script.elect(1n);
-  await looking;
-  attempt.equal(script.machine.state, 'leading', 'the state');
-});
+unit(
+  { gap: '08.2', name: 'elected is not called twice for one election', invariant: SYNCHRONOUS_TRANSITION },
+  async (attempt) => {
+    const script = new ScriptedPeer(attempt);
+    const looking = script.begin(script.machine.lookForLeader());
+    await script.runFor();
+    script.machine.elected(voteFor(1n));
+    script.elect(1n);
+    await looking;
+    attempt.equal(script.machine.state, 'leading', 'the state');
+  },
+);
 
-unit({ gap: '08.2', name: 'an election that was shut down is replaced', invariant: GOES_ON }, async (attempt) => {
-  const script = new Script(attempt);
+unit({ gap: '08.2', name: 'an election that was shut down is replaced', invariant: KEEPS_RUNNING }, async (attempt) => {
+  const script = new ScriptedPeer(attempt);
   for (const number of [1, 2]) {
     const looking = script.begin(script.machine.lookForLeader());
-    attempt.equal(await script.after(), [`election ${number} starts`], 'the events');
+    attempt.equal(await script.runFor(), [`election ${number} starts`], 'the events');
     script.shutDown();
     await looking;
     attempt.equal(script.machine.state, 'looking', 'the state');
@@ -78,40 +84,43 @@ unit({ gap: '08.2', name: 'an election that was shut down is replaced', invarian
 unit(
   { gap: '08.3', name: 'the state changes back to looking only after the role ends', invariant: ONE_ROLE },
   async (attempt) => {
-    const script = new Script(attempt);
+    const script = new ScriptedPeer(attempt);
     script.machine.elected(voteFor(3n));
-    const acting = script.begin(script.machine.runRole(voteFor(3n, 'following')));
-    attempt.equal(await script.after(100 * TICK_MS), ['following under 3 starts'], 'the events');
+    const running = script.begin(script.machine.runRole(voteFor(3n, 'following')));
+    attempt.equal(await script.runFor(100 * TICK_MS), ['following under 3 starts'], 'the events');
     attempt.equal(script.machine.state, 'following', 'the state');
     script.endRole();
-    await acting;
-    attempt.equal(await script.after(), ['following under 3 ends'], 'the events');
+    await running;
+    attempt.equal(await script.runFor(), ['following under 3 ends'], 'the events');
     attempt.equal(script.machine.state, 'looking', 'the state');
     attempt.equal(script.machine.vote, null, 'the vote');
   },
 );
 
-unit({ gap: '08.3', name: 'a disk error is fatal', invariant: GOES_ON }, async (attempt) => {
-  const script = new Script(attempt);
+unit({ gap: '08.3', name: 'a disk error is fatal', invariant: KEEPS_RUNNING }, async (attempt) => {
+  const script = new ScriptedPeer(attempt);
   script.machine.elected(voteFor(1n));
-  const acting = script.machine.runRole(voteFor(1n, 'leading')).catch((error: unknown) => error);
-  await script.after();
+  const running = script.machine.runRole(voteFor(1n, 'leading')).catch((error: unknown) => error);
+  await script.runFor();
   script.failRole(new DiskError('EIO', '/data/version-2/log.1'));
-  expectError(attempt, await acting, DiskError);
+  expectError(attempt, await running, DiskError);
 });
 
 // ---------------------------------------------------------------------------------------------- 08.4 backoffMs
 
-unit({ gap: '08.4', name: 'there is no backoff after a role of at least one tick', invariant: NO_STORM }, (attempt) => {
-  const { machine } = new Script(attempt);
-  attempt.equal(machine.backoffMs('following', TICK_MS), 0);
-  attempt.equal(machine.backoffMs('leading', 1000 * TICK_MS), 0);
-});
+unit(
+  { gap: '08.4', name: 'there is no backoff after a role of at least one tick', invariant: BACKS_OFF },
+  (attempt) => {
+    const { machine } = new ScriptedPeer(attempt);
+    attempt.equal(machine.backoffMs('following', TICK_MS), 0);
+    attempt.equal(machine.backoffMs('leading', 1000 * TICK_MS), 0);
+  },
+);
 
-unit({ gap: '08.4', name: 'the first backoff is a random time below 100 ms', invariant: NO_STORM }, (attempt) => {
+unit({ gap: '08.4', name: 'the first backoff is a random time below 100 ms', invariant: BACKS_OFF }, (attempt) => {
   const drawn: number[] = [];
   const random = { integer: (below: number): number => drawn.push(below) };
-  const { machine } = new Script(attempt, { random });
+  const { machine } = new ScriptedPeer(attempt, { random });
   attempt.equal(machine.backoffMs('leading', TICK_MS - 1), 1);
   attempt.equal(drawn, [100], 'the upper bounds of the random numbers drawn');
 });
@@ -121,50 +130,53 @@ unit({ gap: '08.4', name: 'the first backoff is a random time below 100 ms', inv
 unit(
   { gap: '08.5', name: 'the main loop alternates between elections and roles', invariant: ONE_ROLE },
   async (attempt) => {
-    const script = new Script(attempt);
+    const script = new ScriptedPeer(attempt);
     void script.begin(script.machine.run());
-    attempt.equal(await script.after(), ['election 1 starts'], 'the events');
+    attempt.equal(await script.runFor(), ['election 1 starts'], 'the events');
     script.elect(3n);
-    attempt.equal(await script.after(5 * TICK_MS), ['following under 3 starts'], 'the events');
+    attempt.equal(await script.runFor(5 * TICK_MS), ['following under 3 starts'], 'the events');
     script.endRole();
-    attempt.equal(await script.after(), ['following under 3 ends', 'election 1 starts'], 'the events');
+    attempt.equal(await script.runFor(), ['following under 3 ends', 'election 1 starts'], 'the events');
     script.elect(1n);
-    attempt.equal(await script.after(), ['leading under 1 starts'], 'the events');
+    attempt.equal(await script.runFor(), ['leading under 1 starts'], 'the events');
   },
 );
 
 // --------------------------------------------------------------------------------------------------- 08.6 stop
 
-unit({ gap: '08.6', name: 'stop aborts an election', invariant: CLEAN_END }, async (attempt) => {
-  const script = new Script(attempt);
-  const life = script.begin(script.machine.run());
-  await script.after();
+unit({ gap: '08.6', name: 'stop aborts an election', invariant: CLEAN_SHUTDOWN }, async (attempt) => {
+  const script = new ScriptedPeer(attempt);
+  const mainLoop = script.begin(script.machine.run());
+  await script.runFor();
   await script.simulation.settle(script.machine.stop());
-  await script.simulation.settle(life);
-  attempt.equal(script.machine.state, 'looking', 'the state');
-});
-
-unit({ gap: '08.6', name: 'stop ends the role, and no other role starts', invariant: CLEAN_END }, async (attempt) => {
-  const script = new Script(attempt);
-  void script.begin(script.machine.run());
-  await script.after();
-  script.elect(1n);
-  await script.after();
-  await script.simulation.settle(script.machine.stop());
-  attempt.equal(script.happened, ['leading under 1 ends'], 'the events before stop resolved');
-  await script.after(10 * TICK_MS);
+  await script.simulation.settle(mainLoop);
   attempt.equal(script.machine.state, 'looking', 'the state');
 });
 
 unit(
-  { gap: '08.6', name: 'no role starts if stop races with the end of an election', invariant: CLEAN_END },
+  { gap: '08.6', name: 'stop ends the role, and no other role starts', invariant: CLEAN_SHUTDOWN },
   async (attempt) => {
-    const script = new Script(attempt);
+    const script = new ScriptedPeer(attempt);
     void script.begin(script.machine.run());
-    await script.after();
+    await script.runFor();
+    script.elect(1n);
+    await script.runFor();
+    await script.simulation.settle(script.machine.stop());
+    attempt.equal(script.events, ['leading under 1 ends'], 'the events before stop resolved');
+    await script.runFor(10 * TICK_MS);
+    attempt.equal(script.machine.state, 'looking', 'the state');
+  },
+);
+
+unit(
+  { gap: '08.6', name: 'no role starts if stop races with the end of an election', invariant: CLEAN_SHUTDOWN },
+  async (attempt) => {
+    const script = new ScriptedPeer(attempt);
+    void script.begin(script.machine.run());
+    await script.runFor();
     script.elect(3n);
     const stopping = script.begin(script.machine.stop());
-    attempt.equal(await script.after(), [], 'the events after stop was called');
+    attempt.equal(await script.runFor(), [], 'the events after stop was called');
     await script.simulation.settle(stopping);
   },
 );
@@ -197,7 +209,7 @@ function loggedMs(zoo: SimulatedEnsemble, machine: string, pattern: RegExp): num
 }
 
 simulated(
-  { gap: '08.2', name: 'servers crash and restart one at a time', invariant: GOES_ON, points: 2, seeds: 5 },
+  { gap: '08.2', name: 'servers crash and restart one at a time', invariant: KEEPS_RUNNING, points: 2, seeds: 5 },
   async (attempt) => {
     const zoo = await ensemble(attempt, { participants: 3 });
     for (let round = 0; round < 4; round++) {
@@ -216,7 +228,7 @@ simulated(
   {
     gap: '08.3',
     name: 'a leader whose quorum port is in use keeps running',
-    invariant: GOES_ON,
+    invariant: KEEPS_RUNNING,
     points: 2,
     seeds: 3,
   },
@@ -256,8 +268,12 @@ simulated(
       attempt.record(`${member?.machine.name} is partitioned for a while`);
       zoo.simulation.network.isolate(member?.machine.name ?? '');
       await zoo.simulation.runFor(30 * ENSEMBLE_TICK_MS);
-      const alone = member?.state;
-      attempt.assert(alone === 'looking', `that the partitioned ${member?.machine.name} is looking`, `it is ${alone}`);
+      const partitionedState = member?.state;
+      attempt.assert(
+        partitionedState === 'looking',
+        `that the partitioned ${member?.machine.name} is looking`,
+        `it is ${partitionedState}`,
+      );
       zoo.simulation.network.heal();
       await zoo.simulation.runFor(5 * ENSEMBLE_TICK_MS);
     }
@@ -273,7 +289,7 @@ simulated(
   {
     gap: '08.4',
     name: 'followers look immediately, observers after a random delay',
-    invariant: NO_STORM,
+    invariant: BACKS_OFF,
     points: 2,
     seeds: 3,
   },
@@ -306,7 +322,13 @@ simulated(
 );
 
 simulated(
-  { gap: '08.6', name: 'a server can be stopped and restarted at any time', invariant: CLEAN_END, points: 2, seeds: 6 },
+  {
+    gap: '08.6',
+    name: 'a server can be stopped and restarted at any time',
+    invariant: CLEAN_SHUTDOWN,
+    points: 2,
+    seeds: 6,
+  },
   async (attempt) => {
     const zoo = await ensemble(attempt, { participants: 3, observers: 1 });
     for (let round = 0; round < 5; round++) {
@@ -318,17 +340,17 @@ simulated(
     }
     await expectAgreement(attempt, zoo);
     for (const { machine } of zoo.members) {
-      const troubles = loggedMs(zoo, machine.name, /port is in use|trying again/).length;
+      const bindFailures = loggedMs(zoo, machine.name, /port is in use|trying again/).length;
       attempt.assert(
-        troubles === 0,
+        bindFailures === 0,
         `that the ports of ${machine.name} are free when it starts`,
-        `${troubles} bind failures`,
+        `${bindFailures} bind failures`,
       );
     }
   },
 );
 
 compared(
-  { gap: '08.6', name: 'random sequences of events match the reference', invariant: AS_PROMISED, points: 2 },
-  LIFE_GAME,
+  { gap: '08.6', name: 'random sequences of events match the reference', invariant: MATCHES_CONTRACT, points: 2 },
+  PEER_COMPARISON,
 );

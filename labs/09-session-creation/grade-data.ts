@@ -4,19 +4,23 @@ import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
 const DIRECTORY = '/data/version-2';
 
-export type Data = ReadonlyMap<string, Buffer>;
+export type DataFiles = ReadonlyMap<string, Buffer>;
 
 /** Returns the current contents of all files. */
-export function dataOf({ zoo }: SimulatedAttempt): Data {
+export function readDataFiles({ zoo }: SimulatedAttempt): DataFiles {
   const { disk } = zoo.machine.world;
   return new Map(disk.list(DIRECTORY).map((name) => [name, disk.readFile(`${DIRECTORY}/${name}`)]));
 }
 
 /** Restarts the server on the given files, and returns the files that they replaced. */
-export async function putData(attempt: SimulatedAttempt, data: Data, what: string): Promise<Data> {
+export async function restartWithData(
+  attempt: SimulatedAttempt,
+  data: DataFiles,
+  description: string,
+): Promise<DataFiles> {
   const { zoo } = attempt;
   await zoo.settle(zoo.stop());
-  const before = dataOf(attempt);
+  const before = readDataFiles(attempt);
   const { disk } = zoo.machine.world;
   for (const name of before.keys()) disk.remove(`${DIRECTORY}/${name}`);
   for (const [name, bytes] of data) {
@@ -24,7 +28,7 @@ export async function putData(attempt: SimulatedAttempt, data: Data, what: strin
     file.writeNow(bytes, 0);
     file.close();
   }
-  attempt.record(what);
+  attempt.record(description);
   await zoo.settle(zoo.restart());
   return before;
 }

@@ -1,7 +1,7 @@
 /** The differential check of lab 10: random sequences of calls, replies and connection losses. */
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
-import { LoopUnderTest, type RequestsModule } from './grade-requests.js';
+import { PipelineHarness, type RequestsModule } from './grade-requests.js';
 
 const GAPS = {
   call: '10.1',
@@ -15,96 +15,107 @@ const GAPS = {
   reconnect: '10.4',
 } as const;
 /** The actions to choose from. Repetition makes an action more likely. */
-const WHAT = [
+const ACTIONS = [
   ...(['call', 'call', 'call', 'callInvalid', 'cancel', 'send', 'send', 'send'] as const),
   ...(['reply', 'reply', 'reply', 'reply', 'reply', 'replyToLast', 'fail', 'failNext', 'reconnect'] as const),
 ];
 const PATHS = ['/a', '/b', '/c'];
 
 interface Step {
-  readonly what: keyof typeof GAPS;
+  readonly action: keyof typeof GAPS;
   /** The number of calls to make, or of requests that the socket accepts. */
   readonly count: number;
   readonly err: ErrorCode;
-  readonly isCut: boolean;
+  readonly isTruncated: boolean;
   /** Whether the reply carries a zxid. */
-  readonly hasChange: boolean;
+  readonly hasZxid: boolean;
   /** Whether a watch event arrived earlier in the same event loop turn. */
-  readonly isBehindEvent: boolean;
+  readonly followsEvent: boolean;
 }
 
-interface Table {
-  readonly loop: LoopUnderTest;
+interface RunState {
+  readonly harness: PipelineHarness;
   calls: number;
   changes: number;
   hasWatches: boolean;
 }
 
-export const REQUESTS_GAME: ComparisonSpec<RequestsModule, Table, Step> = {
-  setup: (module, attempt) => ({ loop: new LoopUnderTest(attempt, module), calls: 0, changes: 0, hasWatches: false }),
+export const REQUESTS_COMPARISON: ComparisonSpec<RequestsModule, RunState, Step> = {
+  setup: (module, attempt) => ({
+    harness: new PipelineHarness(attempt, module),
+    calls: 0,
+    changes: 0,
+    hasWatches: false,
+  }),
   generate: (random) => ({
-    what: oneOf(random, WHAT),
+    action: oneOf(random, ACTIONS),
     count: 1 + random.integer(3),
     err: oneOf(random, [ErrorCode.OK, ErrorCode.OK, ErrorCode.NoNode]),
-    isCut: random.integer(8) === 0,
-    hasChange: random.integer(4) > 0,
-    isBehindEvent: random.integer(4) === 0,
+    isTruncated: random.integer(8) === 0,
+    hasZxid: random.integer(4) > 0,
+    followsEvent: random.integer(4) === 0,
   }),
-  gapOf: ({ what }) => GAPS[what],
-  apply: (table, step) => {
-    if (step.isBehindEvent) table.loop.event();
+  gapOf: ({ action }) => GAPS[action],
+  apply: (state, step) => {
+    if (step.followsEvent) state.harness.event();
     try {
-      return play(table, step);
+      return applyStep(state, step);
     } finally {
-      table.loop.endTurn();
+      state.harness.endTurn();
     }
   },
-  observe: ({ loop }) => ({
-    'the requests sent': loop.takeSent(),
-    'the results delivered': loop.takeTold(),
-    hasUnsent: loop.requests.hasUnsent,
-    hasInFlight: loop.requests.hasInFlight,
-    lastZxidSeen: loop.requests.lastZxidSeen,
+  observe: ({ harness }) => ({
+    'the requests sent': harness.drainSent(),
+    'the results delivered': harness.drainDelivered(),
+    hasUnsent: harness.requests.hasUnsent,
+    hasInFlight: harness.requests.hasInFlight,
+    lastZxidSeen: harness.requests.lastZxidSeen,
   }),
-  simplify: simplifyToward<Step>({ count: 1, err: ErrorCode.OK, isCut: false, hasChange: true, isBehindEvent: false }),
+  simplify: simplifyToward<Step>({
+    count: 1,
+    err: ErrorCode.OK,
+    isTruncated: false,
+    hasZxid: true,
+    followsEvent: false,
+  }),
 };
 
-function play(table: Table, { what, count, err, isCut, hasChange }: Step): unknown {
-  const { loop } = table;
-  switch (what) {
+function applyStep(state: RunState, { action, count, err, isTruncated, hasZxid }: Step): unknown {
+  const { harness } = state;
+  switch (action) {
     case 'call':
-      loop.call(...Array.from({ length: count }, () => `call ${++table.calls}`));
+      harness.call(...Array.from({ length: count }, () => `call ${++state.calls}`));
       return;
     case 'callInvalid':
-      loop.callWrongly(`call ${++table.calls}`);
+      harness.callInvalid(`call ${++state.calls}`);
       return;
     case 'cancel':
       // Cancel one of the most recent calls.
-      if (table.calls >= count) loop.giveUp(`call ${table.calls - count + 1}`);
+      if (state.calls >= count) harness.cancel(`call ${state.calls - count + 1}`);
       return;
     case 'send':
-      loop.send(count);
+      harness.send(count);
       return;
     case 'reply':
-      return loop.reply({ err, isCut, zxid: hasChange ? ++table.changes : 0 });
+      return harness.reply({ err, isTruncated, zxid: hasZxid ? ++state.changes : 0 });
     case 'replyToLast':
-      return loop.replyToLast();
+      return harness.replyToLast();
     case 'fail':
-      loop.fail();
+      harness.fail();
       return;
     case 'failNext':
       // The real client always closes the connection after failNext.
-      loop.failNext();
-      loop.fail();
+      harness.failNext();
+      harness.fail();
       return;
     case 'reconnect':
       // Some runs have no watches until after their first connection loss.
-      if (count > 1 && !table.hasWatches) {
-        loop.watch(...PATHS);
-        table.hasWatches = true;
+      if (count > 1 && !state.hasWatches) {
+        harness.watch(...PATHS);
+        state.hasWatches = true;
       }
-      loop.fail();
-      loop.restoreWatches();
+      harness.fail();
+      harness.restoreWatches();
       return;
   }
 }

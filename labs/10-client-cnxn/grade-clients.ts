@@ -12,70 +12,77 @@ const SERVER = 'server';
 const OPTIONS = { retryDelayMs: 20 };
 /** Long enough for every client to reconnect and receive all pending events. */
 const QUIET_MS = 5000;
-const REFUSE_CHANCE = 0.3;
+const REFUSE_PROBABILITY = 0.3;
 
 /** Pipelines reads of existing and missing nodes, some with a short timeout, and checks each result. */
-export async function answersFindTheirCallers(attempt: SimulatedAttempt): Promise<void> {
-  const { zoo, w1 } = await begin(attempt);
+export async function checkRepliesMatchCalls(attempt: SimulatedAttempt): Promise<void> {
+  const { zoo, w1 } = await setUp(attempt);
   const { random } = attempt;
   const names = Array.from({ length: 12 }, (_, index) => `/payout/n${index}`);
   const existing = names.filter((_, index) => index % 4 !== 3);
   await zoo.settle(Promise.all(existing.map((path) => w1.create(path, path))));
   for (let round = 0; round < 12; round++) {
-    const asked = Array.from({ length: 1 + random.integer(8) }, () => random.integer(names.length)).map(
+    const readPaths = Array.from({ length: 1 + random.integer(8) }, () => random.integer(names.length)).map(
       (index) => names[index] as string,
     );
-    attempt.record(`w1 pipelines reads of ${asked.join(', ')}`);
-    const answers = asked.map((path) => readText(w1, path, random.withProbability(0.2) ? 1 : undefined));
-    const breaks = random.withProbability(0.25);
-    if (breaks) await breakAfter(attempt, random.integer(4));
-    const excuses = [ErrorCode.RequestTimeout, ...(breaks ? [ErrorCode.ConnectionLoss] : [])].map(errorCodeName);
-    for (const [index, path] of asked.entries()) {
-      const answer = await zoo.settle(answers[index] as Promise<string>);
-      if (excuses.includes(answer)) continue;
-      attempt.equal(answer, existing.includes(path) ? path : 'NoNode', `the result of getData('${path}')`);
+    attempt.record(`w1 pipelines reads of ${readPaths.join(', ')}`);
+    const results = readPaths.map((path) => readText(w1, path, random.withProbability(0.2) ? 1 : undefined));
+    const dropsConnection = random.withProbability(0.25);
+    if (dropsConnection) await dropConnectionAfter(attempt, random.integer(4));
+    const allowedErrors = [ErrorCode.RequestTimeout, ...(dropsConnection ? [ErrorCode.ConnectionLoss] : [])].map(
+      errorCodeName,
+    );
+    for (const [index, path] of readPaths.entries()) {
+      const result = await zoo.settle(results[index] as Promise<string>);
+      if (allowedErrors.includes(result)) continue;
+      attempt.equal(result, existing.includes(path) ? path : 'NoNode', `the result of getData('${path}')`);
     }
     // Allow time for replies to timed-out requests to arrive, and for the client to notice a connection loss.
-    await zoo.simulation.runFor(breaks ? 10 : random.integer(3));
+    await zoo.simulation.runFor(dropsConnection ? 10 : random.integer(3));
   }
 }
 
 /** Creates orders during connection losses, and checks each reported outcome against the server's nodes. */
-export async function whatIsToldIsTrue(attempt: SimulatedAttempt): Promise<void> {
-  const { zoo, w1 } = await begin(attempt);
+export async function checkOutcomesAreAccurate(attempt: SimulatedAttempt): Promise<void> {
+  const { zoo, w1 } = await setUp(attempt);
   const { random } = attempt;
-  const told: Promise<string>[] = [];
-  zoo.simulation.network.conditions.refuseProbability = REFUSE_CHANCE;
+  const pendingOutcomes: Promise<string>[] = [];
+  zoo.simulation.network.conditions.refuseProbability = REFUSE_PROBABILITY;
   for (let round = 0; round < 12; round++) {
-    const first = told.length;
+    const first = pendingOutcomes.length;
     for (let count = 1 + random.integer(5); count > 0; count--) {
-      told.push(outcomeOf(w1.create(`/payout/order-${told.length}-`, '', { mode: CreateMode.persistentSequential })));
+      pendingOutcomes.push(
+        outcomeOf(w1.create(`/payout/order-${pendingOutcomes.length}-`, '', { mode: CreateMode.persistentSequential })),
+      );
     }
-    attempt.record(`w1 creates orders ${first} to ${told.length - 1}`);
-    await breakAfter(attempt, random.integer(5));
+    attempt.record(`w1 creates orders ${first} to ${pendingOutcomes.length - 1}`);
+    await dropConnectionAfter(attempt, random.integer(5));
     await zoo.simulation.runFor(random.integer(40));
   }
-  const outcomes = await zoo.settle(Promise.all(told));
+  const outcomes = await zoo.settle(Promise.all(pendingOutcomes));
   zoo.simulation.network.conditions.refuseProbability = 0;
   await zoo.simulation.runFor(QUIET_MS);
   const paths = zoo.nodes().map(({ path }) => path);
   for (const [order, outcome] of outcomes.entries()) {
     const times = paths.filter((path) => path.startsWith(`/payout/order-${order}-`)).length;
-    const { text, isTrue } = MEANING[outcome] ?? attempt.fail('done, notDone or unknown', outcome, `order ${order}`);
-    if (!isTrue(times))
+    const { text, matches } =
+      EXPECTED_COUNTS[outcome] ?? attempt.fail('done, notDone or unknown', outcome, `order ${order}`);
+    if (!matches(times))
       attempt.fail(text, `${times} times`, `how many times order ${order} was created, given the outcome "${outcome}"`);
   }
 }
 
-const MEANING: Readonly<Record<string, { readonly text: string; readonly isTrue: (times: number) => boolean }>> = {
-  done: { text: 'once', isTrue: (times) => times === 1 },
-  notDone: { text: 'never', isTrue: (times) => times === 0 },
-  unknown: { text: 'once or never', isTrue: (times) => times <= 1 },
+const EXPECTED_COUNTS: Readonly<
+  Record<string, { readonly text: string; readonly matches: (times: number) => boolean }>
+> = {
+  done: { text: 'once', matches: (times) => times === 1 },
+  notDone: { text: 'never', matches: (times) => times === 0 },
+  unknown: { text: 'once or never', matches: (times) => times <= 1 },
 };
 
 /** Rereads nodes whenever their watches fire, and checks that the client ends up with the latest data. */
-export async function nothingIsMissed(attempt: SimulatedAttempt): Promise<void> {
-  const { zoo, w1 } = await begin(attempt);
+export async function checkNoChangeIsMissed(attempt: SimulatedAttempt): Promise<void> {
+  const { zoo, w1 } = await setUp(attempt);
   const { random } = attempt;
   const alice = await zoo.settle(zoo.connect('alice'));
   const paths = ['/payout/a', '/payout/b', '/payout/c'];
@@ -84,7 +91,7 @@ export async function nothingIsMissed(attempt: SimulatedAttempt): Promise<void> 
   await zoo.settle(Promise.all(paths.map((path) => follow(w1, path, copies))));
   for (let change = 1; change <= 15; change++) {
     const path = paths[random.integer(paths.length)] as string;
-    if (random.withProbability(0.4)) await breakAfter(attempt, random.integer(4));
+    if (random.withProbability(0.4)) await dropConnectionAfter(attempt, random.integer(4));
     attempt.record(`alice writes ${change} to ${path}`);
     await zoo.settle(alice.setData(path, `${change}`));
     await zoo.simulation.runFor(random.integer(20));
@@ -99,7 +106,7 @@ export async function nothingIsMissed(attempt: SimulatedAttempt): Promise<void> 
 
 // --------------------------------------------------------------------------------------------------- helpers
 
-async function begin(attempt: SimulatedAttempt): Promise<{ zoo: SimulatedAttempt['zoo']; w1: ZooKeeper }> {
+async function setUp(attempt: SimulatedAttempt): Promise<{ zoo: SimulatedAttempt['zoo']; w1: ZooKeeper }> {
   const zoo = attempt.server();
   await zoo.settle(zoo.start());
   const w1 = await zoo.settle(zoo.connect(CLIENT, OPTIONS));
@@ -107,7 +114,7 @@ async function begin(attempt: SimulatedAttempt): Promise<{ zoo: SimulatedAttempt
   return { zoo, w1 };
 }
 
-async function breakAfter({ zoo }: SimulatedAttempt, delayMs: number): Promise<void> {
+async function dropConnectionAfter({ zoo }: SimulatedAttempt, delayMs: number): Promise<void> {
   await zoo.simulation.runFor(delayMs);
   zoo.simulation.network.breakConnections(CLIENT, SERVER);
 }

@@ -19,8 +19,8 @@ const MAX_FRAME_BYTES = 1024 * 1024;
 /** With paths this long, each watch needs its own SetWatches request. */
 const LONG_PATH_BYTES = 70_000;
 /** The prefix of the name of a SetWatches request. */
-const WATCH = 'setWatches ';
-const NOTHING = { name: 'a request that was never sent', xid: 1 };
+const SET_WATCHES_PREFIX = 'setWatches ';
+const UNSENT_REQUEST = { name: 'a request that was never sent', xid: 1 };
 const SILENT_LOG = { info: () => {}, warn: () => {}, error: () => {} };
 
 export interface Reply {
@@ -28,20 +28,20 @@ export interface Reply {
   readonly zxid?: number;
   readonly err?: ErrorCode;
   /** Whether the body is truncated. */
-  readonly isCut?: boolean;
+  readonly isTruncated?: boolean;
 }
 
-export class LoopUnderTest {
+export class PipelineHarness {
   readonly requests: OutstandingRequests;
   private readonly attempt: Attempt;
   private readonly watches = new ClientWatchRegistry(null);
   private readonly deliveries: DeliveryQueue;
   private readonly packets = new Map<string, Packet>();
   /** The requests that the server has received but not answered. */
-  private readonly atServer: { readonly name: string; readonly xid: number }[] = [];
+  private readonly unanswered: { readonly name: string; readonly xid: number }[] = [];
   private atEndOfTurn: (() => void)[] = [];
-  private left: string[] = [];
-  private told: string[] = [];
+  private sent: string[] = [];
+  private delivered: string[] = [];
 
   constructor(attempt: Attempt, { OutstandingRequests }: RequestsModule) {
     this.attempt = attempt;
@@ -66,14 +66,14 @@ export class LoopUnderTest {
   }
 
   /** Queues a request that throws when it is serialized. */
-  callWrongly(name: string): void {
+  callInvalid(name: string): void {
     this.attempt.record(`the application calls ${name} with an argument that cannot be serialized`);
     this.add(name, () => {
       throw new RangeError('invalid number');
     });
   }
 
-  giveUp(name: string): void {
+  cancel(name: string): void {
     this.attempt.record(`the application cancels ${name}`);
     this.packets.get(name)?.cancel(new Error('canceled'));
   }
@@ -88,12 +88,12 @@ export class LoopUnderTest {
 
   // ------------------------------------------------------------------------------------------ the connection
 
-  /** @param takes the number of requests that the socket accepts before it is congested */
-  send(takes = Number.POSITIVE_INFINITY): void {
+  /** @param capacity the number of requests that the socket accepts before it is congested */
+  send(capacity = Number.POSITIVE_INFINITY): void {
     this.attempt.record(
-      `send(a socket${takes === Number.POSITIVE_INFINITY ? '' : ` that is congested after ${takes}`})`,
+      `send(a socket${capacity === Number.POSITIVE_INFINITY ? '' : ` that is congested after ${capacity}`})`,
     );
-    this.requests.send(this.socket(takes));
+    this.requests.send(this.socket(capacity));
   }
 
   restoreWatches(): void {
@@ -106,27 +106,31 @@ export class LoopUnderTest {
    * @returns the name of the request that the learner's code matched the reply to
    */
   reply(reply: Reply = {}): string {
-    const { xid, name: asked } = this.atServer[0] ?? NOTHING;
-    const name = this.receive(xid, asked, asked.startsWith(WATCH) ? { ...reply, err: ErrorCode.OK } : reply);
-    this.atServer.shift();
+    const { xid, name: requestName } = this.unanswered[0] ?? UNSENT_REQUEST;
+    const name = this.receive(
+      xid,
+      requestName,
+      requestName.startsWith(SET_WATCHES_PREFIX) ? { ...reply, err: ErrorCode.OK } : reply,
+    );
+    this.unanswered.shift();
     return name;
   }
 
   /** Replies to the newest in-flight request, which is out of order if there are several. */
   replyToLast(): string {
-    const { xid, name } = this.atServer.at(-1) ?? NOTHING;
+    const { xid, name } = this.unanswered.at(-1) ?? UNSENT_REQUEST;
     return this.receive(xid, name, {});
   }
 
   fail(): void {
     this.attempt.record('fail(ConnectionLoss)');
-    this.atServer.length = 0;
+    this.unanswered.length = 0;
     this.requests.fail(ErrorCode.ConnectionLoss);
   }
 
   failNext(): void {
     this.attempt.record("failNext(ConnectionLoss, 'the reply is too large')");
-    this.atServer.shift();
+    this.unanswered.shift();
     this.requests.failNext(ErrorCode.ConnectionLoss, 'the reply is too large');
   }
 
@@ -134,7 +138,7 @@ export class LoopUnderTest {
   event(): void {
     this.attempt.record('a watch event arrives');
     const event = { type: 'NodeDataChanged', state: 'SyncConnected', path: '/' } as const;
-    this.deliveries.queueEvent(event, new Set([() => this.told.push('watch event')]));
+    this.deliveries.queueEvent(event, new Set([() => this.delivered.push('watch event')]));
   }
 
   endTurn(): void {
@@ -144,26 +148,26 @@ export class LoopUnderTest {
   // -------------------------------------------------------------------------------------------- observations
 
   /** Returns the requests sent since the previous call. */
-  takeSent(): string[] {
-    return this.left.splice(0);
+  drainSent(): string[] {
+    return this.sent.splice(0);
   }
 
   /** Returns the results and events delivered to the application since the previous call. */
-  takeTold(): string[] {
-    return this.told.splice(0);
+  drainDelivered(): string[] {
+    return this.delivered.splice(0);
   }
 
   expectSent(...expected: readonly string[]): void {
-    this.attempt.equal(this.takeSent(), expected, 'the requests sent');
+    this.attempt.equal(this.drainSent(), expected, 'the requests sent');
   }
 
-  expectTold(...expected: readonly string[]): void {
-    this.attempt.equal(this.takeTold(), expected, 'the results delivered');
+  expectDelivered(...expected: readonly string[]): void {
+    this.attempt.equal(this.drainDelivered(), expected, 'the results delivered');
   }
 
   /** The xids of the in-flight requests. */
-  get numbers(): number[] {
-    return this.atServer.map(({ xid }) => xid);
+  get inFlightXids(): number[] {
+    return this.unanswered.map(({ xid }) => xid);
   }
 
   // ------------------------------------------------------------------------------------------------- helpers
@@ -172,36 +176,38 @@ export class LoopUnderTest {
     const request = { type: OpCode.getData, operation: name, writeBody, readReply: readInt };
     const packet = new Packet<unknown>(
       request,
-      () => this.told.push(`${name}: done`),
-      (error) => this.told.push(`${name}: ${errorText(error)}`),
+      () => this.delivered.push(`${name}: done`),
+      (error) => this.delivered.push(`${name}: ${formatError(error)}`),
     );
     this.packets.set(name, packet);
     this.requests.add(packet);
   }
 
-  private socket(takes: number): RequestSocket {
-    let taken = 0;
+  private socket(capacity: number): RequestSocket {
+    let accepted = 0;
     return {
       get isCongested() {
-        return taken >= takes;
+        return accepted >= capacity;
       },
       send: (packet) => {
         const archive = new BinaryOutputArchive();
         packet.writeFrame(archive);
-        taken++;
-        const name = frameText(packet.request.operation, archive.bytes());
-        this.left.push(name);
-        this.atServer.push({ name, xid: packet.xid });
+        accepted++;
+        const name = formatFrame(packet.request.operation, archive.bytes());
+        this.sent.push(name);
+        this.unanswered.push({ name, xid: packet.xid });
       },
     };
   }
 
-  private receive(xid: number, name: string, { zxid: at = 0, err = ErrorCode.OK, isCut = false }: Reply): string {
-    const what = [err === ErrorCode.OK ? '' : errorCodeName(err), isCut ? 'truncated' : '', `zxid ${at}`].filter(
-      Boolean,
-    );
-    this.attempt.record(`receive(the reply to ${name}: ${what.join(', ')})`);
-    const body = Buffer.alloc(isCut ? 0 : 4);
+  private receive(xid: number, name: string, { zxid: at = 0, err = ErrorCode.OK, isTruncated = false }: Reply): string {
+    const details = [
+      err === ErrorCode.OK ? '' : errorCodeName(err),
+      isTruncated ? 'truncated' : '',
+      `zxid ${at}`,
+    ].filter(Boolean);
+    this.attempt.record(`receive(the reply to ${name}: ${details.join(', ')})`);
+    const body = Buffer.alloc(isTruncated ? 0 : 4);
     const archive = new BinaryInputArchive(body, 0, body.length, MAX_FRAME_BYTES);
     return this.requests.receive({ xid, zxid: zxid(BigInt(at)), err }, archive).request.operation;
   }
@@ -209,16 +215,16 @@ export class LoopUnderTest {
 
 const readInt = (archive: BinaryInputArchive): number => archive.readInt();
 
-function errorText(error: unknown): string {
+function formatError(error: unknown): string {
   if (error instanceof OperationError) return `${error.message}, ${error.outcome}`;
   return error instanceof Error ? `${error.name}: ${error.message}` : String(error);
 }
 
 /** Names a request by its operation or, for SetWatches, by its paths and relative zxid. */
-function frameText(operation: string, frame: Uint8Array): string {
+function formatFrame(operation: string, frame: Uint8Array): string {
   const archive = new BinaryInputArchive(Buffer.from(frame), 0, frame.length, MAX_FRAME_BYTES);
   if (RequestHeader.read(archive).type !== OpCode.setWatches) return operation;
   const { relativeZxid, dataWatches } = SetWatches.read(archive);
   const paths = (dataWatches ?? []).map((path) => path?.replace(/\.+$/, ''));
-  return `${WATCH}${paths.join(' ')} since zxid ${relativeZxid}`;
+  return `${SET_WATCHES_PREFIX}${paths.join(' ')} since zxid ${relativeZxid}`;
 }

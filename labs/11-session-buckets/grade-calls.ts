@@ -16,7 +16,7 @@ const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
  * What the expiry callback does. The order within a bucket is unspecified, so no outcome may depend on which element is
  * reported first.
  */
-const MEANWHILE = ['nothing', 'each re-adds itself', 'the first removes all', 'the first updates all'] as const;
+const CALLBACK_ACTIONS = ['nothing', 'each re-adds itself', 'the first removes all', 'the first updates all'] as const;
 
 interface Step {
   readonly call: keyof typeof GAPS;
@@ -24,14 +24,14 @@ interface Step {
   readonly timeoutMs: number;
   /** The time of the call, unless the clock is already past it. */
   readonly atMs: number;
-  readonly meanwhile: (typeof MEANWHILE)[number];
+  readonly callbackAction: (typeof CALLBACK_ACTIONS)[number];
 }
 
-interface Table {
+interface Fixture {
   readonly queue: ExpiryQueue<string>;
   nowMs: number;
   /** The elements reported by the last `expireDue`, or only their count if the names depend on the order. */
-  told: readonly string[] | number;
+  reported: readonly string[] | number;
 }
 
 const NAMES = ['alice', 'bob', 'carol'];
@@ -42,51 +42,52 @@ const LATE_MS = 10_000;
 /** Times on an interval boundary, just before one, and in between. */
 const TIMES_MS = [0, 0.25, 300, 700, 999.75, 1000, 1500, 2000, 5000];
 
-export const QUEUE_GAME: ComparisonSpec<typeof import('#11-session-buckets/expiry-queue.js'), Table, Step> = {
+export const QUEUE_COMPARISON: ComparisonSpec<typeof import('#11-session-buckets/expiry-queue.js'), Fixture, Step> = {
   setup: ({ ExpiryQueue }, attempt) => {
-    return { queue: attempt.construct('queue', ExpiryQueue<string>, INTERVAL_MS, 0), nowMs: 0, told: [] };
+    return { queue: attempt.construct('queue', ExpiryQueue<string>, INTERVAL_MS, 0), nowMs: 0, reported: [] };
   },
   generate: (random, index) => ({
     call: oneOf(random, CALLS),
     name: oneOf(random, NAMES),
     timeoutMs: oneOf(random, TIMES_MS),
     atMs: Math.floor((index * MEAN_STEP_MS) / INTERVAL_MS) * INTERVAL_MS + oneOf(random, TIMES_MS),
-    meanwhile: oneOf(random, MEANWHILE),
+    callbackAction: oneOf(random, CALLBACK_ACTIONS),
   }),
   gapOf: ({ call }) => GAPS[call],
   apply,
   observe,
   simplify: (step) => [
-    ...(step.meanwhile === 'nothing' ? [] : [{ ...step, meanwhile: 'nothing' } as const]),
+    ...(step.callbackAction === 'nothing' ? [] : [{ ...step, callbackAction: 'nothing' } as const]),
     // Jumping to a late time lets shrinking drop the steps that only advance the clock.
     ...(step.atMs === LATE_MS ? [] : [{ ...step, atMs: LATE_MS }]),
   ],
 };
 
-function apply(table: Table, { call, name, timeoutMs, atMs, meanwhile }: Step): unknown {
-  const { queue } = table;
-  table.nowMs = Math.max(table.nowMs, atMs);
-  const { nowMs } = table;
+function apply(fixture: Fixture, { call, name, timeoutMs, atMs, callbackAction }: Step): unknown {
+  const { queue } = fixture;
+  fixture.nowMs = Math.max(fixture.nowMs, atMs);
+  const { nowMs } = fixture;
   if (call === 'bucketAfter') return queue.bucketAfter(nowMs);
   if (call === 'update') return queue.update(name, timeoutMs, nowMs);
   if (call === 'remove') return queue.remove(name);
   if (call === 'waitMs') return queue.waitMs(nowMs);
   if (call === 'poll') return queue.poll(nowMs).sort();
-  const told: string[] = [];
+  const reported: string[] = [];
   queue.expireDue(nowMs, function expired(element) {
-    told.push(element);
+    reported.push(element);
     const others = NAMES.filter((other) => other !== element);
-    if (meanwhile === 'each re-adds itself') queue.update(element, timeoutMs, nowMs);
-    if (meanwhile === 'the first removes all' && told.length === 1) for (const other of others) queue.remove(other);
-    if (meanwhile === 'the first updates all' && told.length === 1)
+    if (callbackAction === 'each re-adds itself') queue.update(element, timeoutMs, nowMs);
+    if (callbackAction === 'the first removes all' && reported.length === 1)
+      for (const other of others) queue.remove(other);
+    if (callbackAction === 'the first updates all' && reported.length === 1)
       for (const other of others) queue.update(other, timeoutMs, nowMs);
   });
-  table.told = meanwhile === 'the first removes all' ? told.length : told.sort();
+  fixture.reported = callbackAction === 'the first removes all' ? reported.length : reported.sort();
   return undefined;
 }
 
-function observe({ queue, told }: Table): Record<string, unknown> {
+function observe({ queue, reported }: Fixture): Record<string, unknown> {
   // An answer may keep empty buckets.
   const waiting = queue.entries().filter(([, names]) => names.size > 0);
-  return { 'the reported elements': told, 'the contents of the buckets': waiting, 'queue.size': queue.size };
+  return { 'the reported elements': reported, 'the contents of the buckets': waiting, 'queue.size': queue.size };
 }

@@ -11,7 +11,11 @@ export const TICK_MS = 1000;
 const SLACK_MS = 250;
 
 /** Connects a client and creates an ephemeral node named after it. */
-export async function join(attempt: SimulatedAttempt, name: string, sessionTimeoutMs: number): Promise<ZooKeeper> {
+export async function connectWithEphemeral(
+  attempt: SimulatedAttempt,
+  name: string,
+  sessionTimeoutMs: number,
+): Promise<ZooKeeper> {
   const { zoo } = attempt;
   const client = await zoo.settle(zoo.connect(name, { sessionTimeoutMs }));
   await zoo.settle(client.create(`/${name}`, '', { mode: CreateMode.ephemeral }));
@@ -19,7 +23,7 @@ export async function join(attempt: SimulatedAttempt, name: string, sessionTimeo
 }
 
 /** Crashes a client's machine, so that it sends nothing more. */
-export function silentFrom(attempt: SimulatedAttempt, name: string): void {
+export function crashClient(attempt: SimulatedAttempt, name: string): void {
   attempt.record(`${name} crashes`);
   attempt.zoo.simulation.machine(name).crash();
 }
@@ -30,7 +34,7 @@ export function silentFrom(attempt: SimulatedAttempt, name: string): void {
  *
  * @param notBeforeMs the time by which a paused server has resumed, if that is later than the timeout
  */
-export async function expectGone(
+export async function expectExpiresOnTime(
   attempt: SimulatedAttempt,
   name: string,
   timeoutMs: number,
@@ -39,45 +43,52 @@ export async function expectGone(
 ): Promise<void> {
   const { zoo } = attempt;
   const { simulation } = zoo;
-  const { heardMs, what } = lastHeard(attempt, name);
-  const latestMs = Math.max(heardMs + timeoutMs + tickTimeMs, notBeforeMs + tickTimeMs) + SLACK_MS;
-  const isGone = (): boolean => zoo.server?.tree.get(`/${name}`) === undefined;
-  await simulation.run({ until: isGone, untilMs: latestMs });
+  const { receivedMs, description } = lastPacketFrom(attempt, name);
+  const latestMs = Math.max(receivedMs + timeoutMs + tickTimeMs, notBeforeMs + tickTimeMs) + SLACK_MS;
+  const isDeleted = (): boolean => zoo.server?.tree.get(`/${name}`) === undefined;
+  await simulation.run({ until: isDeleted, untilMs: latestMs });
   const expected =
     `${name}'s session expires ${timeoutMs} to ${timeoutMs + tickTimeMs} ms after the last packet, ` +
-    `${what} that arrived at ${heardMs.toFixed(1)} ms` +
+    `${description} that arrived at ${receivedMs.toFixed(1)} ms` +
     `${notBeforeMs > 0 ? ', or when the server resumes' : ''}`;
-  attempt.assert(isGone(), expected, `it is still open ${Math.round(simulation.nowMs - heardMs)} ms after that packet`);
-  const afterMs = simulation.nowMs - heardMs;
+  attempt.assert(
+    isDeleted(),
+    expected,
+    `it is still open ${Math.round(simulation.nowMs - receivedMs)} ms after that packet`,
+  );
+  const afterMs = simulation.nowMs - receivedMs;
   attempt.assert(afterMs > timeoutMs, expected, `it expired ${Math.round(afterMs)} ms after that packet`);
 }
 
 /** Connects a client, crashes it, and expects its session to expire on time. */
-export async function comeAndGo(attempt: SimulatedAttempt, name: string): Promise<void> {
-  await join(attempt, name, 3000);
-  silentFrom(attempt, name);
-  await expectGone(attempt, name, 3000);
+export async function connectAndExpire(attempt: SimulatedAttempt, name: string): Promise<void> {
+  await connectWithEphemeral(attempt, name, 3000);
+  crashClient(attempt, name);
+  await expectExpiresOnTime(attempt, name, 3000);
 }
 
 /** Expects the server to have logged exactly `count` session expiries. */
 export function expectExpired(attempt: SimulatedAttempt, count: number): void {
   const { zoo } = attempt;
-  const told = zoo.transcript.entries.filter(
+  const expiryLogEntries = zoo.transcript.entries.filter(
     (entry) => entry.kind === 'log' && /session 0x\w+ expired/.test(entry.text),
   );
   attempt.assert(
-    told.length === count,
+    expiryLogEntries.length === count,
     `${count} ${count === 1 ? 'session has' : 'sessions have'} expired`,
-    `${told.length} expired`,
+    `${expiryLogEntries.length} expired`,
   );
 }
 
 /** Returns the last packet that the server received from a client. It may be a ping, which the diagrams omit. */
-function lastHeard({ zoo }: SimulatedAttempt, name: string): { readonly heardMs: number; readonly what: string } {
-  let last = { heardMs: 0, what: 'its start' };
+function lastPacketFrom(
+  { zoo }: SimulatedAttempt,
+  name: string,
+): { readonly receivedMs: number; readonly description: string } {
+  let last = { receivedMs: 0, description: 'its start' };
   for (const entry of zoo.transcript.entries) {
     if (entry.kind !== 'packet' || entry.from !== name || entry.arrivedMs === null) continue;
-    last = { heardMs: entry.arrivedMs, what: isPing(entry) ? 'a ping' : `"${entry.text}"` };
+    last = { receivedMs: entry.arrivedMs, description: isPing(entry) ? 'a ping' : `"${entry.text}"` };
   }
   return last;
 }

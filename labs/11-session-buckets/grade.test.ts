@@ -2,15 +2,22 @@
 
 import { ExpiryQueue } from '#11-session-buckets/expiry-queue.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
-import { QUEUE_GAME } from './grade-calls.js';
-import { comeAndGo, expectExpired, expectGone, join, silentFrom, TICK_MS } from './grade-clients.js';
+import { QUEUE_COMPARISON } from './grade-calls.js';
+import {
+  connectAndExpire,
+  connectWithEphemeral,
+  crashClient,
+  expectExpired,
+  expectExpiresOnTime,
+  TICK_MS,
+} from './grade-clients.js';
 
-const AS_PROMISED = 'Each method behaves as its doc comment specifies.';
-const LATER = "A bucket's due time is strictly later than every time that maps to it.";
+const MATCHES_CONTRACT = 'Each method behaves as its doc comment specifies.';
+const BUCKET_IS_LATER = "A bucket's due time is strictly later than every time that maps to it.";
 const NEVER_EARLY = 'An element expires up to one interval late, never early.';
 const ONE_BUCKET = 'An element is in exactly one bucket.';
-const CLOSED_IS_CLOSED = 'A removed element never expires, and removing it does not affect other elements.';
-const ALL_AT_ONCE = 'A bucket expires atomically and exactly once, and leaves nothing in the queue.';
+const REMOVAL_IS_FINAL = 'A removed element never expires, and removing it does not affect other elements.';
+const ATOMIC_EXPIRY = 'A bucket expires atomically and exactly once, and leaves nothing in the queue.';
 
 // ------------------------------------------------------------------------------- 11.1 the bucket of a time
 
@@ -24,11 +31,14 @@ unit(
   },
 );
 
-unit({ gap: '11.1', name: 'a time on a boundary belongs to the next interval', invariant: LATER }, (attempt) => {
-  const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
-  attempt.equal(queue.bucketAfter(2000), 3000);
-  attempt.equal(queue.bucketAfter(0), 1000);
-});
+unit(
+  { gap: '11.1', name: 'a time on a boundary belongs to the next interval', invariant: BUCKET_IS_LATER },
+  (attempt) => {
+    const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
+    attempt.equal(queue.bucketAfter(2000), 3000);
+    attempt.equal(queue.bucketAfter(0), 1000);
+  },
+);
 
 // ------------------------------------------------------------------------------- 11.2 touching an element
 
@@ -65,7 +75,7 @@ unit({ gap: '11.2', name: 'an update moves an element to a later bucket', invari
 
 // -------------------------------------------------------------------------------- 11.3 removing an element
 
-unit({ gap: '11.3', name: 'a removed element is in no bucket', invariant: CLOSED_IS_CLOSED }, (attempt) => {
+unit({ gap: '11.3', name: 'a removed element is in no bucket', invariant: REMOVAL_IS_FINAL }, (attempt) => {
   const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
   queue.update('alice', 4000, 300);
   queue.remove('alice');
@@ -77,7 +87,7 @@ unit({ gap: '11.3', name: 'a removed element is in no bucket', invariant: CLOSED
   );
 });
 
-unit({ gap: '11.3', name: 'removing an unknown element does nothing', invariant: CLOSED_IS_CLOSED }, (attempt) => {
+unit({ gap: '11.3', name: 'removing an unknown element does nothing', invariant: REMOVAL_IS_FINAL }, (attempt) => {
   const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
   queue.update('alice', 4000, 300);
   queue.remove('bob');
@@ -108,7 +118,7 @@ unit(
   },
 );
 
-unit({ gap: '11.4', name: 'polled elements are no longer in the queue', invariant: ALL_AT_ONCE }, (attempt) => {
+unit({ gap: '11.4', name: 'polled elements are no longer in the queue', invariant: ATOMIC_EXPIRY }, (attempt) => {
   const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
   queue.update('alice', 500, 0);
   attempt.equal(queue.poll(1000), ['alice']);
@@ -120,43 +130,43 @@ unit({ gap: '11.4', name: 'polled elements are no longer in the queue', invarian
 
 // ----------------------------------------------------------------------------- 11.5 expiring all due buckets
 
-unit({ gap: '11.5', name: 'each due element is reported once', invariant: ALL_AT_ONCE }, (attempt) => {
+unit({ gap: '11.5', name: 'each due element is reported once', invariant: ATOMIC_EXPIRY }, (attempt) => {
   const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
   for (const name of ['alice', 'bob', 'carol']) queue.update(name, 500, 0);
   queue.update('dave', 1500, 0);
-  const told: string[] = [];
-  queue.expireDue(1000, (name) => told.push(name));
-  attempt.equal(told.sort(), ['alice', 'bob', 'carol'], 'the reported elements');
-  queue.expireDue(1000, (name) => told.push(name));
-  attempt.equal(told.length, 3, 'the number of reported elements after a second call');
+  const reported: string[] = [];
+  queue.expireDue(1000, (name) => reported.push(name));
+  attempt.equal(reported.sort(), ['alice', 'bob', 'carol'], 'the reported elements');
+  queue.expireDue(1000, (name) => reported.push(name));
+  attempt.equal(reported.length, 3, 'the number of reported elements after a second call');
 });
 
 unit(
-  { gap: '11.5', name: 'an element that is removed before its turn is not reported', invariant: CLOSED_IS_CLOSED },
+  { gap: '11.5', name: 'an element that is removed before its turn is not reported', invariant: REMOVAL_IS_FINAL },
   (attempt) => {
     const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
     for (const name of ['alice', 'bob']) queue.update(name, 500, 0);
-    const told: string[] = [];
+    const reported: string[] = [];
     queue.expireDue(1000, function removeBoth(name) {
-      told.push(name);
+      reported.push(name);
       queue.remove('alice');
       queue.remove('bob');
     });
-    attempt.equal(told.length, 1, 'the number of reported elements, when the first callback removes both');
+    attempt.equal(reported.length, 1, 'the number of reported elements, when the first callback removes both');
   },
 );
 
 unit(
-  { gap: '11.5', name: 'update cannot renew an element of the expiring bucket', invariant: ALL_AT_ONCE },
+  { gap: '11.5', name: 'update cannot renew an element of the expiring bucket', invariant: ATOMIC_EXPIRY },
   (attempt) => {
     const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
     for (const name of ['alice', 'bob']) queue.update(name, 500, 0);
-    const told: string[] = [];
+    const reported: string[] = [];
     queue.expireDue(1000, function updateTheOther(name) {
-      told.push(name);
-      if (told.length === 1) attempt.equal(queue.update(name === 'alice' ? 'bob' : 'alice', 500, 1000), false);
+      reported.push(name);
+      if (reported.length === 1) attempt.equal(queue.update(name === 'alice' ? 'bob' : 'alice', 500, 1000), false);
     });
-    attempt.equal(told.sort(), ['alice', 'bob'], 'the reported elements');
+    attempt.equal(reported.sort(), ['alice', 'bob'], 'the reported elements');
   },
 );
 
@@ -165,7 +175,7 @@ unit(
   (attempt) => {
     const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
     queue.update('alice', 500, 0);
-    queue.expireDue(1000, function comeBack(name) {
+    queue.expireDue(1000, function addAgain(name) {
       attempt.equal(queue.update(name, 500, 1000), true);
     });
     attempt.equal(queue.entries(), [[2000, new Set(['alice'])]]);
@@ -185,15 +195,15 @@ simulated(
   async (attempt) => {
     const zoo = attempt.server({ config: { tickTimeMs: TICK_MS } });
     await zoo.settle(zoo.start());
-    await join(attempt, 'carol', 4000);
+    await connectWithEphemeral(attempt, 'carol', 4000);
     const timeouts = new Map(['alice', 'bob'].map((name) => [name, 2000 + attempt.random.integer(4000)]));
-    for (const [name, timeoutMs] of timeouts) await join(attempt, name, timeoutMs);
+    for (const [name, timeoutMs] of timeouts) await connectWithEphemeral(attempt, name, timeoutMs);
     await zoo.simulation.runFor(attempt.random.integer(5000));
     for (const [name] of timeouts) {
-      silentFrom(attempt, name);
+      crashClient(attempt, name);
       await zoo.simulation.runFor(attempt.random.integer(1500));
     }
-    for (const [name, timeoutMs] of timeouts) await expectGone(attempt, name, timeoutMs);
+    for (const [name, timeoutMs] of timeouts) await expectExpiresOnTime(attempt, name, timeoutMs);
     await zoo.simulation.runFor(30_000);
     attempt.assert(
       zoo.server?.tree.get('/carol') !== undefined,
@@ -214,17 +224,17 @@ simulated(
   async (attempt) => {
     const zoo = attempt.server({ config: { tickTimeMs: TICK_MS } });
     await zoo.settle(zoo.start());
-    const alice = await join(attempt, 'alice', 20_000);
+    const alice = await connectWithEphemeral(attempt, 'alice', 20_000);
     const { sessionId: id, sessionPassword: password } = alice;
     // Let the server poll a few buckets while alice's deadline is still far away.
     await zoo.simulation.runFor(2 * TICK_MS);
-    silentFrom(attempt, 'alice');
+    crashClient(attempt, 'alice');
     zoo.simulation.machine('alice').restart();
     attempt.record('alice reconnects and requests a timeout of 3000 ms');
     await zoo.settle(zoo.connect('alice', { sessionTimeoutMs: 3000, session: { id, password } }));
     await zoo.simulation.runFor(attempt.random.integer(2000));
-    silentFrom(attempt, 'alice');
-    await expectGone(attempt, 'alice', 3000);
+    crashClient(attempt, 'alice');
+    await expectExpiresOnTime(attempt, 'alice', 3000);
   },
 );
 
@@ -232,19 +242,19 @@ simulated(
   {
     gap: '11.3',
     name: 'closing a session does not affect the others in its bucket',
-    invariant: CLOSED_IS_CLOSED,
+    invariant: REMOVAL_IS_FINAL,
     points: 2,
     seeds: 8,
   },
   async (attempt) => {
     const zoo = attempt.server({ config: { tickTimeMs: TICK_MS } });
     await zoo.settle(zoo.start());
-    const alice = await join(attempt, 'alice', 4000);
-    await join(attempt, 'bob', 4000);
-    silentFrom(attempt, 'bob');
+    const alice = await connectWithEphemeral(attempt, 'alice', 4000);
+    await connectWithEphemeral(attempt, 'bob', 4000);
+    crashClient(attempt, 'bob');
     attempt.record('alice closes her session');
     await zoo.settle(alice.close());
-    await expectGone(attempt, 'bob', 4000);
+    await expectExpiresOnTime(attempt, 'bob', 4000);
     await zoo.simulation.runFor(10_000);
     expectExpired(attempt, 1);
   },
@@ -261,11 +271,11 @@ simulated(
   async (attempt) => {
     const zoo = attempt.server({ config: { tickTimeMs: TICK_MS } });
     await zoo.settle(zoo.start());
-    await join(attempt, 'alice', 3000);
-    silentFrom(attempt, 'alice');
+    await connectWithEphemeral(attempt, 'alice', 3000);
+    crashClient(attempt, 'alice');
     await zoo.simulation.runFor(attempt.random.integer(1000));
     zoo.machine.freeze(6000 + attempt.random.integer(10_000));
-    await expectGone(attempt, 'alice', 3000, zoo.simulation.nowMs + 16_000);
+    await expectExpiresOnTime(attempt, 'alice', 3000, zoo.simulation.nowMs + 16_000);
   },
 );
 
@@ -280,11 +290,11 @@ simulated(
   async (attempt) => {
     const zoo = attempt.server({ config: { tickTimeMs: TICK_MS } });
     await zoo.settle(zoo.start());
-    await join(attempt, 'alice', 3000);
-    silentFrom(attempt, 'alice');
+    await connectWithEphemeral(attempt, 'alice', 3000);
+    crashClient(attempt, 'alice');
     zoo.machine.freeze(3 * DAY_MS);
-    await expectGone(attempt, 'alice', 3000, zoo.simulation.nowMs + 3 * DAY_MS);
-    await comeAndGo(attempt, 'bob');
+    await expectExpiresOnTime(attempt, 'alice', 3000, zoo.simulation.nowMs + 3 * DAY_MS);
+    await connectAndExpire(attempt, 'bob');
   },
 );
 
@@ -292,7 +302,7 @@ simulated(
   {
     gap: '11.5',
     name: 'the sessions of 40 clients that crash together expire once each',
-    invariant: ALL_AT_ONCE,
+    invariant: ATOMIC_EXPIRY,
     points: 2,
     seeds: 3,
   },
@@ -322,9 +332,9 @@ simulated(
     await zoo.settle(zoo.start());
     attempt.record('the server is idle for 30 days');
     await zoo.simulation.runFor(30 * DAY_MS);
-    await join(attempt, 'alice', 2 * tickTimeMs);
-    silentFrom(attempt, 'alice');
-    await expectGone(attempt, 'alice', 2 * tickTimeMs, 0, tickTimeMs);
+    await connectWithEphemeral(attempt, 'alice', 2 * tickTimeMs);
+    crashClient(attempt, 'alice');
+    await expectExpiresOnTime(attempt, 'alice', 2 * tickTimeMs, 0, tickTimeMs);
   },
 );
 
@@ -332,10 +342,10 @@ compared(
   {
     gap: '11.5',
     name: 'random call sequences give the same results as the reference',
-    invariant: AS_PROMISED,
+    invariant: MATCHES_CONTRACT,
     points: 2,
   },
-  QUEUE_GAME,
+  QUEUE_COMPARISON,
 );
 
 const DAY_MS = 24 * 60 * 60 * 1000;

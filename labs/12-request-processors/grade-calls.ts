@@ -25,13 +25,13 @@ type ChangesModule = typeof import('#12-request-processors/outstanding-changes.j
 const GAPS = { add: '12.1', decide: '12.2', decideSteps: '12.3', applied: '12.4', ephemerals: '12.5' } as const;
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 
-const WHAT = ['creates', 'creates ephemeral', 'writes', 'deletes'] as const;
+const ACTIONS = ['creates', 'creates ephemeral', 'writes', 'deletes'] as const;
 /** Internal errors are rare, because each one resets the state. */
 const FAULT_ONE_IN = 50;
 const PATHS = ['/a', '/a/x', '/b', '/b/x', '/c'];
 
 interface Change {
-  readonly what: (typeof WHAT)[number] | 'hits an internal error on';
+  readonly action: (typeof ACTIONS)[number] | 'hits an internal error on';
   readonly path: string;
 }
 
@@ -41,43 +41,43 @@ interface Step {
   /** Each may fail, depending on the tree and the outstanding changes. */
   readonly changes: readonly Change[];
   /** Whether the request is rejected after all its changes have been prepared. */
-  readonly isRefused: boolean;
+  readonly isRejected: boolean;
   /** The number of transactions to apply to the tree. */
-  readonly arrive: number;
+  readonly applyCount: number;
 }
 
-export const CHANGES_GAME: ComparisonSpec<ChangesModule, Deciding, Step> = {
-  setup: (module, attempt) => new Deciding(module, attempt),
+export const CHANGES_COMPARISON: ComparisonSpec<ChangesModule, ChangesFixture, Step> = {
+  setup: (module, attempt) => new ChangesFixture(module, attempt),
   generate: (random) => ({
     call: oneOf(random, CALLS),
     client: oneOf(random, ['alice', 'alice', 'alice', 'bob']),
-    changes: Array.from({ length: 1 + random.integer(2) }, () => drawChanges(random)).flat(),
-    isRefused: random.integer(4) === 0,
-    arrive: 1 + random.integer(3),
+    changes: Array.from({ length: 1 + random.integer(2) }, () => generateChanges(random)).flat(),
+    isRejected: random.integer(4) === 0,
+    applyCount: 1 + random.integer(3),
   }),
   gapOf: ({ call }) => GAPS[call],
-  apply: (table, step) => table.play(step),
-  observe: (table) => table.look(),
+  apply: (fixture, step) => fixture.run(step),
+  observe: (fixture) => fixture.observe(),
   simplify: (step) => [
     ...(step.changes.length > 1
       ? step.changes.map((_, i) => ({ ...step, changes: step.changes.toSpliced(i, 1) }))
       : []),
-    ...(step.isRefused ? [{ ...step, isRefused: false }] : []),
-    ...(step.arrive === 1 ? [] : [{ ...step, arrive: 1 }]),
+    ...(step.isRejected ? [{ ...step, isRejected: false }] : []),
+    ...(step.applyCount === 1 ? [] : [{ ...step, applyCount: 1 }]),
   ],
 };
 
-function drawChanges(random: SeededRandom): readonly Change[] {
+function generateChanges(random: SeededRandom): readonly Change[] {
   const path = oneOf(random, PATHS);
-  if (random.integer(FAULT_ONE_IN) === 0) return [{ what: 'hits an internal error on', path }];
-  const what = oneOf(random, WHAT);
+  if (random.integer(FAULT_ONE_IN) === 0) return [{ action: 'hits an internal error on', path }];
+  const action = oneOf(random, ACTIONS);
   // Re-create the node after deleting it, with the same owner or a different one.
-  return what === 'deletes'
+  return action === 'deletes'
     ? [
-        { what, path },
-        { what: 'creates ephemeral', path },
+        { action, path },
+        { action: 'creates ephemeral', path },
       ]
-    : [{ what, path }];
+    : [{ action, path }];
 }
 
 class Fault extends Error {
@@ -85,15 +85,15 @@ class Fault extends Error {
 }
 
 /** The `OutstandingChanges` under test, with the server state around it. */
-class Deciding {
+class ChangesFixture {
   private readonly module: ChangesModule;
   private readonly attempt: Attempt;
   private state: ReturnType<typeof freshState>;
   private lastZxid = 0n;
   /** Prepared but not yet applied. */
-  private underWay: Transaction[] = [];
+  private outstandingTxns: Transaction[] = [];
   /** The records that `find` returned before the last transaction was prepared. Preparing it must not modify them. */
-  private before: readonly Found[] = [];
+  private before: readonly FindResult[] = [];
 
   constructor(module: ChangesModule, attempt: Attempt) {
     this.module = module;
@@ -101,48 +101,57 @@ class Deciding {
     this.state = freshState(module);
   }
 
-  play(step: Step): unknown {
-    const { client, arrive } = step;
+  run(step: Step): unknown {
+    const { client, applyCount } = step;
     const session = this.state.openSessions[client === 'alice' ? 0 : 1] as Session;
-    if (step.call === 'applied') return this.arrive(arrive);
+    if (step.call === 'applied') return this.arrive(applyCount);
     if (step.call !== 'ephemerals') return this.decide(step, session);
     this.attempt.record(`ephemerals(${client}'s session)`);
     return this.state.changes.ephemerals(session.id).sort();
   }
 
-  look(): Record<string, string> {
-    const now = this.found().map(({ path, record }) => [`find('${path}')`, textOf(record)]);
-    const before = this.before.map(({ path, record }) => [`the earlier result of find('${path}')`, textOf(record)]);
+  observe(): Record<string, string> {
+    const now = this.findAll().map(({ path, record }) => [`find('${path}')`, formatRecord(record)]);
+    const before = this.before.map(({ path, record }) => [
+      `the earlier result of find('${path}')`,
+      formatRecord(record),
+    ]);
     return Object.fromEntries([...now, ...before]);
   }
 
-  private found(): Found[] {
+  private findAll(): FindResult[] {
     return ['/', ...PATHS].map((path) => ({ path, record: this.state.changes.find(path) }));
   }
 
   /** Prepares a request and describes its outcome. */
   private decide(step: Step, session: Session): string {
-    this.before = this.found();
+    this.before = this.findAll();
     const { count } = this.state.changes;
-    const at = zxid(++this.lastZxid);
-    this.attempt.record(`transaction ${at}: ${step.client} ${wordsOf(step)}`);
+    const txnZxid = zxid(++this.lastZxid);
+    this.attempt.record(`transaction ${txnZxid}: ${step.client} ${formatStep(step)}`);
     try {
-      const { body, prepared } = this.bodyOf(step, { state: this.state, session, identities: [], zxid: at, timeMs: 0 });
-      const header = { clientId: session.id, cxid: 0, zxid: at, time: 0, type: body.type };
-      this.underWay.push({ header, body, digest: null });
+      const { body, prepared } = this.bodyOf(step, {
+        state: this.state,
+        session,
+        identities: [],
+        zxid: txnZxid,
+        timeMs: 0,
+      });
+      const header = { clientId: session.id, cxid: 0, zxid: txnZxid, time: 0, type: body.type };
+      this.outstandingTxns.push({ header, body, digest: null });
       const left = hasFailed(body) ? `; it left ${this.state.changes.count - count} records` : '';
-      return `${resultOf(body)} (steps prepared: ${prepared})${left}`;
+      return `${formatResult(body)} (steps prepared: ${prepared})${left}`;
     } catch (error) {
       // An `add` step runs outside `decide`, and is rejected before it adds any record.
       if (error instanceof KeeperException) return errorCodeName(error.code);
       // An internal error is fatal to a server, so start over with a new state.
       this.state = freshState(this.module);
-      this.underWay = [];
+      this.outstandingTxns = [];
       throw error;
     }
   }
 
-  private bodyOf({ call, changes, isRefused }: Step, context: TxnContext): { body: TxnBody; prepared: number } {
+  private bodyOf({ call, changes, isRejected }: Step, context: TxnContext): { body: TxnBody; prepared: number } {
     let prepared = 0;
     const prepareOne = (change: Change): TxnBody => {
       prepared++;
@@ -152,23 +161,23 @@ class Deciding {
     const outstanding = this.state.changes;
     const body = outstanding.decide(() => {
       const steps = call === 'decide' ? changes.map(prepareOne) : outstanding.decideSteps(changes, prepareOne);
-      if (isRefused) throw KeeperException.of(ErrorCode.NoAuth);
+      if (isRejected) throw KeeperException.of(ErrorCode.NoAuth);
       return { type: OpCode.multi, record: { steps } };
     });
     return { body, prepared };
   }
 
   private arrive(count: number): void {
-    const arrived = this.underWay.splice(0, count);
-    const last = arrived.at(-1);
+    const applied = this.outstandingTxns.splice(0, count);
+    const last = applied.at(-1);
     if (last === undefined) return;
-    for (const { header, body } of arrived) applyTxn(this.state.tree, header, body);
+    for (const { header, body } of applied) applyTxn(this.state.tree, header, body);
     this.attempt.record(`applied(${last.header.zxid})`);
     this.state.changes.applied(last.header.zxid);
   }
 }
 
-interface Found {
+interface FindResult {
   readonly path: string;
   readonly record: Readonly<ChangeRecord> | undefined;
 }
@@ -183,8 +192,8 @@ function freshState({
 }
 
 /** @throws {KeeperException} if the change is rejected */
-function prepare(context: TxnContext, { what, path }: Change): TxnBody {
-  switch (what) {
+function prepare(context: TxnContext, { action, path }: Change): TxnBody {
+  switch (action) {
     case 'creates':
       return create.prepare(context, createRequest(path));
     case 'creates ephemeral':
@@ -198,22 +207,22 @@ function prepare(context: TxnContext, { what, path }: Change): TxnBody {
   }
 }
 
-function wordsOf({ call, changes, isRefused }: Step): string {
-  const words = changes.map(({ what, path }) => `${what} ${path}`);
+function formatStep({ call, changes, isRejected }: Step): string {
+  const words = changes.map(({ action, path }) => `${action} ${path}`);
   if (call === 'add') return `${words[0]}`;
   const all = call === 'decide' ? words.join(', ') : `decideSteps(${words.join(', ')})`;
-  return `decide(${all}${isRefused ? ', and is then rejected' : ''})`;
+  return `decide(${all}${isRejected ? ', and is then rejected' : ''})`;
 }
 
 const hasFailed = (body: TxnBody): boolean =>
   body.type === OpCode.error || (body.type === OpCode.multi && body.record.steps.some(hasFailed));
 
-function resultOf(body: TxnBody): string {
+function formatResult(body: TxnBody): string {
   if (body.type === OpCode.error) return errorCodeName(body.record.err);
-  return body.type === OpCode.multi ? body.record.steps.map(resultOf).join(', ') : 'ok';
+  return body.type === OpCode.multi ? body.record.steps.map(formatResult).join(', ') : 'ok';
 }
 
-function textOf(record: Readonly<ChangeRecord> | undefined): string {
+function formatRecord(record: Readonly<ChangeRecord> | undefined): string {
   if (record === undefined) return 'no node';
   const { version, childCount, cversion, pzxid } = record;
   return `version ${version}, childCount ${childCount}, cversion ${cversion}, pzxid ${pzxid}`;

@@ -24,9 +24,9 @@ export interface Change {
 }
 
 /** An arbitrary successful transaction. */
-export const DONE: TxnBody = { type: OpCode.check, record: { path: '/', version: 0 } };
+export const SUCCESS_TXN: TxnBody = { type: OpCode.check, record: { path: '/', version: 0 } };
 
-export const failed = (err: ErrorCode): TxnBody => ({ type: OpCode.error, record: { err } });
+export const errorTxn = (err: ErrorCode): TxnBody => ({ type: OpCode.error, record: { err } });
 
 /** The tree initially contains /payout. */
 export class ChangesUnderTest {
@@ -38,85 +38,87 @@ export class ChangesUnderTest {
   constructor(attempt: Attempt) {
     this.attempt = attempt;
     this.changes = new OutstandingChanges(this.tree);
-    this.inTree('/payout');
+    this.createInTree('/payout');
   }
 
   /** Creates a node directly in the tree, without a change record. */
-  inTree(path: string, owner: SessionId = NO_SESSION): void {
-    this.attempt.record(`the tree contains ${path}${ownerText(owner)}`);
+  createInTree(path: string, owner: SessionId = NO_SESSION): void {
+    this.attempt.record(`the tree contains ${path}${formatOwner(owner)}`);
     this.tree.createNode(path, Buffer.alloc(0), null, newStat(zxid(0n), 0, owner), -1);
   }
 
   /** Adds the records of one new transaction. */
   add(...changes: Change[]): Zxid {
-    const at = this.next();
-    for (const change of changes) this.addOne(at, change);
-    return at;
+    const txnZxid = this.next();
+    for (const change of changes) this.addOne(txnZxid, change);
+    return txnZxid;
   }
 
-  addOne(at: Zxid, { path, version = 0, owner = NO_SESSION, exists = true }: Change): void {
-    const what = exists ? `version ${version}${ownerText(owner)}` : 'deleted';
-    this.attempt.record(`add(${path} after transaction ${at}: ${what})`);
-    const record: ChangeRecord = newRecord(at, Number(at) * 1000, path, null, null, owner);
+  addOne(txnZxid: Zxid, { path, version = 0, owner = NO_SESSION, exists = true }: Change): void {
+    const description = exists ? `version ${version}${formatOwner(owner)}` : 'deleted';
+    this.attempt.record(`add(${path} after transaction ${txnZxid}: ${description})`);
+    const record: ChangeRecord = newRecord(txnZxid, Number(txnZxid) * 1000, path, null, null, owner);
     record.version = version;
     record.exists = exists;
     this.changes.add(record);
   }
 
-  /** @param fails the error code to fail with, or null to succeed */
-  decide(changes: readonly Change[], fails: ErrorCode | null = null): TxnBody {
-    const at = this.next();
-    const adds = changes.length === 0 ? 'adds no records' : `first adds the records of transaction ${at}:`;
-    this.attempt.record(`decide(a request that ${outcome(fails)}), which ${adds}`);
+  /** @param errorCode the error code to fail with, or null to succeed */
+  decide(changes: readonly Change[], errorCode: ErrorCode | null = null): TxnBody {
+    const txnZxid = this.next();
+    const adds = changes.length === 0 ? 'adds no records' : `first adds the records of transaction ${txnZxid}:`;
+    this.attempt.record(`decide(a request that ${formatOutcome(errorCode)}), which ${adds}`);
     return this.changes.decide(() => {
-      for (const change of changes) this.addOne(at, change);
-      return end(fails);
+      for (const change of changes) this.addOne(txnZxid, change);
+      return succeedOrThrow(errorCode);
     });
   }
 
   /** @param steps for each step, its records or the error code that it fails with */
   decideSteps(steps: readonly (readonly Change[] | ErrorCode)[]): TxnBody[] {
-    const at = this.next();
-    const names = steps.map((step, index) => `step ${index + 1} ${outcome(typeof step === 'number' ? step : null)}`);
+    const txnZxid = this.next();
+    const names = steps.map(
+      (step, index) => `step ${index + 1} ${formatOutcome(typeof step === 'number' ? step : null)}`,
+    );
     this.attempt.record(`decide(a multi: decideSteps(${names.join(', ')}))`);
     let bodies: TxnBody[] = [];
     this.changes.decide(() => {
       bodies = this.changes.decideSteps(steps, (step) => {
-        if (typeof step === 'number') return end(step);
-        for (const change of step) this.addOne(at, change);
-        return DONE;
+        if (typeof step === 'number') return succeedOrThrow(step);
+        for (const change of step) this.addOne(txnZxid, change);
+        return SUCCESS_TXN;
       });
-      return DONE;
+      return SUCCESS_TXN;
     });
     return bodies;
   }
 
-  applied(at: Zxid): void {
-    this.attempt.record(`applied(${at})`);
-    this.changes.applied(at);
+  applied(txnZxid: Zxid): void {
+    this.attempt.record(`applied(${txnZxid})`);
+    this.changes.applied(txnZxid);
   }
 
   /** Creates and deletes `count` nodes while always keeping one transaction outstanding. */
-  neverIdle(count: number): void {
+  runWithoutIdling(count: number): void {
     this.attempt.record(
       `${count} times: a request adds /f<i> and fails, a transaction creates /n<i>, and the next deletes it; ` +
         'each transaction is applied after the next one is prepared',
     );
     for (let i = 1; i <= 2 * count; i++) {
-      const at = this.next();
-      const record = newRecord(at, Number(at) * 1000, `/n${Math.ceil(i / 2)}`, null, null, NO_SESSION);
+      const txnZxid = this.next();
+      const record = newRecord(txnZxid, Number(txnZxid) * 1000, `/n${Math.ceil(i / 2)}`, null, null, NO_SESSION);
       record.exists = i % 2 === 1;
       if (record.exists) {
         this.changes.decide(() => {
-          this.changes.add(newRecord(at, Number(at) * 1000, `/f${i}`, null, null, NO_SESSION));
+          this.changes.add(newRecord(txnZxid, Number(txnZxid) * 1000, `/f${i}`, null, null, NO_SESSION));
           throw KeeperException.of(ErrorCode.NoAuth);
         });
       }
       this.changes.decide(() => {
         this.changes.add(record);
-        return DONE;
+        return SUCCESS_TXN;
       });
-      this.changes.applied(zxid(at - 1n));
+      this.changes.applied(zxid(txnZxid - 1n));
     }
   }
 
@@ -124,18 +126,18 @@ export class ChangesUnderTest {
 
   /** @param expected for each step, `done` or an error code */
   expectSteps(bodies: readonly TxnBody[], ...expected: ('done' | ErrorCode)[]): void {
-    const got = bodies.map((body) => (body.type === OpCode.error ? errorCodeName(body.record.err) : 'done'));
+    const actual = bodies.map((body) => (body.type === OpCode.error ? errorCodeName(body.record.err) : 'done'));
     const names = expected.map((each) => (each === 'done' ? each : errorCodeName(each)));
-    if (got.join() !== names.join())
-      this.attempt.fail(names.join("the steps' transactions"), got.join('; '), 'the transactions of the steps');
+    if (actual.join() !== names.join())
+      this.attempt.fail(names.join("the steps' transactions"), actual.join('; '), 'the transactions of the steps');
   }
 
   /** @param version null if the node must not be found */
   expectFound(path: string, version: number | null): void {
     const record = this.changes.find(path);
     const text = (found: number | null | undefined): string => (found == null ? 'no node' : `version ${found}`);
-    const got = record === undefined ? null : record.version;
-    if (got !== version) this.attempt.fail(text(version), text(got), `find('${path}')`);
+    const actual = record === undefined ? null : record.version;
+    if (actual !== version) this.attempt.fail(text(version), text(actual), `find('${path}')`);
   }
 
   /** The number of records and map entries reachable from the object, whatever its fields are. */
@@ -159,15 +161,15 @@ export class ChangesUnderTest {
   }
 }
 
-const ownerText = (owner: SessionId): string =>
+const formatOwner = (owner: SessionId): string =>
   owner === NO_SESSION ? '' : `, owned by ${owner === ALICE ? 'alice' : 'bob'}`;
 
-const outcome = (fails: ErrorCode | null): string =>
-  fails === null ? 'succeeds' : `fails with ${errorCodeName(fails)}`;
+const formatOutcome = (errorCode: ErrorCode | null): string =>
+  errorCode === null ? 'succeeds' : `fails with ${errorCodeName(errorCode)}`;
 
-function end(fails: ErrorCode | null): TxnBody {
-  if (fails === null) return DONE;
-  throw KeeperException.of(fails);
+function succeedOrThrow(errorCode: ErrorCode | null): TxnBody {
+  if (errorCode === null) return SUCCESS_TXN;
+  throw KeeperException.of(errorCode);
 }
 
 export { ErrorCode };

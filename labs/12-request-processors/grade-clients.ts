@@ -17,51 +17,51 @@ import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
 /** Generates a random request. */
-export type Draw = (random: SeededRandom) => Asked;
+export type RequestGenerator = (random: SeededRandom) => GeneratedRequest;
 
 /** A request whose paths are relative to the client's base node. */
-interface Asked {
+interface GeneratedRequest {
   readonly text: string;
-  readonly ask: (client: ZooKeeper, base: string) => Promise<unknown>;
+  readonly send: (client: ZooKeeper, base: string) => Promise<unknown>;
 }
 
 const PATHS = ['/x', '/x', '/y', '/x/z'];
 const VERSIONS = [-1, -1, 0, 1, 2];
 
-const create: Draw = (random) => {
+const create: RequestGenerator = (random) => {
   const [path, mode] = [pick(random, PATHS), pick(random, [CreateMode.persistent, CreateMode.ephemeral])];
   const kind = mode === CreateMode.ephemeral ? ', ephemeral' : '';
-  return { text: `create ${path}${kind}`, ask: (client, base) => client.create(base + path, '', { mode }) };
+  return { text: `create ${path}${kind}`, send: (client, base) => client.create(base + path, '', { mode }) };
 };
 
-const createSequential: Draw = (random) => {
+const createSequential: RequestGenerator = (random) => {
   const mode = pick(random, [CreateMode.persistentSequential, CreateMode.ephemeralSequential]);
-  return { text: 'create /n-, sequential', ask: (client, base) => client.create(`${base}/n-`, '', { mode }) };
+  return { text: 'create /n-, sequential', send: (client, base) => client.create(`${base}/n-`, '', { mode }) };
 };
 
-const remove: Draw = (random) => {
+const remove: RequestGenerator = (random) => {
   const [path, version] = [pick(random, PATHS), pick(random, VERSIONS)];
-  return { text: `delete ${path}, version ${version}`, ask: (client, base) => client.delete(base + path, version) };
+  return { text: `delete ${path}, version ${version}`, send: (client, base) => client.delete(base + path, version) };
 };
 
-const setData: Draw = (random) => {
+const setData: RequestGenerator = (random) => {
   const [path, version] = [pick(random, ['', ...PATHS]), pick(random, VERSIONS)];
   const text = `setData ${path || 'on the base node'}, version ${version}`;
-  return { text, ask: (client, base) => client.setData(base + path, 'x', version) };
+  return { text, send: (client, base) => client.setData(base + path, 'x', version) };
 };
 
-const setAcl: Draw = (random) => {
+const setAcl: RequestGenerator = (random) => {
   const [path, version] = [pick(random, PATHS), pick(random, VERSIONS)];
   const text = `setACL ${path}, aversion ${version}`;
-  return { text, ask: (client, base) => client.setACL(base + path, OPEN_ACL_UNSAFE, version) };
+  return { text, send: (client, base) => client.setACL(base + path, OPEN_ACL_UNSAFE, version) };
 };
 
-const look: Draw = (random) => {
+const exists: RequestGenerator = (random) => {
   const path = pick(random, ['', ...PATHS]);
-  return { text: `exists ${path || 'on the base node'}`, ask: (client, base) => client.exists(base + path) };
+  return { text: `exists ${path || 'on the base node'}`, send: (client, base) => client.exists(base + path) };
 };
 
-const multi: Draw = (random) => {
+const multi: RequestGenerator = (random) => {
   const steps = Array.from({ length: 2 + random.integer(3) }, (): Step => {
     const [path, version] = [pick(random, PATHS), pick(random, VERSIONS)];
     const op = pick(random, ['create', 'create', 'delete', 'setData', 'check', 'sequential'] as const);
@@ -74,46 +74,52 @@ const multi: Draw = (random) => {
     return `${step.op} ${step.path}, version ${'version' in step ? step.version : ''}`;
   });
   const below = (base: string): Step[] => steps.map((step) => ({ ...step, path: base + step.path }));
-  return { text: `multi [${texts.join('; ')}]`, ask: (client, base) => client.multi(below(base)) };
+  return { text: `multi [${texts.join('; ')}]`, send: (client, base) => client.multi(below(base)) };
 };
 
-export const SIMPLE: readonly Draw[] = [create, create, remove, setData, setAcl, look];
-export const MULTIS: readonly Draw[] = [create, remove, setData, multi, multi, look];
-export const ANY: readonly Draw[] = [...SIMPLE, createSequential, multi, multi];
+export const SIMPLE: readonly RequestGenerator[] = [create, create, remove, setData, setAcl, exists];
+export const MULTIS: readonly RequestGenerator[] = [create, remove, setData, multi, multi, exists];
+export const ANY: readonly RequestGenerator[] = [...SIMPLE, createSequential, multi, multi];
 
 const REQUESTS = 60;
 const LARGEST_BURST = 12;
 
 /** Runs the same requests sequentially and then pipelined, and compares the results. */
-export async function pipelinedAsOneByOne(attempt: SimulatedAttempt, draws: readonly Draw[]): Promise<void> {
-  const { zoo, patient, hasty } = await twins(attempt);
-  const asked = drawn(attempt, draws);
-  const expected = await oneByOne(zoo, patient, '/patient', asked);
-  const answers = await inBursts(attempt, hasty, '/hasty', asked);
-  await compare(attempt, asked, expected, answers);
+export async function comparePipelined(
+  attempt: SimulatedAttempt,
+  generators: readonly RequestGenerator[],
+): Promise<void> {
+  const { zoo, patient, hasty } = await connectClientPair(attempt);
+  const requests = generateRequests(attempt, generators);
+  const expected = await sendSequentially(zoo, patient, '/patient', requests);
+  const replies = await sendInBursts(attempt, hasty, '/hasty', requests);
+  await compare(attempt, requests, expected, replies);
 }
 
 /** Runs the same comparison with a slow disk and a concurrent writer. */
-export async function withOthersBetween(attempt: SimulatedAttempt, draws: readonly Draw[]): Promise<void> {
-  const { zoo, patient, hasty } = await twins(attempt);
-  const asked = drawn(attempt, draws);
-  const expected = await oneByOne(zoo, patient, '/patient', asked);
+export async function comparePipelinedUnderLoad(
+  attempt: SimulatedAttempt,
+  generators: readonly RequestGenerator[],
+): Promise<void> {
+  const { zoo, patient, hasty } = await connectClientPair(attempt);
+  const requests = generateRequests(attempt, generators);
+  const expected = await sendSequentially(zoo, patient, '/patient', requests);
   attempt.record('the disk becomes slow, and carol writes continuously');
   zoo.machine.disk.faults.syncMs = [2, 10];
   const carol = await zoo.settle(zoo.connect('carol'));
   await zoo.settle(carol.create('/carol'));
-  let isOver = false;
+  let isStopped = false;
   const writing = (async (): Promise<void> => {
-    while (!isOver) await Promise.all(Array.from({ length: 3 }, () => carol.setData('/carol', 'x')));
+    while (!isStopped) await Promise.all(Array.from({ length: 3 }, () => carol.setData('/carol', 'x')));
   })();
-  const answers = await inBursts(attempt, hasty, '/hasty', asked);
-  isOver = true;
+  const replies = await sendInBursts(attempt, hasty, '/hasty', requests);
+  isStopped = true;
   await zoo.settle(writing);
-  await compare(attempt, asked, expected, answers);
+  await compare(attempt, requests, expected, replies);
 }
 
 /** Closes a session while its ephemeral nodes are being created, deleted, and re-created by another session. */
-export async function closing(attempt: SimulatedAttempt): Promise<void> {
+export async function checkSessionClose(attempt: SimulatedAttempt): Promise<void> {
   const zoo = attempt.server();
   const { random } = attempt;
   await zoo.settle(zoo.start());
@@ -125,14 +131,14 @@ export async function closing(attempt: SimulatedAttempt): Promise<void> {
   await zoo.settle(alice.create('/payout/w1', 'alice', ephemeral));
   zoo.machine.disk.faults.syncMs = [5, 20];
   attempt.record('alice sends a multi that fails: create /payout/w4, then check with a wrong version');
-  const refused = alice.multi([
+  const rejectedMulti = alice.multi([
     { op: 'create', path: '/payout/w4', mode: CreateMode.ephemeral },
     { op: 'check', path: '/payout', version: 9 },
   ]);
-  const refusal = textOf(refused);
+  const multiResult = formatReply(rejectedMulti);
   await zoo.simulation.runFor(2);
   attempt.record('bob creates the ephemeral node /payout/w4, then deletes /payout/leader and re-creates it as his own');
-  const ofBob = [
+  const bobRequests = [
     bob.create('/payout/w4', 'bob', ephemeral),
     bob.delete('/payout/leader'),
     bob.create('/payout/leader', 'bob', ephemeral),
@@ -142,7 +148,7 @@ export async function closing(attempt: SimulatedAttempt): Promise<void> {
   attempt.record(
     'alice deletes /payout/w1, creates /payout/w2 twice, creates /payout/w3, deletes /payout/w2, and closes her session',
   );
-  const ofAlice = [
+  const aliceRequests = [
     alice.delete('/payout/w1'),
     alice.create('/payout/w2', 'alice', ephemeral),
     alice.create('/payout/w2', 'alice', ephemeral),
@@ -151,16 +157,16 @@ export async function closing(attempt: SimulatedAttempt): Promise<void> {
     ...(random.withProbability(0.5) ? [alice.create('/payout/w3/below', 'alice', ephemeral)] : []),
     ...(random.withProbability(0.5) ? [alice.create('/payout/w2', 'alice', ephemeral)] : []),
   ];
-  const settled = Promise.allSettled(ofAlice);
+  const settled = Promise.allSettled(aliceRequests);
   const closed = alice.close();
-  const answers = await zoo.settle(Promise.all(ofBob.map(textOf)));
+  const replies = await zoo.settle(Promise.all(bobRequests.map(formatReply)));
   await zoo.settle(settled);
-  attempt.equal(await zoo.settle(refusal), '[OK, BadVersion]', "the result of alice's multi");
+  attempt.equal(await zoo.settle(multiResult), '[OK, BadVersion]', "the result of alice's multi");
   await zoo.settle(closed);
   await zoo.simulation.runFor(200);
   const left = zoo.nodes().filter(({ path }) => path.startsWith('/payout/'));
   const owners = left.map(({ path, data }) => `${path} of ${Buffer.from(data ?? []).toString()}`);
-  attempt.equal([answers[0], answers[2]], ['/payout/w4', '/payout/leader'], "the replies to bob's creates");
+  attempt.equal([replies[0], replies[2]], ['/payout/w4', '/payout/leader'], "the replies to bob's creates");
   attempt.equal(
     owners,
     ['/payout/leader of bob', '/payout/w4 of bob'],
@@ -170,13 +176,13 @@ export async function closing(attempt: SimulatedAttempt): Promise<void> {
 
 // ---------------------------------------------------------------------------------------------------- helpers
 
-interface Twins {
+interface ClientPair {
   readonly zoo: SimulatedServer;
   readonly patient: ZooKeeper;
   readonly hasty: ZooKeeper;
 }
 
-async function twins(attempt: SimulatedAttempt): Promise<Twins> {
+async function connectClientPair(attempt: SimulatedAttempt): Promise<ClientPair> {
   const zoo = attempt.server();
   await zoo.settle(zoo.start());
   const [patient, hasty] = [await zoo.settle(zoo.connect('patient')), await zoo.settle(zoo.connect('hasty'))];
@@ -184,68 +190,73 @@ async function twins(attempt: SimulatedAttempt): Promise<Twins> {
   return { zoo, patient, hasty };
 }
 
-const drawn = ({ random }: SimulatedAttempt, draws: readonly Draw[]): Asked[] =>
-  Array.from({ length: REQUESTS }, () => pick(random, draws)(random));
+const generateRequests = ({ random }: SimulatedAttempt, generators: readonly RequestGenerator[]): GeneratedRequest[] =>
+  Array.from({ length: REQUESTS }, () => pick(random, generators)(random));
 
-async function oneByOne(
+async function sendSequentially(
   zoo: SimulatedServer,
   client: ZooKeeper,
   base: string,
-  asked: readonly Asked[],
+  requests: readonly GeneratedRequest[],
 ): Promise<string[]> {
-  const answers: string[] = [];
-  for (const { ask } of asked) answers.push(await zoo.settle(textOf(ask(client, base))));
-  return answers.map((answer) => answer.replaceAll(base, ''));
+  const replies: string[] = [];
+  for (const { send } of requests) replies.push(await zoo.settle(formatReply(send(client, base))));
+  return replies.map((reply) => reply.replaceAll(base, ''));
 }
 
 /** Sends the requests in bursts, without waiting for earlier replies. */
-async function inBursts(
+async function sendInBursts(
   attempt: SimulatedAttempt,
   client: ZooKeeper,
   base: string,
-  asked: readonly Asked[],
+  requests: readonly GeneratedRequest[],
 ): Promise<string[]> {
   const { zoo, random } = attempt;
   attempt.record(`${base.slice(1)} sends the same requests without waiting for the replies`);
-  const answers: Promise<string>[] = [];
-  while (answers.length < asked.length) {
-    const burst = asked.slice(answers.length, answers.length + 1 + random.integer(LARGEST_BURST));
-    for (const { ask } of burst) answers.push(textOf(ask(client, base)));
+  const replies: Promise<string>[] = [];
+  while (replies.length < requests.length) {
+    const burst = requests.slice(replies.length, replies.length + 1 + random.integer(LARGEST_BURST));
+    for (const { send } of burst) replies.push(formatReply(send(client, base)));
     await zoo.simulation.runFor(random.integer(3));
   }
-  return (await zoo.settle(Promise.all(answers))).map((answer) => answer.replaceAll(base, ''));
+  return (await zoo.settle(Promise.all(replies))).map((reply) => reply.replaceAll(base, ''));
 }
 
 async function compare(
   attempt: SimulatedAttempt,
-  asked: readonly Asked[],
+  requests: readonly GeneratedRequest[],
   expected: readonly string[],
-  answers: readonly string[],
+  replies: readonly string[],
 ): Promise<void> {
-  const wrong = expected.findIndex((answer, index) => answers[index] !== answer);
+  const wrong = expected.findIndex((reply, index) => replies[index] !== reply);
   if (wrong >= 0) {
     attempt.record('the preceding requests, sent under both /patient and /hasty, and their replies:');
-    for (let index = Math.max(0, wrong - BEFORE); index < wrong; index++) {
-      attempt.record(`${index + 1}. ${asked[index]?.text}: ${expected[index]}`);
+    for (let index = Math.max(0, wrong - CONTEXT_REQUESTS); index < wrong; index++) {
+      attempt.record(`${index + 1}. ${requests[index]?.text}: ${expected[index]}`);
     }
     attempt.fail(
       `${expected[wrong]}, as for the sequential client`,
-      `${answers[wrong]}`,
-      `request ${wrong + 1} of hasty, ${asked[wrong]?.text}`,
+      `${replies[wrong]}`,
+      `request ${wrong + 1} of hasty, ${requests[wrong]?.text}`,
     );
   }
-  expectSameNodes(attempt, image(attempt.zoo, '/patient'), image(attempt.zoo, '/hasty'), "compared with patient's");
+  expectSameNodes(
+    attempt,
+    describeSubtree(attempt.zoo, '/patient'),
+    describeSubtree(attempt.zoo, '/hasty'),
+    "compared with patient's",
+  );
   await restart(attempt);
 }
 
 /** Checks that replaying the transaction log reproduces the same tree and digests. */
 async function restart(attempt: SimulatedAttempt): Promise<void> {
   const { zoo } = attempt;
-  const before = image(zoo, '/hasty');
+  const before = describeSubtree(zoo, '/hasty');
   attempt.record('the server crashes, restarts and replays its transaction log');
   zoo.crash();
   await zoo.settle(zoo.restart());
-  expectSameNodes(attempt, before, image(zoo, '/hasty'), 'after the restart');
+  expectSameNodes(attempt, before, describeSubtree(zoo, '/hasty'), 'after the restart');
   const other = zoo.transcript.entries.find(({ kind, text }) => kind === 'log' && text.includes('digest mismatch'));
   if (other !== undefined) {
     const id = /digest mismatch at zxid (0x\w+)/.exec(other.text)?.[1] ?? '';
@@ -263,33 +274,33 @@ async function restart(attempt: SimulatedAttempt): Promise<void> {
 function expectSameNodes(
   attempt: SimulatedAttempt,
   expected: readonly string[],
-  got: readonly string[],
+  actual: readonly string[],
   when: string,
 ): void {
-  const missing = expected.filter((node) => !got.includes(node));
-  const others = got.filter((node) => !expected.includes(node));
+  const missing = expected.filter((node) => !actual.includes(node));
+  const others = actual.filter((node) => !expected.includes(node));
   if (missing.length + others.length === 0) return;
   const text = (nodes: readonly string[]): string => (nodes.length === 0 ? 'no other nodes' : nodes.join('; '));
   attempt.fail(text(missing), text(others), `hasty's nodes that differ at the end, ${when}`);
 }
 
 /** The number of requests shown before the first wrong reply. */
-const BEFORE = 8;
+const CONTEXT_REQUESTS = 8;
 
 /** Describes a subtree, leaving out the fields that depend on time. */
-function image(zoo: SimulatedServer, base: string): string[] {
+function describeSubtree(zoo: SimulatedServer, base: string): string[] {
   return zoo
     .nodes()
     .filter(({ path }) => path === base || path.startsWith(`${base}/`))
-    .map(({ path, stat }) => `${path.slice(base.length) || 'the base node'} with ${statText(stat)}`);
+    .map(({ path, stat }) => `${path.slice(base.length) || 'the base node'} with ${formatStat(stat)}`);
 }
 
-const statText = ({ version, cversion, aversion, numChildren }: Stat): string =>
+const formatStat = ({ version, cversion, aversion, numChildren }: Stat): string =>
   `version ${version}, cversion ${cversion}, aversion ${aversion}, numChildren ${numChildren}`;
 
 /** Formats a reply as a path, a stat or an error. */
-function textOf(answer: Promise<unknown>): Promise<string> {
-  return answer.then(resultText, (error: unknown) => {
+function formatReply(reply: Promise<unknown>): Promise<string> {
+  return reply.then(formatResult, (error: unknown) => {
     if (error instanceof MultiException) {
       return `[${error.results.map(({ code }) => errorCodeName(code)).join(', ')}]`;
     }
@@ -298,14 +309,14 @@ function textOf(answer: Promise<unknown>): Promise<string> {
   });
 }
 
-function resultText(result: unknown): string {
+function formatResult(result: unknown): string {
   if (typeof result === 'string') return result;
-  if (Array.isArray(result)) return `[${result.map(resultText).join(', ')}]`;
+  if (Array.isArray(result)) return `[${result.map(formatResult).join(', ')}]`;
   if (result === null) return 'no node';
   if (typeof result !== 'object') return 'ok';
   if ('path' in result) return String(result.path);
-  if ('stat' in result) return resultText(result.stat);
-  return 'cversion' in result ? statText(result as Stat) : 'ok';
+  if ('stat' in result) return formatResult(result.stat);
+  return 'cversion' in result ? formatStat(result as Stat) : 'ok';
 }
 
 const pick = <T>(random: SeededRandom, items: readonly T[]): T => items[random.integer(items.length)] as T;

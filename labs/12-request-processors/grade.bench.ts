@@ -10,7 +10,7 @@ import { nextRecord } from '#12-request-processors/change-record.js';
 import { OutstandingChanges } from '#12-request-processors/outstanding-changes.js';
 import { slope } from '../runner/checks/bench-checks.js';
 
-const DONE: TxnBody = { type: OpCode.check, record: { path: '/', version: 0 } };
+const SUCCESS_TXN: TxnBody = { type: OpCode.check, record: { path: '/', version: 0 } };
 const NODES = 16_000;
 
 const paths = Array.from({ length: NODES }, (_, index) => `/node${index}`);
@@ -22,13 +22,13 @@ function changesOverTree(): OutstandingChanges {
 }
 
 /** Prepares a request like a setData: looks up the node and adds a record for it. */
-function decideOne(changes: OutstandingChanges, at: Zxid): void {
-  const path = paths[Number(at) % NODES] as string;
+function decideOne(changes: OutstandingChanges, txnZxid: Zxid): void {
+  const path = paths[Number(txnZxid) % NODES] as string;
   changes.decide(() => {
-    const record = nextRecord(changes.require(path), at);
+    const record = nextRecord(changes.require(path), txnZxid);
     record.version++;
     changes.add(record);
-    return DONE;
+    return SUCCESS_TXN;
   });
 }
 

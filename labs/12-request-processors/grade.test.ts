@@ -2,21 +2,32 @@
 
 import { zxid } from '#06-network-protocol/ids.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
-import { CHANGES_GAME } from './grade-calls.js';
-import { ALICE, BOB, ChangesUnderTest, DONE, ErrorCode, failed } from './grade-changes.js';
-import { ANY, closing, MULTIS, pipelinedAsOneByOne, SIMPLE, withOthersBetween } from './grade-clients.js';
+import { CHANGES_COMPARISON } from './grade-calls.js';
+import { ALICE, BOB, ChangesUnderTest, ErrorCode, errorTxn, SUCCESS_TXN } from './grade-changes.js';
+import {
+  ANY,
+  checkSessionClose,
+  comparePipelined,
+  comparePipelinedUnderLoad,
+  MULTIS,
+  SIMPLE,
+} from './grade-clients.js';
 
-const FUTURE = 'A request is validated against the state after all earlier transactions.';
-const NOTHING = 'A failed request leaves no records: the next request sees the same state as without it.';
-const ALL_OR_NONE = 'A multi is atomic: either all its steps take effect or none does.';
-const IN_TREE = 'A record is kept until its transaction is applied, and no longer.';
-const AS_PROMISED = 'Each method behaves as its doc comment specifies.';
-const WITH_ITS_SESSION = 'Closing a session deletes exactly the ephemeral nodes that it owns at that point.';
+const SEES_OUTSTANDING_CHANGES = 'A request is validated against the state after all earlier transactions.';
+const FAILURE_ROLLS_BACK = 'A failed request leaves no records: the next request sees the same state as without it.';
+const MULTI_IS_ATOMIC = 'A multi is atomic: either all its steps take effect or none does.';
+const RELEASED_WHEN_APPLIED = 'A record is kept until its transaction is applied, and no longer.';
+const MATCHES_CONTRACT = 'Each method behaves as its doc comment specifies.';
+const CLOSE_DELETES_EPHEMERALS = 'Closing a session deletes exactly the ephemeral nodes that it owns at that point.';
 
 // ------------------------------------------------------------------------- 12.1 adding and finding records
 
 unit(
-  { gap: '12.1', name: 'without outstanding changes, find returns the state in the tree', invariant: FUTURE },
+  {
+    gap: '12.1',
+    name: 'without outstanding changes, find returns the state in the tree',
+    invariant: SEES_OUTSTANDING_CHANGES,
+  },
   (attempt) => {
     const test = new ChangesUnderTest(attempt);
     test.expectFound('/payout', 0);
@@ -25,16 +36,23 @@ unit(
   },
 );
 
-unit({ gap: '12.1', name: 'find sees a change before it is applied to the tree', invariant: FUTURE }, (attempt) => {
-  const test = new ChangesUnderTest(attempt);
-  test.add({ path: '/payout', version: 1 });
-  test.expectFound('/payout', 1);
-  test.add({ path: '/payout/leader' });
-  test.expectFound('/payout/leader', 0);
-});
+unit(
+  { gap: '12.1', name: 'find sees a change before it is applied to the tree', invariant: SEES_OUTSTANDING_CHANGES },
+  (attempt) => {
+    const test = new ChangesUnderTest(attempt);
+    test.add({ path: '/payout', version: 1 });
+    test.expectFound('/payout', 1);
+    test.add({ path: '/payout/leader' });
+    test.expectFound('/payout/leader', 0);
+  },
+);
 
 unit(
-  { gap: '12.1', name: 'a node with an outstanding delete is not found until it is re-created', invariant: FUTURE },
+  {
+    gap: '12.1',
+    name: 'a node with an outstanding delete is not found until it is re-created',
+    invariant: SEES_OUTSTANDING_CHANGES,
+  },
   (attempt) => {
     const test = new ChangesUnderTest(attempt);
     test.add({ path: '/payout/leader', version: 7 });
@@ -46,12 +64,16 @@ unit(
 );
 
 unit(
-  { gap: '12.1', name: "creating a child updates the parent's childCount, cversion and pzxid", invariant: FUTURE },
+  {
+    gap: '12.1',
+    name: "creating a child updates the parent's childCount, cversion and pzxid",
+    invariant: SEES_OUTSTANDING_CHANGES,
+  },
   (attempt) => {
     const test = new ChangesUnderTest(attempt);
-    for (const at of [5n, 6n]) {
-      attempt.record(`addToChildCount(require('/payout'), ${at}, 1)`);
-      test.changes.addToChildCount(test.changes.require('/payout'), zxid(at), 1);
+    for (const txnZxid of [5n, 6n]) {
+      attempt.record(`addToChildCount(require('/payout'), ${txnZxid}, 1)`);
+      test.changes.addToChildCount(test.changes.require('/payout'), zxid(txnZxid), 1);
     }
     const { childCount, cversion, pzxid, version } = test.changes.require('/payout');
     attempt.equal(
@@ -62,129 +84,169 @@ unit(
   },
 );
 
-unit({ gap: '12.1', name: 'cversion wraps around as a signed 32-bit integer', invariant: FUTURE }, (attempt) => {
-  const test = new ChangesUnderTest(attempt);
-  attempt.record('addToChildCount(/payout with cversion 2147483647, 1, 1)');
-  test.changes.addToChildCount({ ...test.changes.require('/payout'), cversion: 2 ** 31 - 1 }, zxid(1n), 1);
-  attempt.equal(test.changes.require('/payout').cversion, -(2 ** 31), "the cversion of find('/payout')");
-});
+unit(
+  { gap: '12.1', name: 'cversion wraps around as a signed 32-bit integer', invariant: SEES_OUTSTANDING_CHANGES },
+  (attempt) => {
+    const test = new ChangesUnderTest(attempt);
+    attempt.record('addToChildCount(/payout with cversion 2147483647, 1, 1)');
+    test.changes.addToChildCount({ ...test.changes.require('/payout'), cversion: 2 ** 31 - 1 }, zxid(1n), 1);
+    attempt.equal(test.changes.require('/payout').cversion, -(2 ** 31), "the cversion of find('/payout')");
+  },
+);
 
 // ---------------------------------------------------------------------- 12.2 rolling back a failed request
 
-unit({ gap: '12.2', name: 'a successful request keeps its records', invariant: FUTURE }, (attempt) => {
-  const test = new ChangesUnderTest(attempt);
-  const body = test.decide([{ path: '/payout', version: 1 }, { path: '/payout/leader' }]);
-  attempt.equal(body, DONE, 'the transaction');
-  test.expectFound('/payout', 1);
-  test.expectFound('/payout/leader', 0);
-});
+unit(
+  { gap: '12.2', name: 'a successful request keeps its records', invariant: SEES_OUTSTANDING_CHANGES },
+  (attempt) => {
+    const test = new ChangesUnderTest(attempt);
+    const body = test.decide([{ path: '/payout', version: 1 }, { path: '/payout/leader' }]);
+    attempt.equal(body, SUCCESS_TXN, 'the transaction');
+    test.expectFound('/payout', 1);
+    test.expectFound('/payout/leader', 0);
+  },
+);
 
 unit(
-  { gap: '12.2', name: 'a failed request is rolled back and yields an error transaction', invariant: NOTHING },
+  {
+    gap: '12.2',
+    name: 'a failed request is rolled back and yields an error transaction',
+    invariant: FAILURE_ROLLS_BACK,
+  },
   (attempt) => {
     const test = new ChangesUnderTest(attempt);
     const body = test.decide([{ path: '/payout', version: 1 }, { path: '/payout/leader' }], ErrorCode.NoAuth);
-    attempt.equal(body, failed(ErrorCode.NoAuth), 'the transaction');
+    attempt.equal(body, errorTxn(ErrorCode.NoAuth), 'the transaction');
     test.expectFound('/payout', 0);
     test.expectFound('/payout/leader', null);
   },
 );
 
-unit({ gap: '12.2', name: 'a rollback removes several records of the same node', invariant: NOTHING }, (attempt) => {
-  const test = new ChangesUnderTest(attempt);
-  const versions = [1, 2, 3].map((version) => ({ path: '/payout', version }));
-  test.decide([...versions, { path: '/payout/leader', version: 1 }], ErrorCode.BadVersion);
-  test.expectFound('/payout', 0);
-  test.expectFound('/payout/leader', null);
-});
+unit(
+  { gap: '12.2', name: 'a rollback removes several records of the same node', invariant: FAILURE_ROLLS_BACK },
+  (attempt) => {
+    const test = new ChangesUnderTest(attempt);
+    const versions = [1, 2, 3].map((version) => ({ path: '/payout', version }));
+    test.decide([...versions, { path: '/payout/leader', version: 1 }], ErrorCode.BadVersion);
+    test.expectFound('/payout', 0);
+    test.expectFound('/payout/leader', null);
+  },
+);
 
-unit({ gap: '12.2', name: 'a rollback keeps the records of earlier requests', invariant: NOTHING }, (attempt) => {
-  const test = new ChangesUnderTest(attempt);
-  test.decide([{ path: '/payout', version: 1 }]);
-  test.decide([{ path: '/payout/leader' }], ErrorCode.NoAuth);
-  test.decide([], ErrorCode.NoNode);
-  test.expectFound('/payout', 1);
-  test.expectFound('/payout/leader', null);
-});
+unit(
+  { gap: '12.2', name: 'a rollback keeps the records of earlier requests', invariant: FAILURE_ROLLS_BACK },
+  (attempt) => {
+    const test = new ChangesUnderTest(attempt);
+    test.decide([{ path: '/payout', version: 1 }]);
+    test.decide([{ path: '/payout/leader' }], ErrorCode.NoAuth);
+    test.decide([], ErrorCode.NoNode);
+    test.expectFound('/payout', 1);
+    test.expectFound('/payout/leader', null);
+  },
+);
 
 // ------------------------------------------------------------------------------------------ 12.3 atomic multi
 
-unit({ gap: '12.3', name: 'each step builds on the earlier steps', invariant: ALL_OR_NONE }, (attempt) => {
+unit({ gap: '12.3', name: 'each step builds on the earlier steps', invariant: MULTI_IS_ATOMIC }, (attempt) => {
   const test = new ChangesUnderTest(attempt);
   const bodies = test.decideSteps([[{ path: '/payout', version: 1 }], [{ path: '/payout', version: 2 }]]);
   test.expectSteps(bodies, 'done', 'done');
   test.expectFound('/payout', 2);
 });
 
-unit({ gap: '12.3', name: 'a failed step rolls back the records of all steps', invariant: ALL_OR_NONE }, (attempt) => {
-  const test = new ChangesUnderTest(attempt);
-  const bodies = test.decideSteps([
-    [{ path: '/payout', version: 1 }],
-    [{ path: '/payout/leader' }],
-    ErrorCode.NoNode,
-    [],
-  ]);
-  test.expectSteps(bodies, 'done', 'done', ErrorCode.NoNode, ErrorCode.RuntimeInconsistency);
-  test.expectFound('/payout', 0);
-  test.expectFound('/payout/leader', null);
-});
+unit(
+  { gap: '12.3', name: 'a failed step rolls back the records of all steps', invariant: MULTI_IS_ATOMIC },
+  (attempt) => {
+    const test = new ChangesUnderTest(attempt);
+    const bodies = test.decideSteps([
+      [{ path: '/payout', version: 1 }],
+      [{ path: '/payout/leader' }],
+      ErrorCode.NoNode,
+      [],
+    ]);
+    test.expectSteps(bodies, 'done', 'done', ErrorCode.NoNode, ErrorCode.RuntimeInconsistency);
+    test.expectFound('/payout', 0);
+    test.expectFound('/payout/leader', null);
+  },
+);
 
 // ------------------------------------------------------------------------------ 12.4 releasing applied records
 
-unit({ gap: '12.4', name: "an applied transaction's records are released", invariant: IN_TREE }, (attempt) => {
-  const test = new ChangesUnderTest(attempt);
-  const first = test.add({ path: '/payout', version: 1 }, { path: '/payout/leader' });
-  attempt.equal(test.changes.count, 2, 'the number of records');
-  test.applied(first);
-  attempt.equal(test.changes.count, 0, 'the number of records');
-  test.expectFound('/payout', 0);
-  test.expectFound('/payout/leader', null);
-});
-
-unit({ gap: '12.4', name: 'the records of later transactions are kept', invariant: IN_TREE }, (attempt) => {
-  const test = new ChangesUnderTest(attempt);
-  const first = test.add({ path: '/payout', version: 1 }, { path: '/payout/leader', version: 1 });
-  const second = test.add({ path: '/payout', version: 2 });
-  test.add({ path: '/payout/leader', version: 3 });
-  test.applied(first);
-  test.expectFound('/payout', 2);
-  test.expectFound('/payout/leader', 3);
-  test.applied(second);
-  test.expectFound('/payout', 0);
-  attempt.equal(test.changes.count, 1, 'the number of records');
-});
-
-unit({ gap: '12.4', name: 'one call releases the records of several transactions', invariant: IN_TREE }, (attempt) => {
-  const test = new ChangesUnderTest(attempt);
-  test.add({ path: '/payout', version: 1 });
-  const second = test.add({ path: '/payout/leader' });
-  test.add({ path: '/payout/w1' });
-  test.applied(second);
-  attempt.equal(test.changes.count, 1, 'the number of records');
-  test.expectFound('/payout', 0);
-});
-
 unit(
-  { gap: '12.4', name: 'memory stays bounded when there is always an outstanding transaction', invariant: IN_TREE },
+  { gap: '12.4', name: "an applied transaction's records are released", invariant: RELEASED_WHEN_APPLIED },
   (attempt) => {
     const test = new ChangesUnderTest(attempt);
-    test.neverIdle(10_000);
+    const first = test.add({ path: '/payout', version: 1 }, { path: '/payout/leader' });
+    attempt.equal(test.changes.count, 2, 'the number of records');
+    test.applied(first);
+    attempt.equal(test.changes.count, 0, 'the number of records');
+    test.expectFound('/payout', 0);
+    test.expectFound('/payout/leader', null);
+  },
+);
+
+unit(
+  { gap: '12.4', name: 'the records of later transactions are kept', invariant: RELEASED_WHEN_APPLIED },
+  (attempt) => {
+    const test = new ChangesUnderTest(attempt);
+    const first = test.add({ path: '/payout', version: 1 }, { path: '/payout/leader', version: 1 });
+    const second = test.add({ path: '/payout', version: 2 });
+    test.add({ path: '/payout/leader', version: 3 });
+    test.applied(first);
+    test.expectFound('/payout', 2);
+    test.expectFound('/payout/leader', 3);
+    test.applied(second);
+    test.expectFound('/payout', 0);
+    attempt.equal(test.changes.count, 1, 'the number of records');
+  },
+);
+
+unit(
+  { gap: '12.4', name: 'one call releases the records of several transactions', invariant: RELEASED_WHEN_APPLIED },
+  (attempt) => {
+    const test = new ChangesUnderTest(attempt);
+    test.add({ path: '/payout', version: 1 });
+    const second = test.add({ path: '/payout/leader' });
+    test.add({ path: '/payout/w1' });
+    test.applied(second);
+    attempt.equal(test.changes.count, 1, 'the number of records');
+    test.expectFound('/payout', 0);
+  },
+);
+
+unit(
+  {
+    gap: '12.4',
+    name: 'memory stays bounded when there is always an outstanding transaction',
+    invariant: RELEASED_WHEN_APPLIED,
+  },
+  (attempt) => {
+    const test = new ChangesUnderTest(attempt);
+    test.runWithoutIdling(10_000);
     attempt.equal(test.changes.count, 1, 'the number of records');
     const { held } = test;
-    const what = 'the number of retained records and map entries';
+    const description = 'the number of retained records and map entries';
     if (held > 10_000)
-      attempt.fail('at most 10000: those of one transaction, plus a bounded number not yet freed', `${held}`, what);
+      attempt.fail(
+        'at most 10000: those of one transaction, plus a bounded number not yet freed',
+        `${held}`,
+        description,
+      );
   },
 );
 
 // ---------------------------------------------------------------------------- 12.5 a session's ephemeral nodes
 
 unit(
-  { gap: '12.5', name: 'ephemerals includes nodes in the tree and outstanding creates', invariant: WITH_ITS_SESSION },
+  {
+    gap: '12.5',
+    name: 'ephemerals includes nodes in the tree and outstanding creates',
+    invariant: CLOSE_DELETES_EPHEMERALS,
+  },
   (attempt) => {
     const test = new ChangesUnderTest(attempt);
-    test.inTree('/w1', ALICE);
-    test.inTree('/w2', BOB);
+    test.createInTree('/w1', ALICE);
+    test.createInTree('/w2', BOB);
     test.add({ path: '/w3', owner: ALICE }, { path: '/payout', version: 1 });
     test.add({ path: '/w4', owner: BOB });
     attempt.record("ephemerals(alice's session)");
@@ -200,52 +262,52 @@ simulated(
   {
     gap: '12.1',
     name: 'pipelined requests get the same replies as sequential ones',
-    invariant: FUTURE,
+    invariant: SEES_OUTSTANDING_CHANGES,
     points: 3,
     seeds: 10,
   },
-  (attempt) => pipelinedAsOneByOne(attempt, SIMPLE),
+  (attempt) => comparePipelined(attempt, SIMPLE),
 );
 
 simulated(
   {
     gap: '12.3',
     name: 'pipelined multis get the same replies as sequential ones',
-    invariant: ALL_OR_NONE,
+    invariant: MULTI_IS_ATOMIC,
     points: 3,
     seeds: 10,
   },
-  (attempt) => pipelinedAsOneByOne(attempt, MULTIS),
+  (attempt) => comparePipelined(attempt, MULTIS),
 );
 
 simulated(
   {
     gap: '12.4',
     name: 'pipelined requests get the same replies on a slow disk with a concurrent writer',
-    invariant: IN_TREE,
+    invariant: RELEASED_WHEN_APPLIED,
     points: 3,
     seeds: 8,
   },
-  (attempt) => withOthersBetween(attempt, ANY),
+  (attempt) => comparePipelinedUnderLoad(attempt, ANY),
 );
 
 simulated(
   {
     gap: '12.5',
     name: 'closing a session deletes exactly the nodes that it owns by then',
-    invariant: WITH_ITS_SESSION,
+    invariant: CLOSE_DELETES_EPHEMERALS,
     points: 3,
     seeds: 12,
   },
-  closing,
+  checkSessionClose,
 );
 
 compared(
   {
     gap: '12.5',
     name: 'random sequences of prepared and applied transactions match the reference',
-    invariant: AS_PROMISED,
+    invariant: MATCHES_CONTRACT,
     points: 2,
   },
-  CHANGES_GAME,
+  CHANGES_COMPARISON,
 );

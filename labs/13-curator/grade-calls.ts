@@ -1,6 +1,6 @@
 /** The differential check of lab 13: random sequences of writes, disconnects and refreshes. */
 import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
-import { PaperServer, ROOT, type TreeModule } from './grade-paper-server.js';
+import { FakeServer, ROOT, type TreeModule } from './grade-fake-server.js';
 
 /**
  * The gap that each action exercises. No events are delivered before the first connection, so writes alone do not
@@ -21,7 +21,7 @@ const GAPS = {
 } as const;
 
 /** The actions to choose from. Repetition makes an action more likely. */
-const WHAT = [
+const ACTIONS = [
   ...(['create', 'create', 'write', 'write', 'write', 'put', 'put', 'put', 'put'] as const),
   ...(['delete', 'delete', 'remove', 'connect', 'connect', 'disconnect', 'oldServer'] as const),
   ...(['refresh', 'refresh', 'refresh', 'connectWithoutListing'] as const),
@@ -29,30 +29,30 @@ const WHAT = [
 const PATHS = [ROOT, `${ROOT}/w1`, `${ROOT}/w10`, `${ROOT}/w1/order-17`];
 
 interface Step {
-  readonly what: keyof typeof GAPS;
+  readonly action: keyof typeof GAPS;
   readonly path: string;
   readonly text: string;
 }
 
-export const TREE_GAME: ComparisonSpec<TreeModule, PaperServer, Step> = {
+export const TREE_COMPARISON: ComparisonSpec<TreeModule, FakeServer, Step> = {
   setup: (module, attempt) => {
-    const server = new PaperServer(attempt, module);
+    const server = new FakeServer(attempt, module);
     for (const path of PATHS) server.create(path, '0');
     return server;
   },
-  generate: (random) => ({ what: oneOf(random, WHAT), path: oneOf(random, PATHS), text: `${random.integer(2)}` }),
-  gapOf: ({ what }) => GAPS[what],
+  generate: (random) => ({ action: oneOf(random, ACTIONS), path: oneOf(random, PATHS), text: `${random.integer(2)}` }),
+  gapOf: ({ action }) => GAPS[action],
   apply: async (server, step) => {
-    const result = await play(server, step);
+    const result = await applyStep(server, step);
     // Changes in different branches may be emitted in either order.
-    return { result, emitted: server.takeTold().sort() };
+    return { result, emitted: server.drainEmitted().sort() };
   },
   observe: (server) => ({ 'the cache contents': server.copy() }),
   simplify: simplifyToward<Step>({ path: ROOT, text: '0' }),
 };
 
-async function play(server: PaperServer, { what, path, text }: Step): Promise<unknown> {
-  switch (what) {
+async function applyStep(server: FakeServer, { action, path, text }: Step): Promise<unknown> {
+  switch (action) {
     case 'create':
       server.create(path, text);
       return;
@@ -80,10 +80,10 @@ async function play(server: PaperServer, { what, path, text }: Step): Promise<un
       return server.tree.refresh();
     case 'connectWithoutListing':
       server.attempt.record('readChildren gets no reply');
-      server.hasLists = false;
+      server.answersListings = false;
       server.connect();
       await server.tree.refresh();
-      server.hasLists = true;
+      server.answersListings = true;
       return;
     case 'refresh':
       await server.tree.refresh();

@@ -14,62 +14,64 @@ import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js'
 import { LiveDiagram } from '../runner/live/live-diagram.node.js';
 import { RECORDED_PORT, RecordingProxy } from '../runner/live/recording-proxy.node.js';
 
-const isApaches = peers.apacheServer.isInstalled();
+const isApache = peers.apacheServer.isInstalled();
 const YOURS = 'your cache';
-const SERVER = isApaches ? 'Apache server' : 'Zoowalk server';
+const SERVER = isApache ? 'Apache server' : 'Zoowalk server';
 /** The connection losses are deliberate, so their warnings are suppressed. */
 const QUIET_WORLD = realWorld({ log: new RealLog({ write: () => {} }) });
 
 console.log(`\nRunning a cache with your code against the ${SERVER} …`);
-const picture = new LiveDiagram();
-await using server = isApaches ? await startApacheServer() : await startZoowalkProcess();
-await using overheard = new RecordingProxy();
-const { entries } = new Transcript(overheard, RECORDED_PORT);
+const diagram = new LiveDiagram();
+await using server = isApache ? await startApacheServer() : await startZoowalkProcess();
+await using proxy = new RecordingProxy();
+const { entries } = new Transcript(proxy, RECORDED_PORT);
 let drawn = 0;
 /** While true, the proxy closes the connection on any packet. */
-let isAway = false;
-overheard.onEvent(() => {
-  const news = entries.slice(drawn).filter((entry): entry is PacketEntry => entry.kind === 'packet' && !isPing(entry));
+let isPartitioned = false;
+proxy.onEvent(() => {
+  const newEntries = entries
+    .slice(drawn)
+    .filter((entry): entry is PacketEntry => entry.kind === 'packet' && !isPing(entry));
   drawn = entries.length;
-  if (isAway && news.length > 0) overheard.closeConnections();
-  else for (const { from, to, text } of news) picture.message(from, to, text, false);
+  if (isPartitioned && newEntries.length > 0) proxy.closeConnections();
+  else for (const { from, to, text } of newEntries) diagram.message(from, to, text, false);
 });
 
-const port = await overheard.addRoute(YOURS, SERVER, server.port);
-const somebody = await connect(QUIET_WORLD, `127.0.0.1:${server.port}`);
-for (const path of ['/payout', '/payout/w1', '/payout/w2']) await somebody.create(path);
+const port = await proxy.addRoute(YOURS, SERVER, server.port);
+const otherClient = await connect(QUIET_WORLD, `127.0.0.1:${server.port}`);
+for (const path of ['/payout', '/payout/w1', '/payout/w2']) await otherClient.create(path);
 
-picture.section('Your cache is opened');
+diagram.section('Your cache is opened');
 const client = await connect(QUIET_WORLD, `127.0.0.1:${port}`, { retryDelayMs: 100 });
 const cache = await openCache(client, '/payout');
 const changes = cache.changes();
 
 /** Adds the cache's changes to the diagram until all of the given ones have been emitted. */
-async function untilTold(...texts: readonly string[]): Promise<void> {
+async function waitForChanges(...texts: readonly string[]): Promise<void> {
   const awaited = new Set(texts);
   while (awaited.size > 0) {
     const { value: change } = await changes.next();
     if (!change) throw new Error(`the cache stopped before emitting "${[...awaited].join('", "')}"`);
     const text = change.type === 'initialized' ? change.type : `${change.type} ${change.path}`;
-    picture.event(YOURS, `emits: ${text}`);
+    diagram.event(YOURS, `emits: ${text}`);
     awaited.delete(text);
   }
 }
-await untilTold('initialized');
+await waitForChanges('initialized');
 
-picture.section('Another client writes to /payout/w1');
-await somebody.setData('/payout/w1', 'order-17');
-await untilTold('changed /payout/w1');
+diagram.section('Another client writes to /payout/w1');
+await otherClient.setData('/payout/w1', 'order-17');
+await waitForChanges('changed /payout/w1');
 
-picture.section('The connection stays down while w2 is recreated and w1 gets an order');
-isAway = true;
-overheard.closeConnections();
+diagram.section('The connection stays down while w2 is recreated and w1 gets an order');
+isPartitioned = true;
+proxy.closeConnections();
 await client.until('suspended');
-await somebody.delete('/payout/w2');
-await somebody.create('/payout/w2');
-await somebody.create('/payout/w1/order-18');
-picture.event(SERVER, 'has a new /payout/w2 and /payout/w1/order-18');
-isAway = false;
-await untilTold('added /payout/w2', 'added /payout/w1/order-18');
-console.log(['', ...picture.lines(), ''].join('\n'));
+await otherClient.delete('/payout/w2');
+await otherClient.create('/payout/w2');
+await otherClient.create('/payout/w1/order-18');
+diagram.event(SERVER, 'has a new /payout/w2 and /payout/w1/order-18');
+isPartitioned = false;
+await waitForChanges('added /payout/w2', 'added /payout/w1/order-18');
+console.log(['', ...diagram.lines(), ''].join('\n'));
 process.exit(0);

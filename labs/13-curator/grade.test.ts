@@ -2,97 +2,100 @@
 import * as learners from '#13-curator/cached-tree.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
-import { TREE_GAME } from './grade-calls.js';
-import { followsTheTree } from './grade-clients.js';
-import { PaperServer } from './grade-paper-server.js';
+import { TREE_COMPARISON } from './grade-calls.js';
+import { checkCacheConverges } from './grade-clients.js';
+import { FakeServer } from './grade-fake-server.js';
 
-const ONCE = 'Each change is emitted once, and applying the changes in order reproduces the cache.';
-const EQUAL = 'When no path is dirty, the cache matches the server.';
-const AFTER_A_BREAK = 'Changes made during a disconnect are found after the reconnect.';
-const AS_PROMISED = 'Each method behaves as its doc comment specifies.';
+const EMITTED_ONCE = 'Each change is emitted once, and applying the changes in order reproduces the cache.';
+const CONVERGES = 'When no path is dirty, the cache matches the server.';
+const CATCHES_UP = 'Changes made during a disconnect are found after the reconnect.';
+const MATCHES_CONTRACT = 'Each method behaves as its doc comment specifies.';
 
-const serverOf = (attempt: Attempt): PaperServer => new PaperServer(attempt, learners);
+const createServer = (attempt: Attempt): FakeServer => new FakeServer(attempt, learners);
 
 // -------------------------------------------------------------------------------------- 13.1 applying a read
 
-unit({ gap: '13.1', name: 'a new node is added only if its parent is cached', invariant: ONCE }, (attempt) => {
-  const server = serverOf(attempt);
+unit({ gap: '13.1', name: 'a new node is added only if its parent is cached', invariant: EMITTED_ONCE }, (attempt) => {
+  const server = createServer(attempt);
   server.create('/payout', '7');
   server.create('/payout/w1');
   server.put('/payout/w1');
-  server.expectTold();
+  server.expectEmitted();
   server.put('/payout');
   server.put('/payout/w1');
-  server.expectTold('added /payout', 'added /payout/w1');
+  server.expectEmitted('added /payout', 'added /payout/w1');
   server.expectCopy('/payout/w1=', '/payout=7');
 });
 
 unit(
-  { gap: '13.1', name: 'a write emits a change, and rereading an unchanged node does not', invariant: ONCE },
+  { gap: '13.1', name: 'a write emits a change, and rereading an unchanged node does not', invariant: EMITTED_ONCE },
   (attempt) => {
-    const server = serverOf(attempt);
+    const server = createServer(attempt);
     server.create('/payout', '7');
     server.put('/payout');
     server.put('/payout');
-    server.expectTold('added /payout');
+    server.expectEmitted('added /payout');
     server.set('/payout', '8');
     server.put('/payout');
-    server.expectTold('changed /payout');
+    server.expectEmitted('changed /payout');
     server.expectCopy('/payout=8');
   },
 );
 
 // ----------------------------------------------------------------------------------- 13.2 removing a subtree
 
-unit({ gap: '13.2', name: 'descendants are removed before their parent', invariant: ONCE }, (attempt) => {
-  const server = serverOf(attempt);
+unit({ gap: '13.2', name: 'descendants are removed before their parent', invariant: EMITTED_ONCE }, (attempt) => {
+  const server = createServer(attempt);
   for (const path of ['/payout', '/payout/w1', '/payout/w1/order-17']) {
     server.create(path);
     server.put(path);
   }
-  server.takeTold();
+  server.drainEmitted();
   server.tree.remove('/payout/w2');
-  server.expectTold();
+  server.expectEmitted();
   server.tree.remove('/payout/w1');
-  server.expectTold('removed /payout/w1/order-17', 'removed /payout/w1');
+  server.expectEmitted('removed /payout/w1/order-17', 'removed /payout/w1');
   server.expectCopy('/payout=');
 });
 
 // -------------------------------------------------------------------------------- 13.3 handling watch events
 
-unit({ gap: '13.3', name: 'a new connection or a watch event marks a path dirty', invariant: EQUAL }, (attempt) => {
-  const server = serverOf(attempt);
+unit({ gap: '13.3', name: 'a new connection or a watch event marks a path dirty', invariant: CONVERGES }, (attempt) => {
+  const server = createServer(attempt);
   attempt.equal(server.tree.hasDirtyPaths, false, 'hasDirtyPaths');
   server.connect();
   attempt.equal(server.tree.hasDirtyPaths, true, 'hasDirtyPaths');
-  const another = serverOf(attempt);
+  const another = createServer(attempt);
   another.isConnected = true;
   another.create('/payout');
   attempt.equal(another.tree.hasDirtyPaths, true, 'hasDirtyPaths');
 });
 
-unit({ gap: '13.3', name: 'a NodeDeleted event removes the node immediately', invariant: EQUAL }, (attempt) => {
-  const server = serverOf(attempt);
+unit({ gap: '13.3', name: 'a NodeDeleted event removes the node immediately', invariant: CONVERGES }, (attempt) => {
+  const server = createServer(attempt);
   server.create('/payout');
   server.put('/payout');
   server.isConnected = true;
   server.delete('/payout');
-  server.expectTold('added /payout', 'removed /payout');
+  server.expectEmitted('added /payout', 'removed /payout');
 });
 
 // ------------------------------------------------------------------------------- 13.4 refreshing dirty paths
 
-unit({ gap: '13.4', name: 'refresh discovers the whole subtree from the root', invariant: EQUAL }, async (attempt) => {
-  const server = serverOf(attempt);
-  for (const path of ['/payout', '/payout/w1', '/payout/w1/order-17', '/payout/w2']) server.create(path);
-  server.connect();
-  await server.tree.refresh();
-  server.expectCopy('/payout/w1/order-17=', '/payout/w1=', '/payout/w2=', '/payout=');
-  attempt.equal(server.tree.hasDirtyPaths, false, 'hasDirtyPaths');
-});
+unit(
+  { gap: '13.4', name: 'refresh discovers the whole subtree from the root', invariant: CONVERGES },
+  async (attempt) => {
+    const server = createServer(attempt);
+    for (const path of ['/payout', '/payout/w1', '/payout/w1/order-17', '/payout/w2']) server.create(path);
+    server.connect();
+    await server.tree.refresh();
+    server.expectCopy('/payout/w1/order-17=', '/payout/w1=', '/payout/w2=', '/payout=');
+    attempt.equal(server.tree.hasDirtyPaths, false, 'hasDirtyPaths');
+  },
+);
 
-unit({ gap: '13.4', name: 'parents are read before their children', invariant: ONCE }, async (attempt) => {
-  const server = serverOf(attempt);
+unit({ gap: '13.4', name: 'parents are read before their children', invariant: EMITTED_ONCE }, async (attempt) => {
+  const server = createServer(attempt);
   server.create('/payout');
   server.put('/payout');
   server.create('/payout/w1');
@@ -100,49 +103,49 @@ unit({ gap: '13.4', name: 'parents are read before their children', invariant: O
   server.set('/payout/w1', '17');
   server.set('/payout', '8');
   await server.tree.refresh();
-  attempt.equal(server.asked.slice(0, 2), ['/payout', '/payout/w1'], 'the first two reads');
+  attempt.equal(server.readPaths.slice(0, 2), ['/payout', '/payout/w1'], 'the first two reads');
 });
 
-unit({ gap: '13.4', name: 'no node is read twice after a reconnect', invariant: EQUAL }, async (attempt) => {
-  const server = serverOf(attempt);
+unit({ gap: '13.4', name: 'no node is read twice after a reconnect', invariant: CONVERGES }, async (attempt) => {
+  const server = createServer(attempt);
   for (const path of ['/payout', '/payout/w1', '/payout/w2']) server.create(path);
   server.connect();
   await server.tree.refresh();
-  server.asked.length = 0;
+  server.readPaths.length = 0;
   server.connect();
   await server.tree.refresh();
-  const twice = server.asked.filter((path, index) => server.asked.indexOf(path) !== index);
+  const twice = server.readPaths.filter((path, index) => server.readPaths.indexOf(path) !== index);
   attempt.equal(twice, [], 'the paths read twice');
 });
 
 unit(
-  { gap: '13.4', name: 'a data change does not cause the children to be listed', invariant: EQUAL },
+  { gap: '13.4', name: 'a data change does not cause the children to be listed', invariant: CONVERGES },
   async (attempt) => {
-    const server = serverOf(attempt);
+    const server = createServer(attempt);
     server.create('/payout');
     server.create('/payout/w1');
     server.connect();
     await server.tree.refresh();
-    server.listed.length = 0;
+    server.listedPaths.length = 0;
     server.set('/payout', '8');
     await server.tree.refresh();
     server.expectCopy('/payout/w1=', '/payout=8');
-    attempt.equal(server.listed, [], 'the paths whose children were listed');
+    attempt.equal(server.listedPaths, [], 'the paths whose children were listed');
   },
 );
 
-unit({ gap: '13.4', name: 'siblings are read concurrently', invariant: EQUAL }, async (attempt) => {
-  const server = serverOf(attempt);
+unit({ gap: '13.4', name: 'siblings are read concurrently', invariant: CONVERGES }, async (attempt) => {
+  const server = createServer(attempt);
   for (const path of ['/payout', '/payout/w1', '/payout/w2', '/payout/w3']) server.create(path);
   server.connect();
   await server.tree.refresh();
-  attempt.equal(server.mostUnderWay, 3, 'the most reads in flight at once');
+  attempt.equal(server.maxInFlight, 3, 'the most reads in flight at once');
 });
 
 unit(
-  { gap: '13.4', name: 'a failed read is not treated as a missing node', invariant: AFTER_A_BREAK },
+  { gap: '13.4', name: 'a failed read is not treated as a missing node', invariant: CATCHES_UP },
   async (attempt) => {
-    const server = serverOf(attempt);
+    const server = createServer(attempt);
     server.create('/payout');
     server.connect();
     await server.tree.refresh();
@@ -157,33 +160,33 @@ unit(
 // ------------------------------------------------------------------------------------------ simulated server
 
 simulated(
-  { gap: '13.4', name: 'the cache converges under rapid writes', invariant: EQUAL, points: 3, seeds: 10 },
-  async (attempt) => followsTheTree(attempt, { breakChance: 0, withNewBranches: false }),
+  { gap: '13.4', name: 'the cache converges under rapid writes', invariant: CONVERGES, points: 3, seeds: 10 },
+  async (attempt) => checkCacheConverges(attempt, { disconnectProbability: 0, recreatesSubtrees: false }),
 );
 
 simulated(
   {
     gap: '13.3',
     name: 'the cache finds changes made during a disconnect',
-    invariant: AFTER_A_BREAK,
+    invariant: CATCHES_UP,
     points: 5,
     seeds: 15,
   },
-  async (attempt) => followsTheTree(attempt, { breakChance: 0.3, withNewBranches: false }),
+  async (attempt) => checkCacheConverges(attempt, { disconnectProbability: 0.3, recreatesSubtrees: false }),
 );
 
 simulated(
   {
     gap: '13.1',
     name: 'the cache handles subtrees that are deleted and recreated',
-    invariant: ONCE,
+    invariant: EMITTED_ONCE,
     points: 5,
     seeds: 20,
   },
-  async (attempt) => followsTheTree(attempt, { breakChance: 0.15, withNewBranches: true }),
+  async (attempt) => checkCacheConverges(attempt, { disconnectProbability: 0.15, recreatesSubtrees: true }),
 );
 
 compared(
-  { gap: '13.4', name: 'random call sequences match the reference solution', invariant: AS_PROMISED, points: 3 },
-  TREE_GAME,
+  { gap: '13.4', name: 'random call sequences match the reference solution', invariant: MATCHES_CONTRACT, points: 3 },
+  TREE_COMPARISON,
 );

@@ -31,27 +31,27 @@ interface Step {
   /** The first server is a voter with nonzero weight, unless the step tests an invalid configuration. */
   readonly servers: readonly Server[];
   /** The ID of the server or group that the call is about. */
-  readonly about: number;
+  readonly subjectId: number;
 }
 
-const MOST_SERVERS = 8;
-const MOST_GROUPS = 4;
+const MAX_SERVERS = 8;
+const MAX_GROUPS = 4;
 
-export const QUORUM_GAME: ComparisonSpec<QuorumsModule, { module: QuorumsModule; attempt: Attempt }, Step> = {
+export const QUORUM_COMPARISON: ComparisonSpec<QuorumsModule, { module: QuorumsModule; attempt: Attempt }, Step> = {
   setup: (module, attempt) => ({ module, attempt }),
   generate: (random) => {
     const call = oneOf(random, CALLS);
-    const groups = 1 + random.integer(MOST_GROUPS);
-    const servers = Array.from({ length: 1 + random.integer(MOST_SERVERS) }, (_, index) =>
-      drawServer(random, index + 1, groups),
+    const groups = 1 + random.integer(MAX_GROUPS);
+    const servers = Array.from({ length: 1 + random.integer(MAX_SERVERS) }, (_, index) =>
+      randomServer(random, index + 1, groups),
     );
-    const about = 1 + random.integer(call === 'hasGroupQuorum' ? groups : servers.length);
-    const mayBeWrong = call === 'effectiveWeight' || call === 'findGroupConfigError';
-    return { call, servers: mayBeWrong ? withMistake(random, servers, about) : servers, about };
+    const subjectId = 1 + random.integer(call === 'hasGroupQuorum' ? groups : servers.length);
+    const mayBeInvalid = call === 'effectiveWeight' || call === 'findGroupConfigError';
+    return { call, servers: mayBeInvalid ? withMutation(random, servers, subjectId) : servers, subjectId };
   },
   gapOf: ({ call }) => GAPS[call],
-  apply: ({ module, attempt }, { call, servers, about }) => {
-    const config = describe(servers);
+  apply: ({ module, attempt }, { call, servers, subjectId }) => {
+    const config = toGroupConfig(servers);
     const agreed = ids(...servers.filter(({ hasAgreed }) => hasAgreed).map(({ id }) => id));
     switch (call) {
       case 'hasMajority': {
@@ -59,12 +59,16 @@ export const QUORUM_GAME: ComparisonSpec<QuorumsModule, { module: QuorumsModule;
         return attempt.function(call, module.hasMajority)(agreed, ids(...voters));
       }
       case 'effectiveWeight':
-        return attempt.function(call, module.effectiveWeight)(config, sid(about));
+        return attempt.function(call, module.effectiveWeight)(config, sid(subjectId));
       case 'findGroupConfigError':
         // If there are several errors, any of them may be reported.
         return attempt.function(call, module.findGroupConfigError)(config) === null ? 'no error' : 'an error';
       case 'hasGroupQuorum':
-        return attempt.function(call, module.hasGroupQuorum)(agreed, config.groups.get(BigInt(about)) ?? [], config);
+        return attempt.function(call, module.hasGroupQuorum)(
+          agreed,
+          config.groups.get(BigInt(subjectId)) ?? [],
+          config,
+        );
       case 'hasGroupMajority':
         return attempt.function(call, module.hasGroupMajority)(agreed, config);
       case 'failuresTolerated':
@@ -78,7 +82,7 @@ export const QUORUM_GAME: ComparisonSpec<QuorumsModule, { module: QuorumsModule;
     ]),
 };
 
-function drawServer(random: SeededRandom, id: number, groups: number): Server {
+function randomServer(random: SeededRandom, id: number, groups: number): Server {
   const group = 1 + random.integer(groups);
   const hasAgreed = random.withProbability(1 / 2);
   if (id === 1) return { id, role: 'voter', groups: [group], weight: oneOf(random, [null, 1, 2, 3]), hasAgreed };
@@ -89,9 +93,9 @@ function drawServer(random: SeededRandom, id: number, groups: number): Server {
 }
 
 /** Mutates one server in a way that may make the configuration invalid. */
-function withMistake(random: SeededRandom, servers: readonly Server[], id: number): readonly Server[] {
+function withMutation(random: SeededRandom, servers: readonly Server[], id: number): readonly Server[] {
   const server = servers[id - 1] as Server;
-  const group = 1 + random.integer(MOST_GROUPS);
+  const group = 1 + random.integer(MAX_GROUPS);
   const changes: readonly Partial<Server>[] = [
     {},
     { weight: oneOf(random, [-1, 0, 2]) },
@@ -102,11 +106,11 @@ function withMistake(random: SeededRandom, servers: readonly Server[], id: numbe
   return servers.with(id - 1, { ...server, ...oneOf(random, changes) });
 }
 
-function describe(servers: readonly Server[]): ReturnType<typeof configOf> {
+function toGroupConfig(servers: readonly Server[]): ReturnType<typeof configOf> {
   const inRole = (wanted: Server['role']): number[] =>
     servers.filter(({ role }) => role === wanted).map(({ id }) => id);
-  const mostGroups = Math.max(0, ...servers.flatMap(({ groups }) => groups));
-  const groups = Array.from({ length: mostGroups }, (_, index) =>
+  const groupCount = Math.max(0, ...servers.flatMap(({ groups }) => groups));
+  const groups = Array.from({ length: groupCount }, (_, index) =>
     servers.flatMap(({ id, groups }) => groups.filter((group) => group === index + 1).map(() => id)),
   ).filter((group) => group.length > 0);
   const weights = servers.flatMap(({ id, weight }) => (weight === null ? [] : [[id, weight] as const]));

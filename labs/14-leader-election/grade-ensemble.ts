@@ -6,7 +6,7 @@ const TICK_MS = 2000;
 /** Long enough for an election to finish and for a leader without a quorum to step down. */
 const SETTLE_TICKS = 30;
 /** A leader without a quorum steps down after `initLimit` or `syncLimit`. */
-const NOTICE_TICKS = 12;
+const STEP_DOWN_TICKS = 12;
 
 /** Starts an ensemble that the attempt observes. */
 export async function startEnsemble(
@@ -23,7 +23,7 @@ export async function settle(zoo: SimulatedEnsemble): Promise<void> {
 }
 
 /** Partitions the servers in `side` from all others. */
-export function cut(attempt: SimulatedAttempt, zoo: SimulatedEnsemble, side: readonly number[]): void {
+export function partition(attempt: SimulatedAttempt, zoo: SimulatedEnsemble, side: readonly number[]): void {
   const names = new Set(side.map((id) => `zoo${id}`));
   const machines = zoo.members.map(({ machine }) => machine.name);
   for (const one of machines.filter((name) => names.has(name))) {
@@ -43,15 +43,15 @@ export function expectLeaderAmong(attempt: SimulatedAttempt, zoo: SimulatedEnsem
   const expected = ids.length === 0 ? 'no leader' : `one leader, among ${ids.map((id) => `zoo${id}`).join(', ')}`;
   const got =
     leaders.length === 0 ? 'no leader' : `${leaders.join(' and ')} ${leaders.length === 1 ? 'leads' : 'lead'}`;
-  const isSo =
+  const holds =
     ids.length === 0
       ? leaders.length === 0
       : leaders.length === 1 && ids.some((id) => zoo.member(id).machine.name === leaders[0]);
-  attempt.assert(isSo, expected, got);
+  attempt.assert(holds, expected, got);
 }
 
 /** Repeatedly partitions and heals the ensemble, and asserts that there is never more than one leader. */
-export async function cutAgainAndAgain(
+export async function partitionRepeatedly(
   attempt: SimulatedAttempt,
   zoo: SimulatedEnsemble,
   times: number,
@@ -59,13 +59,13 @@ export async function cutAgainAndAgain(
   const { simulation } = zoo;
   for (let round = 0; round < times; round++) {
     const side = zoo.members.filter(() => attempt.random.withProbability(1 / 2)).map(({ id }) => Number(id));
-    cut(attempt, zoo, side);
+    partition(attempt, zoo, side);
     await simulation.runFor(SETTLE_TICKS * TICK_MS);
     const leaders = zoo.leaders.map(({ machine }) => machine.name);
     attempt.assert(leaders.length <= 1, 'at most one leader', `${leaders.join(' and ')} lead`);
     attempt.record('the partition heals');
     simulation.network.heal();
-    await simulation.runFor(NOTICE_TICKS * TICK_MS);
+    await simulation.runFor(STEP_DOWN_TICKS * TICK_MS);
   }
   await settle(zoo);
   attempt.assert(zoo.leader !== null, 'one leader in the end', `${zoo.leaders.length} of them`);

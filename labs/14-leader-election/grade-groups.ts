@@ -3,7 +3,7 @@ import type { GroupConfig } from '#14-leader-election/quorums.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import { withDisplayName } from '../runner/report/format-value.js';
 
-export interface Described {
+export interface GroupSpec {
   readonly voters: readonly number[];
   readonly observers?: readonly number[];
   readonly groups?: readonly (readonly number[])[];
@@ -15,7 +15,7 @@ export const ids = (...numbers: number[]): Set<ServerId> => new Set(numbers.map(
 export const sid = (id: number): ServerId => serverId(BigInt(id));
 
 /** Reports display the result in zoo.cfg syntax: `voters 1, 2, 3; group.1=1:2:3; weight.3=2`. */
-export function configOf({ voters, observers = [], groups = [], weights = {} }: Described): GroupConfig {
+export function configOf({ voters, observers = [], groups = [], weights = {} }: GroupSpec): GroupConfig {
   const config = {
     roles: new Map([
       ...voters.map((id) => [sid(id), 'participant'] as const),
@@ -24,16 +24,16 @@ export function configOf({ voters, observers = [], groups = [], weights = {} }: 
     groups: new Map(groups.map((group, index) => [BigInt(index + 1), group.map(sid)])),
     weights: new Map(Object.entries(weights).map(([id, weight]) => [sid(Number(id)), weight])),
   };
-  const words = [
+  const parts = [
     `voters ${voters.join(', ')}`,
     ...(observers.length > 0 ? [`observers ${observers.join(', ')}`] : []),
     ...linesOf({ voters, groups, weights }),
   ];
-  return withDisplayName(config, `<${words.join('; ')}>`);
+  return withDisplayName(config, `<${parts.join('; ')}>`);
 }
 
 /** The group and weight lines for zoo.cfg. */
-const linesOf = ({ groups = [], weights = {} }: Described): string[] => [
+const linesOf = ({ groups = [], weights = {} }: GroupSpec): string[] => [
   ...groups.map((group, index) => `group.${index + 1}=${group.join(':')}`),
   ...Object.entries(weights).map(([id, weight]) => `weight.${id}=${weight}`),
 ];

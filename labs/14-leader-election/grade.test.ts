@@ -9,15 +9,15 @@ import {
   hasMajority,
 } from '#14-leader-election/quorums.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
-import { QUORUM_GAME } from './grade-calls.js';
-import { crash, cut, cutAgainAndAgain, expectLeaderAmong, settle, startEnsemble } from './grade-ensemble.js';
-import { configOf, type Described, ids, sid } from './grade-groups.js';
+import { QUORUM_COMPARISON } from './grade-calls.js';
+import { crash, expectLeaderAmong, partition, partitionRepeatedly, settle, startEnsemble } from './grade-ensemble.js';
+import { configOf, type GroupSpec, ids, sid } from './grade-groups.js';
 
-const IN_COMMON = 'Any two quorums intersect, so there are never two leaders.';
-const ENOUGH = 'One quorum is enough: the ensemble stays available without the other servers.';
+const QUORUM_INTERSECTION = 'Any two quorums intersect, so there are never two leaders.';
+const AVAILABILITY = 'One quorum is enough: the ensemble stays available without the other servers.';
 const BY_WEIGHT = 'Votes are weighted, and only participants have a vote.';
-const AS_PROMISED = 'Each function behaves as its doc comment specifies.';
-const NO_MISTAKE = 'A configuration that could elect two leaders, or none, is rejected.';
+const MATCHES_CONTRACT = 'Each function behaves as its doc comment specifies.';
+const VALID_CONFIG = 'A configuration that could elect two leaders, or none, is rejected.';
 
 const THREE_BY_THREE = [
   [1, 2, 3],
@@ -27,13 +27,16 @@ const THREE_BY_THREE = [
 
 // ------------------------------------------------------------------------------------------ 14.1 hasMajority
 
-unit({ gap: '14.1', name: 'a majority is two of three, or three of five', invariant: IN_COMMON }, (attempt) => {
-  const majority = attempt.function('hasMajority', hasMajority);
-  attempt.equal(majority(ids(1, 3), ids(1, 2, 3)), true);
-  attempt.equal(majority(ids(2), ids(1, 2, 3)), false);
-  attempt.equal(majority(ids(1, 2), ids(1, 2, 3, 4, 5)), false);
-  attempt.equal(majority(ids(1, 4, 5), ids(1, 2, 3, 4, 5)), true);
-});
+unit(
+  { gap: '14.1', name: 'a majority is two of three, or three of five', invariant: QUORUM_INTERSECTION },
+  (attempt) => {
+    const majority = attempt.function('hasMajority', hasMajority);
+    attempt.equal(majority(ids(1, 3), ids(1, 2, 3)), true);
+    attempt.equal(majority(ids(2), ids(1, 2, 3)), false);
+    attempt.equal(majority(ids(1, 2), ids(1, 2, 3, 4, 5)), false);
+    attempt.equal(majority(ids(1, 4, 5), ids(1, 2, 3, 4, 5)), true);
+  },
+);
 
 // -------------------------------------------------------------------------------------- 14.2 effectiveWeight
 
@@ -52,17 +55,17 @@ unit(
 // --------------------------------------------------------------------------------- 14.3 findGroupConfigError
 
 /** @param key the expected key of the error; null if the configuration is valid */
-function mistake(name: string, key: string | RegExp | null, described: Described): void {
-  unit({ gap: '14.3', name, invariant: NO_MISTAKE }, (attempt) => {
-    const found = attempt.function('findGroupConfigError', findGroupConfigError)(configOf(described));
-    if (key === null) attempt.equal(found, null);
-    else if (found === null) attempt.fail(`an error in ${key}`, 'none');
-    else if (typeof key === 'string') attempt.equal(found.key, key, 'the key of the error');
-    else attempt.assert(key.test(found.key), `the key of a weight`, found.key);
+function configCheck(name: string, key: string | RegExp | null, spec: GroupSpec): void {
+  unit({ gap: '14.3', name, invariant: VALID_CONFIG }, (attempt) => {
+    const error = attempt.function('findGroupConfigError', findGroupConfigError)(configOf(spec));
+    if (key === null) attempt.equal(error, null);
+    else if (error === null) attempt.fail(`an error in ${key}`, 'none');
+    else if (typeof key === 'string') attempt.equal(error.key, key, 'the key of the error');
+    else attempt.assert(key.test(error.key), `the key of a weight`, error.key);
   });
 }
 
-mistake('a valid configuration has no error', null, {
+configCheck('a valid configuration has no error', null, {
   voters: [1, 2, 3, 4],
   observers: [5, 6],
   groups: [
@@ -71,18 +74,26 @@ mistake('a valid configuration has no error', null, {
   ],
   weights: { 1: 2, 2: 0, 5: 0 },
 });
-mistake('a participant in no group is an error', 'server.3', { voters: [1, 2, 3], groups: [[1, 2]] });
-mistake('an unknown server in a group is an error', 'group.2', { voters: [1, 2], groups: [[1, 2], [7]] });
-mistake('a weight for an unknown server is an error', 'weight.7', { voters: [1], groups: [[1]], weights: { 7: 1 } });
-mistake('a negative weight is an error', 'weight.2', { voters: [1, 2], groups: [[1, 2]], weights: { 2: -1 } });
-mistake('an observer with a nonzero weight is an error', 'weight.2', {
+configCheck('a participant in no group is an error', 'server.3', { voters: [1, 2, 3], groups: [[1, 2]] });
+configCheck('an unknown server in a group is an error', 'group.2', { voters: [1, 2], groups: [[1, 2], [7]] });
+configCheck('a weight for an unknown server is an error', 'weight.7', {
+  voters: [1],
+  groups: [[1]],
+  weights: { 7: 1 },
+});
+configCheck('a negative weight is an error', 'weight.2', { voters: [1, 2], groups: [[1, 2]], weights: { 2: -1 } });
+configCheck('an observer with a nonzero weight is an error', 'weight.2', {
   voters: [1],
   observers: [2],
   groups: [[1]],
   weights: { 2: 3 },
 });
-mistake('a total weight of 0 is an error', /^weight/, { voters: [1, 2], groups: [[1, 2]], weights: { 1: 0, 2: 0 } });
-mistake('a server in two groups is an error', 'group.2', {
+configCheck('a total weight of 0 is an error', /^weight/, {
+  voters: [1, 2],
+  groups: [[1, 2]],
+  weights: { 1: 0, 2: 0 },
+});
+configCheck('a server in two groups is an error', 'group.2', {
   voters: [1, 2],
   observers: [3],
   groups: [
@@ -94,31 +105,31 @@ mistake('a server in two groups is an error', 'group.2', {
 // --------------------------------------------------------------------------------------- 14.4 hasGroupQuorum
 
 unit({ gap: '14.4', name: 'a group quorum needs more than half of the weight', invariant: BY_WEIGHT }, (attempt) => {
-  const won = attempt.function('hasGroupQuorum', hasGroupQuorum);
+  const hasQuorumInGroup = attempt.function('hasGroupQuorum', hasGroupQuorum);
   const equal = configOf({ voters: [1, 2, 3], groups: [[1, 2, 3]] });
-  attempt.equal(won(ids(1, 3), [...ids(1, 2, 3)], equal), true);
-  attempt.equal(won(ids(3), [...ids(1, 2, 3)], equal), false);
+  attempt.equal(hasQuorumInGroup(ids(1, 3), [...ids(1, 2, 3)], equal), true);
+  attempt.equal(hasQuorumInGroup(ids(3), [...ids(1, 2, 3)], equal), false);
   const heavy = configOf({ voters: [1, 2, 3], groups: [[1, 2, 3]], weights: { 1: 3 } });
-  attempt.equal(won(ids(1), [...ids(1, 2, 3)], heavy), true);
-  attempt.equal(won(ids(2, 3), [...ids(1, 2, 3)], heavy), false);
+  attempt.equal(hasQuorumInGroup(ids(1), [...ids(1, 2, 3)], heavy), true);
+  attempt.equal(hasQuorumInGroup(ids(2, 3), [...ids(1, 2, 3)], heavy), false);
   const weightless = configOf({ voters: [1, 2, 3], groups: [[1], [2, 3]], weights: { 2: 0, 3: 0 } });
-  attempt.equal(won(ids(2, 3), [...ids(2, 3)], weightless), false);
+  attempt.equal(hasQuorumInGroup(ids(2, 3), [...ids(2, 3)], weightless), false);
 });
 
 unit({ gap: '14.4', name: 'servers of other groups do not count', invariant: BY_WEIGHT }, (attempt) => {
-  const won = attempt.function('hasGroupQuorum', hasGroupQuorum);
+  const hasQuorumInGroup = attempt.function('hasGroupQuorum', hasGroupQuorum);
   const config = configOf({ voters: [1, 2, 3, 4, 5, 6], groups: THREE_BY_THREE.slice(0, 2) });
-  attempt.equal(won(ids(1, 4, 5, 6), [...ids(1, 2, 3)], config), false);
+  attempt.equal(hasQuorumInGroup(ids(1, 4, 5, 6), [...ids(1, 2, 3)], config), false);
 });
 
 // ------------------------------------------------------------------------------------- 14.5 hasGroupMajority
 
-unit({ gap: '14.5', name: 'two of three groups are a quorum, but one is not', invariant: ENOUGH }, (attempt) => {
-  const decides = attempt.function('hasGroupMajority', hasGroupMajority);
+unit({ gap: '14.5', name: 'two of three groups are a quorum, but one is not', invariant: AVAILABILITY }, (attempt) => {
+  const isQuorum = attempt.function('hasGroupMajority', hasGroupMajority);
   const config = configOf({ voters: [1, 2, 3, 4, 5, 6, 7, 8, 9], groups: THREE_BY_THREE });
-  attempt.equal(decides(ids(1, 2, 4, 5, 7), config), true);
-  attempt.equal(decides(ids(1, 4, 7), config), false);
-  attempt.equal(decides(ids(), config), false);
+  attempt.equal(isQuorum(ids(1, 2, 4, 5, 7), config), true);
+  attempt.equal(isQuorum(ids(1, 4, 7), config), false);
+  attempt.equal(isQuorum(ids(), config), false);
   const withObservers = configOf({
     voters: [1, 2, 3],
     observers: [4, 5],
@@ -127,13 +138,13 @@ unit({ gap: '14.5', name: 'two of three groups are a quorum, but one is not', in
       [4, 5],
     ],
   });
-  attempt.equal(decides(ids(1, 2), withObservers), true);
+  attempt.equal(isQuorum(ids(1, 2), withObservers), true);
 });
 
 // ------------------------------------------------------------------------------------ 14.6 failuresTolerated
 
 unit(
-  { gap: '14.6', name: 'one or two groups tolerate the failure of a minority of a group', invariant: ENOUGH },
+  { gap: '14.6', name: 'one or two groups tolerate the failure of a minority of a group', invariant: AVAILABILITY },
   (attempt) => {
     const tolerated = attempt.function('failuresTolerated', failuresTolerated);
     attempt.equal(tolerated(configOf({ voters: [1, 2, 3], groups: [[1, 2, 3]] })), 1);
@@ -147,12 +158,18 @@ unit(
 // ---------------------------------------------------------------------------------------- simulated ensembles
 
 simulated(
-  { gap: '14.1', name: 'four servers split in half have no leader', invariant: IN_COMMON, points: 2, seeds: 4 },
+  {
+    gap: '14.1',
+    name: 'four servers split in half have no leader',
+    invariant: QUORUM_INTERSECTION,
+    points: 2,
+    seeds: 4,
+  },
   async (attempt) => {
     const zoo = await startEnsemble(attempt, { participants: 4 });
     await settle(zoo);
     expectLeaderAmong(attempt, zoo, [1, 2, 3, 4]);
-    cut(attempt, zoo, [1, 2]);
+    partition(attempt, zoo, [1, 2]);
     await settle(zoo);
     expectLeaderAmong(attempt, zoo, []);
     attempt.record('the partition heals');
@@ -163,7 +180,13 @@ simulated(
 );
 
 simulated(
-  { gap: '14.1', name: 'a leader with only observers left steps down', invariant: IN_COMMON, points: 2, seeds: 4 },
+  {
+    gap: '14.1',
+    name: 'a leader with only observers left steps down',
+    invariant: QUORUM_INTERSECTION,
+    points: 2,
+    seeds: 4,
+  },
   async (attempt) => {
     const zoo = await startEnsemble(attempt, { participants: 3, observers: 3 });
     await settle(zoo);
@@ -179,24 +202,30 @@ simulated(
 );
 
 simulated(
-  { gap: '14.4', name: 'half the weight of a group is not enough', invariant: IN_COMMON, points: 2, seeds: 3 },
+  {
+    gap: '14.4',
+    name: 'half the weight of a group is not enough',
+    invariant: QUORUM_INTERSECTION,
+    points: 2,
+    seeds: 3,
+  },
   async (attempt) => {
     const zoo = await startEnsemble(attempt, { participants: 3, lines: ['group.1=1:2:3', 'weight.3=2'] });
     await settle(zoo);
     expectLeaderAmong(attempt, zoo, [1, 2, 3]);
-    cut(attempt, zoo, [3]);
+    partition(attempt, zoo, [3]);
     await settle(zoo);
     expectLeaderAmong(attempt, zoo, []);
   },
 );
 
 simulated(
-  { gap: '14.5', name: 'one of two groups is not a quorum', invariant: IN_COMMON, points: 2, seeds: 3 },
+  { gap: '14.5', name: 'one of two groups is not a quorum', invariant: QUORUM_INTERSECTION, points: 2, seeds: 3 },
   async (attempt) => {
     const zoo = await startEnsemble(attempt, { participants: 6, lines: ['group.1=1:2:3', 'group.2=4:5:6'] });
     await settle(zoo);
     expectLeaderAmong(attempt, zoo, [1, 2, 3, 4, 5, 6]);
-    cut(attempt, zoo, [1, 2, 3]);
+    partition(attempt, zoo, [1, 2, 3]);
     await settle(zoo);
     expectLeaderAmong(attempt, zoo, []);
   },
@@ -206,7 +235,7 @@ simulated(
   {
     gap: '14.5',
     name: 'four servers in the right groups outvote the other five',
-    invariant: IN_COMMON,
+    invariant: QUORUM_INTERSECTION,
     points: 2,
     seeds: 3,
   },
@@ -215,14 +244,20 @@ simulated(
     const zoo = await startEnsemble(attempt, { participants: 9, lines });
     await settle(zoo);
     expectLeaderAmong(attempt, zoo, [1, 2, 3, 4, 5, 6, 7, 8, 9]);
-    cut(attempt, zoo, [5, 6, 8, 9]);
+    partition(attempt, zoo, [5, 6, 8, 9]);
     await settle(zoo);
     expectLeaderAmong(attempt, zoo, [5, 6, 8, 9]);
   },
 );
 
 simulated(
-  { gap: '14.5', name: 'a group with zero weight does not block a quorum', invariant: ENOUGH, points: 2, seeds: 3 },
+  {
+    gap: '14.5',
+    name: 'a group with zero weight does not block a quorum',
+    invariant: AVAILABILITY,
+    points: 2,
+    seeds: 3,
+  },
   async (attempt) => {
     const lines = ['group.1=1:2:3', 'group.2=4:5', 'weight.4=0', 'weight.5=0'];
     const zoo = await startEnsemble(attempt, { participants: 5, lines });
@@ -235,7 +270,13 @@ simulated(
 );
 
 simulated(
-  { gap: '14.5', name: 'random groups survive repeated partitions', invariant: IN_COMMON, points: 2, seeds: 8 },
+  {
+    gap: '14.5',
+    name: 'random groups survive repeated partitions',
+    invariant: QUORUM_INTERSECTION,
+    points: 2,
+    seeds: 8,
+  },
   async (attempt) => {
     const participants = 4 + (attempt.seed % 4);
     const groups = 1 + (attempt.seed % 3);
@@ -248,11 +289,11 @@ simulated(
     }
     for (let id = 1; id <= participants; id++) lines.push(`weight.${id}=${1 + ((attempt.seed * id) % 3)}`);
     const zoo = await startEnsemble(attempt, { participants, lines });
-    await cutAgainAndAgain(attempt, zoo, 4);
+    await partitionRepeatedly(attempt, zoo, 4);
   },
 );
 
 compared(
-  { gap: '14.6', name: 'random configurations match the reference', invariant: AS_PROMISED, points: 2 },
-  QUORUM_GAME,
+  { gap: '14.6', name: 'random configurations match the reference', invariant: MATCHES_CONTRACT, points: 2 },
+  QUORUM_COMPARISON,
 );

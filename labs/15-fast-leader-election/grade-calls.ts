@@ -5,7 +5,7 @@ import type { ElectionRound } from '#15-fast-leader-election/election-round.js';
 import { formatVote } from '#15-fast-leader-election/vote-format.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
-import { candidate, candidateOf, ensemble, roundOf, says, sid, withoutWeight } from './grade-elections.js';
+import { candidate, candidateOf, ensemble, roundOf, sid, voteFor, withoutWeight } from './grade-elections.js';
 
 type ElectionModule = typeof import('#15-fast-leader-election/election-round.js');
 
@@ -52,26 +52,26 @@ interface Step {
   /** A vote from a looking server. */
   readonly vote: Vote;
   /** A vote from a following or leading server. */
-  readonly word: Vote;
+  readonly establishedVote: Vote;
   /** For servers 1, 2, …, whether each casts the looking vote or the established one. */
   readonly agree: readonly boolean[];
   readonly atMs: number;
 }
 
-interface Table {
+interface Fixture {
   readonly module: ElectionModule;
   readonly attempt: Attempt;
   round: ElectionRound;
   configuration: number;
   /** A leader has been elected, so the round's further behavior is unspecified. */
-  isOver: boolean;
+  isDecided: boolean;
   nowMs: number;
 }
 
-export const ROUND_GAME: ComparisonSpec<ElectionModule, Table, Step> = {
+export const ROUND_COMPARISON: ComparisonSpec<ElectionModule, Fixture, Step> = {
   setup: (module, attempt) => {
     const round = roundOf(attempt, module.ElectionRound, 2, ...(CONFIGURATIONS[0] ?? []));
-    return { module, attempt, round, configuration: 0, isOver: false, nowMs: 0 };
+    return { module, attempt, round, configuration: 0, isDecided: false, nowMs: 0 };
   },
   generate: (random, index) => ({
     call:
@@ -81,63 +81,70 @@ export const ROUND_GAME: ComparisonSpec<ElectionModule, Table, Step> = {
     configuration: random.integer(CONFIGURATIONS.length),
     id: 1 + random.integer(4),
     sender: oneOf(random, SENDERS),
-    vote: says(oneOf(random, CANDIDATES), oneOf(random, ROUNDS)),
-    word: says(oneOf(random, CANDIDATES), oneOf(random, ROUNDS), oneOf(random, STATES)),
+    vote: voteFor(oneOf(random, CANDIDATES), oneOf(random, ROUNDS)),
+    establishedVote: voteFor(oneOf(random, CANDIDATES), oneOf(random, ROUNDS), oneOf(random, STATES)),
     agree: SERVERS.map(() => random.integer(3) > 0),
     atMs: index * 50,
   }),
   sequences: 3000,
   gapOf: ({ call }) => GAPS[call],
   apply,
-  observe: ({ round, isOver }) =>
-    isOver
+  observe: ({ round, isDecided }) =>
+    isDecided
       ? {}
       : {
           'this server’s vote': formatVote(round.vote),
-          'the votes of this round': textsOf(round.votes),
-          'the votes in outOfElection': textsOf(round.outOfElection),
+          'the votes of this round': formatVotes(round.votes),
+          'the votes in outOfElection': formatVotes(round.outOfElection),
         },
 };
 
-function apply(table: Table, step: Step): unknown {
-  const { module, attempt } = table;
-  const { call, configuration, id, sender, vote, word, agree, atMs } = step;
-  table.nowMs = Math.max(table.nowMs, atMs);
-  if (table.isOver || call === 'begin') {
-    table.configuration = configuration;
-    table.isOver = false;
-    table.round = roundOf(attempt, module.ElectionRound, id, ...(CONFIGURATIONS[configuration] ?? []));
+function apply(fixture: Fixture, step: Step): unknown {
+  const { module, attempt } = fixture;
+  const { call, configuration, id, sender, vote, establishedVote, agree, atMs } = step;
+  fixture.nowMs = Math.max(fixture.nowMs, atMs);
+  if (fixture.isDecided || call === 'begin') {
+    fixture.configuration = configuration;
+    fixture.isDecided = false;
+    fixture.round = roundOf(attempt, module.ElectionRound, id, ...(CONFIGURATIONS[configuration] ?? []));
   }
-  const { round } = table;
-  const verifiers = CONFIGURATIONS[table.configuration] ?? [];
+  const { round } = fixture;
+  const verifiers = CONFIGURATIONS[fixture.configuration] ?? [];
   switch (call) {
     case 'begin':
       return undefined;
     case 'totalOrderPredicate':
-      return attempt.function(call, module.totalOrderPredicate)(candidateOf(vote), candidateOf(word), verifiers);
+      return attempt.function(call, module.totalOrderPredicate)(
+        candidateOf(vote),
+        candidateOf(establishedVote),
+        verifiers,
+      );
     case 'hasQuorum': {
       const voters = SERVERS.filter((server) => round.isVoter(server));
-      return round.hasQuorum(new Map(voters.map((server, index) => [server, agree[index] ? vote : word])), vote);
+      return round.hasQuorum(
+        new Map(voters.map((server, index) => [server, agree[index] ? vote : establishedVote])),
+        vote,
+      );
     }
     case 'onLookingNotification':
       return round.onLookingNotification(sender, vote);
     case 'remainingWaitMs': {
-      const waitMs = round.remainingWaitMs(table.nowMs);
-      table.isOver = waitMs === 0;
+      const waitMs = round.remainingWaitMs(fixture.nowMs);
+      fixture.isDecided = waitMs === 0;
       return waitMs;
     }
     case 'onEstablishedNotification': {
-      const elected = round.onEstablishedNotification(sender, word);
+      const elected = round.onEstablishedNotification(sender, establishedVote);
       const result = elected && `${formatVote(elected)}, in round ${round.electionEpoch}`;
-      table.isOver = elected !== null;
+      fixture.isDecided = elected !== null;
       return result;
     }
     case 'shouldReply': {
-      const me = { state: agree[0] ? vote.state : word.state, electionEpoch: 2n };
-      return attempt.function(call, module.shouldReply)(me, agree[1] ? vote : word, agree[2] ?? false);
+      const me = { state: agree[0] ? vote.state : establishedVote.state, electionEpoch: 2n };
+      return attempt.function(call, module.shouldReply)(me, agree[1] ? vote : establishedVote, agree[2] ?? false);
     }
   }
 }
 
-const textsOf = (votes: ReadonlyMap<ServerId, Vote>): string[] =>
+const formatVotes = (votes: ReadonlyMap<ServerId, Vote>): string[] =>
   [...votes].map(([id, vote]) => `server ${id}: ${formatVote(vote)}`).sort();

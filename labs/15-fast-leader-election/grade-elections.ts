@@ -33,15 +33,20 @@ export function candidateOf({ leader, zxid, peerEpoch }: Candidate): Candidate {
 }
 
 /** A vote for a candidate, with the sender's round and state. */
-export function says(of: Candidate, round: number, state: PeerState = 'looking'): Vote {
+export function voteFor(of: Candidate, round: number, state: PeerState = 'looking'): Vote {
   const { leader, zxid, peerEpoch } = of;
   const vote = { leader, zxid, peerEpoch, electionEpoch: BigInt(round), state, version: 2 };
   return withDisplayName(vote, formatVote(vote));
 }
 
 /** Compares two votes in their formatted form: `round 1, votes 2 (epoch 1, zxid 0x10000000a)`. */
-export function expectVote(attempt: Attempt, got: Vote | undefined, expected: Vote | undefined, what: string): void {
-  attempt.equal(got && formatVote(got), expected && formatVote(expected), what);
+export function expectVote(
+  attempt: Attempt,
+  got: Vote | undefined,
+  expected: Vote | undefined,
+  description: string,
+): void {
+  attempt.equal(got && formatVote(got), expected && formatVote(expected), description);
 }
 
 /** An ensemble of servers 1, 2, 3 …, with the voters first. */
@@ -55,15 +60,15 @@ export function ensemble(voters: number, observers = 0, version = 0n): QuorumMaj
       role: index < voters ? 'participant' : 'observer',
     };
   });
-  const words = `${voters} voters${observers > 0 ? `, ${observers} observer${observers > 1 ? 's' : ''}` : ''}`;
-  return withDisplayName(new QuorumMaj(servers, version), words);
+  const displayName = `${voters} voters${observers > 0 ? `, ${observers} observer${observers > 1 ? 's' : ''}` : ''}`;
+  return withDisplayName(new QuorumMaj(servers, version), displayName);
 }
 
 /** A copy of a verifier in which one server has zero weight. */
 export function withoutWeight(of: ServerId, verifier: QuorumVerifier): QuorumVerifier {
   const other: QuorumVerifier = Object.create(verifier);
-  const words = `${inspect(verifier)}, where server ${of} has zero weight`;
-  return withDisplayName(Object.assign(other, { weightOf: (id: ServerId) => (id === of ? 0 : 2) }), words);
+  const displayName = `${inspect(verifier)}, where server ${of} has zero weight`;
+  return withDisplayName(Object.assign(other, { weightOf: (id: ServerId) => (id === of ? 0 : 2) }), displayName);
 }
 
 /** Server `id` in its first round, with a log of epoch 1 and ten transactions. */
@@ -74,8 +79,8 @@ export function roundOf(
   ...verifiers: QuorumVerifier[]
 ): ElectionRound {
   const elector = { id: sid(id), initialVote: candidate(id, 1, 10), verifiers };
-  const words = `server ${id} of ${verifiers.map((verifier) => inspect(verifier)).join(', and of ')}`;
-  return attempt.construct('round', Round, withDisplayName(elector, words), 1n);
+  const displayName = `server ${id} of ${verifiers.map((verifier) => inspect(verifier)).join(', and of ')}`;
+  return attempt.construct('round', Round, withDisplayName(elector, displayName), 1n);
 }
 
 /** The expectation that a report shows for each invariant of the election checker. */
@@ -91,7 +96,7 @@ const EXPECTED: Readonly<Record<string, string>> = {
 };
 
 /** Runs a plan and fails the attempt if any invariant is violated. */
-export async function expectGood(attempt: SimulatedAttempt, plan: ElectionPlan): Promise<SimulatedElection> {
+export async function expectInvariantsHold(attempt: SimulatedAttempt, plan: ElectionPlan): Promise<SimulatedElection> {
   const { zoo, failure } = await runElectionPlan(plan, {}, (created) => attempt.observe(created));
   if (failure) attempt.fail(EXPECTED[failure.invariant] ?? failure.invariant, failure.details);
   return zoo;
@@ -130,10 +135,10 @@ export function elect(attempt: SimulatedAttempt, plan: ElectionPlan): SimulatedE
 
 /** Advances the simulation and fails the attempt if a safety invariant is violated. */
 export function runFor(attempt: SimulatedAttempt, zoo: SimulatedElection, ms: number): Promise<void> {
-  return watched(attempt, zoo, zoo.simulation.runFor(ms));
+  return reportViolations(attempt, zoo, zoo.simulation.runFor(ms));
 }
 
-async function watched(attempt: SimulatedAttempt, zoo: SimulatedElection, run: Promise<void>): Promise<void> {
+async function reportViolations(attempt: SimulatedAttempt, zoo: SimulatedElection, run: Promise<void>): Promise<void> {
   try {
     await run;
   } catch (error) {
@@ -152,6 +157,6 @@ export async function expectSettled(
   except: readonly number[] = [],
 ): Promise<void> {
   const untilMs = zoo.simulation.nowMs + SETTLED_WITHIN_MS;
-  await watched(attempt, zoo, zoo.simulation.run({ until: () => zoo.isSettled(except), untilMs }));
+  await reportViolations(attempt, zoo, zoo.simulation.run({ until: () => zoo.isSettled(except), untilMs }));
   attempt.assert(zoo.isSettled(except), 'all servers agree on one leader', zoo.stateSummary);
 }

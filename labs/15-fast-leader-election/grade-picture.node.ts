@@ -14,65 +14,65 @@ import { LiveDiagram } from '../runner/live/live-diagram.node.js';
 
 const YOURS = 2;
 /** Per section of the diagram. */
-const MOST_MESSAGES = 14;
+const MAX_MESSAGES = 14;
 
 /** Another server of the ensemble. */
-interface Neighbour extends AsyncDisposable {
+interface OtherServer extends AsyncDisposable {
   logText(): string;
 }
 
-const isApaches = peers.apacheServer.isInstalled();
+const usesApache = peers.apacheServer.isInstalled();
 const nameOf = (id: number | ServerId): string =>
-  Number(id) === YOURS ? 'your server 2' : `${isApaches ? "Apache's" : 'our'} server ${id}`;
+  Number(id) === YOURS ? 'your server 2' : `${usesApache ? "Apache's" : 'our'} server ${id}`;
 
 /** Matches the log line with which a server reports the result of an election. */
-const DECIDED = isApaches
+const DECIDED = usesApache
   ? /(LEADING|FOLLOWING) - LEADER ELECTION TOOK - \d+ MS/g
   : /(leading|following): round \d+ was won by .*/g;
 
-async function startNeighbour(zoo: EnsembleUnderTest, id: number): Promise<Neighbour> {
-  if (isApaches) return zoo.startApache(id);
+async function startOtherServer(zoo: EnsembleUnderTest, id: number): Promise<OtherServer> {
+  if (usesApache) return zoo.startApache(id);
   const { clientPort, dataDir } = zoo.member(id);
   return startZoowalkProcess({ myId: id, port: clientPort, dataDir, config: zoo.configOf(id) });
 }
 
-const decisions = (server: Neighbour): string[] => server.logText().match(DECIDED) ?? [];
+const decisions = (server: OtherServer): string[] => server.logText().match(DECIDED) ?? [];
 
 async function show(): Promise<void> {
-  const picture = new LiveDiagram(MOST_MESSAGES);
+  const diagram = new LiveDiagram(MAX_MESSAGES);
   // The learner's server only votes, so Apache followers wait for it until initLimit expires.
   await using zoo = await EnsembleUnderTest.plan([1, YOURS, 3], [], { initLimit: '120' });
   const yours = (log: VotingMemberOptions): Promise<VotingMember> =>
     VotingMember.start(zoo, YOURS, {
       ...log,
       connections: {
-        onMessage: (way, peer, message) => {
-          const [from, to] = way === 'to' ? [YOURS, peer] : [peer, YOURS];
-          picture.message(nameOf(from), nameOf(to), formatShortVote(decodeNotification(message).vote));
+        onMessage: (direction, peer, message) => {
+          const [from, to] = direction === 'to' ? [YOURS, peer] : [peer, YOURS];
+          diagram.message(nameOf(from), nameOf(to), formatShortVote(decodeNotification(message).vote));
         },
       },
     });
 
-  picture.section('Your server has the longest log. Server 1 starts, too');
+  diagram.section('Your server has the longest log. Server 1 starts, too');
   await using first = await yours({ epoch: 1, zxid: 0x1_0000_0009n });
-  await using one = await startNeighbour(zoo, 1);
+  await using one = await startOtherServer(zoo, 1);
   await eventually(
     'your server leads',
     () => first.stateText === `leading ${YOURS}`,
     () => first.stateText,
   );
-  picture.event(nameOf(YOURS), 'leads');
+  diagram.event(nameOf(YOURS), 'leads');
   await eventually('server 1 connects to it as a follower', () => first.followers.includes(1), one.logText);
-  picture.event(nameOf(1), 'connects to you as a follower');
+  diagram.event(nameOf(1), 'connects to you as a follower');
 
-  picture.section('Server 3 starts: it has the highest ID, but the election is already over');
-  await using three = await startNeighbour(zoo, 3);
+  diagram.section('Server 3 starts: it has the highest ID, but the election is already over');
+  await using three = await startOtherServer(zoo, 3);
   await eventually('server 3 connects to yours as a follower', () => first.followers.includes(3), three.logText);
-  picture.event(nameOf(3), 'connects to you as a follower');
+  diagram.event(nameOf(3), 'connects to you as a follower');
 
-  picture.section('Your server is killed');
+  diagram.section('Your server is killed');
   const before = new Map([one, three].map((server) => [server, decisions(server).length]));
-  const leads = (server: Neighbour): boolean =>
+  const leads = (server: OtherServer): boolean =>
     decisions(server)
       .slice(before.get(server))
       .some((line) => /^leading(?! - .* 2$)/i.test(line));
@@ -83,27 +83,29 @@ async function show(): Promise<void> {
     () => one.logText() + three.logText(),
   );
   const leader = leads(three) ? 3 : 1;
-  picture.event(nameOf(leader), 'leads');
+  diagram.event(nameOf(leader), 'leads');
 
-  picture.section('Your server restarts with an empty log');
+  diagram.section('Your server restarts with an empty log');
   await using second = await yours({});
   await eventually(
     'yours follows',
     () => second.stateText === `following ${leader}`,
     () => second.stateText,
   );
-  picture.event(nameOf(YOURS), `follows server ${serverId(BigInt(leader))}`);
+  diagram.event(nameOf(YOURS), `follows server ${serverId(BigInt(leader))}`);
 
-  const words = [
+  const otherServers = [
     [1, one],
     [3, three],
   ] as const;
-  const said = words.map(([id, server]) => `  ${nameOf(id)} says: ${decisions(server).at(-1) ?? 'nothing'}`);
-  console.log(['', ...picture.lines(), '', ...said, ''].join('\n'));
+  const lastDecisions = otherServers.map(
+    ([id, server]) => `  ${nameOf(id)} says: ${decisions(server).at(-1) ?? 'nothing'}`,
+  );
+  console.log(['', ...diagram.lines(), '', ...lastDecisions, ''].join('\n'));
 }
 
 console.log(
-  `\nRunning your election code with ${isApaches ? 'servers of Apache ZooKeeper' : 'our servers (Apache ZooKeeper is not installed here)'} …`,
+  `\nRunning your election code with ${usesApache ? 'servers of Apache ZooKeeper' : 'our servers (Apache ZooKeeper is not installed here)'} …`,
 );
 await show();
 process.exit(0);

@@ -6,36 +6,36 @@ import { ElectionRound, shouldReply, totalOrderPredicate } from '#15-fast-leader
 import { createElectionPlan, createFaultFreePlan } from '#simulator/cluster/election/election-plan.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
-import { ROUND_GAME } from './grade-calls.js';
+import { ROUND_COMPARISON } from './grade-calls.js';
 import {
   candidate,
   elect,
   ensemble,
-  expectGood,
+  expectInvariantsHold,
   expectSettled,
   expectVote,
   planOf,
   roundOf,
   runFor,
-  says,
   sid,
+  voteFor,
   withoutWeight,
 } from './grade-elections.js';
 
-const AS_PROMISED = 'Each function behaves as its doc comment specifies.';
-const NOTHING_LOST = 'The leader has every committed transaction.';
-const TWO_QUORUMS = 'Any two quorums intersect, so they cannot elect different leaders.';
+const MATCHES_CONTRACT = 'Each function behaves as its doc comment specifies.';
+const LEADER_COMPLETENESS = 'The leader has every committed transaction.';
+const QUORUM_INTERSECTION = 'Any two quorums intersect, so they cannot elect different leaders.';
 const ONE_ROUND = 'Votes from different rounds are never counted together.';
 const ONLY_BETTER = 'Within a round, a vote is only replaced by a better one.';
-const NOT_TOO_SOON = 'A better candidate that is only slightly late still wins.';
-const NOT_THE_DEAD = 'A server never follows a leader that is gone.';
-const ALL_HEAR = 'Every looking server eventually learns who the leader is.';
-const SILENCE_COMES = 'Every exchange of notifications terminates.';
+const FINALIZE_WAIT = 'A better candidate that is only slightly late still wins.';
+const LIVE_LEADER = 'A server never follows a leader that is gone.';
+const LEADER_DISCOVERY = 'Every looking server eventually learns who the leader is.';
+const TERMINATION = 'Every exchange of notifications terminates.';
 
 // ---------------------------------------------------------------------------------- 15.1 totalOrderPredicate
 
 unit(
-  { gap: '15.1', name: 'a later epoch outweighs any number of transactions', invariant: NOTHING_LOST },
+  { gap: '15.1', name: 'a later epoch outweighs any number of transactions', invariant: LEADER_COMPLETENESS },
   (attempt) => {
     const isBetter = attempt.function('totalOrderPredicate', totalOrderPredicate);
     const three = [ensemble(3)];
@@ -48,7 +48,7 @@ unit(
   },
 );
 
-unit({ gap: '15.1', name: 'within an epoch, the higher zxid is better', invariant: NOTHING_LOST }, (attempt) => {
+unit({ gap: '15.1', name: 'within an epoch, the higher zxid is better', invariant: LEADER_COMPLETENESS }, (attempt) => {
   const isBetter = attempt.function('totalOrderPredicate', totalOrderPredicate);
   const three = [ensemble(3)];
   attempt.equal(isBetter(candidate(1, 1, 6), candidate(3, 1, 5), three), true);
@@ -62,7 +62,7 @@ unit({ gap: '15.1', name: 'the higher ID breaks a tie', invariant: ONLY_BETTER }
   attempt.equal(isBetter(candidate(1, 1, 5), candidate(2, 1, 5), three), false);
 });
 
-unit({ gap: '15.1', name: 'a server with zero weight is never better', invariant: TWO_QUORUMS }, (attempt) => {
+unit({ gap: '15.1', name: 'a server with zero weight is never better', invariant: QUORUM_INTERSECTION }, (attempt) => {
   const isBetter = attempt.function('totalOrderPredicate', totalOrderPredicate);
   const weightless = withoutWeight(sid(3), ensemble(3));
   attempt.equal(isBetter(candidate(3, 9, 9), candidate(1, 1, 1), [weightless]), false);
@@ -72,9 +72,9 @@ unit({ gap: '15.1', name: 'a server with zero weight is never better', invariant
 
 // -------------------------------------------------------------------------------------------- 15.2 hasQuorum
 
-unit({ gap: '15.2', name: 'a majority of identical votes is a quorum', invariant: TWO_QUORUMS }, (attempt) => {
+unit({ gap: '15.2', name: 'a majority of identical votes is a quorum', invariant: QUORUM_INTERSECTION }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 1, ensemble(5));
-  const vote = says(candidate(3, 1, 10), 1);
+  const vote = voteFor(candidate(3, 1, 10), 1);
   const votes = new Map([1, 2].map((id) => [sid(id), vote]));
   attempt.equal(round.hasQuorum(votes, vote), false);
   votes.set(sid(5), vote);
@@ -82,8 +82,12 @@ unit({ gap: '15.2', name: 'a majority of identical votes is a quorum', invariant
 });
 
 unit({ gap: '15.2', name: 'votes that differ are not counted together', invariant: ONE_ROUND }, (attempt) => {
-  const vote = says(candidate(3, 1, 10), 1);
-  for (const other of [says(candidate(2, 1, 10), 1), says(candidate(3, 1, 10), 2), says(candidate(3, 2, 10), 1)]) {
+  const vote = voteFor(candidate(3, 1, 10), 1);
+  for (const other of [
+    voteFor(candidate(2, 1, 10), 1),
+    voteFor(candidate(3, 1, 10), 2),
+    voteFor(candidate(3, 2, 10), 1),
+  ]) {
     const round = roundOf(attempt, ElectionRound, 1, ensemble(3));
     const votes = new Map([
       [sid(1), vote],
@@ -93,9 +97,9 @@ unit({ gap: '15.2', name: 'votes that differ are not counted together', invarian
   }
 });
 
-unit({ gap: '15.2', name: 'a quorum is needed in each configuration', invariant: TWO_QUORUMS }, (attempt) => {
+unit({ gap: '15.2', name: 'a quorum is needed in each configuration', invariant: QUORUM_INTERSECTION }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 1, ensemble(3), ensemble(5, 0, 7n));
-  const vote = says(candidate(3, 1, 10), 1);
+  const vote = voteFor(candidate(3, 1, 10), 1);
   const votesOf = (...ids: number[]): Map<ServerId, Vote> => new Map(ids.map((id) => [sid(id), vote]));
   attempt.equal(round.hasQuorum(votesOf(1, 2), vote), false);
   attempt.equal(round.hasQuorum(votesOf(3, 4, 5), vote), false);
@@ -106,64 +110,67 @@ unit({ gap: '15.2', name: 'a quorum is needed in each configuration', invariant:
 
 unit({ gap: '15.3', name: 'a better vote is adopted and broadcast', invariant: ONLY_BETTER }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 2, ensemble(3));
-  attempt.equal(round.onLookingNotification(sid(3), says(candidate(3, 1, 10), 1)), true);
-  expectVote(attempt, round.vote, says(candidate(3, 1, 10), 1), 'this server’s vote');
-  expectVote(attempt, round.votes.get(sid(2)), says(candidate(3, 1, 10), 1), 'this server’s entry in votes');
-  expectVote(attempt, round.votes.get(sid(3)), says(candidate(3, 1, 10), 1), 'the vote of server 3');
+  attempt.equal(round.onLookingNotification(sid(3), voteFor(candidate(3, 1, 10), 1)), true);
+  expectVote(attempt, round.vote, voteFor(candidate(3, 1, 10), 1), 'this server’s vote');
+  expectVote(attempt, round.votes.get(sid(2)), voteFor(candidate(3, 1, 10), 1), 'this server’s entry in votes');
+  expectVote(attempt, round.votes.get(sid(3)), voteFor(candidate(3, 1, 10), 1), 'the vote of server 3');
 });
 
 unit({ gap: '15.3', name: 'a vote that is not better is only recorded', invariant: ONLY_BETTER }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 2, ensemble(3));
-  attempt.equal(round.onLookingNotification(sid(1), says(candidate(1, 1, 10), 1)), false);
-  expectVote(attempt, round.vote, says(candidate(2, 1, 10), 1), 'this server’s vote');
-  expectVote(attempt, round.votes.get(sid(1)), says(candidate(1, 1, 10), 1), 'the vote of server 1');
+  attempt.equal(round.onLookingNotification(sid(1), voteFor(candidate(1, 1, 10), 1)), false);
+  expectVote(attempt, round.vote, voteFor(candidate(2, 1, 10), 1), 'this server’s vote');
+  expectVote(attempt, round.votes.get(sid(1)), voteFor(candidate(1, 1, 10), 1), 'the vote of server 1');
 });
 
 unit({ gap: '15.3', name: 'a vote from an earlier round is ignored', invariant: ONE_ROUND }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 2, ensemble(3));
-  round.onLookingNotification(sid(1), says(candidate(1, 1, 10), 5));
-  attempt.equal(round.onLookingNotification(sid(3), says(candidate(3, 9, 99), 4)), false);
-  expectVote(attempt, round.vote, says(candidate(2, 1, 10), 5), 'this server’s vote');
+  round.onLookingNotification(sid(1), voteFor(candidate(1, 1, 10), 5));
+  attempt.equal(round.onLookingNotification(sid(3), voteFor(candidate(3, 9, 99), 4)), false);
+  expectVote(attempt, round.vote, voteFor(candidate(2, 1, 10), 5), 'this server’s vote');
   expectVote(attempt, round.votes.get(sid(3)), undefined, 'the vote of server 3');
 });
 
 unit({ gap: '15.3', name: 'a later round begins with the initial vote', invariant: ONE_ROUND }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 2, ensemble(5));
-  round.onLookingNotification(sid(3), says(candidate(3, 2, 0), 1));
-  attempt.equal(round.onLookingNotification(sid(1), says(candidate(1, 1, 9), 4)), true);
-  expectVote(attempt, round.vote, says(candidate(2, 1, 10), 4), 'this server’s vote');
-  expectVote(attempt, round.votes.get(sid(1)), says(candidate(1, 1, 9), 4), 'the vote of server 1');
-  expectVote(attempt, round.votes.get(sid(2)), says(candidate(2, 1, 10), 4), 'this server’s entry in votes');
+  round.onLookingNotification(sid(3), voteFor(candidate(3, 2, 0), 1));
+  attempt.equal(round.onLookingNotification(sid(1), voteFor(candidate(1, 1, 9), 4)), true);
+  expectVote(attempt, round.vote, voteFor(candidate(2, 1, 10), 4), 'this server’s vote');
+  expectVote(attempt, round.votes.get(sid(1)), voteFor(candidate(1, 1, 9), 4), 'the vote of server 1');
+  expectVote(attempt, round.votes.get(sid(2)), voteFor(candidate(2, 1, 10), 4), 'this server’s entry in votes');
   attempt.equal([...round.votes.keys()].length, 2, 'the number of votes in this round');
 });
 
 unit({ gap: '15.3', name: 'a better vote from a later round is adopted', invariant: ONLY_BETTER }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 2, ensemble(3));
-  attempt.equal(round.onLookingNotification(sid(1), says(candidate(3, 1, 12), 4)), true);
-  expectVote(attempt, round.vote, says(candidate(3, 1, 12), 4), 'this server’s vote');
-  expectVote(attempt, round.votes.get(sid(2)), says(candidate(3, 1, 12), 4), 'this server’s entry in votes');
+  attempt.equal(round.onLookingNotification(sid(1), voteFor(candidate(3, 1, 12), 4)), true);
+  expectVote(attempt, round.vote, voteFor(candidate(3, 1, 12), 4), 'this server’s vote');
+  expectVote(attempt, round.votes.get(sid(2)), voteFor(candidate(3, 1, 12), 4), 'this server’s entry in votes');
 });
 
-unit({ gap: '15.3', name: 'a vote for a non-voter is ignored', invariant: TWO_QUORUMS }, (attempt) => {
+unit({ gap: '15.3', name: 'a vote for a non-voter is ignored', invariant: QUORUM_INTERSECTION }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 2, ensemble(3, 1));
-  attempt.equal(round.onLookingNotification(sid(1), says(candidate(4, 9, 99), 7)), false);
-  expectVote(attempt, round.vote, says(candidate(2, 1, 10), 1), 'this server’s vote');
+  attempt.equal(round.onLookingNotification(sid(1), voteFor(candidate(4, 9, 99), 7)), false);
+  expectVote(attempt, round.vote, voteFor(candidate(2, 1, 10), 1), 'this server’s vote');
   expectVote(attempt, round.votes.get(sid(1)), undefined, 'the vote of server 1');
 });
 
 // -------------------------------------------------------------------------------------- 15.4 remainingWaitMs
 
-unit({ gap: '15.4', name: 'the finalize wait does not start without a quorum', invariant: TWO_QUORUMS }, (attempt) => {
-  const round = roundOf(attempt, ElectionRound, 3, ensemble(5));
-  round.onLookingNotification(sid(1), says(candidate(3, 1, 10), 1));
-  attempt.equal(round.remainingWaitMs(1000), null);
-});
+unit(
+  { gap: '15.4', name: 'the finalize wait does not start without a quorum', invariant: QUORUM_INTERSECTION },
+  (attempt) => {
+    const round = roundOf(attempt, ElectionRound, 3, ensemble(5));
+    round.onLookingNotification(sid(1), voteFor(candidate(3, 1, 10), 1));
+    attempt.equal(round.remainingWaitMs(1000), null);
+  },
+);
 
 unit(
-  { gap: '15.4', name: 'the election ends 200 ms after a quorum is first seen', invariant: NOT_TOO_SOON },
+  { gap: '15.4', name: 'the election ends 200 ms after a quorum is first seen', invariant: FINALIZE_WAIT },
   (attempt) => {
     const round = roundOf(attempt, ElectionRound, 3, ensemble(3));
-    round.onLookingNotification(sid(1), says(candidate(3, 1, 10), 1));
+    round.onLookingNotification(sid(1), voteFor(candidate(3, 1, 10), 1));
     attempt.equal(round.remainingWaitMs(1000), 200);
     attempt.equal(round.remainingWaitMs(1150.5), 49.5);
     attempt.equal(round.remainingWaitMs(1200), 0);
@@ -173,61 +180,64 @@ unit(
 
 // ---------------------------------------------------------------------------- 15.5 onEstablishedNotification
 
-unit({ gap: '15.5', name: 'a leader is accepted once it and a quorum agree', invariant: TWO_QUORUMS }, (attempt) => {
-  const round = roundOf(attempt, ElectionRound, 1, ensemble(5));
-  const follows = says(candidate(3, 1, 10), 7, 'following');
-  const leads = says(candidate(3, 1, 10), 7, 'leading');
-  attempt.equal(round.onEstablishedNotification(sid(3), leads), null);
-  attempt.equal(round.onEstablishedNotification(sid(2), follows), null);
-  attempt.equal(round.onEstablishedNotification(sid(4), follows), follows);
-  attempt.equal(round.electionEpoch, 7n, 'the round');
-});
+unit(
+  { gap: '15.5', name: 'a leader is accepted once it and a quorum agree', invariant: QUORUM_INTERSECTION },
+  (attempt) => {
+    const round = roundOf(attempt, ElectionRound, 1, ensemble(5));
+    const follows = voteFor(candidate(3, 1, 10), 7, 'following');
+    const leads = voteFor(candidate(3, 1, 10), 7, 'leading');
+    attempt.equal(round.onEstablishedNotification(sid(3), leads), null);
+    attempt.equal(round.onEstablishedNotification(sid(2), follows), null);
+    attempt.equal(round.onEstablishedNotification(sid(4), follows), follows);
+    attempt.equal(round.electionEpoch, 7n, 'the round');
+  },
+);
 
 unit({ gap: '15.5', name: 'the leader’s round is adopted even if it is earlier', invariant: ONE_ROUND }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 1, ensemble(3));
-  round.onLookingNotification(sid(2), says(candidate(2, 1, 10), 9));
-  const leads = says(candidate(3, 1, 10), 4, 'leading');
-  attempt.equal(round.onEstablishedNotification(sid(2), says(candidate(3, 1, 10), 4, 'following')), null);
+  round.onLookingNotification(sid(2), voteFor(candidate(2, 1, 10), 9));
+  const leads = voteFor(candidate(3, 1, 10), 4, 'leading');
+  attempt.equal(round.onEstablishedNotification(sid(2), voteFor(candidate(3, 1, 10), 4, 'following')), null);
   attempt.equal(round.onEstablishedNotification(sid(3), leads), leads);
   attempt.equal(round.electionEpoch, 4n, 'the round');
 });
 
-unit({ gap: '15.5', name: 'looking votes of the same round count too', invariant: TWO_QUORUMS }, (attempt) => {
+unit({ gap: '15.5', name: 'looking votes of the same round count too', invariant: QUORUM_INTERSECTION }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 1, ensemble(3));
-  round.onLookingNotification(sid(2), says(candidate(3, 1, 10), 1));
-  const leads = says(candidate(3, 1, 10), 1, 'leading');
+  round.onLookingNotification(sid(2), voteFor(candidate(3, 1, 10), 1));
+  const leads = voteFor(candidate(3, 1, 10), 1, 'leading');
   attempt.equal(round.onEstablishedNotification(sid(3), leads), leads);
   const other = roundOf(attempt, ElectionRound, 1, ensemble(3));
-  other.onLookingNotification(sid(2), says(candidate(3, 1, 10), 1));
-  attempt.equal(other.onEstablishedNotification(sid(3), says(candidate(3, 1, 10), 2, 'leading')), null);
-  const follows = says(candidate(3, 1, 10), 1, 'following');
+  other.onLookingNotification(sid(2), voteFor(candidate(3, 1, 10), 1));
+  attempt.equal(other.onEstablishedNotification(sid(3), voteFor(candidate(3, 1, 10), 2, 'leading')), null);
+  const follows = voteFor(candidate(3, 1, 10), 1, 'following');
   const third = roundOf(attempt, ElectionRound, 1, ensemble(5));
   attempt.equal(third.onEstablishedNotification(sid(2), follows), null);
   expectVote(attempt, third.outOfElection.get(sid(2)), follows, 'the entry for server 2 in outOfElection');
 });
 
 unit(
-  { gap: '15.5', name: 'a server becomes the leader only in its current round', invariant: NOT_THE_DEAD },
+  { gap: '15.5', name: 'a server becomes the leader only in its current round', invariant: LIVE_LEADER },
   (attempt) => {
     const round = roundOf(attempt, ElectionRound, 1, ensemble(3));
     for (const id of [2, 3]) {
-      attempt.equal(round.onEstablishedNotification(sid(id), says(candidate(1, 1, 10), 5, 'following')), null);
+      attempt.equal(round.onEstablishedNotification(sid(id), voteFor(candidate(1, 1, 10), 5, 'following')), null);
     }
     attempt.equal(
-      round.onEstablishedNotification(sid(2), says(candidate(1, 1, 10), 1, 'following'))?.leader,
+      round.onEstablishedNotification(sid(2), voteFor(candidate(1, 1, 10), 1, 'following'))?.leader,
       1n,
       'the leader',
     );
   },
 );
 
-unit({ gap: '15.5', name: 'a vote from or for a non-voter is ignored', invariant: TWO_QUORUMS }, (attempt) => {
+unit({ gap: '15.5', name: 'a vote from or for a non-voter is ignored', invariant: QUORUM_INTERSECTION }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 1, ensemble(3, 1));
-  const leads = says(candidate(3, 1, 10), 7, 'leading');
+  const leads = voteFor(candidate(3, 1, 10), 7, 'leading');
   attempt.equal(round.onEstablishedNotification(sid(3), leads), null);
-  attempt.equal(round.onEstablishedNotification(sid(4), says(candidate(3, 1, 10), 7, 'following')), null);
+  attempt.equal(round.onEstablishedNotification(sid(4), voteFor(candidate(3, 1, 10), 7, 'following')), null);
   expectVote(attempt, round.outOfElection.get(sid(4)), undefined, 'the entry for server 4 in outOfElection');
-  attempt.equal(round.onEstablishedNotification(sid(2), says(candidate(4, 1, 10), 7, 'following')), null);
+  attempt.equal(round.onEstablishedNotification(sid(2), voteFor(candidate(4, 1, 10), 7, 'following')), null);
   expectVote(
     attempt,
     round.outOfElection.get(sid(2)),
@@ -238,37 +248,43 @@ unit({ gap: '15.5', name: 'a vote from or for a non-voter is ignored', invariant
 
 // ------------------------------------------------------------------------------------------ 15.6 shouldReply
 
-unit({ gap: '15.6', name: 'a leader replies to every looking server', invariant: ALL_HEAR }, (attempt) => {
-  const owes = attempt.function('shouldReply', shouldReply);
+unit({ gap: '15.6', name: 'a leader replies to every looking server', invariant: LEADER_DISCOVERY }, (attempt) => {
+  const replies = attempt.function('shouldReply', shouldReply);
   const me = { state: 'leading', electionEpoch: 5n } as const;
-  for (const round of [1, 5, 9]) attempt.equal(owes(me, says(candidate(1, 1, 1), round), true), true);
-  attempt.equal(owes(me, says(candidate(1, 1, 1), 9), false), true);
+  for (const round of [1, 5, 9]) attempt.equal(replies(me, voteFor(candidate(1, 1, 1), round), true), true);
+  attempt.equal(replies(me, voteFor(candidate(1, 1, 1), 9), false), true);
 });
 
 unit(
-  { gap: '15.6', name: 'a looking server replies to earlier rounds and to non-voters', invariant: ALL_HEAR },
+  { gap: '15.6', name: 'a looking server replies to earlier rounds and to non-voters', invariant: LEADER_DISCOVERY },
   (attempt) => {
-    const owes = attempt.function('shouldReply', shouldReply);
+    const replies = attempt.function('shouldReply', shouldReply);
     const me = { state: 'looking', electionEpoch: 5n } as const;
-    attempt.equal(owes(me, says(candidate(1, 1, 1), 4), true), true);
-    attempt.equal(owes(me, says(candidate(1, 1, 1), 4), false), true);
-    attempt.equal(owes(me, says(candidate(1, 1, 1), 5), false), true);
+    attempt.equal(replies(me, voteFor(candidate(1, 1, 1), 4), true), true);
+    attempt.equal(replies(me, voteFor(candidate(1, 1, 1), 4), false), true);
+    attempt.equal(replies(me, voteFor(candidate(1, 1, 1), 5), false), true);
   },
 );
 
-unit({ gap: '15.6', name: 'a server that is not looking gets no reply', invariant: SILENCE_COMES }, (attempt) => {
-  const owes = attempt.function('shouldReply', shouldReply);
+unit({ gap: '15.6', name: 'a server that is not looking gets no reply', invariant: TERMINATION }, (attempt) => {
+  const replies = attempt.function('shouldReply', shouldReply);
   for (const state of ['looking', 'leading'] as const) {
     const me = { state, electionEpoch: 5n };
-    attempt.equal(owes(me, says(candidate(1, 1, 1), 4, 'following'), true), false);
-    attempt.equal(owes(me, says(candidate(1, 1, 1), 4, 'leading'), false), false);
+    attempt.equal(replies(me, voteFor(candidate(1, 1, 1), 4, 'following'), true), false);
+    attempt.equal(replies(me, voteFor(candidate(1, 1, 1), 4, 'leading'), false), false);
   }
 });
 
 // ---------------------------------------------------------------------------------------- simulated ensembles
 
 simulated(
-  { gap: '15.1', name: 'without faults, the best candidate wins', invariant: NOTHING_LOST, points: 2, seeds: 12 },
+  {
+    gap: '15.1',
+    name: 'without faults, the best candidate wins',
+    invariant: LEADER_COMPLETENESS,
+    points: 2,
+    seeds: 12,
+  },
   async (attempt) => {
     const random = new SeededRandom(attempt.seed);
     const member = () => ({
@@ -276,7 +292,7 @@ simulated(
       transactions: random.integer(3),
       startMs: random.integer(100),
     });
-    await expectGood(attempt, planOf(attempt, [member(), member(), member(), member(), member()]));
+    await expectInvariantsHold(attempt, planOf(attempt, [member(), member(), member(), member(), member()]));
   },
 );
 
@@ -284,20 +300,26 @@ simulated(
   {
     gap: '15.3',
     name: 'five servers need few messages to elect a leader',
-    invariant: SILENCE_COMES,
+    invariant: TERMINATION,
     points: 2,
     seeds: 6,
   },
   async (attempt) => {
     const zoo = elect(attempt, { ...planOf(attempt, [{}, {}, {}, {}, {}]), network: 'ideal' });
     await expectSettled(attempt, zoo);
-    const told = zoo.transcript.entries.filter((entry) => entry.kind === 'message' && entry.vote !== null).length;
-    attempt.assert(told <= MOST_NOTIFICATIONS, `at most ${MOST_NOTIFICATIONS} notifications`, `${told} of them`);
+    const notificationCount = zoo.transcript.entries.filter(
+      (entry) => entry.kind === 'message' && entry.vote !== null,
+    ).length;
+    attempt.assert(
+      notificationCount <= MAX_NOTIFICATIONS,
+      `at most ${MAX_NOTIFICATIONS} notifications`,
+      `${notificationCount} of them`,
+    );
   },
 );
 
 simulated(
-  { gap: '15.2', name: 'observers do not count toward a quorum', invariant: TWO_QUORUMS, points: 2, seeds: 6 },
+  { gap: '15.2', name: 'observers do not count toward a quorum', invariant: QUORUM_INTERSECTION, points: 2, seeds: 6 },
   async (attempt) => {
     const later = { startMs: 15_000 };
     const zoo = elect(attempt, planOf(attempt, [{}, later, later], [{}, {}]));
@@ -328,7 +350,10 @@ simulated(
     const slow = (server: number) =>
       ({ kind: 'slow server', server, latencyMs: 50 + random.integer(250), atMs: 0, forMs: 12_000 }) as const;
     const faults = [slow(1 + random.integer(5)), slow(1 + random.integer(5))];
-    await expectGood(attempt, planOf(attempt, [member(), member(), member(), member(), member()], [], faults));
+    await expectInvariantsHold(
+      attempt,
+      planOf(attempt, [member(), member(), member(), member(), member()], [], faults),
+    );
   },
 );
 
@@ -336,12 +361,15 @@ simulated(
   {
     gap: '15.4',
     name: 'a better candidate that starts slightly later wins',
-    invariant: NOT_TOO_SOON,
+    invariant: FINALIZE_WAIT,
     points: 2,
     seeds: 12,
   },
   async (attempt) => {
-    await expectGood(attempt, { ...createFaultFreePlan(attempt.seed, { voters: 5, observers: 0 }), network: 'ideal' });
+    await expectInvariantsHold(attempt, {
+      ...createFaultFreePlan(attempt.seed, { voters: 5, observers: 0 }),
+      network: 'ideal',
+    });
     attempt.record('each server started before the finalize wait of the earlier ones had ended');
   },
 );
@@ -350,7 +378,7 @@ simulated(
   {
     gap: '15.5',
     name: 'a late server joins the leader without disrupting it',
-    invariant: ALL_HEAR,
+    invariant: LEADER_DISCOVERY,
     points: 2,
     seeds: 8,
   },
@@ -367,7 +395,7 @@ simulated(
 );
 
 simulated(
-  { gap: '15.5', name: 'an unreachable leader is not followed', invariant: NOT_THE_DEAD, points: 2, seeds: 12 },
+  { gap: '15.5', name: 'an unreachable leader is not followed', invariant: LIVE_LEADER, points: 2, seeds: 12 },
   async (attempt) => {
     const zoo = elect(attempt, planOf(attempt, [{}, {}, {}, {}, { startMs: 30_000 }]));
     await expectSettled(attempt, zoo, [5]);
@@ -394,17 +422,23 @@ simulated(
 );
 
 simulated(
-  { gap: '15.6', name: 'every looking server gets replies from a quorum', invariant: ALL_HEAR, points: 2, seeds: 8 },
+  {
+    gap: '15.6',
+    name: 'every looking server gets replies from a quorum',
+    invariant: LEADER_DISCOVERY,
+    points: 2,
+    seeds: 8,
+  },
   async (attempt) => {
     const zoo = elect(attempt, planOf(attempt, [{}, {}, {}], [{ startMs: 5000 }, { startMs: 9000 }]));
     await expectSettled(attempt, zoo, [4, 5]);
     await runFor(attempt, zoo, 10_000);
     await expectSettled(attempt, zoo);
-    const back = zoo.server(1 + attempt.random.integer(2));
-    attempt.record(`server ${back.id} crashes and restarts`);
-    back.crash();
+    const restarted = zoo.server(1 + attempt.random.integer(2));
+    attempt.record(`server ${restarted.id} crashes and restarts`);
+    restarted.crash();
     await runFor(attempt, zoo, 100);
-    back.start();
+    restarted.start();
     await expectSettled(attempt, zoo);
   },
 );
@@ -413,7 +447,7 @@ simulated(
   {
     gap: '15.6',
     name: 'a looking observer and voter do not exchange messages forever',
-    invariant: SILENCE_COMES,
+    invariant: TERMINATION,
     points: 2,
     seeds: 6,
   },
@@ -421,11 +455,17 @@ simulated(
     const late = { startMs: 8000 };
     // The voter does not reply to an observer in a later round, so only the observer's own notifications are counted.
     const isAhead = attempt.seed % 2 === 0;
-    const most = isAhead ? 8 : 20;
+    const limit = isAhead ? 8 : 20;
     const zoo = elect(attempt, planOf(attempt, [{}, late, late], [{ pastRounds: isAhead ? 5 : 0 }]));
     await runFor(attempt, zoo, 7900);
-    const told = zoo.transcript.entries.filter((entry) => entry.kind === 'message' && entry.vote !== null).length;
-    attempt.assert(told <= most, `at most ${most} notifications in eight seconds`, `${told} of them`);
+    const notificationCount = zoo.transcript.entries.filter(
+      (entry) => entry.kind === 'message' && entry.vote !== null,
+    ).length;
+    attempt.assert(
+      notificationCount <= limit,
+      `at most ${limit} notifications in eight seconds`,
+      `${notificationCount} of them`,
+    );
     await runFor(attempt, zoo, 200);
     await expectSettled(attempt, zoo);
   },
@@ -440,14 +480,19 @@ simulated(
     seeds: 60,
   },
   async (attempt) => {
-    await expectGood(attempt, createElectionPlan(attempt.seed));
+    await expectInvariantsHold(attempt, createElectionPlan(attempt.seed));
   },
 );
 
 compared(
-  { gap: '15.6', name: 'random sequences of notifications match the reference', invariant: AS_PROMISED, points: 2 },
-  ROUND_GAME,
+  {
+    gap: '15.6',
+    name: 'random sequences of notifications match the reference',
+    invariant: MATCHES_CONTRACT,
+    points: 2,
+  },
+  ROUND_COMPARISON,
 );
 
 /** The reference solution needs 70. */
-const MOST_NOTIFICATIONS = 100;
+const MAX_NOTIFICATIONS = 100;

@@ -8,7 +8,7 @@ import type { LoggedTxn } from '#32-storage/committed-log.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
-import { at, learnerText, Meeting, nameOf, namesOf, say, txn } from './grade-servers.js';
+import { at, formatLearner, nameOf, namesOf, SyncPair, sendPacket, txn } from './grade-servers.js';
 
 type SyncModule = typeof import('#16-leader-follower-sync/synchronization.js');
 
@@ -21,7 +21,7 @@ const GAPS = {
 } as const;
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 /** Weighted: `syncWithLeader` exercises the most, and `planSync` is cheap. */
-const DRAWN: readonly (keyof typeof GAPS)[] = [
+const WEIGHTED_CALLS: readonly (keyof typeof GAPS)[] = [
   ...CALLS,
   'planSync',
   'planSync',
@@ -40,9 +40,9 @@ const LEADERS = [
   '1.1 1.3 1.5',
 ];
 const LEARNERS = ['0.0', '1.1', '1.2', '1.3', '1.4', '1.5', '1.6', '2.0', '2.1', '2.2', '2.3', '3.0', '9.1'];
-const OWN = '1.1 1.2 1.3';
+const LEARNER_HISTORY = '1.1 1.2 1.3';
 /** The leader's first packet. A snapshot is fuzzy, so it may contain transactions after its zxid. */
-const BEGINNINGS = [
+const FIRST_PACKETS = [
   'DIFF 2.2',
   'TRUNC 1.3',
   'TRUNC 1.2',
@@ -57,7 +57,7 @@ interface Step {
   readonly call: keyof typeof GAPS;
   readonly leader: string;
   readonly learner: string;
-  readonly beginning: string;
+  readonly firstPacket: string;
   /** How many transactions are proposed before NEWLEADER, and how many of them are committed by then. */
   readonly proposed: number;
   readonly committed: number;
@@ -66,121 +66,119 @@ interface Step {
   /** The leader starts with a transaction that the learner already has. */
   readonly isRepeated: boolean;
   /** The leader's history is unavailable, so it has only its tree. */
-  readonly isForgotten: boolean;
+  readonly isHistoryPurged: boolean;
   readonly isObserver: boolean;
   /** The learner loses power when the leader has received this many ACKs; 0 for never. */
   readonly failsAfter: 0 | 1 | 2;
 }
 
-interface Table {
+interface Fixture {
   readonly module: SyncModule;
   readonly attempt: Attempt;
 }
 
-export const SYNC_GAME: ComparisonSpec<SyncModule, Table, Step> = {
+export const SYNC_COMPARISON: ComparisonSpec<SyncModule, Fixture, Step> = {
   setup: (module, attempt) => ({ module, attempt }),
   generate,
   sequences: 60,
   gapOf: ({ call }) => GAPS[call],
-  apply: ({ module, attempt }, step) => PLAY[step.call](module, attempt, step),
+  apply: ({ module, attempt }, step) => OPERATIONS[step.call](module, attempt, step),
 };
 
 function generate(random: SeededRandom): Step {
   const proposed = random.integer(4);
   return {
-    call: oneOf(random, DRAWN),
+    call: oneOf(random, WEIGHTED_CALLS),
     leader: oneOf(random, LEADERS),
     learner: oneOf(random, LEARNERS),
-    beginning: oneOf(random, BEGINNINGS),
+    firstPacket: oneOf(random, FIRST_PACKETS),
     proposed,
     committed: random.integer(proposed + 1),
     later: random.integer(3),
     isRepeated: random.integer(3) === 0,
-    isForgotten: random.integer(8) === 0,
+    isHistoryPurged: random.integer(8) === 0,
     isObserver: random.integer(4) === 0,
     failsAfter: oneOf(random, [0, 1, 2]),
   };
 }
 
-const PLAY: Record<keyof typeof GAPS, (module: SyncModule, attempt: Attempt, step: Step) => unknown> = {
-  planSync: (module, attempt, { leader, learner, isForgotten }) =>
-    planFor(attempt, module, learner, leader, isForgotten),
+const OPERATIONS: Record<keyof typeof GAPS, (module: SyncModule, attempt: Attempt, step: Step) => unknown> = {
+  planSync: (module, attempt, { leader, learner, isHistoryPurged }) =>
+    planFor(attempt, module, learner, leader, isHistoryPurged),
 
   syncFollower: async (module, attempt, { leader, learner }) => {
-    const meeting = await Meeting.begin();
-    const database = await meeting.open('leader', leader);
+    const pair = await SyncPair.create();
+    const database = await pair.open('leader', leader);
     // Logged but not committed, so it must not be sent as history.
     database.appendSerialized(txn('4.1'));
     attempt.record(`a learner connects with last zxid ${learner}`);
-    const { sent } = attempt.function('syncFollower', module.syncFollower)(meeting.leader, database, at(learner));
-    await meeting.simulation.settle(sent);
-    await meeting.simulation.runFor(10);
-    return meeting.sent;
+    const { sent } = attempt.function('syncFollower', module.syncFollower)(pair.leader, database, at(learner));
+    await pair.simulation.settle(sent);
+    await pair.simulation.runFor(10);
+    return pair.sent;
   },
 
-  beginSync: async (module, attempt, { beginning }) => {
-    const meeting = await Meeting.begin();
-    const learner = await meeting.openLearner(OWN);
-    attempt.record(`the leader sends ${beginning}`);
-    void say(meeting.leader, beginning);
+  beginSync: async (module, attempt, { firstPacket }) => {
+    const pair = await SyncPair.create();
+    const learner = await pair.openLearner(LEARNER_HISTORY);
+    attempt.record(`the leader sends ${firstPacket}`);
+    void sendPacket(pair.leader, firstPacket);
     const commonHistory = attempt.function('beginSync', module.beginSync);
-    const history = await meeting.simulation.settle(commonHistory(meeting.learner, learner));
-    return `continues after ${history && nameOf(history.lastZxid)}; has ${learnerText(learner)}`;
+    const history = await pair.simulation.settle(commonHistory(pair.learner, learner));
+    return `continues after ${history && nameOf(history.lastZxid)}; has ${formatLearner(learner)}`;
   },
 
   receiveTxnsUntil: async (module, attempt, step) => {
-    const meeting = await Meeting.begin();
-    const history = new NotedHistory();
+    const pair = await SyncPair.create();
+    const history = new RecordingTarget();
     const proposed = new PendingTxns(history.lastZxid);
-    for (const words of ['PING', ...past(step), 'NEWLEADER', 'PING']) {
-      attempt.record(`the leader sends ${words}`);
-      void say(meeting.leader, words);
+    for (const packet of ['PING', ...packetsBeforeNewLeader(step), 'NEWLEADER', 'PING']) {
+      attempt.record(`the leader sends ${packet}`);
+      void sendPacket(pair.leader, packet);
     }
     const followUntil = attempt.function('receiveTxnsUntil', module.receiveTxnsUntil);
-    await meeting.simulation.settle(followUntil(meeting.learner, PacketType.newLeader, proposed, history));
-    const next = await meeting.simulation.settle(meeting.learner.readPacket());
+    await pair.simulation.settle(followUntil(pair.learner, PacketType.newLeader, proposed, history));
+    const next = await pair.simulation.settle(pair.learner.readPacket());
     return { added: history.added, pending: namesOf(proposed.uncommitted), 'the next packet': next.type };
   },
 
   syncWithLeader: async (module, attempt, step) => {
-    const meeting = await Meeting.begin();
-    const learner = await meeting.openLearner(OWN);
+    const pair = await SyncPair.create();
+    const learner = await pair.openLearner(LEARNER_HISTORY);
     const catchUp = attempt.function('syncWithLeader', module.syncWithLeader);
-    const heard: string[] = [];
-    const speak = async (...all: string[]): Promise<void> => {
-      for (const words of all) {
-        attempt.record(`the leader sends ${words}`);
-        await say(meeting.leader, words);
+    const replies: string[] = [];
+    const sendAll = async (...all: string[]): Promise<void> => {
+      for (const packet of all) {
+        attempt.record(`the leader sends ${packet}`);
+        await sendPacket(pair.leader, packet);
       }
     };
-    const hear = async (): Promise<void> => {
-      const { type, zxid } = await meeting.leader.readPacket();
-      heard.push(`type ${type}, ${nameOf(zxid)}`);
+    const readReply = async (): Promise<void> => {
+      const { type, zxid } = await pair.leader.readPacket();
+      replies.push(`type ${type}, ${nameOf(zxid)}`);
       attempt.record('the leader receives a reply');
     };
     const leading = (async (): Promise<void> => {
-      await speak(step.beginning, ...past(step), 'NEWLEADER');
-      await hear();
+      await sendAll(step.firstPacket, ...packetsBeforeNewLeader(step), 'NEWLEADER');
+      await readReply();
       if (step.failsAfter === 1) return;
-      await speak(...present(step), 'UPTODATE');
-      await hear();
+      await sendAll(...packetsAfterNewLeader(step), 'UPTODATE');
+      await readReply();
     })();
-    const learning = catchUp(meeting.learner, learner, 2n).then(
-      (proposed) => proposed && namesOf(proposed.uncommitted),
-    );
+    const learning = catchUp(pair.learner, learner, 2n).then((proposed) => proposed && namesOf(proposed.uncommitted));
     const ended = learning.then(() => {});
-    await meeting.simulation.settle(Promise.race([leading, ended]));
-    if (step.failsAfter > 0 && heard.length === step.failsAfter) {
+    await pair.simulation.settle(Promise.race([leading, ended]));
+    if (step.failsAfter > 0 && replies.length === step.failsAfter) {
       attempt.record('the learner loses power and restarts');
-      return { replies: heard, state: learnerText(await meeting.afterPowerCut()) };
+      return { replies, state: formatLearner(await pair.restartAfterPowerLoss()) };
     }
-    const pending = await meeting.simulation.settle(learning);
-    return { replies: heard, pending, state: learnerText(learner) };
+    const pending = await pair.simulation.settle(learning);
+    return { replies, pending, state: formatLearner(learner) };
   },
 };
 
 /** The packets before NEWLEADER. */
-function past({ proposed, committed, isRepeated, isObserver }: Step): string[] {
+function packetsBeforeNewLeader({ proposed, committed, isRepeated, isObserver }: Step): string[] {
   const names = numbered(1, proposed);
   const done = [...(isRepeated ? ['1.3'] : []), ...names.slice(0, committed)];
   if (isObserver) return done.map((name) => `INFORM ${name}`);
@@ -189,7 +187,7 @@ function past({ proposed, committed, isRepeated, isObserver }: Step): string[] {
 }
 
 /** The packets after NEWLEADER: commits for the pending proposals, and new proposals. */
-function present({ proposed, committed, later, isObserver }: Step): string[] {
+function packetsAfterNewLeader({ proposed, committed, later, isObserver }: Step): string[] {
   if (isObserver) return numbered(committed + 1, later).map((name) => `INFORM ${name}`);
   const commits = numbered(committed + 1, proposed - committed).map((name) => `COMMIT ${name}`);
   const more = numbered(proposed + 1, later).map((name) => `PROPOSAL ${name}`);
@@ -204,15 +202,15 @@ export function planFor(
   { planSync }: Pick<SyncModule, 'planSync'>,
   learner: string,
   leader: string,
-  isForgotten = false,
+  isHistoryPurged = false,
 ): string {
   const history = leader.split(' ').map(txn);
   const historyFrom = (from: Zxid): readonly LoggedTxn[] | null => {
-    const index = isForgotten ? -1 : history.findLastIndex(({ zxid }) => zxid <= from);
+    const index = isHistoryPurged ? -1 : history.findLastIndex(({ zxid }) => zxid <= from);
     return index < 0 ? null : history.slice(index);
   };
   attempt.record(
-    `planSync(learner's last zxid ${learner}, leader's history ${leader}${isForgotten ? ', of which only the tree is left' : ''})`,
+    `planSync(learner's last zxid ${learner}, leader's history ${leader}${isHistoryPurged ? ', of which only the tree is left' : ''})`,
   );
   return planText(planSync(at(learner), history.at(-1)?.zxid ?? at('0.0'), historyFrom));
 }
@@ -224,7 +222,7 @@ function planText(plan: SyncPlan): string {
 }
 
 /** Records the transactions that are added to it. */
-export class NotedHistory implements SyncTarget {
+export class RecordingTarget implements SyncTarget {
   readonly lastZxid = at('1.3');
   readonly added: string[] = [];
 

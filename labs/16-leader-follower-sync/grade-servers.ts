@@ -48,7 +48,7 @@ const SETTINGS: DatabaseSettings = {
   ...withDefaults({ dataDir: '/data', clientPort: 2181, preAllocSizeBytes: 0x1000 }),
   maxElementBytes: 0x1_0000,
 };
-const FOLDER = '/data/version-2';
+const DATA_DIR = '/data/version-2';
 /** The leader's epoch, which the learner has accepted. */
 export const EPOCH = 2n;
 /** Slow enough that an ACK which does not wait for the fsync reaches the leader first. */
@@ -60,7 +60,7 @@ export interface Learner {
   readonly world: SimulatedMachine['world'];
 }
 
-export class Meeting {
+export class SyncPair {
   readonly simulation: Simulation;
   /** Each side's end of the connection. */
   readonly leader: QuorumChannel;
@@ -79,10 +79,10 @@ export class Meeting {
     learner.setMaxPacketBytes(Number.MAX_SAFE_INTEGER);
   }
 
-  static async begin(): Promise<Meeting> {
+  static async create(): Promise<SyncPair> {
     const simulation = new Simulation({ seed: 1 });
     const transcript = new QuorumTranscript(simulation, 2888);
-    return new Meeting(transcript, await connectChannelPair(simulation));
+    return new SyncPair(transcript, await connectChannelPair(simulation));
   }
 
   /** The packets that the leader has sent, such as `PROPOSAL 2.3`. */
@@ -107,7 +107,7 @@ export class Meeting {
   async openLearner(history: string): Promise<Learner> {
     const { world, disk } = this.simulation.machine('learner');
     const database = await this.open('learner', history);
-    const epochs = Epochs.load(world, FOLDER, at(history.split(' ').at(-1) || '0.0'));
+    const epochs = Epochs.load(world, DATA_DIR, at(history.split(' ').at(-1) || '0.0'));
     epochs.setAccepted(EPOCH);
     disk.faults.syncMs = SLOW_DISK_MS;
     return withDisplayName({ database, epochs, world }, `a server with ${history || 'nothing'}`);
@@ -131,17 +131,17 @@ export class Meeting {
    * Cuts the learner's power if it is still running, and restarts it.
    * @returns the recovered state
    */
-  async afterPowerCut(): Promise<Pick<Learner, 'database' | 'epochs'>> {
+  async restartAfterPowerLoss(): Promise<Pick<Learner, 'database' | 'epochs'>> {
     const machine = this.simulation.machine('learner');
     if (machine.isRunning) machine.crash();
     machine.restart();
     const database = await this.simulation.settle(openDatabase(machine.world, SETTINGS));
-    return { database, epochs: Epochs.load(machine.world, FOLDER, database.lastLoggedZxid) };
+    return { database, epochs: Epochs.load(machine.world, DATA_DIR, database.lastLoggedZxid) };
   }
 }
 
 /** `1.1 1.2, in epoch 1` */
-export function learnerText({ database, epochs }: Pick<Learner, 'database' | 'epochs'>): string {
+export function formatLearner({ database, epochs }: Pick<Learner, 'database' | 'epochs'>): string {
   return `${nodesOf(database) || 'nothing'}, in epoch ${epochs.current}`;
 }
 
@@ -161,8 +161,8 @@ const withNames = (text: string): string =>
  * Sends a packet that is described as `DIFF`, `TRUNC 1.2`, `SNAP 1.3 with 1.1 1.2 1.3 2.1`, `PROPOSAL 2.1`, `COMMIT
  * 2.1`, `INFORM 2.1`, `NEWLEADER`, `UPTODATE` or `PING`.
  */
-export async function say(channel: QuorumChannel, words: string): Promise<void> {
-  const [type = '', name = '', , ...inTree] = words.split(' ');
+export async function sendPacket(channel: QuorumChannel, description: string): Promise<void> {
+  const [type = '', name = '', , ...inTree] = description.split(' ');
   const number = name === '' ? epochZxid(EPOCH) : at(name);
   const bytes = ['PROPOSAL', 'INFORM'].includes(type) ? txn(name).bytes : null;
   channel.send(encodeRawPacket(TYPES[type] as number, number, bytes));

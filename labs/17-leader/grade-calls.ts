@@ -27,7 +27,7 @@ interface Step {
   readonly name: string;
 }
 
-class Table {
+class Fixture {
   readonly leader: LeaderUnderTest;
   private proposed = 0;
   private calls = 0;
@@ -38,40 +38,40 @@ class Table {
     this.leader = leader;
   }
 
-  play({ call, server, back, name }: Step): unknown {
+  apply({ call, server, back, name }: Step): unknown {
     const { leader } = this;
     const counter = Math.max(0, this.proposed - back);
     switch (call) {
       case 'propose':
         return leader.propose(++this.proposed);
       case 'hasQuorumAck':
-        return leader.isDurable(counter);
+        return leader.hasQuorumAck(counter);
       case 'acknowledged':
-        return leader.proposals.pendingSyncCount === 0 ? leader.acknowledged(server, counter) : undefined;
+        return leader.proposals.pendingSyncCount === 0 ? leader.processAck(server, counter) : undefined;
       case 'overtakes':
-        return leader.acknowledged(server, counter);
+        return leader.processAck(server, counter);
       case 'sendOutstandingProposals':
-        return leader.proposeTo();
+        return leader.sendOutstandingProposals();
       case 'forget':
         // The contract leaves open whether a removed learner's heartbeat reply still counts.
-        return leader.proposals.pendingSyncCount === 0 ? leader.forget(server) : undefined;
+        return leader.proposals.pendingSyncCount === 0 ? leader.removeLearner(server) : undefined;
       case 'readBarrier':
         this.calls++;
-        return leader.whenInStep(name);
+        return leader.readBarrier(name);
       case 'answered': {
         const answer = Math.max(1, this.calls - back, this.answered.get(server) ?? 0);
         if (this.calls === 0) return undefined;
         this.answered.set(server, answer);
-        return leader.answered(server, answer);
+        return leader.replyToHeartbeat(server, answer);
       }
       case 'pinged':
-        return leader.pinged(server, counter);
+        return leader.replyToPing(server, counter);
     }
   }
 }
 
-export const PROPOSALS_GAME: ComparisonSpec<ProposalsModule, Table, Step> = {
-  setup: (module, attempt) => new Table(new LeaderUnderTest(attempt, module)),
+export const PROPOSALS_COMPARISON: ComparisonSpec<ProposalsModule, Fixture, Step> = {
+  setup: (module, attempt) => new Fixture(new LeaderUnderTest(attempt, module)),
   generate: (random) => ({
     call: oneOf(random, random.integer(2) === 0 ? CALLS : ['propose', 'acknowledged', 'answered', 'overtakes']),
     server: oneOf(random, SERVERS),
@@ -80,9 +80,9 @@ export const PROPOSALS_GAME: ComparisonSpec<ProposalsModule, Table, Step> = {
   }),
   sequences: 2000,
   gapOf: ({ call }) => GAPS[call],
-  apply: (table, step) => table.play(step),
+  apply: (table, step) => table.apply(step),
   observe: ({ leader }) => ({
-    'the effects': leader.take(),
+    'the effects': leader.drainEffects(),
     'the outstanding proposals': leader.pending,
     'the zxid of a PING': leader.proposals.pingZxid,
   }),

@@ -24,7 +24,7 @@ const NAMES = new Map<number, string>(Object.entries(PacketType).map(([name, typ
 export class LeaderUnderTest {
   readonly proposals: Proposals<LoggedTxn>;
   private readonly attempt: Attempt;
-  private done: string[] = [];
+  private effects: string[] = [];
 
   /** @param voters the number of voters, with ids from 1; the next id is an observer */
   constructor(attempt: Attempt, { Proposals }: ProposalsModule, voters = 3) {
@@ -36,69 +36,69 @@ export class LeaderUnderTest {
     const leader = { id: serverId(1n), verifier: parseQuorum(lines.join('\n'), 'the check') };
     attempt.record(`server 1 leads an ensemble of ${voters} voters`);
     this.proposals = new Proposals<LoggedTxn>(leader, EPOCH, {
-      sendToFollowers: (packet) => this.does(`followers are sent ${textOf(packet)}`),
-      sendToObservers: (packet) => this.does(`observers are sent ${textOf(packet)}`),
-      log: (txn) => this.does(`starts logging ${counterOf(txn.zxid)}`),
-      apply: (txn) => this.does(`applies ${counterOf(txn.zxid)}`),
+      sendToFollowers: (packet) => this.recordEffect(`followers are sent ${formatPacket(packet)}`),
+      sendToObservers: (packet) => this.recordEffect(`observers are sent ${formatPacket(packet)}`),
+      log: (txn) => this.recordEffect(`starts logging ${counterOf(txn.zxid)}`),
+      apply: (txn) => this.recordEffect(`applies ${counterOf(txn.zxid)}`),
     });
   }
 
   propose(counter: number): boolean {
     this.attempt.record(`propose(transaction ${counter})`);
-    return this.proposals.propose({ zxid: numbered(counter), bytes: bytesOf(counter) });
+    return this.proposals.propose({ zxid: zxidAt(counter), bytes: bytesOf(counter) });
   }
 
-  noteDurable(server: number, counter: number): void {
+  recordAck(server: number, counter: number): void {
     this.attempt.record(`recordAck(server ${server}, ${counter})`);
-    this.proposals.recordAck(serverId(BigInt(server)), numbered(counter));
+    this.proposals.recordAck(serverId(BigInt(server)), zxidAt(counter));
   }
 
-  isDurable(counter: number): boolean {
+  hasQuorumAck(counter: number): boolean {
     this.attempt.record(`hasQuorumAck(${counter})`);
-    return this.proposals.hasQuorumAck(numbered(counter));
+    return this.proposals.hasQuorumAck(zxidAt(counter));
   }
 
-  acknowledged(server: number, counter: number): void {
+  processAck(server: number, counter: number): void {
     this.attempt.record(`processAck(server ${server}, ${counter})`);
-    this.proposals.processAck(serverId(BigInt(server)), numbered(counter));
+    this.proposals.processAck(serverId(BigInt(server)), zxidAt(counter));
   }
 
-  proposeTo(): void {
+  sendOutstandingProposals(): void {
     this.attempt.record('sendOutstandingProposals(a new follower)');
-    this.proposals.sendOutstandingProposals((packet) => this.does(`it is sent ${textOf(packet)}`));
+    this.proposals.sendOutstandingProposals((packet) => this.recordEffect(`it is sent ${formatPacket(packet)}`));
   }
 
-  forget(server: number): void {
+  removeLearner(server: number): void {
     this.attempt.record(`removeLearner(server ${server})`);
     this.proposals.removeLearner(serverId(BigInt(server)));
   }
 
-  whenInStep(name: string): void {
+  readBarrier(name: string): void {
     this.attempt.record(`readBarrier(the sync of ${name})`);
-    this.proposals.readBarrier(() => this.does(`the sync of ${name} completes`));
+    this.proposals.readBarrier(() => this.recordEffect(`the sync of ${name} completes`));
   }
 
   /** Delivers the reply to a heartbeat. */
-  answered(server: number, call: number): void {
-    this.attempt.record(`onPingReply(server ${server}, heartbeat ${call})`);
-    this.proposals.onPingReply(serverId(BigInt(server)), zxid(BigInt(call)));
+  replyToHeartbeat(server: number, heartbeatId: number): void {
+    this.attempt.record(`onPingReply(server ${server}, heartbeat ${heartbeatId})`);
+    this.proposals.onPingReply(serverId(BigInt(server)), zxid(BigInt(heartbeatId)));
   }
 
   /** Delivers the reply to an ordinary PING, which carries a transaction's zxid. */
-  pinged(server: number, counter: number): void {
-    this.attempt.record(`onPingReply(server ${server}, ${textOfNumber(numbered(counter))})`);
-    this.proposals.onPingReply(serverId(BigInt(server)), numbered(counter));
+  replyToPing(server: number, counter: number): void {
+    this.attempt.record(`onPingReply(server ${server}, ${formatZxid(zxidAt(counter))})`);
+    this.proposals.onPingReply(serverId(BigInt(server)), zxidAt(counter));
   }
 
   /** Returns and clears the recorded effects. */
-  take(): string[] {
-    const { done } = this;
-    this.done = [];
-    return done;
+  drainEffects(): string[] {
+    const { effects } = this;
+    this.effects = [];
+    return effects;
   }
 
-  expectDone(...expected: string[]): void {
-    this.attempt.equal(this.take(), expected, 'the effects');
+  expectEffects(...expected: string[]): void {
+    this.attempt.equal(this.drainEffects(), expected, 'the effects');
   }
 
   get pending(): number[] {
@@ -106,10 +106,10 @@ export class LeaderUnderTest {
   }
 
   /** The contract leaves open whether COMMIT or INFORM is sent first, so this normalizes their order. */
-  private does(what: string): void {
-    const last = this.done.length - 1;
-    const isSwapped = what.startsWith('followers are sent COMMIT') && this.done[last]?.startsWith('observers');
-    this.done.splice(isSwapped ? last : last + 1, 0, what);
+  private recordEffect(effect: string): void {
+    const last = this.effects.length - 1;
+    const isSwapped = effect.startsWith('followers are sent COMMIT') && this.effects[last]?.startsWith('observers');
+    this.effects.splice(isSwapped ? last : last + 1, 0, effect);
   }
 }
 
@@ -121,16 +121,16 @@ export const committed = (...counters: number[]): string[] =>
     `applies ${counter}`,
   ]);
 
-const numbered = (counter: number): Zxid => zxid(FIRST + BigInt(counter));
+const zxidAt = (counter: number): Zxid => zxid(FIRST + BigInt(counter));
 const counterOf = (number: bigint): number => Number(number - FIRST);
 const bytesOf = (counter: number): Buffer => Buffer.from(`transaction ${counter}`);
 
-function textOf(packet: Buffer): string {
+function formatPacket(packet: Buffer): string {
   const { type, zxid: number, data } = QuorumPacket.read(new BinaryInputArchive(packet));
-  const name = `${NAMES.get(type) ?? `a packet of type ${type}`} ${textOfNumber(number)}`;
+  const name = `${NAMES.get(type) ?? `a packet of type ${type}`} ${formatZxid(number)}`;
   if (data === null || data.length === 0) return name;
   return `${name} with ${data.equals(bytesOf(counterOf(number))) ? 'its' : 'other'} bytes`;
 }
 
 /** Formats a heartbeat id or a transaction's counter. */
-const textOfNumber = (number: bigint): string => (number < FIRST ? `heartbeat ${number}` : String(counterOf(number)));
+const formatZxid = (number: bigint): string => (number < FIRST ? `heartbeat ${number}` : String(counterOf(number)));

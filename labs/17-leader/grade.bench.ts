@@ -17,7 +17,7 @@ export default [
     prepare: (size) => () => {
       const leader = new LeaderUnderTest(new SilentAttempt(), learners);
       for (let counter = 1; counter <= size; counter++) leader.propose(counter);
-      for (let counter = 1; counter <= size; counter++) for (const id of [1, 2, 3]) leader.acknowledged(id, counter);
+      for (let counter = 1; counter <= size; counter++) for (const id of [1, 2, 3]) leader.processAck(id, counter);
     },
   }),
 ];

@@ -5,13 +5,13 @@ import type { EnsembleFault } from '#simulator/cluster/ensemble/ensemble-plan.js
 import type { Attempt } from '../runner/checks/attempt.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { expectGuaranteesHoldInShortRun } from '../runner/checks/ensemble-checks.js';
-import { PROPOSALS_GAME } from './grade-calls.js';
+import { PROPOSALS_COMPARISON } from './grade-calls.js';
 import { committed, LAST, LeaderUnderTest } from './grade-leader.js';
 
-const AS_PROMISED = 'Each method meets the contract in its doc comment.';
-const ALL_HEAR = 'Every follower receives every outstanding proposal.';
-const ONE_OWNER = 'A zxid is assigned once: a leader never uses those of the next epoch.';
-const ON_DISK = 'A committed transaction is durable on a quorum.';
+const CONTRACT = 'Each method meets the contract in its doc comment.';
+const ALL_RECEIVE = 'Every follower receives every outstanding proposal.';
+const UNIQUE_ZXIDS = 'A zxid is assigned once: a leader never uses those of the next epoch.';
+const DURABLE = 'A committed transaction is durable on a quorum.';
 const IN_ORDER = 'Transactions are committed in zxid order, without gaps.';
 const UP_TO_DATE = 'A sync completes only on a current leader that has committed all earlier writes.';
 
@@ -20,16 +20,16 @@ const leaderOf = (attempt: Attempt, voters?: number) => new LeaderUnderTest(atte
 // ------------------------------------------------------------------------------------------ 17.1 propose
 
 unit(
-  { gap: '17.1', name: "a proposal goes to the followers, then to the leader's log", invariant: ALL_HEAR },
+  { gap: '17.1', name: "a proposal goes to the followers, then to the leader's log", invariant: ALL_RECEIVE },
   (attempt) => {
     const leader = leaderOf(attempt);
     attempt.equal(leader.propose(1), true);
-    leader.expectDone('followers are sent PROPOSAL 1 with its bytes', 'starts logging 1');
+    leader.expectEffects('followers are sent PROPOSAL 1 with its bytes', 'starts logging 1');
   },
 );
 
 unit(
-  { gap: '17.1', name: 'a proposal is outstanding, and a PING carries its zxid', invariant: ALL_HEAR },
+  { gap: '17.1', name: 'a proposal is outstanding, and a PING carries its zxid', invariant: ALL_RECEIVE },
   (attempt) => {
     const leader = leaderOf(attempt);
     for (const counter of [1, 2]) leader.propose(counter);
@@ -38,142 +38,145 @@ unit(
   },
 );
 
-unit({ gap: '17.1', name: 'nothing is proposed after the last zxid of the epoch', invariant: ONE_OWNER }, (attempt) => {
-  const leader = leaderOf(attempt);
-  attempt.equal(leader.propose(LAST), true);
-  leader.take();
-  for (const beyond of [LAST + 1, LAST + 2]) attempt.equal(leader.propose(beyond), false);
-  leader.expectDone();
-  attempt.equal(leader.pending, [LAST], 'the outstanding proposals');
-});
-
-// ----------------------------------------------------------------------------- 17.2 count ACKs
-
-unit({ gap: '17.2', name: 'an ACK also covers all earlier transactions', invariant: ON_DISK }, (attempt) => {
-  const leader = leaderOf(attempt);
-  leader.noteDurable(2, 5);
-  attempt.equal(leader.isDurable(1), false);
-  leader.noteDurable(3, 3);
-  attempt.equal(leader.isDurable(3), true);
-  attempt.equal(leader.isDurable(4), false);
-});
-
 unit(
-  { gap: '17.2', name: "a late ACK does not lower a follower's acknowledged zxid", invariant: ON_DISK },
+  { gap: '17.1', name: 'nothing is proposed after the last zxid of the epoch', invariant: UNIQUE_ZXIDS },
   (attempt) => {
     const leader = leaderOf(attempt);
-    for (const counter of [5, 3]) leader.noteDurable(2, counter);
-    leader.noteDurable(1, 5);
-    attempt.equal(leader.isDurable(5), true);
+    attempt.equal(leader.propose(LAST), true);
+    leader.drainEffects();
+    for (const beyond of [LAST + 1, LAST + 2]) attempt.equal(leader.propose(beyond), false);
+    leader.expectEffects();
+    attempt.equal(leader.pending, [LAST], 'the outstanding proposals');
   },
 );
 
-unit({ gap: '17.2', name: 'only the ACKs of voters count', invariant: ON_DISK }, (attempt) => {
+// ----------------------------------------------------------------------------- 17.2 count ACKs
+
+unit({ gap: '17.2', name: 'an ACK also covers all earlier transactions', invariant: DURABLE }, (attempt) => {
   const leader = leaderOf(attempt);
-  for (const server of [1, 4, 5]) leader.noteDurable(server, 1);
-  attempt.equal(leader.isDurable(1), false);
+  leader.recordAck(2, 5);
+  attempt.equal(leader.hasQuorumAck(1), false);
+  leader.recordAck(3, 3);
+  attempt.equal(leader.hasQuorumAck(3), true);
+  attempt.equal(leader.hasQuorumAck(4), false);
+});
+
+unit(
+  { gap: '17.2', name: "a late ACK does not lower a follower's acknowledged zxid", invariant: DURABLE },
+  (attempt) => {
+    const leader = leaderOf(attempt);
+    for (const counter of [5, 3]) leader.recordAck(2, counter);
+    leader.recordAck(1, 5);
+    attempt.equal(leader.hasQuorumAck(5), true);
+  },
+);
+
+unit({ gap: '17.2', name: 'only the ACKs of voters count', invariant: DURABLE }, (attempt) => {
+  const leader = leaderOf(attempt);
+  for (const server of [1, 4, 5]) leader.recordAck(server, 1);
+  attempt.equal(leader.hasQuorumAck(1), false);
 });
 
 // ------------------------------------------------------------------------------------------------ 17.3 commit
 
-unit({ gap: '17.3', name: 'the ACK that completes a quorum commits the proposal', invariant: ON_DISK }, (attempt) => {
+unit({ gap: '17.3', name: 'the ACK that completes a quorum commits the proposal', invariant: DURABLE }, (attempt) => {
   const leader = leaderOf(attempt);
   leader.propose(1);
-  leader.take();
-  leader.acknowledged(1, 1);
-  leader.expectDone();
-  leader.acknowledged(3, 1);
-  leader.expectDone(...committed(1));
+  leader.drainEffects();
+  leader.processAck(1, 1);
+  leader.expectEffects();
+  leader.processAck(3, 1);
+  leader.expectEffects(...committed(1));
   attempt.equal(leader.pending, [], 'the outstanding proposals');
 });
 
 unit({ gap: '17.3', name: 'one ACK can commit several proposals', invariant: IN_ORDER }, (attempt) => {
   const leader = leaderOf(attempt);
   for (const counter of [1, 2, 3]) leader.propose(counter);
-  leader.take();
-  leader.acknowledged(1, 3);
-  leader.acknowledged(2, 2);
-  leader.expectDone(...committed(1, 2));
+  leader.drainEffects();
+  leader.processAck(1, 3);
+  leader.processAck(2, 2);
+  leader.expectEffects(...committed(1, 2));
   attempt.equal(leader.pending, [3], 'the outstanding proposals');
 });
 
 unit({ gap: '17.3', name: 'nothing is committed twice', invariant: IN_ORDER }, (attempt) => {
   const leader = leaderOf(attempt);
   leader.propose(1);
-  for (const server of [1, 2]) leader.acknowledged(server, 1);
-  leader.take();
-  for (const server of [3, 2]) leader.acknowledged(server, 1);
-  leader.expectDone();
+  for (const server of [1, 2]) leader.processAck(server, 1);
+  leader.drainEffects();
+  for (const server of [3, 2]) leader.processAck(server, 1);
+  leader.expectEffects();
 });
 
 // ---------------------------------------------------------------------------------- 17.4 followers join and leave
 
-unit({ gap: '17.4', name: 'a new follower receives the outstanding proposals', invariant: ALL_HEAR }, (attempt) => {
+unit({ gap: '17.4', name: 'a new follower receives the outstanding proposals', invariant: ALL_RECEIVE }, (attempt) => {
   const leader = leaderOf(attempt);
   for (const counter of [1, 2, 3]) leader.propose(counter);
-  for (const server of [1, 2]) leader.acknowledged(server, 1);
-  leader.take();
-  leader.proposeTo();
-  leader.expectDone('it is sent PROPOSAL 2 with its bytes', 'it is sent PROPOSAL 3 with its bytes');
+  for (const server of [1, 2]) leader.processAck(server, 1);
+  leader.drainEffects();
+  leader.sendOutstandingProposals();
+  leader.expectEffects('it is sent PROPOSAL 2 with its bytes', 'it is sent PROPOSAL 3 with its bytes');
 });
 
-unit({ gap: '17.4', name: 'the ACKs of a disconnected follower no longer count', invariant: ON_DISK }, (attempt) => {
+unit({ gap: '17.4', name: 'the ACKs of a disconnected follower no longer count', invariant: DURABLE }, (attempt) => {
   const leader = leaderOf(attempt);
   leader.propose(1);
-  leader.acknowledged(2, 1);
-  leader.take();
-  leader.forget(2);
-  leader.acknowledged(1, 1);
-  leader.expectDone();
-  leader.acknowledged(2, 1);
-  leader.expectDone(...committed(1));
+  leader.processAck(2, 1);
+  leader.drainEffects();
+  leader.removeLearner(2);
+  leader.processAck(1, 1);
+  leader.expectEffects();
+  leader.processAck(2, 1);
+  leader.expectEffects(...committed(1));
 });
 
 // -------------------------------------------------------------------------------- 17.5 the read barrier
 
 unit({ gap: '17.5', name: 'a sync waits for a quorum to reply to its heartbeat', invariant: UP_TO_DATE }, (attempt) => {
   const leader = leaderOf(attempt, 5);
-  leader.whenInStep('alice');
-  leader.expectDone('followers are sent PING heartbeat 1');
-  leader.answered(2, 1);
-  leader.expectDone();
-  leader.answered(3, 1);
-  leader.expectDone('the sync of alice completes');
+  leader.readBarrier('alice');
+  leader.expectEffects('followers are sent PING heartbeat 1');
+  leader.replyToHeartbeat(2, 1);
+  leader.expectEffects();
+  leader.replyToHeartbeat(3, 1);
+  leader.expectEffects('the sync of alice completes');
 });
 
 unit({ gap: '17.5', name: 'a reply to an earlier heartbeat does not count', invariant: UP_TO_DATE }, (attempt) => {
   const leader = leaderOf(attempt);
-  for (const name of ['alice', 'bob']) leader.whenInStep(name);
-  leader.take();
-  leader.answered(2, 1);
-  leader.expectDone('the sync of alice completes');
-  leader.answered(2, 2);
-  leader.expectDone('the sync of bob completes');
+  for (const name of ['alice', 'bob']) leader.readBarrier(name);
+  leader.drainEffects();
+  leader.replyToHeartbeat(2, 1);
+  leader.expectEffects('the sync of alice completes');
+  leader.replyToHeartbeat(2, 2);
+  leader.expectEffects('the sync of bob completes');
 });
 
 unit({ gap: '17.5', name: 'a sync waits for the outstanding proposals', invariant: UP_TO_DATE }, (attempt) => {
   const leader = leaderOf(attempt);
   leader.propose(1);
-  leader.whenInStep('alice');
-  leader.take();
-  leader.answered(2, 1);
-  leader.expectDone();
-  for (const server of [1, 2]) leader.acknowledged(server, 1);
-  leader.expectDone(...committed(1), 'the sync of alice completes');
+  leader.readBarrier('alice');
+  leader.drainEffects();
+  leader.replyToHeartbeat(2, 1);
+  leader.expectEffects();
+  for (const server of [1, 2]) leader.processAck(server, 1);
+  leader.expectEffects(...committed(1), 'the sync of alice completes');
 });
 
 unit({ gap: '17.5', name: 'a sole voter needs no reply', invariant: UP_TO_DATE }, (attempt) => {
   const leader = leaderOf(attempt, 1);
-  leader.whenInStep('alice');
-  leader.expectDone('followers are sent PING heartbeat 1', 'the sync of alice completes');
+  leader.readBarrier('alice');
+  leader.expectEffects('followers are sent PING heartbeat 1', 'the sync of alice completes');
 });
 
 unit({ gap: '17.5', name: 'a reply to an ordinary PING does not count', invariant: UP_TO_DATE }, (attempt) => {
   const leader = leaderOf(attempt);
-  leader.whenInStep('alice');
-  leader.take();
-  leader.pinged(2, 0);
-  leader.expectDone();
+  leader.readBarrier('alice');
+  leader.drainEffects();
+  leader.replyToPing(2, 0);
+  leader.expectEffects();
 });
 
 // ----------------------------------------------------------------------------------- simulated ensembles
@@ -184,18 +187,18 @@ simulated(
 );
 
 simulated(
-  { gap: '17.2', name: 'an acknowledged write survives a failover', invariant: ON_DISK, points: 2, seeds: 6 },
+  { gap: '17.2', name: 'an acknowledged write survives a failover', invariant: DURABLE, points: 2, seeds: 6 },
   (attempt) =>
     expectGuaranteesHoldInShortRun(attempt, { faults: ['crash the leader', 'isolate the leader', 'power loss'] }),
 );
 
 simulated(
-  { gap: '17.4', name: 'followers leave and rejoin while clients write', invariant: ALL_HEAR, points: 2, seeds: 6 },
+  { gap: '17.4', name: 'followers leave and rejoin while clients write', invariant: ALL_RECEIVE, points: 2, seeds: 6 },
   (attempt) => expectGuaranteesHoldInShortRun(attempt, { faults: ['crash', 'break connections', 'slow disk'] }),
 );
 
 /** Makes a server abandon leader 5, which notices only late. */
-function hearsNothingAndIsHeardLate(server: number): EnsembleFault[] {
+function staleLeaderFaults(server: number): EnsembleFault[] {
   return [
     { kind: 'slow link', from: server, to: 5, latencyMs: 1100, atMs: 2000, forMs: 6000 },
     { kind: 'one-way partition', from: 5, to: server, atMs: 2500, forMs: 5500 },
@@ -211,7 +214,7 @@ simulated(
     seeds: 4,
   },
   (attempt) => {
-    const script = [2, 3, 4].flatMap(hearsNothingAndIsHeardLate);
+    const script = [2, 3, 4].flatMap(staleLeaderFaults);
     return expectGuaranteesHoldInShortRun(attempt, { participants: 5, observers: 0, clients: 2, script });
   },
 );
@@ -229,6 +232,6 @@ simulated(
 );
 
 compared(
-  { gap: '17.5', name: 'any sequence of ACKs, syncs and pings', invariant: AS_PROMISED, points: 2 },
-  PROPOSALS_GAME,
+  { gap: '17.5', name: 'any sequence of ACKs, syncs and pings', invariant: CONTRACT, points: 2 },
+  PROPOSALS_COMPARISON,
 );

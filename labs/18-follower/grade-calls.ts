@@ -1,6 +1,6 @@
 /** Random sequences of client requests and leader packets on a follower. */
 import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
-import { type FollowerModule, FollowerUnderTest, type Wish } from './grade-follower.js';
+import { type ClientAction, type FollowerModule, FollowerUnderTest } from './grade-follower.js';
 
 const GAPS = {
   asks: '18.1',
@@ -20,79 +20,79 @@ const REQUESTS = ['asks', 'asks', 'answers'] as const;
 const SESSIONS = ['comesBack', 'revalidates', 'touch', 'drainTouchedSessions'] as const;
 /** The last two have sessions from other servers. */
 const NAMES = ['alice', 'bob', 'carol', 'dave'];
-const WISHES: readonly Wish[] = ['reads', 'reads', 'writes', 'writes', 'syncs', 'leaves'];
+const ACTIONS: readonly ClientAction[] = ['reads', 'reads', 'writes', 'writes', 'syncs', 'leaves'];
 
 interface Step {
   readonly call: keyof typeof GAPS;
   readonly name: string;
-  readonly wish: Wish;
+  readonly action: ClientAction;
   readonly timeoutMs: number;
   readonly isOpen: boolean;
   readonly xid: number;
 }
 
-class Table {
+class Fixture {
   readonly follower: FollowerUnderTest;
   /** Clients that have closed their session. */
   private readonly left = new Set<string>();
 
   constructor(follower: FollowerUnderTest) {
     this.follower = follower;
-    for (const name of ['alice', 'bob']) follower.begins(name);
+    for (const name of ['alice', 'bob']) follower.openSession(name);
   }
 
-  play({ call, name, wish, timeoutMs, isOpen, xid }: Step): unknown {
+  apply({ call, name, action, timeoutMs, isOpen, xid }: Step): unknown {
     const { follower, left } = this;
     const isHere = follower.isHere(name) && !left.has(name);
     switch (call) {
       case 'asks':
         if (!isHere) return undefined;
-        if (wish === 'leaves') left.add(name);
-        return follower.asks(name, wish);
+        if (action === 'leaves') left.add(name);
+        return follower.submit(name, action);
       case 'answers':
-        return follower.answers();
+        return follower.answerOldest();
       case 'othersWrite':
-        return follower.othersWrite(xid);
+        return follower.commitRemoteWrite(xid);
       case 'expires':
         // Its in-flight requests would fail, which this lab does not cover.
-        return isHere && !follower.isWaiting(name) ? follower.expires(name) : undefined;
+        return isHere && !follower.isWaiting(name) ? follower.expire(name) : undefined;
       case 'writesFromBefore':
-        return isHere ? follower.writesFromBefore(name) : undefined;
+        return isHere ? follower.commitEarlierWrite(name) : undefined;
       case 'comesBack':
-        return left.has(name) ? undefined : follower.comesBack(name, timeoutMs);
+        return left.has(name) ? undefined : follower.resume(name, timeoutMs);
       case 'revalidates': {
         const next = follower.nextToRevalidate;
-        return follower.revalidates(isOpen || (next !== undefined && follower.isHere(next)));
+        return follower.revalidateOldest(isOpen || (next !== undefined && follower.isHere(next)));
       }
       case 'revalidatesAnother':
-        return follower.revalidatesAnother();
+        return follower.revalidateUnknown();
       case 'touch':
         return follower.touch(name);
       case 'drainTouchedSessions':
-        return follower.nextToRevalidate === undefined ? follower.takeTouched() : undefined;
+        return follower.nextToRevalidate === undefined ? follower.drainTouchedSessions() : undefined;
     }
   }
 }
 
-export const FOLLOWER_GAME: ComparisonSpec<FollowerModule, Table, Step> = {
-  setup: (module, attempt) => new Table(new FollowerUnderTest(attempt, module)),
+export const FOLLOWER_COMPARISON: ComparisonSpec<FollowerModule, Fixture, Step> = {
+  setup: (module, attempt) => new Fixture(new FollowerUnderTest(attempt, module)),
   generate: (random) => ({
     call: oneOf(random, oneOf(random, [CALLS, REQUESTS, SESSIONS])),
     name: oneOf(random, NAMES),
-    wish: oneOf(random, WISHES),
+    action: oneOf(random, ACTIONS),
     timeoutMs: oneOf(random, [4000, 6000]),
     isOpen: random.integer(3) > 0,
     xid: 1 + random.integer(3),
   }),
   sequences: 2000,
   gapOf: ({ call }) => GAPS[call],
-  apply: (table, step) => table.play(step),
+  apply: (table, step) => table.apply(step),
   observe: ({ follower }) => ({
-    'the effects': follower.take(),
-    'the sessions that this server knows, with their timeouts': follower.known(),
+    'the effects': follower.drainEffects(),
+    'the sessions that this server knows, with their timeouts': follower.knownSessions(),
   }),
   simplify: (step) => [
     ...(step.name === 'alice' ? [] : [{ ...step, name: 'alice' }]),
-    ...(step.wish === 'reads' ? [] : [{ ...step, wish: 'reads' as const }]),
+    ...(step.action === 'reads' ? [] : [{ ...step, action: 'reads' as const }]),
   ],
 };

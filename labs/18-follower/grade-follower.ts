@@ -31,7 +31,7 @@ export type FollowerModule = typeof import('#18-follower/learner-commit-processo
 /** All clients use this node. */
 const PATH = '/payout';
 const OPERATIONS = { reads: exists, writes: setData, syncs: sync, leaves: closeSession } as const;
-export type Wish = keyof typeof OPERATIONS;
+export type ClientAction = keyof typeof OPERATIONS;
 
 /** A client of the follower. */
 interface Client {
@@ -42,7 +42,7 @@ interface Client {
 }
 
 /** A forwarded request that the leader has not answered yet. */
-interface Asked {
+interface ForwardedRequest {
   readonly session: SessionId;
   readonly xid: number;
   readonly opcode: number;
@@ -55,11 +55,11 @@ export class FollowerUnderTest {
   private readonly clients = new Map<string, Client>();
   private readonly names = new Map<SessionId, string>();
   private readonly closed = new Set<SessionId>();
-  private readonly asked = new Fifo<Asked>();
+  private readonly forwarded = new Fifo<ForwardedRequest>();
   private readonly revalidating: SessionId[] = [];
   private lastZxid = 0x1_0000_0000n;
   private version = 0;
-  private done: string[] = [];
+  private effects: string[] = [];
 
   constructor(attempt: Attempt, { LearnerCommitProcessor }: FollowerModule) {
     this.attempt = attempt;
@@ -78,41 +78,41 @@ export class FollowerUnderTest {
     } as unknown as EnsembleMember;
     const owner = {
       state,
-      closeSessionConnection: (id: SessionId) => this.does(`the connection of ${this.nameOf(id)} is closed`),
+      closeSessionConnection: (id: SessionId) => this.recordEffect(`the connection of ${this.nameOf(id)} is closed`),
       onBatchDone: () => {},
       fail: (error: unknown) => {
         throw error;
       },
     };
-    const leader = { id: serverId(3n), send: (packet: Uint8Array) => this.hear(Buffer.from(packet)) };
+    const leader = { id: serverId(3n), send: (packet: Uint8Array) => this.onPacket(Buffer.from(packet)) };
     this.chain = new LearnerCommitProcessor('follower', member, owner, leader);
   }
 
   // ------------------------------------------------------------------------------------------- clients
 
   /** Opens a session on this follower. */
-  begins(name: string): void {
+  openSession(name: string): void {
     this.add(name, this.chain.newSession(4000));
   }
 
   /** Submits a request with the client's next xid. */
-  asks(name: string, wish: Wish): void {
+  submit(name: string, action: ClientAction): void {
     const client = this.clients.get(name);
     if (client === undefined) throw new Error(`${name} has no session here`);
     const xid = ++client.lastXid;
-    this.attempt.record(`${name} ${wish} (request ${xid})`);
-    const record = wish === 'writes' ? setDataRequest(PATH, '') : { path: PATH, watch: false };
-    const request = newRequest(client.session, OPERATIONS[wish], record, { requester: client.requester, xid });
-    this.chain.submit({ ...request, awaitsCommit: wish !== 'reads' });
+    this.attempt.record(`${name} ${action} (request ${xid})`);
+    const record = action === 'writes' ? setDataRequest(PATH, '') : { path: PATH, watch: false };
+    const request = newRequest(client.session, OPERATIONS[action], record, { requester: client.requester, xid });
+    this.chain.submit({ ...request, awaitsCommit: action !== 'reads' });
   }
 
   /** A client reconnects with an existing session, from this server or another. */
-  comesBack(name: string, timeoutMs: number): void {
-    const session = this.chain.findSession(this.clients.get(name)?.session.id ?? strangerId(name));
+  resume(name: string, timeoutMs: number): void {
+    const session = this.chain.findSession(this.clients.get(name)?.session.id ?? remoteSessionId(name));
     this.names.set(session.id, name);
     this.attempt.record(`resume(the session of ${name}, ${timeoutMs})`);
     this.chain.resume(session, timeoutMs, (isOpen) => {
-      this.does(`${name} ${isOpen ? 'resumes its session' : 'learns that its session has expired'}`);
+      this.recordEffect(`${name} ${isOpen ? 'resumes its session' : 'learns that its session has expired'}`);
       if (isOpen && !this.clients.has(name)) this.add(name, session);
     });
   }
@@ -130,50 +130,50 @@ export class FollowerUnderTest {
 
   /** Whether the leader has yet to answer a request of this client. */
   isWaiting(name: string): boolean {
-    return this.asked.toArray().some(({ session }) => session === this.clients.get(name)?.session.id);
+    return this.forwarded.toArray().some(({ session }) => session === this.clients.get(name)?.session.id);
   }
 
   // -------------------------------------------------------------------------------------------- leader
 
   /** The leader answers the oldest forwarded request. */
-  answers(): void {
-    const first = this.asked.shift();
+  answerOldest(): void {
+    const first = this.forwarded.shift();
     if (first === undefined) return;
     const { session, xid, opcode } = first;
     if (opcode === OpCode.sync) {
       this.attempt.record('onSyncReply()');
       this.chain.onSyncReply();
-    } else this.commits(session, xid, opcode === OpCode.closeSession);
+    } else this.commit(session, xid, opcode === OpCode.closeSession);
   }
 
   /** Commits a write from another server's client, whose xid may equal that of a local request. */
-  othersWrite(xid: number): void {
-    this.commits(strangerId('a remote client'), xid, false);
+  commitRemoteWrite(xid: number): void {
+    this.commit(remoteSessionId('a remote client'), xid, false);
   }
 
   /** Commits a write that the client sent to another server before it moved here. */
-  writesFromBefore(name: string): void {
+  commitEarlierWrite(name: string): void {
     const client = this.clients.get(name);
-    if (client) this.commits(client.session.id, 1000, false);
+    if (client) this.commit(client.session.id, 1000, false);
   }
 
   /** Commits the expiry of a session, which no client requested. */
-  expires(name: string): void {
+  expire(name: string): void {
     const client = this.clients.get(name);
-    if (client) this.commits(client.session.id, 0, true);
+    if (client) this.commit(client.session.id, 0, true);
   }
 
   /** Delivers a REVALIDATE reply that matches no pending revalidation. */
-  revalidatesAnother(): void {
-    this.revalidated(strangerId('a remote client'), true);
+  revalidateUnknown(): void {
+    this.deliverRevalidation(remoteSessionId('a remote client'), true);
   }
 
-  revalidates(isOpen: boolean): void {
+  revalidateOldest(isOpen: boolean): void {
     const id = this.revalidating.shift();
-    if (id !== undefined) this.revalidated(id, isOpen);
+    if (id !== undefined) this.deliverRevalidation(id, isOpen);
   }
 
-  private revalidated(id: SessionId, isOpen: boolean): void {
+  private deliverRevalidation(id: SessionId, isOpen: boolean): void {
     this.attempt.record(`onRevalidateReply(the session of ${this.nameOf(id)}, ${isOpen})`);
     const archive = new BinaryOutputArchive(9);
     archive.writeLong(id);
@@ -182,7 +182,7 @@ export class FollowerUnderTest {
   }
 
   /** Omits closed sessions, which the answer may report or not, because the leader ignores them. */
-  takeTouched(): string[] {
+  drainTouchedSessions(): string[] {
     this.attempt.record('drainTouchedSessions()');
     const archive = new BinaryInputArchive(this.chain.drainTouchedSessions());
     const heard: string[] = [];
@@ -196,21 +196,21 @@ export class FollowerUnderTest {
   // --------------------------------------------------------------------------------------- effects
 
   /** Returns and clears the recorded effects. */
-  take(): string[] {
-    const { done } = this;
-    this.done = [];
-    return done;
+  drainEffects(): string[] {
+    const { effects } = this;
+    this.effects = [];
+    return effects;
   }
 
-  expectDone(...expected: string[]): void {
-    this.attempt.equal(this.take(), expected, 'the effects');
+  expectEffects(...expected: string[]): void {
+    this.attempt.equal(this.drainEffects(), expected, 'the effects');
   }
 
   /**
    * The timeouts of the sessions that this server knows, except those being revalidated, which the contract leaves
    * open.
    */
-  known(): Record<string, number> {
+  knownSessions(): Record<string, number> {
     const sure = [...this.names].filter(([id]) => !this.revalidating.includes(id));
     const timeouts = sure.map(([id, name]) => [name, this.chain.findSession(id).timeoutMs] as const);
     return Object.fromEntries(timeouts.filter(([, timeoutMs]) => timeoutMs > 0).sort());
@@ -222,7 +222,7 @@ export class FollowerUnderTest {
     return first === undefined ? undefined : this.nameOf(first);
   }
 
-  private commits(session: SessionId, xid: number, isEnd: boolean): void {
+  private commit(session: SessionId, xid: number, isEnd: boolean): void {
     this.lastZxid++;
     const body: TxnBody = isEnd
       ? { type: OpCode.closeSession, record: { paths2Delete: [] } }
@@ -237,7 +237,7 @@ export class FollowerUnderTest {
   }
 
   private add(name: string, session: Session): void {
-    const requester = new TellingRequester((what) => this.does(`${name} ${what}`));
+    const requester = new RecordingRequester((what) => this.recordEffect(`${name} ${what}`));
     this.clients.set(name, { name, session, requester, lastXid: 0 });
     this.names.set(session.id, name);
   }
@@ -246,37 +246,37 @@ export class FollowerUnderTest {
     return this.names.get(id) ?? 'a remote client';
   }
 
-  private does(what: string): void {
-    this.done.push(what);
+  private recordEffect(what: string): void {
+    this.effects.push(what);
   }
 
   /** Records a packet for the leader. */
-  private hear(packet: Buffer): void {
+  private onPacket(packet: Buffer): void {
     const { type, data } = QuorumPacket.read(new BinaryInputArchive(packet));
     const archive = new BinaryInputArchive(data ?? Buffer.alloc(0));
     const session = sessionId(archive.readLong());
     if (type === PacketType.revalidate) {
       this.revalidating.push(session);
-      this.does(`revalidates the session of ${this.nameOf(session)}, ${archive.readInt()} ms`);
+      this.recordEffect(`revalidates the session of ${this.nameOf(session)}, ${archive.readInt()} ms`);
       return;
     }
     const [xid, opcode] = [archive.readInt(), archive.readInt()];
-    this.asked.push({ session, xid, opcode });
-    this.does(`forwards ${opCodeName(opcode)}, request ${xid} of ${this.nameOf(session)}`);
+    this.forwarded.push({ session, xid, opcode });
+    this.recordEffect(`forwards ${opCodeName(opcode)}, request ${xid} of ${this.nameOf(session)}`);
   }
 }
 
 /** The id of a session that another server created. */
-const strangerId = (name: string): SessionId =>
+const remoteSessionId = (name: string): SessionId =>
   sessionId(0x200_0000_0000_0000n + BigInt([...name].reduce((sum, letter) => sum + letter.charCodeAt(0), 0)));
 
 /** Reports the replies that its client receives. */
-class TellingRequester extends TestRequester {
-  private readonly tell: (what: string) => void;
+class RecordingRequester extends TestRequester {
+  private readonly report: (what: string) => void;
 
-  constructor(tell: (what: string) => void) {
+  constructor(report: (what: string) => void) {
     super();
-    this.tell = tell;
+    this.report = report;
   }
 
   override endReply(last: Zxid, error: ErrorCode): void {
@@ -284,10 +284,10 @@ class TellingRequester extends TestRequester {
     const { xid, body } = this.replies.at(-1) as (typeof this.replies)[0];
     const isStat = error === 0 && body.length > 60;
     const found = isStat ? `: version ${ExistsResponse.read(new BinaryInputArchive(body)).stat.version}` : '';
-    this.tell(`gets the reply to request ${xid}${found}`);
+    this.report(`gets the reply to request ${xid}${found}`);
   }
 
   override closeAfterReplies(): void {
-    this.tell('is disconnected after its replies');
+    this.report('is disconnected after its replies');
   }
 }

@@ -16,9 +16,9 @@ export default [
     limit: 1.4,
     prepare: (size) => () => {
       const follower = new FollowerUnderTest(new SilentAttempt(), learners);
-      follower.begins('alice');
-      for (let i = 0; i < size; i++) follower.asks('alice', 'writes');
-      for (let i = 0; i < size; i++) follower.answers();
+      follower.openSession('alice');
+      for (let i = 0; i < size; i++) follower.submit('alice', 'writes');
+      for (let i = 0; i < size; i++) follower.answerOldest();
     },
   }),
 ];

@@ -24,7 +24,7 @@ interface Step {
   readonly ensemble: Ensemble;
 }
 
-class Table {
+class Fixture {
   private readonly module: ObserverModule;
   readonly observer: ObserverUnderTest;
   private next = 1;
@@ -34,19 +34,19 @@ class Table {
     this.observer = observer;
   }
 
-  play({ call, ahead, isLong, packet, ensemble }: Step): unknown {
+  apply({ call, ahead, isLong, packet, ensemble }: Step): unknown {
     const { observer } = this;
     const count = this.next + ahead;
     const brings = call === 'informed' || (call === 'take' && packet === 'inform');
     if (brings && ahead === 0) this.next++;
     if (call === 'masters') return mastersIn(this.module, ensemble);
-    if (call === 'informed') return observer.informed(count, isLong);
-    return call === 'take' ? observer.hears(packet, count) : observer.reachesDisk();
+    if (call === 'informed') return observer.processInform(count, isLong);
+    return call === 'take' ? observer.processPacket(packet, count) : observer.completeLogWrite();
   }
 }
 
-export const OBSERVER_GAME: ComparisonSpec<ObserverModule, Table, Step> = {
-  setup: (module, attempt) => new Table(module, new ObserverUnderTest(attempt, module)),
+export const OBSERVER_COMPARISON: ComparisonSpec<ObserverModule, Fixture, Step> = {
+  setup: (module, attempt) => new Fixture(module, new ObserverUnderTest(attempt, module)),
   generate: (random) => ({
     call: oneOf(random, CALLS),
     ahead: oneOf(random, [0, 0, 0, 0, 0, 0, 0, 0, -1, -1, -2, 1]),
@@ -63,8 +63,8 @@ export const OBSERVER_GAME: ComparisonSpec<ObserverModule, Table, Step> = {
   }),
   sequences: 2000,
   gapOf: ({ call, packet }) => (call === 'take' && packet === 'inform' ? '19.2' : GAPS[call]),
-  apply: (table, step) => table.play(step),
-  observe: ({ observer }) => ({ 'the effects': observer.take() }),
+  apply: (table, step) => table.apply(step),
+  observe: ({ observer }) => ({ 'the effects': observer.drainEffects() }),
   simplify: (step) => [
     ...(step.isLong ? [{ ...step, isLong: false }] : []),
     ...(step.ahead === 0 ? [] : [{ ...step, ahead: 0 }]),

@@ -20,8 +20,8 @@ export type PacketName = keyof typeof PacketType;
 const EPOCH = 1n << 32n;
 /** The counter of the observer's last transaction at the start. */
 const FIRST = 5;
-export const HALF_OF_WHAT_MAY_WAIT = 0x200_0000;
-const LONG = Buffer.alloc(HALF_OF_WHAT_MAY_WAIT);
+export const HALF_BACKLOG_BYTES = 0x200_0000;
+const LONG = Buffer.alloc(HALF_BACKLOG_BYTES);
 
 /** The first eight bytes of an INFORMANDACTIVATE are the designated leader. */
 const PAYLOADS: Partial<Record<PacketName, string>> = { revalidate: 'alice', informAndActivate: '12345678txn' };
@@ -32,90 +32,88 @@ const nameOf = (number: bigint): string => `transaction ${number - EPOCH}`;
 export class ObserverUnderTest {
   private readonly attempt: Attempt;
   private readonly observer: Observer;
-  private readonly onTheWay: { readonly zxid: ReturnType<typeof zxid>; readonly bytes: Buffer }[] = [];
-  private done: string[] = [];
-  private isOver = false;
+  private readonly unsynced: { readonly zxid: ReturnType<typeof zxid>; readonly bytes: Buffer }[] = [];
+  private effects: string[] = [];
+  private hasThrown = false;
 
   constructor(attempt: Attempt, { Observer }: ObserverModule) {
     this.attempt = attempt;
-    const place = {
+    const context = {
       chain: {
-        commit: ({ zxid: number }: { zxid: bigint }) => this.does(`${nameOf(number)} is applied`),
+        commit: ({ zxid: number }: { zxid: bigint }) => this.recordEffect(`${nameOf(number)} is applied`),
         drainTouchedSessions: () => Buffer.from('alice and bob'),
-        onRevalidateReply: (data: Buffer) => this.does(`the commit processor gets a revalidation for ${data}`),
-        onSyncReply: () => this.does('the commit processor gets a sync reply'),
+        onRevalidateReply: (data: Buffer) => this.recordEffect(`the commit processor gets a revalidation for ${data}`),
+        onSyncReply: () => this.recordEffect('the commit processor gets a sync reply'),
       },
       log: {
-        add: (txn: (typeof this.onTheWay)[0]) => {
-          this.onTheWay.push(txn);
-          this.does(`${nameOf(txn.zxid)} is logged`);
+        add: (txn: (typeof this.unsynced)[0]) => {
+          this.unsynced.push(txn);
+          this.recordEffect(`${nameOf(txn.zxid)} is logged`);
         },
       },
       upstream: {
-        channel: { send: (packet: Uint8Array) => this.does(`it sends ${textOf(packet)}`) },
+        channel: { send: (packet: Uint8Array) => this.recordEffect(`it sends ${formatPacket(packet)}`) },
         pendingTxns: new PendingTxns(numbered(0)),
-        reconfig: { onInform: () => this.does('the new configuration is activated') },
+        reconfig: { onInform: () => this.recordEffect('the new configuration is activated') },
       },
     };
     // Only the parts of the context that an observer uses.
-    this.observer = new Observer(place as unknown as LearnerContext);
+    this.observer = new Observer(context as unknown as LearnerContext);
   }
 
   /**
    * Delivers an INFORM.
    * @param count 1 for the first transaction that the observer lacks
    */
-  informed(count: number, isLong = false): void {
+  processInform(count: number, isLong = false): void {
     const txn = { zxid: numbered(count), bytes: isLong ? LONG : Buffer.from('txn') };
-    this.plays(`processInform(${nameOf(txn.zxid)}${isLong ? ', which is 32 MiB long' : ''})`, () =>
+    this.call(`processInform(${nameOf(txn.zxid)}${isLong ? ', which is 32 MiB long' : ''})`, () =>
       this.observer.processInform(txn),
     );
   }
 
   /** Completes the oldest pending log write. */
-  reachesDisk(): void {
-    const txn = this.onTheWay.shift();
-    if (txn) this.plays(`onLogged(${nameOf(txn.zxid)})`, () => this.observer.onLogged(txn));
+  completeLogWrite(): void {
+    const txn = this.unsynced.shift();
+    if (txn) this.call(`onLogged(${nameOf(txn.zxid)})`, () => this.observer.onLogged(txn));
   }
 
-  hears(name: PacketName, count: number): void {
+  processPacket(name: PacketName, count: number): void {
     const data = Buffer.from(PAYLOADS[name] ?? 'txn');
     const packet = { type: PacketType[name], zxid: numbered(count), data, authinfo: null };
-    this.plays(`processPacket(${name.toUpperCase()} ${nameOf(packet.zxid)})`, () =>
-      this.observer.processPacket(packet),
-    );
+    this.call(`processPacket(${name.toUpperCase()} ${nameOf(packet.zxid)})`, () => this.observer.processPacket(packet));
   }
 
   /** Returns and clears the recorded effects. */
-  take(): string[] {
-    const { done } = this;
-    this.done = [];
-    return done;
+  drainEffects(): string[] {
+    const { effects } = this;
+    this.effects = [];
+    return effects;
   }
 
-  expectDone(...expected: string[]): void {
-    this.attempt.equal(this.take(), expected, 'the effects');
+  expectEffects(...expected: string[]): void {
+    this.attempt.equal(this.drainEffects(), expected, 'the effects');
   }
 
-  private plays(what: string, run: () => void): void {
-    if (this.isOver) return;
+  private call(what: string, run: () => void): void {
+    if (this.hasThrown) return;
     this.attempt.record(what);
     try {
       run();
     } catch (error) {
-      if (error instanceof OutOfOrderError) this.does('throws OutOfOrderError');
-      else if (error instanceof ChannelError) this.does('throws ChannelError');
+      if (error instanceof OutOfOrderError) this.recordEffect('throws OutOfOrderError');
+      else if (error instanceof ChannelError) this.recordEffect('throws ChannelError');
       else throw error;
-      this.isOver = true;
+      this.hasThrown = true;
     }
   }
 
-  private does(what: string): void {
-    this.done.push(what);
+  private recordEffect(what: string): void {
+    this.effects.push(what);
   }
 }
 
-function textOf(bytes: Uint8Array): string {
+function formatPacket(bytes: Uint8Array): string {
   const { type, zxid: number, data } = QuorumPacket.read(new BinaryInputArchive(Buffer.from(bytes)));
   const name = Object.entries(PacketType).find(([, value]) => value === type)?.[0] ?? `type ${type}`;
   return `${name.toUpperCase()} ${nameOf(number)}${data?.length ? `, with ${data}` : ''}`;

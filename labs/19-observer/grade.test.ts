@@ -4,12 +4,12 @@ import type { Attempt } from '../runner/checks/attempt.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { expectGuaranteesHoldInShortRun } from '../runner/checks/ensemble-checks.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
-import { OBSERVER_GAME } from './grade-calls.js';
+import { OBSERVER_COMPARISON } from './grade-calls.js';
 import { type Ensemble, mastersIn, ObserverUnderTest } from './grade-observer.js';
 
-const AS_PROMISED = 'Each method meets the contract in its doc comment.';
-const SPARED = 'Observers connect to the leader only if no follower can serve them.';
-const TOLD = 'An observer only learns of commits. No write waits for it, and it does not wait for its disk.';
+const CONTRACT = 'Each method meets the contract in its doc comment.';
+const FOLLOWERS_FIRST = 'Observers connect to the leader only if no follower can serve them.';
+const NON_BLOCKING = 'An observer only learns of commits. No write waits for it, and it does not wait for its disk.';
 const ONE_HISTORY = 'An observer applies each committed transaction once, in zxid order.';
 const ALIVE = 'A session stays open as long as its client contacts any server.';
 
@@ -24,13 +24,13 @@ function mastersOf(attempt: Attempt, ensemble: Ensemble): ReturnType<typeof mast
 // ------------------------------------------------------------------------------------ 19.1 choose an observer master
 
 unit(
-  { gap: '19.1', name: 'without observerMasterPort, the leader is the only master', invariant: SPARED },
+  { gap: '19.1', name: 'without observerMasterPort, the leader is the only master', invariant: FOLLOWERS_FIRST },
   (attempt) => {
     attempt.equal(mastersOf(attempt, THREE), { followers: [], leader: ['zoo3:2888'] });
   },
 );
 
-unit({ gap: '19.1', name: 'followers come first, and the leader last', invariant: SPARED }, (attempt) => {
+unit({ gap: '19.1', name: 'followers come first, and the leader last', invariant: FOLLOWERS_FIRST }, (attempt) => {
   const { followers, leader } = mastersOf(attempt, { ...THREE, port: 2191 });
   attempt.equal(followers, ['zoo1:2191', 'zoo2:2191'], 'the followers, in any order');
   attempt.equal(
@@ -40,85 +40,94 @@ unit({ gap: '19.1', name: 'followers come first, and the leader last', invariant
   );
 });
 
-unit({ gap: '19.1', name: 'an observer waits before it connects to the leader', invariant: SPARED }, (attempt) => {
-  const hasty = { ...THREE, reconnectDelayMs: 300 };
-  attempt.record(
-    'the random source returns its maximum; observerReconnectDelayMs is 300, and syncLimit is 5 ticks of 2 s',
-  );
-  attempt.equal(mastersOf(attempt, hasty).leader, ['zoo3:2888 after 299 ms'], 'the leader');
-  attempt.equal(mastersOf(attempt, { ...hasty, port: 2191 }).leader, ['zoo3:2888 after 10299 ms'], 'the leader');
-});
+unit(
+  { gap: '19.1', name: 'an observer waits before it connects to the leader', invariant: FOLLOWERS_FIRST },
+  (attempt) => {
+    const withDelay = { ...THREE, reconnectDelayMs: 300 };
+    attempt.record(
+      'the random source returns its maximum; observerReconnectDelayMs is 300, and syncLimit is 5 ticks of 2 s',
+    );
+    attempt.equal(mastersOf(attempt, withDelay).leader, ['zoo3:2888 after 299 ms'], 'the leader');
+    attempt.equal(mastersOf(attempt, { ...withDelay, port: 2191 }).leader, ['zoo3:2888 after 10299 ms'], 'the leader');
+  },
+);
 
 // ----------------------------------------------------------------------------------- 19.2 apply an INFORM
 
-unit({ gap: '19.2', name: 'a transaction is applied without waiting for the disk', invariant: TOLD }, (attempt) => {
-  const observer = new ObserverUnderTest(attempt, observers);
-  observer.informed(1);
-  const done = observer.take();
-  attempt.equal(done.includes('transaction 6 is applied'), true, 'whether it is applied');
-});
+unit(
+  { gap: '19.2', name: 'a transaction is applied without waiting for the disk', invariant: NON_BLOCKING },
+  (attempt) => {
+    const observer = new ObserverUnderTest(attempt, observers);
+    observer.processInform(1);
+    const done = observer.drainEffects();
+    attempt.equal(done.includes('transaction 6 is applied'), true, 'whether it is applied');
+  },
+);
 
 unit({ gap: '19.2', name: 'a gap in the zxids is detected', invariant: ONE_HISTORY }, (attempt) => {
   const observer = new ObserverUnderTest(attempt, observers);
-  observer.informed(1);
-  observer.take();
-  observer.informed(3);
-  observer.expectDone('throws OutOfOrderError');
+  observer.processInform(1);
+  observer.drainEffects();
+  observer.processInform(3);
+  observer.expectEffects('throws OutOfOrderError');
 });
 
 unit(
   { gap: '19.2', name: 'a transaction that the snapshot contained is skipped', invariant: ONE_HISTORY },
   (attempt) => {
     const observer = new ObserverUnderTest(attempt, observers);
-    for (const count of [-1, 0]) observer.informed(count);
-    observer.expectDone();
+    for (const count of [-1, 0]) observer.processInform(count);
+    observer.expectEffects();
   },
 );
 
-unit({ gap: '19.2', name: 'the backlog for a slow disk is bounded', invariant: TOLD }, (attempt) => {
+unit({ gap: '19.2', name: 'the backlog for a slow disk is bounded', invariant: NON_BLOCKING }, (attempt) => {
   const observer = new ObserverUnderTest(attempt, observers);
-  for (const count of [1, 2]) observer.informed(count, true);
-  observer.take();
-  observer.informed(3);
-  attempt.equal(observer.take().at(-1), 'throws ChannelError', 'the last effect');
+  for (const count of [1, 2]) observer.processInform(count, true);
+  observer.drainEffects();
+  observer.processInform(3);
+  attempt.equal(observer.drainEffects().at(-1), 'throws ChannelError', 'the last effect');
 });
 
 // ------------------------------------------------------------------- 19.3 dispatch packets
 
-unit({ gap: '19.3', name: 'an observer sends no ACK', invariant: TOLD }, (attempt) => {
+unit({ gap: '19.3', name: 'an observer sends no ACK', invariant: NON_BLOCKING }, (attempt) => {
   const observer = new ObserverUnderTest(attempt, observers);
-  observer.hears('inform', 1);
+  observer.processPacket('inform', 1);
   attempt.equal(
-    observer.take().filter((what) => what.startsWith('it sends')),
+    observer.drainEffects().filter((what) => what.startsWith('it sends')),
     [],
     'the packets sent',
   );
 });
 
-unit({ gap: '19.3', name: 'PROPOSAL and COMMIT are ignored', invariant: TOLD }, (attempt) => {
+unit({ gap: '19.3', name: 'PROPOSAL and COMMIT are ignored', invariant: NON_BLOCKING }, (attempt) => {
   const observer = new ObserverUnderTest(attempt, observers);
-  for (const name of ['proposal', 'commit'] as const) observer.hears(name, 1);
-  observer.expectDone();
+  for (const name of ['proposal', 'commit'] as const) observer.processPacket(name, 1);
+  observer.expectEffects();
 });
 
 unit(
-  { gap: '19.3', name: 'SYNC and REVALIDATE replies reach the commit processor', invariant: AS_PROMISED },
+  { gap: '19.3', name: 'SYNC and REVALIDATE replies reach the commit processor', invariant: CONTRACT },
   (attempt) => {
     const observer = new ObserverUnderTest(attempt, observers);
-    for (const name of ['sync', 'revalidate'] as const) observer.hears(name, 1);
-    observer.expectDone('the commit processor gets a sync reply', 'the commit processor gets a revalidation for alice');
+    for (const name of ['sync', 'revalidate'] as const) observer.processPacket(name, 1);
+    observer.expectEffects(
+      'the commit processor gets a sync reply',
+      'the commit processor gets a revalidation for alice',
+    );
   },
 );
 
-unit({ gap: '19.3', name: 'an unexpected packet closes the connection', invariant: AS_PROMISED }, (attempt) => {
+unit({ gap: '19.3', name: 'an unexpected packet closes the connection', invariant: CONTRACT }, (attempt) => {
   const observer = new ObserverUnderTest(attempt, observers);
-  observer.hears('upToDate', 1);
-  const disconnected = observer.take();
+  observer.processPacket('upToDate', 1);
+  const disconnected = observer.drainEffects();
   attempt.equal(disconnected, ['throws ChannelError'], 'the effects');
 
   const reconfigured = new ObserverUnderTest(attempt, observers);
-  reconfigured.hears('informAndActivate', 1);
-  const done = reconfigured.take();
+  reconfigured.processPacket('informAndActivate', 1);
+  const done = reconfigured.drainEffects();
   // Released starters lack INFORMANDACTIVATE. Disconnecting is also safe, because synchronization then delivers the
   // reconfig.
   if (done.join() === disconnected.join()) return;
@@ -149,7 +158,7 @@ async function observersOfFollowers(attempt: SimulatedAttempt): Promise<Simulate
 }
 
 simulated(
-  { gap: '19.1', name: 'twelve observers spread over two followers', invariant: SPARED, points: 2, seeds: 1 },
+  { gap: '19.1', name: 'twelve observers spread over two followers', invariant: FOLLOWERS_FIRST, points: 2, seeds: 1 },
   async (attempt) => {
     const zoo = await observersOfFollowers(attempt);
     for (const { machine, state } of zoo.members.slice(0, 3)) {
@@ -188,4 +197,4 @@ simulated(
   (attempt) => expectGuaranteesHoldInShortRun(attempt, TWO_OBSERVERS),
 );
 
-compared({ gap: '19.3', name: 'any sequence of packets', invariant: AS_PROMISED, points: 3 }, OBSERVER_GAME);
+compared({ gap: '19.3', name: 'any sequence of packets', invariant: CONTRACT, points: 3 }, OBSERVER_COMPARISON);

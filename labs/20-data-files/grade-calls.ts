@@ -4,7 +4,7 @@ import { TxnLogError } from '#20-data-files/txn-log-error.js';
 import type { NoEntryReason } from '#20-data-files/txn-log-format.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
-import { changed, fileOf, logOf, windowOf } from './grade-logs.js';
+import { fileOf, logOf, overwritten, windowOf } from './grade-logs.js';
 
 type ReaderModule = typeof import('#20-data-files/txn-log-reader.js');
 
@@ -12,8 +12,8 @@ const GAPS = { findEntryEnd: '20.1', classifyLogEnd: '20.2', next: '20.3', end: 
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 
 const ENTRIES = 4;
-const LONGEST_BODY_BYTES = 1000;
-const FOUND: readonly Exclude<NoEntryReason, 'end-of-file'>[] = [
+const MAX_BODY_BYTES = 1000;
+const STOP_REASONS: readonly Exclude<NoEntryReason, 'end-of-file'>[] = [
   'padding',
   'partial-entry',
   'unreasonable-length',
@@ -29,26 +29,26 @@ interface Step {
   /** Whether the last node's data contains a copy of part of the log. */
   readonly hasLogInside: boolean;
   /**
-   * Bytes that overwrite the log, starting `behindBytes` after the start of the entry with index `entry`. May be empty.
+   * Bytes that overwrite the log, starting `corruptionOffsetBytes` after the start of the entry with index `entry`. May be empty.
    */
-  readonly damage: readonly number[];
+  readonly corruption: readonly number[];
   readonly entry: number;
-  readonly behindBytes: number;
+  readonly corruptionOffsetBytes: number;
   /** The file is truncated to this length, or not at all if null. */
-  readonly leftBytes: number | null;
+  readonly truncatedToBytes: number | null;
   readonly maxBodyBytes: number;
   readonly isLastLog: boolean;
   readonly onTornTail: 'cut' | 'error';
   readonly checkPadding: boolean;
-  readonly found: (typeof FOUND)[number];
+  readonly stopReason: (typeof STOP_REASONS)[number];
   readonly tail: (typeof TAILS)[number];
-  readonly lacksSector: boolean;
+  readonly isSectorUnwritten: boolean;
   /** The number of correct header bytes. The rest are zeros or garbage, depending on `headerHasZeros`. */
   readonly headerBytes: number;
   readonly headerHasZeros: boolean;
 }
 
-interface Table {
+interface Context {
   readonly module: ReaderModule;
   readonly attempt: Attempt;
 }
@@ -56,16 +56,16 @@ interface Table {
 const SIMPLEST: Partial<Step> = {
   dataBytes: 20,
   paddingBytes: 0,
-  damage: [],
-  behindBytes: 0,
-  leftBytes: null,
-  maxBodyBytes: LONGEST_BODY_BYTES,
+  corruption: [],
+  corruptionOffsetBytes: 0,
+  truncatedToBytes: null,
+  maxBodyBytes: MAX_BODY_BYTES,
 
   hasLogInside: false,
   isLastLog: false,
   onTornTail: 'error',
   checkPadding: true,
-  lacksSector: false,
+  isSectorUnwritten: false,
   headerBytes: 3,
   headerHasZeros: true,
 };
@@ -73,49 +73,55 @@ const SIMPLEST: Partial<Step> = {
 /**
  * Corruption patterns: none, a single byte, a zero, negative or short length, and runs of zeros up to two sectors long.
  */
-const DAMAGES: readonly (readonly number[])[] = [
+const CORRUPTIONS: readonly (readonly number[])[] = [
   ...[[], [1], [0xff], [0, 0, 0, 0], [0xff, 0xff, 0xff, 0xff], [0, 0, 0, 8]],
   ...[30, 512, 1100].map((length) => new Array<number>(length).fill(0)),
 ];
 
-export const LOG_GAME: ComparisonSpec<ReaderModule, Table, Step> = {
+export const LOG_COMPARISON: ComparisonSpec<ReaderModule, Context, Step> = {
   setup: (module, attempt) => ({ module, attempt }),
   generate: (random) => ({
     call: oneOf(random, CALLS),
     dataBytes: oneOf(random, [20, 20, 700]),
     paddingBytes: oneOf(random, [0, 5, 100]),
     hasLogInside: random.integer(4) === 0,
-    damage: oneOf(random, DAMAGES),
+    corruption: oneOf(random, CORRUPTIONS),
     entry: random.integer(ENTRIES),
     // Targets the checksum, the length, or an arbitrary offset.
-    behindBytes: oneOf(random, [0, 3, 7, 8, 30, 40 + random.integer(900)]),
-    leftBytes: random.integer(3) > 0 ? null : oneOf(random, [0, 16 + random.integer(700), 16 + random.integer(700)]),
-    maxBodyBytes: oneOf(random, [LONGEST_BODY_BYTES, 90]),
+    corruptionOffsetBytes: oneOf(random, [0, 3, 7, 8, 30, 40 + random.integer(900)]),
+    truncatedToBytes:
+      random.integer(3) > 0 ? null : oneOf(random, [0, 16 + random.integer(700), 16 + random.integer(700)]),
+    maxBodyBytes: oneOf(random, [MAX_BODY_BYTES, 90]),
     isLastLog: random.integer(3) > 0,
     onTornTail: oneOf(random, ['cut', 'cut', 'error'] as const),
     checkPadding: random.integer(4) > 0,
-    found: oneOf(random, FOUND),
+    stopReason: oneOf(random, STOP_REASONS),
     tail: oneOf(random, TAILS),
-    lacksSector: random.integer(2) === 0,
+    isSectorUnwritten: random.integer(2) === 0,
     headerBytes: random.integer(17),
     headerHasZeros: random.integer(4) > 0,
   }),
   gapOf: ({ call }) => GAPS[call],
-  apply: (table, step) => (step.call === 'classifyLogEnd' ? playEnding(table, step) : playLog(table, step)),
+  apply: (context, step) =>
+    step.call === 'classifyLogEnd' ? runClassifyLogEnd(context, step) : runLogCall(context, step),
   simplify: simplifyToward(SIMPLEST),
   sequences: 250,
 };
 
-function playEnding({ module, attempt }: Table, { found, tail: kind, onTornTail, lacksSector }: Step): unknown {
-  const mayCut = onTornTail === 'cut';
+function runClassifyLogEnd(
+  { module, attempt }: Context,
+  { stopReason, tail: kind, onTornTail, isSectorUnwritten }: Step,
+): unknown {
+  const mayTruncate = onTornTail === 'cut';
   const tail = kind === 'entries-follow' ? { kind, entryBytes: 500 } : { kind };
-  attempt.record(`classifyLogEnd('${found}', ${kind}, ${mayCut}, () => ${lacksSector})`);
-  return module.classifyLogEnd(found, tail, mayCut, () => lacksSector);
+  attempt.record(`classifyLogEnd('${stopReason}', ${kind}, ${mayTruncate}, () => ${isSectorUnwritten})`);
+  return module.classifyLogEnd(stopReason, tail, mayTruncate, () => isSectorUnwritten);
 }
 
-function playLog({ module, attempt }: Table, step: Step): unknown {
+function runLogCall({ module, attempt }: Context, step: Step): unknown {
   const { call, entry, maxBodyBytes, isLastLog, onTornTail, checkPadding } = step;
-  const { bytes, boundaries } = call === 'header' ? logWithoutHeader(attempt, step) : damagedLog(attempt, step);
+  const { bytes, boundaries } =
+    call === 'header' ? buildLogWithCorruptHeader(attempt, step) : buildCorruptLog(attempt, step);
   if (call === 'findEntryEnd') {
     const startBytes = boundaries[entry] ?? 0;
     attempt.record(`findEntryEnd(window, ${startBytes}, ${maxBodyBytes})`);
@@ -124,53 +130,58 @@ function playLog({ module, attempt }: Table, step: Step): unknown {
   const options = { isLastLog, onTornTail, checkPadding };
   attempt.record(`read the log with ${JSON.stringify(options)}`);
   const read: string[] = [];
-  const place: Record<string, string> = {};
+  const state: Record<string, string> = {};
   const result = resultOf(() => {
     const log = module.readTxnLog(fileOf(bytes), options);
     const endBefore = resultOf(() => log.end);
-    const next = (): string => resultOf(() => asText(log.next()));
+    const next = (): string => resultOf(() => formatEntry(log.next()));
     do read.push(next());
     while (read.at(-1)?.startsWith('transaction') && read.length <= ENTRIES);
     // Call `next` once more after the end or the error.
     read.push(next());
-    for (const field of ['offset', 'lastZxid']) place[field] = String(Reflect.get(log, field));
+    for (const field of ['offset', 'lastZxid']) state[field] = String(Reflect.get(log, field));
     const end = resultOf(() => log.end);
     if (call === 'next') return endBefore === 'no end' || endBefore === end ? 'a log' : 'log.end has changed';
     return `a log that ends with ${end}`;
   });
   if (call !== 'next') return { result, read };
-  return { result, read: read.filter((text) => text.startsWith('transaction')), ...place };
+  return { result, read: read.filter((text) => text.startsWith('transaction')), ...state };
 }
 
-function damagedLog(attempt: Attempt, step: Step): { readonly bytes: Buffer; readonly boundaries: readonly number[] } {
-  const { dataBytes, paddingBytes, hasLogInside, damage, entry, behindBytes } = step;
+function buildCorruptLog(
+  attempt: Attempt,
+  step: Step,
+): { readonly bytes: Buffer; readonly boundaries: readonly number[] } {
+  const { dataBytes, paddingBytes, hasLogInside, corruption, entry, corruptionOffsetBytes } = step;
   // Only header steps truncate the file inside its header.
   const leftBytes =
-    step.call === 'header' && step.leftBytes !== null ? Math.max(0, step.leftBytes - 16) : step.leftBytes;
+    step.call === 'header' && step.truncatedToBytes !== null
+      ? Math.max(0, step.truncatedToBytes - 16)
+      : step.truncatedToBytes;
   const log = logOf(ENTRIES, dataBytes, paddingBytes, hasLogInside);
-  const at = Math.min((log.boundaries[entry] ?? 0) + behindBytes, log.bytes.length);
-  const bytes = changed(log.bytes, at, ...damage).subarray(0, leftBytes ?? log.bytes.length);
+  const at = Math.min((log.boundaries[entry] ?? 0) + corruptionOffsetBytes, log.bytes.length);
+  const bytes = overwritten(log.bytes, at, ...corruption).subarray(0, leftBytes ?? log.bytes.length);
   attempt.record(`a log with entry boundaries at ${log.boundaries.join(', ')}, followed by ${paddingBytes} zeros`);
   if (hasLogInside) attempt.record("the last node's data is a copy of the preceding entries");
-  if (damage.length > 0)
+  if (corruption.length > 0)
     attempt.record(
-      `${damage.length} bytes are overwritten at offset ${at}, starting with ${Buffer.from(damage.slice(0, 8)).toString('hex')}`,
+      `${corruption.length} bytes are overwritten at offset ${at}, starting with ${Buffer.from(corruption.slice(0, 8)).toString('hex')}`,
     );
   if (leftBytes !== null) attempt.record(`the file is truncated to ${bytes.length} bytes`);
   return { bytes, boundaries: log.boundaries };
 }
 
-function logWithoutHeader(attempt: Attempt, step: Step): ReturnType<typeof damagedLog> {
+function buildLogWithCorruptHeader(attempt: Attempt, step: Step): ReturnType<typeof buildCorruptLog> {
   const { headerBytes, headerHasZeros } = step;
-  const { bytes, boundaries } = damagedLog(attempt, step);
+  const { bytes, boundaries } = buildCorruptLog(attempt, step);
   const others = new Array<number>(16 - headerBytes).fill(headerHasZeros ? 0 : 7);
   attempt.record(`the first ${headerBytes} header bytes are correct, and the rest are ${headerHasZeros ? 0 : 7}`);
-  return { bytes: changed(bytes, Math.min(headerBytes, bytes.length), ...others), boundaries };
+  return { bytes: overwritten(bytes, Math.min(headerBytes, bytes.length), ...others), boundaries };
 }
 
 type Entry = ReturnType<ReturnType<ReaderModule['readTxnLog']>['next']>;
 
-const asText = (entry: Entry): string =>
+const formatEntry = (entry: Entry): string =>
   entry === null
     ? 'end of log'
     : `transaction ${entry.transaction.header.zxid} from ${entry.startBytes} to ${entry.endBytes}`;

@@ -20,8 +20,8 @@ export const fileOf = (bytes: Buffer): ByteSource => bufferSource('log.1', bytes
 export const windowOf = (bytes: Buffer): ByteWindow => new ByteWindow(fileOf(bytes));
 
 /** Returns a copy with the given bytes written at offset `at`. */
-export function changed(bytes: Buffer, at: number, ...by: readonly number[]): Buffer {
+export function overwritten(bytes: Buffer, at: number, ...replacement: readonly number[]): Buffer {
   const copy = Buffer.from(bytes);
-  copy.set(by.slice(0, copy.length - at), at);
+  copy.set(replacement.slice(0, copy.length - at), at);
   return copy;
 }

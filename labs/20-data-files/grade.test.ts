@@ -8,65 +8,83 @@ import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
-import { LOG_GAME } from './grade-calls.js';
-import { changed, fileOf, logOf, windowOf } from './grade-logs.js';
+import { LOG_COMPARISON } from './grade-calls.js';
+import { fileOf, logOf, overwritten, windowOf } from './grade-logs.js';
 
-const WHOLE = 'An entry is valid only if it is exactly as it was written.';
-const NO_SMALLER_TRUTH = 'The server recovers every acknowledged write, or reports that it cannot.';
-const STARTS = 'A power loss does not prevent startup.';
-const IN_ORDER = 'The transaction history has no gaps.';
-const AS_PROMISED = 'Each function behaves as its doc comment specifies.';
+const VALID_ENTRIES = 'An entry is valid only if it is exactly as it was written.';
+const NO_SILENT_LOSS = 'The server recovers every acknowledged write, or reports that it cannot.';
+const SURVIVES_POWER_LOSS = 'A power loss does not prevent startup.';
+const NO_GAPS = 'The transaction history has no gaps.';
+const MATCHES_CONTRACT = 'Each function behaves as its doc comment specifies.';
 
 const MAX_BODY_BYTES = 1000;
 
 // ------------------------------------------------------------------------------------------ 20.1 validating an entry
 
-function look(attempt: Attempt, bytes: Buffer, startBytes: number, what: string): ReturnType<typeof findEntryEnd> {
-  attempt.record(`findEntryEnd(window, ${startBytes}, ${MAX_BODY_BYTES}) ${what}`);
+function callFindEntryEnd(
+  attempt: Attempt,
+  bytes: Buffer,
+  startBytes: number,
+  description: string,
+): ReturnType<typeof findEntryEnd> {
+  attempt.record(`findEntryEnd(window, ${startBytes}, ${MAX_BODY_BYTES}) ${description}`);
   return findEntryEnd(windowOf(bytes), startBytes, MAX_BODY_BYTES);
 }
 
-unit({ gap: '20.1', name: 'a valid entry ends after its closing B', invariant: WHOLE }, (attempt) => {
+unit({ gap: '20.1', name: 'a valid entry ends after its closing B', invariant: VALID_ENTRIES }, (attempt) => {
   const { bytes, boundaries } = logOf(2);
   const [first = 0, second = 0, end = 0] = boundaries;
-  attempt.equal(look(attempt, bytes, first, 'for the first entry of two'), second);
-  attempt.equal(look(attempt, bytes, second, 'for the second entry'), end);
+  attempt.equal(callFindEntryEnd(attempt, bytes, first, 'for the first entry of two'), second);
+  attempt.equal(callFindEntryEnd(attempt, bytes, second, 'for the second entry'), end);
 });
 
 unit(
-  { gap: '20.1', name: 'the last entry is followed by padding or the end of the file', invariant: WHOLE },
+  { gap: '20.1', name: 'the last entry is followed by padding or the end of the file', invariant: VALID_ENTRIES },
   (attempt) => {
     const { bytes, boundaries } = logOf(1, 20, 100);
     const end = boundaries[1] ?? 0;
-    attempt.equal(look(attempt, bytes, end, 'where 100 zeros follow'), 'padding');
-    attempt.equal(look(attempt, bytes.subarray(0, end + 12), end, 'where 12 zeros follow'), 'padding');
-    attempt.equal(look(attempt, bytes.subarray(0, end), end, 'where the file ends'), 'end-of-file');
+    attempt.equal(callFindEntryEnd(attempt, bytes, end, 'where 100 zeros follow'), 'padding');
+    attempt.equal(callFindEntryEnd(attempt, bytes.subarray(0, end + 12), end, 'where 12 zeros follow'), 'padding');
+    attempt.equal(callFindEntryEnd(attempt, bytes.subarray(0, end), end, 'where the file ends'), 'end-of-file');
   },
 );
 
-unit({ gap: '20.1', name: 'an incomplete entry is a partial entry', invariant: WHOLE }, (attempt) => {
+unit({ gap: '20.1', name: 'an incomplete entry is a partial entry', invariant: VALID_ENTRIES }, (attempt) => {
   const { bytes, boundaries } = logOf(1);
   const [start = 0, end = 0] = boundaries;
-  attempt.equal(look(attempt, bytes.subarray(0, end - 1), start, 'where the last byte is missing'), 'partial-entry');
-  attempt.equal(look(attempt, bytes.subarray(0, start + 5), start, 'where only 5 bytes remain'), 'partial-entry');
+  attempt.equal(
+    callFindEntryEnd(attempt, bytes.subarray(0, end - 1), start, 'where the last byte is missing'),
+    'partial-entry',
+  );
+  attempt.equal(
+    callFindEntryEnd(attempt, bytes.subarray(0, start + 5), start, 'where only 5 bytes remain'),
+    'partial-entry',
+  );
 });
 
-unit({ gap: '20.1', name: 'a modified body fails the checksum', invariant: WHOLE }, (attempt) => {
+unit({ gap: '20.1', name: 'a modified body fails the checksum', invariant: VALID_ENTRIES }, (attempt) => {
   const { bytes, boundaries } = logOf(1);
   const [start = 0] = boundaries;
   attempt.equal(
-    look(attempt, changed(bytes, start + 40, 1), start, 'where a byte of the body has changed'),
+    callFindEntryEnd(attempt, overwritten(bytes, start + 40, 1), start, 'where a byte of the body has changed'),
     'checksum',
   );
 });
 
 unit(
-  { gap: '20.1', name: 'a length above the limit is rejected, and one at the limit is accepted', invariant: WHOLE },
+  {
+    gap: '20.1',
+    name: 'a length above the limit is rejected, and one at the limit is accepted',
+    invariant: VALID_ENTRIES,
+  },
   (attempt) => {
     const { bytes, boundaries } = logOf(1);
     const [start = 0, end = 0] = boundaries;
-    const long = changed(bytes, start + 8, 0x7f);
-    attempt.equal(look(attempt, long, start, 'where the length is about two billion'), 'unreasonable-length');
+    const long = overwritten(bytes, start + 8, 0x7f);
+    attempt.equal(
+      callFindEntryEnd(attempt, long, start, 'where the length is about two billion'),
+      'unreasonable-length',
+    );
     const bodyBytes = end - start - 13;
     attempt.record(`findEntryEnd(window, ${start}, ${bodyBytes}) for an entry with a body of ${bodyBytes} bytes`);
     attempt.equal(findEntryEnd(windowOf(bytes), start, bodyBytes), end);
@@ -75,25 +93,25 @@ unit(
 
 // ----------------------------------------------------------------------------------- 20.2 end of log or corruption
 
-unit({ gap: '20.2', name: 'a torn write ends the newest log', invariant: STARTS }, (attempt) => {
-  const called = attempt.function('classifyLogEnd', classifyLogEnd);
+unit({ gap: '20.2', name: 'a torn write ends the newest log', invariant: SURVIVES_POWER_LOSS }, (attempt) => {
+  const classify = attempt.function('classifyLogEnd', classifyLogEnd);
   attempt.equal(
-    called('partial-entry', { kind: 'torn' }, true, () => false),
+    classify('partial-entry', { kind: 'torn' }, true, () => false),
     'partial-entry',
   );
   attempt.equal(
-    called('checksum', { kind: 'torn' }, true, () => false),
+    classify('checksum', { kind: 'torn' }, true, () => false),
     'torn-entry',
   );
 });
 
 unit(
-  { gap: '20.2', name: 'an invalid entry followed by a valid one is corruption', invariant: NO_SMALLER_TRUTH },
+  { gap: '20.2', name: 'an invalid entry followed by a valid one is corruption', invariant: NO_SILENT_LOSS },
   (attempt) => {
-    const called = attempt.function('classifyLogEnd', classifyLogEnd);
+    const classify = attempt.function('classifyLogEnd', classifyLogEnd);
     const tail = { kind: 'entries-follow', entryBytes: 500 } as const;
     attempt.equal(
-      called('checksum', tail, false, () => false),
+      classify('checksum', tail, false, () => false),
       null,
     );
   },
@@ -102,7 +120,7 @@ unit(
 // ---------------------------------------------------------------------------------------- 20.3 reading the next entry
 
 unit(
-  { gap: '20.3', name: 'next returns each transaction once, with its byte range', invariant: IN_ORDER },
+  { gap: '20.3', name: 'next returns each transaction once, with its byte range', invariant: NO_GAPS },
   (attempt) => {
     const { bytes, boundaries } = logOf(3);
     const log = readTxnLog(fileOf(bytes));
@@ -121,15 +139,18 @@ unit(
 
 // ------------------------------------------------------------------------------------------ 20.4 classifying the tail
 
-unit({ gap: '20.4', name: 'an intact log ends in padding and needs no truncation', invariant: STARTS }, (attempt) => {
-  const { bytes, boundaries } = logOf(2, 20, 100);
-  const log = readTxnLog(fileOf(bytes), { isLastLog: true, onTornTail: 'cut' });
-  attempt.record('read a log of 2 entries followed by 100 zeros');
-  attempt.equal([...log].length, 2, 'the number of entries read');
-  attempt.equal(log.end, { reason: 'padding', endBytes: boundaries[2] ?? 0, needsTruncation: false }, 'log.end');
-});
+unit(
+  { gap: '20.4', name: 'an intact log ends in padding and needs no truncation', invariant: SURVIVES_POWER_LOSS },
+  (attempt) => {
+    const { bytes, boundaries } = logOf(2, 20, 100);
+    const log = readTxnLog(fileOf(bytes), { isLastLog: true, onTornTail: 'cut' });
+    attempt.record('read a log of 2 entries followed by 100 zeros');
+    attempt.equal([...log].length, 2, 'the number of entries read');
+    attempt.equal(log.end, { reason: 'padding', endBytes: boundaries[2] ?? 0, needsTruncation: false }, 'log.end');
+  },
+);
 
-unit({ gap: '20.4', name: 'a partial entry at the end needs truncation', invariant: NO_SMALLER_TRUTH }, (attempt) => {
+unit({ gap: '20.4', name: 'a partial entry at the end needs truncation', invariant: NO_SILENT_LOSS }, (attempt) => {
   const { bytes, boundaries } = logOf(2);
   const log = readTxnLog(fileOf(bytes.subarray(0, -3)), { isLastLog: true, onTornTail: 'cut' });
   attempt.record('read a log whose second entry lacks its last 3 bytes');
@@ -138,10 +159,10 @@ unit({ gap: '20.4', name: 'a partial entry at the end needs truncation', invaria
 });
 
 unit(
-  { gap: '20.4', name: 'corruption throws an error instead of ending the log', invariant: NO_SMALLER_TRUTH },
+  { gap: '20.4', name: 'corruption throws an error instead of ending the log', invariant: NO_SILENT_LOSS },
   (attempt) => {
     const { bytes, boundaries } = logOf(3);
-    const log = readTxnLog(fileOf(changed(bytes, (boundaries[1] ?? 0) + 40, 1)));
+    const log = readTxnLog(fileOf(overwritten(bytes, (boundaries[1] ?? 0) + 40, 1)));
     attempt.record('read a log of 3 entries with a corrupt byte in the second');
     attempt.throws(() => [...log], TxnLogError, 'reading the log');
   },
@@ -149,17 +170,17 @@ unit(
 
 // ------------------------------------------------------------------------------------------- 20.5 a torn file header
 
-unit({ gap: '20.5', name: 'a log with an unwritten header is empty', invariant: STARTS }, (attempt) => {
+unit({ gap: '20.5', name: 'a log with an unwritten header is empty', invariant: SURVIVES_POWER_LOSS }, (attempt) => {
   const { bytes } = logOf(0);
-  for (const left of [3, 0]) {
-    const file = Buffer.concat([bytes.subarray(0, left), Buffer.alloc(100)]);
-    attempt.record(`the newest log has ${left} bytes of its header, followed by zeros`);
+  for (const headerBytes of [3, 0]) {
+    const file = Buffer.concat([bytes.subarray(0, headerBytes), Buffer.alloc(100)]);
+    attempt.record(`the newest log has ${headerBytes} bytes of its header, followed by zeros`);
     const log = readTxnLog(fileOf(file), { isLastLog: true, onTornTail: 'cut' });
     attempt.equal(log.end, { reason: 'no-header', endBytes: 0, needsTruncation: true }, 'log.end');
   }
 });
 
-unit({ gap: '20.5', name: 'a file with other content is not a log', invariant: NO_SMALLER_TRUTH }, (attempt) => {
+unit({ gap: '20.5', name: 'a file with other content is not a log', invariant: NO_SILENT_LOSS }, (attempt) => {
   attempt.record('the newest log starts with "some other", a zero byte and "file"');
   const read = () =>
     readTxnLog(fileOf(Buffer.from('some other\0file, and more')), { isLastLog: true, onTornTail: 'cut' });
@@ -184,8 +205,8 @@ async function writeUntilCrash(attempt: SimulatedAttempt, zoo: SimulatedServer, 
     }
   };
   // Each client keeps several requests in flight.
-  for (const [who, client] of clients.entries()) {
-    for (let hand = 0; hand < 8; hand++) write(client, `node-${round}-${who}-${hand}`).catch(() => {});
+  for (const [clientIndex, client] of clients.entries()) {
+    for (let writer = 0; writer < 8; writer++) write(client, `node-${round}-${clientIndex}-${writer}`).catch(() => {});
   }
   let eventsLeft = 1 + attempt.random.integer(12);
   const stop = zoo.simulation.onEvent((event) => {
@@ -201,7 +222,7 @@ simulated(
   {
     gap: '20.2',
     name: 'after a power loss, the server starts and has every acknowledged write',
-    invariant: STARTS,
+    invariant: SURVIVES_POWER_LOSS,
     points: 3,
     seeds: 12,
   },
@@ -212,8 +233,8 @@ simulated(
     for (let round = 1; round <= 4; round++) {
       acknowledged.push(...(await writeUntilCrash(attempt, zoo, round)));
       zoo.machine.restart();
-      const refusal = await startOf(zoo);
-      attempt.equal(refusal, null, 'the startup error');
+      const startupError = await tryStart(zoo);
+      attempt.equal(startupError, null, 'the startup error');
       const missing = acknowledged.filter((path) => !zoo.server?.tree.get(path));
       attempt.equal(missing, [], 'the acknowledged nodes that are missing');
     }
@@ -221,7 +242,7 @@ simulated(
 );
 
 /** @returns the message of the `TxnLogError` that prevents startup, or null if the server starts */
-async function startOf(zoo: SimulatedServer): Promise<string | null> {
+async function tryStart(zoo: SimulatedServer): Promise<string | null> {
   try {
     await zoo.settle(zoo.start());
     return null;
@@ -235,7 +256,7 @@ simulated(
   {
     gap: '20.2',
     name: 'a corrupt log never causes silent data loss',
-    invariant: NO_SMALLER_TRUTH,
+    invariant: NO_SILENT_LOSS,
     points: 3,
     seeds: 16,
   },
@@ -249,9 +270,9 @@ simulated(
     for (let i = 0; i < 20; i++) await zoo.settle(alice.create(`/node-${i}`, 'data'));
     zoo.crash();
     zoo.machine.restart();
-    changeBit(attempt, zoo.machine.world.disk, `${zoo.config.dataDir}/version-2`);
-    const refusal = await startOf(zoo);
-    if (refusal !== null) return;
+    flipRandomBit(attempt, zoo.machine.world.disk, `${zoo.config.dataDir}/version-2`);
+    const startupError = await tryStart(zoo);
+    if (startupError !== null) return;
     const nodes = Array.from({ length: 20 }, (_, i) => `/node-${i}`).filter((path) => zoo.server?.tree.get(path));
     attempt.assert(
       nodes.length === 20,
@@ -262,11 +283,11 @@ simulated(
 );
 
 /** Flips a bit in any entry but the last, where it would be indistinguishable from a torn write. */
-function changeBit(attempt: SimulatedAttempt, disk: Disk, directory: string): void {
+function flipRandomBit(attempt: SimulatedAttempt, disk: Disk, directory: string): void {
   const [log] = sortLogNames(disk.list(directory));
   const file = disk.open(`${directory}/${log?.name}`, 'write');
-  const places = [...readRawEntries(file)].map(({ startBytes, endBytes }) => ({ startBytes, endBytes }));
-  const { startBytes = 0, endBytes = 0 } = places[attempt.random.integer(places.length - 1)] ?? {};
+  const ranges = [...readRawEntries(file)].map(({ startBytes, endBytes }) => ({ startBytes, endBytes }));
+  const { startBytes = 0, endBytes = 0 } = ranges[attempt.random.integer(ranges.length - 1)] ?? {};
   const at = startBytes + attempt.random.integer(endBytes - startBytes);
   const byte = new Uint8Array(1);
   file.read(byte, at);
@@ -280,6 +301,6 @@ function changeBit(attempt: SimulatedAttempt, disk: Disk, directory: string): vo
 }
 
 compared(
-  { gap: '20.3', name: 'matches the reference on randomly corrupted logs', invariant: AS_PROMISED, points: 5 },
-  LOG_GAME,
+  { gap: '20.3', name: 'matches the reference on randomly corrupted logs', invariant: MATCHES_CONTRACT, points: 5 },
+  LOG_COMPARISON,
 );

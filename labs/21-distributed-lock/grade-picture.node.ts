@@ -17,8 +17,8 @@ import { LiveDiagram } from '../runner/live/live-diagram.node.js';
 import { RECORDED_PORT, RecordingProxy } from '../runner/live/recording-proxy.node.js';
 
 const PATH = '/payout/lock';
-const isApaches = peers.apacheServer.isInstalled();
-const SERVER = isApaches ? "Apache's server" : 'our server';
+const usesApacheServer = peers.apacheServer.isInstalled();
+const SERVER = usesApacheServer ? "Apache's server" : 'our server';
 const YOURS = 'your client';
 const OTHER = peers.kazoo.isInstalled() ? 'kazoo' : 'another client';
 /** The demo breaks a connection on purpose, so suppress the warnings. */
@@ -35,71 +35,71 @@ lock.release()
 `;
 
 console.log(`\nPassing your lock between your client and ${OTHER}, on ${SERVER} …`);
-const picture = new LiveDiagram();
-await using server = isApaches ? await startApacheServer() : await startZoowalkProcess();
-await using overheard = new RecordingProxy();
-const { entries } = new Transcript(overheard, RECORDED_PORT);
+const diagram = new LiveDiagram();
+await using server = usesApacheServer ? await startApacheServer() : await startZoowalkProcess();
+await using proxy = new RecordingProxy();
+const { entries } = new Transcript(proxy, RECORDED_PORT);
 let drawn = 0;
-overheard.onEvent(() => {
+proxy.onEvent(() => {
   for (; drawn < entries.length; drawn++) {
     const entry = entries[drawn];
-    if (entry?.kind === 'packet' && !isPing(entry)) picture.message(entry.from, entry.to, withoutIds(entry.text));
+    if (entry?.kind === 'packet' && !isPing(entry)) diagram.message(entry.from, entry.to, abbreviateIds(entry.text));
   }
 });
 
-const port = await overheard.addRoute(YOURS, SERVER, server.port);
+const port = await proxy.addRoute(YOURS, SERVER, server.port);
 const client = await connect(QUIET_WORLD, `127.0.0.1:${port}`, { retryDelayMs: 100 });
-const somebody = await connect(QUIET_WORLD, `127.0.0.1:${server.port}`);
+const observer = await connect(QUIET_WORLD, `127.0.0.1:${server.port}`);
 const mutex = new Mutex(client, PATH, YOURS);
 
-picture.section('You acquire the lock');
+diagram.section('You acquire the lock');
 const lock = await mutex.acquire();
-picture.event(YOURS, `acquires the lock, token ${lock.token}`);
+diagram.event(YOURS, `acquires the lock, token ${lock.token}`);
 
-picture.section(`${OTHER} waits for the lock, and you release it`);
+diagram.section(`${OTHER} waits for the lock, and you release it`);
 const other = await startOther();
-await untilInLine(2);
+await waitForContenders(2);
 await lock.release();
-await other.hasIt;
-picture.event(OTHER, 'acquires the lock');
+await other.acquired;
+diagram.event(OTHER, 'acquires the lock');
 
-picture.section(`Now you wait for ${OTHER}`);
+diagram.section(`Now you wait for ${OTHER}`);
 const waiting = mutex.acquire();
-await untilInLine(2);
+await waitForContenders(2);
 // Long enough for your client's wait to show up in the diagram.
 await setTimeout(500);
-picture.event(OTHER, 'releases the lock');
+diagram.event(OTHER, 'releases the lock');
 other.release();
 const again = await waiting;
-picture.event(YOURS, `acquires the lock, token ${again.token}`);
+diagram.event(YOURS, `acquires the lock, token ${again.token}`);
 
-picture.section('Your connection breaks');
+diagram.section('Your connection breaks');
 const { signal } = again;
-const told = new Promise((resolve) => signal.addEventListener('abort', resolve));
-overheard.closeConnections();
-await told;
-picture.event(YOURS, 'is notified that the lock may be lost');
+const aborted = new Promise((resolve) => signal.addEventListener('abort', resolve));
+proxy.closeConnections();
+await aborted;
+diagram.event(YOURS, 'is notified that the lock may be lost');
 await again.release();
-console.log(['', ...picture.lines(), ''].join('\n'));
+console.log(['', ...diagram.lines(), ''].join('\n'));
 process.exit(0);
 
-async function startOther(): Promise<{ readonly hasIt: Promise<unknown>; release(): void }> {
+async function startOther(): Promise<{ readonly acquired: Promise<unknown>; release(): void }> {
   if (peers.kazoo.isInstalled()) {
     const kazoo = spawnKazoo(server.port, KAZOO_PROGRAM);
-    return { hasIt: kazoo.waitFor(/has it\n/), release: () => kazoo.sendLine('let it go') };
+    return { acquired: kazoo.waitFor(/has it\n/), release: () => kazoo.sendLine('let it go') };
   }
   const held = new Mutex(await connect(QUIET_WORLD, `127.0.0.1:${server.port}`), PATH).acquire();
-  return { hasIt: held, release: () => void held.then((one) => one.release()) };
+  return { acquired: held, release: () => void held.then((one) => one.release()) };
 }
 
 /** Waits until the lock has `count` contenders. */
-async function untilInLine(count: number): Promise<void> {
-  for await (const _ of somebody.changes(PATH, { recursive: true })) {
-    if ((await somebody.getChildren(PATH)).children.length === count) return;
+async function waitForContenders(count: number): Promise<void> {
+  for await (const _ of observer.changes(PATH, { recursive: true })) {
+    if ((await observer.getChildren(PATH)).children.length === count) return;
   }
 }
 
 /** Abbreviates the random IDs in Zoowalk's and kazoo's node names. */
-function withoutIds(text: string): string {
+function abbreviateIds(text: string): string {
   return abbreviateProtectedNames(text).replaceAll(/[0-9a-f]{32}/g, '…');
 }

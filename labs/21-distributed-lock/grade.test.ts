@@ -1,19 +1,24 @@
 /** The checks of lab 21, in the order of the lab text. Each unit check depends only on its own gap and earlier ones. */
-import * as learners from '#21-distributed-lock/lock-internals.js';
+import * as submission from '#21-distributed-lock/lock-internals.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
-import { LINE_GAME } from './grade-calls.js';
-import { DIRECTORY, idOf, LineUnderTest } from './grade-line.js';
-import { oneHasIt, oneIsWoken, oneNodeEach, whoSleptIsStopped } from './grade-users.js';
+import { LOCK_COMPARISON } from './grade-calls.js';
+import { DIRECTORY, idOf, LockHarness } from './grade-harness.js';
+import {
+  checkMutualExclusion,
+  checkNoDuplicateNodes,
+  checkNoHerdEffect,
+  checkPausedHolder,
+} from './grade-simulations.js';
 
-const IN_ORDER = 'Contenders acquire the lock in FIFO order.';
-const ONE_WAKES = 'Deleting a contender node wakes only the contender that waits for it.';
-const ONE_HAS_IT = 'At most one contender holds the lock at a time, and none waits forever.';
-const TOLD_IN_TIME = 'A holder that may have lost the lock is notified before another contender acquires it.';
-const TOKENS_GROW = 'Every later holder of the lock has a higher fencing token.';
-const AS_PROMISED = 'Each function behaves as its doc comment specifies.';
+const FIFO_ORDER = 'Contenders acquire the lock in FIFO order.';
+const NO_HERD_EFFECT = 'Deleting a contender node wakes only the contender that waits for it.';
+const MUTUAL_EXCLUSION = 'At most one contender holds the lock at a time, and none waits forever.';
+const LOSS_IS_SIGNALED = 'A holder that may have lost the lock is notified before another contender acquires it.';
+const TOKENS_INCREASE = 'Every later holder of the lock has a higher fencing token.';
+const MATCHES_CONTRACT = 'Each function behaves as its doc comment specifies.';
 
-const lineOf = (attempt: Attempt, ...names: readonly string[]) => LineUnderTest.of(attempt, learners, ...names);
+const createHarness = (attempt: Attempt, ...names: readonly string[]) => LockHarness.of(attempt, submission, ...names);
 const node = (worker: string, kind: string, number: number): string =>
   `_c_${idOf(worker)}-${kind}${String(number).padStart(10, '0')}`;
 
@@ -21,34 +26,38 @@ const node = (worker: string, kind: string, number: number): string =>
 
 const NAMES = [node('w2', 'lock-', 8), node('w1', 'lock-', 7), node('w3', 'lock-', 9), 'somebody-elses'];
 
-unit({ gap: '21.1', name: 'contenders are sorted by sequence number, not by ID', invariant: IN_ORDER }, (attempt) => {
-  const inOrder = attempt.function('sortBySequence', learners.sortBySequence);
-  attempt.equal(inOrder(NAMES, ['lock-']), [node('w1', 'lock-', 7), node('w2', 'lock-', 8), node('w3', 'lock-', 9)]);
+unit({ gap: '21.1', name: 'contenders are sorted by sequence number, not by ID', invariant: FIFO_ORDER }, (attempt) => {
+  const sortBySequence = attempt.function('sortBySequence', submission.sortBySequence);
+  attempt.equal(sortBySequence(NAMES, ['lock-']), [
+    node('w1', 'lock-', 7),
+    node('w2', 'lock-', 8),
+    node('w3', 'lock-', 9),
+  ]);
 });
 
-unit({ gap: '21.1', name: 'a contender waits for its immediate predecessor', invariant: ONE_WAKES }, (attempt) => {
-  const lastBefore = attempt.function('findPredecessor', learners.findPredecessor);
-  attempt.equal(lastBefore(9, NAMES, ['lock-']), node('w2', 'lock-', 8));
-  attempt.equal(lastBefore(7, NAMES, ['lock-']), null);
+unit({ gap: '21.1', name: 'a contender waits for its immediate predecessor', invariant: NO_HERD_EFFECT }, (attempt) => {
+  const findPredecessor = attempt.function('findPredecessor', submission.findPredecessor);
+  attempt.equal(findPredecessor(9, NAMES, ['lock-']), node('w2', 'lock-', 8));
+  attempt.equal(findPredecessor(7, NAMES, ['lock-']), null);
 });
 
-unit({ gap: '21.1', name: 'a reader waits only for writers', invariant: IN_ORDER }, (attempt) => {
-  const lastBefore = attempt.function('findPredecessor', learners.findPredecessor);
+unit({ gap: '21.1', name: 'a reader waits only for writers', invariant: FIFO_ORDER }, (attempt) => {
+  const findPredecessor = attempt.function('findPredecessor', submission.findPredecessor);
   const names = [node('w1', '__WRIT__', 1), node('w2', '__READ__', 2), node('w3', '__READ__', 3)];
-  attempt.equal(lastBefore(3, names, ['__WRIT__']), names[0] as string);
-  attempt.equal(lastBefore(3, names, ['__WRIT__', '__READ__']), names[1] as string);
+  attempt.equal(findPredecessor(3, names, ['__WRIT__']), names[0] as string);
+  attempt.equal(findPredecessor(3, names, ['__WRIT__', '__READ__']), names[1] as string);
 });
 
 // ------------------------------------------------------------------------------------------------ 21.2 waiting
 
 unit(
-  { gap: '21.2', name: 'the first contender acquires the lock and the second waits', invariant: IN_ORDER },
+  { gap: '21.2', name: 'the first contender acquires the lock and the second waits', invariant: FIFO_ORDER },
   async (attempt) => {
-    const line = await lineOf(attempt, 'w1', 'w2');
-    for (const name of ['w1', 'w2']) await line.waits(name);
-    line.expectStates({ w1: 'holds the lock', w2: 'waits' });
-    await line.nodeGoes('w1');
-    line.expectStates({ w1: 'holds the lock', w2: 'holds the lock' });
+    const harness = await createHarness(attempt, 'w1', 'w2');
+    for (const name of ['w1', 'w2']) await harness.joinAndWait(name);
+    harness.expectStates({ w1: 'holds the lock', w2: 'waits' });
+    await harness.deleteNode('w1');
+    harness.expectStates({ w1: 'holds the lock', w2: 'holds the lock' });
   },
 );
 
@@ -56,146 +65,149 @@ unit(
   {
     gap: '21.2',
     name: 'a contender keeps waiting when its predecessor leaves without the lock',
-    invariant: ONE_HAS_IT,
+    invariant: MUTUAL_EXCLUSION,
   },
   async (attempt) => {
-    const line = await lineOf(attempt, 'w1', 'w2', 'w3');
-    for (const name of ['w1', 'w2', 'w3']) await line.waits(name);
-    await line.nodeGoes('w2');
-    line.expectStates({ w1: 'holds the lock', w2: 'found its node deleted', w3: 'waits' });
-    await line.nodeGoes('w1');
-    line.expectStates({ w1: 'holds the lock', w2: 'found its node deleted', w3: 'holds the lock' });
+    const harness = await createHarness(attempt, 'w1', 'w2', 'w3');
+    for (const name of ['w1', 'w2', 'w3']) await harness.joinAndWait(name);
+    await harness.deleteNode('w2');
+    harness.expectStates({ w1: 'holds the lock', w2: 'found its node deleted', w3: 'waits' });
+    await harness.deleteNode('w1');
+    harness.expectStates({ w1: 'holds the lock', w2: 'found its node deleted', w3: 'holds the lock' });
   },
 );
 
-unit({ gap: '21.2', name: 'an aborted contender stops waiting', invariant: ONE_HAS_IT }, async (attempt) => {
-  const line = await lineOf(attempt, 'w1', 'w2');
-  for (const name of ['w1', 'w2']) await line.waits(name);
-  await line.givesUp('w2');
-  line.expectStates({ w1: 'holds the lock', w2: 'is not in the queue' });
+unit({ gap: '21.2', name: 'an aborted contender stops waiting', invariant: MUTUAL_EXCLUSION }, async (attempt) => {
+  const harness = await createHarness(attempt, 'w1', 'w2');
+  for (const name of ['w1', 'w2']) await harness.joinAndWait(name);
+  await harness.abortWait('w2');
+  harness.expectStates({ w1: 'holds the lock', w2: 'is not in the queue' });
 });
 
 // ----------------------------------------------------------------------------------------- 21.3 losing the lock
 
 unit(
-  { gap: '21.3', name: 'tokens increase even after the directory is recreated', invariant: TOKENS_GROW },
+  { gap: '21.3', name: 'tokens increase even after the directory is recreated', invariant: TOKENS_INCREASE },
   async (attempt) => {
-    const line = await lineOf(attempt, 'w1', 'w2', 'w3');
+    const harness = await createHarness(attempt, 'w1', 'w2', 'w3');
     const tokens: bigint[] = [];
     for (const name of ['w1', 'w2', 'w3']) {
-      await line.waits(name);
-      tokens.push(line.tokenOf(name));
-      await line.nodeGoes(name);
-      if (name === 'w2') await line.directoryGoes();
+      await harness.joinAndWait(name);
+      tokens.push(harness.tokenOf(name));
+      await harness.deleteNode(name);
+      if (name === 'w2') await harness.deleteDirectory();
     }
     const [first = 0n, second = 0n, third = 0n] = tokens;
-    const isGrowing = first < second && second < third;
-    if (!isGrowing) attempt.fail('strictly increasing tokens', tokens.join(', '), 'the tokens of w1, w2, w3');
+    const isIncreasing = first < second && second < third;
+    if (!isIncreasing) attempt.fail('strictly increasing tokens', tokens.join(', '), 'the tokens of w1, w2, w3');
   },
 );
 
 unit(
-  { gap: '21.3', name: 'a connection loss aborts the signal of the holder', invariant: TOLD_IN_TIME },
+  { gap: '21.3', name: 'a connection loss aborts the signal of the holder', invariant: LOSS_IS_SIGNALED },
   async (attempt) => {
-    const line = await lineOf(attempt, 'w1', 'w2');
-    for (const name of ['w1', 'w2']) await line.waits(name);
-    attempt.equal(line.isTold('w1'), false, 'whether the signal of w1 is aborted');
-    await line.losesConnection('w1');
-    attempt.equal(line.isTold('w1'), true, 'whether the signal of w1 is aborted');
+    const harness = await createHarness(attempt, 'w1', 'w2');
+    for (const name of ['w1', 'w2']) await harness.joinAndWait(name);
+    attempt.equal(harness.isSignalAborted('w1'), false, 'whether the signal of w1 is aborted');
+    await harness.breakConnection('w1');
+    attempt.equal(harness.isSignalAborted('w1'), true, 'whether the signal of w1 is aborted');
   },
 );
 
 unit(
-  { gap: '21.3', name: 'closing the session aborts the signal of the holder', invariant: TOLD_IN_TIME },
+  { gap: '21.3', name: 'closing the session aborts the signal of the holder', invariant: LOSS_IS_SIGNALED },
   async (attempt) => {
-    const line = await lineOf(attempt, 'w1');
-    await line.waits('w1');
-    await line.closes('w1');
-    attempt.equal(line.isTold('w1'), true, 'whether the signal of w1 is aborted');
+    const harness = await createHarness(attempt, 'w1');
+    await harness.joinAndWait('w1');
+    await harness.closeClient('w1');
+    attempt.equal(harness.isSignalAborted('w1'), true, 'whether the signal of w1 is aborted');
   },
 );
 
 unit(
-  { gap: '21.3', name: 'a connection loss while waiting does not abort the signal', invariant: TOLD_IN_TIME },
+  { gap: '21.3', name: 'a connection loss while waiting does not abort the signal', invariant: LOSS_IS_SIGNALED },
   async (attempt) => {
-    const line = await lineOf(attempt, 'w1', 'w2');
-    for (const name of ['w1', 'w2']) await line.waits(name);
-    await line.losesConnection('w2');
-    await line.nodeGoes('w1');
-    line.expectStates({ w1: 'holds the lock', w2: 'holds the lock' });
-    attempt.equal(line.isTold('w2'), false, 'whether the signal of w2 is aborted');
+    const harness = await createHarness(attempt, 'w1', 'w2');
+    for (const name of ['w1', 'w2']) await harness.joinAndWait(name);
+    await harness.breakConnection('w2');
+    await harness.deleteNode('w1');
+    harness.expectStates({ w1: 'holds the lock', w2: 'holds the lock' });
+    attempt.equal(harness.isSignalAborted('w2'), false, 'whether the signal of w2 is aborted');
   },
 );
 
 // --------------------------------------------------------------------------------- 21.4 acquiring and releasing
 
 unit(
-  { gap: '21.4', name: 'the first contender creates the directory as a container', invariant: AS_PROMISED },
+  { gap: '21.4', name: 'the first contender creates the directory as a container', invariant: MATCHES_CONTRACT },
   async (attempt) => {
-    const line = await lineOf(attempt, 'w1', 'w2');
-    for (const name of ['w1', 'w2']) await line.takesTurn(name);
-    line.expectStates({ w1: 'holds the lock', w2: 'waits' });
-    attempt.equal(line.inLine(), ['w1', 'w2'], `the owners of the nodes in ${DIRECTORY}`);
-    attempt.equal(line.isContainer, true, `whether ${DIRECTORY} is a container`);
-    await line.leaves('w1');
-    line.expectStates({ w1: 'is not in the queue', w2: 'holds the lock' });
-    attempt.equal(line.inLine(), ['w2'], `the owners of the nodes in ${DIRECTORY}`);
+    const harness = await createHarness(attempt, 'w1', 'w2');
+    for (const name of ['w1', 'w2']) await harness.acquire(name);
+    harness.expectStates({ w1: 'holds the lock', w2: 'waits' });
+    attempt.equal(harness.contenders(), ['w1', 'w2'], `the owners of the nodes in ${DIRECTORY}`);
+    attempt.equal(harness.isContainer, true, `whether ${DIRECTORY} is a container`);
+    await harness.release('w1');
+    harness.expectStates({ w1: 'is not in the queue', w2: 'holds the lock' });
+    attempt.equal(harness.contenders(), ['w2'], `the owners of the nodes in ${DIRECTORY}`);
   },
 );
 
-unit({ gap: '21.4', name: 'an aborted contender leaves no node behind', invariant: ONE_HAS_IT }, async (attempt) => {
-  const line = await lineOf(attempt, 'w1', 'w2');
-  for (const name of ['w1', 'w2']) await line.takesTurn(name);
-  await line.givesUp('w2');
-  attempt.equal(line.inLine(), ['w1'], `the owners of the nodes in ${DIRECTORY}`);
-});
+unit(
+  { gap: '21.4', name: 'an aborted contender leaves no node behind', invariant: MUTUAL_EXCLUSION },
+  async (attempt) => {
+    const harness = await createHarness(attempt, 'w1', 'w2');
+    for (const name of ['w1', 'w2']) await harness.acquire(name);
+    await harness.abortWait('w2');
+    attempt.equal(harness.contenders(), ['w1'], `the owners of the nodes in ${DIRECTORY}`);
+  },
+);
 
 // -------------------------------------------------------------------------------------------- simulated checks
 
 simulated(
-  { gap: '21.2', name: 'a release wakes exactly one waiter', invariant: ONE_WAKES, points: 3, seeds: 5 },
-  oneIsWoken,
+  { gap: '21.2', name: 'a release wakes exactly one waiter', invariant: NO_HERD_EFFECT, points: 3, seeds: 5 },
+  checkNoHerdEffect,
 );
 
 simulated(
   {
     gap: '21.4',
     name: 'a lost create reply does not leave a duplicate node',
-    invariant: ONE_HAS_IT,
+    invariant: MUTUAL_EXCLUSION,
     points: 2,
     seeds: 8,
   },
-  oneNodeEach,
+  checkNoDuplicateNodes,
 );
 
 simulated(
   {
     gap: '21.4',
     name: 'mutual exclusion holds under connection loss',
-    invariant: ONE_HAS_IT,
+    invariant: MUTUAL_EXCLUSION,
     points: 4,
     seeds: 12,
   },
-  oneHasIt,
+  checkMutualExclusion,
 );
 
 simulated(
   {
     gap: '21.3',
     name: 'a paused holder finds its signal aborted when it resumes',
-    invariant: TOLD_IN_TIME,
+    invariant: LOSS_IS_SIGNALED,
     points: 4,
     seeds: 12,
   },
-  whoSleptIsStopped,
+  checkPausedHolder,
 );
 
 compared(
   {
     gap: '21.4',
     name: 'random sequences of operations and faults match the reference',
-    invariant: AS_PROMISED,
+    invariant: MATCHES_CONTRACT,
     points: 3,
   },
-  LINE_GAME,
+  LOCK_COMPARISON,
 );

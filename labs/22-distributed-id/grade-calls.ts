@@ -4,8 +4,8 @@
  */
 import type { IdBlockAllocator } from '#22-distributed-id/id-block-allocator.js';
 import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
-import { type Mishap, type NumbersModule, OneNode, PATH } from './grade-node.js';
-import { StockUnderTest } from './grade-stock.js';
+import { type AllocatorModule, FakeZnode, PATH, type WriteFault } from './grade-fake-znode.js';
+import { PrefetcherHarness } from './grade-prefetcher.js';
 
 const GAPS = {
   reserve: '22.1',
@@ -17,7 +17,7 @@ const GAPS = {
   fail: '22.4',
   giveUp: '22.4',
 } as const;
-const WHAT = [
+const ACTIONS = [
   'reserve',
   'reserve',
   'othersReserve',
@@ -29,7 +29,7 @@ const WHAT = [
   'isLow',
   ...(['ask', 'ask', 'ask', 'arrive', 'arrive', 'fail', 'giveUp'] as const),
 ] as const;
-const MISHAPS: readonly (Mishap | null)[] = [
+const WRITE_FAULTS: readonly (WriteFault | null)[] = [
   ...[null, null, null],
   'another client reserves 5',
   'the connection breaks before the write is applied',
@@ -39,65 +39,70 @@ const MISHAPS: readonly (Mishap | null)[] = [
 const BLOCK_SIZE = 10;
 
 interface Step {
-  readonly what: keyof typeof GAPS;
-  readonly lowest: number;
+  readonly action: keyof typeof GAPS;
+  readonly min: number;
   /** How far `max` is above `min`, or null for no limit. */
-  readonly reach: number | null;
-  readonly mishap: Mishap | null;
+  readonly span: number | null;
+  readonly fault: WriteFault | null;
 }
 
-interface Table {
-  readonly node: OneNode;
-  readonly numbers: IdBlockAllocator;
-  readonly stock: StockUnderTest;
-  readonly did: (what: string) => void;
+interface Fixture {
+  readonly node: FakeZnode;
+  readonly allocator: IdBlockAllocator;
+  readonly harness: PrefetcherHarness;
+  readonly record: (action: string) => void;
 }
 
-export const NUMBERS_GAME: ComparisonSpec<NumbersModule, Table, Step> = {
+export const ALLOCATOR_COMPARISON: ComparisonSpec<AllocatorModule, Fixture, Step> = {
   setup: (module, attempt) => {
-    const node = new OneNode(null);
-    const numbers = attempt.construct('allocator', module.IdBlockAllocator, node.client, PATH, BLOCK_SIZE);
-    return { node, numbers, stock: new StockUnderTest(attempt, module), did: (what) => attempt.record(what) };
+    const node = new FakeZnode(null);
+    const allocator = attempt.construct('allocator', module.IdBlockAllocator, node.client, PATH, BLOCK_SIZE);
+    return {
+      node,
+      allocator,
+      harness: new PrefetcherHarness(attempt, module),
+      record: (action) => attempt.record(action),
+    };
   },
   generate: (random) => ({
-    what: oneOf(random, WHAT),
-    lowest: 1 + random.integer(40),
-    reach: random.integer(3) === 0 ? random.integer(20) : null,
-    mishap: oneOf(random, MISHAPS),
+    action: oneOf(random, ACTIONS),
+    min: 1 + random.integer(40),
+    span: random.integer(3) === 0 ? random.integer(20) : null,
+    fault: oneOf(random, WRITE_FAULTS),
   }),
-  gapOf: ({ what }) => GAPS[what],
-  apply: ({ node, numbers, stock, did }, { what, lowest, reach, mishap }) => {
-    const range: [number, number?] = reach === null ? [lowest] : [lowest, lowest + reach];
-    const few = 1 + (lowest % 4);
-    switch (what) {
+  gapOf: ({ action }) => GAPS[action],
+  apply: ({ node, allocator, harness, record }, { action, min, span, fault }) => {
+    const range: [number, number?] = span === null ? [min] : [min, min + span];
+    const count = 1 + (min % 4);
+    switch (action) {
       case 'reserve':
-        node.mishap = mishap;
-        if (mishap !== null) did(`during the next write, ${mishap}`);
-        return numbers.reserve(...range).finally(() => {
-          node.mishap = null;
+        node.fault = fault;
+        if (fault !== null) record(`during the next write, ${fault}`);
+        return allocator.reserve(...range).finally(() => {
+          node.fault = null;
         });
       case 'othersReserve':
-        node.moveOn(lowest);
-        did(`another client reserves ${lowest}: the high-water mark is ${node.reserved}`);
+        node.reserveElsewhere(min);
+        record(`another client reserves ${min}: the high-water mark is ${node.reserved}`);
         return;
       case 'take':
-        return numbers.allocate(...range);
+        return allocator.allocate(...range);
       case 'isLow':
-        return numbers.isLow(lowest);
+        return allocator.isLow(min);
       case 'ask':
-        return stock.ask(few);
+        return harness.callNext(count);
       case 'arrive':
-        return stock.arrive(few);
+        return harness.completeRefills(count);
       case 'fail':
-        return stock.fail();
+        return harness.fail();
       case 'giveUp':
-        return stock.giveUp(few);
+        return harness.abortCaller(count);
     }
   },
-  observe: ({ node, stock }) => ({
+  observe: ({ node, harness }) => ({
     'the high-water mark': node.reserved,
-    'the results of next()': stock.takeTold(),
-    'the number of refills started': stock.refills,
+    'the results of next()': harness.drainResults(),
+    'the number of refills started': harness.refills,
   }),
-  simplify: simplifyToward<Step>({ lowest: 1, reach: null, mishap: null }),
+  simplify: simplifyToward<Step>({ min: 1, span: null, fault: null }),
 };

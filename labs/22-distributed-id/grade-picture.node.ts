@@ -13,9 +13,11 @@ import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js'
 const WORKERS = ['w1', 'w2', 'w3'];
 const IDS = 100_000;
 
-const isApaches = peers.apacheServer.isInstalled();
-console.log(`\nRunning three workers with your file against ${isApaches ? "Apache's server" : 'our server'} …\n`);
-await using server = isApaches ? await startApacheServer() : await startZoowalkProcess();
+const usesApacheServer = peers.apacheServer.isInstalled();
+console.log(
+  `\nRunning three workers with your file against ${usesApacheServer ? "Apache's server" : 'our server'} …\n`,
+);
+await using server = usesApacheServer ? await startApacheServer() : await startZoowalkProcess();
 const address = `127.0.0.1:${server.port}`;
 const clients = await Promise.all(WORKERS.map(() => connect(address)));
 
@@ -28,16 +30,16 @@ for (const [index, client] of clients.entries()) {
   );
 }
 
-const made = await Promise.all(
+const generated = await Promise.all(
   clients.map(async (client) => {
     const ids = new SnowflakeIds(client, '/payout/ids');
-    const own: bigint[] = [];
-    while (own.length < IDS) own.push(await ids.next());
-    return own;
+    const workerIds: bigint[] = [];
+    while (workerIds.length < IDS) workerIds.push(await ids.next());
+    return workerIds;
   }),
 );
-const different = new Set(made.flat()).size;
-console.log(`\n  Each worker then generated ${IDS} payment IDs: ${different} distinct IDs in total.`);
+const distinctCount = new Set(generated.flat()).size;
+console.log(`\n  Each worker then generated ${IDS} payment IDs: ${distinctCount} distinct IDs in total.`);
 // Every write takes the next zxid, so the difference counts the writes.
 const [w1] = clients as [(typeof clients)[number]];
 const { stat: first } = await w1.getData('/payout');

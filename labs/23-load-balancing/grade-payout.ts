@@ -7,14 +7,14 @@ import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
 const WORKERS = ['w1', 'w2', 'w3', 'w4'];
 const SHOPS = ['shop1', 'shop2'];
-const REST_MS = 3000;
+const COOLDOWN_MS = 3000;
 const PAUSE_MS = 2500;
-const LASTS_MS = 15_000;
+const DURATION_MS = 15_000;
 const SESSION_TIMEOUT_MS = 4000;
 
 /** One worker crashes, another pauses briefly, and two stay healthy. */
-export async function whoHasFailedIsLeftAlone(attempt: SimulatedAttempt): Promise<void> {
-  const { shops, workers } = await begin(attempt);
+export async function checkCooldown(attempt: SimulatedAttempt): Promise<void> {
+  const { shops, workers } = await startService(attempt);
   const { simulation } = attempt.zoo;
   const [crashes = '', pauses = ''] = attempt.random.integer(2) === 0 ? ['w1', 'w2'] : ['w3', 'w4'];
   simulation.schedule(attempt.random.integer(2000), () => {
@@ -26,14 +26,14 @@ export async function whoHasFailedIsLeftAlone(attempt: SimulatedAttempt): Promis
     attempt.record(`${pauses} pauses for ${PAUSE_MS} ms`);
     simulation.machine(pauses).freeze(PAUSE_MS);
   });
-  const watched = shops.map((shop, index) => new WatchedShop(attempt, SHOPS[index] as string, shop));
-  await attempt.zoo.settle(runWorkload(simulation, watched, workers, LASTS_MS));
-  for (const { wrong } of watched) if (wrong) attempt.fail(...wrong);
+  const monitored = shops.map((shop, index) => new MonitoredShop(attempt, SHOPS[index] as string, shop));
+  await attempt.zoo.settle(runWorkload(simulation, monitored, workers, DURATION_MS));
+  for (const { violation } of monitored) if (violation) attempt.fail(...violation);
 }
 
 /** ZooKeeper restarts without its data, so the workers have to register again. */
-export async function anEmptyListIsNoReason(attempt: SimulatedAttempt): Promise<void> {
-  const { shops, workers } = await begin(attempt);
+export async function checkRegistryDataLoss(attempt: SimulatedAttempt): Promise<void> {
+  const { shops, workers } = await startService(attempt);
   const { zoo } = attempt;
   zoo.simulation.schedule(1000, () => {
     attempt.record('ZooKeeper loses its disk and restarts with an empty one');
@@ -42,7 +42,7 @@ export async function anEmptyListIsNoReason(attempt: SimulatedAttempt): Promise<
     void zoo.restart();
   });
   let refused: string | null = null;
-  const watched = shops.map(
+  const monitored = shops.map(
     (shop, index): Shop => ({
       call: (run, options) =>
         shop.call(run, options).catch((error: unknown) => {
@@ -51,12 +51,12 @@ export async function anEmptyListIsNoReason(attempt: SimulatedAttempt): Promise<
         }),
     }),
   );
-  const { failed } = await zoo.settle(runWorkload(zoo.simulation, watched, workers, LASTS_MS));
+  const { failed } = await zoo.settle(runWorkload(zoo.simulation, monitored, workers, DURATION_MS));
   if (refused !== null) attempt.fail('the healthy workers are still called', refused, 'an empty list');
   attempt.equal(failed, 0, 'the number of failed requests while all workers are healthy');
 }
 
-async function begin(attempt: SimulatedAttempt) {
+async function startService(attempt: SimulatedAttempt) {
   const zoo = attempt.server({ config: { tickTimeMs: 1000 } });
   await zoo.settle(zoo.start());
   const open = (name: string) =>
@@ -70,20 +70,20 @@ async function begin(attempt: SimulatedAttempt) {
   const shops: Balancer[] = [];
   for (const name of SHOPS) {
     const discovery = await open(name);
-    shops.push(await zoo.settle(discovery.find('payout', { strategy: 'random', restMs: REST_MS })));
+    shops.push(await zoo.settle(discovery.find('payout', { strategy: 'random', restMs: COOLDOWN_MS })));
   }
   return { shops, workers };
 }
 
 /** Wraps a shop and detects calls to a worker that the shop should know to be in cooldown. */
-class WatchedShop implements Shop {
-  wrong: [expected: string, got: string, what: string] | null = null;
+class MonitoredShop implements Shop {
+  violation: [expected: string, got: string, what: string] | null = null;
   private readonly attempt: SimulatedAttempt;
   private readonly name: string;
   private readonly shop: Shop;
   /** The time of each worker's last failure, unless a later call to it has succeeded. */
   private readonly failedMs = new Map<string, number>();
-  private readonly triedMs = new Map<string, number>();
+  private readonly probedMs = new Map<string, number>();
 
   constructor(attempt: SimulatedAttempt, name: string, shop: Shop) {
     this.attempt = attempt;
@@ -94,15 +94,15 @@ class WatchedShop implements Shop {
   readonly call: Shop['call'] = (run, options) =>
     this.shop.call(async (instance) => {
       const { address } = instance;
-      const begunMs = this.nowMs;
-      this.begins(address);
+      const startedMs = this.nowMs;
+      this.onCallStart(address);
       try {
-        const answer = await run(instance);
-        if (begunMs > (this.failedMs.get(address) ?? 0)) {
+        const reply = await run(instance);
+        if (startedMs > (this.failedMs.get(address) ?? 0)) {
           this.failedMs.delete(address);
-          this.triedMs.delete(address);
+          this.probedMs.delete(address);
         }
-        return answer;
+        return reply;
       } catch (error) {
         if (!this.failedMs.has(address)) this.attempt.record(`the call from ${this.name} to ${address} fails`);
         this.failedMs.set(address, this.nowMs);
@@ -110,22 +110,22 @@ class WatchedShop implements Shop {
       }
     }, options);
 
-  private begins(address: string): void {
+  private onCallStart(address: string): void {
     const failedMs = this.failedMs.get(address);
     if (failedMs === undefined) return;
     const sinceFailureMs = this.nowMs - failedMs;
-    const sinceTrialMs = this.nowMs - (this.triedMs.get(address) ?? Number.NEGATIVE_INFINITY);
-    this.triedMs.set(address, this.nowMs);
-    const expected = `a cooldown of ${REST_MS} ms for ${address} while other workers are healthy`;
-    if (sinceFailureMs < REST_MS) {
-      this.wrong ??= [
+    const sinceProbeMs = this.nowMs - (this.probedMs.get(address) ?? Number.NEGATIVE_INFINITY);
+    this.probedMs.set(address, this.nowMs);
+    const expected = `a cooldown of ${COOLDOWN_MS} ms for ${address} while other workers are healthy`;
+    if (sinceFailureMs < COOLDOWN_MS) {
+      this.violation ??= [
         expected,
         `${this.name} calls it ${sinceFailureMs.toFixed(0)} ms after a failure`,
         'the worker that a shop calls',
       ];
-    } else if (sinceTrialMs < REST_MS) {
-      const got = `${this.name} calls it again ${sinceTrialMs.toFixed(0)} ms after a probe that has not completed`;
-      this.wrong ??= [expected, got, 'the worker that a shop calls'];
+    } else if (sinceProbeMs < COOLDOWN_MS) {
+      const got = `${this.name} calls it again ${sinceProbeMs.toFixed(0)} ms after a probe that has not completed`;
+      this.violation ??= [expected, got, 'the worker that a shop calls'];
     }
   }
 

@@ -4,11 +4,11 @@ import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
 import {
   configuration,
+  formatServers,
   lastWithoutWeight,
   type MembershipModule,
   MembershipUnderTest,
   outcomeOf,
-  placesOf,
   server,
   sid,
 } from './grade-membership.js';
@@ -25,7 +25,7 @@ const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 const LAST_SERVER = 6;
 const LAST_VERSION = 9;
 /** Includes a duplicate host, and two hosts that mean something different on each machine. */
-const PLACES = ['zoo1', 'zoo2', 'zoo7', 'zoo7', 'localhost', '0.0.0.0'];
+const HOSTS = ['zoo1', 'zoo2', 'zoo7', 'zoo7', 'localhost', '0.0.0.0'];
 
 interface Step {
   readonly call: keyof typeof GAPS;
@@ -37,51 +37,55 @@ interface Step {
   readonly others: readonly number[];
   readonly isDiskFull: boolean;
   readonly isOdd: boolean;
-  readonly places: readonly string[];
+  readonly hosts: readonly string[];
 }
 
-interface Table {
+interface Fixture {
   readonly module: MembershipModule;
   readonly attempt: Attempt;
   readonly server: MembershipUnderTest;
 }
 
-const some = (random: SeededRandom): number[] =>
+const randomIds = (random: SeededRandom): number[] =>
   Array.from({ length: LAST_SERVER }, (_, index) => index + 1).filter(() => random.integer(2) === 0);
 
-function apply({ module, attempt, server: known }: Table, step: Step): unknown {
-  const { call, version, others, moved, isDiskFull, isOdd, places } = step;
+function apply({ module, attempt, server: harness }: Fixture, step: Step): unknown {
+  const { call, version, others, moved, isDiskFull, isOdd, hosts } = step;
   const members = step.members.length > 0 ? step.members : [1];
   const next =
     isOdd && members.length > 1 ? lastWithoutWeight(version, members) : configuration(version, members, moved);
-  known.isDiskFull = isDiskFull;
+  harness.isDiskFull = isDiskFull;
   switch (call) {
     case 'containsQuorum':
-      return known.containsQuorum(...others);
+      return harness.containsQuorum(...others);
     case 'propose':
-      return known.propose(next);
+      return harness.propose(next);
     case 'activate':
-      return known.activate(next);
+      return harness.activate(next);
     case 'decide':
-      return known.decide(isOdd ? version : Number(known.membership.version), others, moved.length === 5 ? null : next);
+      return harness.validateReconfig(
+        isOdd ? version : Number(harness.membership.version),
+        others,
+        moved.length === 5 ? null : next,
+      );
     case 'designatedLeader': {
-      const said = others.map((id, index): [number, number] => [id, (id * version + index) % 4]);
-      return known.nextLeader(members[0] ?? 1, isOdd ? said.reverse() : said);
+      const acknowledged = others.map((id, index): [number, number] => [id, (id * version + index) % 4]);
+      return harness.designatedLeader(members[0] ?? 1, isOdd ? acknowledged.reverse() : acknowledged);
     }
     case 'applyMembershipChange': {
       const before = members.map((id) => server(id));
       const joining = others
         .slice(0, 2)
-        .map((id, index) => server(id, places[index], isOdd ? 'observer' : 'participant'));
+        .map((id, index) => server(id, hosts[index], isOdd ? 'observer' : 'participant'));
       attempt.record(
-        `applyMembershipChange(${placesOf(before)}; ${moved.join(', ')} leave; ${placesOf(joining)} join)`,
+        `applyMembershipChange(${formatServers(before)}; ${moved.join(', ')} leave; ${formatServers(joining)} join)`,
       );
-      return outcomeOf(() => placesOf(module.applyMembershipChange(before, moved.map(sid), joining)));
+      return outcomeOf(() => formatServers(module.applyMembershipChange(before, moved.map(sid), joining)));
     }
   }
 }
 
-export const MEMBERSHIP_GAME: ComparisonSpec<MembershipModule, Table, Step> = {
+export const MEMBERSHIP_COMPARISON: ComparisonSpec<MembershipModule, Fixture, Step> = {
   setup: (module, attempt) => ({
     module,
     attempt,
@@ -90,17 +94,20 @@ export const MEMBERSHIP_GAME: ComparisonSpec<MembershipModule, Table, Step> = {
   generate: (random) => ({
     call: oneOf(random, CALLS),
     version: 1 + random.integer(LAST_VERSION),
-    members: some(random),
-    moved: some(random),
-    others: some(random),
+    members: randomIds(random),
+    moved: randomIds(random),
+    others: randomIds(random),
     isDiskFull: random.integer(12) === 0,
     isOdd: random.integer(4) === 0,
-    places: [oneOf(random, PLACES), oneOf(random, PLACES)],
+    hosts: [oneOf(random, HOSTS), oneOf(random, HOSTS)],
   }),
   sequences: 1000,
   gapOf: ({ call }) => GAPS[call],
   apply,
-  observe: ({ server: known }) => ({ 'the configurations': known.known, 'the side effects': known.take() }),
+  observe: ({ server: harness }) => ({
+    'the configurations': harness.state,
+    'the side effects': harness.takeEffects(),
+  }),
   simplify: (step) => [
     ...(step.moved.length > 0 ? [{ ...step, moved: [] }] : []),
     ...(step.isOdd ? [{ ...step, isOdd: false }] : []),

@@ -18,9 +18,9 @@ export type MembershipModule = typeof import('#25-production-ensemble/membership
 export const sid = (id: number): ServerId => serverId(BigInt(id));
 export const ids = (...numbers: readonly number[]): Set<ServerId> => new Set(numbers.map(sid));
 
-/** @param place the `host` or `host:port` of the server. Default: its own host */
-export function server(id: number, place = `zoo${id}`, role: QuorumServer['role'] = 'participant'): QuorumServer {
-  const [host = '', port = '2888'] = place.split(':');
+/** @param hostPort the `host` or `host:port` of the server. Default: its own host */
+export function server(id: number, hostPort = `zoo${id}`, role: QuorumServer['role'] = 'participant'): QuorumServer {
+  const [host = '', port = '2888'] = hostPort.split(':');
   const address = { quorum: { host, port: Number(port) }, election: { host, port: Number(port) + 1000 } };
   return { id: sid(id), addresses: [address], clientAddress: { host: '0.0.0.0', port: 2181 }, role };
 }
@@ -54,44 +54,44 @@ export function lastWithoutWeight(version: number, members: readonly number[]): 
   );
 }
 
-export const nameOf = (known: QuorumVerifier | null): string =>
-  known === null ? 'none' : `${known.version}:${[...known.allMembers.keys()].sort().join('')}`;
+export const nameOf = (verifier: QuorumVerifier | null): string =>
+  verifier === null ? 'none' : `${verifier.version}:${[...verifier.allMembers.keys()].sort().join('')}`;
 
 export class MembershipUnderTest {
   readonly membership: Membership;
   isDiskFull = false;
   private readonly attempt: Attempt;
-  private done: string[] = [];
+  private effects: string[] = [];
 
   constructor(
     attempt: Attempt,
     { Membership }: MembershipModule,
-    inForce: QuorumVerifier,
+    committed: QuorumVerifier,
     proposed: QuorumVerifier | null,
   ) {
     this.attempt = attempt;
-    attempt.record(`committed ${nameOf(inForce)}, proposed ${nameOf(proposed)}`);
-    const keep = (what: string) => (kept: QuorumVerifier) => {
+    attempt.record(`committed ${nameOf(committed)}, proposed ${nameOf(proposed)}`);
+    const recordSave = (kind: string) => (saved: QuorumVerifier) => {
       if (this.isDiskFull) throw new DiskError('ENOSPC', '/conf/zoo.cfg');
-      this.done.push(`saves ${nameOf(kept)} as ${what} (state: ${this.known})`);
+      this.effects.push(`saves ${nameOf(saved)} as ${kind} (state: ${this.state})`);
     };
-    const store = { saveProposed: keep('proposed'), saveCommitted: keep('committed') };
-    this.membership = new Membership(inForce, proposed, store, (before) => {
-      this.done.push(`calls onChange(${nameOf(before)}) (state: ${this.known})`);
+    const store = { saveProposed: recordSave('proposed'), saveCommitted: recordSave('committed') };
+    this.membership = new Membership(committed, proposed, store, (before) => {
+      this.effects.push(`calls onChange(${nameOf(before)}) (state: ${this.state})`);
     });
   }
 
   /** Describes the committed and proposed configurations. */
-  get known(): string {
+  get state(): string {
     const { committed, proposed } = this.membership;
     return `committed ${nameOf(committed)}, proposed ${nameOf(proposed)}`;
   }
 
   /** Returns the side effects since the last call. */
-  take(): string[] {
-    const { done } = this;
-    this.done = [];
-    return done;
+  takeEffects(): string[] {
+    const { effects } = this;
+    this.effects = [];
+    return effects;
   }
 
   propose(next: QuorumVerifier): string {
@@ -110,13 +110,13 @@ export class MembershipUnderTest {
   }
 
   /** @param next null if the client's request is invalid */
-  decide(from: number, inStep: readonly number[], next: QuorumVerifier | null): string {
+  validateReconfig(from: number, synced: readonly number[], next: QuorumVerifier | null): string {
     this.attempt.record(
-      `validateReconfig(version ${from}, synced ${inStep.join(', ')}, ${next === null ? 'an invalid request' : nameOf(next)})`,
+      `validateReconfig(version ${from}, synced ${synced.join(', ')}, ${next === null ? 'an invalid request' : nameOf(next)})`,
     );
     return outcomeOf(() =>
       nameOf(
-        this.membership.validateReconfig(BigInt(from), ids(...inStep), () => {
+        this.membership.validateReconfig(BigInt(from), ids(...synced), () => {
           if (next === null) throw KeeperException.of(ErrorCode.BadArguments);
           return next;
         }),
@@ -125,7 +125,7 @@ export class MembershipUnderTest {
   }
 
   /** @param acknowledged each server with its last zxid, in the order of their acknowledgments */
-  nextLeader(leader: number, acknowledged: readonly (readonly [id: number, last: number])[]): number {
+  designatedLeader(leader: number, acknowledged: readonly (readonly [id: number, last: number])[]): number {
     this.attempt.record(
       `designatedLeader(${leader}, {${acknowledged.map(([id, last]) => `${id}: ${last}`).join(', ')}})`,
     );
@@ -146,7 +146,7 @@ export function outcomeOf(run: () => unknown): string {
 }
 
 /** Describes each server's address and role, sorted by ID. */
-export const placesOf = (servers: readonly QuorumServer[]): string =>
+export const formatServers = (servers: readonly QuorumServer[]): string =>
   servers
     .map(({ id, addresses, role }) => `${id} at ${addresses[0]?.quorum.host}:${addresses[0]?.quorum.port} (${role})`)
     .sort()

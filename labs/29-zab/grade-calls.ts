@@ -9,15 +9,15 @@ import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
 import {
   ack,
   ackEpoch,
-  byNow,
   ENSEMBLE,
-  knows,
   leaderInfo,
   newLeader,
-  OtherSide,
+  PENDING,
+  peek,
+  ScriptedPeer,
   ServerUnderTest,
-  STILL_WAITS,
   sid,
+  stateOf,
 } from './grade-epochs.js';
 
 type EpochModule = typeof import('#29-zab/new-epoch.js');
@@ -33,8 +33,8 @@ const GAPS = {
 const CALLS = ['add', 'join', 'promise', 'admit', 'acceptEpoch'] as const;
 
 /** The leader's state, and states ahead of and behind it. */
-const OWN = knows(4, 7);
-const KNOWLEDGE = [OWN, knows(4, 0), knows(3, 99, 3), knows(4, 8), knows(5, 0, 4), knows(3, 1, 5)];
+const LEADER_STATE = stateOf(4, 7);
+const STATES = [LEADER_STATE, stateOf(4, 0), stateOf(3, 99, 3), stateOf(4, 8), stateOf(5, 0, 4), stateOf(3, 1, 5)];
 /** The epoch that both the leader and the learner have accepted at the start. */
 const BEFORE = 5n;
 /** Disk faults are rare, because they end the sequence's current servers. */
@@ -45,10 +45,10 @@ interface Step {
   readonly id: number;
   /** The other side's accepted epoch, or the epoch that it proposes. */
   readonly epoch: number;
-  readonly knowledge: (typeof KNOWLEDGE)[number];
-  readonly hasPromisedBefore: boolean;
+  readonly state: (typeof STATES)[number];
+  readonly hasAcceptedBefore: boolean;
   /** The other side sends a packet of the wrong type. */
-  readonly isConfused: boolean;
+  readonly sendsWrongPacket: boolean;
   readonly isDiskBroken: boolean;
 }
 
@@ -57,13 +57,13 @@ interface Call {
   outcome: string;
 }
 
-interface Table {
+interface Fixture {
   readonly module: EpochModule;
   readonly attempt: Attempt;
   leader: ServerUnderTest;
   learner: ServerUnderTest;
   newEpoch: NewEpoch;
-  gathering: QuorumBarrier;
+  barrier: QuorumBarrier;
   /** How often the barrier has called `onQuorum`. */
   decisions: number;
   calls: Call[];
@@ -73,26 +73,26 @@ interface Table {
   isOver: boolean;
 }
 
-export const EPOCH_GAME: ComparisonSpec<EpochModule, Table, Step> = {
+export const EPOCH_COMPARISON: ComparisonSpec<EpochModule, Fixture, Step> = {
   setup: (module, attempt) => {
-    const table = { module, attempt, ...begun(module, attempt) };
-    waitForGathering(table);
-    return table;
+    const fixture = { module, attempt, ...createServers(module, attempt) };
+    waitForBarrier(fixture);
+    return fixture;
   },
   generate: (random) => ({
     call: random.integer(12) === 0 ? 'begin' : oneOf(random, CALLS),
     id: 1 + random.integer(4),
     epoch: 3 + random.integer(5),
-    knowledge: oneOf(random, KNOWLEDGE),
-    hasPromisedBefore: random.integer(5) === 0,
-    isConfused: random.integer(10) === 0,
+    state: oneOf(random, STATES),
+    hasAcceptedBefore: random.integer(5) === 0,
+    sendsWrongPacket: random.integer(10) === 0,
     isDiskBroken: random.integer(FAULT_ONE_IN) === 0,
   }),
   sequences: 1000,
   gapOf: ({ call }) => GAPS[call],
   apply,
-  observe: ({ leader, learner, gathering, decisions, calls }) => ({
-    'whether the barrier is complete': gathering.isComplete,
+  observe: ({ leader, learner, barrier, decisions, calls }) => ({
+    'whether the barrier is complete': barrier.isComplete,
     'how often onQuorum ran': decisions,
     "the epochs on the leader's disk": leader.epochsText,
     "the epochs on the learner's disk": learner.epochsText,
@@ -100,13 +100,13 @@ export const EPOCH_GAME: ComparisonSpec<EpochModule, Table, Step> = {
   }),
 };
 
-function begun(module: EpochModule, attempt: Attempt): Omit<Table, 'module' | 'attempt'> {
+function createServers(module: EpochModule, attempt: Attempt): Omit<Fixture, 'module' | 'attempt'> {
   const leader = new ServerUnderTest(Number(BEFORE), 4);
   return {
     leader,
     learner: new ServerUnderTest(Number(BEFORE), 4),
-    newEpoch: leader.lead(attempt, module.NewEpoch, OWN),
-    gathering: attempt.construct('barrier', module.QuorumBarrier, ENSEMBLE),
+    newEpoch: leader.lead(attempt, module.NewEpoch, LEADER_STATE),
+    barrier: attempt.construct('barrier', module.QuorumBarrier, ENSEMBLE),
     decisions: 0,
     calls: [],
     unexpected: null,
@@ -114,51 +114,51 @@ function begun(module: EpochModule, attempt: Attempt): Omit<Table, 'module' | 'a
   };
 }
 
-async function apply(table: Table, step: Step): Promise<void> {
-  if (table.isOver || step.call === 'begin') {
-    Object.assign(table, begun(table.module, table.attempt));
-    waitForGathering(table);
+async function apply(fixture: Fixture, step: Step): Promise<void> {
+  if (fixture.isOver || step.call === 'begin') {
+    Object.assign(fixture, createServers(fixture.module, fixture.attempt));
+    waitForBarrier(fixture);
   }
-  const { leader, learner } = table;
+  const { leader, learner } = fixture;
   const server = step.call === 'acceptEpoch' ? learner : leader;
   if (step.isDiskBroken) server.breakDisk();
-  const asked = ask(table, step);
-  if (asked !== null) note(table, asked);
-  await byNow(new Promise(() => {}));
-  if (step.isDiskBroken) table.isOver = server.mendDisk();
-  if (table.unexpected !== null) throw table.unexpected;
+  const started = startCall(fixture, step);
+  if (started !== null) track(fixture, started);
+  await peek(new Promise(() => {}));
+  if (step.isDiskBroken) fixture.isOver = server.repairDisk();
+  if (fixture.unexpected !== null) throw fixture.unexpected;
 }
 
-const waitForGathering = (table: Table): void =>
-  note(table, { name: 'barrier.complete', answer: table.gathering.complete });
+const waitForBarrier = (fixture: Fixture): void =>
+  track(fixture, { name: 'barrier.complete', answer: fixture.barrier.complete });
 
-interface Asked {
+interface StartedCall {
   readonly name: string;
   readonly answer: Promise<unknown>;
-  readonly other?: OtherSide;
+  readonly other?: ScriptedPeer;
 }
 
 /** @returns null when there is nothing to wait for */
-function ask(table: Table, step: Step): Asked | null {
-  const { module, attempt, leader, learner, newEpoch } = table;
-  const { call, epoch, knowledge, hasPromisedBefore, isConfused } = step;
+function startCall(fixture: Fixture, step: Step): StartedCall | null {
+  const { module, attempt, leader, learner, newEpoch } = fixture;
+  const { call, epoch, state, hasAcceptedBefore, sendsWrongPacket } = step;
   const id = sid(step.id);
   switch (call) {
     case 'begin':
       return null;
     case 'add':
-      return { name: `add(server ${id})`, answer: hear(table, id, step.isDiskBroken) };
+      return { name: `add(server ${id})`, answer: addToBarrier(fixture, id, step.isDiskBroken) };
     case 'join':
       return { name: `getEpochToPropose(server ${id})`, answer: newEpoch.getEpochToPropose(id, BigInt(epoch)) };
     case 'promise': {
       // No server can acknowledge an epoch that has not been chosen yet.
       if (leader.epochs.accepted === BEFORE) return null;
-      const answer = newEpoch.waitForEpochAck(id, hasPromisedBefore ? null : knowledge);
+      const answer = newEpoch.waitForEpochAck(id, hasAcceptedBefore ? null : state);
       return { name: `waitForEpochAck(server ${id})`, answer };
     }
     case 'admit': {
-      const promise = ackEpoch(knowledge.zxid, hasPromisedBefore ? EPOCH_ALREADY_ACCEPTED : Number(knowledge.epoch));
-      const other = new OtherSide(attempt, `server ${id}`, isConfused ? ack(knowledge.zxid) : promise, () => {
+      const promise = ackEpoch(state.zxid, hasAcceptedBefore ? EPOCH_ALREADY_ACCEPTED : Number(state.epoch));
+      const other = new ScriptedPeer(attempt, `server ${id}`, sendsWrongPacket ? ack(state.zxid) : promise, () => {
         const [accepted] = leader.epochsText.split(',');
         return `, while the leader's disk says ${accepted}`;
       });
@@ -169,12 +169,12 @@ function ask(table: Table, step: Step): Asked | null {
       };
     }
     case 'acceptEpoch': {
-      const says = isConfused ? newLeader(epoch) : leaderInfo(epoch);
-      const other = new OtherSide(attempt, 'the leader', says, () => `, while this disk says ${learner.epochsText}`);
+      const says = sendsWrongPacket ? newLeader(epoch) : leaderInfo(epoch);
+      const other = new ScriptedPeer(attempt, 'the leader', says, () => `, while this disk says ${learner.epochsText}`);
       const promiseEpoch = attempt.function('acceptEpoch', module.acceptEpoch);
       return {
         name: 'acceptEpoch',
-        answer: promiseEpoch(other.channel, learner.epochs, knowledge.zxid),
+        answer: promiseEpoch(other.channel, learner.epochs, state.zxid),
         other,
       };
     }
@@ -182,28 +182,28 @@ function ask(table: Table, step: Step): Asked | null {
 }
 
 /** `onQuorum` writes to the disk, which may fail. The report shows the names of these functions. */
-async function hear(table: Table, id: ServerId, isDiskBroken: boolean): Promise<void> {
-  const { epochs } = table.leader;
+async function addToBarrier(fixture: Fixture, id: ServerId, isDiskBroken: boolean): Promise<void> {
+  const { epochs } = fixture.leader;
   const decide = (): void => {
     epochs.setAccepted(epochs.accepted);
-    table.decisions++;
+    fixture.decisions++;
   };
   const decideAndThrow = (): void => decide();
-  table.gathering.add(id, isDiskBroken ? decideAndThrow : decide);
+  fixture.barrier.add(id, isDiskBroken ? decideAndThrow : decide);
 }
 
 /** Records the outcome of a call when it settles. */
-function note(table: Table, { name, answer, other }: Asked): void {
-  const call: Call = { name, outcome: STILL_WAITS };
-  table.calls.push(call);
-  const heard = (): string => (other ? `; the other side has received ${other.heard.join(', ') || 'nothing'}` : '');
+function track(fixture: Fixture, { name, answer, other }: StartedCall): void {
+  const call: Call = { name, outcome: PENDING };
+  fixture.calls.push(call);
+  const heard = (): string => (other ? `; the other side has received ${other.received.join(', ') || 'nothing'}` : '');
   answer.then(
     (result) => {
       call.outcome = `${resultText(result)}${heard()}`;
     },
     (error: unknown) => {
       if (error instanceof ChannelError || error instanceof DiskError) call.outcome = `${error.name}${heard()}`;
-      else table.unexpected = error;
+      else fixture.unexpected = error;
     },
   );
 }

@@ -32,10 +32,10 @@ export const ENSEMBLE: QuorumVerifier = withDisplayName(
 );
 
 /** The state of a server with this current epoch, whose last zxid is that many transactions into `inEpoch`. */
-export function knows(epoch: number, transactions: number, inEpoch = epoch): StateSummary {
+export function stateOf(epoch: number, transactions: number, inEpoch = epoch): StateSummary {
   const last = zxid((BigInt(inEpoch) << 32n) + BigInt(transactions));
-  const knowledge = { epoch: BigInt(epoch), zxid: last };
-  return withDisplayName(knowledge, knowledgeText(knowledge));
+  const summary = { epoch: BigInt(epoch), zxid: last };
+  return withDisplayName(summary, formatState(summary));
 }
 
 /** A server's epoch files on a simulated disk. */
@@ -46,8 +46,8 @@ export class ServerUnderTest {
   constructor(accepted: number, current: number) {
     this.machine = new Simulation({ seed: 1 }).machine('zoo1');
     const { disk } = this.machine.world;
-    disk.makeDirectories(FOLDER);
-    this.epochs = new Epochs(disk, FOLDER, { accepted: BigInt(accepted), current: BigInt(current) });
+    disk.makeDirectories(DATA_DIR);
+    this.epochs = new Epochs(disk, DATA_DIR, { accepted: BigInt(accepted), current: BigInt(current) });
     this.epochs.setAccepted(BigInt(accepted));
     this.epochs.setCurrent(BigInt(current));
     withDisplayName(this.epochs, `accepted epoch ${accepted}, current epoch ${current}`);
@@ -55,7 +55,7 @@ export class ServerUnderTest {
 
   get epochsText(): string {
     const [accepted, current] = [ACCEPTED_EPOCH, CURRENT_EPOCH].map((name) =>
-      readEpochFile(this.machine.world.disk, `${FOLDER}/${name}`),
+      readEpochFile(this.machine.world.disk, `${DATA_DIR}/${name}`),
     );
     return `accepted ${accepted}, current ${current}`;
   }
@@ -66,7 +66,7 @@ export class ServerUnderTest {
   }
 
   /** @returns whether anything has failed since `breakDisk` */
-  mendDisk(): boolean {
+  repairDisk(): boolean {
     const { faults } = this.machine.disk;
     const hasFailed = faults.failSyncs === 0;
     faults.failSyncs = 0;
@@ -76,43 +76,43 @@ export class ServerUnderTest {
   /** Creates the `NewEpoch` of this server as the elected leader. */
   lead(attempt: Attempt, Class: typeof NewEpoch, own: StateSummary): NewEpoch {
     const leader = { epochs: this.epochs, database: { lastLoggedZxid: own.zxid }, verifier: ENSEMBLE };
-    const words = `server 1 of ${ENSEMBLE_TEXT}, with accepted epoch ${this.epochs.accepted} and state ${knowledgeText(own)}`;
+    const words = `server 1 of ${ENSEMBLE_TEXT}, with accepted epoch ${this.epochs.accepted} and state ${formatState(own)}`;
     return attempt.construct('newEpoch', Class, withDisplayName(leader, words));
   }
 }
 
-const FOLDER = '/data';
-const knowledgeText = ({ epoch, zxid: last }: StateSummary): string => `(epoch ${epoch}, zxid 0x${hex(last)})`;
+const DATA_DIR = '/data';
+const formatState = ({ epoch, zxid: last }: StateSummary): string => `(epoch ${epoch}, zxid 0x${hex(last)})`;
 
 /** The other end of a connection. It sends one scripted packet and records those that it receives. */
-export class OtherSide {
-  readonly heard: string[] = [];
+export class ScriptedPeer {
+  readonly received: string[] = [];
   private readonly attempt: Attempt;
   private readonly name: string;
-  private readonly says: Buffer;
-  private readonly look: () => string;
+  private readonly scriptedPacket: Buffer;
+  private readonly annotate: () => string;
 
-  /** @param look returns a note to record with each received packet */
-  constructor(attempt: Attempt, name: string, says: Buffer, look = (): string => '') {
+  /** @param annotate returns a note to record with each received packet */
+  constructor(attempt: Attempt, name: string, scriptedPacket: Buffer, annotate = (): string => '') {
     this.attempt = attempt;
     this.name = name;
-    this.says = says;
-    this.look = look;
+    this.scriptedPacket = scriptedPacket;
+    this.annotate = annotate;
   }
 
   get channel(): { readPacket: () => Promise<QuorumPacket>; send: (bytes: Uint8Array) => void } {
     return withDisplayName(
       {
         readPacket: () => {
-          const packet = readPacket(this.says);
+          const packet = readPacket(this.scriptedPacket);
           this.attempt.record(`${this.name} sends ${formatQuorumPacket(packet)}${dataText(packet)}`);
           return Promise.resolve(packet);
         },
         send: (bytes: Uint8Array) => {
           const packet = readPacket(bytes as Buffer);
-          const text = `${formatQuorumPacket(packet)}${dataText(packet)}${this.look()}`;
+          const text = `${formatQuorumPacket(packet)}${dataText(packet)}${this.annotate()}`;
           this.attempt.record(`${this.name} receives ${text}`);
-          this.heard.push(text);
+          this.received.push(text);
         },
       },
       `the connection to ${this.name}`,
@@ -135,25 +135,25 @@ export const ackEpoch = (last: Zxid, epoch: number): Buffer =>
 export const newLeader = (epoch: number): Buffer => encodeRawPacket(PacketType.newLeader, epochZxid(BigInt(epoch)));
 export const ack = (last: Zxid): Buffer => encodeRawPacket(PacketType.ack, last);
 
-export const STILL_WAITS = 'pending';
+export const PENDING = 'pending';
 
-/** Returns the result of a call once all microtasks have run, or `STILL_WAITS`. */
-export function byNow<T>(call: Promise<T>): Promise<T | typeof STILL_WAITS> {
-  const later = new Promise<typeof STILL_WAITS>((resolve) => setImmediate(resolve, STILL_WAITS));
+/** Returns the result of a call once all microtasks have run, or `PENDING`. */
+export function peek<T>(call: Promise<T>): Promise<T | typeof PENDING> {
+  const later = new Promise<typeof PENDING>((resolve) => setImmediate(resolve, PENDING));
   return Promise.race([call, later]);
 }
 
 /** Expects a call to be rejected with a ChannelError. */
-export async function expectRefused(attempt: Attempt, call: Promise<unknown>): Promise<void> {
+export async function expectRejected(attempt: Attempt, call: Promise<unknown>): Promise<void> {
   let result: unknown;
   try {
-    result = await byNow(call);
+    result = await peek(call);
   } catch (error) {
     if (error instanceof ChannelError) return;
     throw error;
   }
   attempt.fail(
     'it is rejected with a ChannelError',
-    result === STILL_WAITS ? STILL_WAITS : `it returns ${formatValue(result)}`,
+    result === PENDING ? PENDING : `it returns ${formatValue(result)}`,
   );
 }

@@ -4,50 +4,50 @@ import { acceptEpoch, NewEpoch, QuorumBarrier } from '#29-zab/new-epoch.js';
 import { createEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { expectGuaranteesHold } from '../runner/checks/ensemble-checks.js';
-import { EPOCH_GAME } from './grade-calls.js';
+import { EPOCH_COMPARISON } from './grade-calls.js';
 import {
   ackEpoch,
-  byNow,
   ENSEMBLE,
-  expectRefused,
-  knows,
+  expectRejected,
   leaderInfo,
-  OtherSide,
+  PENDING,
+  peek,
+  ScriptedPeer,
   ServerUnderTest,
-  STILL_WAITS,
   sid,
+  stateOf,
 } from './grade-epochs.js';
 
-const AS_PROMISED = 'Each function meets the contract in its doc comment.';
+const CONTRACT = 'Each function meets the contract in its doc comment.';
 const TWO_QUORUMS = 'Any two quorums intersect, so only one leader can have a quorum.';
 const ONE_LEADER = 'An epoch has one leader.';
 const NOTHING_LOST = 'A new leader has every acknowledged write.';
-const NEVER_BACK = 'A server that has accepted an epoch never takes part in an earlier one, even after a crash.';
-const ALL_COME = 'Every reachable server eventually joins.';
+const EPOCHS_ADVANCE = 'A server that has accepted an epoch never takes part in an earlier one, even after a crash.';
+const ALL_JOIN = 'Every reachable server eventually joins.';
 
 /** The leader's state in the unit checks. It has accepted epoch 5. */
-const OWN = knows(4, 7);
+const LEADER_STATE = stateOf(4, 7);
 
 // -------------------------------------------------------------------------- 29.1 the quorum barrier
 
 unit(
   { gap: '29.1', name: 'the barrier completes with a quorum, and not before', invariant: TWO_QUORUMS },
   async (attempt) => {
-    const gathering = attempt.construct('barrier', QuorumBarrier, ENSEMBLE);
-    gathering.add(sid(1));
-    gathering.add(sid(1));
-    gathering.add(sid(4));
-    attempt.equal(gathering.isComplete, false, 'barrier.isComplete');
-    gathering.add(sid(3));
-    attempt.equal(gathering.isComplete, true, 'barrier.isComplete');
-    attempt.equal(await byNow(gathering.complete), undefined, 'barrier.complete');
+    const barrier = attempt.construct('barrier', QuorumBarrier, ENSEMBLE);
+    barrier.add(sid(1));
+    barrier.add(sid(1));
+    barrier.add(sid(4));
+    attempt.equal(barrier.isComplete, false, 'barrier.isComplete');
+    barrier.add(sid(3));
+    attempt.equal(barrier.isComplete, true, 'barrier.isComplete');
+    attempt.equal(await peek(barrier.complete), undefined, 'barrier.complete');
   },
 );
 
 unit({ gap: '29.1', name: 'onQuorum runs once, when the quorum forms', invariant: TWO_QUORUMS }, (attempt) => {
-  const gathering = attempt.construct('barrier', QuorumBarrier, ENSEMBLE);
+  const barrier = attempt.construct('barrier', QuorumBarrier, ENSEMBLE);
   const decided: number[] = [];
-  for (const id of [1, 2, 3]) gathering.add(sid(id), () => decided.push(id));
+  for (const id of [1, 2, 3]) barrier.add(sid(id), () => decided.push(id));
   attempt.equal(decided, [2], 'the servers whose onQuorum ran');
 });
 
@@ -55,18 +55,18 @@ unit({ gap: '29.1', name: 'onQuorum runs once, when the quorum forms', invariant
 
 unit({ gap: '29.2', name: 'the new epoch exceeds every accepted epoch', invariant: ONE_LEADER }, async (attempt) => {
   const server = new ServerUnderTest(5, 4);
-  const newEpoch = server.lead(attempt, NewEpoch, OWN);
+  const newEpoch = server.lead(attempt, NewEpoch, LEADER_STATE);
   const leader = newEpoch.getEpochToPropose(sid(1), 5n);
-  attempt.equal(await byNow(leader), STILL_WAITS);
-  attempt.equal(await byNow(newEpoch.getEpochToPropose(sid(2), 8n)), 9n);
-  attempt.equal(await byNow(leader), 9n, "the leader's result");
+  attempt.equal(await peek(leader), PENDING);
+  attempt.equal(await peek(newEpoch.getEpochToPropose(sid(2), 8n)), 9n);
+  attempt.equal(await peek(leader), 9n, "the leader's result");
   attempt.equal(server.epochsText, 'accepted 9, current 4', 'the epochs on its disk');
 });
 
 unit({ gap: '29.2', name: 'a late learner gets the same epoch', invariant: ONE_LEADER }, async (attempt) => {
-  const newEpoch = new ServerUnderTest(5, 4).lead(attempt, NewEpoch, OWN);
+  const newEpoch = new ServerUnderTest(5, 4).lead(attempt, NewEpoch, LEADER_STATE);
   await Promise.all([newEpoch.getEpochToPropose(sid(1), 5n), newEpoch.getEpochToPropose(sid(2), 5n)]);
-  attempt.equal(await byNow(newEpoch.getEpochToPropose(sid(3), 8n)), 6n);
+  attempt.equal(await peek(newEpoch.getEpochToPropose(sid(3), 8n)), 6n);
 });
 
 // --------------------------------------------------------------------------------------- 29.3 collect ACKEPOCHs
@@ -75,13 +75,13 @@ unit(
   { gap: '29.3', name: "a quorum of ACKEPOCHs sets the leader's current epoch", invariant: NOTHING_LOST },
   async (attempt) => {
     const server = new ServerUnderTest(5, 4);
-    const newEpoch = server.lead(attempt, NewEpoch, OWN);
+    const newEpoch = server.lead(attempt, NewEpoch, LEADER_STATE);
     await Promise.all([newEpoch.getEpochToPropose(sid(1), 5n), newEpoch.getEpochToPropose(sid(2), 5n)]);
-    const leader = newEpoch.waitForEpochAck(sid(1), OWN);
-    attempt.equal(await byNow(leader), STILL_WAITS);
+    const leader = newEpoch.waitForEpochAck(sid(1), LEADER_STATE);
+    attempt.equal(await peek(leader), PENDING);
     attempt.equal(server.epochsText, 'accepted 6, current 4', 'the epochs on its disk');
-    attempt.equal(await byNow(newEpoch.waitForEpochAck(sid(2), knows(4, 3))), undefined);
-    attempt.equal(await byNow(leader), undefined, "the leader's result");
+    attempt.equal(await peek(newEpoch.waitForEpochAck(sid(2), stateOf(4, 3))), undefined);
+    attempt.equal(await peek(leader), undefined, "the leader's result");
     attempt.equal(server.epochsText, 'accepted 6, current 6', 'the epochs on its disk');
   },
 );
@@ -89,31 +89,31 @@ unit(
 unit(
   { gap: '29.3', name: 'a learner that is ahead of the leader is rejected', invariant: NOTHING_LOST },
   async (attempt) => {
-    const newEpoch = new ServerUnderTest(5, 4).lead(attempt, NewEpoch, OWN);
+    const newEpoch = new ServerUnderTest(5, 4).lead(attempt, NewEpoch, LEADER_STATE);
     await Promise.all([newEpoch.getEpochToPropose(sid(1), 5n), newEpoch.getEpochToPropose(sid(2), 5n)]);
-    const leader = newEpoch.waitForEpochAck(sid(1), OWN);
-    await expectRefused(attempt, newEpoch.waitForEpochAck(sid(2), knows(4, 8)));
-    attempt.equal(await byNow(leader), STILL_WAITS, 'the leader');
+    const leader = newEpoch.waitForEpochAck(sid(1), LEADER_STATE);
+    await expectRejected(attempt, newEpoch.waitForEpochAck(sid(2), stateOf(4, 8)));
+    attempt.equal(await peek(leader), PENDING, 'the leader');
   },
 );
 
 // -------------------------------------------------------------------------- 29.4 the leader's side
 
 unit(
-  { gap: '29.4', name: 'a learner gets LEADERINFO, and its ACKEPOCH counts', invariant: AS_PROMISED },
+  { gap: '29.4', name: 'a learner gets LEADERINFO, and its ACKEPOCH counts', invariant: CONTRACT },
   async (attempt) => {
-    const newEpoch = new ServerUnderTest(5, 4).lead(attempt, NewEpoch, OWN);
-    const learner = new OtherSide(attempt, 'server 2', ackEpoch(knows(4, 3).zxid, 4));
-    const way = newEpoch.negotiateEpoch(learner.channel, sid(2), 5n);
-    attempt.equal(await byNow(way), STILL_WAITS);
-    attempt.equal(learner.heard, [], 'the packets it received before a quorum connected');
+    const newEpoch = new ServerUnderTest(5, 4).lead(attempt, NewEpoch, LEADER_STATE);
+    const learner = new ScriptedPeer(attempt, 'server 2', ackEpoch(stateOf(4, 3).zxid, 4));
+    const negotiation = newEpoch.negotiateEpoch(learner.channel, sid(2), 5n);
+    attempt.equal(await peek(negotiation), PENDING);
+    attempt.equal(learner.received, [], 'the packets it received before a quorum connected');
     await newEpoch.getEpochToPropose(sid(1), 5n);
-    attempt.equal(await byNow(way), STILL_WAITS, 'the result before a quorum has accepted the epoch');
-    attempt.equal(learner.heard, ['LEADERINFO epoch 6, data 65536'], 'the packets it received');
-    await newEpoch.waitForEpochAck(sid(1), OWN);
+    attempt.equal(await peek(negotiation), PENDING, 'the result before a quorum has accepted the epoch');
+    attempt.equal(learner.received, ['LEADERINFO epoch 6, data 65536'], 'the packets it received');
+    await newEpoch.waitForEpochAck(sid(1), LEADER_STATE);
     attempt.equal(
-      await byNow(way),
-      { epoch: 6n, lastZxid: knows(4, 3).zxid },
+      await peek(negotiation),
+      { epoch: 6n, lastZxid: stateOf(4, 3).zxid },
       'the result after a quorum has accepted the epoch',
     );
   },
@@ -122,29 +122,29 @@ unit(
 // ---------------------------------------------------------------------------------- 29.5 the learner's side
 
 unit(
-  { gap: '29.5', name: 'a learner accepts the epoch and reports its state', invariant: NEVER_BACK },
+  { gap: '29.5', name: 'a learner accepts the epoch and reports its state', invariant: EPOCHS_ADVANCE },
   async (attempt) => {
     const server = new ServerUnderTest(5, 4);
-    const leader = new OtherSide(attempt, 'the leader', leaderInfo(6));
+    const leader = new ScriptedPeer(attempt, 'the leader', leaderInfo(6));
     const promise = attempt.function('acceptEpoch', acceptEpoch);
-    attempt.equal(await byNow(promise(leader.channel, server.epochs, knows(4, 3).zxid)), 6n);
-    attempt.equal(leader.heard, ['ACKEPOCH 0x400000003, data 4'], 'the packets that the leader received');
+    attempt.equal(await peek(promise(leader.channel, server.epochs, stateOf(4, 3).zxid)), 6n);
+    attempt.equal(leader.received, ['ACKEPOCH 0x400000003, data 4'], 'the packets that the leader received');
     attempt.equal(server.epochsText.split(',')[0], 'accepted 6', 'the epoch on its disk');
   },
 );
 
-unit({ gap: '29.5', name: 'a leader of an earlier epoch is rejected', invariant: NEVER_BACK }, async (attempt) => {
+unit({ gap: '29.5', name: 'a leader of an earlier epoch is rejected', invariant: EPOCHS_ADVANCE }, async (attempt) => {
   const { epochs } = new ServerUnderTest(5, 4);
-  const leader = new OtherSide(attempt, 'the leader', leaderInfo(4));
+  const leader = new ScriptedPeer(attempt, 'the leader', leaderInfo(4));
   const promise = attempt.function('acceptEpoch', acceptEpoch);
-  await expectRefused(attempt, promise(leader.channel, epochs, knows(4, 3).zxid));
-  attempt.equal(leader.heard, [], 'the packets that the leader received');
+  await expectRejected(attempt, promise(leader.channel, epochs, stateOf(4, 3).zxid));
+  attempt.equal(leader.received, [], 'the packets that the leader received');
 });
 
 // ------------------------------------------------------------------------------------ simulated ensembles
 
 simulated(
-  { gap: '29.5', name: 'a restarted follower rejoins the same leader', invariant: ALL_COME, seeds: 2 },
+  { gap: '29.5', name: 'a restarted follower rejoins the same leader', invariant: ALL_JOIN, seeds: 2 },
   async (attempt) => {
     const script = [{ kind: 'crash', server: 1, atMs: 3000, forMs: 300 }] as const;
     await expectGuaranteesHold(attempt, createEnsemblePlan(attempt.seed, { participants: 3, observers: 0, script }));
@@ -199,4 +199,4 @@ simulated(
   },
 );
 
-compared({ gap: '29.5', name: 'any order of learners and packets', invariant: AS_PROMISED, points: 4 }, EPOCH_GAME);
+compared({ gap: '29.5', name: 'any order of learners and packets', invariant: CONTRACT, points: 4 }, EPOCH_COMPARISON);

@@ -1,6 +1,6 @@
 /** The differential check of lab 30: a server receives messages in random order, with a slow disk and crashes. */
 import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
-import { Desk } from './grade-desk.js';
+import { PaxosHarness } from './grade-harness.js';
 
 type PaxosModule = typeof import('#30-zab-and-paxos/single-decree.js');
 
@@ -21,34 +21,39 @@ interface Step {
   readonly from: string;
   readonly ballot: number;
   /** Whether a reply is for the server's latest attempt or for the one before. */
-  readonly isToLast: boolean;
+  readonly isForLatestAttempt: boolean;
   /** The ballot in which the sender has accepted a value, or 0 if it has accepted none. */
   readonly accepted: number;
 }
 
-export const PAXOS_GAME: ComparisonSpec<PaxosModule, Desk, Step> = {
-  setup: ({ SingleDecreePaxos }, attempt) => new Desk(attempt, SingleDecreePaxos),
+export const PAXOS_COMPARISON: ComparisonSpec<PaxosModule, PaxosHarness, Step> = {
+  setup: ({ SingleDecreePaxos }, attempt) => new PaxosHarness(attempt, SingleDecreePaxos),
   generate: (random) => ({
     call: oneOf(random, CALLS),
     from: oneOf(random, ['zoo1', 'zoo2', 'zoo3']),
     ballot: oneOf(random, BALLOTS),
-    isToLast: random.integer(4) > 0,
+    isForLatestAttempt: random.integer(4) > 0,
     accepted: oneOf(random, [0, 101, 203]),
   }),
   gapOf: ({ call }) => GAPS[call],
-  async apply(desk, { call, from, ballot, isToLast, accepted }) {
-    const server = desk.participant;
-    const own = desk.ballot - (isToLast ? 0 : 100);
-    if (call === 'crash') desk.crashAndRestart();
-    else if (call === 'prepare') desk.track(server.onPrepare(from, ballot));
-    else if (call === 'accept') desk.track(server.onAccept(from, ballot, `value of ${ballot}`));
+  async apply(harness, { call, from, ballot, isForLatestAttempt, accepted }) {
+    const server = harness.participant;
+    const attemptBallot = harness.ballot - (isForLatestAttempt ? 0 : 100);
+    if (call === 'crash') harness.crashAndRestart();
+    else if (call === 'prepare') harness.track(server.onPrepare(from, ballot));
+    else if (call === 'accept') harness.track(server.onAccept(from, ballot, `value of ${ballot}`));
     else if (call === 'begin') server.propose('a wish');
     else if (call === 'learns the chosen value') server.receive(from, { kind: 'chosen', value: 'a value' });
-    else if (call === 'onAccepted') server.onAccepted(from, own);
-    else server.onPromise(from, own, accepted === 0 ? null : { ballot: accepted, value: `value of ${accepted}` });
-    await desk.flushDisk();
-    const said = desk.drainEvents().filter((event) => !event.startsWith('logs'));
-    for (const event of said) desk.ballot = Number(/^sends PREPARE (\d+) /.exec(event)?.[1] ?? desk.ballot);
-    return said.sort();
+    else if (call === 'onAccepted') server.onAccepted(from, attemptBallot);
+    else
+      server.onPromise(
+        from,
+        attemptBallot,
+        accepted === 0 ? null : { ballot: accepted, value: `value of ${accepted}` },
+      );
+    await harness.flushDisk();
+    const sent = harness.drainEvents().filter((event) => !event.startsWith('logs'));
+    for (const event of sent) harness.ballot = Number(/^sends PREPARE (\d+) /.exec(event)?.[1] ?? harness.ballot);
+    return sent.sort();
   },
 };

@@ -2,98 +2,108 @@
 
 import { PaxosFaultRun } from '#30-zab-and-paxos/simulation/paxos-fault-run.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
-import { PAXOS_GAME } from './grade-calls.js';
-import { Desk } from './grade-desk.js';
+import { PAXOS_COMPARISON } from './grade-calls.js';
+import { PaxosHarness } from './grade-harness.js';
 
-const ONE_VALUE = 'At most one value is ever chosen, regardless of who proposes and when.';
-const KEPT_FIRST = 'An acceptor persists a promise or an accepted value before it replies.';
-const LATEST = 'An acceptor refuses every ballot lower than the highest that it has promised.';
-const AS_PROMISED = 'Each method behaves as its doc comment specifies.';
+const AGREEMENT = 'At most one value is ever chosen, regardless of who proposes and when.';
+const PERSIST_FIRST = 'An acceptor persists a promise or an accepted value before it replies.';
+const REFUSES_LOWER_BALLOTS = 'An acceptor refuses every ballot lower than the highest that it has promised.';
+const MATCHES_CONTRACT = 'Each method behaves as its doc comment specifies.';
 
-unit({ gap: '30.1', name: 'a promise is persisted before it is sent', invariant: KEPT_FIRST }, async (attempt) => {
-  const desk = new Desk(attempt);
-  desk.track(desk.participant.onPrepare('zoo1', 201));
-  attempt.equal(desk.drainEvents(), [], 'what zoo2 sends before the write is durable');
-  await desk.flushDisk();
+unit({ gap: '30.1', name: 'a promise is persisted before it is sent', invariant: PERSIST_FIRST }, async (attempt) => {
+  const harness = new PaxosHarness(attempt);
+  harness.track(harness.participant.onPrepare('zoo1', 201));
+  attempt.equal(harness.drainEvents(), [], 'what zoo2 sends before the write is durable');
+  await harness.flushDisk();
   attempt.equal(
-    desk.drainEvents(),
+    harness.drainEvents(),
     ['logs promise', 'sends PROMISE 201 with nothing accepted to zoo1'],
     'what zoo2 does after the write is durable',
   );
 });
 
-unit({ gap: '30.1', name: 'a PREPARE with a lower ballot is refused', invariant: LATEST }, async (attempt) => {
-  const desk = new Desk(attempt);
-  desk.track(desk.participant.onPrepare('zoo1', 201));
-  await desk.flushDisk();
-  desk.drainEvents();
-  desk.track(desk.participant.onPrepare('zoo3', 103));
-  await desk.flushDisk();
-  attempt.equal(desk.drainEvents(), ['sends REFUSE 103 201 to zoo3'], 'what zoo2 does');
-});
-
-unit({ gap: '30.2', name: 'an ACCEPT in the promised ballot is accepted', invariant: LATEST }, async (attempt) => {
-  const desk = new Desk(attempt);
-  desk.track(desk.participant.onPrepare('zoo1', 201));
-  await desk.flushDisk();
-  desk.drainEvents();
-  desk.track(desk.participant.onAccept('zoo1', 201, 'w1 leads'));
-  await desk.flushDisk();
-  attempt.equal(desk.drainEvents(), ['logs accept', 'sends ACCEPTED 201 to zoo1'], 'what zoo2 does');
-});
-
 unit(
-  { gap: '30.3', name: 'a proposer sends PREPARE with its own ballot to all servers', invariant: LATEST },
-  (attempt) => {
-    const desk = new Desk(attempt);
-    desk.participant.propose('w2 leads');
-    const asked = ['zoo1', 'zoo2', 'zoo3'].map((name) => `sends PREPARE 102 to ${name}`);
-    attempt.equal(desk.drainEvents(), asked, 'what zoo2 does');
+  { gap: '30.1', name: 'a PREPARE with a lower ballot is refused', invariant: REFUSES_LOWER_BALLOTS },
+  async (attempt) => {
+    const harness = new PaxosHarness(attempt);
+    harness.track(harness.participant.onPrepare('zoo1', 201));
+    await harness.flushDisk();
+    harness.drainEvents();
+    harness.track(harness.participant.onPrepare('zoo3', 103));
+    await harness.flushDisk();
+    attempt.equal(harness.drainEvents(), ['sends REFUSE 103 201 to zoo3'], 'what zoo2 does');
   },
 );
 
 unit(
-  { gap: '30.4', name: 'a proposer uses its own value if no acceptor reports one', invariant: ONE_VALUE },
+  { gap: '30.2', name: 'an ACCEPT in the promised ballot is accepted', invariant: REFUSES_LOWER_BALLOTS },
+  async (attempt) => {
+    const harness = new PaxosHarness(attempt);
+    harness.track(harness.participant.onPrepare('zoo1', 201));
+    await harness.flushDisk();
+    harness.drainEvents();
+    harness.track(harness.participant.onAccept('zoo1', 201, 'w1 leads'));
+    await harness.flushDisk();
+    attempt.equal(harness.drainEvents(), ['logs accept', 'sends ACCEPTED 201 to zoo1'], 'what zoo2 does');
+  },
+);
+
+unit(
+  {
+    gap: '30.3',
+    name: 'a proposer sends PREPARE with its own ballot to all servers',
+    invariant: REFUSES_LOWER_BALLOTS,
+  },
   (attempt) => {
-    const desk = new Desk(attempt);
-    const server = desk.participant;
+    const harness = new PaxosHarness(attempt);
+    harness.participant.propose('w2 leads');
+    const expected = ['zoo1', 'zoo2', 'zoo3'].map((name) => `sends PREPARE 102 to ${name}`);
+    attempt.equal(harness.drainEvents(), expected, 'what zoo2 does');
+  },
+);
+
+unit(
+  { gap: '30.4', name: 'a proposer uses its own value if no acceptor reports one', invariant: AGREEMENT },
+  (attempt) => {
+    const harness = new PaxosHarness(attempt);
+    const server = harness.participant;
     server.propose('w2 leads');
-    desk.drainEvents();
+    harness.drainEvents();
     server.onPromise('zoo1', 102, null);
-    attempt.equal(desk.drainEvents(), [], 'what zoo2 does after promises from one of three servers');
+    attempt.equal(harness.drainEvents(), [], 'what zoo2 does after promises from one of three servers');
     server.onPromise('zoo2', 102, null);
-    const asked = ['zoo1', 'zoo2', 'zoo3'].map((name) => `sends ACCEPT 102 w2 leads to ${name}`);
-    attempt.equal(desk.drainEvents(), asked, 'what zoo2 does after promises from two servers');
+    const expected = ['zoo1', 'zoo2', 'zoo3'].map((name) => `sends ACCEPT 102 w2 leads to ${name}`);
+    attempt.equal(harness.drainEvents(), expected, 'what zoo2 does after promises from two servers');
   },
 );
 
-unit({ gap: '30.5', name: 'a value is chosen once a majority has accepted it', invariant: ONE_VALUE }, (attempt) => {
-  const desk = new Desk(attempt);
-  const server = desk.participant;
+unit({ gap: '30.5', name: 'a value is chosen once a majority has accepted it', invariant: AGREEMENT }, (attempt) => {
+  const harness = new PaxosHarness(attempt);
+  const server = harness.participant;
   server.propose('w2 leads');
   for (const name of ['zoo1', 'zoo2']) server.onPromise(name, 102, null);
-  desk.drainEvents();
+  harness.drainEvents();
   for (let time = 0; time < 2; time++) server.onAccepted('zoo2', 102);
-  attempt.equal(desk.drainEvents(), [], 'what zoo2 does after one of three servers has accepted');
+  attempt.equal(harness.drainEvents(), [], 'what zoo2 does after one of three servers has accepted');
   server.onAccepted('zoo3', 102);
-  const told = ['zoo1', 'zoo2', 'zoo3'].map((name) => `sends CHOSEN w2 leads to ${name}`);
-  attempt.equal(desk.drainEvents(), told, 'what zoo2 does after two servers have accepted');
+  const expected = ['zoo1', 'zoo2', 'zoo3'].map((name) => `sends CHOSEN w2 leads to ${name}`);
+  attempt.equal(harness.drainEvents(), expected, 'what zoo2 does after two servers have accepted');
 });
 
 simulated(
   {
     gap: '30.4',
     name: 'competing proposers agree under random crashes and partitions',
-    invariant: ONE_VALUE,
+    invariant: AGREEMENT,
     points: 9,
     seeds: 60,
   },
   async (attempt) => {
-    const quarrel = new PaxosFaultRun(attempt.seed, (what) => attempt.record(what));
-    const { nodes } = quarrel.cluster;
+    const faultRun = new PaxosFaultRun(attempt.seed, (description) => attempt.record(description));
+    const { nodes } = faultRun.cluster;
     attempt.observe({ simulation: nodes.simulation, transcript: nodes });
-    const breach = await quarrel.run();
-    if (breach !== null) attempt.fail('one value is chosen and every server learns it', breach, 'the servers');
+    const violation = await faultRun.run();
+    if (violation !== null) attempt.fail('one value is chosen and every server learns it', violation, 'the servers');
   },
 );
 
@@ -101,8 +111,8 @@ compared(
   {
     gap: '30.5',
     name: 'random sequences of messages and crashes match the reference',
-    invariant: AS_PROMISED,
+    invariant: MATCHES_CONTRACT,
     points: 5,
   },
-  PAXOS_GAME,
+  PAXOS_COMPARISON,
 );

@@ -6,8 +6,8 @@ import { RecoveryError } from '#32-storage/startup/recovery-error.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
-import { at, fuzzyData, inWords, ListedFiles, SETTINGS, snapshot, type Trouble, txn } from './grade-files.js';
-import { StoredFolder } from './grade-folder.js';
+import { StoredDataDir } from './grade-data-dir.js';
+import { at, FakeDataFiles, formatData, fuzzyData, type LoadFailure, SETTINGS, snapshot, txn } from './grade-files.js';
 
 type RecoveryModule = typeof import('#32-storage/recovery.js');
 
@@ -24,14 +24,14 @@ const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 const RECOVER_ONE_IN = 12;
 
 /** The zxids that file names can have: every fourth one, and two from the next epoch. */
-const NUMBERS = [0, 4, 8, 12, 16, 2 ** 32, 2 ** 32 + 4].map((number) => number.toString(16));
+const FILE_ZXIDS = [0, 4, 8, 12, 16, 2 ** 32, 2 ** 32 + 4].map((number) => number.toString(16));
 
 interface Step {
   readonly call: keyof typeof GAPS;
   readonly files: readonly string[];
-  readonly damaged: readonly string[];
+  readonly corrupt: readonly string[];
   /** Opening the newest snapshot fails with EMFILE. */
-  readonly isDiskBusy: boolean;
+  readonly failsToOpen: boolean;
   readonly unwritten: readonly string[];
   /** The snapshot's zxid, and how many later transactions it also contains. */
   readonly last: number;
@@ -44,12 +44,12 @@ interface Step {
   readonly missing: number;
   readonly isNewEpoch: boolean;
   /** The files that are deleted from the complete directory. */
-  readonly gone: readonly string[];
-  readonly isTrusting: boolean;
+  readonly deleted: readonly string[];
+  readonly trustsEmptySnapshot: boolean;
 }
 
 /** Chooses the files to delete: for snapshots and for logs, either all of them or a random subset. */
-function drawGone(random: SeededRandom): string[] {
+function chooseDeleted(random: SeededRandom): string[] {
   const kinds = [
     ['snapshot.0', 'snapshot.4', 'snapshot.8'],
     ['log.1', 'log.4', 'log.8'],
@@ -57,13 +57,13 @@ function drawGone(random: SeededRandom): string[] {
   return kinds.flatMap((names) => (random.integer(4) === 0 ? names : names.filter(() => random.integer(3) === 0)));
 }
 
-interface Table {
+interface Fixture {
   readonly module: RecoveryModule;
   readonly attempt: Attempt;
 }
 
 const SIMPLEST: Partial<Step> = {
-  isDiskBusy: false,
+  failsToOpen: false,
   unwritten: [],
   ahead: 0,
   isLoaded: true,
@@ -72,17 +72,18 @@ const SIMPLEST: Partial<Step> = {
   isNewEpoch: false,
 };
 
-export const RECOVERY_GAME: ComparisonSpec<RecoveryModule, Table, Step> = {
+export const RECOVERY_COMPARISON: ComparisonSpec<RecoveryModule, Fixture, Step> = {
   setup: (module, attempt) => ({ module, attempt }),
   generate: (random) => {
-    const some = (kind: string): string[] => NUMBERS.filter(() => random.integer(3) > 0).map((id) => `${kind}.${id}`);
-    const snapshots = some('snapshot');
+    const randomNames = (kind: string): string[] =>
+      FILE_ZXIDS.filter(() => random.integer(3) > 0).map((id) => `${kind}.${id}`);
+    const snapshots = randomNames('snapshot');
     const last = random.integer(8);
     return {
       call: random.integer(RECOVER_ONE_IN) === 0 ? 'recover' : oneOf(random, CALLS.slice(0, -1)),
-      files: [...snapshots, ...some('log')],
-      damaged: snapshots.filter(() => random.integer(3) === 0),
-      isDiskBusy: random.integer(6) === 0,
+      files: [...snapshots, ...randomNames('log')],
+      corrupt: snapshots.filter(() => random.integer(3) === 0),
+      failsToOpen: random.integer(6) === 0,
       unwritten: random.integer(3) === 0 ? ['log.200000000'] : [],
       last,
       ahead: random.integer(4),
@@ -92,49 +93,49 @@ export const RECOVERY_GAME: ComparisonSpec<RecoveryModule, Table, Step> = {
       count: 1 + random.integer(8),
       missing: random.integer(3),
       isNewEpoch: random.integer(3) === 0,
-      gone: drawGone(random),
-      isTrusting: random.integer(3) === 0,
+      deleted: chooseDeleted(random),
+      trustsEmptySnapshot: random.integer(3) === 0,
     };
   },
   gapOf: ({ call }) => GAPS[call],
-  apply: async (table, step) => {
+  apply: async (fixture, step) => {
     try {
-      return await PLAYS[step.call](table, step);
+      return await HANDLERS[step.call](fixture, step);
     } catch (error) {
       if (error instanceof RecoveryError || error instanceof DiskError) return `${error.name}: ${error.message}`;
       throw error;
     }
   },
   simplify: (step) => [
-    ...step.files.map((left) => ({
+    ...step.files.map((removed) => ({
       ...step,
-      files: step.files.filter((name) => name !== left),
-      damaged: step.damaged.filter((name) => name !== left),
+      files: step.files.filter((name) => name !== removed),
+      corrupt: step.corrupt.filter((name) => name !== removed),
     })),
     ...simplifyToward<Step>(SIMPLEST)(step),
     ...(step.count > 1 ? [{ ...step, count: step.count - 1 }] : []),
   ],
 };
 
-const PLAYS: Readonly<Record<Step['call'], (table: Table, step: Step) => unknown>> = {
-  loadNewestSnapshot: ({ module, attempt }, { files, damaged, isDiskBusy, upTo }) => {
-    const troubles: Record<string, Trouble> = Object.fromEntries(damaged.map((name) => [name, 'corrupt']));
-    const listed = new ListedFiles(attempt, files, troubles);
+const HANDLERS: Readonly<Record<Step['call'], (fixture: Fixture, step: Step) => unknown>> = {
+  loadNewestSnapshot: ({ module, attempt }, { files, corrupt, failsToOpen, upTo }) => {
+    const failures: Record<string, LoadFailure> = Object.fromEntries(corrupt.map((name) => [name, 'corrupt']));
+    const listed = new FakeDataFiles(attempt, files, failures);
     const [newest] = listed.snapshots;
-    const folder =
-      isDiskBusy && newest
-        ? new ListedFiles(attempt, files, { ...troubles, [newest.name]: 'cannot be opened' })
+    const source =
+      failsToOpen && newest
+        ? new FakeDataFiles(attempt, files, { ...failures, [newest.name]: 'cannot be opened' })
         : listed;
     attempt.record(`loadNewestSnapshot(files, log, { upTo: ${upTo} })`);
-    const found = module.loadNewestSnapshot(
-      folder,
-      folder.log,
+    const result = module.loadNewestSnapshot(
+      source,
+      source.log,
       upTo === null ? SETTINGS : { ...SETTINGS, upTo: at(upTo) },
     );
     return {
-      loaded: found && `the snapshot at zxid 0x${found.lastTimeMs.toString(16)}`,
-      skipped: found?.skipped.map(({ name }) => name),
-      warnings: folder.warnings.length,
+      loaded: result && `the snapshot at zxid 0x${result.lastTimeMs.toString(16)}`,
+      skipped: result?.skipped.map(({ name }) => name),
+      warnings: source.warnings.length,
     };
   },
   checkNoGap: ({ module, attempt }, { last, first, ahead, missing, isLoaded, isNewEpoch }) => {
@@ -144,45 +145,45 @@ const PLAYS: Readonly<Record<Step['call'], (table: Table, step: Step) => unknown
     return 'nothing is missing';
   },
   add: replay,
-  recover: async ({ module, attempt }, { gone, upTo, isTrusting }) => {
-    const folder = await StoredFolder.get();
-    attempt.record(`files: ${folder.names.filter((name) => !gone.includes(name)).join(', ') || 'none'}`);
-    attempt.record(`recover(disk, log, { upTo: ${upTo}, trustEmptySnapshot: ${isTrusting} })`);
-    return folder.recover(module.recover, gone, {
-      trustEmptySnapshot: isTrusting,
+  recover: async ({ module, attempt }, { deleted, upTo, trustsEmptySnapshot }) => {
+    const source = await StoredDataDir.get();
+    attempt.record(`files: ${source.names.filter((name) => !deleted.includes(name)).join(', ') || 'none'}`);
+    attempt.record(`recover(disk, log, { upTo: ${upTo}, trustEmptySnapshot: ${trustsEmptySnapshot} })`);
+    return source.recover(module.recover, deleted, {
+      trustEmptySnapshot: trustsEmptySnapshot,
       ...(upTo !== null && { upTo: at(upTo) }),
     });
   },
   replayLogs: ({ module, attempt }, { files, unwritten, last, isLoaded }) => {
-    const folder = new ListedFiles(attempt, files, {}, unwritten);
+    const source = new FakeDataFiles(attempt, files, {}, unwritten);
     const data = fuzzyData(2 * last, 0);
     attempt.record(`replayLogs(files, …) onto a snapshot at zxid 0x${(2 * last).toString(16)}`);
     const silent = { onTxnApplied() {} };
     // Stub out `add`, which belongs to another gap.
-    const taker = new module.LogReplay(data, isLoaded, silent);
-    const taken: string[] = [];
-    taker.add = (_transaction, path) => void taken.push(path);
-    module.replayLogs(folder, taker);
-    return { 'logs that were read': folder.read, 'logs whose transactions were passed to replay.add': taken };
+    const stubbedReplay = new module.LogReplay(data, isLoaded, silent);
+    const replayedPaths: string[] = [];
+    stubbedReplay.add = (_transaction, path) => void replayedPaths.push(path);
+    module.replayLogs(source, stubbedReplay);
+    return { 'logs that were read': source.read, 'logs whose transactions were passed to replay.add': replayedPaths };
   },
   checkLogCoversSkippedSnapshots: ({ module, attempt }, { files, last }) => {
-    const passedOver = files
+    const skipped = files
       .filter((name) => name.startsWith('snapshot'))
       .map(snapshot)
       .reverse();
     attempt.record(
-      `checkLogCoversSkippedSnapshots(settings, [${passedOver.map(({ name }) => name).join(', ')}], 0x${(2 * last).toString(16)})`,
+      `checkLogCoversSkippedSnapshots(settings, [${skipped.map(({ name }) => name).join(', ')}], 0x${(2 * last).toString(16)})`,
     );
-    module.checkLogCoversSkippedSnapshots(SETTINGS, passedOver, at(2 * last));
+    module.checkLogCoversSkippedSnapshots(SETTINGS, skipped, at(2 * last));
     return 'nothing is missing';
   },
 };
 
-function replay({ module, attempt }: Table, step: Step): unknown {
+function replay({ module, attempt }: Fixture, step: Step): unknown {
   const { last, ahead, isLoaded, upTo, first, count, missing, isNewEpoch } = step;
   const data = fuzzyData(isLoaded ? last : 0, isLoaded ? ahead : 0);
-  const told: string[] = [];
-  const digests = { onTxnApplied: (id: bigint) => void told.push(id.toString(16)) };
+  const reported: string[] = [];
+  const digests = { onTxnApplied: (id: bigint) => void reported.push(id.toString(16)) };
   attempt.record(
     `the data is ${isLoaded ? `a snapshot at zxid 0x${last} that includes ${ahead} later transactions` : 'a fresh tree'}`,
   );
@@ -208,9 +209,9 @@ function replay({ module, attempt }: Table, step: Step): unknown {
   }
   const { lastTimeMs, lastSessions } = replaying;
   return {
-    data: inWords(data),
+    data: formatData(data),
     'transactions replayed': replaying.count,
-    'zxids reported to digests': told,
+    'zxids reported to digests': reported,
     lastTimeMs,
     lastSessions: [...lastSessions].map(String),
     error,

@@ -46,8 +46,8 @@ export function txn(id: number | bigint): Transaction {
     { type: OpCode.create, record: { path, data: Buffer.from(`${n}`), acl: [], ephemeral: false, parentCVersion: n } },
   ];
   const body = bodies[n % bodies.length] as TxnBody;
-  const isOfSession = body.type === OpCode.createSession || body.type === OpCode.closeSession;
-  const clientId = isOfSession ? session : NO_SESSION;
+  const isSessionTxn = body.type === OpCode.createSession || body.type === OpCode.closeSession;
+  const clientId = isSessionTxn ? session : NO_SESSION;
   return {
     header: { clientId, cxid: n, zxid: at(id), time: 1000 + ((7 * n) % 20), type: body.type },
     body,
@@ -68,37 +68,37 @@ export function fuzzyData(last: number, ahead: number): TreeAndSessions {
 }
 
 /** Formats the data for a failure message: `/w0=3 /w1=7, 2 sessions`. */
-export function inWords({ tree, sessionTimeoutsMs }: TreeAndSessions): string {
+export function formatData({ tree, sessionTimeoutsMs }: TreeAndSessions): string {
   const names = ['w0', 'w1', 'w2'].filter((name) => tree.get(`/${name}`));
   const nodes = names.map((name) => `/${name}=${tree.get(`/${name}`)?.data}`);
   return `${nodes.join(' ') || 'no nodes'}, ${sessionTimeoutsMs.size} sessions`;
 }
 
 /** How `load` fails for a snapshot. */
-export type Trouble = 'corrupt' | 'cannot be opened';
+export type LoadFailure = 'corrupt' | 'cannot be opened';
 
-export class ListedFiles {
+export class FakeDataFiles {
   /** One entry per log read: `log.5`, or `log.5 (as the last log)`. */
   readonly read: string[] = [];
   readonly warnings: string[] = [];
   private readonly attempt: Pick<Attempt, 'record'>;
   private readonly names: Set<string>;
-  private readonly troubles: ReadonlyMap<string, Trouble>;
+  private readonly failures: ReadonlyMap<string, LoadFailure>;
   private readonly unwritten: readonly string[];
 
   /** @param unwritten empty logs left by a power loss */
   constructor(
     attempt: Pick<Attempt, 'record'>,
     names: readonly string[],
-    troubles: Readonly<Record<string, Trouble>> = {},
+    failures: Readonly<Record<string, LoadFailure>> = {},
     unwritten: readonly string[] = [],
   ) {
     this.attempt = attempt;
     this.names = new Set([...names, ...unwritten]);
-    this.troubles = new Map(Object.entries(troubles));
+    this.failures = new Map(Object.entries(failures));
     this.unwritten = unwritten;
     const notes = [
-      ...Object.entries(troubles).map(([name, trouble]) => `${name}: ${trouble}`),
+      ...Object.entries(failures).map(([name, failure]) => `${name}: ${failure}`),
       ...unwritten.map((name) => `${name}: never written`),
     ];
     attempt.record(`files: ${[...this.names].join(', ')}${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`);
@@ -118,9 +118,9 @@ export class ListedFiles {
 
   load({ name, zxid: last }: SnapshotFileName): LoadedSnapshot {
     this.attempt.record(`files.load(${name})`);
-    const trouble = this.troubles.get(name);
-    if (trouble === 'corrupt') throw new RecoveryError(`${name} is corrupt`);
-    if (trouble === 'cannot be opened') throw new DiskError('EMFILE', name, 'too many open files');
+    const failure = this.failures.get(name);
+    if (failure === 'corrupt') throw new RecoveryError(`${name} is corrupt`);
+    if (failure === 'cannot be opened') throw new DiskError('EMFILE', name, 'too many open files');
     return { ...fuzzyData(0, 0), digest: null, lastTimeMs: Number(last) };
   }
 
@@ -130,9 +130,13 @@ export class ListedFiles {
   }
 
   /** Each log contains only the transaction that it is named after. */
-  replay({ name, zxid: first }: LogFileName, isLastLog: boolean, take: (txn: Transaction, path: string) => void): void {
+  replay(
+    { name, zxid: first }: LogFileName,
+    isLastLog: boolean,
+    onTransaction: (txn: Transaction, path: string) => void,
+  ): void {
     this.attempt.record(`files.replay(${name}, ${isLastLog}, …)`);
     this.read.push(isLastLog ? `${name} (as the last log)` : name);
-    take(txn(first), name);
+    onTransaction(txn(first), name);
   }
 }

@@ -13,18 +13,19 @@ import {
 import { RecoveryError } from '#32-storage/startup/recovery-error.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
-import { RECOVERY_GAME } from './grade-calls.js';
-import { at, fuzzyData, inWords, ListedFiles, SETTINGS, snapshot, txn } from './grade-files.js';
-import { StoredFolder } from './grade-folder.js';
+import { RECOVERY_COMPARISON } from './grade-calls.js';
+import { StoredDataDir } from './grade-data-dir.js';
+import { at, FakeDataFiles, formatData, fuzzyData, SETTINGS, snapshot, txn } from './grade-files.js';
 
-const ALL_THERE = 'Recovery restores every acknowledged transaction, or fails with an error.';
-const EXACT = 'After replay, the tree is exactly the state at the last transaction, however fuzzy the snapshot was.';
-const AS_PROMISED = 'Each function behaves as its doc comment specifies.';
+const NO_SILENT_LOSS = 'Recovery restores every acknowledged transaction, or fails with an error.';
+const EXACT_STATE =
+  'After replay, the tree is exactly the state at the last transaction, however fuzzy the snapshot was.';
+const MATCHES_CONTRACT = 'Each function behaves as its doc comment specifies.';
 
-const SILENT = { onTxnApplied() {} };
+const NO_DIGEST_CHECK = { onTxnApplied() {} };
 
 /** Expects the call to throw a `RecoveryError`, and returns its message. */
-function refused(attempt: Attempt, call: () => unknown): string {
+function expectRecoveryError(attempt: Attempt, call: () => unknown): string {
   try {
     call();
   } catch (error) {
@@ -36,20 +37,20 @@ function refused(attempt: Attempt, call: () => unknown): string {
 
 // ---------------------------------------------------------------------- 32.1 loading the newest usable snapshot
 
-unit({ gap: '32.1', name: 'the newest snapshot is loaded', invariant: ALL_THERE }, (attempt) => {
-  const files = new ListedFiles(attempt, ['snapshot.0', 'snapshot.10', 'snapshot.20']);
-  const found = loadNewestSnapshot(files, files.log, SETTINGS);
-  attempt.equal(found?.lastTimeMs, 0x20, 'the zxid of the loaded snapshot');
-  attempt.equal(found?.skipped, [], 'skipped');
-  attempt.equal(loadNewestSnapshot(new ListedFiles(attempt, ['log.1']), files.log, SETTINGS), null);
+unit({ gap: '32.1', name: 'the newest snapshot is loaded', invariant: NO_SILENT_LOSS }, (attempt) => {
+  const files = new FakeDataFiles(attempt, ['snapshot.0', 'snapshot.10', 'snapshot.20']);
+  const result = loadNewestSnapshot(files, files.log, SETTINGS);
+  attempt.equal(result?.lastTimeMs, 0x20, 'the zxid of the loaded snapshot');
+  attempt.equal(result?.skipped, [], 'skipped');
+  attempt.equal(loadNewestSnapshot(new FakeDataFiles(attempt, ['log.1']), files.log, SETTINGS), null);
 });
 
-unit({ gap: '32.1', name: 'a corrupt snapshot is skipped with a warning', invariant: ALL_THERE }, (attempt) => {
-  const files = new ListedFiles(attempt, ['snapshot.0', 'snapshot.10', 'snapshot.20'], { 'snapshot.20': 'corrupt' });
-  const found = loadNewestSnapshot(files, files.log, SETTINGS);
-  attempt.equal(found?.lastTimeMs, 0x10, 'the zxid of the loaded snapshot');
+unit({ gap: '32.1', name: 'a corrupt snapshot is skipped with a warning', invariant: NO_SILENT_LOSS }, (attempt) => {
+  const files = new FakeDataFiles(attempt, ['snapshot.0', 'snapshot.10', 'snapshot.20'], { 'snapshot.20': 'corrupt' });
+  const result = loadNewestSnapshot(files, files.log, SETTINGS);
+  attempt.equal(result?.lastTimeMs, 0x10, 'the zxid of the loaded snapshot');
   attempt.equal(
-    found?.skipped.map(({ name }) => name),
+    result?.skipped.map(({ name }) => name),
     ['snapshot.20'],
     'skipped',
   );
@@ -59,42 +60,42 @@ unit({ gap: '32.1', name: 'a corrupt snapshot is skipped with a warning', invari
 // ------------------------------------------------------------------------------- 32.2 detecting gaps in the log
 
 unit(
-  { gap: '32.2', name: 'consecutive zxids are accepted, and a gap is an error', invariant: ALL_THERE },
+  { gap: '32.2', name: 'consecutive zxids are accepted, and a gap is an error', invariant: NO_SILENT_LOSS },
   (attempt) => {
     const check = attempt.function('checkNoGap', checkNoGap);
     check(at(5), at(6), 'log.6');
     check(null, at(9), 'log.9');
-    const message = refused(attempt, () => check(at(6), at(9), 'log.9'));
+    const message = expectRecoveryError(attempt, () => check(at(6), at(9), 'log.9'));
     attempt.assert(
       message.includes('between 0x6 and 0x9'),
       'the error names the zxids on both sides of the gap',
       message,
     );
-    refused(attempt, () => check(at(6), at(0x2_0000_0008), 'log.200000008'));
+    expectRecoveryError(attempt, () => check(at(6), at(0x2_0000_0008), 'log.200000008'));
   },
 );
 
 // --------------------------------------------------------------------------------- 32.3 replaying a transaction
 
-unit({ gap: '32.3', name: 'only transactions after the snapshot are replayed', invariant: EXACT }, (attempt) => {
+unit({ gap: '32.3', name: 'only transactions after the snapshot are replayed', invariant: EXACT_STATE }, (attempt) => {
   const data = fuzzyData(5, 0);
   attempt.record('the data comes from a snapshot at zxid 0x5');
-  const replay = new LogReplay(data, true, SILENT);
+  const replay = new LogReplay(data, true, NO_DIGEST_CHECK);
   for (const id of [4, 5, 6, 7]) {
     attempt.record(`replay.add(0x${id}, …)`);
     replay.add(txn(id), 'log.4');
   }
   attempt.equal(replay.count, 2, 'replay.count');
-  attempt.equal(inWords(data), inWords(fuzzyData(7, 0)), 'the recovered data');
+  attempt.equal(formatData(data), formatData(fuzzyData(7, 0)), 'the recovered data');
 });
 
 // ----------------------------------------------------------------------------- 32.4 choosing the logs to replay
 
 unit(
-  { gap: '32.4', name: 'replay starts with the log that spans the snapshot’s zxid', invariant: ALL_THERE },
+  { gap: '32.4', name: 'replay starts with the log that spans the snapshot’s zxid', invariant: NO_SILENT_LOSS },
   (attempt) => {
-    const files = new ListedFiles(attempt, ['log.1', 'log.4', 'log.8']);
-    const replay = new LogReplay(fuzzyData(5, 0), true, SILENT);
+    const files = new FakeDataFiles(attempt, ['log.1', 'log.4', 'log.8']);
+    const replay = new LogReplay(fuzzyData(5, 0), true, NO_DIGEST_CHECK);
     replay.add = () => {};
     attempt.record('replayLogs(files, …) onto a snapshot at zxid 0x5');
     replayLogs(files, replay);
@@ -104,31 +105,34 @@ unit(
 
 // ---------------------------------------------------------------------------- 32.5 detecting a missing log tail
 
-unit({ gap: '32.5', name: 'the logs must reach the zxid of a skipped snapshot', invariant: ALL_THERE }, (attempt) => {
-  const passedOver = [snapshot('snapshot.20')];
-  attempt.record('checkLogCoversSkippedSnapshots(settings, [snapshot.20], 0x25)');
-  checkLogCoversSkippedSnapshots(SETTINGS, passedOver, at(0x25));
-  attempt.record('checkLogCoversSkippedSnapshots(settings, [snapshot.20], 0x15)');
-  const message = refused(attempt, () => checkLogCoversSkippedSnapshots(SETTINGS, passedOver, at(0x15)));
-  attempt.assert(message.includes('snapshot.20'), 'the error names the snapshot', message);
-});
+unit(
+  { gap: '32.5', name: 'the logs must reach the zxid of a skipped snapshot', invariant: NO_SILENT_LOSS },
+  (attempt) => {
+    const skipped = [snapshot('snapshot.20')];
+    attempt.record('checkLogCoversSkippedSnapshots(settings, [snapshot.20], 0x25)');
+    checkLogCoversSkippedSnapshots(SETTINGS, skipped, at(0x25));
+    attempt.record('checkLogCoversSkippedSnapshots(settings, [snapshot.20], 0x15)');
+    const message = expectRecoveryError(attempt, () => checkLogCoversSkippedSnapshots(SETTINGS, skipped, at(0x15)));
+    attempt.assert(message.includes('snapshot.20'), 'the error names the snapshot', message);
+  },
+);
 
 // ------------------------------------------------------------------------------------------ 32.6 full recovery
 
 unit(
-  { gap: '32.6', name: 'recover rebuilds the tree from a snapshot and the logs', invariant: EXACT },
+  { gap: '32.6', name: 'recover rebuilds the tree from a snapshot and the logs', invariant: EXACT_STATE },
   async (attempt) => {
-    const folder = await StoredFolder.get();
-    attempt.record(`recover(disk, log, settings) with the files ${folder.names.join(', ')}`);
-    const found = folder.recover(recover, []);
-    attempt.equal(found.data, inWords(fuzzyData(10, 0)), 'the data after transactions 1 to 10');
-    attempt.equal(found.replayed, 2, 'the number of transactions replayed onto the snapshot at zxid 0x8');
+    const dataDir = await StoredDataDir.get();
+    attempt.record(`recover(disk, log, settings) with the files ${dataDir.names.join(', ')}`);
+    const result = dataDir.recover(recover, []);
+    attempt.equal(result.data, formatData(fuzzyData(10, 0)), 'the data after transactions 1 to 10');
+    attempt.equal(result.replayed, 2, 'the number of transactions replayed onto the snapshot at zxid 0x8');
   },
 );
 
 // ------------------------------------------------------------------------------------------ a simulated server
 
-const FOLDERS = { snapshotDirectory: '/data/version-2', logDirectory: '/data/version-2' };
+const DIRECTORIES = { snapshotDirectory: '/data/version-2', logDirectory: '/data/version-2' };
 /** Larger than a snapshot slice, so that writes are applied during the snapshot. */
 const LARGE = 'x'.repeat(300_000);
 
@@ -136,7 +140,7 @@ simulated(
   {
     gap: '32.3',
     name: 'every node survives power losses and corrupt snapshots',
-    invariant: EXACT,
+    invariant: EXACT_STATE,
     points: 3,
     seeds: 8,
   },
@@ -160,10 +164,10 @@ simulated(
       zoo.crash();
       zoo.machine.restart();
       const { disk } = zoo.machine.world;
-      const [newest, ...others] = sortSnapshotNames(disk.list(FOLDERS.snapshotDirectory));
+      const [newest, ...others] = sortSnapshotNames(disk.list(DIRECTORIES.snapshotDirectory));
       if (newest && others.length > 0 && attempt.random.integer(2) === 0) {
         attempt.record(`a bit flips in ${newest.name}`);
-        corruptSnapshot(disk, FOLDERS, newest, attempt.random.integer(2 ** 20));
+        corruptSnapshot(disk, DIRECTORIES, newest, attempt.random.integer(2 ** 20));
       }
       await zoo.settle(zoo.start());
       attempt.equal(nodesOf(zoo), expected, 'the nodes after the restart');
@@ -180,6 +184,6 @@ const nodesOf = (zoo: { nodes(): readonly { path: string; data: unknown; stat: {
     .sort();
 
 compared(
-  { gap: '32.3', name: 'matches the reference on random files and histories', invariant: AS_PROMISED, points: 3 },
-  RECOVERY_GAME,
+  { gap: '32.3', name: 'matches the reference on random files and histories', invariant: MATCHES_CONTRACT, points: 3 },
+  RECOVERY_COMPARISON,
 );

@@ -71,10 +71,10 @@ test('a closed stdout pipe ends the program without an error message', async () 
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   child.stdout.destroy();
-  const complaints: string[] = [];
-  child.stderr.on('data', (chunk) => complaints.push(String(chunk)));
+  const stderrChunks: string[] = [];
+  child.stderr.on('data', (chunk) => stderrChunks.push(String(chunk)));
   const [code] = await once(child, 'close');
-  expect([code, complaints.join('')]).toEqual([1, '']);
+  expect([code, stderrChunks.join('')]).toEqual([1, '']);
 });
 
 test('the first run creates the starter and reports its failure as expected', async () => {
@@ -210,13 +210,13 @@ test('watch grades again when the file is saved', async () => {
   let out = '';
   const until = (text: string): Promise<void> =>
     new Promise((resolve) => {
-      const look = (): void => {
+      const checkOutput = (): void => {
         if (!out.includes(text)) return;
-        child.stdout.off('data', look);
+        child.stdout.off('data', checkOutput);
         resolve();
       };
-      child.stdout.on('data', look);
-      look();
+      child.stdout.on('data', checkOutput);
+      checkOutput();
     });
   child.stdout.on('data', (chunk: Buffer) => {
     out += chunk.toString();
@@ -240,18 +240,18 @@ test('watch grades again when the file is saved', async () => {
 
 test("class writes CSV and JSON, and leaves the teacher's files untouched", async () => {
   const folder = workspace.path('class');
-  const hand = (student: string, text: string): void => {
+  const submit = (student: string, text: string): void => {
     mkdirSync(join(folder, student), { recursive: true });
     writeFileSync(join(folder, student, 'expiry-queue.ts'), text);
   };
-  hand('alice', answer);
-  hand('bob', readFileSync(workspace.starterFile(lab), 'utf8'));
-  hand('carol', `${answer}throw new Error('boom');\n`);
-  hand('dave', "export { ExpiryQueue } from '../../chapters/11-session-buckets/expiry-queue.js';\n");
-  hand('erin', 'x'.repeat(2_000_000));
+  submit('alice', answer);
+  submit('bob', readFileSync(workspace.starterFile(lab), 'utf8'));
+  submit('carol', `${answer}throw new Error('boom');\n`);
+  submit('dave', "export { ExpiryQueue } from '../../chapters/11-session-buckets/expiry-queue.js';\n");
+  submit('erin', 'x'.repeat(2_000_000));
   mkdirSync(join(folder, 'frank'));
   const line = '    if (nowMs < this.nextBucketMs) return [];\n';
-  hand('grace/src', answer.replace(line, `    while (nowMs === 999) {}\n${line}`));
+  submit('grace/src', answer.replace(line, `    while (nowMs === 999) {}\n${line}`));
   writeFileSync(join(folder, 'heidi.zip'), '');
   writeFileSync(workspace.path('seeds.txt'), '901\n');
   const { code, err, out } = await run([

@@ -82,7 +82,7 @@ describe('normalizeArgs', () => {
 describe('flags that npm consumes', () => {
   const npm = { npm_lifecycle_event: 'lab' };
   const known = { isLab: (word: string) => word === '11' || word === '4', lab: null };
-  const took = (...flags: string[]) => ({
+  const consumed = (...flags: string[]) => ({
     ...npm,
     ...Object.fromEntries(flags.map((flag) => [`npm_config_${flag}`, 'true'])),
   });
@@ -98,15 +98,15 @@ describe('flags that npm consumes', () => {
     [['doctor'], ['json'], '-- doctor --json'],
     [['s4'], ['check'], 'NN -- --check s4'],
   ])('%j and %j: npm run lab %s', (args, flags, command) => {
-    expect(explainSwallowedFlags(all, args, took(...flags), known)).toContain(`\n    npm run lab ${command}\n`);
+    expect(explainSwallowedFlags(all, args, consumed(...flags), known)).toContain(`\n    npm run lab ${command}\n`);
   });
 
   test('a missing lab number defaults to the current lab, or else to a placeholder', () => {
-    const said = explainSwallowedFlags(all, ['s4'], took('check'), { ...known, lab: '11' });
-    expect(said).toContain('npm did not pass on --check');
-    expect(said).toContain('npm run lab 11 -- --check s4\n');
-    expect(said).not.toContain('NN');
-    expect(explainSwallowedFlags(all, ['s4'], took('check'), known)).toContain('Replace NN with the lab number.');
+    const message = explainSwallowedFlags(all, ['s4'], consumed('check'), { ...known, lab: '11' });
+    expect(message).toContain('npm did not pass on --check');
+    expect(message).toContain('npm run lab 11 -- --check s4\n');
+    expect(message).not.toContain('NN');
+    expect(explainSwallowedFlags(all, ['s4'], consumed('check'), known)).toContain('Replace NN with the lab number.');
   });
 
   test('a value that npm consumed is restored', () => {
@@ -150,8 +150,8 @@ test('seeds may be separated by spaces, commas or newlines', () => {
 });
 
 /** For each submission: the student, the lab, and the file or the reason why it is missing. */
-function found(lab: Lab | null, own: readonly string[] = []): unknown[] {
-  return findSubmissions(LABS, folder, lab, own).map((each) => [
+function describeSubmissions(lab: Lab | null, excludedPaths: readonly string[] = []): unknown[] {
+  return findSubmissions(LABS, folder, lab, excludedPaths).map((each) => [
     each.student,
     each.lab?.number,
     each.path?.slice(folder.length + 1) ?? (each as MissingSubmission).reason,
@@ -165,7 +165,7 @@ test('submissions may be directories, whole projects or single files', () => {
   file('dave-expiry-queue.ts');
   file('frank/src/expiry-queue.ts');
   file('.DS_Store');
-  expect(found(null)).toEqual([
+  expect(describeSubmissions(null)).toEqual([
     ['alice', '11', 'alice/expiry-queue.ts'],
     ['bob', '11', 'bob/labs/11-session-buckets/expiry-queue.ts'],
     ['carol', '04', 'carol/archive.ts'],
@@ -185,7 +185,7 @@ test('a submission that cannot be graded is listed with the reason', () => {
   file('erin.zip');
   file('frank/mine.ts');
   const grades = file('grades.csv');
-  expect(found(null, [grades])).toEqual([
+  expect(describeSubmissions(null, [grades])).toEqual([
     ['alice', undefined, 'archive.ts or expiry-queue.ts not found'],
     ['bob', undefined, 'archive.ts or expiry-queue.ts not found'],
     ['carol', '11', 'more than one expiry-queue.ts: a/expiry-queue.ts, b/expiry-queue.ts'],
@@ -202,7 +202,7 @@ test('with --lab, a file may have any name, and a directory without one is repor
   file('lea/src/expiry-queue.ts');
   file('lea/src/helpers.ts');
   file('max/src/deep/answer.ts');
-  expect(found(LABS[1] as Lab)).toEqual([
+  expect(describeSubmissions(LABS[1] as Lab)).toEqual([
     ['alice', '11', 'alice/my answer.ts'],
     ['bob', '11', 'bob.ts'],
     ['erin', '11', 'expiry-queue.ts not found'],

@@ -30,7 +30,7 @@ export function load(app) {
       reflection.sources?.[0]?.fullFileName ??
       context.getSymbolFromReflection(reflection)?.declarations?.[0]?.getSourceFile().fileName;
     if (file === undefined) return;
-    const head = headOf(readFileSync(file, 'utf8').replaceAll('\r\n', '\n'));
+    const head = headerCommentOf(readFileSync(file, 'utf8').replaceAll('\r\n', '\n'));
     if (head === null) return;
     const [text = '', ...tags] = head.split(/^(?=@)/m);
     reflection.comment = new Comment(
@@ -59,7 +59,7 @@ function listErrors(comment) {
 }
 
 /** Returns null if the leading comment documents the first declaration rather than the file. */
-function headOf(source) {
+function headerCommentOf(source) {
   const match = /^\/\*\*([\s\S]*?)\*\/\s*(?=import |export \* |export \{|export type \{|\/\/|\/\*\*)/.exec(source);
   return match?.[1]?.replace(/^\s*\*? ?/gm, '').trim() ?? null;
 }

@@ -28,9 +28,9 @@ const PAGES = [
 
 /** A simulation starts only when it comes near the viewport. */
 async function startSimulations(page: Page): Promise<void> {
-  for (const place of await page.locator('[class*="simulation_"]').all()) {
-    await place.evaluate((element) => element.scrollIntoView());
-    await place.locator('[data-scenario]').waitFor();
+  for (const container of await page.locator('[class*="simulation_"]').all()) {
+    await container.evaluate((element) => element.scrollIntoView());
+    await container.locator('[data-scenario]').waitFor();
   }
   await page.evaluate(() => window.scrollTo(0, 0));
 }
@@ -62,7 +62,7 @@ async function layoutSettled(page: Page): Promise<void> {
 }
 
 /** Returns the code blocks that overflow horizontally. */
-const codeCutOff = (page: Page): Promise<(string | null)[]> =>
+const overflowingCodeBlocks = (page: Page): Promise<(string | null)[]> =>
   page
     .locator('main pre')
     .evaluateAll((blocks) =>
@@ -77,7 +77,7 @@ describeSite('every kind of page', (site) => {
         await startSimulations(page);
         await layoutSettled(page);
         expect.soft(await accessibilityProblems(page), 'light').toEqual([]);
-        expect.soft(await codeCutOff(page), 'code').toEqual([]);
+        expect.soft(await overflowingCodeBlocks(page), 'code').toEqual([]);
 
         await switchToDark(page);
         await layoutSettled(page);
@@ -88,7 +88,7 @@ describeSite('every kind of page', (site) => {
         const widths = () => [document.documentElement.scrollWidth, document.documentElement.clientWidth] as const;
         const [contentPx, windowPx] = await page.evaluate(widths);
         expect.soft(contentPx, 'wider than the phone').toBeLessThanOrEqual(windowPx);
-        expect.soft(await codeCutOff(page), 'code on a phone').toEqual([]);
+        expect.soft(await overflowingCodeBlocks(page), 'code on a phone').toEqual([]);
         expect.soft(await accessibilityProblems(page), 'on a phone').toEqual([]);
       });
     });
@@ -103,23 +103,23 @@ describeSite('navigation', (site) => {
   };
 
   /** The link below the suggestions contains their query, which distinguishes them from stale suggestions. */
-  const suggestionsShown = (page: Page, words: string): Promise<void> =>
-    page.locator(`[class*="hitFooter_"] a[href$="?${new URLSearchParams({ q: words })}"]`).waitFor();
+  const suggestionsShown = (page: Page, query: string): Promise<void> =>
+    page.locator(`[class*="hitFooter_"] a[href$="?${new URLSearchParams({ q: query })}"]`).waitFor();
 
   /** Returns the page path of each search suggestion. */
-  const offersFor = async (page: Page, words: string): Promise<string[]> => {
-    await page.getByPlaceholder('Search').fill(words);
-    await suggestionsShown(page, words);
+  const suggestionsFor = async (page: Page, query: string): Promise<string[]> => {
+    await page.getByPlaceholder('Search').fill(query);
+    await suggestionsShown(page, query);
     return page.locator('[class*="hitPath_"]').allTextContents();
   };
 
   test('search covers chapters and the API, ranks chapters first, and tolerates a typo', async () => {
     await site.visit('/', {}, async (page) => {
       await focusSearch(page);
-      for (const words of ['session time-out', 'ephemerel', 'leader electoin']) {
-        expect((await offersFor(page, words))[0], words).toMatch(/^Book/);
+      for (const query of ['session time-out', 'ephemerel', 'leader electoin']) {
+        expect((await suggestionsFor(page, query))[0], query).toMatch(/^Book/);
       }
-      expect(await offersFor(page, 'startServer')).toContain('API › zoowalk');
+      expect(await suggestionsFor(page, 'startServer')).toContain('API › zoowalk');
     });
   });
 
@@ -138,12 +138,12 @@ describeSite('navigation', (site) => {
   test('the color mode can be toggled and survives a reload', async () => {
     await site.visit('/chapters/00-introduction', {}, async (page) => {
       const theme = () => page.evaluate(() => document.documentElement.dataset.theme);
-      const ground = () => page.evaluate(() => getComputedStyle(document.documentElement).backgroundColor);
+      const backgroundColor = () => page.evaluate(() => getComputedStyle(document.documentElement).backgroundColor);
       const toggle = page.getByRole('button', { name: /dark and light mode|Switch between/ });
-      const before = await ground();
+      const before = await backgroundColor();
       for (let clicks = 0; (await theme()) !== 'dark' && clicks < 3; clicks++) await toggle.click();
       expect(await theme()).toBe('dark');
-      expect(await ground()).not.toBe(before);
+      expect(await backgroundColor()).not.toBe(before);
       await page.reload();
       await pageReady(page);
       expect(await theme()).toBe('dark');

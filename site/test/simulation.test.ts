@@ -100,8 +100,8 @@ describeSite('a standalone simulation in the browser', (site) => {
   test("dropping a message breaks the client's connection", async () => {
     await site.visit('/', {}, async (page) => {
       const panel = await panelOn(page, 'three-workers');
-      const what = panel.locator('[aria-live="polite"]').first();
-      for (let steps = 0; !(await what.textContent())?.includes('→ server create /payout/leader'); steps++) {
+      const eventSummary = panel.locator('[aria-live="polite"]').first();
+      for (let steps = 0; !(await eventSummary.textContent())?.includes('→ server create /payout/leader'); steps++) {
         expect(steps).toBeLessThan(40);
         await panel.getByRole('button', { name: 'Step forward' }).click();
       }
@@ -151,7 +151,7 @@ describeSite('a standalone simulation in the browser', (site) => {
 });
 
 describeSite('an election in the browser', (site) => {
-  const doing = (panel: Locator, server: number) =>
+  const statusOf = (panel: Locator, server: number) =>
     panel.locator(`[data-server="${server}"] [class*="doing"]`).textContent();
   const server = (panel: Locator, id: number) => panel.locator('fieldset', { hasText: `server ${id}` });
 
@@ -162,8 +162,8 @@ describeSite('an election in the browser', (site) => {
       await panel.getByRole('button', { name: 'Go to end' }).click();
       expect(await panel.locator('[data-outcome]').textContent()).toBe(run.outcome);
       expect(await panel.locator('[data-transcript]').textContent()).toBe(run.text());
-      const doings = run.frames.at(-1)?.servers.map(({ status }) => status);
-      expect(await panel.locator('[class*="laneDoing_"]').allTextContents()).toEqual(doings);
+      const statuses = run.frames.at(-1)?.servers.map(({ status }) => status);
+      expect(await panel.locator('[class*="laneDoing_"]').allTextContents()).toEqual(statuses);
     });
   });
 
@@ -175,24 +175,24 @@ describeSite('an election in the browser', (site) => {
       await server(panel, 5).getByRole('button', { name: 'Kill' }).click();
       await server(panel, 5).getByRole('button', { name: 'Start' }).waitFor();
       await toEnd();
-      expect(await doing(panel, 4)).toBe('leads, synchronized');
+      expect(await statusOf(panel, 4)).toBe('leads, synchronized');
       await server(panel, 4).getByRole('button', { name: 'Isolate' }).click();
       await server(panel, 4).getByRole('button', { name: 'Heal' }).waitFor();
       await toEnd();
       await panel.getByRole('button', { name: 'Advance 10 s' }).click();
       await expect.poll(() => panel.locator('[data-transcript]').textContent()).toContain('leads, round 3');
       await toEnd();
-      expect(await doing(panel, 3)).toBe('leads, synchronized');
-      expect(await doing(panel, 4)).toContain('isolated');
+      expect(await statusOf(panel, 3)).toBe('leads, synchronized');
+      expect(await statusOf(panel, 4)).toContain('isolated');
       await panel.getByRole('button', { name: 'Heal all' }).click();
       await server(panel, 4).getByRole('button', { name: 'Isolate' }).waitFor();
       await toEnd();
-      expect(await doing(panel, 4)).toBe('follows 3, synchronized');
+      expect(await statusOf(panel, 4)).toBe('follows 3, synchronized');
       const undo = panel.getByRole('button', { name: 'Undo everything' });
       await rerun(panel, () => undo.click());
       await undo.waitFor({ state: 'detached' });
       await toEnd();
-      expect(await doing(panel, 5)).toBe('leads, synchronized');
+      expect(await statusOf(panel, 5)).toBe('leads, synchronized');
     });
   });
 
@@ -262,8 +262,8 @@ describeSite('an ensemble in the browser', (site) => {
       await panel.locator('fieldset', { hasText: 'server 3' }).getByRole('button', { name: 'Kill' }).click();
       await panel.locator('fieldset', { hasText: 'server 3' }).getByRole('button', { name: 'Start' }).waitFor();
       await toEnd();
-      const held = 'tree: /payout batch=8';
-      await expect.poll(() => trees.allTextContents()).toEqual([held, held, 'not serving']);
+      const expectedTree = 'tree: /payout batch=8';
+      await expect.poll(() => trees.allTextContents()).toEqual([expectedTree, expectedTree, 'not serving']);
     });
   });
 });

@@ -130,13 +130,13 @@ describe("a tree's digest", () => {
     const before = digest();
     const root = tree.require('/');
     const zookeeper = tree.require('/zookeeper');
-    const of = (path: string, node: typeof root): bigint => BigInt(nodeDigest(path, node.data, node) >>> 0);
-    expect(before).toBe(of('/', root) + of('/zookeeper', zookeeper));
+    const digestOf = (path: string, node: typeof root): bigint => BigInt(nodeDigest(path, node.data, node) >>> 0);
+    expect(before).toBe(digestOf('/', root) + digestOf('/zookeeper', zookeeper));
     create('/a');
-    expect(digest()).toBe(of('/', root) + of('/zookeeper', zookeeper) + of('/a', tree.require('/a')));
+    expect(digest()).toBe(digestOf('/', root) + digestOf('/zookeeper', zookeeper) + digestOf('/a', tree.require('/a')));
     tree.deleteNode('/a', zxid(2n));
     tree.markChanged('/');
-    expect(digest()).toBe(of('/', root) + of('/zookeeper', zookeeper));
+    expect(digest()).toBe(digestOf('/', root) + digestOf('/zookeeper', zookeeper));
     proves('DG-2', 'DG-3');
   });
 
@@ -153,17 +153,17 @@ describe("a tree's digest", () => {
   });
 
   test('accepts a precalculated digest, and reports one that contradicts a computed digest', () => {
-    const wrong: string[] = [];
-    if (tree.digest) tree.digest.onMismatch = (path) => wrong.push(path);
+    const mismatchedPaths: string[] = [];
+    if (tree.digest) tree.digest.onMismatch = (path) => mismatchedPaths.push(path);
     create('/a');
-    const right = digest();
+    const expectedDigest = digest();
     tree.setData('/a', null, 0, zxid(1n), 5);
     tree.markChanged('/a');
     tree.setPrecalculatedDigest('/a', tree.require('/a').digest ?? nodeDigest('/a', null, tree.require('/a')));
-    expect([digest(), wrong]).toEqual([right, []]);
+    expect([digest(), mismatchedPaths]).toEqual([expectedDigest, []]);
     tree.setPrecalculatedDigest('/a', 1);
     tree.setPrecalculatedDigest('/none', 1);
-    expect([digest(), wrong]).toEqual([right, ['/a']]);
+    expect([digest(), mismatchedPaths]).toEqual([expectedDigest, ['/a']]);
   });
 
   test('is recorded after every 128th transaction, keeping the last 1024', () => {
@@ -187,51 +187,51 @@ describe("a tree's digest", () => {
 });
 
 describe('DigestVerifier', () => {
-  const check = (loaded: ConstructorParameters<typeof DigestVerifier>[1] = null): DigestVerifier =>
+  const createVerifier = (loaded: ConstructorParameters<typeof DigestVerifier>[1] = null): DigestVerifier =>
     new DigestVerifier(tree, loaded, (message) => warnings.push(message));
 
   test('warns about the first mismatch and only counts later ones', () => {
-    const digests = check();
+    const verifier = createVerifier();
     create('/a');
-    digests.onTxnApplied(zxid(1n), { version: 2, treeDigest: digest() }, 'log.1');
+    verifier.onTxnApplied(zxid(1n), { version: 2, treeDigest: digest() }, 'log.1');
     create('/b');
-    digests.onTxnApplied(zxid(2n), { version: 2, treeDigest: 5n }, 'log.1');
-    digests.onTxnApplied(zxid(2n), { version: 2, treeDigest: 5n }, 'log.1');
-    expect([digests.compared, digests.mismatches, warnings.length]).toEqual([3, 2, 1]);
+    verifier.onTxnApplied(zxid(2n), { version: 2, treeDigest: 5n }, 'log.1');
+    verifier.onTxnApplied(zxid(2n), { version: 2, treeDigest: 5n }, 'log.1');
+    expect([verifier.compared, verifier.mismatches, warnings.length]).toEqual([3, 2, 1]);
     expect(warnings[0]).toMatch(/^log\.1: digest mismatch at zxid 0x2: the tree has 0x\w+, expected 0x5\./);
     proves('DG-4');
   });
 
   test('skips transactions with no digest or a different digest version', () => {
-    const digests = check();
-    digests.onTxnApplied(zxid(1n), null, 'log.1');
-    digests.onTxnApplied(zxid(1n), { version: 1, treeDigest: 5n }, 'log.1');
-    digests.onTxnApplied(zxid(1n), { version: 3, treeDigest: 5n }, 'log.1');
-    expect([digests.compared, warnings]).toEqual([0, []]);
+    const verifier = createVerifier();
+    verifier.onTxnApplied(zxid(1n), null, 'log.1');
+    verifier.onTxnApplied(zxid(1n), { version: 1, treeDigest: 5n }, 'log.1');
+    verifier.onTxnApplied(zxid(1n), { version: 3, treeDigest: 5n }, 'log.1');
+    expect([verifier.compared, warnings]).toEqual([0, []]);
   });
 
   test("starts after the snapshot's last transaction, because the tree may already contain the next one", () => {
     create('/a');
     create('/b');
     tree.lastProcessedZxid = zxid(1n);
-    const digests = check({ zxid: zxid(2n), version: 2, digest: 5n });
-    digests.onTxnApplied(zxid(1n), { version: 2, treeDigest: 5n }, 'log.1');
-    digests.onTxnApplied(zxid(2n), { version: 2, treeDigest: 5n }, 'log.1');
-    expect(digests.compared).toBe(0);
-    digests.onTxnApplied(zxid(3n), { version: 2, treeDigest: digest() }, 'log.1');
-    expect([digests.compared, digests.mismatches]).toEqual([1, 0]);
-    digests.onTxnApplied(zxid(4n), { version: 2, treeDigest: 5n }, 'log.1');
-    expect(digests.mismatches).toBe(1);
-    digests.finish();
-    expect([digests.compared, warnings.length]).toEqual([2, 1]);
+    const verifier = createVerifier({ zxid: zxid(2n), version: 2, digest: 5n });
+    verifier.onTxnApplied(zxid(1n), { version: 2, treeDigest: 5n }, 'log.1');
+    verifier.onTxnApplied(zxid(2n), { version: 2, treeDigest: 5n }, 'log.1');
+    expect(verifier.compared).toBe(0);
+    verifier.onTxnApplied(zxid(3n), { version: 2, treeDigest: digest() }, 'log.1');
+    expect([verifier.compared, verifier.mismatches]).toEqual([1, 0]);
+    verifier.onTxnApplied(zxid(4n), { version: 2, treeDigest: 5n }, 'log.1');
+    expect(verifier.mismatches).toBe(1);
+    verifier.finish();
+    expect([verifier.compared, warnings.length]).toEqual([2, 1]);
     proves('DG-5');
   });
 
   test("compares the snapshot's digest if no transaction follows it", () => {
     const whole = (loaded: { zxid: Zxid; digest: bigint }): DigestVerifier => {
-      const digests = check({ ...loaded, version: 2 });
-      digests.finish();
-      return digests;
+      const verifier = createVerifier({ ...loaded, version: 2 });
+      verifier.finish();
+      return verifier;
     };
     create('/a');
     expect(whole({ zxid: zxid(1n), digest: digest() })).toMatchObject({ compared: 1, mismatches: 0 });
@@ -245,18 +245,18 @@ describe('DigestVerifier', () => {
   });
 
   test('warns about missing transactions', () => {
-    check({ zxid: zxid(3n), version: 2, digest: 5n }).onTxnApplied(zxid(4n), null, 'log.4');
+    createVerifier({ zxid: zxid(3n), version: 2, digest: 5n }).onTxnApplied(zxid(4n), null, 'log.4');
     expect(warnings).toEqual(["log.4: transaction 0x3, which the snapshot's digest refers to, is missing"]);
-    check({ zxid: zxid(3n), version: 2, digest: 5n }).finish();
+    createVerifier({ zxid: zxid(3n), version: 2, digest: 5n }).finish();
     expect(warnings[1]).toMatch(/^the snapshot was completed at zxid 0x3, but the log ends at 0x0/);
   });
 
   test('does nothing when digests are disabled', () => {
     tree = DataTree.fresh({ extendedTypes: false, digest: false });
-    const digests = check({ zxid: zxid(3n), version: 2, digest: 5n });
-    digests.onTxnApplied(zxid(3n), { version: 2, treeDigest: 5n }, 'log.1');
-    digests.finish();
-    expect([digests.compared, warnings]).toEqual([0, []]);
+    const verifier = createVerifier({ zxid: zxid(3n), version: 2, digest: 5n });
+    verifier.onTxnApplied(zxid(3n), { version: 2, treeDigest: 5n }, 'log.1');
+    verifier.finish();
+    expect([verifier.compared, warnings]).toEqual([0, []]);
   });
 });
 

@@ -23,7 +23,7 @@ const modules: Readonly<Record<string, Readonly<Record<string, RecordType<unknow
  * Expands `long a, b, int c` into one `type name` string per field. Brackets mark fields that may be absent on the
  * wire, which the handshake code handles.
  */
-function fieldsIn(text: string): string[] {
+function parseFields(text: string): string[] {
   let type = '';
   return text
     .replace(/[[\]]/g, '')
@@ -49,14 +49,14 @@ const rows = [...readFacts().values()]
 
 test.each(rows)('$id: $cells', ({ id, cells: [module = '', name = '', fields = ''] }) => {
   const record = modules[module]?.[name];
-  expect(record?.fields.map((field) => `${nameOf(field.type)} ${field.name}`)).toEqual(fieldsIn(fields));
+  expect(record?.fields.map((field) => `${nameOf(field.type)} ${field.name}`)).toEqual(parseFields(fields));
   proves(id);
 });
 
 test('facts.md lists every record', () => {
-  const known = Object.entries(modules).flatMap(([module, records]) =>
+  const recordNames = Object.entries(modules).flatMap(([module, records]) =>
     Object.keys(records).map((name) => `${module} ${name}`),
   );
-  expect(known.sort()).toEqual(rows.map(({ cells: [module, name] }) => `${module} ${name}`).sort());
+  expect(recordNames.sort()).toEqual(rows.map(({ cells: [module, name] }) => `${module} ${name}`).sort());
   expect(rows).toHaveLength(72);
 });

@@ -10,9 +10,9 @@ import { proves } from '#testing/harness/proves.js';
 
 const CHAPTER = join(import.meta.dirname, '..');
 
-function sourcesIn(folder: string): Source[] {
-  const names = readdirSync(join(CHAPTER, folder)).filter((name) => name.endsWith('.jute'));
-  return names.map((name) => ({ path: name, text: readFileSync(join(CHAPTER, folder, name), 'utf8') }));
+function sourcesIn(dir: string): Source[] {
+  const names = readdirSync(join(CHAPTER, dir)).filter((name) => name.endsWith('.jute'));
+  return names.map((name) => ({ path: name, text: readFileSync(join(CHAPTER, dir, name), 'utf8') }));
 }
 
 describe('generated files are up to date (to regenerate one, run the command in its header)', () => {
@@ -31,8 +31,8 @@ describe('generated files are up to date (to regenerate one, run the command in 
   });
 
   it('example/every-type.ts', () => {
-    const folder = 'chapters/05-jute/example';
-    const command = `npx tsx chapters/05-jute/main.node.ts -o ${folder} ${folder}`;
+    const dir = 'chapters/05-jute/example';
+    const command = `npx tsx chapters/05-jute/main.node.ts -o ${dir} ${dir}`;
     const [example] = compileJute(sourcesIn('example'), () => null, { importPrefix: './', command });
     expect(readFileSync(join(CHAPTER, 'example', 'every-type.ts'), 'utf8')).toBe(example?.text);
   });
@@ -49,7 +49,7 @@ describe('the records match facts.md', () => {
     proves(id);
     const types = RECORDS_BY_MODULE[module.split('.').at(-1) as string] ?? [];
     const type = types.find((candidate) => candidate.name === name);
-    expect(type?.fields.map(inIdl)).toEqual(fields);
+    expect(type?.fields.map(formatField)).toEqual(fields);
   });
 });
 
@@ -78,13 +78,13 @@ function factRows(markdown: string): FactRow[] {
   });
 }
 
-function inIdl({ name, type }: Field): string {
-  return `${typeInIdl(type)} ${name}`;
+function formatField({ name, type }: Field): string {
+  return `${formatType(type)} ${name}`;
 }
 
-function typeInIdl(type: FieldType): string {
+function formatType(type: FieldType): string {
   if (typeof type === 'string') return type;
-  if ('vector' in type) return `vector<${typeInIdl(type.vector)}>`;
-  if ('map' in type) return `map<${type.map.map(typeInIdl).join(', ')}>`;
+  if ('vector' in type) return `vector<${formatType(type.vector)}>`;
+  if ('map' in type) return `map<${type.map.map(formatType).join(', ')}>`;
   return type.record().name;
 }

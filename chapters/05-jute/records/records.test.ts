@@ -17,7 +17,7 @@ import { sessionId, zxid } from '#06-network-protocol/ids.js';
 import { ALL_RECORDS, RECORDS_BY_MODULE } from '#testing/fixtures/all-records.js';
 import { recordArbitrary } from '#testing/fixtures/record-arbitrary.js';
 
-function written<T>(type: RecordType<T>, record: T): Buffer {
+function serialize<T>(type: RecordType<T>, record: T): Buffer {
   const archive = new BinaryOutputArchive(16);
   type.write(archive, record);
   return Buffer.from(archive.bytes());
@@ -42,10 +42,10 @@ describe.each([...ALL_RECORDS, Point, EveryType as RecordType<unknown>].map((typ
     it('round-trips', () => {
       fc.assert(
         fc.property(recordArbitrary(type), (record) => {
-          const archive = new BinaryInputArchive(written(type, record));
-          const back = type.read(archive);
-          expect(back).toEqual(record);
-          expect(Object.keys(back as object)).toEqual(type.fields.map((field) => field.name));
+          const archive = new BinaryInputArchive(serialize(type, record));
+          const decoded = type.read(archive);
+          expect(decoded).toEqual(record);
+          expect(Object.keys(decoded as object)).toEqual(type.fields.map((field) => field.name));
           expect(archive.remainingBytes).toBe(0);
         }),
         { numRuns: 50 },
@@ -55,7 +55,7 @@ describe.each([...ALL_RECORDS, Point, EveryType as RecordType<unknown>].map((typ
     it('throws an ArchiveError if the input is truncated anywhere', () => {
       fc.assert(
         fc.property(recordArbitrary(type), (record) => {
-          const all = written(type, record);
+          const all = serialize(type, record);
           for (let end = 0; end < all.length; end++) {
             expect(thrownBy(() => type.read(new BinaryInputArchive(all, 0, end)))).toBeInstanceOf(ArchiveError);
           }
@@ -66,8 +66,8 @@ describe.each([...ALL_RECORDS, Point, EveryType as RecordType<unknown>].map((typ
 
     it('throws only ArchiveError on arbitrary input', () => {
       fc.assert(
-        fc.property(fc.uint8Array({ maxLength: 200 }), (anything) => {
-          const thrown = thrownBy(() => type.read(new BinaryInputArchive(Buffer.from(anything))));
+        fc.property(fc.uint8Array({ maxLength: 200 }), (randomBytes) => {
+          const thrown = thrownBy(() => type.read(new BinaryInputArchive(Buffer.from(randomBytes))));
           expect(thrown === null || thrown instanceof ArchiveError).toBe(true);
         }),
         { numRuns: 50 },
@@ -102,24 +102,24 @@ describe('the wire format', () => {
   };
 
   it('a Stat is 68 bytes', () => {
-    expect(written(Stat, stat)).toEqual(
+    expect(serialize(Stat, stat)).toEqual(
       bytes(
         '0000000100000002 0000000100000003 0000018bcfe56800 ffffffffffffffff',
         '00000001 00000002 ffffffff 8000000000000000 00000005 00000006 0000000000000007',
       ),
     );
-    expect(written(Stat, stat)).toHaveLength(68);
+    expect(serialize(Stat, stat)).toHaveLength(68);
   });
 
   it('a StatPersisted is 60 bytes', () => {
     const { dataLength: _dataLength, numChildren: _numChildren, ...persisted } = stat;
-    expect(written(StatPersisted, persisted)).toEqual(
+    expect(serialize(StatPersisted, persisted)).toEqual(
       bytes(
         '0000000100000002 0000000100000003 0000018bcfe56800 ffffffffffffffff',
         '00000001 00000002 ffffffff 8000000000000000 0000000000000007',
       ),
     );
-    expect(written(StatPersisted, persisted)).toHaveLength(60);
+    expect(serialize(StatPersisted, persisted)).toHaveLength(60);
   });
 
   it('a ConnectRequest is 45 bytes, with readOnly last', () => {
@@ -131,10 +131,10 @@ describe('the wire format', () => {
       passwd: Buffer.alloc(16, 0xab),
       readOnly: true,
     };
-    expect(written(ConnectRequest, request)).toEqual(
+    expect(serialize(ConnectRequest, request)).toEqual(
       bytes('00000000 0000000000000009 00007530 0100000000000001 00000010', 'ab'.repeat(16), '01'),
     );
-    expect(written(ConnectRequest, request)).toHaveLength(45);
+    expect(serialize(ConnectRequest, request)).toHaveLength(45);
   });
 
   it('a ConnectResponse is 37 bytes', () => {
@@ -145,19 +145,19 @@ describe('the wire format', () => {
       passwd: Buffer.alloc(16),
       readOnly: false,
     };
-    expect(written(ConnectResponse, response)).toEqual(
+    expect(serialize(ConnectResponse, response)).toEqual(
       bytes('00000000 00000fa0 ffffffffffffffff 00000010', '00'.repeat(16), '00'),
     );
-    expect(written(ConnectResponse, response)).toHaveLength(37);
+    expect(serialize(ConnectResponse, response)).toHaveLength(37);
   });
 
   it('the header that terminates a multi is 9 bytes', () => {
-    expect(written(MultiHeader, { type: -1, done: true, err: -1 })).toEqual(bytes('ffffffff 01 ffffffff'));
+    expect(serialize(MultiHeader, { type: -1, done: true, err: -1 })).toEqual(bytes('ffffffff 01 ffffffff'));
   });
 
   it('a CreateRequest nests a vector, records and strings', () => {
     const anyone: ACL = { perms: 31, id: { scheme: 'world', id: 'anyone' } };
-    expect(written(CreateRequest, { path: '/a', data: Buffer.from('hi'), acl: [anyone], flags: 3 })).toEqual(
+    expect(serialize(CreateRequest, { path: '/a', data: Buffer.from('hi'), acl: [anyone], flags: 3 })).toEqual(
       bytes(
         '00000002 2f61',
         '00000002 6869',
@@ -168,10 +168,10 @@ describe('the wire format', () => {
   });
 
   it('null has length -1, and empty has length 0', () => {
-    const nothing: CreateRequest = { path: null, data: null, acl: null, flags: 0 };
-    expect(written(CreateRequest, nothing)).toEqual(bytes('ffffffff ffffffff ffffffff 00000000'));
+    const nulls: CreateRequest = { path: null, data: null, acl: null, flags: 0 };
+    expect(serialize(CreateRequest, nulls)).toEqual(bytes('ffffffff ffffffff ffffffff 00000000'));
     const empty: CreateRequest = { path: '', data: Buffer.alloc(0), acl: [], flags: 0 };
-    expect(written(CreateRequest, empty)).toEqual(bytes('00000000 00000000 00000000 00000000'));
+    expect(serialize(CreateRequest, empty)).toEqual(bytes('00000000 00000000 00000000 00000000'));
   });
 
   it('SetWatches distinguishes null paths from empty ones', () => {
@@ -181,26 +181,26 @@ describe('the wire format', () => {
       existWatches: null,
       childWatches: [],
     };
-    expect(written(SetWatches, watches)).toEqual(
+    expect(serialize(SetWatches, watches)).toEqual(
       bytes('0000000000000001', '00000003 00000000 ffffffff 00000003 2fc3a9', 'ffffffff', '00000000'),
     );
   });
 
   it('the transaction log records have the expected encoding', () => {
-    expect(written(FileHeader, { magic: 0x5a4b4c47, version: 2, dbid: 0n })).toEqual(
+    expect(serialize(FileHeader, { magic: 0x5a4b4c47, version: 2, dbid: 0n })).toEqual(
       bytes('5a4b4c47 00000002 0000000000000000'),
     );
     const header: TxnHeader = { clientId: sessionId(1n), cxid: 2, zxid: zxid(3n), time: 2 ** 40, type: -10 };
-    expect(written(TxnHeader, header)).toEqual(
+    expect(serialize(TxnHeader, header)).toEqual(
       bytes('0000000000000001 00000002 0000000000000003 0000010000000000 fffffff6'),
     );
-    expect(written(TxnDigest, { version: 2, treeDigest: -2n })).toEqual(bytes('00000002 fffffffffffffffe'));
+    expect(serialize(TxnDigest, { version: 2, treeDigest: -2n })).toEqual(bytes('00000002 fffffffffffffffe'));
     const create: CreateTxn = { path: '/', data: null, acl: null, ephemeral: true, parentCVersion: 1 };
-    expect(written(CreateTxn, create)).toEqual(bytes('00000001 2f ffffffff ffffffff 01 00000001'));
+    expect(serialize(CreateTxn, create)).toEqual(bytes('00000001 2f ffffffff ffffffff 01 00000001'));
   });
 
   it('a LearnerInfo is 20 bytes', () => {
-    expect(written(LearnerInfo, { serverid: 3n, protocolVersion: 0x10000, configVersion: 0x1_0000_0000n })).toEqual(
+    expect(serialize(LearnerInfo, { serverid: 3n, protocolVersion: 0x10000, configVersion: 0x1_0000_0000n })).toEqual(
       bytes('0000000000000003 00010000 0000000100000000'),
     );
   });
@@ -214,7 +214,7 @@ describe('the wire format', () => {
         ['a', 1n],
       ]),
     };
-    expect(written(EveryType, record).toString('hex')).toContain(
+    expect(serialize(EveryType, record).toString('hex')).toContain(
       '00000003 ffffffff 0000000000000000 00000001 61 0000000000000001 00000001 62 0000000000000002'.replaceAll(
         ' ',
         '',
@@ -223,7 +223,7 @@ describe('the wire format', () => {
   });
 
   it('a map with a negative count is rejected', () => {
-    const empty = written(EveryType, everyTypeEmpty);
+    const empty = serialize(EveryType, everyTypeEmpty);
     const longsByNameAt = empty.length - 12;
     empty.writeInt32BE(-1, longsByNameAt);
     expect(() => EveryType.read(new BinaryInputArchive(empty))).toThrow('Unreasonable length = -1 for a map');

@@ -50,12 +50,12 @@ describe('validatePath', () => {
   });
 
   test('rejects exactly the forbidden character ranges', () => {
-    const refused = (unit: number) => validatePath(`/a${String.fromCharCode(unit)}b`) !== null;
+    const isRejected = (unit: number) => validatePath(`/a${String.fromCharCode(unit)}b`) !== null;
     const ranges: string[] = [];
     for (let unit = 0, from = -1; unit <= 0x10000; unit++) {
-      const wrong = unit < 0x10000 && refused(unit);
-      if (wrong && from === -1) from = unit;
-      if (!wrong && from !== -1) {
+      const isInvalid = unit < 0x10000 && isRejected(unit);
+      if (isInvalid && from === -1) from = unit;
+      if (!isInvalid && from !== -1) {
         ranges.push(`${from.toString(16)}-${(unit - 1).toString(16)}`);
         from = -1;
       }

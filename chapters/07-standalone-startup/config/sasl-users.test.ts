@@ -129,7 +129,7 @@ describe('the server warns', () => {
     expect(
       read(PROVIDER, { ...WITH_FILE, 'zookeeper.superUser.1': 'w1', 'zookeeper.superUser': 'w2' }).warnings,
     ).toEqual([]);
-    const stands = { ...WITH_FILE, 'w1.password': 'x' };
-    expect(read(PROVIDER, stands, FILE.replace('TOPSECRET', `\${w1.password}`)).warnings).toEqual([]);
+    const withPasswordProperty = { ...WITH_FILE, 'w1.password': 'x' };
+    expect(read(PROVIDER, withPasswordProperty, FILE.replace('TOPSECRET', `\${w1.password}`)).warnings).toEqual([]);
   });
 });

@@ -137,8 +137,14 @@ describe('withDefaults', () => {
   });
 
   test('keeps explicit values, including 0 and false', () => {
-    const given = { dataDir: '/data', dataLogDir: '/log', clientPort: 0, minSessionTimeoutMs: 0, digestEnabled: false };
-    expect(withDefaults(given)).toMatchObject(given);
+    const overrides = {
+      dataDir: '/data',
+      dataLogDir: '/log',
+      clientPort: 0,
+      minSessionTimeoutMs: 0,
+      digestEnabled: false,
+    };
+    expect(withDefaults(overrides)).toMatchObject(overrides);
   });
 });
 

@@ -223,10 +223,10 @@ test('an unknown digest algorithm prevents startup', () => {
 });
 
 describe("an invalid value that Apache's server tolerates", () => {
-  const number = 'an integer, at most 2147483647 (0x… is hexadecimal, 0… octal)';
+  const integerRange = 'an integer, at most 2147483647 (0x… is hexadecimal, 0… octal)';
   test.each([
-    ['snapCount=', number, '100000', { snapCount: 100_000 }],
-    ['snapCount=10 000', number, '100000', { snapCount: 100_000 }],
+    ['snapCount=', integerRange, '100000', { snapCount: 100_000 }],
+    ['snapCount=10 000', integerRange, '100000', { snapCount: 100_000 }],
     ['preAllocSize=64M', 'an integer, at most 8796093022207, in units of 1024 bytes', '65536', {}],
     ['skipACL=true', 'yes or no', 'no', { skipAcl: false }],
     ['skipACL=YES', 'yes or no', 'no', { skipAcl: false }],
@@ -235,11 +235,11 @@ describe("an invalid value that Apache's server tolerates", () => {
     ['extendedTypesEnabled=yes', 'true or false', 'false', { extendedTypesEnabled: false }],
     ['closeSessionTxn.enabled=constructor', 'true or false', 'false', { closeSessionTxnEnabled: false }],
     ['clientPortAddress=', 'a local address', '127.0.0.1', { clientPortAddress: '127.0.0.1' }],
-  ])('falls back with a warning: %s', (line, allowed, taken, config) => {
+  ])('falls back with a warning: %s', (line, allowed, fallback, config) => {
     const [key, value] = line.split('=');
     expect(configOf(line)).toEqual({ ...configOf(''), ...config });
     expect(warningsOf(line)).toEqual([
-      `zoo.cfg, line 3: ${key} is "${value}", but should be ${allowed}; using ${taken}`,
+      `zoo.cfg, line 3: ${key} is "${value}", but should be ${allowed}; using ${fallback}`,
     ]);
   });
 

@@ -98,14 +98,14 @@ type EntriesByField = ParsedSettings<SettableConfig>['entries'];
 /** @throws {ConfigError} if the server line conflicts with clientPort or clientPortAddress */
 function checkAgainstServerLine(
   serverAddress: Address,
-  given: Partial<ServerConfig>,
+  values: Partial<ServerConfig>,
   entriesByField: EntriesByField,
 ): void {
   const [port, host] = [entriesByField.get('clientPort'), entriesByField.get('clientPortAddress')];
   if (port !== undefined && Number(port.value) !== serverAddress.port) {
     throw invalidValueError(port, `${serverAddress.port} to match the server line; or remove one of the two`);
   }
-  const { clientPortAddress = '' } = given;
+  const { clientPortAddress = '' } = values;
   const isMismatch = isWildcard(serverAddress.host) || areDifferentAddresses(clientPortAddress, serverAddress.host);
   if (host !== undefined && clientPortAddress !== '' && isMismatch) {
     throw invalidValueError(host, `${serverAddress.host} to match the server line; or remove one of the two`);
@@ -120,9 +120,9 @@ export function requireDataDir(entries: ConfigEntries): string {
   return values.dataDir;
 }
 
-function checkRequiredSettings(given: Partial<ServerConfig>, source: string): void {
+function checkRequiredSettings(values: Partial<ServerConfig>, source: string): void {
   for (const [field, setting] of settings()) {
-    if (setting.default === null && given[field] === undefined) throw missingSettingError(source, setting);
+    if (setting.default === null && values[field] === undefined) throw missingSettingError(source, setting);
   }
 }
 

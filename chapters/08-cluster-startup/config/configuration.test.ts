@@ -45,7 +45,7 @@ function peerOf(text: string, files?: Files): PeerConfiguration {
   return configuration;
 }
 
-function aloneOf(lines: string): { clientPort: number; clientPortAddress: string } {
+function standaloneOf(lines: string): { clientPort: number; clientPortAddress: string } {
   const { kind, server } = read(lines, {});
   expect(kind).toBe('standalone');
   return server;
@@ -65,23 +65,26 @@ function errorOf(text: string, files?: Files): string {
 
 describe('a standalone server', () => {
   test('has at most one server line', () => {
-    expect(aloneOf(BASE)).toMatchObject({ clientPort: 2181 });
-    expect(aloneOf(`${BASE}server.1=localhost:2888:3888`)).toMatchObject({ clientPort: 2181, clientPortAddress: '' });
-    expect(aloneOf(`${BASE}server.1=[::1]:2888:3888:PARTICIPANT`).clientPort).toBe(2181);
+    expect(standaloneOf(BASE)).toMatchObject({ clientPort: 2181 });
+    expect(standaloneOf(`${BASE}server.1=localhost:2888:3888`)).toMatchObject({
+      clientPort: 2181,
+      clientPortAddress: '',
+    });
+    expect(standaloneOf(`${BASE}server.1=[::1]:2888:3888:PARTICIPANT`).clientPort).toBe(2181);
     proves('RC-04');
   });
 
   test('can take its client address from the server line', () => {
-    const at = (line: string) => {
-      const { clientPort, clientPortAddress } = aloneOf(`dataDir=/data\n${line}\n`);
+    const clientAddressOf = (line: string) => {
+      const { clientPort, clientPortAddress } = standaloneOf(`dataDir=/data\n${line}\n`);
       return `${clientPortAddress}|${clientPort}`;
     };
-    expect(at('server.1=localhost:2888:3888;2182')).toBe('|2182');
-    expect(at('server.1=localhost:2888:3888:participant;0.0.0.0:2182')).toBe('|2182');
-    expect(at('server.1=localhost:2888:3888;[::]:2182')).toBe('|2182');
-    expect(at('server.1=localhost:2888:3888;127.0.0.1:2182')).toBe('127.0.0.1|2182');
-    expect(at('server.1=localhost:2888:3888;[::1]:2182')).toBe('0:0:0:0:0:0:0:1|2182');
-    expect(at('clientPort=2182\nserver.1=localhost:2888:3888;2182')).toBe('|2182');
+    expect(clientAddressOf('server.1=localhost:2888:3888;2182')).toBe('|2182');
+    expect(clientAddressOf('server.1=localhost:2888:3888:participant;0.0.0.0:2182')).toBe('|2182');
+    expect(clientAddressOf('server.1=localhost:2888:3888;[::]:2182')).toBe('|2182');
+    expect(clientAddressOf('server.1=localhost:2888:3888;127.0.0.1:2182')).toBe('127.0.0.1|2182');
+    expect(clientAddressOf('server.1=localhost:2888:3888;[::1]:2182')).toBe('0:0:0:0:0:0:0:1|2182');
+    expect(clientAddressOf('clientPort=2182\nserver.1=localhost:2888:3888;2182')).toBe('|2182');
   });
 
   test('rejects a clientPort or clientPortAddress that contradicts the server line', () => {
@@ -91,13 +94,13 @@ describe('a standalone server', () => {
     expect(errorOf(`${BASE}clientPortAddress=127.0.0.1\nserver.1=h:2888:3888;2181`)).toContain(
       'must be 0.0.0.0 to match',
     );
-    const inBoth = (address: string, line: string) =>
+    const withBothAddresses = (address: string, line: string) =>
       `${BASE}clientPortAddress=${address}\nserver.1=h:2888:3888;${line}:2181`;
-    expect(errorOf(inBoth('127.0.0.1', '127.0.0.2'))).toContain('must be 127.0.0.2 to match');
-    expect(errorOf(inBoth('localhost', '0.0.0.0'))).toContain('must be 0.0.0.0 to match');
+    expect(errorOf(withBothAddresses('127.0.0.1', '127.0.0.2'))).toContain('must be 127.0.0.2 to match');
+    expect(errorOf(withBothAddresses('localhost', '0.0.0.0'))).toContain('must be 0.0.0.0 to match');
     // The same address in another notation is accepted, and so is a host name, which may resolve to it.
-    expect(aloneOf(inBoth('::1', '[::1]')).clientPortAddress).toBe('0:0:0:0:0:0:0:1');
-    expect(aloneOf(inBoth('127.0.0.1', 'localhost')).clientPortAddress).toBe('localhost');
+    expect(standaloneOf(withBothAddresses('::1', '[::1]')).clientPortAddress).toBe('0:0:0:0:0:0:0:1');
+    expect(standaloneOf(withBothAddresses('127.0.0.1', 'localhost')).clientPortAddress).toBe('localhost');
     proves('CF-03');
   });
 
@@ -152,15 +155,15 @@ describe('a member of an ensemble', () => {
     expect(quorum).toBeInstanceOf(QuorumHierarchical);
     expect(quorum.weightOf(serverId(1n))).toBe(2);
     const two = `${LIMITS}oraclePath=oracle\nserver.1=a:1:2\nserver.2=b:1:2`;
-    const alone = (files: Files): boolean => {
+    const isQuorumAlone = (files: Files): boolean => {
       const { quorum } = peerOf(two, { '/data/myid': '1', ...files });
       expect(quorum).toBeInstanceOf(QuorumOracleMaj);
       return quorum.containsQuorum(new Set([serverId(1n)]));
     };
-    expect(alone({ '/here/oracle': '1\n' })).toBe(true);
-    expect(alone({ '/here/oracle': '0' })).toBe(false);
-    expect(alone({ '/here/oracle': '' })).toBe(false);
-    expect(alone({})).toBe(false);
+    expect(isQuorumAlone({ '/here/oracle': '1\n' })).toBe(true);
+    expect(isQuorumAlone({ '/here/oracle': '0' })).toBe(false);
+    expect(isQuorumAlone({ '/here/oracle': '' })).toBe(false);
+    expect(isQuorumAlone({})).toBe(false);
     proves('EL-19', 'EL-20', 'RC-03');
   });
 

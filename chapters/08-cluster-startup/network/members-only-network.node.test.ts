@@ -15,11 +15,11 @@ import { realWorld } from '#runtime/node/real-world.node.js';
 import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
 import { CertificateAuthority } from '#testing/fixtures/certificates.node.js';
 
-const folder = createTempDirectory();
-afterAll(() => removeTempDirectory(folder));
+const dir = createTempDirectory();
+afterAll(() => removeTempDirectory(dir));
 const authority = new CertificateAuthority();
-writeFileSync(join(folder, 'ca.pem'), authority.cert);
-writeFileSync(join(folder, 'myid'), '1');
+writeFileSync(join(dir, 'ca.pem'), authority.cert);
+writeFileSync(join(dir, 'myid'), '1');
 
 const ONE = 'server.1=127.0.0.1:2888:3888';
 const LINES = [ONE, 'server.2=zoo2.example:2888:3888', 'server.3=10.0.0.3:2888:3888'];
@@ -33,10 +33,10 @@ class Peer {
 
   constructor(host: string, ...settings: string[]) {
     const { key, cert } = authority.issue('CN=a peer', { hosts: [host] });
-    writeFileSync(join(folder, 'own.pem'), key + cert);
+    writeFileSync(join(dir, 'own.pem'), key + cert);
     const text = [
-      ...[`dataDir=${folder}`, 'clientPort=0', 'initLimit=10', 'syncLimit=5', 'sslQuorum=true'],
-      ...[`ssl.quorum.keyStore.location=${folder}/own.pem`, `ssl.quorum.trustStore.location=${folder}/ca.pem`],
+      ...[`dataDir=${dir}`, 'clientPort=0', 'initLimit=10', 'syncLimit=5', 'sslQuorum=true'],
+      ...[`ssl.quorum.keyStore.location=${dir}/own.pem`, `ssl.quorum.trustStore.location=${dir}/ca.pem`],
       ...LINES,
       ...settings,
     ].join('\n');

@@ -11,13 +11,13 @@ import { realWorld } from '#runtime/node/real-world.node.js';
 import type { TlsConfig } from '#security/tls/tls-config.js';
 import { CertificateAuthority } from '#testing/fixtures/certificates.node.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'zoowalk-networks-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const dir = mkdtempSync(join(tmpdir(), 'zoowalk-networks-'));
+afterAll(() => rmSync(dir, { recursive: true }));
 const authority = new CertificateAuthority();
 const { key, cert } = authority.issue('CN=a server');
 const storeOf = (name: string, text: string): TlsConfig['keyStore'] => {
-  writeFileSync(join(folder, name), text);
-  return { path: join(folder, name), password: '', passwordPath: '' };
+  writeFileSync(join(dir, name), text);
+  return { path: join(dir, name), password: '', passwordPath: '' };
 };
 
 const log = { info() {}, warn() {}, error() {} };
@@ -43,7 +43,7 @@ async function canTalk(from: Network, to: Network): Promise<boolean> {
   const listener = await to.listen({ host: '127.0.0.1', port: 0 }, (connection) =>
     connection.setHandler({ data: (chunk) => void connection.write(Buffer.from(chunk)), closed: () => {} }),
   );
-  const answered = await new Promise<boolean>((resolve) => {
+  const hasReply = await new Promise<boolean>((resolve) => {
     const connection = from.connect(listener.address, {
       data: () => {
         connection.destroy();
@@ -55,13 +55,13 @@ async function canTalk(from: Network, to: Network): Promise<boolean> {
     connection.write(Buffer.from('ffffffffffff0000', 'hex'));
   });
   await listener.close();
-  return answered;
+  return hasReply;
 }
 
 test('at each step of a rolling migration to TLS, a server can talk to servers one step ahead or behind', async () => {
   const steps = [server(false, false), server(false, true), server(true, true), server(true, false)];
-  const talks = await Promise.all(steps.map((from) => Promise.all(steps.map((to) => canTalk(from, to)))));
-  expect(talks).toEqual([
+  const connectivity = await Promise.all(steps.map((from) => Promise.all(steps.map((to) => canTalk(from, to)))));
+  expect(connectivity).toEqual([
     [true, true, true, false],
     [true, true, true, false],
     [false, true, true, true],

@@ -8,54 +8,54 @@ import { ClientFixture, replyWithData } from '#testing/fixtures/client-fixture.j
 
 describe('an abort signal', () => {
   test('that is already aborted prevents the request from being sent', async () => {
-    const stage = new ClientFixture();
-    const { zk, server } = await stage.connectedPair();
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair();
     const reason = new Error('the user has gone');
     const call = zk.setData('/a', '', -1, { signal: AbortSignal.abort(reason) });
     await expect(call).rejects.toThrow(AbortError);
     await expect(call).rejects.toThrow(/^setData for \/a was aborted$/);
     await expect(call).rejects.toMatchObject({ code: 'ABORT_ERR', outcome: 'notDone', path: '/a', cause: reason });
-    await stage.runFor(10);
+    await fixture.runFor(10);
     expect(server.last.requests).toEqual([]);
   });
 
   test('drops a request that is waiting for a connection', async () => {
-    const stage = new ClientFixture();
-    const { zk, server } = await stage.connectedPair({
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair({
       onRequest: (connection, { xid }) => replyWithData(connection, xid, ''),
     });
     server.last.connection.destroy();
-    await stage.until(() => zk.state === 'Disconnected');
+    await fixture.until(() => zk.state === 'Disconnected');
     const controller = new AbortController();
-    stage.recordOutcome('a', zk.create('/a', '', { signal: controller.signal }));
-    stage.recordOutcome('b', zk.getData('/b'));
-    await stage.runFor(1);
+    fixture.recordOutcome('a', zk.create('/a', '', { signal: controller.signal }));
+    fixture.recordOutcome('b', zk.getData('/b'));
+    await fixture.runFor(1);
     controller.abort();
-    await stage.runFor(0);
-    expect(stage.observed.at(-1)).toBe('a aborted, notDone');
-    await stage.until(() => stage.observed.includes('b ok'));
+    await fixture.runFor(0);
+    expect(fixture.observed.at(-1)).toBe('a aborted, notDone');
+    await fixture.until(() => fixture.observed.includes('b ok'));
     expect(server.last.requests.map(({ type }) => type)).toEqual([OpCode.getData]);
   });
 
   test('cancels an in-flight request, whose reply is discarded without affecting the next one', async () => {
-    const stage = new ClientFixture();
-    const { zk, server } = await stage.connectedPair();
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair();
     const controller = new AbortController();
-    stage.recordOutcome('a', zk.getData('/a', { signal: controller.signal, watch: stage.watcher }));
-    stage.recordOutcome('b', zk.getData('/b'));
-    await stage.runFor(10);
+    fixture.recordOutcome('a', zk.getData('/a', { signal: controller.signal, watch: fixture.watcher }));
+    fixture.recordOutcome('b', zk.getData('/b'));
+    await fixture.runFor(10);
     controller.abort();
-    await stage.runFor(0);
+    await fixture.runFor(0);
     replyWithData(server.last, 1, '');
     replyWithData(server.last, 2, '');
     server.last.sendEvent('NodeDataChanged', '/a');
-    await stage.runFor(10);
-    expect(stage.observed).toEqual(['SyncConnected', 'a aborted, unknown', 'b ok']);
+    await fixture.runFor(10);
+    expect(fixture.observed).toEqual(['SyncConnected', 'a aborted, unknown', 'b ok']);
   });
 
   test('has its listener removed when the reply arrives', async () => {
-    const stage = new ClientFixture();
-    const { zk } = await stage.connectedPair({
+    const fixture = new ClientFixture();
+    const { zk } = await fixture.connectedPair({
       onRequest: (connection, { xid }) => replyWithData(connection, xid, ''),
     });
     const { signal } = new AbortController();
@@ -64,72 +64,72 @@ describe('an abort signal', () => {
     signal.removeEventListener = (_: string, listener: unknown) => void listeners.delete(listener);
     const read = zk.getData('/a', { signal });
     expect(listeners.size).toBe(1);
-    await stage.simulation.settle(read);
+    await fixture.simulation.settle(read);
     expect(listeners.size).toBe(0);
   });
 });
 
 describe('a request timeout', () => {
   test('fails the call without closing the connection', async () => {
-    const stage = new ClientFixture();
-    const { zk, server } = await stage.connectedPair();
-    const startMs = stage.simulation.nowMs;
-    const read = stage.simulation.settle(zk.getChildren('/a', { timeoutMs: 700 }));
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair();
+    const startMs = fixture.simulation.nowMs;
+    const read = fixture.simulation.settle(zk.getChildren('/a', { timeoutMs: 700 }));
     await expect(read).rejects.toThrow('RequestTimeout for /a: no reply to getChildren within 700 ms');
     await expect(read).rejects.toMatchObject({ code: ErrorCode.RequestTimeout, outcome: 'unknown' });
-    expect(stage.simulation.nowMs - startMs).toBe(700);
-    await stage.runFor(60_000);
-    expect(stage.observed).toEqual(['SyncConnected']);
+    expect(fixture.simulation.nowMs - startMs).toBe(700);
+    await fixture.runFor(60_000);
+    expect(fixture.observed).toEqual(['SyncConnected']);
     expect(server.connections).toHaveLength(1);
   });
 
   test('can be set in connect and overridden per call', async () => {
-    const stage = new ClientFixture();
-    await stage.server();
-    const zk = await stage.connect('server', { requestTimeoutMs: 1000 });
-    stage.recordOutcome('all', zk.sync());
-    stage.recordOutcome('one', zk.sync('/', { timeoutMs: 2000 }));
-    await stage.runFor(1500);
-    expect(stage.observed).toEqual(['SyncConnected', 'all RequestTimeout for /, unknown']);
-    await stage.runFor(1000);
-    expect(stage.observed.at(-1)).toBe('one RequestTimeout for /, unknown');
+    const fixture = new ClientFixture();
+    await fixture.server();
+    const zk = await fixture.connect('server', { requestTimeoutMs: 1000 });
+    fixture.recordOutcome('all', zk.sync());
+    fixture.recordOutcome('one', zk.sync('/', { timeoutMs: 2000 }));
+    await fixture.runFor(1500);
+    expect(fixture.observed).toEqual(['SyncConnected', 'all RequestTimeout for /, unknown']);
+    await fixture.runFor(1000);
+    expect(fixture.observed.at(-1)).toBe('one RequestTimeout for /, unknown');
   });
 
   test('has its timer canceled when the reply arrives', async () => {
-    const stage = new ClientFixture();
-    const { zk } = await stage.connectedPair({
+    const fixture = new ClientFixture();
+    const { zk } = await fixture.connectedPair({
       onRequest: (connection, { xid }) => replyWithData(connection, xid, ''),
     });
-    await stage.simulation.settle(zk.getData('/a', { timeoutMs: 500 }));
-    await stage.runFor(10);
-    const { eventCount } = stage.simulation;
-    await stage.runFor(1000);
-    expect(stage.simulation.eventCount).toBe(eventCount);
+    await fixture.simulation.settle(zk.getData('/a', { timeoutMs: 500 }));
+    await fixture.runFor(10);
+    const { eventCount } = fixture.simulation;
+    await fixture.runFor(1000);
+    expect(fixture.simulation.eventCount).toBe(eventCount);
   });
 });
 
 describe('connect', () => {
   test.each([[0], [500]])('is canceled by its signal after %i ms, and leaves no connection open', async (delayMs) => {
-    const stage = new ClientFixture();
-    const server = await stage.server({ onConnect: () => {} });
+    const fixture = new ClientFixture();
+    const server = await fixture.server({ onConnect: () => {} });
     const controller = new AbortController();
     if (delayMs === 0) controller.abort();
-    stage.recordOutcome('connect', connect(stage.world, 'server', { signal: controller.signal }));
-    await stage.runFor(delayMs);
+    fixture.recordOutcome('connect', connect(fixture.world, 'server', { signal: controller.signal }));
+    await fixture.runFor(delayMs);
     controller.abort();
-    await stage.runFor(0);
-    expect(stage.observed).toEqual(['connect aborted, notDone']);
-    await stage.runFor(60_000);
+    await fixture.runFor(0);
+    expect(fixture.observed).toEqual(['connect aborted, notDone']);
+    await fixture.runFor(60_000);
     expect(server.connections.every(({ isOpen }) => !isOpen)).toBe(true);
   });
 
   test('ignores its signal once connected', async () => {
-    const stage = new ClientFixture();
-    await stage.server();
+    const fixture = new ClientFixture();
+    await fixture.server();
     const controller = new AbortController();
-    const zk = await stage.connect('server', { signal: controller.signal });
+    const zk = await fixture.connect('server', { signal: controller.signal });
     controller.abort();
-    await stage.runFor(10);
+    await fixture.runFor(10);
     expect(zk.state).toBe('SyncConnected');
   });
 });

@@ -15,23 +15,23 @@ import { proves } from '#testing/harness/proves.js';
 import { runProgram } from '#testing/processes/child-process.node.js';
 import { programArguments } from '#testing/processes/zoowalk-process.node.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'zoowalk-login-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const directory = mkdtempSync(join(tmpdir(), 'zoowalk-login-'));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 const MODULE = 'org.apache.zookeeper.server.auth.DigestLoginModule';
 function jaasFile(name: string, password: string): string {
   const users = `${MODULE} required user_w1="${password}";`;
   const login = `${MODULE} required username="w1" password="${password}";`;
   const text = `Server { ${users} };\nClient { ${login} };\nQuorumServer { ${users} };\nQuorumLearner { ${login} };\n`;
-  writeFileSync(join(folder, name), text);
-  return join(folder, name);
+  writeFileSync(join(directory, name), text);
+  return join(directory, name);
 }
 const FILE = jaasFile('jaas.conf', 'secret');
 const W1 = { username: 'w1', password: 'secret' };
 const SCHEME = { 'authProvider.1': 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider' };
 const configOf = (file: string) => ({ ...SCHEME, 'java.security.auth.login.config': file });
-const until = async (holds: () => boolean): Promise<void> => {
-  while (!holds()) await new Promise((resolve) => setImmediate(resolve));
+const until = async (condition: () => boolean): Promise<void> => {
+  while (!condition()) await new Promise((resolve) => setImmediate(resolve));
 };
 
 describeServers('a client that authenticates with SASL', (server) => {
@@ -91,28 +91,28 @@ describe('SASL authentication', () => {
     const quorum = ['enableSasl', 'learnerRequireSasl', 'serverRequireSasl'].map((key) => [`quorum.auth.${key}`, true]);
     await using zoo = await startEnsemble(3, { config: { ...configOf(FILE), ...Object.fromEntries(quorum) } });
     const clients = await Promise.all(zoo.members.map(({ connectString }) => connect(connectString, { sasl: W1 })));
-    const stranger = await connect(zoo.connectString);
+    const anonymous = await connect(zoo.connectString);
     for (const [index, client] of clients.entries()) {
       const path = await client.create(`/payout-${index}`, 'for alice', { acl: CREATOR_ALL_ACL });
       expect((await client.getACL(path)).acl).toMatchObject([{ id: { scheme: 'sasl', id: 'w1' } }]);
       await client.setData(path, 'for bob');
-      await expect(stranger.setData(path, 'for me')).rejects.toMatchObject({ code: ErrorCode.NoAuth });
+      await expect(anonymous.setData(path, 'for me')).rejects.toMatchObject({ code: ErrorCode.NoAuth });
     }
-    await Promise.all([stranger, ...clients].map((client) => client.close()));
+    await Promise.all([anonymous, ...clients].map((client) => client.close()));
   });
 
   test('puts the client in AuthFailed when a server rejects it after a reconnect', async () => {
-    const log = { info() {}, warn: (message: string) => said.push(message), error() {} };
-    const said: string[] = [];
-    const first = await startServer({ quiet: true, dataDir: join(folder, 'data'), config: configOf(FILE) });
+    const log = { info() {}, warn: (message: string) => warnings.push(message), error() {} };
+    const warnings: string[] = [];
+    const first = await startServer({ quiet: true, dataDir: join(directory, 'data'), config: configOf(FILE) });
     const w1 = await connect(first.connectString, { sasl: W1, retryDelayMs: 0, log });
     await first.close();
     const config = configOf(jaasFile('new.conf', 'another secret'));
     await using _ = await startServer({ quiet: true, dataDir: first.dataDir, port: first.port, config });
     await until(() => w1.state === 'AuthFailed');
     await expect(w1.getData('/')).rejects.toMatchObject({ code: ErrorCode.AuthFailed });
-    expect(said.at(-1)).toMatch(/unknown user or wrong password$/);
-    expect(said.join()).not.toContain('secret');
+    expect(warnings.at(-1)).toMatch(/unknown user or wrong password$/);
+    expect(warnings.join()).not.toContain('secret');
     await w1.close();
   });
 
@@ -138,11 +138,11 @@ describe('SASL authentication', () => {
   });
 
   test('is mentioned in the connect timeout if the server closes the connection during it', async () => {
-    const stage = new ClientFixture();
-    await stage.server({
+    const fixture = new ClientFixture();
+    await fixture.server({
       onRequest: (connection, { type }) => type === OpCode.sasl && connection.connection.destroy(),
     });
-    await expect(stage.connect('server', { sasl: W1 })).rejects.toThrow(
+    await expect(fixture.connect('server', { sasl: W1 })).rejects.toThrow(
       /within 30000 ms; .* during SASL authentication; some servers do this when the password is wrong$/,
     );
   });

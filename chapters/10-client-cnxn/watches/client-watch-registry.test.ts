@@ -11,18 +11,19 @@ import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import { proves } from '#testing/harness/proves.js';
 
 /** Creates a registry with one watcher of each kind on a path, and a map from each watcher to its kind. */
-function withAllKinds(path: string): { watches: ClientWatchRegistry; named: Map<Watcher, string> } {
+function withAllKinds(path: string): { watches: ClientWatchRegistry; kindByWatcher: Map<Watcher, string> } {
   const watches = new ClientWatchRegistry(null);
-  const named = new Map<Watcher, string>();
+  const kindByWatcher = new Map<Watcher, string>();
   for (const kind of watchKinds) {
     const watcher = () => {};
-    named.set(watcher, kind);
+    kindByWatcher.set(watcher, kind);
     watches.register(kind, path, watcher);
   }
-  return { watches, named };
+  return { watches, kindByWatcher };
 }
 
-const kindsOf = (watchers: Set<Watcher>, named: Map<Watcher, string>) => [...watchers].map((one) => named.get(one));
+const kindsOf = (watchers: Set<Watcher>, kindByWatcher: Map<Watcher, string>) =>
+  [...watchers].map((watcher) => kindByWatcher.get(watcher));
 
 describe('an event', () => {
   test.each<[EventTypeName, WatchKind[]]>([
@@ -31,11 +32,11 @@ describe('an event', () => {
     ['NodeDeleted', ['data', 'exist', 'child', 'persistent', 'persistentRecursive']],
     ['NodeChildrenChanged', ['child', 'persistent']],
   ])('%s triggers %j and removes the one-shot watches', (type, expected) => {
-    const { watches, named } = withAllKinds('/a');
-    expect(kindsOf(watches.materialize(type, '/b'), named)).toEqual([]);
-    expect(kindsOf(watches.materialize(type, '/a'), named)).toEqual(expected);
-    const staying = expected.filter((kind) => kind.startsWith('persistent'));
-    expect(kindsOf(watches.materialize(type, '/a'), named)).toEqual(staying);
+    const { watches, kindByWatcher } = withAllKinds('/a');
+    expect(kindsOf(watches.materialize(type, '/b'), kindByWatcher)).toEqual([]);
+    expect(kindsOf(watches.materialize(type, '/a'), kindByWatcher)).toEqual(expected);
+    const persistentKinds = expected.filter((kind) => kind.startsWith('persistent'));
+    expect(kindsOf(watches.materialize(type, '/a'), kindByWatcher)).toEqual(persistentKinds);
     proves('CL-12');
   });
 
@@ -60,11 +61,11 @@ describe('an event', () => {
   });
 
   test('about the session goes to all watchers', () => {
-    const { watches, named } = withAllKinds('/a');
-    const byDefault = () => {};
-    watches.defaultWatcher = byDefault;
-    expect(watches.all().size).toBe(named.size + 1);
-    expect(watches.all().has(byDefault)).toBe(true);
+    const { watches, kindByWatcher } = withAllKinds('/a');
+    const defaultWatcher = () => {};
+    watches.defaultWatcher = defaultWatcher;
+    expect(watches.all().size).toBe(kindByWatcher.size + 1);
+    expect(watches.all().has(defaultWatcher)).toBe(true);
   });
 });
 

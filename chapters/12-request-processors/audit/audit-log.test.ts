@@ -15,7 +15,7 @@ import { proves } from '#testing/harness/proves.js';
 import { startApacheServer } from '#testing/peers/apache-server.node.js';
 import { peers } from '#testing/peers/peers.node.js';
 
-const everybody: ACL = { perms: 31, id: { scheme: 'world', id: 'anyone' } };
+const worldAcl: ACL = { perms: 31, id: { scheme: 'world', id: 'anyone' } };
 
 /** Performs successful and failed writes of each type. */
 async function write(port: number): Promise<void> {
@@ -27,10 +27,10 @@ async function write(port: number): Promise<void> {
   await session.call('createContainer', createRequest('/orders', { flags: CreateMode.container }));
   await session.call('setData', setDataRequest('/payout', 'x'));
   await session.call('setData', setDataRequest('/nobody', 'x'));
-  await session.call('setACL', { path: '/payout', acl: [everybody], version: -1 });
-  await session.call('setACL', { path: '/payout', acl: [everybody], version: 7 });
+  await session.call('setACL', { path: '/payout', acl: [worldAcl], version: -1 });
+  await session.call('setACL', { path: '/payout', acl: [worldAcl], version: 7 });
   await session.call('getData', { path: '/nobody', watch: false });
-  const open = { data: Buffer.alloc(0), acl: [everybody], flags: 0 };
+  const open = { data: Buffer.alloc(0), acl: [worldAcl], flags: 0 };
   const steps = [
     { type: OpCode.create, record: { path: '/a', ...open } },
     { type: OpCode.setData, record: setDataRequest('/a', 'x') },
@@ -45,7 +45,7 @@ async function write(port: number): Promise<void> {
 }
 
 /** Splits each entry into fields, and normalizes the values that vary between runs. */
-function entriesIn(text: string): string[][] {
+function parseEntries(text: string): string[][] {
   return text
     .split('\n')
     .filter((line) => line.includes('operation='))
@@ -71,7 +71,7 @@ describeWithPeers([peers.apacheServer], 'the audit log', () => {
     });
     await write(apache.port);
     await apache.kill('SIGTERM');
-    expect(entriesIn(lines.join(''))).toEqual(entriesIn(apache.logText()));
+    expect(parseEntries(lines.join(''))).toEqual(parseEntries(apache.logText()));
     expect(lines).toHaveLength(17);
     proves('AU-11', 'AU-12', 'AU-13', 'AU-14', 'CF-50');
   });
@@ -117,14 +117,14 @@ test("in an ensemble, each server logs its own clients' writes, and the leader l
   await zoo.settle(client.create('/w1', '', { mode: CreateMode.ephemeral }));
   await expect(zoo.settle(client.delete('/nobody'))).rejects.toMatchObject({ code: ErrorCode.NoNode });
   await zoo.settle(client.close());
-  const told = (machine: typeof follower): string[] =>
+  const auditEntries = (machine: typeof follower): string[] =>
     (machine?.machine.logEntries ?? []).flatMap(({ message }) => /operation=(.*)/.exec(message)?.[1] ?? []);
-  expect(told(follower)).toEqual([
+  expect(auditEntries(follower)).toEqual([
     'serverStart\tresult=success',
     'create\tznode=/w1\tznode_type=ephemeral\tresult=success',
     'delete\tznode=/nobody\tresult=failure',
   ]);
-  expect(told(zoo.leader ?? undefined)).toEqual([
+  expect(auditEntries(zoo.leader ?? undefined)).toEqual([
     'serverStart\tresult=success',
     'ephemeralZNodeDeletionOnSessionCloseOrExpire\tznode=/w1\tresult=success',
   ]);

@@ -10,7 +10,7 @@ import {
 } from '#15-fast-leader-election/connections/initial-message.js';
 import { proves } from '#testing/harness/proves.js';
 
-const here = [
+const ADDRESSES = [
   { host: 'zk1.example', port: 3888 },
   { host: '2001:db8::1', port: 3889 },
   { host: 'fe80::1%br-1a.100', port: 3889 },
@@ -30,19 +30,19 @@ function messageWith(text: string, version = -65536n): Buffer {
 describe('an initial message', () => {
   test('has one address in the single-address format', () => {
     proves('QC-01');
-    const bytes = encodeInitialMessage(serverId(7n), here, false);
+    const bytes = encodeInitialMessage(serverId(7n), ADDRESSES, false);
     expect(bytes).toEqual(messageWith('zk1.example:3888'));
     expect(decodeInitialMessage(bytes)).toEqual({
-      message: { sender: 7n, addresses: [here[0]] },
+      message: { sender: 7n, addresses: [ADDRESSES[0]] },
       sizeBytes: bytes.length,
     });
   });
 
   test('has all addresses in the multi-address format, with IPv6 in brackets', () => {
     proves('QC-01');
-    const bytes = encodeInitialMessage(serverId(7n), here, true);
+    const bytes = encodeInitialMessage(serverId(7n), ADDRESSES, true);
     expect(bytes).toEqual(messageWith('zk1.example:3888|[2001:db8::1]:3889|[fe80::1%br-1a.100]:3889', -65535n));
-    expect(decodeInitialMessage(bytes)?.message.addresses).toEqual(here);
+    expect(decodeInitialMessage(bytes)?.message.addresses).toEqual(ADDRESSES);
   });
 
   test('may consist of only an ID', () => {
@@ -53,7 +53,7 @@ describe('an initial message', () => {
   });
 
   test('decodes only when complete, and does not consume the following bytes', () => {
-    const bytes = encodeInitialMessage(serverId(7n), here, true);
+    const bytes = encodeInitialMessage(serverId(7n), ADDRESSES, true);
     for (let sizeBytes = 0; sizeBytes < bytes.length; sizeBytes++) {
       expect(decodeInitialMessage(bytes.subarray(0, sizeBytes))).toBeNull();
     }
@@ -103,7 +103,7 @@ describe('an initial message', () => {
       fc.uint8Array({ maxLength: 60 }).map(Buffer.from),
       fc.uint8Array({ maxLength: 60 }).map((bytes) => Buffer.concat([messageWith('a:1').subarray(0, 8), bytes])),
     );
-    let refused = 0;
+    let rejectedCount = 0;
     fc.assert(
       fc.property(any, (bytes) => {
         try {
@@ -114,11 +114,11 @@ describe('an initial message', () => {
           }
         } catch (error) {
           expect(error).toBeInstanceOf(InitialMessageError);
-          refused++;
+          rejectedCount++;
         }
       }),
       { numRuns: 2000 },
     );
-    expect(refused).toBeGreaterThan(100);
+    expect(rejectedCount).toBeGreaterThan(100);
   });
 });

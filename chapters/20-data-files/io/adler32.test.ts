@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { Adler32, adler32 } from '#20-data-files/io/adler32.js';
 
 /** A direct implementation of the definition, used as the reference. */
-function byDefinition(bytes: Uint8Array): number {
+function referenceAdler32(bytes: Uint8Array): number {
   let low = 1;
   let high = 0;
   for (const byte of bytes) {
@@ -23,7 +23,7 @@ describe('Adler32', () => {
   it('does not overflow on long runs of 0xff', () => {
     for (const sizeBytes of [5551, 5552, 5553, 11104, 20000]) {
       const bytes = Buffer.alloc(sizeBytes, 0xff);
-      expect(adler32(bytes), `${sizeBytes} bytes`).toBe(byDefinition(bytes));
+      expect(adler32(bytes), `${sizeBytes} bytes`).toBe(referenceAdler32(bytes));
     }
     const sums = new Adler32();
     // Start the next run with the largest possible low sum.
@@ -31,7 +31,7 @@ describe('Adler32', () => {
     expect(sums.value % 65536).toBe(65520);
     sums.update(Buffer.alloc(12_000, 0xff));
     const all = [Buffer.alloc(256, 0xff), Buffer.from([239]), Buffer.alloc(12_000, 0xff)];
-    expect(sums.value).toBe(byDefinition(Buffer.concat(all)));
+    expect(sums.value).toBe(referenceAdler32(Buffer.concat(all)));
   });
 
   it('supports incremental updates and reads only the given range', () => {
@@ -42,7 +42,7 @@ describe('Adler32', () => {
         const sums = new Adler32();
         sums.update(bytes, start, middle);
         sums.update(bytes, middle);
-        expect(sums.value).toBe(byDefinition(bytes.subarray(start)));
+        expect(sums.value).toBe(referenceAdler32(bytes.subarray(start)));
       }),
     );
   });

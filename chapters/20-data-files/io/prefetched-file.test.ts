@@ -17,16 +17,16 @@ function open(sizeBytes: number) {
 
 test.each([5, MIB, 3 * MIB + 2])('reads the tail and then all %i bytes without blocking', async (sizeBytes) => {
   const { bytes, blockingReads, prefetched } = open(sizeBytes);
-  const piece = Buffer.alloc(300_000);
-  const read = (at: number): Buffer => Buffer.from(piece.subarray(0, prefetched.read(piece, at)));
-  await prefetched.prefetch(piece.length);
+  const chunk = Buffer.alloc(300_000);
+  const read = (at: number): Buffer => Buffer.from(chunk.subarray(0, prefetched.read(chunk, at)));
+  await prefetched.prefetch(chunk.length);
   expect(read(sizeBytes - 5)).toEqual(bytes.subarray(-5));
-  const pieces: Buffer[] = [];
-  for (let at = 0; at <= sizeBytes; at += piece.length) {
-    await prefetched.prefetch(piece.length);
-    pieces.push(read(at));
+  const chunks: Buffer[] = [];
+  for (let at = 0; at <= sizeBytes; at += chunk.length) {
+    await prefetched.prefetch(chunk.length);
+    chunks.push(read(at));
   }
-  expect(Buffer.concat(pieces).equals(bytes)).toBe(true);
+  expect(Buffer.concat(chunks).equals(bytes)).toBe(true);
   expect(blockingReads).not.toHaveBeenCalled();
 });
 

@@ -16,27 +16,27 @@ import { SeededRandom } from '#simulator/world/seeded-random.js';
 import { withShortReads } from '#testing/fixtures/sample-log.js';
 import { thrownBy } from '#testing/harness/thrown-by.js';
 
-type Packed = 'gz' | 'snappy';
-const KINDS: readonly Packed[] = ['gz', 'snappy'];
+type Codec = 'gz' | 'snappy';
+const CODECS: readonly Codec[] = ['gz', 'snappy'];
 
-async function pack(compression: Packed, pieces: readonly Buffer[]): Promise<Buffer> {
-  const packer = createCompressor(compression, new RealDisk());
-  const packed: Uint8Array[] = [];
-  for (const piece of pieces) packed.push(await packer(piece));
-  return Buffer.concat(packed);
+async function compress(compression: Codec, chunks: readonly Buffer[]): Promise<Buffer> {
+  const compressor = createCompressor(compression, new RealDisk());
+  const compressed: Uint8Array[] = [];
+  for (const chunk of chunks) compressed.push(await compressor(chunk));
+  return Buffer.concat(compressed);
 }
 
-const sourceOf = (packed: Buffer, compression: Packed) =>
-  decompress(bufferSource(`snapshot.1.${compression}`, packed), compression);
+const sourceOf = (compressed: Buffer, compression: Codec) =>
+  decompress(bufferSource(`snapshot.1.${compression}`, compressed), compression);
 
-function unpackAll(packed: Buffer, compression: Packed): Buffer {
-  const source = sourceOf(packed, compression);
-  const pieces: Buffer[] = [];
+function decompressAll(compressed: Buffer, compression: Codec): Buffer {
+  const source = sourceOf(compressed, compression);
+  const chunks: Buffer[] = [];
   for (let at = 0; ; ) {
-    const piece = Buffer.alloc(10_000);
-    const readBytes = source.read(piece, at);
-    if (readBytes === 0) return Buffer.concat(pieces);
-    pieces.push(piece.subarray(0, readBytes));
+    const chunk = Buffer.alloc(10_000);
+    const readBytes = source.read(chunk, at);
+    if (readBytes === 0) return Buffer.concat(chunks);
+    chunks.push(chunk.subarray(0, readBytes));
     at += readBytes;
   }
 }
@@ -45,13 +45,13 @@ function unpackAll(packed: Buffer, compression: Packed): Buffer {
 function sampleBytes(seed: number, sizeBytes: number): Buffer {
   const random = new SeededRandom(seed);
   const lines: Buffer[] = [];
-  for (let left = sizeBytes; left > 0; ) {
+  for (let remaining = sizeBytes; remaining > 0; ) {
     const line =
       random.integer(3) === 0
         ? Buffer.from(Array.from({ length: 1 + random.integer(200) }, () => random.integer(256)))
         : Buffer.from(`/payout/batch-${random.integer(50)} `.repeat(1 + random.integer(9)));
     lines.push(line);
-    left -= line.length;
+    remaining -= line.length;
   }
   return Buffer.concat(lines).subarray(0, sizeBytes);
 }
@@ -61,75 +61,75 @@ const VISITOR = { session() {}, acl() {}, node() {} };
 /** @param nodeBytes the data size of each node */
 function snapshotOf(nodes: number, nodeBytes: number): Buffer[] {
   const writer = new SnapshotWriter();
-  const pieces: Buffer[] = [];
+  const chunks: Buffer[] = [];
   writer.writeHeader(new Map(), new Map());
   for (let i = 0; i < nodes; i++) {
     const path = i === 0 ? '/' : `/node-${i}`;
     writer.writeNode(path, Buffer.alloc(nodeBytes, `${i} `), -1n, newStat(zxid(1n), 0, NO_SESSION));
-    if (i % 100 === 99) pieces.push(Buffer.from(writer.drain()));
+    if (i % 100 === 99) chunks.push(Buffer.from(writer.drain()));
   }
   writer.finish();
-  return [...pieces, Buffer.from(writer.drain())];
+  return [...chunks, Buffer.from(writer.drain())];
 }
 
-const isWhole = (bytes: Buffer, compression: Packed | 'none', pieceBytes = 100_000): Promise<boolean> =>
+const isValid = (bytes: Buffer, compression: Codec | 'none', readSizeBytes = 100_000): Promise<boolean> =>
   hasValidSnapshotChecksum(
-    { ...withShortReads(bufferSource('snapshot.1', bytes), pieceBytes), sizeBytes: () => bytes.length },
+    { ...withShortReads(bufferSource('snapshot.1', bytes), readSizeBytes), sizeBytes: () => bytes.length },
     compression,
     async () => {},
   );
 
-describe.each(KINDS)('%s', (compression) => {
+describe.each(CODECS)('%s', (compression) => {
   test('round-trips data of any size, compressed in two chunks', async () => {
     for (const [seed, sizeBytes] of [0, 1, 3, 4, 70, 32_768, 32_769, 300_000].entries()) {
       const bytes = sampleBytes(seed, sizeBytes);
       const middle = Math.floor(sizeBytes / 3);
-      const packed = await pack(compression, [bytes.subarray(0, middle), bytes.subarray(middle)]);
-      expect(unpackAll(packed, compression).equals(bytes), `${sizeBytes} bytes`).toBe(true);
-      if (compression === 'gz') expect(gunzipSync(packed).equals(bytes)).toBe(true);
+      const compressed = await compress(compression, [bytes.subarray(0, middle), bytes.subarray(middle)]);
+      expect(decompressAll(compressed, compression).equals(bytes), `${sizeBytes} bytes`).toBe(true);
+      if (compression === 'gz') expect(gunzipSync(compressed).equals(bytes)).toBe(true);
     }
   });
 
   test('shrinks a snapshot and keeps its checksum verifiable', async () => {
     const plain = snapshotOf(500, 100);
-    const packed = await pack(compression, plain);
-    expect(packed.length).toBeLessThan(Buffer.concat(plain).length / 4);
-    expect(await isWhole(packed, compression)).toBe(true);
-    expect(await isWhole(packed, 'none')).toBe(false);
+    const compressed = await compress(compression, plain);
+    expect(compressed.length).toBeLessThan(Buffer.concat(plain).length / 4);
+    expect(await isValid(compressed, compression)).toBe(true);
+    expect(await isValid(compressed, 'none')).toBe(false);
   });
 
   test('never yields partial data as valid when the file is truncated', async () => {
     const plain = snapshotOf(30, 10);
-    const packed = await pack(compression, plain);
-    let sound = 0;
-    for (let sizeBytes = 0; sizeBytes < packed.length; sizeBytes++) {
-      const torn = packed.subarray(0, sizeBytes);
-      if (await isWhole(torn, compression)) {
-        expect(unpackAll(torn, compression).equals(Buffer.concat(plain))).toBe(true);
-        sound++;
+    const compressed = await compress(compression, plain);
+    let validCount = 0;
+    for (let sizeBytes = 0; sizeBytes < compressed.length; sizeBytes++) {
+      const torn = compressed.subarray(0, sizeBytes);
+      if (await isValid(torn, compression)) {
+        expect(decompressAll(torn, compression).equals(Buffer.concat(plain))).toBe(true);
+        validCount++;
       } else {
         const { reason } = thrownBy(SnapshotError, () => readSnapshot(sourceOf(torn, compression), VISITOR));
         expect(reason, `truncated at ${sizeBytes}`).toBe('end-of-data');
       }
     }
     // A gzip member ends with an end-of-block marker, a checksum and a length, none of which hold snapshot data.
-    expect(sound).toBeLessThanOrEqual(compression === 'gz' ? 10 : 0);
+    expect(validCount).toBeLessThanOrEqual(compression === 'gz' ? 10 : 0);
   });
 
   test('never yields wrong data as valid when a bit is flipped', async () => {
     const plain = snapshotOf(30, 10);
-    const packed = await pack(compression, plain);
+    const compressed = await compress(compression, plain);
     const random = new SeededRandom(1);
-    let noticed = 0;
+    let detectedCount = 0;
     for (let i = 0; i < 500; i++) {
-      const damaged = Buffer.from(packed);
-      const at = random.integer(packed.length);
-      damaged[at] = (damaged[at] as number) ^ (1 << random.integer(8));
-      if (await isWhole(damaged, compression)) {
-        expect(unpackAll(damaged, compression).equals(Buffer.concat(plain))).toBe(true);
-      } else noticed++;
+      const corrupted = Buffer.from(compressed);
+      const at = random.integer(compressed.length);
+      corrupted[at] = (corrupted[at] as number) ^ (1 << random.integer(8));
+      if (await isValid(corrupted, compression)) {
+        expect(decompressAll(corrupted, compression).equals(Buffer.concat(plain))).toBe(true);
+      } else detectedCount++;
     }
-    expect(noticed).toBeGreaterThan(400);
+    expect(detectedCount).toBeGreaterThan(400);
   });
 });
 
@@ -138,10 +138,10 @@ test('an excessive length is rejected before the data is decompressed', () => {
   // A node with 3 MiB of data.
   const node = Buffer.from('00000000 00000000 00000000 00300000'.replaceAll(' ', ''), 'hex');
   const zeroes = gzipSync(Buffer.alloc(0x30_0000), { level: 0 });
-  const packed = Buffer.concat([gzipSync(Buffer.concat([header, node])), zeroes]);
+  const compressed = Buffer.concat([gzipSync(Buffer.concat([header, node])), zeroes]);
   let readBytes = 0;
-  const file = bufferSource('snapshot.1.gz', packed);
-  const watched = {
+  const file = bufferSource('snapshot.1.gz', compressed);
+  const instrumented = {
     path: file.path,
     read(into: Uint8Array, at: number): number {
       const count = file.read(into, at);
@@ -149,16 +149,16 @@ test('an excessive length is rejected before the data is decompressed', () => {
       return count;
     },
   };
-  const error = thrownBy(SnapshotError, () => readSnapshot(decompress(watched, 'gz'), VISITOR));
+  const error = thrownBy(SnapshotError, () => readSnapshot(decompress(instrumented, 'gz'), VISITOR));
   expect(error.reason).toBe('unreasonable-length');
-  expect(readBytes).toBeLessThan(packed.length / 10);
+  expect(readBytes).toBeLessThan(compressed.length / 10);
 });
 
 describe('a Snappy block', () => {
   test('decodes each kind of element in the format specification', () => {
     // Handwritten blocks: literals, and copies with 2-byte, 1-byte and 4-byte offsets.
-    const packed = Buffer.from([15, (3 - 1) << 2, ...Buffer.from('abc'), ((12 - 1) << 2) | 2, 3, 0]);
-    expect(decompressBlock(packed, 100)?.toString()).toBe('abcabcabcabcabc');
+    const compressed = Buffer.from([15, (3 - 1) << 2, ...Buffer.from('abc'), ((12 - 1) << 2) | 2, 3, 0]);
+    expect(decompressBlock(compressed, 100)?.toString()).toBe('abcabcabcabcabc');
     const short = Buffer.from([8, (1 - 1) << 2, 0x78, ((7 - 4) << 2) | 1, 1]);
     expect(decompressBlock(short, 100)?.toString()).toBe('xxxxxxxx');
     const far = Buffer.from([6, 60 << 2, 1, ...Buffer.from('ab'), ((4 - 1) << 2) | 3, 2, 0, 0, 0]);
@@ -182,8 +182,9 @@ describe('a Snappy block', () => {
   test('of arbitrary bytes is either rejected or has its declared length', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (list) => {
-        const found = decompressBlock(Buffer.from(list), 1000);
-        if (found !== null) expect(found.length).toBe((list[0] as number) & 0x80 ? found.length : list[0]);
+        const decompressed = decompressBlock(Buffer.from(list), 1000);
+        if (decompressed !== null)
+          expect(decompressed.length).toBe((list[0] as number) & 0x80 ? decompressed.length : list[0]);
       }),
       { numRuns: 5000 },
     );

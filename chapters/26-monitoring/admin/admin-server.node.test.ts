@@ -23,7 +23,7 @@ import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js'
 
 const ROOT = 'root:secret';
 
-interface Answer {
+interface AdminResponse {
   readonly status: number;
   readonly headers: Headers;
   readonly body: Buffer;
@@ -31,11 +31,11 @@ interface Answer {
   readonly json: unknown;
 }
 
-type Ask = (path: string, request?: RequestInit & { readonly user?: string | null }) => Promise<Answer>;
+type SendRequest = (path: string, request?: RequestInit & { readonly user?: string | null }) => Promise<AdminResponse>;
 
 /** Sends requests as `root:secret` unless `user` is specified. Null sends no credentials. */
-const askAt =
-  (port: number): Ask =>
+const adminClient =
+  (port: number): SendRequest =>
   async (path, { user = ROOT, ...request } = {}) => {
     const headers: Record<string, string> = user === null ? {} : { Authorization: `digest ${user}` };
     const response = await fetch(`http://127.0.0.1:${port}${path}`, { ...request, headers });
@@ -51,12 +51,12 @@ const askAt =
 
 async function start(
   config: Readonly<Record<string, string | number | boolean>> = {},
-): Promise<{ server: RunningServer; ask: Ask }> {
+): Promise<{ server: RunningServer; send: SendRequest }> {
   const port = await freePort();
   const admin = { 'admin.serverPort': port, 'admin.serverAddress': '127.0.0.1', 'admin.rateLimiterIntervalInMS': 0 };
   const server = await startServer({ quiet: true, config: { ...admin, ...config } });
   onTestFinished(() => server.close());
-  return { server, ask: askAt(port) };
+  return { server, send: adminClient(port) };
 }
 
 async function client(server: { readonly connectString: string }): Promise<ZooKeeper> {
@@ -72,30 +72,32 @@ const restore = (body: Uint8Array): RequestInit => ({ method: 'POST', body: new 
 
 test('the admin server does not start unless enabled, or if HTTPS has no key store', async () => {
   const port = await freePort();
-  const given = { dataDir: '/nowhere', clientPort: 0 };
-  const nobody = { server: null, restore: () => Promise.reject(new Error('restore is not expected in this test')) };
+  const baseConfig = { dataDir: '/nowhere', clientPort: 0 };
+  const idleTarget = { server: null, restore: () => Promise.reject(new Error('restore is not expected in this test')) };
   for (const config of [
     {},
     { adminServerPort: port, adminEnableServer: false },
     { adminServerPort: port, adminForceHttps: true },
   ]) {
-    expect(await startAdminServer(realWorld(), { server: withDefaults({ ...given, ...config }) }, nobody)).toBeNull();
+    expect(
+      await startAdminServer(realWorld(), { server: withDefaults({ ...baseConfig, ...config }) }, idleTarget),
+    ).toBeNull();
   }
 });
 
 test('restoring a downloaded snapshot replaces all data', async () => {
-  const { server, ask } = await start();
+  const { server, send } = await start();
   const w1 = await client(server);
   await w1.create('/payout', 'batch=7');
   await w1.create('/payout/w1', '', { mode: CreateMode.ephemeral });
-  const taken = await ask('/commands/snapshot');
-  expect([taken.status, taken.headers.get('snapshot_size')]).toEqual([200, String(taken.body.length)]);
-  expect(taken.headers.get('last_zxid')).toBe('0x3');
+  const snapshot = await send('/commands/snapshot');
+  expect([snapshot.status, snapshot.headers.get('snapshot_size')]).toEqual([200, String(snapshot.body.length)]);
+  expect(snapshot.headers.get('last_zxid')).toBe('0x3');
 
   await w1.setData('/payout', 'batch=8');
   const w2 = await client(server);
   await w2.create('/payout/w2', '', { mode: CreateMode.ephemeral });
-  const { status, json } = await ask('/commands/restore', restore(taken.body));
+  const { status, json } = await send('/commands/restore', restore(snapshot.body));
   // The zxid keeps increasing, so that clients that saw the latest transaction can still connect.
   expect([status, json]).toEqual([200, { last_zxid: 6, command: 'restore', error: null }]);
   await reconnected(w1);
@@ -112,28 +114,28 @@ test('restoring a downloaded snapshot replaces all data', async () => {
 });
 
 test('the snapshot command requires ALL permissions on the root node', async () => {
-  const { server, ask } = await start();
+  const { server, send } = await start();
   const owner = await client(server);
   const acl = (perms: number) => [{ perms, id: { scheme: 'digest', id: generateDigest(ROOT) } }];
-  expect((await ask('/commands/snapshot?streaming=false', { user: null })).status).toBe(401);
-  expect((await ask('/commands/snapshot?streaming=false', { user: 'some:body' })).status).toBe(200);
+  expect((await send('/commands/snapshot?streaming=false', { user: null })).status).toBe(401);
+  expect((await send('/commands/snapshot?streaming=false', { user: 'some:body' })).status).toBe(200);
   await owner.setACL('/', acl(Perms.all));
-  expect((await ask('/commands/snapshot', { user: 'some:body' })).status).toBe(403);
-  const { status, body, json, headers } = await ask('/commands/snap?streaming=false');
+  expect((await send('/commands/snapshot', { user: 'some:body' })).status).toBe(403);
+  const { status, body, json, headers } = await send('/commands/snap?streaming=false');
   expect([status, json, headers.get('last_zxid')]).toEqual([200, { command: 'snapshot', error: null }, '0x2']);
   expect(body.length).toBeLessThan(100);
   proves('AD-29');
 });
 
 test('restoring an invalid, truncated or corrupt snapshot changes nothing', async () => {
-  const { server, ask } = await start();
+  const { server, send } = await start();
   const w1 = await client(server);
   await w1.create('/payout', 'batch=7');
-  const { body } = await ask('/commands/snapshot');
-  const damaged = Buffer.from(body);
-  damaged[30] = (damaged[30] as number) ^ 1;
-  for (const sent of [Buffer.from('no snapshot'), body.subarray(0, 100), damaged]) {
-    const { status, json } = await ask('/commands/restore', restore(sent));
+  const { body } = await send('/commands/snapshot');
+  const corrupt = Buffer.from(body);
+  corrupt[30] = (corrupt[30] as number) ^ 1;
+  for (const sent of [Buffer.from('no snapshot'), body.subarray(0, 100), corrupt]) {
+    const { status, json } = await send('/commands/restore', restore(sent));
     expect([status, json]).toMatchObject([500, { error: expect.stringContaining('nothing has changed') }]);
   }
   expect(String((await w1.getData('/payout')).data)).toBe('batch=7');
@@ -141,28 +143,28 @@ test('restoring an invalid, truncated or corrupt snapshot changes nothing', asyn
 });
 
 test('a compressed snapshot is downloaded compressed and can be restored', async () => {
-  const { server, ask } = await start({ 'snapshot.compression.method': 'gz' });
+  const { server, send } = await start({ 'snapshot.compression.method': 'gz' });
   const w1 = await client(server);
   await w1.create('/payout', 'batch=7');
-  const { body } = await ask('/commands/snapshot');
+  const { body } = await send('/commands/snapshot');
   expect(body.subarray(0, 2)).toEqual(Buffer.from([0x1f, 0x8b]));
   await w1.delete('/payout');
-  expect((await ask('/commands/restore', restore(body))).status).toBe(200);
+  expect((await send('/commands/restore', restore(body))).status).toBe(200);
   await reconnected(w1);
   expect(String((await w1.getData('/payout')).data)).toBe('batch=7');
 });
 
 test('rate-limited, disabled, unknown and wrong-method requests get the matching error', async () => {
-  const { ask } = await start({ 'admin.rateLimiterIntervalInMS': 300_000, 'admin.restore.enabled': false });
-  expect((await ask('/commands/snapshot')).status).toBe(200);
-  expect((await ask('/commands/snapshot')).status).toBe(429);
-  expect((await ask('/commands/restore', restore(Buffer.alloc(1)))).status).toBe(503);
-  expect((await ask('/commands/restore')).status).toBe(405);
-  expect((await ask('/commands/no-such')).json).toEqual({ command: 'no-such', error: 'Unknown command: no-such' });
-  expect((await ask('/elsewhere')).status).toBe(404);
-  expect((await ask('/commands')).body.toString()).toContain('<a href="/commands/restore">restore</a>');
-  const { ask: askOther } = await start({ 'serializeLastProcessedZxid.enabled': false });
-  expect((await askOther('/commands/snapshot')).status).toBe(500);
+  const { send } = await start({ 'admin.rateLimiterIntervalInMS': 300_000, 'admin.restore.enabled': false });
+  expect((await send('/commands/snapshot')).status).toBe(200);
+  expect((await send('/commands/snapshot')).status).toBe(429);
+  expect((await send('/commands/restore', restore(Buffer.alloc(1)))).status).toBe(503);
+  expect((await send('/commands/restore')).status).toBe(405);
+  expect((await send('/commands/no-such')).json).toEqual({ command: 'no-such', error: 'Unknown command: no-such' });
+  expect((await send('/elsewhere')).status).toBe(404);
+  expect((await send('/commands')).body.toString()).toContain('<a href="/commands/restore">restore</a>');
+  const { send: sendToOther } = await start({ 'serializeLastProcessedZxid.enabled': false });
+  expect((await sendToOther('/commands/snapshot')).status).toBe(500);
 });
 
 test('an ensemble leader serves snapshots and the status page, and accepts a restore', async () => {
@@ -177,14 +179,14 @@ test('an ensemble leader serves snapshots and the status page, and accepts a res
   await using member = await startZoowalkProcess({ myId: 1, config: { ...ensemble, ...admin } });
   // The client can connect only after a leader has been elected.
   await client({ connectString: `127.0.0.1:${member.port}` });
-  const ask = askAt(port);
-  const { status, body } = await ask('/commands/snapshot');
+  const send = adminClient(port);
+  const { status, body } = await send('/commands/snapshot');
   expect(status).toBe(200);
-  expect(await ask('/commands/restore', restore(body))).toMatchObject({
+  expect(await send('/commands/restore', restore(body))).toMatchObject({
     status: 200,
     json: { last_zxid: 0x2_0000_0001 },
   });
-  const page = await ask('/');
+  const page = await send('/');
   expect(page.headers.get('content-security-policy')).toContain("default-src 'none'");
   expect(page.body.toString()).toContain('Server 1 is the leader, and all servers are in sync');
 });
@@ -205,10 +207,13 @@ describeWithPeers([peers.apacheServer], "Apache's servers", () => {
       await writer.close();
     };
     await create('/before');
-    const { body } = await askAt(port)('/commands/snapshot');
+    const { body } = await adminClient(port)('/commands/snapshot');
     await create('/after');
     await zoo.kill(2);
-    expect(await askAt(port)('/commands/restore', restore(body))).toMatchObject({ status: 200, json: { error: null } });
+    expect(await adminClient(port)('/commands/restore', restore(body))).toMatchObject({
+      status: 200,
+      json: { error: null },
+    });
     await zoo.startApache(2);
     await create('/later');
     for (const id of [1, 2, 3]) await zoo.kill(id);
@@ -223,40 +228,44 @@ describeWithPeers([peers.apacheServer], "Apache's servers", () => {
 });
 
 test('the state commands use Apache’s field names', async () => {
-  const { server, ask } = await start();
+  const { server, send } = await start();
   const w1 = await client(server);
   await w1.create('/payout', 'batch=7', { mode: CreateMode.ephemeral });
   await w1.exists('/payout', { watch: () => {} });
-  const tell = async (name: string): Promise<unknown> => (await ask(`/commands/${name}`, { user: null })).json;
+  const getJson = async (name: string): Promise<unknown> => (await send(`/commands/${name}`, { user: null })).json;
   const nodes = 6;
-  expect(await tell('ruok')).toEqual({ command: 'ruok', error: null });
-  expect(await tell('isro')).toMatchObject({ command: 'is_read_only', read_only: false });
-  expect(await tell('srvr')).toMatchObject({
+  expect(await getJson('ruok')).toEqual({ command: 'ruok', error: null });
+  expect(await getJson('isro')).toMatchObject({ command: 'is_read_only', read_only: false });
+  expect(await getJson('srvr')).toMatchObject({
     server_stats: { server_state: 'standalone', num_alive_client_connections: 1, last_processed_zxid: 2 },
     node_count: nodes,
   });
-  expect(await tell('monitor')).toMatchObject({ znode_count: nodes, ephemerals_count: 1, server_state: 'standalone' });
-  expect(await tell('conf')).toMatchObject({ client_port: server.port, tick_time: 3000 });
-  expect(await tell('cons')).toMatchObject({
+  expect(await getJson('monitor')).toMatchObject({
+    znode_count: nodes,
+    ephemerals_count: 1,
+    server_state: 'standalone',
+  });
+  expect(await getJson('conf')).toMatchObject({ client_port: server.port, tick_time: 3000 });
+  expect(await getJson('cons')).toMatchObject({
     connections: [{ remote_socket_address: expect.stringMatching(/^127\.0\.0\.1:\d+$/), last_operation: 'EXIS' }],
     secure_connections: [],
   });
   // 64-bit integers keep their full precision.
-  const { body } = await ask('/commands/watches_by_path', { user: null });
+  const { body } = await send('/commands/watches_by_path', { user: null });
   expect(body.toString()).toContain(`"/payout": [\n      ${w1.sessionId}\n    ]`);
-  expect(await tell('dump')).toMatchObject({
+  expect(await getJson('dump')).toMatchObject({
     session_id_to_ephemeral_paths: { [String(w1.sessionId)]: ['/payout'] },
   });
   proves('AD-02', 'AD-03', 'AD-06', 'AD-10', 'AD-13', 'AD-15', 'AD-16', 'AD-23');
 });
 
 test('last_snapshot reports the zxid and modification time of the newest snapshot', async () => {
-  const { server, ask } = await start();
+  const { server, send } = await start();
   const w1 = await client(server);
   for (let i = 0; i < 10; i++) await w1.create(`/job-${i}`);
-  await ask('/commands/snapshot?streaming=false');
+  await send('/commands/snapshot?streaming=false');
   utimesSync(join(server.dataDir, 'version-2', 'snapshot.b'), 0, 1_700_000_000.5);
-  expect((await ask('/commands/lsnp')).json).toEqual({
+  expect((await send('/commands/lsnp')).json).toEqual({
     zxid: 'b',
     timestamp: 1_700_000_000,
     command: 'last_snapshot',
@@ -266,7 +275,7 @@ test('last_snapshot reports the zxid and modification time of the newest snapsho
 });
 
 test('a standalone server answers the ensemble commands', async () => {
-  const { ask } = await start();
+  const { send } = await start();
   for (const [command, fields] of Object.entries({
     leader: { error: 'server is not initialized' },
     voting_view: { current_config: {} },
@@ -274,22 +283,22 @@ test('a standalone server answers the ensemble commands', async () => {
     observers: { synced_observers: 0, observers: [] },
     observer_connection_stat_reset: {},
   })) {
-    expect((await ask(`/commands/${command}`)).json).toEqual({ command, error: null, ...fields });
+    expect((await send(`/commands/${command}`)).json).toEqual({ command, error: null, ...fields });
   }
   proves('AD-12', 'AD-14', 'AD-19', 'AD-21', 'AD-25');
 });
 
 test('unsupported commands explain why they are unsupported', async () => {
-  const { ask } = await start();
-  const tell = async (name: string): Promise<unknown> => (await ask(`/commands/${name}`)).json;
+  const { send } = await start();
+  const getJson = async (name: string): Promise<unknown> => (await send(`/commands/${name}`)).json;
   const error = expect.stringMatching(/passwords.*configuration/);
-  expect(await tell('icfg')).toEqual({ command: 'initial_configuration', error });
-  expect(await tell('sysp')).toEqual({ command: 'system_properties', error });
-  expect(await tell('stmk?traceMask=306')).toEqual({
+  expect(await getJson('icfg')).toEqual({ command: 'initial_configuration', error });
+  expect(await getJson('sysp')).toEqual({ command: 'system_properties', error });
+  expect(await getJson('stmk?traceMask=306')).toEqual({
     command: 'set_trace_mask',
     error: expect.stringContaining('no trace logging'),
   });
-  expect(await tell('gtmk')).toEqual({ tracemask: 0, command: 'get_trace_mask', error: null });
+  expect(await getJson('gtmk')).toEqual({ tracemask: 0, command: 'get_trace_mask', error: null });
   proves('AD-08', 'AD-09', 'AD-20');
 });
 
@@ -302,8 +311,8 @@ test('/metrics exports the names that dashboards for Apache ZooKeeper use', asyn
   };
   const { server } = await start(metricsProvider);
   await (await client(server)).create('/payout');
-  const ask = askAt(port);
-  const { status, headers, body } = await ask('/metrics');
+  const send = adminClient(port);
+  const { status, headers, body } = await send('/metrics');
   expect([status, headers.get('content-type')]).toEqual([200, 'text/plain; version=0.0.4; charset=utf-8']);
   const lines = body.toString().trimEnd().split('\n');
   // Prometheus rejects the whole scrape if one line is malformed.
@@ -323,14 +332,14 @@ test('/metrics exports the names that dashboards for Apache ZooKeeper use', asyn
       ...['fsynctime_count', 'fsynctime_sum', 'readlatency_count', 'updatelatency_sum', 'process_cpu_seconds_total'],
     ]),
   );
-  expect((await ask('/')).status).toBe(404);
+  expect((await send('/')).status).toBe(404);
   proves('ME-11');
 });
 
 test('auth_failed_count counts failed authentications', async () => {
-  const { server, ask } = await start();
-  const stranger = await connect(server.connectString, { auth: [{ scheme: 'unknown', auth: 'x' }] });
-  await expect(stranger.exists('/')).rejects.toThrow('AuthFailed');
-  await stranger.close();
-  expect((await ask('/commands/monitor')).json).toMatchObject({ auth_failed_count: expect.toSatisfy((n) => n > 0) });
+  const { server, send } = await start();
+  const unauthenticated = await connect(server.connectString, { auth: [{ scheme: 'unknown', auth: 'x' }] });
+  await expect(unauthenticated.exists('/')).rejects.toThrow('AuthFailed');
+  await unauthenticated.close();
+  expect((await send('/commands/monitor')).json).toMatchObject({ auth_failed_count: expect.toSatisfy((n) => n > 0) });
 });

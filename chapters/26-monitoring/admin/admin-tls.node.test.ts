@@ -13,19 +13,19 @@ import { freePort } from '#runtime/node/free-port.node.js';
 import { CertificateAuthority } from '#testing/fixtures/certificates.node.js';
 
 const authority = new CertificateAuthority();
-const folder = mkdtempSync(join(tmpdir(), 'zoowalk-admin-tls-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const dir = mkdtempSync(join(tmpdir(), 'zoowalk-admin-tls-'));
+afterAll(() => rmSync(dir, { recursive: true }));
 
 function file(name: string, text: string): string {
-  writeFileSync(join(folder, name), text);
-  return join(folder, name);
+  writeFileSync(join(dir, name), text);
+  return join(dir, name);
 }
 
-const own = authority.issue('CN=zoo1');
-const KEY_STORE = { 'ssl.quorum.keyStore.location': file('zoo1.pem', own.key + own.cert) };
+const serverIdentity = authority.issue('CN=zoo1');
+const KEY_STORE = { 'ssl.quorum.keyStore.location': file('zoo1.pem', serverIdentity.key + serverIdentity.cert) };
 const TRUST_STORE = { 'ssl.quorum.trustStore.location': file('ca.pem', authority.cert) };
 
-interface Way {
+interface RequestSpec {
   readonly scheme: 'http' | 'https';
   readonly options?: https.RequestOptions;
   readonly body?: Buffer;
@@ -37,13 +37,16 @@ async function start(config: Readonly<Record<string, string | number | boolean>>
   const admin = { 'admin.serverPort': port, 'admin.serverAddress': '127.0.0.1', 'admin.rateLimiterIntervalInMS': 0 };
   const server = await startServer({ quiet: true, config: { ...admin, ...config } });
   onTestFinished(() => server.close());
-  const ask = (path: string, { scheme, options = {}, body }: Way): Promise<readonly [number | undefined, Buffer]> =>
+  const ask = (
+    path: string,
+    { scheme, options = {}, body }: RequestSpec,
+  ): Promise<readonly [number | undefined, Buffer]> =>
     new Promise((resolve, reject) => {
       const to = { host: '127.0.0.1', port, path, method: body ? 'POST' : 'GET', agent: false, ...options };
       const request = (scheme === 'https' ? https : http).request({ ca: authority.cert, ...to }, async (response) => {
-        const pieces: Buffer[] = [];
-        for await (const piece of response) pieces.push(piece as Buffer);
-        resolve([response.statusCode, Buffer.concat(pieces)]);
+        const chunks: Buffer[] = [];
+        for await (const chunk of response) chunks.push(chunk as Buffer);
+        resolve([response.statusCode, Buffer.concat(chunks)]);
       });
       request.once('error', reject);
       request.end(body);
@@ -75,14 +78,17 @@ test('admin.forceHttps accepts only HTTPS, and admin.portUnification accepts HTT
 });
 
 test('x509 authorization uses the client certificate', async () => {
-  const ofClients = { 'ssl.keyStore.location': file('clients.pem', own.key + own.cert), 'ssl.clientAuth': 'want' };
+  const clientPortTls = {
+    'ssl.keyStore.location': file('clients.pem', serverIdentity.key + serverIdentity.cert),
+    'ssl.clientAuth': 'want',
+  };
   const trust = { ...TRUST_STORE, 'ssl.trustStore.location': file('clients-ca.pem', authority.cert) };
   const needed = { 'admin.forceHttps': true, 'admin.needClientAuth': true, secureClientPort: 0, clientPort: 0 };
-  const { server, ask } = await start({ ...KEY_STORE, ...ofClients, ...trust, ...needed });
+  const { server, ask } = await start({ ...KEY_STORE, ...clientPortTls, ...trust, ...needed });
   const client = await connect(server.connectString);
   await client.setACL('/', [{ perms: Perms.all, id: { scheme: 'x509', id: 'CN=admin' } }]);
   await client.close();
-  const as = (name: string, signer = authority): Way => {
+  const as = (name: string, signer = authority): RequestSpec => {
     const headers = { Authorization: 'x509' };
     return { scheme: 'https', options: { ...signer.issue(name), headers } };
   };

@@ -20,7 +20,7 @@ async function ensemble(options: Partial<SimulatedEnsembleOptions> = {}): Promis
   return zoo;
 }
 
-async function ask({ peer }: SimulatedMember, command: string, method = 'GET'): Promise<Record<string, unknown>> {
+async function send({ peer }: SimulatedMember, command: string, method = 'GET'): Promise<Record<string, unknown>> {
   if (!peer) throw new Error('the member is not running');
   const port = await freePort();
   const server = { ...peer.configuration.server, adminServerPort: port, adminServerAddress: '127.0.0.1' };
@@ -39,7 +39,7 @@ async function ask({ peer }: SimulatedMember, command: string, method = 'GET'): 
 test('restore on a follower or observer names the leader', async () => {
   const zoo = await ensemble();
   for (const id of [1, 4]) {
-    expect((await ask(zoo.member(id), 'restore', 'POST')).error).toContain('Server 3 is the leader');
+    expect((await send(zoo.member(id), 'restore', 'POST')).error).toContain('Server 3 is the leader');
   }
 });
 
@@ -53,13 +53,13 @@ test('every member reports the leader, the voters and its Zab state', async () =
   });
   for (const id of [1, 3, 4]) {
     const member = zoo.member(id);
-    expect(await ask(member, 'lead')).toMatchObject({ is_leader: id === 3, leader_id: 3, leader_ip: 'zoo3' });
-    expect((await ask(member, 'voting_view')).current_config).toEqual({
+    expect(await send(member, 'lead')).toMatchObject({ is_leader: id === 3, leader_id: 3, leader_ip: 'zoo3' });
+    expect((await send(member, 'voting_view')).current_config).toEqual({
       1: voter('zoo1'),
       2: voter('zoo2'),
       3: voter('zoo3'),
     });
-    expect(await ask(member, 'zabstate')).toMatchObject({
+    expect(await send(member, 'zabstate')).toMatchObject({
       myid: id,
       is_leader: id === 3,
       quorum_address: { all_addresses: [`zoo${id}:2888`], all_host_strings: [`zoo${id}`] },
@@ -77,11 +77,11 @@ test('every member reports the leader, the voters and its Zab state', async () =
 
 test('only the leader reports proposal sizes', async () => {
   const zoo = await ensemble();
-  const { last_proposal_size: bytes } = await ask(zoo.member(3), 'monitor');
-  expect(await ask(zoo.member(3), 'server_stats')).toMatchObject({
+  const { last_proposal_size: bytes } = await send(zoo.member(3), 'monitor');
+  expect(await send(zoo.member(3), 'server_stats')).toMatchObject({
     proposal_stats: { last_buffer_size: bytes, min_buffer_size: 48, max_buffer_size: bytes },
   });
-  expect(await ask(zoo.member(1), 'server_stats')).not.toHaveProperty('proposal_stats');
+  expect(await send(zoo.member(1), 'server_stats')).not.toHaveProperty('proposal_stats');
   proves('AD-16');
 });
 
@@ -90,29 +90,33 @@ test.each([
   ['follower', { observerMasterPort: 2191 }],
 ])('the %s that serves an observer lists it, and orst resets its statistics', async (mode, peer) => {
   const zoo = await ensemble({ peer });
-  const master = zoo.member(Number((await ask(zoo.member(4), 'leader')).leader_id));
+  const master = zoo.member(Number((await send(zoo.member(4), 'leader')).leader_id));
   expect(master.peer?.server?.mode).toBe(mode);
-  const some = expect.toSatisfy((count: number) => count >= 2);
-  const who = { sid: 4, remote_socket_address: expect.stringMatching(/^\/.+:\d+$/), established: expect.any(Number) };
-  expect(await ask(master, 'obsr')).toMatchObject({
+  const atLeastTwo = expect.toSatisfy((count: number) => count >= 2);
+  const identity = {
+    sid: 4,
+    remote_socket_address: expect.stringMatching(/^\/.+:\d+$/),
+    established: expect.any(Number),
+  };
+  expect(await send(master, 'obsr')).toMatchObject({
     synced_observers: 1,
     observers: [
       {
-        ...who,
+        ...identity,
         queued_packets_size: 0,
-        packets_received: some,
-        packets_sent: some,
+        packets_received: atLeastTwo,
+        packets_sent: atLeastTwo,
         requests: 2,
         last_zxid: 0x1_0000_0002,
       },
     ],
   });
-  await ask(master, 'orst');
-  expect(await ask(master, 'observers')).toMatchObject({
-    observers: [{ ...who, packets_received: 0, packets_sent: 0, requests: 0, last_zxid: -1 }],
+  await send(master, 'orst');
+  expect(await send(master, 'observers')).toMatchObject({
+    observers: [{ ...identity, packets_received: 0, packets_sent: 0, requests: 0, last_zxid: -1 }],
   });
   for (const other of zoo.members.filter((member) => member !== master)) {
-    expect(await ask(other, 'observers')).toMatchObject({ synced_observers: 0, observers: [] });
+    expect(await send(other, 'observers')).toMatchObject({ synced_observers: 0, observers: [] });
   }
   proves('AD-14', 'AD-19');
 });
@@ -122,8 +126,8 @@ test('a read-only member reports no leader', async () => {
   const member = zoo.member(1);
   await zoo.settle(member.start());
   await zoo.simulation.runUntil(() => member.peer?.server?.isReadOnly === true);
-  expect(await ask(member, 'leader')).toEqual({ command: 'leader', error: 'server is not initialized' });
-  expect(await ask(member, 'zabstate')).toMatchObject({ voting: false, zabstate: '' });
+  expect(await send(member, 'leader')).toEqual({ command: 'leader', error: 'server is not initialized' });
+  expect(await send(member, 'zabstate')).toMatchObject({ voting: false, zabstate: '' });
   proves('AD-12', 'AD-25');
 });
 
@@ -132,16 +136,16 @@ test('a member without a leader answers the commands that do not need one', asyn
   const member = zoo.member(1);
   for (const id of [2, 3]) zoo.member(id).crash();
   await zoo.simulation.runFor(30_000);
-  const numbers = await ask(member, 'mntr');
-  expect(numbers).toMatchObject({ command: 'monitor', error: null, looking_count: 2, cnt_election_time: 1 });
-  expect(numbers).not.toHaveProperty('znode_count');
-  expect(await ask(member, 'environment')).toMatchObject({ 'node.version': process.version });
-  expect(await ask(member, 'zabstate')).toEqual({ voting: false, zabstate: '', command: 'zabstate', error: null });
-  expect(await ask(member, 'gtmk')).toMatchObject({ tracemask: 0 });
-  expect((await ask(member, 'stmk')).error).toContain('no trace logging');
-  expect((await ask(member, 'sysp')).error).toContain('passwords');
+  const metrics = await send(member, 'mntr');
+  expect(metrics).toMatchObject({ command: 'monitor', error: null, looking_count: 2, cnt_election_time: 1 });
+  expect(metrics).not.toHaveProperty('znode_count');
+  expect(await send(member, 'environment')).toMatchObject({ 'node.version': process.version });
+  expect(await send(member, 'zabstate')).toEqual({ voting: false, zabstate: '', command: 'zabstate', error: null });
+  expect(await send(member, 'gtmk')).toMatchObject({ tracemask: 0 });
+  expect((await send(member, 'stmk')).error).toContain('no trace logging');
+  expect((await send(member, 'sysp')).error).toContain('passwords');
   for (const name of ['ruok', 'leader', 'voting_view', 'observers', 'snapshot']) {
-    expect((await ask(member, name)).error).toContain('not currently serving');
+    expect((await send(member, name)).error).toContain('not currently serving');
   }
   proves('AD-07', 'AD-08', 'AD-13', 'AD-20', 'AD-25');
 });

@@ -30,7 +30,7 @@ const untilAllServe = (zoo: SimulatedEnsemble): Promise<void> =>
   zoo.simulation.runUntil(() => zoo.members.every(({ peer }) => peer === null || peer.server !== null));
 
 /** Collects the ensemble view on one member. */
-function seenBy(zoo: SimulatedEnsemble, id: number): Promise<readonly MemberView[]> {
+function viewFrom(zoo: SimulatedEnsemble, id: number): Promise<readonly MemberView[]> {
   const { machine, peer } = zoo.member(id);
   if (peer === null) throw new Error(`server ${id} is not running`);
   const view = new EnsembleView(machine.world, peer, { words: createFourLetterWords(), clientPort: CLIENT_PORT });
@@ -46,7 +46,7 @@ function verdictOf(members: readonly MemberView[]): string[] {
 test('every member sees the leader and that all servers are in sync', async () => {
   const zoo = await start();
   for (const id of [1, 3, 4]) {
-    const members = await seenBy(zoo, id);
+    const members = await viewFrom(zoo, id);
     expect(members.map(({ mode }) => mode)).toEqual(['follower', 'follower', 'leader', 'observer']);
     expect(members.map(({ isSynced }) => isSynced)).toEqual([true, true, true, true]);
     expect(members.map(({ metrics }) => metrics.get('zk_znode_count'))).toEqual(['6', '6', '6', '6']);
@@ -60,7 +60,7 @@ test('the view shows crashed, partitioned and lagging members', async () => {
   zoo.member(3).crash();
   await zoo.simulation.runUntil(() => zoo.member(1).peer?.server === null);
   await untilAllServe(zoo);
-  const members = await seenBy(zoo, 1);
+  const members = await viewFrom(zoo, 1);
   expect(members.map(({ mode }) => mode)).toEqual(['follower', 'leader', null, 'observer']);
   expect(members[2]?.unavailableReason).toMatch(/zoo3:2181/);
   expect(verdictOf(members)).toEqual(['unhealthy', 'Server 2 is the leader, server 3 is not serving']);
@@ -69,28 +69,32 @@ test('the view shows crashed, partitioned and lagging members', async () => {
   network.partition('zoo2', 'zoo4');
   const client = await zoo.settle(zoo.connect('w1', { to: 1 }));
   await zoo.settle(client.setData('/payout', 'batch=8'));
-  const torn = await seenBy(zoo, 1);
-  expect(torn.map(({ isSynced }) => isSynced)).toEqual([true, true, null, false]);
-  expect(verdictOf(torn)).toEqual([
+  const partitioned = await viewFrom(zoo, 1);
+  expect(partitioned.map(({ isSynced }) => isSynced)).toEqual([true, true, null, false]);
+  expect(verdictOf(partitioned)).toEqual([
     'unhealthy',
     'Server 2 is the leader, server 3 is not serving, server 4 is lagging',
   ]);
 
   for (const other of ['zoo2', 'zoo3', 'zoo4']) network.partition('zoo1', other);
   await zoo.simulation.runUntil(() => zoo.member(1).peer?.server === null);
-  const alone = await seenBy(zoo, 1);
-  expect(alone.map(({ mode }) => mode)).toEqual([null, null, null, null]);
-  expect(alone[0]?.unavailableReason).toBe('not serving requests: no leader');
-  expect(verdictOf(alone)).toEqual(['unhealthy', 'No known leader, servers 1 and 2 and 3 and 4 are not serving']);
+  const isolated = await viewFrom(zoo, 1);
+  expect(isolated.map(({ mode }) => mode)).toEqual([null, null, null, null]);
+  expect(isolated[0]?.unavailableReason).toBe('not serving requests: no leader');
+  expect(verdictOf(isolated)).toEqual(['unhealthy', 'No known leader, servers 1 and 2 and 3 and 4 are not serving']);
 });
 
 /** Replaces a member with a fake that answers on its client port. */
-async function standIn(zoo: SimulatedEnsemble, id: number, answer: (connection: Connection) => void): Promise<void> {
+async function replaceWithFake(
+  zoo: SimulatedEnsemble,
+  id: number,
+  respond: (connection: Connection) => void,
+): Promise<void> {
   const { machine } = zoo.member(id);
   zoo.member(id).kill();
   machine.restart();
   const listening = machine.world.network.listen({ host: '', port: CLIENT_PORT }, (connection) => {
-    connection.setHandler({ data: () => answer(connection), closed: () => {} });
+    connection.setHandler({ data: () => respond(connection), closed: () => {} });
   });
   await zoo.settle(listening);
 }
@@ -98,22 +102,22 @@ async function standIn(zoo: SimulatedEnsemble, id: number, answer: (connection: 
 test('another member’s reply is HTML-escaped and limited in size', async () => {
   const zoo = await start();
   const evil = '<img src=x onerror="alert(1)">';
-  await standIn(zoo, 1, (connection) => {
+  await replaceWithFake(zoo, 1, (connection) => {
     connection.write(Buffer.from(`Mode: ${evil}\nZxid: 0x${'f'.repeat(99)}\nNode count: ${evil}\n`));
     connection.end();
   });
-  const members = await seenBy(zoo, 3);
+  const members = await viewFrom(zoo, 3);
   expect(members[0]?.mode).toBe(evil);
   const page = renderEnsemblePage({ members, commandUrl: '/commands' });
   expect(page).not.toContain('<img');
   expect(page).toContain('&lt;img src=x onerror=&quot;alert(1)&quot;&gt;');
 
   let sentBytes = 0;
-  await standIn(zoo, 2, (connection) => {
-    for (let piece = 0; piece < 100; piece++) connection.write(Buffer.alloc(0x1000, 'x'));
+  await replaceWithFake(zoo, 2, (connection) => {
+    for (let chunk = 0; chunk < 100; chunk++) connection.write(Buffer.alloc(0x1000, 'x'));
     sentBytes += 100 * 0x1000;
   });
-  const [, endless] = await seenBy(zoo, 3);
+  const [, endless] = await viewFrom(zoo, 3);
   expect(sentBytes).toBeGreaterThan(0);
   expect([endless?.mode, endless?.unavailableReason]).toEqual([null, 'response is larger than 65536 bytes']);
 });
@@ -122,7 +126,7 @@ describeWithPeers([peers.chromium], 'Chromium', () => {
   test('displays the page, refreshes it automatically, and does not interpret replies as HTML', async () => {
     const zoo = await start();
     const { log } = zoo.member(1).machine.world;
-    let members = await seenBy(zoo, 1);
+    let members = await viewFrom(zoo, 1);
     const server = new AdminServer({
       config: { adminCommandUrl: '/commands', adminIdleTimeoutMs: HANG_TIMEOUT_MS },
       log,
@@ -141,9 +145,9 @@ describeWithPeers([peers.chromium], 'Chromium', () => {
     onTestFinished(() => browser.close());
     const page = await browser.newPage();
     page.setDefaultTimeout(HANG_TIMEOUT_MS);
-    const complaints: string[] = [];
-    page.on('console', (message) => message.type() === 'error' && complaints.push(message.text()));
-    page.on('pageerror', (error) => complaints.push(String(error)));
+    const browserErrors: string[] = [];
+    page.on('console', (message) => message.type() === 'error' && browserErrors.push(message.text()));
+    page.on('pageerror', (error) => browserErrors.push(String(error)));
     await page.goto(`http://127.0.0.1:${port}/`);
     const verdict = page.getByRole('status');
     expect(await verdict.textContent()).toBe('Server 3 is the leader, and all servers are in sync');
@@ -155,6 +159,6 @@ describeWithPeers([peers.chromium], 'Chromium', () => {
     await verdict.filter({ hasText: 'Server 3 is the leader, server 2 is not serving' }).waitFor();
     expect(await page.locator('section.unhealthy').innerText()).toContain(evil);
     expect(await page.locator('img').count()).toBe(0);
-    expect(complaints).toEqual([]);
+    expect(browserErrors).toEqual([]);
   });
 });

@@ -24,7 +24,7 @@ async function readiness({ machine, peer }: SimulatedMember): Promise<string> {
 test('a member is ready only while it is part of a quorum', async () => {
   const zoo = new SimulatedEnsemble({ seed: 7, server: { readOnlyModeEnabled: true } });
   const [first, second, third] = zoo.members as [SimulatedMember, SimulatedMember, SimulatedMember];
-  const until = (isSo: () => boolean): Promise<void> => zoo.simulation.runUntil(isSo);
+  const until = (condition: () => boolean): Promise<void> => zoo.simulation.runUntil(condition);
   await zoo.settle(first.start());
   expect(await readiness(first)).toBe('503 not serving\n');
   await until(() => first.peer?.server?.isReadOnly === true);

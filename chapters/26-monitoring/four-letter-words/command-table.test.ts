@@ -32,7 +32,7 @@ import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js'
 const { world } = new Simulation({ seed: 1 }).machine('server');
 
 /** A fake server with empty state, plus the specified overrides. */
-function monitored(shown: Partial<MonitoredServer> = {}): MonitoredServer {
+function monitored(overrides: Partial<MonitoredServer> = {}): MonitoredServer {
   return {
     world,
     config: withDefaults({ dataDir: '/data', clientPort: 0 }),
@@ -58,7 +58,7 @@ function monitored(shown: Partial<MonitoredServer> = {}): MonitoredServer {
     watches: new TreeWatches(),
     sessions: new SessionTracker(world.clock, 3000, sessionId(1n), () => {}),
     localSessionCount: 0,
-    ...shown,
+    ...overrides,
   };
 }
 
@@ -70,7 +70,7 @@ function statsOf(...latenciesMs: number[]): ServerStats {
   return stats;
 }
 
-function connection(shown: Partial<MonitoredConnection> = {}): MonitoredConnection {
+function connection(overrides: Partial<MonitoredConnection> = {}): MonitoredConnection {
   return {
     remote: { host: '10.0.0.1', port: 1000 },
     localPort: 2181,
@@ -87,26 +87,26 @@ function connection(shown: Partial<MonitoredConnection> = {}): MonitoredConnecti
     latencies: new Latencies(),
     resetStats() {},
     process() {},
-    ...shown,
+    ...overrides,
   };
 }
 
-const answer = (word: string, shown?: Partial<MonitoredServer>, allowed: readonly string[] = ['*']) =>
-  runFourLetterWord(createFourLetterWords(), allowed, word, monitored(shown));
+const run = (word: string, overrides?: Partial<MonitoredServer>, allowed: readonly string[] = ['*']) =>
+  runFourLetterWord(createFourLetterWords(), allowed, word, monitored(overrides));
 
 describe('runFourLetterWord', () => {
   test('requires the command or * in the whitelist', () => {
-    expect(answer('ruok', {}, ['srvr', 'ruok'])).toBe('imok');
-    expect(answer('ruok', {}, ['*'])).toBe('imok');
-    expect(answer('ruok', {}, ['srvr'])).toBe('ruok is not executed because it is not in the whitelist.\n');
-    expect(answer('ruok', {}, [])).toBe('ruok is not executed because it is not in the whitelist.\n');
+    expect(run('ruok', {}, ['srvr', 'ruok'])).toBe('imok');
+    expect(run('ruok', {}, ['*'])).toBe('imok');
+    expect(run('ruok', {}, ['srvr'])).toBe('ruok is not executed because it is not in the whitelist.\n');
+    expect(run('ruok', {}, [])).toBe('ruok is not executed because it is not in the whitelist.\n');
     proves('CF-20');
   });
 
   test('returns null for an unknown command, even a whitelisted one', () => {
-    expect(answer('what', {}, ['*', 'what'])).toBeNull();
-    expect(answer('RUOK')).toBeNull();
-    expect(answer('')).toBeNull();
+    expect(run('what', {}, ['*', 'what'])).toBeNull();
+    expect(run('RUOK')).toBeNull();
+    expect(run('')).toBeNull();
   });
 
   test('accepts a table with additional commands', () => {
@@ -122,19 +122,19 @@ describe('runFourLetterWord', () => {
     stats.packetsSent = 11;
     const tree = DataTree.fresh({ extendedTypes: false });
     tree.lastProcessedZxid = zxid(0x1_0000_000an);
-    expect(answer('srvr', { stats, outstanding: 3, tree })).toBe(
+    expect(run('srvr', { stats, outstanding: 3, tree })).toBe(
       `Zookeeper version: ${FULL_VERSION}\nLatency min/avg/max: 0/1.3667/3\nReceived: 12\nSent: 11\nConnections: 0\n` +
         'Outstanding: 3\nZxid: 0x10000000a\nMode: standalone\nNode count: 5\n',
     );
   });
 
   test('srvr shows zero latency before the first request, and always a decimal in the average', () => {
-    expect(answer('srvr')).toContain('\nLatency min/avg/max: 0/0.0/0\n');
-    expect(answer('srvr', { stats: statsOf(2) })).toContain('\nLatency min/avg/max: 2/2.0/2\n');
+    expect(run('srvr')).toContain('\nLatency min/avg/max: 0/0.0/0\n');
+    expect(run('srvr', { stats: statsOf(2) })).toContain('\nLatency min/avg/max: 2/2.0/2\n');
   });
 
   test('stat also lists the connections', () => {
-    const numbers = String(answer('srvr'))
+    const numbers = String(run('srvr'))
       .split('\n')
       .slice(1)
       .join('\n')
@@ -144,7 +144,7 @@ describe('runFourLetterWord', () => {
       connection({ remote: { host: '10.0.0.2', port: 2000 }, isReading: false }),
       connection({ remote: { host: '::1', port: 3000 }, hasUnsentBytes: true }),
     ];
-    expect(answer('stat', { connections })).toBe(
+    expect(run('stat', { connections })).toBe(
       `Zookeeper version: ${FULL_VERSION}\nClients:\n` +
         ' /10.0.0.1:1000[1](queued=1,recved=5,sent=4)\n' +
         ' /10.0.0.2:2000[0](queued=1,recved=5,sent=4)\n' +
@@ -160,22 +160,18 @@ describe('runFourLetterWord', () => {
     };
     const leader = { mode: 'leader', serverId: 3n, report };
     for (const word of ['srvr', 'stat']) {
-      expect(answer(word, leader)).toMatch(
-        /\nMode: leader\nNode count: 5\nProposal sizes last\/min\/max: 48\/32\/129\n$/,
-      );
+      expect(run(word, leader)).toMatch(/\nMode: leader\nNode count: 5\nProposal sizes last\/min\/max: 48\/32\/129\n$/);
     }
-    expect(answer('mntr', leader)).toContain(
-      '\nzk_server_state\tleader\nzk_synced_followers\t2\nzk_avg_latency\t0.0\n',
-    );
+    expect(run('mntr', leader)).toContain('\nzk_server_state\tleader\nzk_synced_followers\t2\nzk_avg_latency\t0.0\n');
     world.disk.makeDirectories('/data/version-2');
-    expect(await answer('conf', leader)).toMatch(
+    expect(await run('conf', leader)).toMatch(
       /^clientPort=2181\n[\s\S]*\nserverId=3\ninitLimit=10\nmembership: \nserver\.1=a:2888:3888:participant\n$/,
     );
   });
 
   test('isro and srvr report read-only mode', () => {
-    expect(answer('isro', { isReadOnly: true })).toBe('ro');
-    expect(answer('srvr', { isReadOnly: true, mode: 'read-only' })).toMatch(
+    expect(run('isro', { isReadOnly: true })).toBe('ro');
+    expect(run('srvr', { isReadOnly: true, mode: 'read-only' })).toMatch(
       /^.*\nREAD-ONLY mode; serving only read-only clients\nLatency/,
     );
   });
@@ -212,7 +208,7 @@ describeServers('a four-letter word on a connection', (server) => {
   const running = useSharedServer(server);
 
   /** Sends the bytes and returns everything received until the server closes the connection. */
-  async function answerTo(bytes: string | Buffer): Promise<string> {
+  async function replyTo(bytes: string | Buffer): Promise<string> {
     using connection = await connectRaw(running.port);
     connection.sendBytes(Buffer.from(bytes));
     return (await connection.receiveRemaining()).toString();
@@ -222,31 +218,31 @@ describeServers('a four-letter word on a connection', (server) => {
   const untilRead = () => sendFourLetterWord(running.port, 'ruok');
 
   test('is answered, and then the connection is closed', async () => {
-    expect(await answerTo('ruok')).toBe('imok');
+    expect(await replyTo('ruok')).toBe('imok');
     proves('FL-09', 'FR-01');
   });
 
   test('may be followed by a newline or other bytes', async () => {
-    expect(await answerTo('ruok\r\n')).toBe('imok');
-    expect(await answerTo('ruok\n')).toBe('imok');
-    expect(await answerTo('ruokruok')).toBe('imok');
-    expect(await answerTo(`ruok${'x'.repeat(100_000)}`)).toBe('imok');
+    expect(await replyTo('ruok\r\n')).toBe('imok');
+    expect(await replyTo('ruok\n')).toBe('imok');
+    expect(await replyTo('ruokruok')).toBe('imok');
+    expect(await replyTo(`ruok${'x'.repeat(100_000)}`)).toBe('imok');
   });
 
   test('may be split across several packets', async () => {
     using connection = await connectRaw(running.port);
-    for (const piece of ['r', 'uo', 'k']) {
-      connection.sendBytes(Buffer.from(piece));
+    for (const chunk of ['r', 'uo', 'k']) {
+      connection.sendBytes(Buffer.from(chunk));
       await untilRead();
     }
     expect((await connection.receiveRemaining()).toString()).toBe('imok');
   });
 
   test('closes the connection without a reply if it is unknown', async () => {
-    expect(await answerTo('what')).toBe('');
-    expect(await answerTo('RUOK')).toBe('');
+    expect(await replyTo('what')).toBe('');
+    expect(await replyTo('RUOK')).toBe('');
     // Telnet sends these bytes for Ctrl-C.
-    expect(await answerTo(Buffer.from([0xff, 0xf4, 0xff, 0xfd]))).toBe('');
+    expect(await replyTo(Buffer.from([0xff, 0xf4, 0xff, 0xfd]))).toBe('');
     proves('FL-18');
   });
 
@@ -259,8 +255,8 @@ describeServers('a four-letter word on a connection', (server) => {
 
   test('counts as one packet received and one sent', async () => {
     const countsOf = (text: string) => [/Received: (\d+)/, /Sent: (\d+)/].map((line) => Number(line.exec(text)?.[1]));
-    const before = countsOf(await answerTo('srvr'));
-    const after = countsOf(await answerTo('srvr'));
+    const before = countsOf(await replyTo('srvr'));
+    const after = countsOf(await replyTo('srvr'));
     expect(after.map((count, i) => count - (before[i] as number))).toEqual([1, 1]);
   });
 
@@ -269,7 +265,7 @@ describeServers('a four-letter word on a connection', (server) => {
     await createNode(session, '/counted');
     await session.call('ping', null);
     const connections = async () => {
-      const lines = (await answerTo('stat')).split('\n').filter((line) => line.startsWith(' /'));
+      const lines = (await replyTo('stat')).split('\n').filter((line) => line.startsWith(' /'));
       return lines.map((line) => line.replace(/127\.0\.0\.1:\d+/, 'client')).sort();
     };
     // Apache's server counts a reply only after sending it, so poll.
@@ -299,10 +295,10 @@ describeServers('the whitelist', (server) => {
 describeWithPeers([peers.apacheServer], "compared with Apache's server", () => {
   const words = ['envi', 'stat', 'srvr', 'ruok'] as const;
   type Answers = Record<(typeof words)[number], string>;
-  let ours: Answers;
-  let apaches: Answers;
+  let ourReplies: Answers;
+  let apacheReplies: Answers;
   beforeAll(async () => {
-    [ours, apaches] = await Promise.all([answersOf(startZoowalkProcess), answersOf(startApacheServer)]);
+    [ourReplies, apacheReplies] = await Promise.all([answersOf(startZoowalkProcess), answersOf(startApacheServer)]);
   });
 
   /** Starts a server, runs a fixed workload, and returns its replies. */
@@ -321,8 +317,8 @@ describeWithPeers([peers.apacheServer], "compared with Apache's server", () => {
 
   test('envi has the same keys in the same order, except for the JVM’s', () => {
     const keysOf = (text: string) => text.split('\n').map((line) => line.replace(/=.*/, ''));
-    const ourKeys = keysOf(ours.envi);
-    const apacheKeys = keysOf(apaches.envi);
+    const ourKeys = keysOf(ourReplies.envi);
+    const apacheKeys = keysOf(apacheReplies.envi);
     expect(ourKeys.filter((key) => !apacheKeys.includes(key))).toEqual(['node.version', 'os.tmpdir']);
     expect(apacheKeys.filter((key) => !ourKeys.includes(key))).toEqual([
       'java.version',
@@ -350,13 +346,13 @@ describeWithPeers([peers.apacheServer], "compared with Apache's server", () => {
       /^os\.memory\.total=\d+MB$/m,
     ];
     for (const value of values) {
-      expect(ours.envi).toMatch(value);
-      expect(apaches.envi).toMatch(value);
+      expect(ourReplies.envi).toMatch(value);
+      expect(apacheReplies.envi).toMatch(value);
     }
   });
 
   /** Removes the values that differ between runs, and sorts the connections. */
-  function leveled(text: string): string[] {
+  function normalize(text: string): string[] {
     const lines = text
       .replace(/^Zookeeper version: \d+\.\d+\.\d+-.*$/m, 'Zookeeper version')
       .replace(/^Latency min\/avg\/max: \d+\/\d+\.\d+\/\d+$/m, 'Latency')
@@ -369,11 +365,11 @@ describeWithPeers([peers.apacheServer], "compared with Apache's server", () => {
   }
 
   test.each(words.slice(1))('%s has the same lines', (word) => {
-    expect(leveled(ours[word])).toEqual(leveled(apaches[word]));
+    expect(normalize(ourReplies[word])).toEqual(normalize(apacheReplies[word]));
   });
 
   test('srvr has one line per statistic', () => {
-    expect(leveled(ours.srvr)).toEqual([
+    expect(normalize(ourReplies.srvr)).toEqual([
       'Zookeeper version',
       'Latency',
       'Received',

@@ -37,9 +37,9 @@ describeServers('monitoring tools', (server) => {
     test('reads all of its metrics from mntr', async () => {
       using session = await openSession(running.port);
       await createNode(session, '/collected', { flags: 1 });
-      const folder = mkdtempSync(join(tmpdir(), 'zoowalk-collectd-'));
-      const configFile = join(folder, 'collectd.conf');
-      writeFileSync(configFile, collectdConfig(folder, running.port));
+      const dir = mkdtempSync(join(tmpdir(), 'zoowalk-collectd-'));
+      const configFile = join(dir, 'collectd.conf');
+      writeFileSync(configFile, collectdConfig(dir, running.port));
       const collectd = spawnManaged(collectdBinary, ['-f', '-C', configFile], { stdio: ['ignore', 'ignore', 'pipe'] });
       const seen = new Map<string, number>();
       try {
@@ -53,7 +53,7 @@ describeServers('monitoring tools', (server) => {
         }
       } finally {
         collectd.kill('SIGKILL');
-        rmSync(folder, { recursive: true, force: true });
+        rmSync(dir, { recursive: true, force: true });
       }
       expect(Object.fromEntries(seen)).toEqual({
         'latency-avg': expect.any(Number),
@@ -76,10 +76,10 @@ describeServers('monitoring tools', (server) => {
 });
 
 /** Writes to stderr, because stdout would be block-buffered. */
-const collectdConfig = (folder: string, port: number): string => `
+const collectdConfig = (dir: string, port: number): string => `
 Hostname "here"
-BaseDir "${folder}"
-PIDFile "${folder}/pid"
+BaseDir "${dir}"
+PIDFile "${dir}/pid"
 PluginDir "${collectdPlugins}"
 Interval 1
 LoadPlugin csv

@@ -35,7 +35,7 @@ const CASES: Readonly<
   D: { injectFault: () => {}, diagnosis: 'nothing is wrong' },
 };
 
-export const whichIsSick: EnsembleScenario = {
+export const diagnoseEnsemble: EnsembleScenario = {
   title: 'Diagnosing an ensemble from its metrics',
   description:
     'w1 writes through zoo1, then w2 writes through zoo3, the leader. At the end, each server reports its maximum latencies in milliseconds. Choose a case and find the fault.',

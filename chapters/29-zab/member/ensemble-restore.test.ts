@@ -147,21 +147,21 @@ const FAULTS: Record<string, (zoo: SimulatedEnsemble) => void> = {
 
 test.each(Object.entries(FAULTS))(
   'whenever %s, all servers or none adopt the snapshot, and the result says which',
-  async (_, strike) => {
-    const endings = new Set<string>();
-    let answer = 'none';
+  async (_, injectFault) => {
+    const outcomes = new Set<string>();
+    let result = 'none';
     // Inject the fault later and later after the election, until the restore completes first.
-    for (let afterMs = 0; answer !== 'done'; afterMs += 0.5) {
+    for (let afterMs = 0; result !== 'done'; afterMs += 0.5) {
       const { zoo, snapshot } = await ensemble();
-      answer = 'none';
+      result = 'none';
       restore(zoo.member(2), snapshot).then(
-        () => (answer = 'done'),
-        (error: Error) => (answer = error.message),
+        () => (result = 'done'),
+        (error: Error) => (result = error.message),
       );
       await zoo.simulation.runUntil(() => zoo.member(2).state === 'looking');
       await zoo.simulation.runUntil(() => zoo.member(2).state === 'leading');
       await zoo.simulation.runFor(afterMs);
-      strike(zoo);
+      injectFault(zoo);
       await zoo.simulation.runFor(30_000);
       zoo.simulation.network.heal();
       await zoo.settle(zoo.startAll());
@@ -169,10 +169,10 @@ test.each(Object.entries(FAULTS))(
       await write(zoo, '/later');
       const [has, ...others] = contents(zoo);
       expect(others).toEqual([has, has]);
-      if (answer === 'done') expect(has).toBe('/before /later');
-      if (answer.endsWith('nothing has changed')) expect(has).toBe('/before /after /later');
-      endings.add(has as string);
+      if (result === 'done') expect(has).toBe('/before /later');
+      if (result.endsWith('nothing has changed')) expect(has).toBe('/before /after /later');
+      outcomes.add(has as string);
     }
-    expect([...endings].sort()).toEqual(['/before /after /later', '/before /later']);
+    expect([...outcomes].sort()).toEqual(['/before /after /later', '/before /later']);
   },
 );

@@ -23,8 +23,8 @@ function withReply({ entry }: Exchange, header: Partial<ReplyHeader>, record: ob
 }
 
 /** Finds the last matching exchange, so that as much of the run as possible can contradict it. */
-const last = (isIt: (exchange: Exchange) => boolean): Exchange =>
-  exchanges.findLast((exchange) => exchange.error === 0 && isIt(exchange)) as Exchange;
+const last = (matches: (exchange: Exchange) => boolean): Exchange =>
+  exchanges.findLast((exchange) => exchange.error === 0 && matches(exchange)) as Exchange;
 const isOf = (opcode: OpCode) => (exchange: Exchange) => exchange.opcode === opcode;
 
 test('an unaltered run has no violation', () => {

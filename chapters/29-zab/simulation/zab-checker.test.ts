@@ -78,6 +78,6 @@ test.each<[string, string, ZabEvent[]]>([
   ],
   ['one-leader-per-epoch', 'two leaders', [leads(two, 1, at(1, 2))]],
   ['nothing-committed-is-lost', 'a leader that lacks a committed transaction', [leads(three, 2, at(1, 1))]],
-])('%s is violated by %s', (promise, _, events) => {
-  expect(violationOf(...events)).toBe(promise);
+])('%s is violated by %s', (invariant, _, events) => {
+  expect(violationOf(...events)).toBe(invariant);
 });

@@ -26,12 +26,12 @@ const creates = (name: string, count: number): ModelOperation[] =>
 const OURS = new ModelHistory(creates('ours', 12));
 const THEIRS = new ModelHistory(['new epoch', ...creates('theirs', 40)]);
 
-let stored: DataDirFixture;
+let fixture: DataDirFixture;
 beforeEach(() => {
-  stored = new DataDirFixture();
+  fixture = new DataDirFixture();
 });
 
-const settle = <T>(promise: Promise<T>): Promise<T> => stored.simulation.settle(promise);
+const settle = <T>(promise: Promise<T>): Promise<T> => fixture.simulation.settle(promise);
 
 function write(database: Database, transactions: readonly Transaction[]): void {
   for (const transaction of transactions) {
@@ -42,25 +42,25 @@ function write(database: Database, transactions: readonly Transaction[]): void {
 }
 
 /** A database with all of `OURS`, in several logs and with a snapshot after the ninth transaction. */
-async function withOurHistory(disk = stored.disk): Promise<Database> {
-  const database = await settle(openDatabase({ ...stored.machine.world, disk }, SETTINGS));
+async function withOurHistory(disk = fixture.disk): Promise<Database> {
+  const database = await settle(openDatabase({ ...fixture.machine.world, disk }, SETTINGS));
   write(database, OURS.transactions.slice(0, 9));
   await settle(database.takeSnapshot());
   write(database, OURS.transactions.slice(9));
   return database;
 }
 
-const prefixes = (): string[] => [...new Set(listDiscardedFiles(stored.disk, DIRECTORIES).map(prefixOf))];
+const prefixes = (): string[] => [...new Set(listDiscardedFiles(fixture.disk, DIRECTORIES).map(prefixOf))];
 
 /** Loads the sets with these prefixes on another machine, together with some of the live files. */
 function recoverSets(wanted: readonly string[], liveNames: readonly string[] = []): RecoveryResult {
   const target = new DataDirFixture();
   for (const directory of [SNAPSHOT_DIR, LOG_DIR]) {
-    for (const name of stored.disk.list(directory)) {
+    for (const name of fixture.disk.list(directory)) {
       const prefix = liveNames.includes(name) ? '' : wanted.find((one) => name.startsWith(one));
       if (prefix === undefined) continue;
       const file = target.disk.open(`${directory}/${name.slice(prefix.length)}`, 'create');
-      file.writeNow(stored.disk.readFile(`${directory}/${name}`), 0);
+      file.writeNow(fixture.disk.readFile(`${directory}/${name}`), 0);
       file.close();
     }
   }
@@ -75,17 +75,17 @@ function expectAllOfOurs(recovered: RecoveryResult): void {
 describe('replacing the data', () => {
   test('sets the old history aside and logs its location', async () => {
     await settle((await withOurHistory()).replaceWith(THEIRS.dataAfter(1)));
-    expect(stored.warnings).toEqual([
+    expect(fixture.warnings).toEqual([
       expect.stringContaining(`${LOG_DIR}/discarded.1.unrelated.* and ${SNAPSHOT_DIR}/discarded.1.unrelated.*`),
     ]);
     expectAllOfOurs(recoverSets(['discarded.1.unrelated.']));
-    expect(THEIRS.matches(stored.recoverAfterCrash())).toBe(true);
+    expect(THEIRS.matches(fixture.recoverAfterCrash())).toBe(true);
   });
 
   test('sets nothing aside on a new server', async () => {
-    const database = await settle(openDatabase(stored.machine.world, SETTINGS));
+    const database = await settle(openDatabase(fixture.machine.world, SETTINGS));
     await settle(database.replaceWith(THEIRS.dataAfter(3)));
-    expect([stored.disk.list(SNAPSHOT_DIR), stored.warnings]).toEqual([['snapshot.100000003'], []]);
+    expect([fixture.disk.list(SNAPSHOT_DIR), fixture.warnings]).toEqual([['snapshot.100000003'], []]);
   });
 
   test('keeps only the most recent state of a follower that had fallen behind', async () => {
@@ -97,7 +97,7 @@ describe('replacing the data', () => {
       await settle(database.replaceWith(THEIRS.dataAfter(length + 4)));
     }
     expect(prefixes()).toEqual(['discarded.1.unrelated.', 'discarded.10.superseded.']);
-    expect(stored.disk.list(SNAPSHOT_DIR).filter((name) => name.includes('superseded'))).toHaveLength(1);
+    expect(fixture.disk.list(SNAPSHOT_DIR).filter((name) => name.includes('superseded'))).toHaveLength(1);
     expect(recoverSets(['discarded.10.superseded.']).tree.lastProcessedZxid).toBe(0x1_0000_0022n);
     expectAllOfOurs(recoverSets(['discarded.1.unrelated.']));
   });
@@ -116,12 +116,12 @@ describe('truncating the log', () => {
     async (last) => {
       const database = await withOurHistory();
       expect(await settle(database.truncateTo(zxid(BigInt(last))))).toBe(true);
-      const [warning = ''] = stored.warnings;
+      const [warning = ''] = fixture.warnings;
       expect(warning).toContain(`${LOG_DIR}/discarded.1.truncated.*`);
       expectAllOfOurs(
         recoverSets(['discarded.1.truncated.'], /continue from (.*?)\. /.exec(warning)?.[1]?.split(', ')),
       );
-      expect(stored.recoverAfterCrash().tree.lastProcessedZxid).toBe(BigInt(last));
+      expect(fixture.recoverAfterCrash().tree.lastProcessedZxid).toBe(BigInt(last));
     },
   );
 
@@ -135,15 +135,15 @@ describe('truncating the log', () => {
   });
 });
 
-describe.each<PowerLossMode>(['lost', 'reordered', 'any'])('a power loss (%s) loses nothing at any step', (fate) => {
+describe.each<PowerLossMode>(['lost', 'reordered', 'any'])('a power loss (%s) loses nothing at any step', (mode) => {
   /** Runs `discard` once per disk call, with a power loss at that call, and restarts the server before `check`. */
   async function atEveryStep(discard: (database: Database) => Promise<unknown>, check: (database: Database) => void) {
     for (let step = 0; ; step++) {
-      stored = new DataDirFixture(step);
-      const { machine, simulation } = stored;
+      fixture = new DataDirFixture(step);
+      const { machine, simulation } = fixture;
       let stepsLeft = Number.POSITIVE_INFINITY;
-      const disk = interceptDisk(stored.disk, (call) => {
-        if (MUTATING_CALLS.has(call) && stepsLeft-- === 0) machine.crash(fate);
+      const disk = interceptDisk(fixture.disk, (call) => {
+        if (MUTATING_CALLS.has(call) && stepsLeft-- === 0) machine.crash(mode);
       });
       const database = await withOurHistory(disk);
       stepsLeft = step;
@@ -167,7 +167,7 @@ describe.each<PowerLossMode>(['lost', 'reordered', 'any'])('a power loss (%s) lo
       (database) => {
         const isReplaced = database.lastLoggedZxid !== 12n;
         expect(prefixes()).toEqual(isReplaced ? ['discarded.1.unrelated.'] : []);
-        expectAllOfOurs(isReplaced ? recoverSets(prefixes()) : stored.recover());
+        expectAllOfOurs(isReplaced ? recoverSets(prefixes()) : fixture.recover());
       },
     ));
 
@@ -175,7 +175,7 @@ describe.each<PowerLossMode>(['lost', 'reordered', 'any'])('a power loss (%s) lo
     atEveryStep(
       (database) => database.truncateTo(zxid(2n)),
       () => {
-        const logs = stored.disk.list(LOG_DIR).map((name) => stored.disk.readFile(`${LOG_DIR}/${name}`));
+        const logs = fixture.disk.list(LOG_DIR).map((name) => fixture.disk.readFile(`${LOG_DIR}/${name}`));
         for (let i = 0; i < 12; i++) expect(Buffer.concat(logs).includes(`/ours${i}`)).toBe(true);
       },
     ));

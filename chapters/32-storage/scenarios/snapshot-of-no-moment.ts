@@ -15,7 +15,7 @@ const LARGE_NODE = { path: '/payout/w1-notes', data: 'x'.repeat(300_000) };
 /** The time to write a slice, long enough for a transaction to run in between. */
 const SLICE_MS = 20;
 
-export const snapshotOfNoMoment: Scenario = {
+export const fuzzySnapshot: Scenario = {
   title: 'A fuzzy snapshot',
   description:
     'w1 has 100 orders to pay and w2 has none. While a snapshot is being written, one transaction moves 60 of them to w2. Then the server loses power. Can it recover without the transaction log?',

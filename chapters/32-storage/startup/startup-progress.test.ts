@@ -6,11 +6,11 @@ import { DATABASE_SETTINGS, DataDirFixture, newTree } from '#testing/fixtures/da
 import { createNode } from '#testing/fixtures/sample-log.js';
 
 /** Returns the messages that recovery logs when each read takes `readMs`. */
-async function startLines(readMs: number): Promise<string[]> {
-  const stored = new DataDirFixture();
-  await stored.writeSnapshot(newTree());
-  stored.writeLog(...Array.from({ length: 20 }, (_, i) => createNode(i + 1, Buffer.alloc(100_000), null)));
-  const { world } = stored.machine;
+async function recoveryMessages(readMs: number): Promise<string[]> {
+  const fixture = new DataDirFixture();
+  await fixture.writeSnapshot(newTree());
+  fixture.writeLog(...Array.from({ length: 20 }, (_, i) => createNode(i + 1, Buffer.alloc(100_000), null)));
+  const { world } = fixture.machine;
   let nowMs = 0;
   const clock: Clock = {
     monotonicMs: () => (nowMs += readMs),
@@ -19,12 +19,12 @@ async function startLines(readMs: number): Promise<string[]> {
     atEndOfTurn: (run) => world.clock.atEndOfTurn(run),
   };
   const opening = openDatabase({ clock, disk: world.disk, log: world.log, random: world.random }, DATABASE_SETTINGS);
-  await stored.simulation.settle(opening);
-  return stored.machine.logEntries.map(({ message }) => message);
+  await fixture.simulation.settle(opening);
+  return fixture.machine.logEntries.map(({ message }) => message);
 }
 
 test('a slow recovery logs its progress every few seconds, and then a summary', async () => {
-  expect(await startLines(1000)).toEqual([
+  expect(await recoveryMessages(1000)).toEqual([
     'reading /logs/version-2/log.1: 0 of 2 MB',
     'reading /logs/version-2/log.1: 1 of 2 MB',
     'reading /logs/version-2/log.1: 1 of 2 MB',
@@ -34,5 +34,5 @@ test('a slow recovery logs its progress every few seconds, and then a summary', 
 });
 
 test('a fast recovery logs nothing', async () => {
-  expect(await startLines(1)).toEqual([]);
+  expect(await recoveryMessages(1)).toEqual([]);
 });

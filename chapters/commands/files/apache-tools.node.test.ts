@@ -16,20 +16,20 @@ import { peers } from '#testing/peers/peers.node.js';
 
 const golden = (name: string): string => fileURLToPath(new URL(`../../20-data-files/golden/${name}`, import.meta.url));
 
-let folder: string;
+let dir: string;
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'zoowalk-files-'));
+  dir = mkdtempSync(join(tmpdir(), 'zoowalk-files-'));
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
 /** Runs one of Apache's tools and returns its standard output. */
-async function apache(tool: string, args: readonly string[], stdin = ''): Promise<string> {
+async function runApacheTool(tool: string, args: readonly string[], stdin = ''): Promise<string> {
   const main = `org.apache.zookeeper.server.${tool}`;
   const java = ['-Duser.language=en', '-Duser.country=US', main];
   return (await runJava([...java, ...args], { stdin })).stdout;
 }
 
-async function ours(args: readonly string[], answers?: readonly string[]): Promise<string> {
+async function runOurTool(args: readonly string[], answers?: readonly string[]): Promise<string> {
   const { out, errors } = await runFilesCommand(args, answers);
   expect(errors).toEqual([]);
   return `${out.join('\n')}\n`;
@@ -37,7 +37,7 @@ async function ours(args: readonly string[], answers?: readonly string[]): Promi
 
 /** Writes the golden log without the entries that Apache prints as raw bytes: binary data and multis. */
 function writeTextLog(): string {
-  const path = join(folder, 'log.1');
+  const path = join(dir, 'log.1');
   const transactions = [...readTxnLog(bufferSource(path, readFileSync(golden('log.1'))))].map(
     ({ transaction }) => transaction,
   );
@@ -54,32 +54,32 @@ function writeTextLog(): string {
 describeWithPeers([peers.apacheServer], "compatibility with Apache's tools", () => {
   test('the log dump is byte-identical, including an entry with a checksum mismatch', async () => {
     const log = writeTextLog();
-    const text = await ours(['log', '-d', log]);
+    const text = await runOurTool(['log', '-d', log]);
     expect(text).toContain('CRC ERROR - ');
-    expect(text).toBe(await apache('persistence.TxnLogToolkit', ['-d', log]));
+    expect(text).toBe(await runApacheTool('persistence.TxnLogToolkit', ['-d', log]));
     proves('FI-7');
   });
 
   test.each([
     ['--apache', []],
     ['-d', ['-d']],
-  ])('the snapshot dump with %s has the same nodes and sessions', async (option, theirs) => {
+  ])('the snapshot dump with %s has the same nodes and sessions', async (option, apacheOptions) => {
     const snapshot = golden('snapshot.1b');
     const [text, expected] = [
-      await ours(['snapshot', option, snapshot]),
-      await apache('SnapshotFormatter', [...theirs, snapshot]),
+      await runOurTool(['snapshot', option, snapshot]),
+      await runApacheTool('SnapshotFormatter', [...apacheOptions, snapshot]),
     ];
     // Java iterates over a node's children in a different order.
-    const parts = (whole: string): string[] => whole.split('----\n').sort();
-    expect(parts(text)).toEqual(parts(expected));
+    const sections = (output: string): string[] => output.split('----\n').sort();
+    expect(sections(text)).toEqual(sections(expected));
     proves('FI-8');
   });
 
   test('the ncdu export has the same sizes', async () => {
     const snapshot = golden('snapshot.1b');
     const [text, expected] = [
-      await ours(['snapshot', '-json', snapshot]),
-      await apache('SnapshotFormatter', ['-json', snapshot]),
+      await runOurTool(['snapshot', '-json', snapshot]),
+      await runApacheTool('SnapshotFormatter', ['-json', snapshot]),
     ];
     expect(sizesIn(JSON.parse(text))).toEqual(sizesIn(JSON.parse(expected)));
     proves('FI-8');
@@ -87,12 +87,12 @@ describeWithPeers([peers.apacheServer], "compatibility with Apache's tools", () 
 
   test.each([[[]], [['-d']], [['-i']]])(
     'the size comparison of two snapshots is identical with options %j',
-    async (more) => {
-      const args = ['-l', golden('snapshot.0'), '-r', golden('snapshot.1b'), '-b', '2', '-n', '1', ...more];
-      const typed = ['', '/plain', '4', '/nowhere', '1', '', '', '', ''];
+    async (extraArgs) => {
+      const args = ['-l', golden('snapshot.0'), '-r', golden('snapshot.1b'), '-b', '2', '-n', '1', ...extraArgs];
+      const input = ['', '/plain', '4', '/nowhere', '1', '', '', '', ''];
       const [text, expected] = [
-        await ours(['compare', ...args], typed),
-        await apache('SnapshotComparer', args, `${typed.join('\n')}\n`),
+        await runOurTool(['compare', ...args], input),
+        await runApacheTool('SnapshotComparer', args, `${input.join('\n')}\n`),
       ];
       // Skip the timing information that Apache's tool prints first.
       expect(text).toBe(expected.slice(expected.indexOf('Node count')));
@@ -115,11 +115,11 @@ function sizesIn([major, , , root]: [number, number, object, NcduItem]): string[
   expect(major).toBe(1);
   const inodes = new Set<number>();
   const sizes: string[] = [];
-  const visit = (item: NcduItem, above: string): void => {
+  const visit = (item: NcduItem, parentPrefix: string): void => {
     const [info, ...children] = Array.isArray(item) ? item : [item];
     inodes.add(info.ino);
-    sizes.push(`${above}${info.name} ${info.asize}`);
-    for (const child of children) visit(child, `${above}${info.name}>`);
+    sizes.push(`${parentPrefix}${info.name} ${info.asize}`);
+    for (const child of children) visit(child, `${parentPrefix}${info.name}>`);
   };
   visit(root, '');
   expect(inodes.size).toBe(sizes.length);

@@ -19,13 +19,13 @@ const HEAP_MB = 48;
 const NODES = 60_000;
 const NAME_CHARACTERS = 1000;
 
-let folder: string;
+let dir: string;
 let snapshot: string;
 
 /** Writes a snapshot, followed by a log with the first transaction of a later epoch. */
 beforeAll(() => {
-  folder = createTempDirectory();
-  mkdirSync(join(folder, 'version-2'));
+  dir = createTempDirectory();
+  mkdirSync(join(dir, 'version-2'));
   const writer = new SnapshotWriter();
   const sum = new AdHash();
   const stat = newStat(zxid(0x1_0000_0001n), 0, NO_SESSION);
@@ -36,21 +36,21 @@ beforeAll(() => {
     sum.add(nodeDigest(`/${name}`, Buffer.alloc(0), stat));
   }
   writer.finish();
-  snapshot = join(folder, 'version-2', 'snapshot.100000001');
+  snapshot = join(dir, 'version-2', 'snapshot.100000001');
   writeFileSync(snapshot, writer.drain());
   const type = OpCode.createSession;
   const header = { clientId: sessionId(1n), cxid: 0, zxid: zxid(0x2_0000_0001n), time: 0, type };
   const digest = { version: DIGEST_VERSION, treeDigest: sum.value };
   const { bytes } = sampleLog([{ header, body: { type, record: { timeOut: 4000 } }, digest }]);
-  writeFileSync(join(folder, 'version-2', 'log.200000001'), bytes);
+  writeFileSync(join(dir, 'version-2', 'log.200000001'), bytes);
 });
-afterAll(() => removeTempDirectory(folder));
+afterAll(() => removeTempDirectory(dir));
 
 test.each([
   ['compare', () => ['compare', snapshot, snapshot], 'have the same nodes'],
   ['compare -b', () => ['compare', '-b', '1', snapshot, snapshot], `Count of nodes at depth 1: ${NODES + 1}`],
   ['snapshot -json', () => ['snapshot', '-json', snapshot], '"name":"zookeeper"'],
-  ['repair', () => ['repair', '--dry-run', folder], 'everything up to transaction 0x200000001'],
+  ['repair', () => ['repair', '--dry-run', dir], 'everything up to transaction 0x200000001'],
 ])('files %s runs in bounded memory', (_, args, expected) => {
   const command = [`--max-old-space-size=${HEAP_MB}`, PROGRAM, 'files', ...args()];
   const { status, stdout, stderr } = spawnSync(process.execPath, command, { encoding: 'utf8', maxBuffer: 2 ** 28 });

@@ -17,19 +17,19 @@ import { peers } from '#testing/peers/peers.node.js';
 
 const golden = (name: string): string => fileURLToPath(new URL(`../../20-data-files/golden/${name}`, import.meta.url));
 
-let folder: string;
+let dir: string;
 let log: string;
 beforeEach(() => {
-  folder = temporaryDirectory('zoowalk-files-');
-  log = join(folder, 'log.1');
+  dir = temporaryDirectory('zoowalk-files-');
+  log = join(dir, 'log.1');
   copyFileSync(golden('log.1'), log);
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 const entriesIn = (path: string): TxnLogEntry[] => [...readTxnLog(bufferSource(path, readFileSync(path)))];
 
 /** Flips a bit in the timestamp of each given entry. */
-function damage(...indices: readonly number[]): void {
+function corruptEntries(...indices: readonly number[]): void {
   const entries = entriesIn(log);
   const bytes = readFileSync(log);
   for (const index of indices) {
@@ -74,7 +74,7 @@ describe('zoowalk files log', () => {
   });
 
   test('-r recomputes only the checksums that the user confirms', async () => {
-    damage(3, 5);
+    corruptEntries(3, 5);
     expect((await runFilesCommand(['log', log])).status).toBe(1);
     const { out, status } = await runFilesCommand(['log', '-r', log], ['what?', 'n', 'Yes']);
     expect(status).toBe(0);
@@ -92,13 +92,13 @@ describe('zoowalk files log', () => {
     const bytes = readFileSync(log);
     bytes.writeInt32BE(-1, startBytes + 8);
     writeFileSync(log, bytes);
-    const said = `no valid entry at offset ${startBytes}, but valid entries follow from offset ${next}`;
+    const message = `no valid entry at offset ${startBytes}, but valid entries follow from offset ${next}`;
     const { status, out, errors } = await runFilesCommand(['log', '-r', log]);
     expect(out).toEqual([`wrote ${log}.fixed: 10 transactions, 0 with a recomputed checksum`]);
-    expect([status, errors[0]]).toEqual([1, expect.stringContaining(said)]);
+    expect([status, errors[0]]).toEqual([1, expect.stringContaining(message)]);
     expect(await runFilesCommand(['log', '-d', log])).toMatchObject({
       status: 1,
-      errors: [expect.stringContaining(said)],
+      errors: [expect.stringContaining(message)],
     });
   });
 
@@ -117,7 +117,7 @@ describe('zoowalk files log', () => {
   });
 
   test('-r writes nothing at the end of input or when the user aborts', async () => {
-    damage(3);
+    corruptEntries(3);
     for (const answers of [[], ['abort']]) {
       expect((await runFilesCommand(['log', '-r', log], answers)).status).toBe(1);
       expect(existsSync(`${log}.fixed`)).toBe(false);
@@ -164,24 +164,24 @@ describe('zoowalk files snapshot', () => {
 });
 
 describe('zoowalk files check', () => {
-  const copied = (...names: readonly string[]): string[] => {
-    const directory = join(folder, 'version-2');
+  const copyGoldenFiles = (...names: readonly string[]): string[] => {
+    const directory = join(dir, 'version-2');
     for (const name of names) copyFileSync(golden(name), join(directory, name));
-    return ['check', folder];
+    return ['check', dir];
   };
   beforeEach(() => {
-    mkdirSync(join(folder, 'version-2'));
+    mkdirSync(join(dir, 'version-2'));
   });
 
   test('reports what startup would recover', async () => {
-    const { out, status } = await runFilesCommand(copied('snapshot.0', 'log.1'));
+    const { out, status } = await runFilesCommand(copyGoldenFiles('snapshot.0', 'log.1'));
     expect(out).toEqual(['Startup would recover 19 nodes at zxid 0x1b; 27 transactions replayed from the log.']);
     expect(status).toBe(0);
   });
 
   test('reports that startup would truncate a torn tail, without modifying the log', async () => {
-    const args = copied('snapshot.0', 'log.1');
-    const path = join(folder, 'version-2', 'log.1');
+    const args = copyGoldenFiles('snapshot.0', 'log.1');
+    const path = join(dir, 'version-2', 'log.1');
     const torn = readFileSync(path).subarray(0, 4940);
     writeFileSync(path, torn);
     const { out, status } = await runFilesCommand(args);
@@ -192,51 +192,51 @@ describe('zoowalk files check', () => {
   });
 
   test('fails, like startup, if the logs end before the fuzzy snapshot was finished', async () => {
-    copyFileSync(golden('snapshot.1b'), join(folder, 'version-2', 'snapshot.10'));
-    const { status, errors } = await runFilesCommand(['check', folder]);
+    copyFileSync(golden('snapshot.1b'), join(dir, 'version-2', 'snapshot.10'));
+    const { status, errors } = await runFilesCommand(['check', dir]);
     expect([status, errors.at(-1)]).toEqual([1, expect.stringContaining('the end of the transaction log is missing')]);
   });
 
   test('loads a replacement snapshot, like startup, without renaming it', async () => {
-    copyFileSync(golden('snapshot.1b'), join(folder, 'version-2', 'replacement.snapshot.1b'));
-    const { status, out } = await runFilesCommand(copied('snapshot.0', 'snapshot.1b', 'log.1'));
+    copyFileSync(golden('snapshot.1b'), join(dir, 'version-2', 'replacement.snapshot.1b'));
+    const { status, out } = await runFilesCommand(copyGoldenFiles('snapshot.0', 'snapshot.1b', 'log.1'));
     expect([status, out]).toEqual([0, [expect.stringContaining('0x1b; 0 transactions')]]);
-    rmSync(join(folder, 'version-2', 'snapshot.1b'));
-    expect((await runFilesCommand(['check', folder])).out).toEqual(out);
-    expect(readdirSync(join(folder, 'version-2'))).toEqual(['log.1', 'replacement.snapshot.1b', 'snapshot.0']);
+    rmSync(join(dir, 'version-2', 'snapshot.1b'));
+    expect((await runFilesCommand(['check', dir])).out).toEqual(out);
+    expect(readdirSync(join(dir, 'version-2'))).toEqual(['log.1', 'replacement.snapshot.1b', 'snapshot.0']);
   });
 
   test('accepts a missing snapshot only if zoo.cfg sets snapshot.trust.empty', async () => {
-    copied('log.1');
-    const config = join(folder, 'zoo.cfg');
-    for (const isTrusting of [true, false]) {
-      writeFileSync(config, `dataDir=${escapeProperty(folder)}\nsnapshot.trust.empty=${isTrusting}\n`);
-      expect((await runFilesCommand(['check', config])).status).toBe(isTrusting ? 0 : 1);
+    copyGoldenFiles('log.1');
+    const config = join(dir, 'zoo.cfg');
+    for (const trustEmpty of [true, false]) {
+      writeFileSync(config, `dataDir=${escapeProperty(dir)}\nsnapshot.trust.empty=${trustEmpty}\n`);
+      expect((await runFilesCommand(['check', config])).status).toBe(trustEmpty ? 0 : 1);
     }
   });
 
   test('rejects logs in the wrong directory, like startup and repair', async () => {
-    copied('snapshot.0', 'log.1');
-    mkdirSync(join(folder, 'logs', 'version-2'), { recursive: true });
+    copyGoldenFiles('snapshot.0', 'log.1');
+    mkdirSync(join(dir, 'logs', 'version-2'), { recursive: true });
     for (const tool of [['check'], ['repair', '--dry-run']]) {
-      const { status, errors } = await runFilesCommand([...tool, folder, join(folder, 'logs')]);
+      const { status, errors } = await runFilesCommand([...tool, dir, join(dir, 'logs')]);
       expect([status, errors]).toEqual([1, [expect.stringContaining('restore the previous dataLogDir setting')]]);
     }
   });
 
   test.each([[['check']], [['repair', '--dry-run']]])('%j warns if the directory has no log', async (tool) => {
-    copied('snapshot.0');
-    expect(await runFilesCommand([...tool, folder])).toMatchObject({
+    copyGoldenFiles('snapshot.0');
+    expect(await runFilesCommand([...tool, dir])).toMatchObject({
       status: 0,
       errors: [expect.stringMatching(/has no transaction log.*dataLogDir/)],
     });
-    copied('log.1');
-    expect((await runFilesCommand([...tool, folder])).errors).toEqual([]);
+    copyGoldenFiles('log.1');
+    expect((await runFilesCommand([...tool, dir])).errors).toEqual([]);
   });
 
   test('prints warnings and the result as JSON', async () => {
-    writeFileSync(join(folder, 'version-2', 'snapshot.5'), 'not a snapshot');
-    const { status, out } = await runFilesCommand([...copied('snapshot.0', 'log.1'), '--json']);
+    writeFileSync(join(dir, 'version-2', 'snapshot.5'), 'not a snapshot');
+    const { status, out } = await runFilesCommand([...copyGoldenFiles('snapshot.0', 'log.1'), '--json']);
     expect(status).toBe(0);
     expect(out.map((line) => JSON.parse(line))).toEqual([
       { warning: expect.stringContaining('skipping an unusable snapshot') },
@@ -245,16 +245,16 @@ describe('zoowalk files check', () => {
   });
 
   test('reports why startup would fail', async () => {
-    expect(await runFilesCommand(copied('log.1'))).toMatchObject({
+    expect(await runFilesCommand(copyGoldenFiles('log.1'))).toMatchObject({
       status: 1,
       errors: [expect.stringContaining('no snapshot')],
     });
-    rmSync(join(folder, 'version-2', 'log.1'));
-    expect(await runFilesCommand(['check', folder])).toMatchObject({
+    rmSync(join(dir, 'version-2', 'log.1'));
+    expect(await runFilesCommand(['check', dir])).toMatchObject({
       status: 1,
       errors: [expect.stringContaining('neither')],
     });
-    expect(await runFilesCommand(['check', join(folder, 'nowhere')])).toMatchObject({ status: 1 });
+    expect(await runFilesCommand(['check', join(dir, 'nowhere')])).toMatchObject({ status: 1 });
   });
 });
 
@@ -276,8 +276,8 @@ test('an invalid or missing file is reported with exit code 1', async () => {
 
 describeWithPeers([peers.apacheServer], "compatibility with Apache's TxnLogToolkit", () => {
   test('both tools repair a corrupt log identically', async () => {
-    damage(3, 5);
-    const theirs = join(folder, 'theirs');
+    corruptEntries(3, 5);
+    const theirs = join(dir, 'theirs');
     copyFileSync(log, theirs);
     const main = 'org.apache.zookeeper.server.persistence.TxnLogToolkit';
     await runJava([main, '-r', '-y', theirs]);

@@ -23,22 +23,22 @@ import { peers } from '#testing/peers/peers.node.js';
 
 const golden = (name: string): string => fileURLToPath(new URL(`../../20-data-files/golden/${name}`, import.meta.url));
 
-let folder: string;
+let tempDir: string;
 let data: string;
 let into: string;
 beforeEach(() => {
-  folder = temporaryDirectory('zoowalk Jürgen 测试 ');
-  [data, into] = [join(folder, 'data'), join(folder, 'into')];
+  tempDir = temporaryDirectory('zoowalk Jürgen 测试 ');
+  [data, into] = [join(tempDir, 'data'), join(tempDir, 'into')];
   mkdirSync(join(data, 'version-2'), { recursive: true });
   for (const name of ['snapshot.0', 'log.1']) {
     copyFileSync(golden(name), join(data, 'version-2', name));
   }
   writeFileSync(join(data, 'myid'), '2\n');
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(tempDir, { recursive: true, force: true }));
 
 /** Flips a bit in transaction 0x9. */
-function damageLog(): void {
+function corruptLog(): void {
   const path = join(data, 'version-2', 'log.1');
   const bytes = readFileSync(path);
   const at = bytes.indexOf('/eph');
@@ -47,7 +47,7 @@ function damageLog(): void {
 }
 
 test('writes a directory that a server can start from, and leaves the original unchanged', async () => {
-  damageLog();
+  corruptLog();
   const before = readFileSync(join(data, 'version-2', 'log.1'));
   const { status, out } = await runFilesCommand(['repair', data, '--into', into]);
   expect(status).toBe(1);
@@ -59,8 +59,8 @@ test('writes a directory that a server can start from, and leaves the original u
 });
 
 test('--dry-run --json reports without writing, and accepts a zoo.cfg', async () => {
-  damageLog();
-  const config = join(folder, 'zoo.cfg');
+  corruptLog();
+  const config = join(tempDir, 'zoo.cfg');
   writeFileSync(config, `dataDir=${escapeProperty(data)}\nclientPort=2181\n`);
   const { out } = await runFilesCommand(['repair', config, '--dry-run', '--json', '--into', into]);
   expect(JSON.parse(out[0] ?? '')).toMatchObject({
@@ -73,7 +73,7 @@ test('--dry-run --json reports without writing, and accepts a zoo.cfg', async ()
 });
 
 test('--into-logs writes the logs to a separate directory', async () => {
-  const logs = join(folder, 'logs');
+  const logs = join(tempDir, 'logs');
   expect((await runFilesCommand(['repair', data, '--into', into, '--into-logs', logs])).status).toBe(0);
   expect([into, logs].map((path) => readdirSync(join(path, 'version-2')))).toEqual([['snapshot.0'], ['log.1']]);
   expect((await runFilesCommand(['check', into, logs])).status).toBe(0);
@@ -95,20 +95,20 @@ test('fails without writing if nothing can be recovered', async () => {
 });
 
 /** Makes a truncated snapshot the only one. */
-function cutSnapshot(): void {
+function truncateSnapshot(): void {
   rmSync(join(data, 'version-2', 'snapshot.0'));
   writeFileSync(join(data, 'version-2', 'snapshot.1b'), readFileSync(golden('snapshot.1b')).subarray(0, 1000));
 }
 
 test('prefers complete logs to a corrupt snapshot', async () => {
-  cutSnapshot();
+  truncateSnapshot();
   const { status, out } = await runFilesCommand(['repair', data, '--into', into, '--past-damage']);
   expect([status, out.at(-1)]).toEqual([0, '  from an empty tree and 27 logged transactions']);
   expect((await runFilesCommand(['check', into])).out).toEqual([expect.stringContaining('recover 19 nodes')]);
 });
 
 test('reports data loss if it has to start from a corrupt snapshot', async () => {
-  cutSnapshot();
+  truncateSnapshot();
   rmSync(join(data, 'version-2', 'log.1'));
   const { status, out } = await runFilesCommand(['repair', data, '--into', into, '--past-damage']);
   expect([status, out.at(-2)]).toEqual([1, 'recovered: the remaining data up to transaction 0x1b']);
@@ -118,13 +118,13 @@ test('reports data loss if it has to start from a corrupt snapshot', async () =>
 
 test.each([
   ['an intact directory', () => {}, [], 0],
-  ['a corrupt log', damageLog, [], 1],
-  ['a corrupt log with --past-damage --json', damageLog, ['--past-damage', '--json'], 1],
+  ['a corrupt log', corruptLog, [], 1],
+  ['a corrupt log with --past-damage --json', corruptLog, ['--past-damage', '--json'], 1],
   ['an unknown option', () => {}, ['--unknown'], 1],
 ])('the alias mend has the same output, exit code and files as repair for %s', async (_, prepare, options, status) => {
   prepare();
   const run = async (subcommand: string) => {
-    const target = join(folder, subcommand);
+    const target = join(tempDir, subcommand);
     const result = await runFilesCommand([subcommand, data, '--into', target, ...options]);
     return { ...result, files: existsSync(target) ? readFilesUnder(target) : null };
   };
@@ -143,11 +143,11 @@ function readFilesUnder(dir: string): Record<string, Buffer> {
 
 describeWithPeers([peers.apacheServer], 'a repaired data directory', () => {
   test("can be loaded by Apache's server", async () => {
-    damageLog();
+    corruptLog();
     await runFilesCommand(['repair', data, '--into', into, '--past-damage']);
     await using server = await startApacheServer({ dataDir: into });
     using session = await openSession(server.port);
-    const { data: found } = await session.ok('getData', { path: '/plain', watch: false });
-    expect(found?.toString()).toBe('other data');
+    const { data: nodeData } = await session.ok('getData', { path: '/plain', watch: false });
+    expect(nodeData?.toString()).toBe('other data');
   });
 });

@@ -26,11 +26,11 @@ const STAT: StatPersisted = {
   ephemeralOwner: NO_SESSION,
 };
 
-let folder: string;
+let dir: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'zoowalk-files-'));
+  dir = mkdtempSync(join(tmpdir(), 'zoowalk-files-'));
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 interface Node {
   readonly data?: string | Buffer;
@@ -42,11 +42,11 @@ interface Node {
 function write(name: string, nodes: Readonly<Record<string, Node>>, sessions: SessionId[] = [], aclId = 1n): string {
   const writer = new SnapshotWriter();
   writer.writeHeader(new Map(sessions.map((id) => [id, 10_000])), new Map([[aclId, OPEN_ACL]]));
-  for (const [path, { data = '', aclId: ownAcl = aclId, stat }] of Object.entries(nodes)) {
-    writer.writeNode(path, Buffer.from(data), ownAcl, { ...STAT, ...stat });
+  for (const [path, { data = '', aclId: nodeAclId = aclId, stat }] of Object.entries(nodes)) {
+    writer.writeNode(path, Buffer.from(data), nodeAclId, { ...STAT, ...stat });
   }
   writer.finish();
-  const file = join(folder, name);
+  const file = join(dir, name);
   writeFileSync(file, writer.drain());
   return file;
 }
@@ -113,14 +113,14 @@ describe('zoowalk files summary', () => {
   test('keeps only the printed nodes in memory, even if subtrees are interleaved in the file', () => {
     const paths = ['/', '/a', '/ab', '/a/b', '/ab/c', '/a/leaf', '/a/b/c', '/leaf', '/a/b/c/d'];
     const file = write('snapshot.1', Object.fromEntries(paths.map((path) => [path, { data: 'xy' }])));
-    const kept = (from: string, depth: number): string[] =>
+    const retained = (from: string, depth: number): string[] =>
       [...readBranchSizes((use) => withSource(file, use), from, depth).values()].map(
         ({ path, descendants, totalBytes }) => `${path} ${descendants} ${totalBytes}`,
       );
-    expect(kept('/', 1)).toEqual(['/ 8 18', '/a 4 10', '/ab 1 4']);
-    expect(kept('/a', 1)).toEqual(['/a 4 10', '/a/b 2 6']);
-    expect(kept('/a', 0)).toEqual(['/a 4 10', '/a/b 2 6', '/a/b/c 1 4']);
-    expect(kept('/leaf', 1)).toEqual(['/leaf 0 2']);
+    expect(retained('/', 1)).toEqual(['/ 8 18', '/a 4 10', '/ab 1 4']);
+    expect(retained('/a', 1)).toEqual(['/a 4 10', '/a/b 2 6']);
+    expect(retained('/a', 0)).toEqual(['/a 4 10', '/a/b 2 6', '/a/b/c 1 4']);
+    expect(retained('/leaf', 1)).toEqual(['/leaf 0 2']);
   });
 
   test('reports a nonexistent start node', async () => {

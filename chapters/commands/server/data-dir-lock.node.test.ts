@@ -9,11 +9,11 @@ import { realWorld } from '#runtime/node/real-world.node.js';
 import { diskPath, temporaryDirectory } from '#testing/harness/platform.node.js';
 import { startZoowalkProcess, type ZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
 
-let folder: string;
+let dir: string;
 beforeEach(() => {
-  folder = temporaryDirectory('zoowalk-lock-');
+  dir = temporaryDirectory('zoowalk-lock-');
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 const start = (options: StartServerOptions) => startServer({ quiet: true, ...options });
 const inUse = (path: string, pid: number): string =>
@@ -21,37 +21,35 @@ const inUse = (path: string, pid: number): string =>
 
 describe('a second server', () => {
   test('is rejected, even with a very long path', async () => {
-    const dataDir = diskPath(folder, 'x'.repeat(200));
+    const dataDir = diskPath(dir, 'x'.repeat(200));
     {
       await using _ = await start({ dataDir });
       await expect(start({ dataDir })).rejects.toThrow(inUse(dataDir, process.pid));
     }
-    await using again = await start({ dataDir });
-    expect(again.dataDir).toBe(dataDir);
+    await using restarted = await start({ dataDir });
+    expect(restarted.dataDir).toBe(dataDir);
   });
 
   test('is rejected if it shares only the log directory or uses a symlink', async () => {
-    const dataLogDir = diskPath(folder, 'logs');
-    await using _ = await start({ dataDir: diskPath(folder, 'one'), config: { dataLogDir } });
-    const sameLogs = start({ dataDir: diskPath(folder, 'two'), config: { dataLogDir } });
+    const dataLogDir = diskPath(dir, 'logs');
+    await using _ = await start({ dataDir: diskPath(dir, 'one'), config: { dataLogDir } });
+    const sameLogs = start({ dataDir: diskPath(dir, 'two'), config: { dataLogDir } });
     await expect(sameLogs).rejects.toThrow(inUse(dataLogDir, process.pid));
-    expect(existsSync(diskPath(folder, 'two'))).toBe(false);
-    symlinkSync(diskPath(folder, 'one'), diskPath(folder, 'link'), 'junction');
-    await expect(start({ dataDir: diskPath(folder, 'link') })).rejects.toThrow(
-      inUse(diskPath(folder, 'link'), process.pid),
-    );
+    expect(existsSync(diskPath(dir, 'two'))).toBe(false);
+    symlinkSync(diskPath(dir, 'one'), diskPath(dir, 'link'), 'junction');
+    await expect(start({ dataDir: diskPath(dir, 'link') })).rejects.toThrow(inUse(diskPath(dir, 'link'), process.pid));
   });
 
   test('one server may use two paths to the same directory', async () => {
-    symlinkSync(folder, diskPath(folder, 'link'), 'junction');
-    await using server = await start({ dataDir: folder, config: { dataLogDir: diskPath(folder, 'link') } });
-    expect(server.dataDir).toBe(folder);
+    symlinkSync(dir, diskPath(dir, 'link'), 'junction');
+    await using server = await start({ dataDir: dir, config: { dataLogDir: diskPath(dir, 'link') } });
+    expect(server.dataDir).toBe(dir);
   });
 
   test.each(['a new directory', "a killed server's directory"])(
     'exactly one of five servers started concurrently on %s runs',
     async (kind) => {
-      const dataDir = diskPath(folder, 'data');
+      const dataDir = diskPath(dir, 'data');
       if (kind !== 'a new directory') await (await startZoowalkProcess({ dataDir })).kill('SIGKILL');
       const starts = await Promise.allSettled(Array.from({ length: 5 }, () => startZoowalkProcess({ dataDir })));
       const running = starts.filter((one) => one.status === 'fulfilled').map(({ value }) => value);
@@ -78,21 +76,21 @@ test('a server starts with a warning if locking is unavailable', async () => {
   const warn = vi.fn();
   const address = { host: '127.0.0.1', port: 1 };
   const server = { start: () => Promise.resolve(address), stop: () => Promise.resolve() };
-  const folders = { dataDir: folder, dataLogDir: folder, autocreateDataDir: true };
-  const started = await startWithDataDirLock(server, realWorld({ log: { info() {}, warn, error() {} } }), folders);
+  const dirs = { dataDir: dir, dataLogDir: dir, autocreateDataDir: true };
+  const started = await startWithDataDirLock(server, realWorld({ log: { info() {}, warn, error() {} } }), dirs);
   expect(started.address).toBe(address);
   expect(warn.mock.calls).toEqual([
     [
-      `cannot lock ${folder} (no such program); continuing without a lock, so make sure that no other server uses this directory`,
+      `cannot lock ${dir} (no such program); continuing without a lock, so make sure that no other server uses this directory`,
     ],
   ]);
   started.unlock();
-  expect(readdirSync(folder)).toEqual([]);
+  expect(readdirSync(dir)).toEqual([]);
 });
 
 describe('a data directory', () => {
   test('has only regular files and can be copied while the server runs and after a kill', async () => {
-    const dataDir = diskPath(folder, 'data');
+    const dataDir = diskPath(dir, 'data');
     await using server = await startZoowalkProcess({ dataDir });
     const client = await connect(`127.0.0.1:${server.port}`);
     await client.create('/copied');
@@ -100,8 +98,8 @@ describe('a data directory', () => {
     for (const name of ['running', 'killed']) {
       const entries = readdirSync(dataDir, { withFileTypes: true, recursive: true });
       expect(entries.filter((entry) => !entry.isFile() && !entry.isDirectory())).toEqual([]);
-      cpSync(dataDir, diskPath(folder, name), { recursive: true });
-      await using copy = await start({ dataDir: diskPath(folder, name) });
+      cpSync(dataDir, diskPath(dir, name), { recursive: true });
+      await using copy = await start({ dataDir: diskPath(dir, name) });
       const reader = await connect(copy.connectString);
       expect(await reader.exists('/copied')).not.toBeNull();
       await reader.close();
@@ -110,8 +108,8 @@ describe('a data directory', () => {
   });
 
   test('is cleared of the socket left by an earlier version', async () => {
-    writeFileSync(diskPath(folder, 'zoowalk.sock'), '');
-    await using _ = await start({ dataDir: folder });
-    expect(readdirSync(folder)).toEqual(['version-2']);
+    writeFileSync(diskPath(dir, 'zoowalk.sock'), '');
+    await using _ = await start({ dataDir: dir });
+    expect(readdirSync(dir)).toEqual(['version-2']);
   });
 });

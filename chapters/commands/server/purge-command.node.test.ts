@@ -13,37 +13,37 @@ import { peers } from '#testing/peers/peers.node.js';
 import { type RunResult, runProgram } from '#testing/processes/child-process.node.js';
 import { programArguments } from '#testing/processes/zoowalk-process.node.js';
 
-let folder: string;
+let dir: string;
 let written: string;
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'zoowalk-purge-'));
-  written = join(folder, 'written');
+  dir = mkdtempSync(join(tmpdir(), 'zoowalk-purge-'));
+  written = join(dir, 'written');
   await using server = await startServer({ dataDir: written, config: { snapCount: 20 }, quiet: true });
   const client = await connect(server.connectString);
   for (let i = 0; i < 200; i++) await client.create(`/node-${i}`);
   await client.close();
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
 const purge = (...args: string[]): Promise<RunResult> =>
-  runProgram(process.execPath, [...programArguments(), 'purge', ...args], { cwd: folder });
+  runProgram(process.execPath, [...programArguments(), 'purge', ...args], { cwd: dir });
 
 const filesIn = (name: string): string[] =>
-  readdirSync(join(folder, name, 'version-2'))
+  readdirSync(join(dir, name, 'version-2'))
     .filter(isData)
     .sort();
 const isData = (name: string): boolean => /^(log|snapshot)\./.test(name);
 
 function copyTo(name: string): string {
-  cpSync(written, join(folder, name), { recursive: true });
+  cpSync(written, join(dir, name), { recursive: true });
   return name;
 }
 
 describe('zoowalk purge', () => {
   test('removes what --dry-run lists, and keeps what recovery needs', async () => {
     const data = copyTo('data');
-    writeFileSync(join(folder, 'zoo.cfg'), `dataDir=${escapeProperty(join(folder, data))}\nsecureClientPort=2182\n`);
+    writeFileSync(join(dir, 'zoo.cfg'), `dataDir=${escapeProperty(join(dir, data))}\nsecureClientPort=2182\n`);
     const planned = await purge('zoo.cfg', '--dry-run');
     expect(filesIn(data)).toEqual(filesIn('written'));
     const { stdout, exitCode } = await purge('zoo.cfg');
@@ -53,7 +53,7 @@ describe('zoowalk purge', () => {
     expect([...filesIn(data), ...removed].sort()).toEqual(filesIn('written'));
     expect(exitCode).toBe(0);
     expect((await purge(data)).stdout).toBe('Nothing to remove. Run with --dry-run to see why.\n');
-    await using server = await startServer({ dataDir: join(folder, data), quiet: true });
+    await using server = await startServer({ dataDir: join(dir, data), quiet: true });
     const client = await connect(server.connectString);
     expect((await client.getChildren('/')).children).toHaveLength(201);
     await client.close();
@@ -64,7 +64,7 @@ describe('zoowalk purge', () => {
       exitCode: 3,
       stderr: expect.stringContaining('nowhere is not a ZooKeeper data directory'),
     });
-    writeFileSync(join(folder, 'notes.txt'), 'data=here\n');
+    writeFileSync(join(dir, 'notes.txt'), 'data=here\n');
     expect(await purge('notes.txt')).toMatchObject({
       exitCode: 2,
       stderr: expect.stringContaining('dataDir is not set'),
@@ -82,7 +82,7 @@ describeWithPeers([peers.apacheServer], "compared with Apache's PurgeTxnLog", ()
     const [ours, theirs] = [copyTo(`ours-${count}`), copyTo(`theirs-${count}`)];
     await purge(ours, '-n', count);
     const main = 'org.apache.zookeeper.server.PurgeTxnLog';
-    await runJava([main, join(folder, theirs), '-n', count]);
+    await runJava([main, join(dir, theirs), '-n', count]);
     expect(filesIn(theirs).length).toBeLessThan(filesIn('written').length);
     expect(filesIn(ours)).toEqual(filesIn(theirs));
   });

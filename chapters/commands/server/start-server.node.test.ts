@@ -12,14 +12,14 @@ import { diskPath, isWindows, temporaryDirectory } from '#testing/harness/platfo
 import { spawnManaged } from '#testing/processes/child-process.node.js';
 
 /** A private temporary directory, so that a test sees only its own files. */
-let folder: string;
+let dir: string;
 beforeEach(() => {
-  folder = temporaryDirectory('start-server-');
-  for (const name of ['TMPDIR', 'TEMP']) vi.stubEnv(name, folder);
+  dir = temporaryDirectory('start-server-');
+  for (const name of ['TMPDIR', 'TEMP']) vi.stubEnv(name, dir);
 });
 afterEach(() => {
   vi.unstubAllEnvs();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(dir, { recursive: true, force: true });
 });
 
 test('by default, uses a free port and a temporary data directory', async () => {
@@ -57,7 +57,7 @@ test('two servers get different ports and directories', async () => {
 });
 
 test('an explicit dataDir is kept and can be reused', async () => {
-  const dataDir = diskPath(folder, 'data');
+  const dataDir = diskPath(dir, 'data');
   {
     await using server = await startServer({ dataDir, quiet: true });
     expect(server.dataDir).toBe(dataDir);
@@ -90,7 +90,7 @@ describe('fault injection', () => {
     await server.close();
     await restarting;
     await expect(server.restart()).rejects.toThrow('the server is closed');
-    expect(readdirSync(folder)).toEqual([]);
+    expect(readdirSync(dir)).toEqual([]);
   });
 
   test('clients reconnect after dropClients', async () => {
@@ -120,7 +120,7 @@ describe('fault injection', () => {
 
 test("loads a compressed snapshot written by Apache's server", async () => {
   const golden = new URL('../../20-data-files/golden/', import.meta.url);
-  const dataDir = diskPath(folder, 'data');
+  const dataDir = diskPath(dir, 'data');
   mkdirSync(join(dataDir, 'version-2'), { recursive: true });
   for (const name of ['log.1', 'snapshot.1b.gz']) copyFileSync(new URL(name, golden), join(dataDir, 'version-2', name));
   const config = { extendedTypesEnabled: 'true' };
@@ -131,28 +131,28 @@ test("loads a compressed snapshot written by Apache's server", async () => {
 });
 
 test('a second server on the same directory is rejected', async () => {
-  const dataDir = diskPath(folder, 'data');
+  const dataDir = diskPath(dir, 'data');
   {
     await using _ = await startServer({ dataDir, quiet: true });
     await expect(startServer({ dataDir, quiet: true })).rejects.toThrow(`${dataDir} is in use by another server`);
   }
-  await using again = await startServer({ dataDir, quiet: true });
-  expect(again.dataDir).toBe(dataDir);
+  await using restarted = await startServer({ dataDir, quiet: true });
+  expect(restarted.dataDir).toBe(dataDir);
 });
 
 test('close is idempotent', async () => {
   const server = await startServer({ quiet: true });
   await Promise.all([server.close(), server.close()]);
   await server.close();
-  await using again = await startServer({ port: server.port, quiet: true });
-  expect(again.port).toBe(server.port);
+  await using restarted = await startServer({ port: server.port, quiet: true });
+  expect(restarted.port).toBe(server.port);
 });
 
 test('an invalid key is named in the error, and no files are left', async () => {
   const starting = startServer({ config: { tickTime: 'soon' }, quiet: true });
   await expect(starting).rejects.toThrow(ConfigError);
   await expect(starting).rejects.toThrow('config.tickTime is "soon", but must be an integer from 1 to 107374182');
-  expect(readdirSync(folder)).toEqual([]);
+  expect(readdirSync(dir)).toEqual([]);
 });
 
 test('zoo.cfg values may be numbers and booleans', async () => {
@@ -182,22 +182,22 @@ test.each([
   const starting = startServer(options as StartServerOptions);
   await expect(starting).rejects.toThrow(ConfigError);
   await expect(starting).rejects.toThrow(message);
-  expect(readdirSync(folder)).toEqual([]);
+  expect(readdirSync(dir)).toEqual([]);
 });
 
 test('a port in use is reported, and no files are left', async () => {
   await using server = await startServer({ quiet: true });
-  const before = readdirSync(folder);
+  const before = readdirSync(dir);
   const starting = startServer({ port: server.port, quiet: true });
   await expect(starting).rejects.toThrow(NetworkError);
   await expect(starting).rejects.toThrow(`127.0.0.1:${server.port}: address already in use`);
-  expect(readdirSync(folder)).toEqual(before);
+  expect(readdirSync(dir)).toEqual(before);
 });
 
 test('options take precedence over zoo.cfg keys', async () => {
   const config = { clientPort: '1', dataDir: '/nowhere', clientPortAddress: '192.0.2.1' };
-  await using server = await startServer({ port: 0, host: 'localhost', dataDir: folder, config, quiet: true });
-  expect(server.dataDir).toBe(folder);
+  await using server = await startServer({ port: 0, host: 'localhost', dataDir: dir, config, quiet: true });
+  expect(server.dataDir).toBe(dir);
 });
 
 describe.skipIf(isWindows)('a program with an embedded server', () => {
@@ -205,7 +205,7 @@ describe.skipIf(isWindows)('a program with an embedded server', () => {
   const source = new URL('./start-server.node.ts', import.meta.url).href;
 
   /** Runs a program that starts a server and then executes `more`, and sends it the signal. */
-  function endBy(
+  function runAndSignal(
     signal: NodeJS.Signals,
     more: string,
   ): Promise<{ code: number | null; signal: string | null; text: string }> {
@@ -222,24 +222,28 @@ describe.skipIf(isWindows)('a program with an embedded server', () => {
         if (text === '') child.kill(signal);
         text += more;
       });
-      child.once('close', (code, endedBy) => resolve({ code, signal: endedBy, text }));
+      child.once('close', (code, exitSignal) => resolve({ code, signal: exitSignal, text }));
     });
   }
 
   /** Excludes tsx's cache directory. */
-  const ownFolders = (): string[] => readdirSync(folder).filter((name) => name.startsWith('zoowalk-'));
+  const serverDirs = (): string[] => readdirSync(dir).filter((name) => name.startsWith('zoowalk-'));
 
   test.each(['SIGINT', 'SIGTERM'] as const)('is terminated by %s and leaves no directory behind', async (signal) => {
-    expect(await endBy(signal, '')).toEqual({ code: null, signal, text: expect.stringContaining(folder) });
-    expect(ownFolders()).toEqual([]);
+    expect(await runAndSignal(signal, '')).toEqual({ code: null, signal, text: expect.stringContaining(dir) });
+    expect(serverDirs()).toEqual([]);
   });
 
   test('keeps the directory until its own signal handler exits', async () => {
-    const own = `process.on('SIGTERM', () => setTimeout(() => {
+    const signalHandler = `process.on('SIGTERM', () => setTimeout(() => {
       console.log(existsSync(server.dataDir));
       process.exit(7);
     }, 1));`;
-    expect(await endBy('SIGTERM', own)).toEqual({ code: 7, signal: null, text: expect.stringMatching(/\ntrue\n$/) });
-    expect(ownFolders()).toEqual([]);
+    expect(await runAndSignal('SIGTERM', signalHandler)).toEqual({
+      code: 7,
+      signal: null,
+      text: expect.stringMatching(/\ntrue\n$/),
+    });
+    expect(serverDirs()).toEqual([]);
   });
 });

@@ -76,7 +76,7 @@ const SESSION = [
 describeWithPeers([peers.zkCli], "Apache's shell and ours", () => {
   describeServers('with', (server) => {
     test('print the same output', async () => {
-      const answers: string[][] = [];
+      const outputs: string[][] = [];
       const errors: string[][] = [];
       for (const run of [
         (port: number) => runZkCli({ port }, SESSION),
@@ -85,13 +85,13 @@ describeWithPeers([peers.zkCli], "Apache's shell and ours", () => {
         await using running = await server.start();
         const { stdout, stderr, exitCode } = await run(running.port);
         expect(exitCode).toBe(0);
-        answers.push(linesOf(stdout));
+        outputs.push(linesOf(stdout));
         errors.push(linesOf(stderr));
       }
-      expect(answers[1]).toEqual(answers[0]);
+      expect(outputs[1]).toEqual(outputs[0]);
       // Our shell words its quota errors differently.
-      const isSaidAlike = (line: string): boolean => !line.includes(' quota');
-      expect(errors[1]?.filter(isSaidAlike)).toEqual(errors[0]?.filter(isSaidAlike));
+      const hasSameWording = (line: string): boolean => !line.includes(' quota');
+      expect(errors[1]?.filter(hasSameWording)).toEqual(errors[0]?.filter(hasSameWording));
       proves(
         'CI-01',
         'CI-04',
@@ -126,6 +126,8 @@ describeWithPeers([peers.zkCli], "Apache's shell and ours", () => {
 /** Splits output into lines, drops connection messages, and masks timestamps. */
 const linesOf = (text: string): string[] =>
   text.split('\n').flatMap((line) => {
-    const isNoAnswer = /^(|Connecting to .*|WATCHER::|WatchedEvent .*|Welcome to .*|JLine support .*)$/.test(line);
-    return isNoAnswer ? [] : [line.replace(/^([cm]time = ).*(\d{4})$/, '$1… $2')];
+    const isConnectionMessage = /^(|Connecting to .*|WATCHER::|WatchedEvent .*|Welcome to .*|JLine support .*)$/.test(
+      line,
+    );
+    return isConnectionMessage ? [] : [line.replace(/^([cm]time = ).*(\d{4})$/, '$1… $2')];
   });

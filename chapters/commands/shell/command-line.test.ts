@@ -37,8 +37,8 @@ test('ACL entries may have colons in the ID, and invalid entries are rejected', 
     { perms: 16, id: { scheme: 'ip', id: '::1' } },
   ]);
   expect(formatPerms(31)).toBe('cdrwa');
-  for (const wrong of ['anyone', 'world:r', 'world:anyone:rx', 'world:anyone:r,x']) {
-    expect(() => parseAcl(wrong)).toThrow('Invalid ACL entry');
+  for (const invalid of ['anyone', 'world:r', 'world:anyone:rx', 'world:anyone:r,x']) {
+    expect(() => parseAcl(invalid)).toThrow('Invalid ACL entry');
   }
 });
 

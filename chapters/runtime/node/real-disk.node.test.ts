@@ -9,45 +9,45 @@ import { isLinux } from '#testing/harness/platform.node.js';
 import { thrownBy } from '#testing/harness/thrown-by.js';
 
 const disk = new RealDisk();
-let folder: string;
+let dir: string;
 
 beforeEach(() => {
-  folder = fs.mkdtempSync(join(os.tmpdir(), 'zoowalk-disk-'));
+  dir = fs.mkdtempSync(join(os.tmpdir(), 'zoowalk-disk-'));
 });
 
 afterEach(() => {
   vi.restoreAllMocks();
-  fs.rmSync(folder, { recursive: true });
+  fs.rmSync(dir, { recursive: true });
 });
 
 const errorOf = (run: () => unknown): DiskError => thrownBy(DiskError, run);
 
 describe('directory operations', () => {
   test('creates directories with their parents, and lists entries in sorted order', () => {
-    disk.makeDirectories(join(folder, 'a/b'));
-    disk.makeDirectories(join(folder, 'a/b'));
-    for (const name of ['z', 'log.10', 'log.2', 'B']) disk.open(join(folder, 'a/b', name), 'create').close();
-    expect(disk.list(join(folder, 'a/b'))).toEqual(['B', 'log.10', 'log.2', 'z']);
-    disk.syncDirectory(join(folder, 'a/b'));
+    disk.makeDirectories(join(dir, 'a/b'));
+    disk.makeDirectories(join(dir, 'a/b'));
+    for (const name of ['z', 'log.10', 'log.2', 'B']) disk.open(join(dir, 'a/b', name), 'create').close();
+    expect(disk.list(join(dir, 'a/b'))).toEqual(['B', 'log.10', 'log.2', 'z']);
+    disk.syncDirectory(join(dir, 'a/b'));
   });
 
   test('renames and removes a file', () => {
-    disk.open(join(folder, 'one'), 'create').close();
-    disk.rename(join(folder, 'one'), join(folder, 'two'));
-    expect([disk.exists(join(folder, 'one')), disk.exists(join(folder, 'two'))]).toEqual([false, true]);
-    disk.remove(join(folder, 'two'));
-    expect(disk.list(folder)).toEqual([]);
+    disk.open(join(dir, 'one'), 'create').close();
+    disk.rename(join(dir, 'one'), join(dir, 'two'));
+    expect([disk.exists(join(dir, 'one')), disk.exists(join(dir, 'two'))]).toEqual([false, true]);
+    disk.remove(join(dir, 'two'));
+    expect(disk.list(dir)).toEqual([]);
   });
 
   test('exists returns false for a path that goes through a file', () => {
-    disk.open(join(folder, 'file'), 'create').close();
-    expect(disk.exists(join(folder, 'file/below'))).toBe(false);
+    disk.open(join(dir, 'file'), 'create').close();
+    expect(disk.exists(join(dir, 'file/below'))).toBe(false);
   });
 });
 
 describe('file contents', () => {
   test('reads back what was written at each position', async () => {
-    const file = disk.open(join(folder, 'file'), 'create');
+    const file = disk.open(join(dir, 'file'), 'create');
     file.writeNow(Buffer.from('hello'), 0);
     await file.write(Buffer.from('world'), 6);
     await file.write(Buffer.alloc(0), 100);
@@ -59,16 +59,16 @@ describe('file contents', () => {
     expect(into.subarray(0, 8).toString('latin1')).toBe('lo\0world');
     expect(file.read(into, 11)).toBe(0);
     file.close();
-    expect(disk.readFile(join(folder, 'file')).toString('latin1')).toBe('hello\0world');
+    expect(disk.readFile(join(dir, 'file')).toString('latin1')).toBe('hello\0world');
   });
 
   test('mode `create` truncates a file, `write` preserves it, and `read` rejects writes', () => {
-    const path = join(folder, 'file');
+    const path = join(dir, 'file');
     fs.writeFileSync(path, 'abc');
-    const kept = disk.open(path, 'write');
-    kept.writeNow(Buffer.from('X'), 1);
-    kept.truncate(2);
-    kept.close();
+    const writable = disk.open(path, 'write');
+    writable.writeNow(Buffer.from('X'), 1);
+    writable.truncate(2);
+    writable.close();
     expect(fs.readFileSync(path, 'utf8')).toBe('aX');
     const readOnly = disk.open(path, 'read');
     expect(errorOf(() => readOnly.writeNow(Buffer.from('Y'), 0)).code).toBe('EBADF');
@@ -101,18 +101,18 @@ describe('file contents', () => {
       sizes.push(Math.min(3, bytes.length - from));
       write(fd, bytes, from, Math.min(3, bytes.length - from), at, done);
     }) as typeof fs.write);
-    const file = disk.open(join(folder, 'file'), 'create');
+    const file = disk.open(join(dir, 'file'), 'create');
     file.writeNow(Buffer.from('abcde'), 0);
     await file.write(Buffer.from('fghij'), 5);
     file.close();
     expect(sizes).toEqual([2, 2, 1, 3, 2]);
-    expect(fs.readFileSync(join(folder, 'file'), 'utf8')).toBe('abcdefghij');
+    expect(fs.readFileSync(join(dir, 'file'), 'utf8')).toBe('abcdefghij');
   });
 });
 
 test('closing a file waits for an in-flight write and fsync', async () => {
   const closed = vi.spyOn(fs, 'closeSync');
-  const path = join(folder, 'file');
+  const path = join(dir, 'file');
   const file = disk.open(path, 'create');
   const work = [file.write(Buffer.from('late'), 0), file.sync()];
   file.close();
@@ -124,7 +124,7 @@ test('closing a file waits for an in-flight write and fsync', async () => {
 
 describe('errors', () => {
   test("name the operation, the path and the operating system's message", () => {
-    const missing = join(folder, 'missing');
+    const missing = join(dir, 'missing');
     const failures = {
       open: () => disk.open(missing, 'read'),
       'open ': () => disk.open(missing, 'write'),
@@ -138,16 +138,16 @@ describe('errors', () => {
       expect([error.code, error.path]).toEqual(['ENOENT', missing]);
       expect(error.message).toBe(`cannot ${action.trim()} ${missing}: no such file or directory (ENOENT)`);
     }
-    const rename = errorOf(() => disk.rename(missing, join(folder, 'other')));
-    expect(rename.message).toContain(`cannot rename ${missing} to ${join(folder, 'other')}: no such file`);
+    const rename = errorOf(() => disk.rename(missing, join(dir, 'other')));
+    expect(rename.message).toContain(`cannot rename ${missing} to ${join(dir, 'other')}: no such file`);
   });
 
   test('are rejections for asynchronous calls', async () => {
-    const file = disk.open(join(folder, 'file'), 'create');
+    const file = disk.open(join(dir, 'file'), 'create');
     file.close();
     file.close();
     for (const promise of [file.write(Buffer.from('x'), 0), file.sync()]) {
-      await expect(promise).rejects.toMatchObject({ name: 'DiskError', code: 'EBADF', path: join(folder, 'file') });
+      await expect(promise).rejects.toMatchObject({ name: 'DiskError', code: 'EBADF', path: join(dir, 'file') });
     }
   });
 

@@ -7,7 +7,7 @@ import { RealLog } from '#runtime/node/real-log.node.js';
 import { RealNetwork } from '#runtime/node/real-network.node.js';
 import { isLinux } from '#testing/harness/platform.node.js';
 
-type Tell = (error: Error | null, found: readonly { address: string; family: number }[]) => void;
+type LookupCallback = (error: Error | null, addresses: readonly { address: string; family: number }[]) => void;
 
 const entries: string[] = [];
 const network = new RealNetwork(new RealLog({ write: (entry) => entries.push(entry) }));
@@ -28,21 +28,21 @@ class Recorder implements ConnectionHandler {
   readonly events: string[] = [];
   readonly chunks: Buffer[] = [];
   error: Error | null = null;
-  private waiting: { holds: () => boolean; resolve: () => void }[] = [];
+  private waiting: { condition: () => boolean; resolve: () => void }[] = [];
 
   opened(): void {
-    this.note('opened');
+    this.record('opened');
   }
   data(chunk: Buffer): void {
     this.chunks.push(Buffer.from(chunk));
-    this.note('data');
+    this.record('data');
   }
   drained(): void {
-    this.note('drained');
+    this.record('drained');
   }
   closed(error: Error | null): void {
     this.error = error;
-    this.note('closed');
+    this.record('closed');
   }
   get text(): string {
     return Buffer.concat(this.chunks).toString();
@@ -50,17 +50,17 @@ class Recorder implements ConnectionHandler {
   get receivedBytes(): number {
     return this.chunks.reduce((sum, chunk) => sum + chunk.length, 0);
   }
-  until(holds: () => boolean): Promise<void> {
-    if (holds()) return Promise.resolve();
-    return new Promise((resolve) => this.waiting.push({ holds, resolve }));
+  until(condition: () => boolean): Promise<void> {
+    if (condition()) return Promise.resolve();
+    return new Promise((resolve) => this.waiting.push({ condition, resolve }));
   }
-  has(event: string): Promise<void> {
+  waitFor(event: string): Promise<void> {
     return this.until(() => this.events.includes(event));
   }
-  private note(event: string): void {
+  private record(event: string): void {
     this.events.push(event);
-    this.waiting = this.waiting.filter(({ holds, resolve }) => {
-      if (!holds()) return true;
+    this.waiting = this.waiting.filter(({ condition, resolve }) => {
+      if (!condition()) return true;
       resolve();
       return false;
     });
@@ -68,40 +68,45 @@ class Recorder implements ConnectionHandler {
 }
 
 /** Returns both ends of an established connection. */
-async function pair(): Promise<{ client: Connection; atClient: Recorder; server: Connection; atServer: Recorder }> {
-  const atClient = new Recorder();
-  const atServer = new Recorder();
+async function pair(): Promise<{
+  client: Connection;
+  clientHandler: Recorder;
+  server: Connection;
+  serverHandler: Recorder;
+}> {
+  const clientHandler = new Recorder();
+  const serverHandler = new Recorder();
   const accepted: Connection[] = [];
   const listener = await listen((connection) => {
-    connection.setHandler(atServer);
+    connection.setHandler(serverHandler);
     accepted.push(connection);
-    atServer.opened();
+    serverHandler.opened();
   });
-  const client = network.connect(listener.address, atClient);
-  expect(atClient.events).toEqual([]);
-  await Promise.all([atClient.has('opened'), atServer.has('opened')]);
-  return { client, atClient, server: accepted[0] as Connection, atServer };
+  const client = network.connect(listener.address, clientHandler);
+  expect(clientHandler.events).toEqual([]);
+  await Promise.all([clientHandler.waitFor('opened'), serverHandler.waitFor('opened')]);
+  return { client, clientHandler, server: accepted[0] as Connection, serverHandler };
 }
 
 /**
  * Mocks host name lookups until the test ends. IP addresses, which Node also looks up when it listens, pass through.
  */
-function mockLookup(answer: (tell: Tell) => void): void {
+function mockLookup(respond: (callback: LookupCallback) => void): void {
   const { lookup } = callbackDns;
   const mock = vi
     .spyOn(callbackDns, 'lookup')
-    .mockImplementation(((host: string, ...rest: [unknown, Tell]) =>
-      net.isIP(host) ? Reflect.apply(lookup, callbackDns, [host, ...rest]) : answer(rest[1])) as never);
+    .mockImplementation(((host: string, ...rest: [unknown, LookupCallback]) =>
+      net.isIP(host) ? Reflect.apply(lookup, callbackDns, [host, ...rest]) : respond(rest[1])) as never);
   onTestFinished(() => mock.mockRestore());
 }
 
 test('binds the IPv4 address of a dual-stack name, as Java does', async () => {
   // As on a machine whose /etc/hosts lists ::1 before 127.0.0.1 for localhost.
-  const found = [
+  const addresses = [
     { address: '::1', family: 6 },
     { address: '127.0.0.1', family: 4 },
   ];
-  mockLookup((tell) => tell(null, found));
+  mockLookup((callback) => callback(null, addresses));
   const { address } = await listen((connection) => connection.destroy(), 'localhost');
   expect(address.host).toBe('127.0.0.1');
 });
@@ -110,10 +115,14 @@ test.skipIf(!isLinux)(
   'looks a name up on every attempt, and eventually connects to each of its addresses',
   async () => {
     let lookups = 0;
-    const found = ['127.0.0.1', '127.0.0.2', '127.0.0.3'].map((address) => ({ address, family: 4 }));
-    const lookup = vi.spyOn(callbackDns, 'lookup').mockImplementation(((_: string, __: unknown, tell: Tell) => {
+    const addresses = ['127.0.0.1', '127.0.0.2', '127.0.0.3'].map((address) => ({ address, family: 4 }));
+    const lookup = vi.spyOn(callbackDns, 'lookup').mockImplementation(((
+      _: string,
+      __: unknown,
+      callback: LookupCallback,
+    ) => {
       lookups++;
-      tell(null, [...found, { address: '::1', family: 6 }]);
+      callback(null, [...addresses, { address: '::1', family: 6 }]);
     }) as never);
     onTestFinished(() => lookup.mockRestore());
     const reached = new Set<string>();
@@ -122,48 +131,51 @@ test.skipIf(!isLinux)(
       connection.destroy();
     }, '');
     let attempts = 0;
-    while (reached.size < found.length) {
+    while (reached.size < addresses.length) {
       attempts++;
       const recorder = new Recorder();
       network.connect({ host: 'three.test', port: listener.address.port }, recorder);
-      await recorder.has('closed');
+      await recorder.waitFor('closed');
     }
-    expect([...reached].sort()).toEqual(found.map(({ address }) => address));
+    expect([...reached].sort()).toEqual(addresses.map(({ address }) => address));
     expect(lookups).toBe(attempts);
   },
 );
 
 test('a name that has been resolved once can be listened on and connected to while DNS fails or hangs', async () => {
-  let answer = (tell: Tell): void => tell(null, [{ address: '127.0.0.1', family: 4 }]);
-  mockLookup((tell) => answer(tell));
+  let respond = (callback: LookupCallback): void => callback(null, [{ address: '127.0.0.1', family: 4 }]);
+  mockLookup((callback) => respond(callback));
   await listen(() => {}, 'zoo1.test');
-  const hanging: Tell[] = [];
+  const hanging: LookupCallback[] = [];
   onTestFinished(() => hanging.pop()?.(new Error('timed out'), []));
-  for (answer of [(tell: Tell) => tell(new Error('no resolver'), []), (tell: Tell) => void hanging.push(tell)]) {
+  for (respond of [
+    (callback: LookupCallback) => callback(new Error('no resolver'), []),
+    (callback: LookupCallback) => void hanging.push(callback),
+  ]) {
     const { address } = await listen((connection) => connection.destroy(), 'zoo1.test');
     const recorder = new Recorder();
     network.connect({ host: 'zoo1.test', port: address.port }, recorder);
-    await recorder.has('closed');
+    await recorder.waitFor('closed');
     expect(recorder.events).toEqual(['opened', 'closed']);
   }
   expect(hanging).toHaveLength(1);
 });
 
 test('aborts an attempt on a last known address when a slow lookup shows that the host has moved', async () => {
-  const answers: Tell[] = [];
-  mockLookup((tell) => {
-    if (answers.push(tell) === 1) tell(null, [{ address: '127.0.0.1', family: 4 }]);
+  const callbacks: LookupCallback[] = [];
+  mockLookup((callback) => {
+    if (callbacks.push(callback) === 1) callback(null, [{ address: '127.0.0.1', family: 4 }]);
   });
   const { address } = await listen((connection) => connection.destroy(), 'moved.test');
   class SlowNetwork extends RealNetwork {
     // DNS answers after the socket has been given the old address, and before its handshake is complete.
     protected override dial(target: net.TcpNetConnectOpts): net.Socket {
-      return super.dial(target).once('lookup', () => answers[1]?.(null, [{ address: '127.0.0.2', family: 4 }]));
+      return super.dial(target).once('lookup', () => callbacks[1]?.(null, [{ address: '127.0.0.2', family: 4 }]));
     }
   }
   const recorder = new Recorder();
   new SlowNetwork(new RealLog({ write: () => {} })).connect({ host: 'moved.test', port: address.port }, recorder);
-  await recorder.has('closed');
+  await recorder.waitFor('closed');
   expect(recorder.error).toMatchObject({ code: 'EHOSTMOVED' });
 });
 
@@ -174,16 +186,16 @@ test('listening on an unknown host name fails', async () => {
 
 describe('a connection', () => {
   test('carries data in both directions, and reports the close last and exactly once on each side', async () => {
-    const { client, atClient, server, atServer } = await pair();
+    const { client, clientHandler, server, serverHandler } = await pair();
     expect(client.write(Buffer.from('ping'))).toBe(true);
-    await atServer.until(() => atServer.text === 'ping');
+    await serverHandler.until(() => serverHandler.text === 'ping');
     server.write(Buffer.from('pong'));
-    await atClient.until(() => atClient.text === 'pong');
+    await clientHandler.until(() => clientHandler.text === 'pong');
     client.end();
-    await Promise.all([atClient.has('closed'), atServer.has('closed')]);
-    expect(atClient.events).toEqual(['opened', 'data', 'closed']);
-    expect(atServer.events).toEqual(['opened', 'data', 'closed']);
-    expect([atClient.error, atServer.error]).toEqual([null, null]);
+    await Promise.all([clientHandler.waitFor('closed'), serverHandler.waitFor('closed')]);
+    expect(clientHandler.events).toEqual(['opened', 'data', 'closed']);
+    expect(serverHandler.events).toEqual(['opened', 'data', 'closed']);
+    expect([clientHandler.error, serverHandler.error]).toEqual([null, null]);
   });
 
   test('reports its local and remote addresses', async () => {
@@ -197,33 +209,33 @@ describe('a connection', () => {
   });
 
   test('`end` flushes pending writes of any size', async () => {
-    const { client, server, atServer, atClient } = await pair();
+    const { client, server, serverHandler, clientHandler } = await pair();
     server.pause();
     const bytes = Buffer.alloc(8 << 20, 7);
     expect(client.write(bytes)).toBe(false);
     client.end();
     expect(client.write(Buffer.from('too late'))).toBe(true);
     server.resume();
-    await Promise.all([atServer.has('closed'), atClient.has('closed')]);
-    expect(atServer.receivedBytes).toBe(bytes.length);
-    expect([atClient.error, atServer.error]).toEqual([null, null]);
+    await Promise.all([serverHandler.waitFor('closed'), clientHandler.waitFor('closed')]);
+    expect(serverHandler.receivedBytes).toBe(bytes.length);
+    expect([clientHandler.error, serverHandler.error]).toEqual([null, null]);
   });
 
   test('`destroy` closes immediately, and only `closed` is called afterward', async () => {
-    const { client, atClient, server, atServer } = await pair();
+    const { client, clientHandler, server, serverHandler } = await pair();
     server.write(Buffer.from('on its way'));
     client.destroy();
     client.destroy();
     expect(client.write(Buffer.from('gone'))).toBe(true);
     expect(client.unsentBytes).toBe(0);
-    expect(atClient.events).toEqual(['opened']);
-    await Promise.all([atClient.has('closed'), atServer.has('closed')]);
-    expect(atClient.events).toEqual(['opened', 'closed']);
-    expect(atClient.error).toBeNull();
+    expect(clientHandler.events).toEqual(['opened']);
+    await Promise.all([clientHandler.waitFor('closed'), serverHandler.waitFor('closed')]);
+    expect(clientHandler.events).toEqual(['opened', 'closed']);
+    expect(clientHandler.error).toBeNull();
   });
 
   test('buffers writes while the peer does not read, and reports when they have drained', async () => {
-    const { client, atClient, server, atServer } = await pair();
+    const { client, clientHandler, server, serverHandler } = await pair();
     server.pause();
     const bytes = Buffer.alloc(8 << 20, 1);
     expect(client.write(bytes)).toBe(false);
@@ -231,49 +243,49 @@ describe('a connection', () => {
     expect(client.write(Buffer.from('x'))).toBe(false);
     expect(client.unsentBytes).toBe(bytes.length + 1);
     server.resume();
-    await atClient.has('drained');
+    await clientHandler.waitFor('drained');
     expect(client.unsentBytes).toBe(0);
-    await atServer.until(() => atServer.receivedBytes === bytes.length + 1);
+    await serverHandler.until(() => serverHandler.receivedBytes === bytes.length + 1);
     expect(client.write(Buffer.from('y'))).toBe(true);
-    await atServer.until(() => atServer.receivedBytes === bytes.length + 2);
-    expect(atClient.events).toEqual(['opened', 'drained']);
+    await serverHandler.until(() => serverHandler.receivedBytes === bytes.length + 2);
+    expect(clientHandler.events).toEqual(['opened', 'drained']);
     client.destroy();
   });
 
   test('lets the caller reuse a buffer after `write` returns true', async () => {
-    const { client, atServer } = await pair();
+    const { client, serverHandler } = await pair();
     const memory = Buffer.alloc(1);
     for (let i = 0; i < 100; i++) {
       memory[0] = i;
       expect(client.write(memory)).toBe(true);
     }
-    await atServer.until(() => atServer.receivedBytes === 100);
-    expect([...Buffer.concat(atServer.chunks)]).toEqual(Array.from({ length: 100 }, (_, i) => i));
+    await serverHandler.until(() => serverHandler.receivedBytes === 100);
+    expect([...Buffer.concat(serverHandler.chunks)]).toEqual(Array.from({ length: 100 }, (_, i) => i));
     client.destroy();
   });
 
   test('closes with an error when the peer resets it', async () => {
-    const atServer = new Recorder();
-    const listener = await listen((connection) => connection.setHandler(atServer));
+    const serverHandler = new Recorder();
+    const listener = await listen((connection) => connection.setHandler(serverHandler));
     const socket = net.connect(listener.address.port, '127.0.0.1');
     socket.write('x');
-    await atServer.has('data');
+    await serverHandler.waitFor('data');
     socket.resetAndDestroy();
-    await atServer.has('closed');
-    expect(atServer.error).toBeInstanceOf(NetworkError);
-    expect(atServer.error).toMatchObject({ code: 'ECONNRESET' });
-    expect(atServer.error?.message).toMatch(/^lost the connection to 127\.0\.0\.1:\d+: connection reset by peer/);
+    await serverHandler.waitFor('closed');
+    expect(serverHandler.error).toBeInstanceOf(NetworkError);
+    expect(serverHandler.error).toMatchObject({ code: 'ECONNRESET' });
+    expect(serverHandler.error?.message).toMatch(/^lost the connection to 127\.0\.0\.1:\d+: connection reset by peer/);
   });
 
   test('replies to a peer that has half-closed, then closes', async () => {
-    const atServer = new Recorder();
+    const serverHandler = new Recorder();
     const listener = await listen((connection) => {
       connection.setHandler({
         data: (chunk) => {
-          atServer.data(chunk);
+          serverHandler.data(chunk);
           connection.write(Buffer.from('answer'));
         },
-        closed: (error) => atServer.closed(error),
+        closed: (error) => serverHandler.closed(error),
       });
     });
     const socket = net.connect({ port: listener.address.port, host: '127.0.0.1', allowHalfOpen: true });
@@ -281,16 +293,16 @@ describe('a connection', () => {
     const chunks: Buffer[] = [];
     for await (const chunk of socket) chunks.push(chunk as Buffer);
     expect(Buffer.concat(chunks).toString()).toBe('answer');
-    await atServer.has('closed');
-    expect(atServer.error).toBeNull();
+    await serverHandler.waitFor('closed');
+    expect(serverHandler.error).toBeNull();
   });
 });
 
 test('an ended connection waits for the peer to close, up to the linger timeout', async () => {
   const timeouts = vi.spyOn(globalThis, 'setTimeout');
-  const atServer = new Recorder();
+  const serverHandler = new Recorder();
   const listener = await listen((connection) => {
-    connection.setHandler(atServer);
+    connection.setHandler(serverHandler);
     connection.end();
     connection.pause();
   });
@@ -299,11 +311,11 @@ test('an ended connection waits for the peer to close, up to the linger timeout'
   socket.write('not handed on');
   const lingering = (): (() => void) | undefined => timeouts.mock.calls.find(([, delayMs]) => delayMs === 2000)?.[0];
   while (lingering() === undefined) await new Promise((resolve) => setImmediate(resolve));
-  expect(atServer.events).toEqual([]);
+  expect(serverHandler.events).toEqual([]);
   lingering()?.();
   timeouts.mockRestore();
-  await atServer.has('closed');
-  expect([atServer.events, atServer.error]).toEqual([['closed'], null]);
+  await serverHandler.waitFor('closed');
+  expect([serverHandler.events, serverHandler.error]).toEqual([['closed'], null]);
   socket.destroy();
 });
 
@@ -315,7 +327,7 @@ describe('connecting', () => {
     const connection = network.connect(listener.address, recorder);
     expect(connection.remote).toEqual(listener.address);
     expect(recorder.events).toEqual([]);
-    await recorder.has('closed');
+    await recorder.waitFor('closed');
     expect(recorder.events).toEqual(['closed']);
     expect(recorder.error).toMatchObject({ name: 'NetworkError', code: 'ECONNREFUSED' });
     expect(recorder.error?.message).toMatch(
@@ -327,35 +339,35 @@ describe('connecting', () => {
     const recorder = new Recorder();
     network.connect({ host: '127.0.0.1', port: 70_000 }, recorder);
     expect(recorder.events).toEqual([]);
-    await recorder.has('closed');
+    await recorder.waitFor('closed');
     expect(recorder.error).toMatchObject({ code: 'ERR_SOCKET_BAD_PORT' });
   });
 
   test('does not call `opened` if the connection has already been ended', async () => {
-    const atServer = new Recorder();
-    const atClient = new Recorder();
-    const listener = await listen((connection) => connection.setHandler(atServer));
-    network.connect(listener.address, atClient).end();
-    await Promise.all([atClient.has('closed'), atServer.has('closed')]);
-    expect([atClient.events, atServer.events]).toEqual([['closed'], ['closed']]);
-    expect([atClient.error, atServer.error]).toEqual([null, null]);
+    const serverHandler = new Recorder();
+    const clientHandler = new Recorder();
+    const listener = await listen((connection) => connection.setHandler(serverHandler));
+    network.connect(listener.address, clientHandler).end();
+    await Promise.all([clientHandler.waitFor('closed'), serverHandler.waitFor('closed')]);
+    expect([clientHandler.events, serverHandler.events]).toEqual([['closed'], ['closed']]);
+    expect([clientHandler.error, serverHandler.error]).toEqual([null, null]);
   });
 
   test('can be aborted before the connection is established', async () => {
     const listener = await listen((connection) => connection.setHandler(new Recorder()));
     const recorder = new Recorder();
     network.connect(listener.address, recorder).destroy();
-    await recorder.has('closed');
+    await recorder.waitFor('closed');
     expect(recorder.events).toEqual(['closed']);
     expect(recorder.error).toBeNull();
   });
 
   test('buffers writes until the connection is established', async () => {
-    const atServer = new Recorder();
-    const listener = await listen((connection) => connection.setHandler(atServer));
+    const serverHandler = new Recorder();
+    const listener = await listen((connection) => connection.setHandler(serverHandler));
     const connection = network.connect(listener.address, new Recorder());
     expect(connection.write(Buffer.from('early'))).toBe(false);
-    await atServer.until(() => atServer.text === 'early');
+    await serverHandler.until(() => serverHandler.text === 'early');
     connection.destroy();
   });
 });
@@ -363,21 +375,21 @@ describe('connecting', () => {
 describe('listening', () => {
   test('on a port that is in use fails with EADDRINUSE', async () => {
     const listener = await listen(() => {});
-    const again = network.listen(listener.address, () => {});
-    await expect(again).rejects.toBeInstanceOf(NetworkError);
-    await expect(again).rejects.toMatchObject({ code: 'EADDRINUSE' });
-    await expect(again).rejects.toThrow(/^cannot listen on 127\.0\.0\.1:\d+: address already in use/);
+    const secondListen = network.listen(listener.address, () => {});
+    await expect(secondListen).rejects.toBeInstanceOf(NetworkError);
+    await expect(secondListen).rejects.toMatchObject({ code: 'EADDRINUSE' });
+    await expect(secondListen).rejects.toThrow(/^cannot listen on 127\.0\.0\.1:\d+: address already in use/);
   });
 
   test('stops without closing established connections, and releases the port', async () => {
-    const { client, server, atClient } = await pair();
+    const { client, server, clientHandler } = await pair();
     const [listener] = listeners;
     await listener?.close();
-    const again = await network.listen(listener?.address ?? { host: '', port: 0 }, () => {});
-    await again.close();
-    await again.close();
+    const secondListen = await network.listen(listener?.address ?? { host: '', port: 0 }, () => {});
+    await secondListen.close();
+    await secondListen.close();
     server.write(Buffer.from('still here'));
-    await atClient.until(() => atClient.text === 'still here');
+    await clientHandler.until(() => clientHandler.text === 'still here');
     client.destroy();
   });
 
@@ -397,7 +409,7 @@ describe('listening', () => {
     for (const host of listener.address.host === '::' ? ['127.0.0.1', '::1'] : ['127.0.0.1']) {
       const recorder = new Recorder();
       network.connect({ host, port: listener.address.port }, recorder);
-      await recorder.has('closed');
+      await recorder.waitFor('closed');
       expect(remotes.pop()).toBe(host);
     }
   });

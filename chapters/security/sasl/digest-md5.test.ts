@@ -22,7 +22,7 @@ const afterChallenge = () => {
   return { server, challenge: server.next(EMPTY) };
 };
 /** The response that the Python library pure-sasl sends for these nonces. */
-const STEP =
+const RESPONSE =
   'qop=auth,realm="zk-sasl-md5",username="bob",nonce="0000002a0000002a0000002a0000002a",' +
   'cnonce="0000002a0000002a0000002a0000002a",nc=00000001,digest-uri="zookeeper/zk-sasl-md5",' +
   'response=fb22e8e968eb0c6e57b88c6e3d831b56';
@@ -30,7 +30,7 @@ const STEP =
 test('the server accepts pure-sasl’s response and replies with the rspauth that it expects', () => {
   const { server } = afterChallenge();
   expect(server.user).toBeNull();
-  expect(String(server.next(Buffer.from(STEP)))).toBe('rspauth=031929028a6035c72f5a76fad09f7089');
+  expect(String(server.next(Buffer.from(RESPONSE)))).toBe('rspauth=031929028a6035c72f5a76fad09f7089');
   expect(server.user).toBe('bob');
 });
 
@@ -48,8 +48,8 @@ test('client and server authenticate each other', () => {
 
 describe('the server rejects', () => {
   const change = (from: string, to: string): string => {
-    expect(STEP).toContain(from);
-    return STEP.replace(from, to);
+    expect(RESPONSE).toContain(from);
+    return RESPONSE.replace(from, to);
   };
   test.each([
     ['an empty token', '', 'the response has a missing or wrong "nonce"'],
@@ -66,18 +66,18 @@ describe('the server rejects', () => {
     ['a wrong digest', change('=fb22', '=fb23'), 'unknown user or wrong password'],
     ['a truncated digest', change('response=fb22', 'response='), 'unknown user or wrong password'],
     ['an unknown user', change('"bob"', '"eve"'), 'unknown user or wrong password'],
-    ['two user names', `${STEP},username="eve"`, 'the SASL token repeats the directive "username"'],
+    ['two user names', `${RESPONSE},username="eve"`, 'the SASL token repeats the directive "username"'],
     ['a token without directives', 'secret', 'malformed DIGEST-MD5 token'],
     ['an unterminated quote', 'username="bob', 'malformed DIGEST-MD5 token'],
     [
       'an oversized token',
-      `${STEP}${','.repeat(MAX_TOKEN_BYTES)}`,
-      `the SASL token has ${STEP.length + MAX_TOKEN_BYTES} bytes; the limit is 4096`,
+      `${RESPONSE}${','.repeat(MAX_TOKEN_BYTES)}`,
+      `the SASL token has ${RESPONSE.length + MAX_TOKEN_BYTES} bytes; the limit is 4096`,
     ],
   ])('%s', (_, step, message) => {
     const { server } = afterChallenge();
     expect(() => server.next(Buffer.from(step))).toThrow(new SaslError(message));
-    expect(() => server.next(Buffer.from(STEP)), 'a failed exchange cannot be retried').toThrow(
+    expect(() => server.next(Buffer.from(RESPONSE)), 'a failed exchange cannot be retried').toThrow(
       'the SASL exchange has already ended',
     );
     expect(server.user).toBeNull();
@@ -105,10 +105,10 @@ describe('the client rejects', () => {
 test('user names and passwords may contain any character', () => {
   const random = new SeededRandom(1);
   const characters = [...'ab "\\,=éя\n€💶'];
-  const anyText = (): string =>
+  const randomString = (): string =>
     Array.from({ length: 1 + random.integer(8) }, () => characters[random.integer(characters.length)]).join('');
   for (let i = 0; i < 200; i++) {
-    const [username, password] = [anyText(), anyText()];
+    const [username, password] = [randomString(), randomString()];
     const server = new DigestMd5Server(CLIENT_SERVICE, (name) => (name === username ? password : null), random);
     const client = new DigestMd5Client(CLIENT_SERVICE, { username, password }, random);
     const proof = server.next(client.next(server.next(EMPTY)) as Buffer);
@@ -120,19 +120,19 @@ test('user names and passwords may contain any character', () => {
 test('a mutated token either fails with a SaslError or authenticates the same user', () => {
   const random = new SeededRandom(2);
   for (let i = 0; i < 600; i++) {
-    const step = Buffer.from(STEP);
+    const step = Buffer.from(RESPONSE);
     for (let changes = random.integer(4); changes >= 0; changes--)
       step[random.integer(step.length)] = random.integer(256);
     const { server, challenge } = afterChallenge();
-    let isRefused = false;
+    let isRejected = false;
     try {
       server.next(step);
     } catch (error) {
       if (!(error instanceof SaslError)) throw error;
-      isRefused = true;
+      isRejected = true;
     }
     // Only harmless mutations pass, such as one in the name of an optional directive.
-    if (!isRefused) expect(server.user).toBe('bob');
+    if (!isRejected) expect(server.user).toBe('bob');
     const client = newClient();
     client.next(challenge);
     expect(() => client.next(step)).toThrow(SaslError);

@@ -218,9 +218,9 @@ const newNonce = (random: Random): string =>
   ).join('');
 
 /** The running time does not depend on where the strings differ. */
-function constantTimeEqual(one: string, other: string): boolean {
-  let difference = one.length ^ other.length;
-  for (let i = 0; i < other.length; i++) difference |= one.charCodeAt(i) ^ other.charCodeAt(i);
+function constantTimeEqual(actual: string, expected: string): boolean {
+  let difference = actual.length ^ expected.length;
+  for (let i = 0; i < expected.length; i++) difference |= actual.charCodeAt(i) ^ expected.charCodeAt(i);
   return difference === 0;
 }
 

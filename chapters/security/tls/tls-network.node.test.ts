@@ -10,13 +10,13 @@ import { SeededRandom } from '#simulator/world/seeded-random.js';
 import { CertificateAuthority } from '#testing/fixtures/certificates.node.js';
 
 const authority = new CertificateAuthority();
-const ofServer = authority.issue('CN=zoo1');
-const ofClient = authority.issue('CN=w1,OU=payout,O=Example');
-const ofStranger = new CertificateAuthority('CN=somebody else').issue('CN=w1,OU=payout,O=Example');
+const serverKeys = authority.issue('CN=zoo1');
+const clientKeys = authority.issue('CN=w1,OU=payout,O=Example');
+const untrustedKeys = new CertificateAuthority('CN=somebody else').issue('CN=w1,OU=payout,O=Example');
 
 const logged: string[] = [];
-const note = (message: string): void => void logged.push(message);
-const log = { info: note, warn: note, error: note };
+const record = (message: string): void => void logged.push(message);
+const log = { info: record, warn: record, error: record };
 const listeners: Listener[] = [];
 
 afterEach(async () => {
@@ -25,14 +25,14 @@ afterEach(async () => {
 });
 
 /** Starts an echo server that prefixes each reply with the subject of the client's certificate. */
-async function listen(rules: Partial<TlsPolicy> = {}, keys = { current: { ...ofServer, ca: authority.cert } }) {
-  const all: TlsPolicy = {
+async function listen(rules: Partial<TlsPolicy> = {}, keys = { current: { ...serverKeys, ca: authority.cert } }) {
+  const defaults: TlsPolicy = {
     clientAuth: 'need',
     verifiesClientHost: false,
     handshakeTimeoutMs: 60_000,
     allowsPlaintext: false,
   };
-  const network = new TlsNetwork(log, { keys, rules: { ...all, ...rules } });
+  const network = new TlsNetwork(log, { keys, rules: { ...defaults, ...rules } });
   const accepted: Connection[] = [];
   const listener = await network.listen({ host: '127.0.0.1', port: 0 }, (connection) => {
     accepted.push(connection);
@@ -47,21 +47,21 @@ async function listen(rules: Partial<TlsPolicy> = {}, keys = { current: { ...ofS
   return { ...listener.address, accepted };
 }
 
-/** Sends `question` over TLS. Resolves with the complete echo, or with the reason why the connection closed. */
-function ask(
+/** Sends `message` over TLS. Resolves with the complete echo, or with the reason why the connection closed. */
+function sendTls(
   port: number,
   options: tls.ConnectionOptions | null,
-  question = 'hello',
+  message = 'hello',
   host = '127.0.0.1',
 ): Promise<string> {
   return new Promise((resolve) => {
-    let answer = '';
+    let reply = '';
     const handler = {
       data: (chunk: Buffer) => {
-        answer += chunk;
-        if (!answer.endsWith(question.slice(-5))) return;
+        reply += chunk;
+        if (!reply.endsWith(message.slice(-5))) return;
         connection.destroy();
-        resolve(answer);
+        resolve(reply);
       },
       closed: (error: Error | null) => resolve(error ? error.message : 'closed'),
     };
@@ -69,14 +69,14 @@ function ask(
       { host, port },
       handler,
     );
-    connection.write(Buffer.from(question));
+    connection.write(Buffer.from(message));
   });
 }
 
-const known = { ...ofClient, ca: authority.cert };
+const trustedClient = { ...clientKeys, ca: authority.cert };
 
-/** Sends `question` in plaintext. Resolves with the first reply, or with `closed`. */
-function askPlainly(port: number, question: string | Buffer): Promise<string> {
+/** Sends `message` in plaintext. Resolves with the first reply, or with `closed`. */
+function sendPlaintext(port: number, message: string | Buffer): Promise<string> {
   return new Promise((resolve) => {
     const socket = net.connect(port, '127.0.0.1');
     socket.on('error', () => {});
@@ -85,20 +85,20 @@ function askPlainly(port: number, question: string | Buffer): Promise<string> {
       socket.destroy();
     });
     socket.once('close', () => resolve('closed'));
-    socket.end(question);
+    socket.end(message);
   });
 }
 
 describe('a TLS client', () => {
   test('is identified by the subject of its certificate', async () => {
     const { port } = await listen();
-    expect(await ask(port, known)).toBe('CN=w1,OU=payout,O=Example: hello');
+    expect(await sendTls(port, trustedClient)).toBe('CN=w1,OU=payout,O=Example: hello');
   });
 
   test('cannot renegotiate, which would bypass the certificate check', async () => {
     const { port } = await listen();
     const outcome = await new Promise((resolve) => {
-      const socket = tls.connect({ port, host: '127.0.0.1', ...known, maxVersion: 'TLSv1.2' }, () => {
+      const socket = tls.connect({ port, host: '127.0.0.1', ...trustedClient, maxVersion: 'TLSv1.2' }, () => {
         socket.renegotiate({}, (error) => socket.destroy(error ?? new Error('the server allowed renegotiation')));
       });
       socket.once('error', resolve).resume();
@@ -108,83 +108,85 @@ describe('a TLS client', () => {
 
   test('can send and receive a message that spans many TLS records', async () => {
     const { port } = await listen({ clientAuth: 'none' });
-    const much = `${'x'.repeat(300_000)}, and no more`;
-    expect((await ask(port, known, much)).replaceAll('nobody: ', '')).toBe(much);
+    const largeMessage = `${'x'.repeat(300_000)}, and no more`;
+    expect((await sendTls(port, trustedClient, largeMessage)).replaceAll('nobody: ', '')).toBe(largeMessage);
   });
 
   test.each([
     ['need', 'no certificate', {}, false],
-    ['need', 'an untrusted certificate', ofStranger, false],
+    ['need', 'an untrusted certificate', untrustedKeys, false],
     ['want', 'no certificate', {}, true],
-    ['want', 'an untrusted certificate', ofStranger, false],
+    ['want', 'an untrusted certificate', untrustedKeys, false],
     ['none', 'no certificate', {}, true],
-    ['none', 'an untrusted certificate', ofStranger, true],
+    ['none', 'an untrusted certificate', untrustedKeys, true],
   ] as const)(
     'is accepted or rejected according to clientAuth=%s when it has %s',
-    async (clientAuth, _who, own, isLetIn) => {
+    async (clientAuth, _description, credentials, isAccepted) => {
       const { port, accepted } = await listen({ clientAuth });
-      const answer = await ask(port, { ...own, ca: authority.cert });
-      expect([answer === 'nobody: hello', accepted.length]).toEqual([isLetIn, isLetIn ? 1 : 0]);
-      if (!isLetIn) expect(logged.join()).toContain('rejected the TLS connection from');
+      const reply = await sendTls(port, { ...credentials, ca: authority.cert });
+      expect([reply === 'nobody: hello', accepted.length]).toEqual([isAccepted, isAccepted ? 1 : 0]);
+      if (!isAccepted) expect(logged.join()).toContain('rejected the TLS connection from');
     },
   );
 
   test('is rejected if its certificate has expired or does not match its source address', async () => {
     const { port } = await listen({ verifiesClientHost: true });
-    expect(await ask(port, known)).toContain('hello');
-    for (const own of [
+    expect(await sendTls(port, trustedClient)).toContain('hello');
+    for (const credentials of [
       authority.issue('CN=w1', { isExpired: true }),
       authority.issue('CN=w1', { hosts: ['10.0.0.1'] }),
     ]) {
-      expect(await ask(port, { ...own, ca: authority.cert })).not.toContain('hello');
+      expect(await sendTls(port, { ...credentials, ca: authority.cert })).not.toContain('hello');
     }
   });
 
   test('rejects a server certificate from an unknown authority or for another host', async () => {
     const { port } = await listen({ clientAuth: 'none' });
-    expect(await ask(port, {})).toMatch(
+    expect(await sendTls(port, {})).toMatch(
       /^cannot connect to 127\.0\.0\.1:\d+: the peer's certificate is not signed by a trusted CA/,
     );
     const other = { current: { ...authority.issue('CN=zoo2', { hosts: ['zoo2'] }), ca: authority.cert } };
     const { port: otherPort } = await listen({ clientAuth: 'none' }, other);
-    expect(await ask(otherPort, known, 'hello', 'localhost')).toContain('certificate does not match the host name');
+    expect(await sendTls(otherPort, trustedClient, 'hello', 'localhost')).toContain(
+      'certificate does not match the host name',
+    );
   });
 
   test('gets a helpful error from a port without TLS', async () => {
     const plain = net.createServer((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n')).listen(0, '127.0.0.1');
     await new Promise((resolve) => plain.once('listening', resolve));
-    expect(await ask((plain.address() as net.AddressInfo).port, known)).toContain(
+    expect(await sendTls((plain.address() as net.AddressInfo).port, trustedClient)).toContain(
       'TLS handshake failed; check that the server uses TLS on this port',
     );
     plain.close();
   });
 
   test('sees a reloaded server certificate on its next connection', async () => {
-    const keys = { current: { ...ofServer, ca: authority.cert } };
+    const keys = { current: { ...serverKeys, ca: authority.cert } };
     const { port } = await listen({ clientAuth: 'none' }, keys);
-    const nameThere = (): Promise<string> =>
+    const serverName = (): Promise<string> =>
       new Promise((resolve) => {
         const socket = tls.connect({ port, host: '127.0.0.1', ca: authority.cert }, () => {
           resolve(String(socket.getPeerCertificate().subject.CN));
           socket.destroy();
         });
       });
-    expect(await nameThere()).toBe('zoo1');
+    expect(await serverName()).toBe('zoo1');
     keys.current = { ...authority.issue('CN=zoo1 next year'), ca: authority.cert };
-    expect(await nameThere()).toBe('zoo1 next year');
+    expect(await serverName()).toBe('zoo1 next year');
   });
 });
 
 describe('port unification', () => {
   test('accepts both TLS and plaintext', async () => {
     const { port } = await listen({ allowsPlaintext: true });
-    expect(await askPlainly(port, 'hello')).toBe('nobody: hello');
-    expect(await ask(port, known)).toBe('CN=w1,OU=payout,O=Example: hello');
+    expect(await sendPlaintext(port, 'hello')).toBe('nobody: hello');
+    expect(await sendTls(port, trustedClient)).toBe('CN=w1,OU=payout,O=Example: hello');
   });
 
   test('rejects plaintext when it is disabled', async () => {
     const { port, accepted } = await listen();
-    expect(await askPlainly(port, 'hello')).toBe('closed');
+    expect(await sendPlaintext(port, 'hello')).toBe('closed');
     expect(accepted).toEqual([]);
   });
 });
@@ -200,10 +202,10 @@ describe('an unauthenticated connection', () => {
     const { port } = await listen();
     const first = net.connect(port, '127.0.0.1').resume();
     await new Promise((resolve) => first.once('connect', resolve));
-    const gone = new Promise((resolve) => first.once('close', resolve));
+    const firstClosed = new Promise((resolve) => first.once('close', resolve));
     const others = Array.from({ length: 256 }, () => net.connect(port, '127.0.0.1').on('error', () => {}));
-    await gone;
-    expect(await ask(port, known)).toContain('hello');
+    await firstClosed;
+    expect(await sendTls(port, trustedClient)).toContain('hello');
     for (const socket of others) socket.destroy();
   });
 
@@ -211,23 +213,23 @@ describe('an unauthenticated connection', () => {
     const { port } = await listen({ maxHandshakes: 2 });
     const first = [net.connect(port, '127.0.0.1'), net.connect(port, '127.0.0.1')];
     await Promise.all(first.map((socket) => new Promise((resolve) => socket.once('connect', resolve))));
-    await expect(ask(port, known)).resolves.not.toContain('hello');
+    await expect(sendTls(port, trustedClient)).resolves.not.toContain('hello');
     expect(logged).toEqual([expect.stringContaining('too many pending handshakes (the limit is 2)')]);
     expect(first.map(({ closed }) => closed)).toEqual([false, false]);
-    const gone = new Promise((resolve) => first[0]?.once('close', resolve));
+    const firstClosed = new Promise((resolve) => first[0]?.once('close', resolve));
     first[0]?.end();
-    await gone;
-    expect(await ask(port, known)).toContain('hello');
+    await firstClosed;
+    expect(await sendTls(port, trustedClient)).toContain('hello');
     first[1]?.destroy();
   });
 
   test('is closed before the handshake while the port is not open', async () => {
     let isOpen = false;
     const { port } = await listen({ isOpen: () => isOpen });
-    expect(await ask(port, known)).not.toContain('hello');
+    expect(await sendTls(port, trustedClient)).not.toContain('hello');
     expect(logged).toEqual([]);
     isOpen = true;
-    expect(await ask(port, known)).toContain('hello');
+    expect(await sendTls(port, trustedClient)).toContain('hello');
   });
 
   test('cannot disrupt the server with a malformed handshake', async () => {
@@ -237,8 +239,8 @@ describe('an unauthenticated connection', () => {
       const bytes = Buffer.from(Array.from({ length: 1 + random.integer(300) }, () => random.integer(256)));
       // A valid handshake header followed by random bytes.
       Buffer.from([0x16, 3, 1, 0, bytes.length & 0x7f, 1]).copy(bytes);
-      expect(await askPlainly(port, bytes)).not.toContain('nobody');
+      expect(await sendPlaintext(port, bytes)).not.toContain('nobody');
     }
-    expect(await ask(port, known)).toContain('hello');
+    expect(await sendTls(port, trustedClient)).toContain('hello');
   });
 });

@@ -21,7 +21,7 @@ async function runFive(...actions: readonly ElectionAction[]): Promise<ElectionR
   return run;
 }
 
-const doing = (run: ElectionRun): string[] => run.frames.at(-1)?.servers.map(({ status }) => status) ?? [];
+const statusesOf = (run: ElectionRun): string[] => run.frames.at(-1)?.servers.map(({ status }) => status) ?? [];
 
 describe.each(Object.keys(electionScenarios))('%s', (name) => {
   test('terminates and is deterministic', async () => {
@@ -73,14 +73,14 @@ describe('five servers', () => {
 
   test('elect a new leader when the leader is killed, and the old one rejoins as a follower', async () => {
     const run = await runFive({ kind: 'kill', server: 5 });
-    expect(doing(run)).toEqual(['follows 4', 'follows 4', 'follows 4', 'leads', 'down']);
+    expect(statusesOf(run)).toEqual(['follows 4', 'follows 4', 'follows 4', 'leads', 'down']);
     const back = await runFive({ kind: 'kill', server: 5 }, { kind: 'start', server: 5 });
-    expect(doing(back)).toEqual(['follows 4', 'follows 4', 'follows 4', 'leads', 'follows 4']);
+    expect(statusesOf(back)).toEqual(['follows 4', 'follows 4', 'follows 4', 'leads', 'follows 4']);
   });
 
   test('elect a new leader when the leader is isolated, and the old one steps down', async () => {
     const run = await runFive({ kind: 'isolate', server: 5 }, { kind: 'wait', durationMs: 10_000 });
-    expect(doing(run)).toEqual(['follows 4', 'follows 4', 'follows 4', 'leads', 'votes 5']);
+    expect(statusesOf(run)).toEqual(['follows 4', 'follows 4', 'follows 4', 'leads', 'votes 5']);
     expect(run.frames.at(-1)?.servers.map(({ isPartitioned }) => isPartitioned)).toEqual([
       false,
       false,
@@ -88,25 +88,25 @@ describe('five servers', () => {
       false,
       true,
     ]);
-    const cuts = run.entries.filter(({ kind }) => kind === 'partition');
-    expect(cuts.map(({ text }) => text)).toEqual(['isolated from all other servers']);
+    const partitions = run.entries.filter(({ kind }) => kind === 'partition');
+    expect(partitions.map(({ text }) => text)).toEqual(['isolated from all other servers']);
     const healed = await runFive(
       { kind: 'isolate', server: 5 },
       { kind: 'wait', durationMs: 10_000 },
       { kind: 'heal', server: 5 },
     );
-    expect(doing(healed)).toEqual(['follows 4', 'follows 4', 'follows 4', 'leads', 'follows 4']);
+    expect(statusesOf(healed)).toEqual(['follows 4', 'follows 4', 'follows 4', 'leads', 'follows 4']);
   });
 
   test('elect no leader without a quorum, and one as soon as a quorum is running', async () => {
     const kills = [1, 2, 5].map((server) => ({ kind: 'kill', server }) as const);
-    expect(doing(await runFive(...kills))).toEqual(['down', 'down', 'votes 4', 'votes 4', 'down']);
-    expect(doing(await runFive(...kills, { kind: 'start', server: 1 }))[3]).toBe('leads');
+    expect(statusesOf(await runFive(...kills))).toEqual(['down', 'down', 'votes 4', 'votes 4', 'down']);
+    expect(statusesOf(await runFive(...kills, { kind: 'start', server: 1 }))[3]).toBe('leads');
   });
 
   test('pass over a leader that starts a new election, because its vote arrives before the others are LOOKING', async () => {
     const run = await runFive({ kind: 'new election', server: 5 });
-    expect(doing(run)).toEqual(['follows 4', 'follows 4', 'follows 4', 'leads', 'follows 4']);
+    expect(statusesOf(run)).toEqual(['follows 4', 'follows 4', 'follows 4', 'leads', 'follows 4']);
     expect(run.frames.at(-1)?.servers[4]?.round).toBe(2);
   });
 

@@ -20,9 +20,9 @@ async function runThree(...actions: readonly EnsembleAction[]): Promise<Ensemble
   return run;
 }
 
-const doing = (run: EnsembleRun): string[] => run.frames.at(-1)?.servers.map((server) => server.status) ?? [];
+const statusesOf = (run: EnsembleRun): string[] => run.frames.at(-1)?.servers.map((server) => server.status) ?? [];
 const nodes = (run: EnsembleRun): string[] => run.frames.at(-1)?.servers.map((server) => server.nodes.join(', ')) ?? [];
-const saidBy = (run: EnsembleRun, name: string): string[] =>
+const narrationOf = (run: EnsembleRun, name: string): string[] =>
   run.entries.flatMap((entry) => (entry.kind === 'program' && entry.machine === name ? [entry.text] : []));
 
 describe.each(Object.entries(ensembleScenarios))('%s', (_, scenario) => {
@@ -51,17 +51,17 @@ describe('three servers', () => {
   test("execute the reader's commands", async () => {
     const run = await runThree({ kind: 'operation', client: 'w1', line: 'create -e /payout/leader w1' });
     expect(nodes(run)).toEqual(Array(3).fill('/payout batch=7, /payout/leader w1'));
-    expect(saidBy(run, 'w1')).toEqual(['created /payout/leader']);
+    expect(narrationOf(run, 'w1')).toEqual(['created /payout/leader']);
     const again = await runThree({ kind: 'operation', client: 'w2', line: 'create /payout' });
-    expect(saidBy(again, 'w2')).toEqual(['NodeExists for /payout']);
+    expect(narrationOf(again, 'w2')).toEqual(['NodeExists for /payout']);
   });
 
   test('fail over when the leader is killed, and the old leader rejoins as a follower', async () => {
     const crashed = await runThree({ kind: 'kill', server: 3 });
-    expect(doing(crashed)).toEqual(['follows 2', 'leads', 'down']);
+    expect(statusesOf(crashed)).toEqual(['follows 2', 'leads', 'down']);
     expect(nodes(crashed)).toEqual(['/payout batch=7', '/payout batch=7', '']);
     const back = await runThree({ kind: 'kill', server: 3 }, { kind: 'start', server: 3 });
-    expect(doing(back)).toEqual(['follows 2', 'leads', 'follows 2']);
+    expect(statusesOf(back)).toEqual(['follows 2', 'leads', 'follows 2']);
   });
 
   test('stop serving without a quorum', async () => {
@@ -70,8 +70,8 @@ describe('three servers', () => {
   });
 
   test('lose an isolated server, which rejoins when the partition heals', async () => {
-    const cut = await runThree({ kind: 'isolate', server: 1 }, { kind: 'wait', durationMs: 10_000 });
-    expect(cut.frames.at(-1)?.servers[0]).toMatchObject({ isPartitioned: true, isServing: false });
+    const isolated = await runThree({ kind: 'isolate', server: 1 }, { kind: 'wait', durationMs: 10_000 });
+    expect(isolated.frames.at(-1)?.servers[0]).toMatchObject({ isPartitioned: true, isServing: false });
     for (const heal of [{ kind: 'heal', server: 1 }, { kind: 'heal all' }] as const) {
       const healed = await runThree({ kind: 'isolate', server: 1 }, { kind: 'wait', durationMs: 10_000 }, heal);
       expect(healed.frames.at(-1)?.servers[0]).toMatchObject({ isPartitioned: false, isServing: true });

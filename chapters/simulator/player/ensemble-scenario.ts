@@ -27,7 +27,7 @@ export interface EnsembleScenario {
   /** How long the run continues after the script ends. Default: 20 ms. */
   readonly tailMs?: number;
   /** @returns a short outcome, by which runs with different seeds are grouped and counted */
-  readonly run: (stage: EnsembleScenarioContext) => Promise<string>;
+  readonly run: (context: EnsembleScenarioContext) => Promise<string>;
 }
 
 /** The API for a scenario's script. All waiting happens in simulated time. */

@@ -3,28 +3,28 @@ import { ProtocolRun, type ProtocolScenario } from '#simulator/player/protocol-r
 import { protocolScenarios } from '#simulator/player/protocol-scenarios.js';
 
 const ALL_OR_NONE = protocolScenarios['all-or-none'] as ProtocolScenario;
-const WAIT = 'blocked: some are waiting for the decision';
-const SPLIT = 'inconsistent: some committed and some aborted';
+const BLOCKED = 'blocked: some are waiting for the decision';
+const INCONSISTENT = 'inconsistent: some committed and some aborted';
 
 const outcome = async (choices: Readonly<Record<string, string>>): Promise<string> =>
   (await ProtocolRun.of(ALL_OR_NONE, { seed: 1, choices })).outcome;
 
 test.each([
   ['two phases', 'never', 'all committed'],
-  ['two phases', 'after requesting all votes', WAIT],
-  ['two phases', 'after logging its decision', WAIT],
+  ['two phases', 'after requesting all votes', BLOCKED],
+  ['two phases', 'after logging its decision', BLOCKED],
   ['two phases', 'after notifying one participant', 'all committed'],
   ['three phases', 'never', 'all committed'],
   ['three phases', 'after requesting all votes', 'none committed'],
   ['three phases', 'after logging its decision', 'all committed'],
-])('with %s, if w1 crashes %s: %s', async (protocol, dies, expected) => {
-  expect(await outcome({ protocol, 'w1 crashes': dies })).toBe(expected);
+])('with %s, if w1 crashes %s: %s', async (protocol, crashPoint, expected) => {
+  expect(await outcome({ protocol, 'w1 crashes': crashPoint })).toBe(expected);
 });
 
 test('under a network partition, two-phase commit blocks and three-phase commit becomes inconsistent', async () => {
   const network = 'w1 and bank1 are partitioned from the others';
-  expect(await outcome({ protocol: 'two phases', network })).toBe(WAIT);
-  expect(await outcome({ protocol: 'three phases', network })).toBe(SPLIT);
+  expect(await outcome({ protocol: 'two phases', network })).toBe(BLOCKED);
+  expect(await outcome({ protocol: 'three phases', network })).toBe(INCONSISTENT);
 });
 
 test("a reader's action extends the run without changing its earlier steps", async () => {
@@ -40,7 +40,7 @@ test("a reader's action extends the run without changing its earlier steps", asy
     actions,
   });
   expect(after.text().startsWith(before.text())).toBe(true);
-  expect([before.outcome, after.outcome]).toEqual([WAIT, 'all committed']);
+  expect([before.outcome, after.outcome]).toEqual([BLOCKED, 'all committed']);
 });
 
 test('Paxos chooses one value despite a crash', async () => {

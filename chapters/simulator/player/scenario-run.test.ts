@@ -111,24 +111,24 @@ describe('scenario outcomes', () => {
 
   test('chunks differ from packets but carry the same data', async () => {
     const run = await ScenarioRun.of(scenario('frames-cut-by-the-network'), { seed: 7 });
-    const whole = run.chunks.flatMap(({ packets }) => packets);
+    const completed = run.chunks.flatMap(({ packets }) => packets);
     const sent = run.entries.filter(({ kind }) => kind === 'packet').map(({ text }) => text);
-    expect([...whole].sort()).toEqual([...sent].sort());
+    expect([...completed].sort()).toEqual([...sent].sort());
     expect(run.chunks.some(({ bufferedBytes }) => bufferedBytes > 0)).toBe(true);
-    expect(run.chunks.length).not.toBe(whole.length);
+    expect(run.chunks.length).not.toBe(completed.length);
   });
 });
 
 describe('reader actions', () => {
-  const play = scenario('free-play');
+  const freePlay = scenario('free-play');
 
   /** Applies each action at the end of the run so far. */
-  async function doOneByOne(...actions: Action[]): Promise<ScenarioRun> {
-    let run = await ScenarioRun.of(play, { seed: 1 });
-    const doings: ScheduledAction<Action>[] = [];
+  async function runActions(...actions: Action[]): Promise<ScenarioRun> {
+    let run = await ScenarioRun.of(freePlay, { seed: 1 });
+    const scheduled: ScheduledAction<Action>[] = [];
     for (const action of actions) {
-      doings.push({ afterFrame: run.frames.length - 1, action });
-      run = await ScenarioRun.of(play, { seed: 1, actions: doings });
+      scheduled.push({ afterFrame: run.frames.length - 1, action });
+      run = await ScenarioRun.of(freePlay, { seed: 1, actions: scheduled });
     }
     return run;
   }
@@ -136,8 +136,8 @@ describe('reader actions', () => {
   const nodesOf = (run: ScenarioRun) => run.frames.at(-1)?.nodes.map(({ path }) => path) ?? [];
 
   test('do not change the earlier steps', async () => {
-    const before = await ScenarioRun.of(play, { seed: 1 });
-    const after = await doOneByOne({ kind: 'operation', client: 'w2', line: 'create /payout/config batch=100' });
+    const before = await ScenarioRun.of(freePlay, { seed: 1 });
+    const after = await runActions({ kind: 'operation', client: 'w2', line: 'create /payout/config batch=100' });
     expect(after.text().startsWith(before.text())).toBe(true);
     expect(after.frames.slice(0, before.frames.length)).toEqual(before.frames);
     expect(nodesOf(after)).toContain('/payout/config');
@@ -145,7 +145,7 @@ describe('reader actions', () => {
   });
 
   test('an acknowledged write survives a crash and restart', async () => {
-    const run = await doOneByOne(
+    const run = await runActions(
       { kind: 'operation', client: 'w1', line: 'create /payout/config "two words"' },
       { kind: 'crash' },
       { kind: 'restart' },
@@ -155,14 +155,14 @@ describe('reader actions', () => {
   });
 
   test("a killed client's ephemeral node lasts until its session times out", async () => {
-    const crashed = await doOneByOne(
+    const crashed = await runActions(
       { kind: 'operation', client: 'w3', line: 'create -e /payout/leader w3' },
       { kind: 'operation', client: 'w1', line: 'exists -w /payout/leader' },
       { kind: 'partition', client: 'w3' },
       { kind: 'crash-client', client: 'w3' },
     );
     expect(nodesOf(crashed)).toContain('/payout/leader');
-    const later = await doOneByOne(
+    const later = await runActions(
       { kind: 'operation', client: 'w3', line: 'create -e /payout/leader w3' },
       { kind: 'operation', client: 'w1', line: 'exists -w /payout/leader' },
       { kind: 'partition', client: 'w3' },
@@ -175,25 +175,25 @@ describe('reader actions', () => {
   });
 
   test('when a connection breaks, a request in flight may or may not arrive, and the client gets ConnectionLoss', async () => {
-    const start = await ScenarioRun.of(play, { seed: 1 });
+    const start = await ScenarioRun.of(freePlay, { seed: 1 });
     const set: ScheduledAction<Action> = {
       afterFrame: start.frames.length - 1,
       action: { kind: 'operation', client: 'w1', line: 'set /payout x' },
     };
-    const sent = await ScenarioRun.of(play, { seed: 1, actions: [set] });
+    const sent = await ScenarioRun.of(freePlay, { seed: 1, actions: [set] });
     const index = sent.entries.findIndex(({ text }) => text.startsWith('setData'));
     const sentAt = sent.frames.findIndex(({ entryCount }) => entryCount > index);
-    const fates = new Set<string>();
+    const results = new Set<string>();
     for (let redraws = 0; redraws < 8; redraws++) {
       const cut: ScheduledAction<Action> = { afterFrame: sentAt, action: { kind: 'break', client: 'w1', redraws } };
-      const run = await ScenarioRun.of(play, { seed: 1, actions: [set, cut] });
+      const run = await ScenarioRun.of(freePlay, { seed: 1, actions: [set, cut] });
       const message = run.entries[index];
       const arrived = message?.kind === 'packet' && message.arrivedMs !== null;
       const version = run.frames.at(-1)?.nodes.find(({ path }) => path === '/payout')?.stat.version;
-      fates.add(`${arrived ? 'arrived' : 'lost'}, version ${version}`);
+      results.add(`${arrived ? 'arrived' : 'lost'}, version ${version}`);
       expect(textOf(run.entries)).toContain('ConnectionLoss');
     }
-    expect([...fates].sort()).toEqual(['arrived, version 1', 'lost, version 0']);
+    expect([...results].sort()).toEqual(['arrived, version 1', 'lost, version 0']);
   });
 
   test.each([
@@ -206,9 +206,9 @@ describe('reader actions', () => {
     ['delete /nothing', 'NoNode for /nothing'],
     ['exists /nothing', '/nothing does not exist'],
     ['close', 'session closed'],
-  ])('%s', async (line, said) => {
-    const run = await doOneByOne({ kind: 'operation', client: 'w1', line });
-    expect(run.entries.filter(({ kind }) => kind === 'program').map(({ text }) => text)).toContain(said);
+  ])('%s', async (line, expected) => {
+    const run = await runActions({ kind: 'operation', client: 'w1', line });
+    expect(run.entries.filter(({ kind }) => kind === 'program').map(({ text }) => text)).toContain(expected);
   });
 
   test.each([
@@ -217,9 +217,11 @@ describe('reader actions', () => {
     ['get -x /payout', 'Usage: get [-w] PATH'],
     ['get payout', 'The path must start with /. Usage: get [-w] PATH'],
     ['set /payout x y', 'The version must be an integer, not "y"'],
-  ])('%s is rejected with an explanation', async (line, said) => {
-    const run = await doOneByOne({ kind: 'operation', client: 'w1', line });
-    const told = run.entries.filter(({ kind }) => kind === 'program').map(({ text }) => text);
-    expect(told).toEqual([expect.stringMatching(said)].map((one) => (said instanceof RegExp ? one : said)));
+  ])('%s is rejected with an explanation', async (line, expected) => {
+    const run = await runActions({ kind: 'operation', client: 'w1', line });
+    const narration = run.entries.filter(({ kind }) => kind === 'program').map(({ text }) => text);
+    expect(narration).toEqual(
+      [expect.stringMatching(expected)].map((one) => (expected instanceof RegExp ? one : expected)),
+    );
   });
 });

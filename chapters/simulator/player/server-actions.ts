@@ -26,10 +26,10 @@ const SERVER = 'server';
  */
 export function applyAction(
   action: Action,
-  stage: ScenarioContext,
+  context: ScenarioContext,
   client: ZooKeeper | undefined,
 ): Promise<string> | null {
-  const { zoo } = stage;
+  const { zoo } = context;
   const { network } = zoo.simulation;
   switch (action.kind) {
     case 'crash':
@@ -56,22 +56,22 @@ export function applyAction(
     case 'start-client': {
       const machine = zoo.simulation.machine(action.client);
       if (!machine.isRunning) machine.restart();
-      return stage.connect(action.client).then(() => '');
+      return context.connect(action.client).then(() => '');
     }
     case 'operation':
-      return runOperation(action.client, action.line, stage, client);
+      return runOperation(action.client, action.line, context, client);
     case 'wait':
-      return stage.wait(action.durationMs).then(() => '');
+      return context.wait(action.durationMs).then(() => '');
   }
 }
 
 async function runOperation(
   name: string,
   line: string,
-  stage: ScenarioContext,
+  context: ScenarioContext,
   client: ZooKeeper | undefined,
 ): Promise<string> {
   const operation = parseOperation(line);
   if (client === undefined) throw new Error(`${name} is not connected`);
-  return operation(client, (text) => stage.narrate(name, text));
+  return operation(client, (text) => context.narrate(name, text));
 }

@@ -12,7 +12,7 @@ import { sessionOutlivesConnection } from '#09-session-creation/scenarios/sessio
 import { paidTwice } from '#10-client-cnxn/scenarios/paid-twice.js';
 import { sessionExpiresTakesEphemerals } from '#11-session-buckets/scenarios/session-expires-takes-ephemerals.js';
 import { notThereYet } from '#12-request-processors/scenarios/not-there-yet.js';
-import { snapshotOfNoMoment } from '#32-storage/scenarios/snapshot-of-no-moment.js';
+import { fuzzySnapshot } from '#32-storage/scenarios/snapshot-of-no-moment.js';
 import type { Scenario } from '#simulator/player/scenario.js';
 
 export const scenarios: Readonly<Record<string, Scenario>> = {
@@ -28,6 +28,6 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   'not-there-yet': notThereYet,
   'open-below-closed': openBelowClosed,
   'paid-twice': paidTwice,
-  'snapshot-of-no-moment': snapshotOfNoMoment,
+  'snapshot-of-no-moment': fuzzySnapshot,
   'free-play': freePlay,
 };

@@ -6,18 +6,18 @@ const channel = new MessageChannel();
 describe.each([
   ["this platform's scheduler", queueMacrotask],
   ['the MessageChannel scheduler', createMessageChannelScheduler(channel)],
-] as const)('%s', (_name, hopNow) => {
+] as const)('%s', (_name, schedule) => {
   test('runs callbacks in order, each after all pending microtasks', async () => {
     const order: string[] = [];
     await new Promise<void>((resolve) => {
-      hopNow(() => {
+      schedule(() => {
         order.push('first');
         void Promise.resolve()
           .then(() => {})
           .then(() => order.push('promise of first'));
       });
-      hopNow(() => order.push('second'));
-      hopNow(resolve);
+      schedule(() => order.push('second'));
+      schedule(resolve);
       void Promise.resolve()
         .then(() => {})
         .then(() => order.push('promise'));

@@ -59,9 +59,9 @@ describe('generated values', () => {
 
   test('have no modulo bias when the bound does not divide 2^32', () => {
     const random = new SeededRandom(3);
-    const below = 3 * 2 ** 30;
+    const bound = 3 * 2 ** 30;
     let inLastThird = 0;
-    for (let i = 0; i < 30_000; i++) if (random.integer(below) >= 2 ** 31) inLastThird++;
+    for (let i = 0; i < 30_000; i++) if (random.integer(bound) >= 2 ** 31) inLastThird++;
     expect(Math.abs(inLastThird - 10_000)).toBeLessThan(500);
   });
 

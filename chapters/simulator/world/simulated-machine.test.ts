@@ -6,7 +6,7 @@ import { Simulation } from '#simulator/world/simulation.js';
 
 function ignore(): void {}
 
-const QUIET = { data: ignore, closed: ignore };
+const NOOP_HANDLER = { data: ignore, closed: ignore };
 
 describe('a crash', () => {
   test("cancels the machine's timers, end-of-turn callbacks, incoming connections and disk operations", async () => {
@@ -42,10 +42,11 @@ describe('a crash', () => {
   test("resets the peers' connections after the network latency", async () => {
     const simulation = new Simulation({ seed: 1 });
     simulation.network.conditions.latencyMs = [7, 7];
-    const told: string[] = [];
+    const closeEvents: string[] = [];
     const handlerOf = (name: string) => ({
       data: ignore,
-      closed: (error: Error | null) => told.push(`${simulation.nowMs} ${name} ${(error as { code?: string })?.code}`),
+      closed: (error: Error | null) =>
+        closeEvents.push(`${simulation.nowMs} ${name} ${(error as { code?: string })?.code}`),
     });
     const { network } = simulation.machine('server').world;
     await network.listen({ host: '', port: 1 }, (connection) => connection.setHandler(handlerOf('server')));
@@ -55,7 +56,7 @@ describe('a crash', () => {
     simulation.machine('server').crash();
     simulation.machine('server').crash();
     await simulation.runFor(100);
-    expect(told).toEqual(['107 client ECONNRESET']);
+    expect(closeEvents).toEqual(['107 client ECONNRESET']);
   });
 
   test('is reported to a client whose connection was being accepted', async () => {
@@ -63,21 +64,21 @@ describe('a crash', () => {
     for (let crashAtMs = 0; crashAtMs <= 4; crashAtMs += 0.5) {
       const simulation = new Simulation({ seed: 1 });
       simulation.network.conditions.latencyMs = [1, 1];
-      await simulation.machine('server').world.network.listen({ host: '', port: 1 }, (c) => c.setHandler(QUIET));
-      const told: string[] = [];
+      await simulation.machine('server').world.network.listen({ host: '', port: 1 }, (c) => c.setHandler(NOOP_HANDLER));
+      const closeEvents: string[] = [];
       simulation.machine('client').world.network.connect(
         { host: 'server', port: 1 },
         {
           data: ignore,
           closed: (error) => {
-            told.push('closed');
+            closeEvents.push('closed');
             errors.push(error);
           },
         },
       );
       simulation.schedule(crashAtMs, () => simulation.machine('server').crash());
       await simulation.runFor(100);
-      expect(told).toEqual(['closed']);
+      expect(closeEvents).toEqual(['closed']);
     }
     expect(errors.every((error) => error instanceof Error)).toBe(true);
   });
@@ -91,7 +92,7 @@ describe('a crash', () => {
         open++;
         connection.setHandler({ data: ignore, closed: () => void open-- });
       });
-      simulation.machine('client').world.network.connect({ host: 'server', port: 1 }, QUIET);
+      simulation.machine('client').world.network.connect({ host: 'server', port: 1 }, NOOP_HANDLER);
       simulation.schedule(crashAtMs, () => simulation.machine('client').crash());
       await simulation.runFor(100);
       expect(open).toBe(0);
@@ -105,8 +106,8 @@ describe('a World whose machine has crashed', () => {
     const simulation = new Simulation({ seed: 1 });
     const machine = simulation.machine('a');
     const stale = machine.world;
-    await simulation.machine('b').world.network.listen({ host: '', port: 1 }, (c) => c.setHandler(QUIET));
-    const connection = stale.network.connect({ host: 'b', port: 1 }, QUIET);
+    await simulation.machine('b').world.network.listen({ host: '', port: 1 }, (c) => c.setHandler(NOOP_HANDLER));
+    const connection = stale.network.connect({ host: 'b', port: 1 }, NOOP_HANDLER);
     await simulation.runFor(10);
     machine.crash();
     expect(machine.restart()).not.toBe(stale);
@@ -124,7 +125,7 @@ describe('a World whose machine has crashed', () => {
     stale.clock.atEndOfTurn(() => ran.push('turn'));
     stale.log.info('heard?');
     void stale.network.listen({ host: '', port: 9 }, ignore).then(() => ran.push('listening'));
-    const again = stale.network.connect({ host: 'b', port: 1 }, { ...QUIET, opened: () => ran.push('opened') });
+    const again = stale.network.connect({ host: 'b', port: 1 }, { ...NOOP_HANDLER, opened: () => ran.push('opened') });
     expect([again.write(Buffer.from('x')), connection.write(Buffer.from('x'))]).toEqual([true, true]);
     for (const old of [again, connection]) {
       old.pause();

@@ -22,14 +22,14 @@ test('a seed produces the same run in another process', async () => {
 test('a seed produces the same run in a browser bundle', async () => {
   const program = await bundleScript(ENTRY, 'browser');
   const channels: InstanceType<typeof MessageChannel>[] = [];
-  class NotedChannel extends MessageChannel {
+  class TrackedChannel extends MessageChannel {
     constructor() {
       super();
       channels.push(this);
     }
   }
   const text = await new Promise<string>((report) => {
-    vm.runInNewContext(program, { report, MessageChannel: NotedChannel });
+    vm.runInNewContext(program, { report, MessageChannel: TrackedChannel });
   });
   for (const { port1 } of channels) port1.close();
   expect(channels).toHaveLength(1);

@@ -41,9 +41,9 @@ describe('a run', () => {
 
   test('is not affected by event listeners', async () => {
     const ends: string[] = [];
-    for (const isWatched of [true, false]) {
+    for (const hasListener of [true, false]) {
       const simulation = new Simulation({ seed: 3 });
-      if (isWatched) simulation.onEvent(() => {});
+      if (hasListener) simulation.onEvent(() => {});
       for (const name of ['a', 'b']) startTrafficGenerator(simulation.machine(name).world, ['a', 'b']);
       await simulation.runFor(100);
       ends.push(
@@ -93,31 +93,31 @@ describe('time', () => {
     const simulation = new Simulation({ seed: 1 });
     const { clock } = simulation.machine('a').world;
     const dueMs = 0.1 + 0.2;
-    let looks = 0;
-    const look = (): void => {
-      looks++;
-      if (clock.monotonicMs() < dueMs) clock.schedule(dueMs - clock.monotonicMs(), look);
+    let polls = 0;
+    const poll = (): void => {
+      polls++;
+      if (clock.monotonicMs() < dueMs) clock.schedule(dueMs - clock.monotonicMs(), poll);
     };
-    clock.schedule(0.1, look);
+    clock.schedule(0.1, poll);
     await simulation.runUntilIdle({ maxEvents: 10 });
     expect(clock.monotonicMs()).toBeGreaterThanOrEqual(dueMs);
-    expect(looks).toBeLessThanOrEqual(3);
+    expect(polls).toBeLessThanOrEqual(3);
   });
 
   test('many timers fire in order, and canceled ones do not fire', async () => {
     const simulation = new Simulation({ seed: 1 });
     const { clock, random } = simulation.machine('a').world;
-    const came: number[] = [];
+    const fired: number[] = [];
     const timers = Array.from({ length: 500 }, () => {
       const delayMs = random.integer(100);
-      return { delayMs, timer: clock.schedule(delayMs, () => came.push(delayMs)) };
+      return { delayMs, timer: clock.schedule(delayMs, () => fired.push(delayMs)) };
     });
-    const kept = timers.filter(({ timer }, i) => {
+    const active = timers.filter(({ timer }, i) => {
       if (i % 3 === 0) timer.cancel();
       return i % 3 !== 0;
     });
     await simulation.runUntilIdle();
-    expect(came).toEqual(kept.map(({ delayMs }) => delayMs).sort((left, right) => left - right));
+    expect(fired).toEqual(active.map(({ delayMs }) => delayMs).sort((left, right) => left - right));
   });
 
   test('all end-of-turn callbacks of a turn run together, after a short delay', async () => {
@@ -159,16 +159,16 @@ describe('running', () => {
   test('can single-step, run to a time, run until a condition holds, or run until idle', async () => {
     const simulation = new Simulation({ seed: 1 });
     const { clock } = simulation.machine('a').world;
-    const came: number[] = [];
-    for (const atMs of [1, 2, 3, 4, 5]) clock.schedule(atMs, () => came.push(atMs));
+    const fired: number[] = [];
+    for (const atMs of [1, 2, 3, 4, 5]) clock.schedule(atMs, () => fired.push(atMs));
     expect(await simulation.step()).toBe(true);
-    expect(came).toEqual([1]);
+    expect(fired).toEqual([1]);
     await simulation.run({ untilMs: 2 });
-    expect([simulation.nowMs, came]).toEqual([2, [1, 2]]);
-    await simulation.runUntil(() => came.length === 3);
+    expect([simulation.nowMs, fired]).toEqual([2, [1, 2]]);
+    await simulation.runUntil(() => fired.length === 3);
     expect([simulation.nowMs, simulation.isIdle]).toEqual([3, false]);
     await simulation.runUntilIdle();
-    expect([simulation.nowMs, simulation.isIdle, came]).toEqual([5, true, [1, 2, 3, 4, 5]]);
+    expect([simulation.nowMs, simulation.isIdle, fired]).toEqual([5, true, [1, 2, 3, 4, 5]]);
     expect(await simulation.step()).toBe(false);
     await simulation.runFor(10);
     expect(simulation.nowMs).toBe(15);
@@ -177,17 +177,17 @@ describe('running', () => {
   test('rejects if an event throws, and can be resumed afterward', async () => {
     const simulation = new Simulation({ seed: 1 });
     const { clock } = simulation.machine('a').world;
-    let went = false;
+    let didRun = false;
     clock.schedule(1, () => {
       throw new Error('broken');
     });
     clock.schedule(2, () => {
-      went = true;
+      didRun = true;
     });
     await expect(simulation.runUntilIdle()).rejects.toThrow('broken');
-    expect(went).toBe(false);
+    expect(didRun).toBe(false);
     await simulation.runUntilIdle();
-    expect(went).toBe(true);
+    expect(didRun).toBe(true);
   });
 
   test("settle returns a promise's value or error, and fails if the simulation goes idle first", async () => {
@@ -205,8 +205,8 @@ describe('running', () => {
   test('fails at the event limit and shows the last events', async () => {
     const simulation = new Simulation({ seed: 9 });
     const { clock } = simulation.machine('a').world;
-    const again = (): void => void clock.schedule(0, again);
-    again();
+    const reschedule = (): void => void clock.schedule(0, reschedule);
+    reschedule();
     const error: unknown = await simulation.runFor(10, { maxEvents: 1000 }).catch((reason: unknown) => reason);
     expect(error).toBeInstanceOf(SimulationError);
     const lines = String(error).split('\n');

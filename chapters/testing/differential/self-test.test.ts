@@ -27,18 +27,18 @@ const start = (config: Readonly<Record<string, string>> = {}) =>
 describe('the comparison', () => {
   test('detects a change to any single field of any observation', async () => {
     const steps = [...everyOperation, ...generateSequence('fields', { steps: 150, sessions: 3, expirations: 1 })];
-    const { seen, baseZxid } = await record(steps);
+    const { recorded, baseZxid } = await record(steps);
     const names = new Set<string>();
     const missed: string[] = [];
-    for (const [step, observations] of seen.entries()) {
-      const isLeftOut = observations.some(({ kind }) => kind === 'guarded');
+    for (const [step, observations] of recorded.entries()) {
+      const isIgnored = observations.some(({ kind }) => kind === 'guarded');
       for (const [i, observation] of observations.entries()) {
-        for (const [name, changed] of changesOf(observation)) {
+        for (const [name, changed] of fieldMutationsOf(observation)) {
           // Observations that a known difference ignores are counted but not compared.
-          if (names.has(name) || (isLeftOut && observation.kind === 'event')) continue;
+          if (names.has(name) || (isIgnored && observation.kind === 'event')) continue;
           names.add(name);
-          const altered = seen.with(step, observations.with(i, changed));
-          if (!differ(steps, baseZxid, seen, altered)) missed.push(name);
+          const altered = recorded.with(step, observations.with(i, changed));
+          if (!differ(steps, baseZxid, recorded, altered)) missed.push(name);
         }
       }
     }
@@ -48,9 +48,9 @@ describe('the comparison', () => {
 
   test('detects missing, duplicated and reordered events', async () => {
     const steps = generateSequence('order', { steps: 150, sessions: 3, expirations: 0 });
-    const { seen, baseZxid } = await record(steps);
+    const { recorded, baseZxid } = await record(steps);
     let events = 0;
-    for (const [step, observations] of seen.entries()) {
+    for (const [step, observations] of recorded.entries()) {
       for (const [i, { kind, slot }] of observations.entries()) {
         if (kind !== 'event' || observations.some((other) => other.kind === 'guarded')) continue;
         events++;
@@ -59,7 +59,8 @@ describe('the comparison', () => {
         if (next?.slot === slot && next.kind === 'reply') {
           variants.push(observations.with(i, next).with(i + 1, observations[i] as Observation));
         }
-        for (const variant of variants) expect(differ(steps, baseZxid, seen, seen.with(step, variant))).toBe(true);
+        for (const variant of variants)
+          expect(differ(steps, baseZxid, recorded, recorded.with(step, variant))).toBe(true);
       }
     }
     expect(events).toBeGreaterThan(10);
@@ -93,13 +94,17 @@ describe('the comparison', () => {
 
 describe('a misbehaving server', () => {
   const faults = [
-    { what: 'skips ACL checks', config: { skipACL: 'yes' }, expected: /NoAuth|-102/ },
-    { what: 'does not enforce quotas', config: { enforceQuota: 'false' }, expected: /QuotaExceeded|-125/ },
-    { what: 'does not support TTL nodes', config: { extendedTypesEnabled: 'false' }, expected: /createTTL/ },
-    { what: 'has a lower maximum session timeout', config: { maxSessionTimeout: '60000' }, expected: /timeout 60000/ },
+    { description: 'skips ACL checks', config: { skipACL: 'yes' }, expected: /NoAuth|-102/ },
+    { description: 'does not enforce quotas', config: { enforceQuota: 'false' }, expected: /QuotaExceeded|-125/ },
+    { description: 'does not support TTL nodes', config: { extendedTypesEnabled: 'false' }, expected: /createTTL/ },
+    {
+      description: 'has a lower maximum session timeout',
+      config: { maxSessionTimeout: '60000' },
+      expected: /timeout 60000/,
+    },
   ];
-  for (const { what, config, expected } of faults) {
-    test(`is detected when it ${what}, with a short transcript`, async () => {
+  for (const { description, config, expected } of faults) {
+    test(`is detected when it ${description}, with a short transcript`, async () => {
       await using right = await start();
       await using wrong = await startServer({
         quiet: true,
@@ -125,16 +130,16 @@ describe('a misbehaving server', () => {
 const everyOperation: readonly Step[] = [
   { kind: 'open', slot: 0, timeoutMs: 600_000 },
   ...[
-    requestSpec('create', { path: '~/one', data: null, acl: OPEN(), flags: 0 }),
-    requestSpec('create2', { path: '~/two', data: Buffer.from('2'), acl: OPEN(), flags: 1 }),
+    requestSpec('create', { path: '~/one', data: null, acl: openAcl(), flags: 0 }),
+    requestSpec('create2', { path: '~/two', data: Buffer.from('2'), acl: openAcl(), flags: 1 }),
     requestSpec('multiRead', [
       { type: 4, record: { path: '~/two', watch: false } },
       { type: 8, record: { path: '~', watch: false } },
       { type: 4, record: { path: '~/none', watch: false } },
     ]),
     requestSpec('multi', [
-      { type: 1, record: { path: '~/m', data: null, acl: OPEN(), flags: 0 } },
-      { type: 15, record: { path: '~/n', data: null, acl: OPEN(), flags: 0 } },
+      { type: 1, record: { path: '~/m', data: null, acl: openAcl(), flags: 0 } },
+      { type: 15, record: { path: '~/n', data: null, acl: openAcl(), flags: 0 } },
       { type: 5, record: { path: '~/n', data: Buffer.from('n'), version: 0 } },
       { type: 13, record: { path: '~/n', version: 1 } },
       { type: 2, record: { path: '~/n', version: 1 } },
@@ -144,27 +149,27 @@ const everyOperation: readonly Step[] = [
     requestSpec('getEphemerals', { prefixPath: '/' }),
     requestSpec('getACL', { path: '~' }),
     requestSpec('sync', { path: '/x' }),
-    requestSpec('setACL', { path: '~/one', acl: OPEN(), version: 0 }),
+    requestSpec('setACL', { path: '~/one', acl: openAcl(), version: 0 }),
     requestSpec('whoAmI', null),
     requestSpec('checkWatches', { path: '~/none', type: 3 }),
-  ].map((part): Step => ({ kind: 'requests', slot: 0, requests: [part] })),
+  ].map((request): Step => ({ kind: 'requests', slot: 0, requests: [request] })),
 ];
 
-function OPEN() {
+function openAcl() {
   return [{ perms: 31, id: { scheme: 'world', id: 'anyone' } }];
 }
 
 /** Runs a sequence on a Zoowalk server and records the observations. */
-async function record(steps: readonly Step[]): Promise<{ seen: Observation[][]; baseZxid: bigint }> {
+async function record(steps: readonly Step[]): Promise<{ recorded: Observation[][]; baseZxid: bigint }> {
   await using server = await start();
   using admin = await openSession(server.port, { timeoutMs: 2_000_000 });
   await admin.ok('auth', { type: 0, scheme: 'digest', auth: Buffer.from('super:super') }).catch(() => {});
-  await admin.ok('create', { path: '/root', data: null, acl: OPEN(), flags: 0 });
-  await using player = await SequenceExecutor.start(server.port, '/root', admin);
-  const seen: Observation[][] = [];
-  for (const step of steps) seen.push(await player.execute(step));
-  seen.push(await player.finish());
-  return { seen, baseZxid: player.baseZxid };
+  await admin.ok('create', { path: '/root', data: null, acl: openAcl(), flags: 0 });
+  await using executor = await SequenceExecutor.start(server.port, '/root', admin);
+  const recorded: Observation[][] = [];
+  for (const step of steps) recorded.push(await executor.execute(step));
+  recorded.push(await executor.finish());
+  return { recorded, baseZxid: executor.baseZxid };
 }
 
 /** Whether the comparator finds a difference between two recordings. */
@@ -174,11 +179,11 @@ function differ(
   one: readonly (readonly Observation[])[],
   two: readonly (readonly Observation[])[],
 ): boolean {
-  const comparer = new ObservationComparator(OUR_VERSION);
+  const comparator = new ObservationComparator(OUR_VERSION);
   const [first, second] = [normalizer(baseZxid), normalizer(baseZxid)];
   return [...steps, null].some((step, i) => {
     const [ours, theirs] = [first.normalizeStep(step, one[i] ?? []), second.normalizeStep(step, two[i] ?? [])];
-    return comparer.compare(step, ours, theirs).difference !== null;
+    return comparator.compare(step, ours, theirs).difference !== null;
   });
 }
 
@@ -189,37 +194,38 @@ function normalizer(baseZxid: bigint): Normalizer {
 }
 
 /** Yields each field's name with a copy of the observation in which only that field is changed. */
-function* changesOf(observation: Observation): Iterable<[name: string, changed: Observation]> {
+function* fieldMutationsOf(observation: Observation): Iterable<[name: string, changed: Observation]> {
   const { kind, about, fields } = observation;
   if (kind === 'guarded') return;
-  for (const [name, changed] of changesIn(fields, '')) {
+  for (const [name, changed] of mutationsIn(fields, '')) {
     yield [`${kind} ${about} ${name}`, { ...observation, fields: changed as Fields }];
   }
 }
 
-function* changesIn(value: Value, at: string): Iterable<[name: string, changed: Value]> {
+function* mutationsIn(value: Value, fieldPath: string): Iterable<[name: string, changed: Value]> {
   if (Array.isArray(value)) {
-    yield [`${at}[]`, [...value, 'one more']];
+    yield [`${fieldPath}[]`, [...value, 'one more']];
     for (const [i, element] of value.entries()) {
-      for (const [name, changed] of changesIn(element, `${at}[]`)) yield [name, value.with(i, changed)];
+      for (const [name, changed] of mutationsIn(element, `${fieldPath}[]`)) yield [name, value.with(i, changed)];
     }
   } else if (typeof value === 'object' && value !== null) {
     const fields = value as Fields;
     for (const [name, field] of Object.entries(fields)) {
       // In a tree image, the keys are paths.
-      const shown = name.startsWith('/') ? 'path' : name;
-      for (const [inner, changed] of changesIn(field, `${at}.${shown}`)) yield [inner, { ...fields, [name]: changed }];
+      const label = name.startsWith('/') ? 'path' : name;
+      for (const [inner, changed] of mutationsIn(field, `${fieldPath}.${label}`))
+        yield [inner, { ...fields, [name]: changed }];
     }
   } else {
-    yield [at, changedLeaf(value, at)];
+    yield [fieldPath, mutateLeaf(value, fieldPath)];
   }
 }
 
 const HOUR_MS = 3_600_000;
 
-function changedLeaf(value: Value, at: string): Value {
+function mutateLeaf(value: Value, fieldPath: string): Value {
   // The normalizer accepts any timestamp within the run, so move it well outside.
-  if (at.endsWith('time')) return typeof value === 'bigint' ? value + BigInt(HOUR_MS) : Number(value) + HOUR_MS;
+  if (fieldPath.endsWith('time')) return typeof value === 'bigint' ? value + BigInt(HOUR_MS) : Number(value) + HOUR_MS;
   if (typeof value === 'bigint') return value + 1n;
   if (typeof value === 'number') return value + 1;
   if (typeof value === 'string') return `${value}x`;

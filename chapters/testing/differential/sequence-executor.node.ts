@@ -200,13 +200,13 @@ export class SequenceExecutor implements AsyncDisposable {
     const connection = session?.connection;
     if (!session || !connection) return [];
     const observations: Observation[] = [];
-    const outstanding = requests.map((part) => ({ part, xid: this.send(session, connection, part) }));
+    const outstanding = requests.map((spec) => ({ spec, xid: this.send(session, connection, spec) }));
     try {
-      for (const { part, xid } of outstanding) {
-        const received = await this.receive(slot, session, part, xid);
+      for (const { spec, xid } of outstanding) {
+        const received = await this.receive(slot, session, spec, xid);
         observations.push(...received);
         // The server closes the connection shortly after the reply.
-        if (expectsClose(part, received)) await connection.receive();
+        if (expectsClose(spec, received)) await connection.receive();
       }
       if (requests.at(-1)?.opcode !== OpCode.closeSession) return observations;
       await connection.closed;
@@ -219,7 +219,7 @@ export class SequenceExecutor implements AsyncDisposable {
   }
 
   /** Reads packets up to and including the reply to a request. */
-  private async receive(slot: Slot, session: SessionState, part: RequestSpec, xid: number): Promise<Observation[]> {
+  private async receive(slot: Slot, session: SessionState, spec: RequestSpec, xid: number): Promise<Observation[]> {
     const observations: Observation[] = [];
     for (;;) {
       const frame = (await session.connection?.receive()) as Buffer;
@@ -227,7 +227,7 @@ export class SequenceExecutor implements AsyncDisposable {
       const header = ReplyHeader.read(archive);
       if (header.zxid > session.lastZxidSeen) session.lastZxidSeen = header.zxid;
       if (header.xid !== Xid.notification) {
-        return [...observations, readReply(slot, part, header, xid, archive, frame)];
+        return [...observations, readReply(slot, spec, header, xid, archive, frame)];
       }
       const event = { zxid: header.zxid, err: header.err, ...WatcherEvent.read(archive) };
       const fields = { ...toFields(event), rest: trailingBytesOf(frame, archive) };
@@ -236,10 +236,10 @@ export class SequenceExecutor implements AsyncDisposable {
   }
 
   /** @returns the request's xid */
-  private send(session: SessionState, connection: RawConnection, part: RequestSpec): number {
-    const { opcode } = part;
+  private send(session: SessionState, connection: RawConnection, spec: RequestSpec): number {
+    const { opcode } = spec;
     const xid = opcode === OpCode.ping ? Xid.ping : opcode === OpCode.auth ? Xid.auth : ++session.lastXid;
-    connection.send(encodeRequest(part, xid, this.root, session.lastZxidSeen));
+    connection.send(encodeRequest(spec, xid, this.root, session.lastZxidSeen));
     return xid;
   }
 

@@ -164,8 +164,8 @@ class Round {
     if (ensemble.violation) throw ensemble.violation;
     await ensemble.kill(...SERVER_IDS);
     await this.logs.collectAfterStop(committed);
-    const breach = checkHistory(entries, this.logs.records);
-    if (breach) throw new Violation(breach.invariant, breach.details);
+    const violation = checkHistory(entries, this.logs.records);
+    if (violation) throw new Violation(violation.invariant, violation.details);
     return countHistory(entries, this.logs.records);
   }
 

@@ -13,7 +13,7 @@ import { runWithWatchdog } from '#testing/fuzz/watchdog.node.js';
 import { testSeed } from '#testing/harness/test-seed.node.js';
 
 const thread = new URL('./thread.node.ts', import.meta.url);
-const badTargets = new URL('./faulty-targets.node.ts', import.meta.url);
+const faultyTargets = new URL('./faulty-targets.node.ts', import.meta.url);
 
 describe('mutated inputs', () => {
   const targets = [
@@ -45,7 +45,7 @@ describe('a failing target', () => {
   for (const { target, message, hangTimeoutMs } of faults) {
     test(`is reported with the input when it ${target}`, async () => {
       const options = { target, inputs: 1000, seed: 1, input: null, hangTimeoutMs };
-      const result = await runWithWatchdog(badTargets, options);
+      const result = await runWithWatchdog(faultyTargets, options);
       if (result.kind === 'report') expect.fail('the failure was not detected');
       expect(result.message).toContain(message);
       const line = /^\d+ \S*:[\da-f]*.*$/m.exec(result.message)?.[0] ?? '';
@@ -54,10 +54,10 @@ describe('a failing target', () => {
   }
 
   test('fails again when the input is replayed', async () => {
-    const result = await runWithWatchdog(badTargets, { target: 'throws', inputs: 1, seed: 9, input: '0 none:41' });
+    const result = await runWithWatchdog(faultyTargets, { target: 'throws', inputs: 1, seed: 9, input: '0 none:41' });
     expect(result).toMatchObject({ kind: 'failure', message: expect.stringContaining('injected failure') });
-    const borne = await runWithWatchdog(badTargets, { target: 'throws', inputs: 1, seed: 9, input: '0 none:40' });
-    expect(borne).toMatchObject({ kind: 'report' });
+    const passed = await runWithWatchdog(faultyTargets, { target: 'throws', inputs: 1, seed: 9, input: '0 none:40' });
+    expect(passed).toMatchObject({ kind: 'report' });
   });
 });
 
@@ -86,12 +86,12 @@ describe('inputs', () => {
   });
 
   test('mutate deterministically for one seed, and differently across seeds', () => {
-    const changed = (seed: number): string => {
+    const mutateWithSeed = (seed: number): string => {
       const options = { random: new SeededRandom(seed), corpus: [input], isFramed: true };
       return formatInput(mutate(input, options));
     };
-    const variants = new Set(Array.from({ length: 500 }, (_, seed) => changed(seed)));
+    const variants = new Set(Array.from({ length: 500 }, (_, seed) => mutateWithSeed(seed)));
     expect(variants.size).toBeGreaterThan(300);
-    expect(changed(1)).toBe(changed(1));
+    expect(mutateWithSeed(1)).toBe(mutateWithSeed(1));
   });
 });

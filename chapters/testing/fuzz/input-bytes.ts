@@ -31,11 +31,11 @@ export function formatInput({ frames, chunkSeed }: FuzzInput): string {
 
 /** @throws {Error} if the line is malformed */
 export function parseInput(line: string): FuzzInput {
-  const [cuts, ...frames] = line.trim().split(' ');
-  if (cuts === undefined || !/^\d+$/.test(cuts))
+  const [chunkSeedText, ...frames] = line.trim().split(' ');
+  if (chunkSeedText === undefined || !/^\d+$/.test(chunkSeedText))
     throw new Error('an input must start with its chunk seed, a non-negative integer');
   return {
-    chunkSeed: Number(cuts),
+    chunkSeed: Number(chunkSeedText),
     frames: frames.map((text) => {
       const match = /^(none|-?\d+|):([\da-f]*)$/.exec(text);
       if (!match) throw new Error(`"${text}" is not a valid frame: expected length:hex`);

@@ -36,9 +36,9 @@ test('skips peer tests with ZOOWALK_SKIP_PEERS=1, with the reason in their name'
 
 test('runs the tests once per server, and attributes proofs to that server', async () => {
   const { tests, facts } = await runVitestOn(sample, { ZOOWALK_SERVERS: 'zoowalk,apache' });
-  const [ours, apaches] = stateOf(tests, 'a server');
-  expect(ours).toBe('failed: a server [zoowalk] has a name');
-  expect(apaches).toMatch(
+  const [zoowalk, apache] = stateOf(tests, 'a server');
+  expect(zoowalk).toBe('failed: a server [zoowalk] has a name');
+  expect(apache).toMatch(
     /^(passed: a server \[apache\]|skipped: a server \[apache\]: Apache ZooKeeper not installed.*) has a name$/,
   );
   expect(facts.proofs.filter(({ server }) => server !== 'apache')).toEqual([]);

@@ -29,24 +29,28 @@ describe("the chapters' facts", () => {
     expect(parseFacts('| Sign | Means |\n|---|---|\n| H | later |\n\n| AB-1 | no head |', '01-x')).toEqual([]);
   });
 
-  const mistakes = [
-    { what: 'an invalid ID', row: '| AB1 | text | |', message: '01-x/facts.md, line 3: "AB1" is not a valid fact ID' },
-    { what: 'too few cells', row: '| AB-1 | text |', message: 'AB-1 has 2 cells' },
-    { what: 'too many cells', row: '| AB-1 | text | | |', message: 'AB-1 has 4 cells' },
-    { what: 'an empty row', row: '| AB-1 | | 3.9.0 |', message: 'AB-1 has no text' },
+  const invalidRows = [
+    {
+      description: 'an invalid ID',
+      row: '| AB1 | text | |',
+      message: '01-x/facts.md, line 3: "AB1" is not a valid fact ID',
+    },
+    { description: 'too few cells', row: '| AB-1 | text |', message: 'AB-1 has 2 cells' },
+    { description: 'too many cells', row: '| AB-1 | text | | |', message: 'AB-1 has 4 cells' },
+    { description: 'an empty row', row: '| AB-1 | | 3.9.0 |', message: 'AB-1 has no text' },
   ];
-  for (const { what, row, message } of mistakes) {
-    test(`are rejected with ${what}`, () => {
+  for (const { description, row, message } of invalidRows) {
+    test(`are rejected with ${description}`, () => {
       expect(() => parseFacts(`| ID | Fact | Since |\n|---|---|---|\n${row}`, '01-x')).toThrow(message);
     });
   }
 
   test('are rejected with a duplicate ID, within or across chapters', () => {
     const table = '| ID | Fact | Since |\n|---|---|---|\n| AB-1 | text | |\n';
-    expect(() => readFacts(folderWith({ '01-x': table, '02-y': table }))).toThrow(
+    expect(() => readFacts(createChaptersDir({ '01-x': table, '02-y': table }))).toThrow(
       'AB-1 is in 01-x/facts.md and in 02-y/facts.md',
     );
-    expect(() => readFacts(folderWith({ '01-x': `${table}| AB-1 | again | |` }))).toThrow('AB-1 is in');
+    expect(() => readFacts(createChaptersDir({ '01-x': `${table}| AB-1 | again | |` }))).toThrow('AB-1 is in');
   });
 
   test('can be excluded with a reason', () => {
@@ -67,14 +71,14 @@ describe("the chapters' facts", () => {
     expect(readExcludedFacts().length).toBeGreaterThan(0);
   });
 
-  function folderWith(files: Record<string, string>): string {
-    const folder = mkdtempSync(join(tmpdir(), 'zoowalk-facts-'));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
+  function createChaptersDir(files: Record<string, string>): string {
+    const directory = mkdtempSync(join(tmpdir(), 'zoowalk-facts-'));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
     for (const [chapter, text] of Object.entries(files)) {
-      mkdirSync(join(folder, chapter));
-      writeFileSync(join(folder, chapter, 'facts.md'), text);
+      mkdirSync(join(directory, chapter));
+      writeFileSync(join(directory, chapter, 'facts.md'), text);
     }
-    return folder;
+    return directory;
   }
 });
 

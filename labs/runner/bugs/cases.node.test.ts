@@ -13,9 +13,9 @@ const cases = CASES.map((_, index) => loadCase({ workspace: projectWorkspace, la
 
 test.each(cases)('case $number, $bug.title: only the faulty lines are accepted', ({ wrong, reference }) => {
   const code = wrong.split('\n');
-  const places = changedLines(reference, wrong).filter(([first]) => !code[first - 1]?.startsWith('import '));
-  expect(places).not.toEqual([]);
-  for (const [first] of places) expect(gradeLineGuess(reference, wrong, first)).toEqual({ kind: 'right' });
+  const ranges = changedLines(reference, wrong).filter(([first]) => !code[first - 1]?.startsWith('import '));
+  expect(ranges).not.toEqual([]);
+  for (const [first] of ranges) expect(gradeLineGuess(reference, wrong, first)).toEqual({ kind: 'right' });
   expect(gradeLineGuess(reference, wrong, 1)).toEqual({ kind: 'elsewhere', name: null });
 });
 
@@ -24,20 +24,20 @@ test.each(cases)('case $number, $bug.title: no comment or unused name reveals th
   const commentsOf = (text: string): string[] => text.match(/\/\/.*|\/\*[\s\S]*?\*\//g) ?? [];
   const known = commentsOf(reference);
   expect(commentsOf(wrong).filter((comment) => !known.includes(comment))).toEqual([]);
-  expect(idleNames(wrong)).toEqual(idleNames(reference));
+  expect(unusedNames(wrong)).toEqual(unusedNames(reference));
 });
 
 test.each(cases)(
   'case $number, $bug.title: a simulated check catches it, and its lab has the listed invariants',
-  (open) => {
-    expect(open.answer.caughtBy).toMatch(/^s\d+$/);
-    const checks = readText(projectWorkspace.labFile(open.lab, 'grade.test.ts'));
-    for (const promise of open.bug.alsoViolated ?? []) expect(checks).toContain(promise);
+  (loadedCase) => {
+    expect(loadedCase.answer.caughtBy).toMatch(/^s\d+$/);
+    const checks = readText(projectWorkspace.labFile(loadedCase.lab, 'grade.test.ts'));
+    for (const invariant of loadedCase.bug.alsoViolated ?? []) expect(checks).toContain(invariant);
   },
 );
 
 /** Names that are imported or declared but never used, which an editor grays out. */
-function idleNames(text: string): string[] {
+function unusedNames(text: string): string[] {
   const imported = [...text.matchAll(/^import (?:type )?\{([^}]*)\}/gm)].flatMap(([, names = '']) =>
     names.split(',').map((name) => name.replace(/^\s*type /, '').trim()),
   );

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { copyWorkspace, loadLabs, projectRoot } from '../project.node.js';
 import { Theme } from '../report/theme.js';
 import { type BugContext, caseFilePath, loadCase, readCaseProgress } from './case-state.node.js';
-import * as verbs from './commands.node.js';
+import * as commands from './commands.node.js';
 
 const page = readFileSync(join(projectRoot, 'site', 'find-the-bug.md'), 'utf8');
 
@@ -17,34 +17,38 @@ test('the walkthrough of case 1 matches the actual output', async () => {
   const labs = await loadLabs();
   using workspace = copyWorkspace(labs);
   cpSync(join(projectRoot, 'solutions'), workspace.path('solutions'), { recursive: true });
-  const desk: BugContext = { workspace, labs, theme: new Theme({ width: 80, hasColor: false, hasUnicode: true }) };
-  const open = loadCase(desk, 1);
-  const file = caseFilePath(desk, open);
+  const context: BugContext = { workspace, labs, theme: new Theme({ width: 80, hasColor: false, hasUnicode: true }) };
+  const loadedCase = loadCase(context, 1);
+  const file = caseFilePath(context, loadedCase);
 
-  expect(verbs.showCase(desk, open)).toBe(fenceAfter('    npm run bug 1'));
-  await expect(verbs.checkFix(desk, open)).rejects.toThrow('is unchanged');
-  expect(() => verbs.showExplanation(desk, open)).toThrow('give-up');
+  expect(commands.showCase(context, loadedCase)).toBe(fenceAfter('    npm run bug 1'));
+  await expect(commands.checkFix(context, loadedCase)).rejects.toThrow('is unchanged');
+  expect(() => commands.showExplanation(context, loadedCase)).toThrow('give-up');
 
-  const ownTest = join(workspace.path('labs'), 'own-test.ts');
-  writeFileSync(ownTest, fenceAfter('## A test instead of a run', 'ts') as string);
-  expect(await verbs.checkLearnerTest(desk, open, ownTest)).toContain('Your test reproduces the bug');
-  expect(readCaseProgress(desk, 1).shownBy).toBe('test');
-  verbs.reset(desk, open);
+  const learnerTest = join(workspace.path('labs'), 'own-test.ts');
+  writeFileSync(learnerTest, fenceAfter('## A test instead of a run', 'ts') as string);
+  expect(await commands.checkLearnerTest(context, loadedCase, learnerTest)).toContain('Your test reproduces the bug');
+  expect(readCaseProgress(context, 1).shownBy).toBe('test');
+  commands.reset(context, loadedCase);
 
-  expect(await verbs.runSimulation(desk, open, null)).toBe(fenceAfter('    npm run bug 1 run'));
-  expect(await verbs.guessInvariant(desk, open, null)).toBe(fenceAfter('    npm run bug 1 invariant'));
-  expect(await verbs.guessInvariant(desk, open, 3)).toMatch(/No, this invariant holds:[\s\S]*Got +it is still open/);
-  expect(await verbs.guessInvariant(desk, open, 1)).toBe(fenceAfter('    npm run bug 1 invariant 1'));
-  expect(verbs.guessLine(desk, open, 2)).toContain('No, the bug is not on this line.');
-  expect(verbs.guessLine(desk, open, 70)).toContain('No, the bug is not in remove.');
-  expect(verbs.guessLine(desk, open, 48)).toContain('the bug is in update, further down.');
-  expect(() => verbs.showExplanation(desk, open)).toThrow('give-up');
-  expect(verbs.guessLine(desk, open, 58)).toBe(fenceAfter('    npm run bug 1 line 58'));
+  expect(await commands.runSimulation(context, loadedCase, null)).toBe(fenceAfter('    npm run bug 1 run'));
+  expect(await commands.guessInvariant(context, loadedCase, null)).toBe(fenceAfter('    npm run bug 1 invariant'));
+  expect(await commands.guessInvariant(context, loadedCase, 3)).toMatch(
+    /No, this invariant holds:[\s\S]*Got +it is still open/,
+  );
+  expect(await commands.guessInvariant(context, loadedCase, 1)).toBe(fenceAfter('    npm run bug 1 invariant 1'));
+  expect(commands.guessLine(context, loadedCase, 2)).toContain('No, the bug is not on this line.');
+  expect(commands.guessLine(context, loadedCase, 70)).toContain('No, the bug is not in remove.');
+  expect(commands.guessLine(context, loadedCase, 48)).toContain('the bug is in update, further down.');
+  expect(() => commands.showExplanation(context, loadedCase)).toThrow('give-up');
+  expect(commands.guessLine(context, loadedCase, 58)).toBe(fenceAfter('    npm run bug 1 line 58'));
 
-  expect(verbs.listCases(desk)).toMatch(/✓ {2}1 .* found/);
+  expect(commands.listCases(context)).toMatch(/✓ {2}1 .* found/);
 
-  writeFileSync(file, open.wrong.replace('bucketMs <= oldBucketMs', 'bucketMs === oldBucketMs'));
-  expect(await verbs.checkFix(desk, open)).toContain("Fixed: all of the lab's checks pass.");
-  expect(verbs.showExplanation(desk, open)).toContain('Apache ZooKeeper behaved this way up to version 3.4');
-  expect(verbs.listCases(desk)).toMatch(/✓ {2}1 .* fixed/);
+  writeFileSync(file, loadedCase.wrong.replace('bucketMs <= oldBucketMs', 'bucketMs === oldBucketMs'));
+  expect(await commands.checkFix(context, loadedCase)).toContain("Fixed: all of the lab's checks pass.");
+  expect(commands.showExplanation(context, loadedCase)).toContain(
+    'Apache ZooKeeper behaved this way up to version 3.4',
+  );
+  expect(commands.listCases(context)).toMatch(/✓ {2}1 .* fixed/);
 });

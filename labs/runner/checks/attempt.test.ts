@@ -14,8 +14,8 @@ class Queue {
 }
 
 test('only calls made from a callback are indented', () => {
-  const told: string[] = [];
-  const attempt = new Attempt((call) => told.push(call));
+  const recorded: string[] = [];
+  const attempt = new Attempt((call) => recorded.push(call));
   const queue = attempt.construct('queue', Queue);
   queue.add('a');
   queue.each(function addOne(name) {
@@ -31,7 +31,7 @@ test('only calls made from a callback are indented', () => {
     "  queue.add('aa')",
     "queue.add('c')",
   ]);
-  expect(told).toEqual(attempt.trace().sent);
+  expect(recorded).toEqual(attempt.trace().sent);
 });
 
 test('a mismatch names the last call that returned', () => {

@@ -14,21 +14,21 @@ class Counter {
   }
 }
 
-const noteInto =
-  (notes: string[]): CallListener =>
+const recordInto =
+  (calls: string[]): CallListener =>
   (call) => {
-    notes.push(call);
-    return () => notes.push(`end of ${call}`);
+    calls.push(call);
+    return () => calls.push(`end of ${call}`);
   };
 
 test('method calls and getters are recorded and forwarded', () => {
-  const notes: string[] = [];
-  const counter = recordCalls('counter', new Counter(), noteInto(notes));
+  const calls: string[] = [];
+  const counter = recordCalls('counter', new Counter(), recordInto(calls));
   expect(counter.add(2, 'a')).toBe(2);
   expect(counter.add(3)).toBe(5);
   expect(counter.count).toBe(5);
   expect(counter.list).toEqual([1]);
-  expect(notes.filter((note) => !note.startsWith('end'))).toEqual([
+  expect(calls.filter((note) => !note.startsWith('end'))).toEqual([
     "counter.add(2, 'a')",
     'counter.add(3)',
     'counter.count',
@@ -36,14 +36,14 @@ test('method calls and getters are recorded and forwarded', () => {
 });
 
 test('a call that throws is still recorded', () => {
-  const notes: string[] = [];
+  const calls: string[] = [];
   const fail = recordFunctionCalls(
     'fail',
     (_: bigint, _run: () => void): void => {
       throw new Error('no');
     },
-    noteInto(notes),
+    recordInto(calls),
   );
   expect(() => fail(5n, function onEnd() {})).toThrow('no');
-  expect(notes).toEqual(['fail(5n, onEnd)', 'end of fail(5n, onEnd)']);
+  expect(calls).toEqual(['fail(5n, onEnd)', 'end of fail(5n, onEnd)']);
 });

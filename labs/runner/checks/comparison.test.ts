@@ -22,16 +22,16 @@ class Counter {
 
 type Step = { readonly call: 'add'; readonly by: number } | { readonly call: 'clear' };
 
-const GAME: ComparisonSpec<CounterModule, InstanceType<CounterModule['Counter']>, Step> = {
+const SPEC: ComparisonSpec<CounterModule, InstanceType<CounterModule['Counter']>, Step> = {
   setup: (module, attempt) => attempt.construct('counter', module.Counter),
   generate: (random) => (random.integer(3) === 0 ? { call: 'clear' } : { call: 'add', by: random.integer(10) }),
   gapOf: ({ call }) => (call === 'add' ? '1.1' : '1.2'),
   apply: (counter, step) => (step.call === 'add' ? counter.add(step.by) : counter.clear()),
 };
 
-async function compare(learners: CounterModule['Counter'], ours: CounterModule['Counter'] = Counter) {
+async function compare(learnerClass: CounterModule['Counter'], referenceClass: CounterModule['Counter'] = Counter) {
   const attempt = new Attempt();
-  const comparison = new Comparison({ Counter: learners }, { Counter: ours }, GAME);
+  const comparison = new Comparison({ Counter: learnerClass }, { Counter: referenceClass }, SPEC);
   const error: unknown = await comparison.run(attempt).catch((thrown: unknown) => thrown);
   return { error, gap: comparison.gap, sent: attempt.trace().sent };
 }
@@ -42,10 +42,10 @@ test('an equivalent implementation passes', async () => {
 });
 
 test('a divergence is shrunk to the shortest sequence', async () => {
-  class Forgetful extends Counter {
+  class NeverClears extends Counter {
     override clear(): void {}
   }
-  const { error, sent } = await compare(Forgetful);
+  const { error, sent } = await compare(NeverClears);
   expect(error).toBeInstanceOf(Mismatch);
   expect(sent).toHaveLength(4);
   expect(sent[2]).toBe('counter.clear()');

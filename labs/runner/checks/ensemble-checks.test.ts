@@ -26,7 +26,7 @@ test('a violated guarantee is reported, and the diagram ends at the violation', 
 });
 
 /** Roles whose quorum verifier throws. */
-const stumblingWith =
+const rolesThatThrow =
   (error: Error): RolesFactory =>
   (peer) =>
     createServerRoles({
@@ -41,13 +41,13 @@ const stumblingWith =
 
 test('an error inside a server is rethrown even if the server caught it', async () => {
   const error = new TypeError('a mistake of the learner');
-  const run = expectGuaranteesHold(new SimulatedAttempt(1, false), plan, stumblingWith(error));
+  const run = expectGuaranteesHold(new SimulatedAttempt(1, false), plan, rolesThatThrow(error));
   await expect(run).rejects.toBe(error);
 });
 
 test('a violated internal invariant is reported as a sentence', async () => {
   const error = new InvariantViolation('writes-complete-in-order');
-  const run = expectGuaranteesHold(new SimulatedAttempt(1, false), plan, stumblingWith(error));
+  const run = expectGuaranteesHold(new SimulatedAttempt(1, false), plan, rolesThatThrow(error));
   await expect(run).rejects.toMatchObject({ expected: 'writes complete in order' });
 });
 

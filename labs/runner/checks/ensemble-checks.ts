@@ -86,7 +86,7 @@ const GUARANTEE_DESCRIPTIONS: Readonly<Record<string, string>> = {
 };
 
 /** Uses the diagram's names for servers. */
-const withMachineNames = (story: string): string => story.replace(/\bserver (?=\d)/g, 'zoo');
+const withMachineNames = (details: string): string => details.replace(/\bserver (?=\d)/g, 'zoo');
 
 /**
  * A server stops on an invariant violation. After any other error in a role, it logs the error and starts an election.

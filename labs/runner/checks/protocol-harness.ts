@@ -11,7 +11,7 @@ import type { Attempt } from './attempt.js';
 
 export abstract class ProtocolHarness<Participant, Message, Entry extends { readonly kind: string }> {
   protected readonly attempt: Attempt;
-  protected readonly kept: Entry[] = [];
+  protected readonly persistedEntries: Entry[] = [];
   private readonly name: string;
   private readonly formatMessage: (message: Message) => string;
   private readonly failures: unknown[] = [];
@@ -51,7 +51,7 @@ export abstract class ProtocolHarness<Participant, Message, Entry extends { read
     this.attempt.record(`the disk of ${this.name} completes its pending writes`);
     for (let hasMore = true; hasMore; ) {
       for (const { entry, onWritten } of this.pendingWrites.splice(0)) {
-        this.kept.push(entry);
+        this.persistedEntries.push(entry);
         this.record(`logs ${entry.kind}`);
         onWritten();
       }
@@ -90,7 +90,7 @@ export abstract class ProtocolHarness<Participant, Message, Entry extends { read
     const dependencies: NodeDependencies<Message, Entry> = {
       name: this.name,
       clock,
-      recoveredEntries: [...this.kept],
+      recoveredEntries: [...this.persistedEntries],
       send: (to, message) => void events.push(`sends ${this.formatMessage(message)} to ${to}`),
       persist: (entry) => new Promise((onWritten) => this.pendingWrites.push({ entry, onWritten })),
     };

@@ -4,7 +4,7 @@ import { peers } from '#testing/peers/peers.node.js';
 import { runProgram } from '#testing/processes/child-process.node.js';
 import { projectRoot } from '../project.node.js';
 
-async function pictureOf(lab: string): Promise<string> {
+async function runDemo(lab: string): Promise<string> {
   const args = ['--import', 'tsx', `labs/${lab}/grade-picture.node.ts`, '--ascii'];
   const { exitCode, stdout, stderr } = await runProgram(process.execPath, args, {
     cwd: projectRoot,
@@ -15,21 +15,21 @@ async function pictureOf(lab: string): Promise<string> {
 }
 
 test('when the paying worker is killed, another continues with the next order', async () => {
-  const told = [...(await pictureOf('00-introduction')).matchAll(/^ {2}(w\d) {2}(?:pays order (\d+)|is killed)/gm)];
-  const payments = told.filter(([, , order]) => order !== undefined);
+  const matches = [...(await runDemo('00-introduction')).matchAll(/^ {2}(w\d) {2}(?:pays order (\d+)|is killed)/gm)];
+  const payments = matches.filter(([, , order]) => order !== undefined);
   expect(payments.map(([, , order]) => Number(order))).toEqual(payments.map((_, index) => index + 1));
-  const [first = '', next = ''] = new Set(told.map(([, who = '']) => who));
-  const paidBy = (who: string): number => payments.filter(([, payer]) => payer === who).length;
+  const [first = '', next = ''] = new Set(matches.map(([, worker = '']) => worker));
+  const paidBy = (worker: string): number => payments.filter(([, payer]) => payer === worker).length;
   expect(Math.min(paidBy(first), paidBy(next))).toBeGreaterThanOrEqual(3);
-  const killed = told.findIndex(([, , order]) => order === undefined);
-  expect(told.map(([, who]) => who)).toEqual(told.map((_, index) => (index <= killed ? first : next)));
+  const killed = matches.findIndex(([, , order]) => order === undefined);
+  expect(matches.map(([, worker]) => worker)).toEqual(matches.map((_, index) => (index <= killed ? first : next)));
 });
 
 test('a client that loses its connection reports unknown outcomes and misses no change', async () => {
-  const told = [
-    ...(await pictureOf('10-client-cnxn')).matchAll(/\* (?:reports the outcome|checks:|gets ).*?(?= {2}|\n)/g),
+  const matches = [
+    ...(await runDemo('10-client-cnxn')).matchAll(/\* (?:reports the outcome|checks:|gets ).*?(?= {2}|\n)/g),
   ];
-  expect(told.map(([text]) => text)).toEqual([
+  expect(matches.map(([text]) => text)).toEqual([
     '* reports the outcome: unknown',
     '* checks: the node does not exist',
     '* reports the outcome: unknown',
@@ -39,15 +39,15 @@ test('a client that loses its connection reports unknown outcomes and misses no 
 });
 
 test('a cache catches up on the changes made while it was disconnected', async () => {
-  const told = [...(await pictureOf('13-curator')).matchAll(/\* emits: (.*?)(?= {2}|\n)/g)].map(([, text]) => text);
-  expect(told).toEqual([
+  const matches = [...(await runDemo('13-curator')).matchAll(/\* emits: (.*?)(?= {2}|\n)/g)].map(([, text]) => text);
+  expect(matches).toEqual([
     ...['added /payout', 'added /payout/w1', 'added /payout/w2', 'initialized', 'changed /payout/w1'],
     ...['removed /payout/w2', 'added /payout/w2', 'added /payout/w1/order-18'],
   ]);
 });
 
 test('a server in a real ensemble leads, is killed, restarts and follows', async () => {
-  const stdout = await pictureOf('15-fast-leader-election');
+  const stdout = await runDemo('15-fast-leader-election');
   const lines = stdout.split('\n');
   const [heading] = lines.filter((line) => line.includes('your server 2'));
   expect(heading).toContain(peers.apacheServer.isInstalled() ? "Apache's server 1" : 'our server 1');

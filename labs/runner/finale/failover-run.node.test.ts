@@ -23,19 +23,21 @@ function change({ lab, from, to }: { readonly lab: Lab; readonly from: string; r
 }
 
 test('servers built from all lab files keep every write of every installed client', async () => {
-  const told: string[] = [];
-  const proof = await buildAndRun(workspace, labs, { stepLimitMs, withThirdPartyClients: true }, (line) =>
-    told.push(line),
+  const progressLines: string[] = [];
+  const result = await buildAndRun(workspace, labs, { stepLimitMs, withThirdPartyClients: true }, (line) =>
+    progressLines.push(line),
   );
-  const guests = [
+  const thirdPartyClients = [
     ...(peers.kazoo.isInstalled() ? ['kazoo'] : []),
     ...(peers.zkCli.isInstalled() ? ['zkCli'] : []),
     ...(peers.curator.isInstalled() ? ['Curator'] : []),
   ];
-  expect([...proof.writes.keys()]).toEqual(['our client', 'your client', ...guests]);
-  const written = [...proof.writes.values()].reduce((sum, count) => sum + count, 0);
-  expect(proof.nodes).toBeGreaterThan(written);
-  expect(told.join('\n')).toMatch(/Server (\d) is the leader[\s\S]*Server \1 is killed[\s\S]*Server \1 restarts/);
+  expect([...result.writes.keys()]).toEqual(['our client', 'your client', ...thirdPartyClients]);
+  const written = [...result.writes.values()].reduce((sum, count) => sum + count, 0);
+  expect(result.nodes).toBeGreaterThan(written);
+  expect(progressLines.join('\n')).toMatch(
+    /Server (\d) is the leader[\s\S]*Server \1 is killed[\s\S]*Server \1 restarts/,
+  );
 });
 
 test('a runtime error is reported with its location, and a build error with its lab', async () => {

@@ -11,34 +11,38 @@ import { Writer } from './writers.node.js';
 
 const labs = await loadLabs();
 /** Labs whose files are not part of ZooKeeper itself. */
-const ELSEWHERE = ['00', '28', '30', '33'];
+const NON_ZOOKEEPER_LABS = ['00', '28', '30', '33'];
 
 test('the diagram shows every lab with its owner, within the terminal width', () => {
-  const paint = new Theme({ width: 60, hasColor: false, hasUnicode: true });
-  const inIt = labs.filter(({ number }) => isInZooKeeper(number));
-  expect(labs.filter((lab) => !inIt.includes(lab) && !ELSEWHERE.includes(lab.number))).toEqual([]);
-  const pieces = inIt.map(({ number, manifest }) => ({ number, title: manifest.title, isYours: number === '11' }));
-  const lines = formatServerDiagram(pieces, paint);
-  for (const { number, title, isYours } of pieces) {
+  const theme = new Theme({ width: 60, hasColor: false, hasUnicode: true });
+  const zooKeeperLabs = labs.filter(({ number }) => isInZooKeeper(number));
+  expect(labs.filter((lab) => !zooKeeperLabs.includes(lab) && !NON_ZOOKEEPER_LABS.includes(lab.number))).toEqual([]);
+  const components = zooKeeperLabs.map(({ number, manifest }) => ({
+    number,
+    title: manifest.title,
+    isYours: number === '11',
+  }));
+  const lines = formatServerDiagram(components, theme);
+  for (const { number, title, isYours } of components) {
     expect(lines.join('\n')).toContain(`${isYours ? '✓' : '·'} ${number} ${title}`);
   }
   expect(lines.filter((line) => line.length > 60)).toEqual([]);
 });
 
 /** Simulates runs that fail if one, or all, of the given labs are included. */
-function world(guilty: readonly string[], isEnough: 'one' | 'all') {
+function fakeRuns(guilty: readonly string[], failsWith: 'one' | 'all') {
   const runs: number[] = [];
   const breaks = async (some: readonly Lab[]): Promise<boolean> => {
     runs.push(some.length);
-    const there = guilty.filter((number) => some.some((lab) => lab.number === number));
-    return isEnough === 'one' ? there.length > 0 : there.length === guilty.length;
+    const included = guilty.filter((number) => some.some((lab) => lab.number === number));
+    return failsWith === 'one' ? included.length > 0 : included.length === guilty.length;
   };
   return { runs, breaks };
 }
 
 test('bisection finds the faulty lab in a logarithmic number of runs', async () => {
   for (const { number } of labs) {
-    const { runs, breaks } = world([number], 'one');
+    const { runs, breaks } = fakeRuns([number], 'one');
     expect((await bisectLabs(labs, '', breaks)).map((lab) => lab.number)).toEqual([number]);
     expect(runs.length).toBeLessThanOrEqual(Math.ceil(Math.log2(labs.length)) + 1);
   }
@@ -51,15 +55,15 @@ test('a file named in a stack trace is tried first, but blamed only if it fails'
     message: 'TypeError: x is not a function',
     location: 'labs/17-leader/proposals.ts:120',
   });
-  const guilty = world(['17'], 'one');
+  const guilty = fakeRuns(['17'], 'one');
   expect((await bisectLabs(labs, log, guilty.breaks)).map(({ number }) => number)).toEqual(['17']);
   expect(guilty.runs).toEqual([1]);
-  const innocent = world(['04'], 'one');
+  const innocent = fakeRuns(['04'], 'one');
   expect((await bisectLabs(labs, log, innocent.breaks)).map(({ number }) => number)).toEqual(['04']);
 });
 
 test('no lab is singled out if none fails on its own', async () => {
-  expect(await bisectLabs(labs, '', world(['01', '32'], 'all').breaks)).toEqual(labs);
+  expect(await bisectLabs(labs, '', fakeRuns(['01', '32'], 'all').breaks)).toEqual(labs);
 });
 
 const timeline: Timeline = {
@@ -116,12 +120,12 @@ test.each([
     'Exception in thread "main" java.lang.Error: no\n\tat Program.main(Program.java:18)\n',
     'Exception in thread "main" java.lang.Error: no',
   ],
-])("the reason for a client's exit is extracted: %s", async (_, lastWords, why) => {
+])("the reason for a client's exit is extracted: %s", async (_, output, reason) => {
   const writer = new Writer('a client', {
     sendLine: () => {},
-    waitFor: () => Promise.reject(new Error(`node ended without a word:\n${lastWords}`)),
+    waitFor: () => Promise.reject(new Error(`node ended without a word:\n${output}`)),
     [Symbol.asyncDispose]: () => Promise.resolve(),
   });
   writer.start();
-  await expect(writer.waitForWrites(1)).rejects.toThrow(new Error(`a client: ${why}`));
+  await expect(writer.waitForWrites(1)).rejects.toThrow(new Error(`a client: ${reason}`));
 });

@@ -28,14 +28,14 @@ const hanging = (): string => answer.replace('    if (nowMs < this.nextBucketMs)
 
 test('unit results are reported before the simulation starts', async () => {
   writeFileSync(workspace.learnerFile(lab), answer);
-  const words: GradeResult[] = [];
+  const earlyResults: GradeResult[] = [];
   const result = await grade(workspace, lab, {
     runner,
     withBenchmark: false,
-    onEarlyResult: (word) => words.push(word),
+    onEarlyResult: (earlyResult) => earlyResults.push(earlyResult),
   });
   expect(result.state).toBe('passed');
-  expect(words.map(({ layers }) => [layers.unit, layers.simulation])).toEqual([['passed', 'not run']]);
+  expect(earlyResults.map(({ layers }) => [layers.unit, layers.simulation])).toEqual([['passed', 'not run']]);
 });
 
 test('aborting stops a hanging run and does not affect the next run', async () => {

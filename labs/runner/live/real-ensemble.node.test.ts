@@ -11,16 +11,16 @@ test("the diagram shows client requests and the traffic between the learner's se
   await zoo.kill(2);
   expect(await zoo.waitForLeader()).toBe(3);
   const drawn = zoo.lines().map((line) => line.slice(12));
-  const told = [
+  const messages = [
     'ACKEPOCH',
     'REQUEST create ',
     'PROPOSAL 0x100000002 create /a',
     'ACK 0x100000002',
     'COMMIT 0x100000002',
   ];
-  const places = ['Your server and one other start', ...told, 'replies: /a', 'is killed'].map((text) =>
+  const positions = ['Your server and one other start', ...messages, 'replies: /a', 'is killed'].map((text) =>
     drawn.findIndex((line) => line.includes(text)),
   );
-  expect(places).toEqual(places.filter((place) => place >= 0).sort((one, other) => one - other));
+  expect(positions).toEqual(positions.filter((place) => place >= 0).sort((one, other) => one - other));
   expect(drawn.join('\n')).not.toContain('PING');
 });

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { renderMarkdown } from './markdown.js';
 import { Theme } from './theme.js';
 
-const paint = (hasColor: boolean) => new Theme({ width: 60, hasColor, hasUnicode: true });
+const createTheme = (hasColor: boolean) => new Theme({ width: 60, hasColor, hasUnicode: true });
 
 const TEXT = `# Lab 11, solved
 
@@ -23,7 +23,7 @@ npm run lab 11
 `;
 
 test('text wraps to the terminal width, while lists, code and tables keep their structure', () => {
-  expect(renderMarkdown(TEXT, paint(false)).join('\n')).toBe(`Lab 11, solved
+  expect(renderMarkdown(TEXT, createTheme(false)).join('\n')).toBe(`Lab 11, solved
 
 One bucket for an interval. A timer for each session would
 be set anew at each request, see chapter 11: the most
@@ -43,17 +43,17 @@ frequent thing that a server does.
 
 test('bold text stays bold across line breaks', () => {
   const long = `**${'word '.repeat(15).trim()}** end`;
-  const lines = renderMarkdown(long, paint(true));
+  const lines = renderMarkdown(long, createTheme(true));
   expect(lines).toHaveLength(2);
   for (const line of lines) expect(line).toContain('\x1b[1m');
   expect(lines.join(' ')).not.toContain('**');
 });
 
 test('asterisks in a code span are not markup', () => {
-  expect(renderMarkdown('At most `2 ** 32` IDs.', paint(true))).toEqual(['At most `2 ** 32` IDs.']);
+  expect(renderMarkdown('At most `2 ** 32` IDs.', createTheme(true))).toEqual(['At most `2 ** 32` IDs.']);
 });
 
 test('nested and numbered lists keep their numbers and indentation', () => {
   const lines = ['3. Elect', '   - vote', '   - count', '4. Sync'];
-  expect(renderMarkdown(lines.join('\n'), paint(false))).toEqual(lines);
+  expect(renderMarkdown(lines.join('\n'), createTheme(false))).toEqual(lines);
 });

@@ -16,7 +16,7 @@ const lab: Lab = {
 const STARTER = 'one\ntwo\nthree\nfour\nfive\nsix\nseven\n';
 
 let workspace: Workspace;
-const own = (): string => readFileSync(workspace.learnerFile(lab), 'utf8');
+const readLearnerFile = (): string => readFileSync(workspace.learnerFile(lab), 'utf8');
 const write = (text: string | Buffer): void => writeFileSync(workspace.learnerFile(lab), text);
 const setStarter = (text: string): void => {
   mkdirSync(dirname(workspace.starterFile(lab)), { recursive: true });
@@ -31,10 +31,10 @@ afterEach(() => rmSync(workspace.root, { recursive: true, force: true }));
 
 test("the starter is installed once and never overwrites the learner's file", () => {
   expect(ensureLearnerFile(workspace, lab)).toBe(true);
-  expect(own()).toBe(STARTER);
+  expect(readLearnerFile()).toBe(STARTER);
   write('mine');
   expect(ensureLearnerFile(workspace, lab)).toBe(false);
-  expect(own()).toBe('mine');
+  expect(readLearnerFile()).toBe('mine');
 });
 
 test('a misnamed file is reported', () => {
@@ -50,7 +50,7 @@ test('every reset keeps a separate backup', () => {
   expect(reset(workspace, lab)).toBe('labs/11-x/x.ts.before-1');
   write('second');
   expect(reset(workspace, lab)).toBe('labs/11-x/x.ts.before-2');
-  expect(own()).toBe(STARTER);
+  expect(readLearnerFile()).toBe(STARTER);
   expect(readFileSync(join(workspace.root, 'labs/11-x/x.ts.before-2'), 'utf8')).toBe('second');
 });
 
@@ -61,20 +61,20 @@ test('a new starter is merged with what the learner wrote', () => {
   setStarter(STARTER.replace('six', 'SIX'));
   expect(hasNewStarter(workspace, lab)).toBe(true);
   expect(update(workspace, lab)).toEqual({ kind: 'merged', conflicts: 0, backup: 'labs/11-x/x.ts.before-1' });
-  expect(own()).toBe(STARTER.replace('two', 'TWO').replace('six', 'SIX'));
+  expect(readLearnerFile()).toBe(STARTER.replace('two', 'TWO').replace('six', 'SIX'));
   expect(update(workspace, lab).kind).toBe('nothing new');
 });
 
 test('CRLF line endings are ignored when comparing and preserved when merging', () => {
   ensureLearnerFile(workspace, lab);
-  const inWindows = (text: string): string => text.replaceAll('\n', '\r\n');
-  write(inWindows(STARTER));
+  const withCrlf = (text: string): string => text.replaceAll('\n', '\r\n');
+  write(withCrlf(STARTER));
   expect(isStarter(workspace, lab)).toBe(true);
-  write(inWindows(STARTER.replace('two', 'TWO')));
+  write(withCrlf(STARTER.replace('two', 'TWO')));
   expect(isStarter(workspace, lab)).toBe(false);
   setStarter(STARTER.replace('six', 'SIX'));
   expect(update(workspace, lab)).toMatchObject({ kind: 'merged', conflicts: 0 });
-  expect(own()).toBe(inWindows(STARTER.replace('two', 'TWO').replace('six', 'SIX')));
+  expect(readLearnerFile()).toBe(withCrlf(STARTER.replace('two', 'TWO').replace('six', 'SIX')));
 });
 
 test('overlapping changes produce conflict markers', () => {
@@ -82,7 +82,7 @@ test('overlapping changes produce conflict markers', () => {
   write(STARTER.replace('two', 'mine'));
   setStarter(STARTER.replace('two', 'theirs'));
   expect(update(workspace, lab)).toMatchObject({ kind: 'merged', conflicts: 1 });
-  expect(own()).toContain('<<<<<<< yours\nmine\n=======\ntheirs\n>>>>>>> the new starter\n');
+  expect(readLearnerFile()).toContain('<<<<<<< yours\nmine\n=======\ntheirs\n>>>>>>> the new starter\n');
 });
 
 const fromWindows = (text: string, encoding: BufferEncoding): Buffer =>
@@ -107,7 +107,7 @@ test('a BOM does not conflict with an update to the first line', () => {
   write(fromWindows(STARTER.replace('six', 'mine'), 'utf8'));
   setStarter(STARTER.replace('one', 'new'));
   expect(update(workspace, lab)).toMatchObject({ conflicts: 0 });
-  expect(own()).toBe('new\r\ntwo\r\nthree\r\nfour\r\nfive\r\nmine\r\nseven\r\n');
+  expect(readLearnerFile()).toBe('new\r\ntwo\r\nthree\r\nfour\r\nfive\r\nmine\r\nseven\r\n');
 });
 
 test('a UTF-16 file is refused with the fix', () => {

@@ -1,6 +1,6 @@
 /** Maps the elements that the remark plugins emit, and the components that pages use, to React components. */
 import useBrokenLinks from '@docusaurus/useBrokenLinks';
-import ChapterFoot from '@site/src/components/ChapterFooter';
+import ChapterFooter from '@site/src/components/ChapterFooter';
 import Hint from '@site/src/components/Hint';
 import hintStyles from '@site/src/components/hint.module.css';
 import LongName from '@site/src/components/LongName';
@@ -61,7 +61,7 @@ export default {
   'fact-ref': FactRef,
   'fact-id': FactId,
   'glossary-term': GlossaryTerm,
-  'chapter-foot': ChapterFoot,
+  'chapter-foot': ChapterFooter,
   Predict,
   Simulation,
 };

@@ -25,22 +25,22 @@ test.each([
   ['with', LOGGED],
   ['without', LOGGED.map(withoutEphemerals)],
 ])('digests match from any snapshot, %s the ephemeral paths in closeSession', async (_, all) => {
-  let leftOut = 0;
-  for (let taken = 0; taken < all.length; taken++) {
-    const whole = applyAll(DataTree.fresh({ extendedTypes: true }), all.slice(0, taken));
+  let omittedNodes = 0;
+  for (let appliedCount = 0; appliedCount < all.length; appliedCount++) {
+    const fullTree = applyAll(DataTree.fresh({ extendedTypes: true }), all.slice(0, appliedCount));
     const stored = new DataDirFixture();
-    const bytes = stored.disk.readFile(await stored.writeSnapshot(whole));
-    for (const later of [all.slice(taken, taken + 1), all.slice(taken)]) {
+    const bytes = stored.disk.readFile(await stored.writeSnapshot(fullTree));
+    for (const later of [all.slice(appliedCount, appliedCount + 1), all.slice(appliedCount)]) {
       const open = <T>(use: (source: typeof log) => T): T => use(bufferSource('snapshot', bytes));
-      const { tree, omittedDigest } = readPartialTree(open, whole.lastProcessedZxid, later);
-      leftOut += whole.nodeCount - tree.nodeCount;
+      const { tree, omittedDigest } = readPartialTree(open, fullTree.lastProcessedZxid, later);
+      omittedNodes += fullTree.nodeCount - tree.nodeCount;
       for (const { header, body, digest } of later) {
         applyTxn(tree, header, body);
         // A failed request has no digest.
         if (digest)
-          expect((tree.digest?.value ?? 0n) + omittedDigest, `${taken}, ${header.zxid}`).toBe(digest.treeDigest);
+          expect((tree.digest?.value ?? 0n) + omittedDigest, `${appliedCount}, ${header.zxid}`).toBe(digest.treeDigest);
       }
     }
   }
-  expect(leftOut).toBeGreaterThan(all.length);
+  expect(omittedNodes).toBeGreaterThan(all.length);
 });

@@ -51,24 +51,24 @@ const [FIRST, SECOND, THIRD] = ['log.1', 'log.9', 'log.11'].map((name) => `${LOG
 ];
 const SNAPSHOT_16 = `${SNAPSHOT_DIR}/snapshot.10`;
 
-interface Place {
+interface EntryRange {
   readonly startBytes: number;
   readonly endBytes: number;
 }
 
-function placesIn(path: string): Place[] {
+function entryRangesIn(path: string): EntryRange[] {
   const file = stored.disk.open(path, 'read');
   return [...readTxnLog(file, { isLastLog: true })].map(({ startBytes, endBytes }) => ({ startBytes, endBytes }));
 }
 
 /** Flips a bit in one entry of a log, and returns the entry's byte range. */
-function damageTransaction(path: string, index: number): Place {
-  const place = placesIn(path)[index] as Place;
-  stored.corrupt(path, flipped(place.startBytes + 50));
-  return place;
+function corruptTransaction(path: string, index: number): EntryRange {
+  const range = entryRangesIn(path)[index] as EntryRange;
+  stored.corrupt(path, flipBitAt(range.startBytes + 50));
+  return range;
 }
 
-const flipped =
+const flipBitAt =
   (at: number) =>
   (bytes: Buffer): undefined =>
     void bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
@@ -76,28 +76,33 @@ const flipped =
 async function repair({ pastDamage = false, disk = stored.disk } = {}) {
   const plan = planRecovery(disk, FROM, { pastDamage });
   await stored.simulation.settle(writeRecoveredData(disk, plan, INTO));
-  return { log: plan.log, leftOut: plan.skipped, said: [...reportLines(plan, false)], tree: stored.recover(INTO).tree };
+  return {
+    log: plan.log,
+    skipped: plan.skipped,
+    report: [...reportLines(plan, false)],
+    tree: stored.recover(INTO).tree,
+  };
 }
 
-const expectTree = (found: DataTree, expected: DataTree): void =>
-  expect(describeTree(found)).toEqual(describeTree(expected));
+const expectTree = (actual: DataTree, expected: DataTree): void =>
+  expect(describeTree(actual)).toEqual(describeTree(expected));
 
 describe('repairing a data directory', () => {
   test('recovers everything from an intact directory', async () => {
-    const { log, tree, said } = await repair();
+    const { log, tree, report } = await repair();
     expectTree(tree, treeUpTo(24));
     expect(log).toMatchObject({ missing: [], afterGap: null, tornTail: null });
-    expect(said).toEqual([
+    expect(report).toEqual([
       'recovered: everything up to transaction 0x18',
       `  from ${SNAPSHOT_16} and 8 logged transactions`,
     ]);
   });
 
   test('stops at the first gap and reports the transactions after it', async () => {
-    const { startBytes, endBytes } = damageTransaction(THIRD, 3);
-    const { tree, said } = await repair();
+    const { startBytes, endBytes } = corruptTransaction(THIRD, 3);
+    const { tree, report } = await repair();
     expectTree(tree, treeUpTo(19));
-    expect(said).toEqual([
+    expect(report).toEqual([
       `missing: 1 transaction, 0x14; ${THIRD} is corrupt from offset ${startBytes} to ${endBytes}`,
       'skipped: 4 valid transactions after the gap, 0x15 to 0x18; use --past-damage to include them',
       'recovered: everything up to transaction 0x13',
@@ -106,10 +111,10 @@ describe('repairing a data directory', () => {
   });
 
   test('includes the transactions after a gap with pastDamage', async () => {
-    damageTransaction(THIRD, 3);
-    const { tree, said } = await repair({ pastDamage: true });
+    corruptTransaction(THIRD, 3);
+    const { tree, report } = await repair({ pastDamage: true });
     expectTree(tree, applyAll(newTree(), [...ALL.slice(0, 19), ...ALL.slice(20)]));
-    expect(said.at(-2)).toBe(
+    expect(report.at(-2)).toBe(
       'recovered: everything up to transaction 0x13, plus the surviving later transactions up to 0x18',
     );
   });
@@ -118,40 +123,40 @@ describe('repairing a data directory', () => {
     const fuzzy = treeUpTo(16);
     fuzzy.setAcl('/node-1', null, 1);
     await stored.writeSnapshot(fuzzy);
-    damageTransaction(THIRD, 3);
+    corruptTransaction(THIRD, 3);
     const { tree } = await repair({ pastDamage: true });
     expect(tree.acl(tree.require('/node-1'))).toEqual([{ perms: 0, id: { scheme: 'world', id: 'anyone' } }]);
   });
 
   test('loses nothing if the newest snapshot covers the corrupt entries', async () => {
-    damageTransaction(FIRST, 2);
-    damageTransaction(SECOND, 7);
+    corruptTransaction(FIRST, 2);
+    corruptTransaction(SECOND, 7);
     const { log, tree } = await repair();
     expect(log.missing).toEqual([]);
     expectTree(tree, treeUpTo(24));
   });
 
   test('falls back to an older snapshot if the newest is corrupt', async () => {
-    stored.corrupt(SNAPSHOT_16, flipped(300));
-    const { log, leftOut, tree } = await repair();
-    expect(leftOut).toEqual([{ path: SNAPSHOT_16, reason: expect.stringContaining('checksum mismatch') }]);
+    stored.corrupt(SNAPSHOT_16, flipBitAt(300));
+    const { log, skipped, tree } = await repair();
+    expect(skipped).toEqual([{ path: SNAPSHOT_16, reason: expect.stringContaining('checksum mismatch') }]);
     expect(log.missing).toEqual([]);
     expectTree(tree, treeUpTo(24));
   });
 
   test('infers missing transactions from the name of a corrupt snapshot', async () => {
-    stored.corrupt(SNAPSHOT_16, flipped(300));
+    stored.corrupt(SNAPSHOT_16, flipBitAt(300));
     for (const path of [THIRD, SECOND]) stored.disk.remove(path);
-    const { said, tree } = await repair();
-    expect(said[1]).toBe(`missing: 8 transactions, 0x9 to 0x10; ${SNAPSHOT_16} covered this range, but is corrupt`);
+    const { report, tree } = await repair();
+    expect(report[1]).toBe(`missing: 8 transactions, 0x9 to 0x10; ${SNAPSHOT_16} covered this range, but is corrupt`);
     expectTree(tree, treeUpTo(8));
   });
 
   test('starts from an empty tree if the logs reach back to the first transaction', async () => {
     for (const { name } of sortSnapshotNames(stored.disk.list(SNAPSHOT_DIR)))
       stored.disk.remove(`${SNAPSHOT_DIR}/${name}`);
-    const { said, tree } = await repair();
-    expect(said.at(-1)).toBe('  from an empty tree and 24 logged transactions');
+    const { report, tree } = await repair();
+    expect(report.at(-1)).toBe('  from an empty tree and 24 logged transactions');
     expectTree(tree, treeUpTo(24));
   });
 
@@ -163,15 +168,15 @@ describe('repairing a data directory', () => {
       base: { kind: 'empty' },
       log: { transactions: 0, missing: [{ from: 1n, to: 16n }] },
     });
-    const { said, tree } = await repair({ pastDamage: true });
-    const nodes = Number(/the first (\d+) nodes .*\(possibly corrupt\) and 8 logged/.exec(said.at(-1) ?? '')?.[1]);
+    const { report, tree } = await repair({ pastDamage: true });
+    const nodes = Number(/the first (\d+) nodes .*\(possibly corrupt\) and 8 logged/.exec(report.at(-1) ?? '')?.[1]);
     expect(nodes).toBeGreaterThan(10);
     expect(tree.nodeCount).toBe(nodes + 1 + 8);
     expect(tree.require('/node-24').data?.toString()).toBe('data 24');
   });
 
   test('tolerates read errors in a log or a snapshot', async () => {
-    const { startBytes } = placesIn(THIRD)[3] as Place;
+    const { startBytes } = entryRangesIn(THIRD)[3] as EntryRange;
     const { log, tree } = await repair({ disk: failingAt(stored.disk, THIRD, startBytes) });
     // A read error affects a whole block, so neighboring entries are lost too.
     expectTree(tree, treeUpTo(Number(log.completeZxid)));
@@ -185,10 +190,10 @@ describe('repairing a data directory', () => {
     expectTree((await repair()).tree, treeUpTo(5));
     expect(stored.disk.list(INTO.snapshotDirectory)).toEqual(['snapshot.5']);
     clear(INTO.snapshotDirectory);
-    stored.corrupt(replacement, flipped(300));
-    const { tree, leftOut } = await repair();
+    stored.corrupt(replacement, flipBitAt(300));
+    const { tree, skipped } = await repair();
     expectTree(tree, treeUpTo(24));
-    expect(leftOut).toMatchObject([{ path: replacement }]);
+    expect(skipped).toMatchObject([{ path: replacement }]);
   });
 
   test('copies both epoch files, or neither if one is corrupt', async () => {
@@ -199,7 +204,7 @@ describe('repairing a data directory', () => {
     expect(epochs()).toEqual([3n, 2n]);
     clear(INTO.snapshotDirectory);
     stored.corrupt(`${SNAPSHOT_DIR}/currentEpoch`, () => Buffer.from('\0'));
-    expect((await repair()).leftOut).toMatchObject([{ path: `${SNAPSHOT_DIR}/currentEpoch` }]);
+    expect((await repair()).skipped).toMatchObject([{ path: `${SNAPSHOT_DIR}/currentEpoch` }]);
     expect(epochs()).toEqual([null, null]);
   });
 });
@@ -209,9 +214,9 @@ function clear(directory: string): void {
 }
 
 test('detects gaps at an epoch change as far as the zxids reveal them', () => {
-  const missing = (damagedAt: number | null, ...ids: readonly bigint[]) => {
+  const missing = (corruptIndex: number | null, ...ids: readonly bigint[]) => {
     const { bytes, boundaries } = sampleLog(ids.map(withZxid));
-    if (damagedAt !== null) bytes.writeUInt8(1, (boundaries[damagedAt] as number) + 60);
+    if (corruptIndex !== null) bytes.writeUInt8(1, (boundaries[corruptIndex] as number) + 60);
     const log = new RecoverableLog(zxid(0x1_0000_0005n), false);
     log.add(bufferSource('log.100000006', bytes));
     return log.missing.map(({ from, to }) => [from, to]);
@@ -247,15 +252,15 @@ describe('an epoch change whose zxids show no gap', () => {
 
   test('is verified by digests, even if some epochs had no transactions', async () => {
     await writeEpochs([2n, 3n, 7n]);
-    expect((await repair()).said[0]).toBe('recovered: everything up to transaction 0x700000002');
+    expect((await repair()).report[0]).toBe('recovered: everything up to transaction 0x700000002');
   });
 
   test.each([
     ['a whole epoch', ['200000001', '200000002'], 0x1_0000_0002n],
     ['the end of an epoch', ['200000002'], 0x2_0000_0001n],
-  ])('is reported as a gap if the digests show that %s is missing', async (_what, gone, last) => {
+  ])('is reported as a gap if the digests show that %s is missing', async (_description, removedLogs, last) => {
     await writeEpochs([1n, 2n, 3n]);
-    removeLogs(...gone);
+    removeLogs(...removedLogs);
     const { log, tree } = await repair();
     expect(log.missing).toEqual([{ from: last + 1n, to: null, reason: expect.stringContaining('digest') }]);
     expect(tree.lastProcessedZxid).toBe(last);
@@ -272,7 +277,7 @@ describe('an epoch change whose zxids show no gap', () => {
 
   test('is reported as unverified without digests', async () => {
     await writeEpochs([1n, 3n], false);
-    expect((await repair()).said.slice(0, 2)).toEqual([
+    expect((await repair()).report.slice(0, 2)).toEqual([
       'unverified: transactions may be missing between 0x100000002 and 0x300000001; no digest is available to check',
       'recovered: the remaining data up to transaction 0x300000002',
     ]);
@@ -292,13 +297,13 @@ test('after arbitrary corruption, exactly the intact, contiguous prefix of the h
   const snapshots = ['snapshot.0', 'snapshot.8', 'snapshot.10'].map((name) => `${SNAPSHOT_DIR}/${name}`);
   const files = [...logs, ...snapshots];
   const original = new Map(files.map((path) => [path, stored.disk.readFile(path)]));
-  const places = logs.flatMap((path) => placesIn(path).map((place) => ({ path, ...place })));
-  const isAsBefore = (path: string, from = 0, to = Number.POSITIVE_INFINITY): boolean =>
+  const ranges = logs.flatMap((path) => entryRangesIn(path).map((range) => ({ path, ...range })));
+  const isIntact = (path: string, from = 0, to = Number.POSITIVE_INFINITY): boolean =>
     stored.disk
       .readFile(path)
       .subarray(from, to)
       .equals((original.get(path) as Buffer).subarray(from, to));
-  const damage = fc.record({
+  const corruption = fc.record({
     path: fc.constantFrom(...files),
     at: fc.nat(2 ** 20),
     bytes: fc.oneof(
@@ -307,25 +312,25 @@ test('after arbitrary corruption, exactly the intact, contiguous prefix of the h
     ),
   });
   fc.assert(
-    fc.property(fc.array(damage, { maxLength: 4 }), (damages) => {
+    fc.property(fc.array(corruption, { maxLength: 4 }), (corruptions) => {
       for (const [path, bytes] of original) stored.corrupt(path, () => bytes);
-      for (const { path, at, bytes } of damages) {
+      for (const { path, at, bytes } of corruptions) {
         stored.corrupt(path, (file) => {
           const from = at % file.length;
           file.set(bytes.subarray(0, file.length - from), from);
           return file;
         });
       }
-      const start = [16, 8, 0].find((_, i) => isAsBefore(snapshots[2 - i] as string));
-      const firstLost = places.findIndex(
-        ({ path, startBytes, endBytes }, i) => i >= (start ?? 0) && !isAsBefore(path, startBytes, endBytes),
+      const start = [16, 8, 0].find((_, i) => isIntact(snapshots[2 - i] as string));
+      const firstLost = ranges.findIndex(
+        ({ path, startBytes, endBytes }, i) => i >= (start ?? 0) && !isIntact(path, startBytes, endBytes),
       );
       const expected = firstLost === -1 ? 24 : firstLost;
       const { log, base } = planRecovery(stored.disk, FROM, { pastDamage: false });
       expect([base.kind, Number(log.completeZxid)]).toEqual([start === undefined ? 'empty' : 'snapshot', expected]);
       const missing = log.missing.reduce((sum, { from, to }) => sum + Number((to ?? from) - from) + 1, 0);
       // A loss at the very end is indistinguishable from a write that never finished or never started.
-      const { path, startBytes, endBytes } = places[23] as Place & { path: string };
+      const { path, startBytes, endBytes } = ranges[23] as EntryRange & { path: string };
       const isErased = stored.disk
         .readFile(path)
         .subarray(startBytes, endBytes)
@@ -343,9 +348,9 @@ test('a power loss during a repair leaves no directory that a server would mista
     await writeHistory(data);
     const { simulation, machine, disk } = data;
     const plan = planRecovery(disk, FROM, { pastDamage: false });
-    let left = event;
+    let remainingEvents = event;
     const stop = simulation.onEvent(({ kind }) => {
-      if (DISK_EVENTS.has(kind) && left-- === 0) machine.crash();
+      if (DISK_EVENTS.has(kind) && remainingEvents-- === 0) machine.crash();
     });
     writeRecoveredData(disk, plan, INTO).then(
       () => {
@@ -369,7 +374,7 @@ const DISK_EVENTS: ReadonlySet<string> = new Set(['write', 'sync', 'create', 're
 test('large logs are read in bounded chunks', () => {
   stored.writeLog(...Array.from({ length: 3000 }, (_, i) => createNode(25 + i, Buffer.alloc(2000, i), null)));
   let largestRead = 0;
-  const disk = watched(stored.disk, (sizeBytes) => {
+  const disk = withReadHook(stored.disk, (sizeBytes) => {
     largestRead = Math.max(largestRead, sizeBytes);
   });
   expect(planRecovery(disk, FROM, { pastDamage: false }).log.transactions).toBe(3008);
@@ -379,12 +384,12 @@ test('large logs are read in bounded chunks', () => {
 
 /** Returns a disk on which any read that covers `badByte` of `badPath` fails with EIO. */
 function failingAt(disk: Disk, badPath: string, badByte: number): Disk {
-  return watched(disk, (sizeBytes, path, from) => {
+  return withReadHook(disk, (sizeBytes, path, from) => {
     if (path === badPath && from <= badByte && badByte < from + sizeBytes) throw new DiskError('EIO', path);
   });
 }
 
-function watched(disk: Disk, onRead: (sizeBytes: number, path: string, from: number) => void): Disk {
+function withReadHook(disk: Disk, onRead: (sizeBytes: number, path: string, from: number) => void): Disk {
   const open: Disk['open'] = (path, mode) => {
     const file = disk.open(path, mode);
     if (mode !== 'read') return file;

@@ -16,10 +16,10 @@ const program = fileURLToPath(new URL('../../../../dist/zoowalk.js', import.meta
 /** The client, quorum, election and admin ports of three servers, relative to `--port`. */
 const PORT_OFFSETS = [0, 707, 1707, 2707].flatMap((offset) => [offset, offset + 1, offset + 2]);
 
-function newFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'zoowalk Jürgen 测试 '));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  return folder;
+function createWorkDir(): string {
+  const dir = mkdtempSync(join(tmpdir(), 'zoowalk Jürgen 测试 '));
+  onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
+  return dir;
 }
 
 /** Starts the command without a terminal and collects its output. */
@@ -27,16 +27,16 @@ async function startCommand() {
   const port = await freePort(PORT_OFFSETS);
   const child = spawnManaged(process.execPath, [program, 'ensemble', '--port', String(port)], {
     stdio: ['pipe', 'pipe', 'inherit'],
-    cwd: newFolder(),
+    cwd: createWorkDir(),
   });
   const lines: string[] = [];
   if (child.stdout) createInterface({ input: child.stdout }).on('line', (line) => lines.push(line));
-  const ended = new Promise<number | null>((resolve) => child.once('exit', resolve));
+  const exited = new Promise<number | null>((resolve) => child.once('exit', resolve));
   onTestFinished(async () => {
     child.kill('SIGINT');
-    await ended;
+    await exited;
   });
-  const says = (line: RegExp): Promise<string> => {
+  const waitForLine = (line: RegExp): Promise<string> => {
     const from = lines.length;
     const found = () => lines.slice(from).find((one) => line.test(one));
     return eventually(
@@ -45,25 +45,25 @@ async function startCommand() {
       () => lines.join('\n'),
     ).then(() => found() ?? '');
   };
-  return { port, child, lines, ended, says };
+  return { port, child, lines, exited, waitForLine };
 }
 
 test('without a terminal, prints state changes, reads commands from stdin, and stops its servers on exit', async ({
   skip,
 }) => {
-  const { port, child, lines, ended, says } = await startCommand();
-  const page = says(/^Page: /);
-  const leader = /^server (\d): leader, epoch 1$/.exec(await says(/leader, epoch 1/))?.[1];
-  const shown = async (): Promise<string> => (await fetch((await page).replace('Page: ', ''))).text();
+  const { port, child, lines, exited, waitForLine } = await startCommand();
+  const page = waitForLine(/^Page: /);
+  const leader = /^server (\d): leader, epoch 1$/.exec(await waitForLine(/leader, epoch 1/))?.[1];
+  const fetchPage = async (): Promise<string> => (await fetch((await page).replace('Page: ', ''))).text();
   await eventually('the status page shows a healthy ensemble', async () =>
-    (await shown()).includes(`Server ${leader} is the leader, and all servers are in sync`),
+    (await fetchPage()).includes(`Server ${leader} is the leader, and all servers are in sync`),
   );
-  const down = says(new RegExp(`^server ${leader}: down$`));
-  const next = says(/leader, epoch 2/);
+  const down = waitForLine(new RegExp(`^server ${leader}: down$`));
+  const next = waitForLine(/leader, epoch 2/);
   child.stdin?.write(`kill ${leader}\n`);
   await down;
   await next;
-  const follows = says(new RegExp(`^server ${leader}: follower, epoch 2$`));
+  const follows = waitForLine(new RegExp(`^server ${leader}: follower, epoch 2$`));
   child.stdin?.write(`start ${leader}\nfeed 1\n`);
   await follows;
   expect(lines).toContain(
@@ -73,16 +73,16 @@ test('without a terminal, prints state changes, reads commands from stdin, and s
   await client.create('/a');
   await client.close();
   child.kill('SIGINT');
-  expect(await ended).toBe(exitStatusAfter('SIGINT').exitCode);
+  expect(await exited).toBe(exitStatusAfter('SIGINT').exitCode);
   skip(isWindows, 'SIGINT kills the process at once, as in the next test');
   for (const offset of [0, 1, 2]) expect(await isRefused(port + offset)).toBe(true);
 });
 
 test('the servers exit even if the command is killed', async () => {
-  const { port, child, ended, says } = await startCommand();
-  await says(/leader, epoch 1/);
+  const { port, child, exited, waitForLine } = await startCommand();
+  await waitForLine(/leader, epoch 1/);
   child.kill('SIGKILL');
-  await ended;
+  await exited;
   for (const offset of [0, 1, 2])
     await eventually(`server ${offset + 1} has exited`, async () => isRefused(port + offset));
 });
@@ -94,10 +94,10 @@ const isRefused = (port: number): Promise<boolean> =>
   );
 
 test('reports a port in use and an invalid count', async () => {
-  const { port, says } = await startCommand();
-  await says(/leader, epoch 1/);
+  const { port, waitForLine } = await startCommand();
+  await waitForLine(/leader, epoch 1/);
   const second = await runProgram(process.execPath, [program, 'ensemble', '--port', String(port)], {
-    cwd: newFolder(),
+    cwd: createWorkDir(),
   });
   expect(second).toMatchObject({ exitCode: 1, stderr: expect.stringMatching(/127.0.0.1:\d+: address already in use/) });
   expect(second.stderr).toContain('If a port is already in use, choose a different range with --port.');

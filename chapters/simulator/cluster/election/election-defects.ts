@@ -25,15 +25,15 @@ function withRound(Round: typeof ElectionRound): typeof FastLeaderElection {
 }
 
 const LEADER_HAS_QUORUM = 'leader-has-a-quorum';
-const WINNER_IS_GREATEST = 'leader-is-most-up-to-date-in-quorum';
-const GREATEST_WINS_WITHOUT_FAULTS = 'best-candidate-wins-without-faults';
+const LEADER_IS_UP_TO_DATE = 'leader-is-most-up-to-date-in-quorum';
+const BEST_WINS_WITHOUT_FAULTS = 'best-candidate-wins-without-faults';
 const BOUNDED_MESSAGE_RATE = 'message-rate-is-bounded';
 const BOUNDED_DECISION_TIME = 'election-terminates';
 
 export const ELECTION_DEFECTS: readonly ElectionDefect[] = [
   {
     assumption: 'The longest log is the most up to date, regardless of its epoch.',
-    caughtBy: [WINNER_IS_GREATEST, GREATEST_WINS_WITHOUT_FAULTS],
+    caughtBy: [LEADER_IS_UP_TO_DATE, BEST_WINS_WITHOUT_FAULTS],
     Election: withRound(
       class extends ElectionRound {
         protected override isBetter(challenger: Candidate, current: Candidate): boolean {
@@ -46,7 +46,7 @@ export const ELECTION_DEFECTS: readonly ElectionDefect[] = [
   },
   {
     assumption: 'The lowest server id wins a tie.',
-    caughtBy: [WINNER_IS_GREATEST, GREATEST_WINS_WITHOUT_FAULTS],
+    caughtBy: [LEADER_IS_UP_TO_DATE, BEST_WINS_WITHOUT_FAULTS],
     Election: withRound(
       class extends ElectionRound {
         protected override isBetter(challenger: Candidate, current: Candidate): boolean {
@@ -58,7 +58,7 @@ export const ELECTION_DEFECTS: readonly ElectionDefect[] = [
   },
   {
     assumption: 'Comparing server ids is enough.',
-    caughtBy: [WINNER_IS_GREATEST, GREATEST_WINS_WITHOUT_FAULTS],
+    caughtBy: [LEADER_IS_UP_TO_DATE, BEST_WINS_WITHOUT_FAULTS],
     Election: withRound(
       class extends ElectionRound {
         protected override isBetter(challenger: Candidate, current: Candidate): boolean {
@@ -113,7 +113,7 @@ export const ELECTION_DEFECTS: readonly ElectionDefect[] = [
   },
   {
     assumption: 'Once a quorum agrees, there is no need to wait for a better vote.',
-    caughtBy: [GREATEST_WINS_WITHOUT_FAULTS],
+    caughtBy: [BEST_WINS_WITHOUT_FAULTS],
     Election: withRound(
       class extends ElectionRound {
         override remainingWaitMs(nowMs: number): number | null {
@@ -124,7 +124,7 @@ export const ELECTION_DEFECTS: readonly ElectionDefect[] = [
   },
   {
     assumption: 'The finalize wait starts with the first quorum and does not restart when the vote changes.',
-    caughtBy: [GREATEST_WINS_WITHOUT_FAULTS],
+    caughtBy: [BEST_WINS_WITHOUT_FAULTS],
     Election: withRound(
       class extends ElectionRound {
         private sinceMs: number | null = null;
@@ -155,7 +155,7 @@ export const ELECTION_DEFECTS: readonly ElectionDefect[] = [
   },
   {
     assumption: 'Votes from later rounds can be ignored.',
-    caughtBy: [BOUNDED_DECISION_TIME, GREATEST_WINS_WITHOUT_FAULTS],
+    caughtBy: [BOUNDED_DECISION_TIME, BEST_WINS_WITHOUT_FAULTS],
     Election: withRound(
       class extends ElectionRound {
         override onLookingNotification(sender: ServerId, received: Vote): boolean {
@@ -166,7 +166,7 @@ export const ELECTION_DEFECTS: readonly ElectionDefect[] = [
   },
   {
     assumption: 'If a quorum reports that it follows a leader, that leader is alive.',
-    caughtBy: [LEADER_HAS_QUORUM, WINNER_IS_GREATEST],
+    caughtBy: [LEADER_HAS_QUORUM, LEADER_IS_UP_TO_DATE],
     Election: withRound(
       class extends ElectionRound {
         override checkLeader(): boolean {

@@ -69,7 +69,7 @@ export async function runElectionPlan(
     zoo.checker.details = `${(decisionMs / 1000).toFixed(0)} s after all faults were healed: ${zoo.stateSummary}`;
     invariant('election-terminates', zoo.isSettled(plan.permanentlyDown));
     zoo.checker.details = `server ${zoo.leader?.id} leads`;
-    if (isFaultFree(plan)) invariant('best-candidate-wins-without-faults', greatestLeads(plan, zoo));
+    if (isFaultFree(plan)) invariant('best-candidate-wins-without-faults', bestCandidateLeads(plan, zoo));
     return { zoo, decisionMs, failure: null };
   } catch (error) {
     const name = violatedInvariant(error);
@@ -107,7 +107,7 @@ function planEndMs({ faults, servers }: ElectionPlan): number {
   return Math.min(Math.max(1000, ...ends), FAULTS_UNTIL_MS);
 }
 
-function greatestLeads({ servers }: ElectionPlan, zoo: SimulatedElection): boolean {
-  const greatest = [...servers].sort(compareCandidates).findLast(({ role }) => role === 'participant') as PlannedServer;
-  return zoo.leader === zoo.server(greatest.id);
+function bestCandidateLeads({ servers }: ElectionPlan, zoo: SimulatedElection): boolean {
+  const best = [...servers].sort(compareCandidates).findLast(({ role }) => role === 'participant') as PlannedServer;
+  return zoo.leader === zoo.server(best.id);
 }

@@ -19,7 +19,7 @@ import { proves } from '#testing/harness/proves.js';
 const SEEDS = 400;
 
 /** The minimum count for each coverage mark. */
-const LEAST_OFTEN = 20;
+const MIN_COUNT_PER_MARK = 20;
 
 /** Every fourth plan is free of faults. */
 const planOf = (seed: number): ElectionPlan => (seed % 4 === 0 ? createFaultFreePlan(seed) : createElectionPlan(seed));
@@ -39,10 +39,10 @@ test('a leader is elected under any faults, and the runs reach every coverage ma
   for (let seed = 1; seed <= SEEDS; seed++) {
     const { zoo, failure } = await runElectionPlan(planOf(seed));
     if (failure) expect.fail(formatFailure(await shrinkElectionPlan(failure)));
-    for (const situation of COVERAGE_MARKS) tally[situation] += zoo.coverage.tally[situation];
+    for (const mark of COVERAGE_MARKS) tally[mark] += zoo.coverage.tally[mark];
   }
-  const rare = COVERAGE_MARKS.filter((situation) => tally[situation] < LEAST_OFTEN);
-  expect(rare.map((situation) => `${situation}: ${tally[situation]}`)).toEqual([]);
+  const rare = COVERAGE_MARKS.filter((mark) => tally[mark] < MIN_COUNT_PER_MARK);
+  expect(rare.map((mark) => `${mark}: ${tally[mark]}`)).toEqual([]);
 });
 
 test.each([3, 5, 7])('%i servers elect the best candidate when there are no faults', async (voters) => {

@@ -250,11 +250,11 @@ export class ElectionServer {
     this.isEstablished = false;
     this.zoo.transcript.addServerEntry(this.name, `returns to LOOKING: ${reason}`);
     const { clock, random } = this.machine.world;
-    const lookAgain = (): void => {
+    const startElection = (): void => {
       if (this.peer === peer && peer.state !== 'looking') peer.lookForLeader();
     };
-    if (wasObserving) clock.schedule(random.integer(OBSERVER_DELAY_MS), lookAgain);
-    else lookAgain();
+    if (wasObserving) clock.schedule(random.integer(OBSERVER_DELAY_MS), startElection);
+    else startElection();
   }
 
   resetVolatileState(): void {

@@ -17,8 +17,8 @@ test('every invariant holds under any faults, and the runs reach every coverage 
         `Invariant ${violation?.invariant} violated: ${violation?.details}.\n${formatPlan(plan)}\n${formatEnsembleDiagram(run)}`,
       );
     }
-    for (const [situation, times] of countCoverageMarks(run)) if (times > 0) seen.add(situation);
+    for (const [mark, times] of countCoverageMarks(run)) if (times > 0) seen.add(mark);
   }
-  expect(COVERAGE_MARKS.filter((situation) => !seen.has(situation))).toEqual([]);
+  expect(COVERAGE_MARKS.filter((mark) => !seen.has(mark))).toEqual([]);
   proves('ZB-07', 'ZB-15', 'SY-14');
 });

@@ -214,8 +214,8 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
       createLeader: (member) => {
         const leader = new Leader(member);
         const { newEpoch } = leader;
-        const promise = newEpoch.waitForEpochAck.bind(newEpoch);
-        newEpoch.waitForEpochAck = (id, summary) => promise(id, summary && { epoch: 0n, zxid: zxid(0n) });
+        const waitForEpochAck = newEpoch.waitForEpochAck.bind(newEpoch);
+        newEpoch.waitForEpochAck = (id, summary) => waitForEpochAck(id, summary && { epoch: 0n, zxid: zxid(0n) });
         return leader;
       },
     }),

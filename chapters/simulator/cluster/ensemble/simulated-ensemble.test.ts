@@ -11,7 +11,7 @@ import { proves } from '#testing/harness/proves.js';
 
 const TICK_MS = 2000;
 
-async function started(options: SimulatedEnsembleOptions): Promise<SimulatedEnsemble> {
+async function startEnsemble(options: SimulatedEnsembleOptions): Promise<SimulatedEnsemble> {
   const zoo = new SimulatedEnsemble(options);
   await zoo.settle(zoo.startAll());
   return zoo;
@@ -21,7 +21,7 @@ describe('an ensemble', () => {
   test.each([1, 2, 3])(
     'of three voters and an observer elects the best candidate, and the observer observes (seed %i)',
     async (seed) => {
-      const zoo = await started({ seed, observers: 1 });
+      const zoo = await startEnsemble({ seed, observers: 1 });
       await zoo.untilAgreed();
       expect(zoo.states()).toEqual({ zoo1: 'following', zoo2: 'following', zoo3: 'leading', zoo4: 'observing' });
       proves('EL-07', 'EL-12');
@@ -31,22 +31,22 @@ describe('an ensemble', () => {
   test.each([3, 5, 7])(
     'of %i elects a new leader after a leader crash, and the old leader rejoins as a follower',
     async (participants) => {
-      const zoo = await started({ seed: participants, participants });
+      const zoo = await startEnsemble({ seed: participants, participants });
       await zoo.untilAgreed();
-      const dead = zoo.leader;
-      dead?.crash();
+      const crashed = zoo.leader;
+      crashed?.crash();
       await zoo.untilAgreed();
       const second = zoo.leader;
-      expect(second).not.toBe(dead);
-      await zoo.settle(dead?.start() ?? Promise.reject());
+      expect(second).not.toBe(crashed);
+      await zoo.settle(crashed?.start() ?? Promise.reject());
       await zoo.untilAgreed();
       expect(zoo.leader).toBe(second);
-      expect(dead?.state).toBe('following');
+      expect(crashed?.state).toBe('following');
     },
   );
 
   test('accepts requests as large as a standalone server does, on every member', async () => {
-    const zoo = await started({ seed: 1, observers: 1 });
+    const zoo = await startEnsemble({ seed: 1, observers: 1 });
     await zoo.untilAgreed();
     const data = 'x'.repeat(1_000_000);
     for (const id of [1, 2, 3, 4]) {
@@ -61,7 +61,7 @@ describe('an ensemble', () => {
     ['write', { failWrites: 1 }],
     ['fsync', { failSyncs: 1 }],
   ])("fails over when the leader's disk cannot %s, and the leader logs the error", async (_, faults) => {
-    const zoo = await started({ seed: 1 });
+    const zoo = await startEnsemble({ seed: 1 });
     await zoo.untilAgreed();
     const broken = zoo.leader as SimulatedMember;
     const client = await zoo.settle(zoo.connect('alice'));
@@ -91,7 +91,7 @@ describe('an ensemble', () => {
   });
 
   test('that is partitioned ends up with one leader on the majority side, and reunites after healing', async () => {
-    const zoo = await started({ seed: 4, participants: 5 });
+    const zoo = await startEnsemble({ seed: 4, participants: 5 });
     await zoo.untilAgreed();
     for (const one of ['zoo1', 'zoo2', 'zoo3']) {
       for (const other of ['zoo4', 'zoo5']) zoo.simulation.network.partition(one, other);
@@ -123,7 +123,7 @@ describe('an ensemble', () => {
   });
 
   test('serves clients on any of its servers', async () => {
-    const zoo = await started({ seed: 1 });
+    const zoo = await startEnsemble({ seed: 1 });
     await zoo.untilAgreed();
     const alice = await zoo.settle(zoo.connect('alice', { to: 1 }));
     const bob = await zoo.settle(zoo.connect('bob', { to: 3 }));
@@ -143,7 +143,7 @@ describe('an ensemble', () => {
   });
 
   test('shuts down gracefully and restarts from its data', async () => {
-    const zoo = await started({ seed: 6 });
+    const zoo = await startEnsemble({ seed: 6 });
     await zoo.untilAgreed();
     await zoo.settle(Promise.all(zoo.members.map((member) => member.stop())));
     expect(zoo.states()).toEqual({ zoo1: 'down', zoo2: 'down', zoo3: 'down' });
@@ -178,7 +178,7 @@ describe('an ensemble', () => {
 });
 
 test('a server outside the configuration follows without a vote, so that it can be added later', async () => {
-  const zoo = await started({ seed: 3, lines: ['version=100000005'], peer: { reconfigEnabled: true } });
+  const zoo = await startEnsemble({ seed: 3, lines: ['version=100000005'], peer: { reconfigEnabled: true } });
   await zoo.untilAgreed();
   const { configuration, simulation, verifier } = zoo;
   const withFour = verifier.toText().replace(/version=.*/, 'server.4=zoo4:2888:3888');
@@ -231,7 +231,7 @@ test('with two servers, the oracle lets the leader commit a proposal that the lo
 test('across many runs with crashes and partitions, two leaders never both have a quorum', async () => {
   let elections = 0;
   for (let seed = 1; seed <= 15; seed++) {
-    const zoo = await started({ seed, participants: seed % 2 ? 3 : 5 });
+    const zoo = await startEnsemble({ seed, participants: seed % 2 ? 3 : 5 });
     const { random, network } = zoo.simulation;
     const leadingSince = new Map<bigint, number>();
     zoo.simulation.onEvent(({ atMs }) => {
@@ -243,7 +243,7 @@ test('across many runs with crashes and partitions, two leaders never both have 
       const settled = [...leadingSince].filter(([, sinceMs]) => atMs - sinceMs > 12 * TICK_MS);
       expect(settled.length, `seed ${seed}, ${atMs} ms`).toBeLessThanOrEqual(1);
     });
-    for (let trouble = 0; trouble < 6; trouble++) {
+    for (let round = 0; round < 6; round++) {
       const member = zoo.members[random.integer(zoo.members.length)];
       const kind = random.integer(3);
       if (kind === 0 && member?.peer) member.crash();

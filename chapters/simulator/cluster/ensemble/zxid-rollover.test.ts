@@ -8,7 +8,7 @@ import { retryOnConnectionLoss } from '#simulator/cluster/server/durability-work
 import { proves } from '#testing/harness/proves.js';
 
 /** The leader's private zxid counter. The test sets it directly, because four billion writes would take too long. */
-interface Counting {
+interface LeaderInternals {
   readonly broadcast: { readonly server: { readonly chain: { readonly prep: { lastZxid: Zxid } } } };
 }
 
@@ -27,20 +27,20 @@ test('a leader that exhausts its zxid counter steps down, and the ensemble conti
   await zoo.settle(zoo.startAll());
   await zoo.untilAgreed();
   await zoo.settle((leaders[0] as Leader).serving);
-  const { prep } = (leaders[0] as unknown as Counting).broadcast.server.chain;
+  const { prep } = (leaders[0] as unknown as LeaderInternals).broadcast.server.chain;
   prep.lastZxid = zxid(epochZxid(1n) + 0xffff_fff0n);
 
   const client = await zoo.settle(zoo.connect('alice'));
-  const numbers: bigint[] = [];
-  while (numbers.length < 30) {
-    const path = `/node-${numbers.length}`;
+  const zxids: bigint[] = [];
+  while (zxids.length < 30) {
+    const path = `/node-${zxids.length}`;
     // A write that got no zxid was never proposed, so it is safe to retry.
     const written = await zoo.settle(retryOnConnectionLoss(() => client.createWithStat(path, '')));
-    numbers.push(written.stat.czxid);
+    zxids.push(written.stat.czxid);
   }
-  const lastOfFirst = numbers.findLastIndex((number) => number >> 32n === 1n);
-  expect(numbers[lastOfFirst]).toBe(0x1_ffff_fffen);
-  expect(numbers.slice(lastOfFirst + 1).every((number) => number >> 32n === 2n)).toBe(true);
+  const lastOfFirst = zxids.findLastIndex((czxid) => czxid >> 32n === 1n);
+  expect(zxids[lastOfFirst]).toBe(0x1_ffff_fffen);
+  expect(zxids.slice(lastOfFirst + 1).every((czxid) => czxid >> 32n === 2n)).toBe(true);
   expect((await zoo.settle(client.getChildren('/'))).children).toHaveLength(31);
   expect(zoo.failure).toBeNull();
   proves('ZB-32');

@@ -8,10 +8,14 @@ import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simul
 import { FAULTY_NETWORK, IDEAL_NETWORK, type NetworkConditions } from '#simulator/world/network/network-conditions.js';
 
 /** About one chunk in 40 is lost, which resets its connection. */
-const BREAKING: Partial<NetworkConditions> = { ...FAULTY_NETWORK, resetProbability: 1 / 40, refuseProbability: 1 / 5 };
+const LOSSY_NETWORK: Partial<NetworkConditions> = {
+  ...FAULTY_NETWORK,
+  resetProbability: 1 / 40,
+  refuseProbability: 1 / 5,
+};
 
-async function breakingServer(seed: number): Promise<SimulatedServer> {
-  const zoo = new SimulatedServer({ seed, network: BREAKING });
+async function startOnLossyNetwork(seed: number): Promise<SimulatedServer> {
+  const zoo = new SimulatedServer({ seed, network: LOSSY_NETWORK });
   await zoo.settle(zoo.start());
   return zoo;
 }
@@ -19,8 +23,10 @@ async function breakingServer(seed: number): Promise<SimulatedServer> {
 /** The session ids in the connect responses that reached a client. */
 function sessionsOf(zoo: SimulatedServer, client: string): Set<bigint> {
   const ids = zoo.transcript.entries.flatMap((entry) => {
-    const isGrant = entry.kind === 'packet' && entry.packet.kind === 'connectResponse' && entry.to === client;
-    return isGrant && entry.arrivedMs !== null ? [(entry.packet.details.record as ConnectResponse).sessionId] : [];
+    const isConnectResponse = entry.kind === 'packet' && entry.packet.kind === 'connectResponse' && entry.to === client;
+    return isConnectResponse && entry.arrivedMs !== null
+      ? [(entry.packet.details.record as ConnectResponse).sessionId]
+      : [];
   });
   return new Set(ids);
 }
@@ -30,7 +36,11 @@ describe('when connections break', () => {
     let breaks = 0;
     let acknowledged = 0;
     for (let seed = 1; seed <= 30; seed++) {
-      const run = await runServerFaults({ seed, faultTypes: ['broken connections', 'partition'], network: BREAKING });
+      const run = await runServerFaults({
+        seed,
+        faultTypes: ['broken connections', 'partition'],
+        network: LOSSY_NETWORK,
+      });
       acknowledged += run.acknowledged;
       breaks += run.zoo.transcript.entries.filter(({ kind }) => kind === 'break').length;
       for (const name of ['alice', 'bob', 'carol']) expect(sessionsOf(run.zoo, name).size).toBe(1);
@@ -40,10 +50,10 @@ describe('when connections break', () => {
   });
 
   test('the session and its ephemeral nodes survive', async () => {
-    const zoo = await breakingServer(1);
+    const zoo = await startOnLossyNetwork(1);
     const alice = await zoo.settle(zoo.connect('alice'));
     const { sessionId } = alice;
-    await zoo.settle(retryOnConnectionLoss(() => createIfNew(alice, '/alive')));
+    await zoo.settle(retryOnConnectionLoss(() => createIfAbsent(alice, '/alive')));
     for (let i = 0; i < 20; i++) {
       zoo.simulation.network.breakConnections('alice', 'server');
       await zoo.simulation.runFor(2000);
@@ -61,9 +71,9 @@ describe('when connections break', () => {
     await zoo.settle(alice.create('/counter', '1'));
     zoo.simulation.onEvent((event) => {
       // The server has sent its reply; drop it in flight.
-      const isAnswer =
+      const isReply =
         event.kind === 'send' && event.from === 'server' && zoo.nodes().some(({ stat }) => stat.version > 0);
-      if (isAnswer) zoo.simulation.network.breakConnections('alice', 'server');
+      if (isReply) zoo.simulation.network.breakConnections('alice', 'server');
     });
     await expect(zoo.settle(alice.setData('/counter', '2', 0))).rejects.toMatchObject({
       code: ErrorCode.ConnectionLoss,
@@ -74,7 +84,7 @@ describe('when connections break', () => {
 
 describe('a watch', () => {
   /** Watches a node, and on each event reads it and sets the watch again. */
-  class Follower {
+  class NodeWatcher {
     /** The last version seen; -1 if the node does not exist. */
     version = -1;
     fired = 0;
@@ -83,14 +93,14 @@ describe('a watch', () => {
       this.client = client;
     }
 
-    async follow(): Promise<void> {
+    async readAndWatch(): Promise<void> {
       let calls = 0;
       let isSet = false;
       const watch = (): void => {
         calls++;
         expect([calls, isSet]).toEqual([1, true]);
         this.fired++;
-        void this.follow();
+        void this.readAndWatch();
       };
       const stat = await retryOnConnectionLoss(() => this.client.exists('/n', { watch: once(watch) }));
       isSet = true;
@@ -106,14 +116,14 @@ describe('a watch', () => {
     let fired = 0;
     let breaks = 0;
     for (let seed = 1; seed <= 30; seed++) {
-      const zoo = await breakingServer(seed);
+      const zoo = await startOnLossyNetwork(seed);
       const alice = await zoo.settle(zoo.connect('alice'));
-      await zoo.settle(retryOnConnectionLoss(() => createIfNew(alice, '/n')));
-      const followers: Follower[] = [];
+      await zoo.settle(retryOnConnectionLoss(() => createIfAbsent(alice, '/n')));
+      const watchers: NodeWatcher[] = [];
       for (const name of ['bob', 'carol']) {
-        const follower = new Follower(await zoo.settle(zoo.connect(name)));
-        followers.push(follower);
-        await zoo.settle(follower.follow());
+        const watcher = new NodeWatcher(await zoo.settle(zoo.connect(name)));
+        watchers.push(watcher);
+        await zoo.settle(watcher.readAndWatch());
       }
       for (let i = 0; i < 30; i++) {
         await zoo.settle(retryOnConnectionLoss(() => alice.setData('/n', `${i}`)));
@@ -122,8 +132,8 @@ describe('a watch', () => {
       Object.assign(zoo.simulation.network.conditions, { resetProbability: 0 });
       await zoo.simulation.runFor(10_000);
       const { stat } = await zoo.settle(alice.getData('/n'));
-      for (const follower of followers) expect(follower.version).toBe(stat.version);
-      fired += followers.reduce((sum, follower) => sum + follower.fired, 0);
+      for (const watcher of watchers) expect(watcher.version).toBe(stat.version);
+      fired += watchers.reduce((sum, watcher) => sum + watcher.fired, 0);
       breaks += zoo.transcript.entries.filter(({ kind }) => kind === 'break').length;
     }
     expect(fired).toBeGreaterThan(500);
@@ -151,9 +161,9 @@ describe('a watch', () => {
     const bob = await zoo.settle(zoo.connect('bob'));
     await zoo.settle(alice.create('/changed'));
     await zoo.settle(alice.create('/left'));
-    const told: string[] = [];
+    const events: string[] = [];
     const watch = ({ type, path }: { type: string; path: string | null }): void => {
-      if (path !== null) told.push(`${type} ${path}`);
+      if (path !== null) events.push(`${type} ${path}`);
     };
     for (const path of ['/changed', '/left']) await zoo.settle(bob.getData(path, { watch }));
     await zoo.settle(bob.exists('/new', { watch }));
@@ -165,11 +175,11 @@ describe('a watch', () => {
     zoo.simulation.network.heal();
     await zoo.settle(zoo.restart());
     await zoo.simulation.runFor(5000);
-    expect(told.sort()).toEqual(['NodeChildrenChanged /', 'NodeCreated /new', 'NodeDataChanged /changed']);
+    expect(events.sort()).toEqual(['NodeChildrenChanged /', 'NodeCreated /new', 'NodeDataChanged /changed']);
     await zoo.settle(alice.setData('/left', 'y'));
     await zoo.settle(alice.setData('/changed', 'y'));
     await zoo.simulation.runFor(100);
-    expect(told.sort()).toEqual([
+    expect(events.sort()).toEqual([
       'NodeChildrenChanged /',
       'NodeCreated /new',
       'NodeDataChanged /changed',
@@ -179,6 +189,6 @@ describe('a watch', () => {
 });
 
 /** Safe to retry: after a lost reply, the node may already exist. */
-async function createIfNew(client: ZooKeeper, path: string): Promise<void> {
+async function createIfAbsent(client: ZooKeeper, path: string): Promise<void> {
   if (!(await client.exists(path))) await client.create(path, '', { mode: 1 });
 }

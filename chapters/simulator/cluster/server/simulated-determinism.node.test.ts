@@ -68,8 +68,8 @@ function expectSame(transcript: string): void {
 
 describe('the same seed gives the same transcript', () => {
   test('which includes clients, crashes, restarts and faults', () => {
-    for (const what of ['crash:', 'restart', 'killed', 'disk fault', 'the connection breaks', 'refused', 'freezes'])
-      expect(expected).toContain(what);
+    for (const fragment of ['crash:', 'restart', 'killed', 'disk fault', 'the connection breaks', 'refused', 'freezes'])
+      expect(expected).toContain(fragment);
     for (const name of OPTIONS.clients ?? []) expect(expected).toContain(`server -> ${name}`);
     expect(expected.split('\n').length).toBeGreaterThan(500);
   });

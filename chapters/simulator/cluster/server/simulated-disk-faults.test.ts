@@ -5,7 +5,7 @@ import { TxnLog } from '#32-storage/txn-log.js';
 import { runServerFaults, type ServerFault } from '#simulator/cluster/server/server-fault-run.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
 
-const FOLDER = `/data/${VERSION_DIR}`;
+const DATA_DIR = `/data/${VERSION_DIR}`;
 
 /** A server with one client and a few nodes. */
 async function serverWithData(seed: number, config = {}): Promise<{ zoo: SimulatedServer; alice: ZooKeeper }> {
@@ -20,7 +20,7 @@ async function serverWithData(seed: number, config = {}): Promise<{ zoo: Simulat
  * Pipelines creates until the server fails.
  * @returns the paths of the acknowledged creates
  */
-async function writeUntilItFails(zoo: SimulatedServer, alice: ZooKeeper): Promise<string[]> {
+async function writeUntilFailure(zoo: SimulatedServer, alice: ZooKeeper): Promise<string[]> {
   const acknowledged: string[] = [];
   for (let i = 0; zoo.failure === null; i++) {
     expect(i).toBeLessThan(1000);
@@ -35,10 +35,10 @@ async function writeUntilItFails(zoo: SimulatedServer, alice: ZooKeeper): Promis
 }
 
 /** The successful write replies that the server sent after `timeMs`. */
-function answersAfter(zoo: SimulatedServer, timeMs: number): string[] {
-  const isAnswer = /^reply #\d+ (create|setData|delete|multi) ok/;
+function writeRepliesAfter(zoo: SimulatedServer, timeMs: number): string[] {
+  const writeReplyPattern = /^reply #\d+ (create|setData|delete|multi) ok/;
   return zoo.transcript.entries
-    .filter(({ atMs, text }) => atMs > timeMs && isAnswer.test(text))
+    .filter(({ atMs, text }) => atMs > timeMs && writeReplyPattern.test(text))
     .map(({ text }) => text);
 }
 
@@ -50,11 +50,11 @@ describe('a full disk', () => {
     for (let seed = 1; seed <= 10; seed++) {
       const { zoo, alice } = await serverWithData(seed);
       zoo.machine.disk.faults.limitBytes = zoo.machine.disk.usedBytes + 3000;
-      const acknowledged = await writeUntilItFails(zoo, alice);
+      const acknowledged = await writeUntilFailure(zoo, alice);
       expect(zoo.failure).toMatchObject({ code: 'ENOSPC' });
       expect(acknowledged.length).toBeGreaterThan(3);
       await zoo.simulation.runFor(100);
-      expect(answersAfter(zoo, lastFaultMs(zoo))).toEqual([]);
+      expect(writeRepliesAfter(zoo, lastFaultMs(zoo))).toEqual([]);
 
       zoo.machine.disk.faults.limitBytes = Number.POSITIVE_INFINITY;
       await zoo.settle(zoo.restart());
@@ -79,7 +79,7 @@ describe('a full disk', () => {
     const { disk } = zoo.machine;
     disk.faults.limitBytes = disk.usedBytes + 100;
     for (let i = 0; i < 3; i++) await expect(zoo.settle(zoo.restart())).rejects.toThrow(/ENOSPC/);
-    expect(disk.namespace.list(FOLDER).filter((name) => name.startsWith('unfinished'))).toEqual([]);
+    expect(disk.namespace.list(DATA_DIR).filter((name) => name.startsWith('unfinished'))).toEqual([]);
     // Unfinished snapshots left by a crash are removed too.
     disk.faults.limitBytes = Number.POSITIVE_INFINITY;
     const starting = zoo.restart();
@@ -87,12 +87,12 @@ describe('a full disk', () => {
       if (event.kind === 'write' && event.path.includes('unfinished')) zoo.kill();
     });
     await expect(zoo.settle(starting)).rejects.toThrow('went down');
-    expect(disk.namespace.list(FOLDER).filter((name) => name.startsWith('unfinished'))).toHaveLength(1);
+    expect(disk.namespace.list(DATA_DIR).filter((name) => name.startsWith('unfinished'))).toHaveLength(1);
     stop();
     // This one has a different zxid, so the next snapshot would not overwrite it.
-    zoo.machine.restart().disk.open(`${FOLDER}/unfinished.snapshot.777`, 'create').close();
+    zoo.machine.restart().disk.open(`${DATA_DIR}/unfinished.snapshot.777`, 'create').close();
     await zoo.settle(zoo.start());
-    expect(disk.namespace.list(FOLDER).filter((name) => name.startsWith('unfinished'))).toEqual([]);
+    expect(disk.namespace.list(DATA_DIR).filter((name) => name.startsWith('unfinished'))).toEqual([]);
   });
 });
 
@@ -103,7 +103,7 @@ describe('a disk that fails', () => {
       throw new Error('close failed too');
     });
     zoo.machine.disk.faults.limitBytes = zoo.machine.disk.usedBytes + 3000;
-    await writeUntilItFails(zoo, alice);
+    await writeUntilFailure(zoo, alice);
     vi.restoreAllMocks();
     expect(zoo.failure).toMatchObject({ code: 'ENOSPC' });
   });
@@ -116,12 +116,12 @@ describe('a disk that fails', () => {
     // After a failed fsync, data that is readable may still not be durable.
     ['fsync error', ['power loss']],
     ['directory fsync error', ['power loss']],
-  ])('%s: no acknowledged write is lost (combined with: %s)', async (trouble, others) => {
+  ])('%s: no acknowledged write is lost (combined with: %s)', async (fault, others) => {
     let failures = 0;
     let acknowledged = 0;
     for (let seed = 1; seed <= 20; seed++) {
       const config = { snapCount: 10, preAllocSizeBytes: 4096 };
-      const run = await runServerFaults({ seed, faultTypes: [trouble, ...others], config, rounds: 6 });
+      const run = await runServerFaults({ seed, faultTypes: [fault, ...others], config, rounds: 6 });
       failures += run.failures;
       acknowledged += run.acknowledged;
     }
@@ -132,14 +132,14 @@ describe('a disk that fails', () => {
   test.each([
     ['write', 'failWrites'],
     ['fsync', 'failSyncs'],
-  ] as const)('on a log %s stops the server before any further acknowledgment', async (_what, fault) => {
+  ] as const)('on a log %s stops the server before any further acknowledgment', async (_operation, fault) => {
     for (let seed = 1; seed <= 10; seed++) {
       const { zoo, alice } = await serverWithData(seed);
       zoo.machine.disk.faults[fault] = 1;
-      await writeUntilItFails(zoo, alice);
+      await writeUntilFailure(zoo, alice);
       await zoo.simulation.runFor(100);
       expect(zoo.failure).toMatchObject({ code: 'EIO' });
-      expect(answersAfter(zoo, lastFaultMs(zoo))).toEqual([]);
+      expect(writeRepliesAfter(zoo, lastFaultMs(zoo))).toEqual([]);
     }
   });
 
@@ -147,10 +147,11 @@ describe('a disk that fails', () => {
     for (let seed = 1; seed <= 20; seed++) {
       for (let failAt = 1; failAt <= 4; failAt++) {
         const zoo = new SimulatedServer({ seed, config: { dataDir: '/srv/zookeeper/data' } });
-        let folderSyncs = 0;
+        let createdDirectories = 0;
         zoo.simulation.onEvent((event) => {
-          if (event.kind === 'make-directory') folderSyncs++;
-          if (event.kind === 'make-directory' && folderSyncs === failAt) zoo.machine.disk.faults.failDirectorySyncs = 1;
+          if (event.kind === 'make-directory') createdDirectories++;
+          if (event.kind === 'make-directory' && createdDirectories === failAt)
+            zoo.machine.disk.faults.failDirectorySyncs = 1;
         });
         await expect(zoo.settle(zoo.start())).rejects.toThrow(/cannot sync directory/);
         // A new process on the same machine sees the first one's directories, but they may not be durable.

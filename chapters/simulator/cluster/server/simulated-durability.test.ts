@@ -16,7 +16,7 @@ import { FAULTY_NETWORK } from '#simulator/world/network/network-conditions.js';
 const BUSY_CONFIG = { snapCount: 20, preAllocSizeBytes: 4096 };
 
 /** Runs seeds 1 to `seeds` and sums their counters. */
-async function overSeeds(seeds: number, options: Omit<ServerFaultRunOptions, 'seed'>): Promise<Totals> {
+async function runSeeds(seeds: number, options: Omit<ServerFaultRunOptions, 'seed'>): Promise<Totals> {
   const totals = { acknowledged: 0, unacknowledged: 0, appliedUnacknowledged: 0 };
   const counts = {
     crashes: 0,
@@ -28,9 +28,9 @@ async function overSeeds(seeds: number, options: Omit<ServerFaultRunOptions, 'se
   };
   const sums: Record<keyof Totals, number> = { ...totals, ...counts };
   for (let seed = 1; seed <= seeds; seed++) {
-    const run = await named(seed, runServerFaults({ config: BUSY_CONFIG, ...options, seed }));
+    const run = await withSeedInError(seed, runServerFaults({ config: BUSY_CONFIG, ...options, seed }));
     for (const name of Object.keys(sums) as (keyof Totals)[]) sums[name] += run[name];
-    expectOnlyWhatWasAskedFor(run);
+    expectNoUnexpectedNodes(run);
   }
   return sums;
 }
@@ -49,7 +49,7 @@ type Totals = Pick<
 >;
 
 /** Adds the seed to the error message. */
-async function named<T>(seed: number, run: Promise<T>): Promise<T> {
+async function withSeedInError<T>(seed: number, run: Promise<T>): Promise<T> {
   try {
     return await run;
   } catch (error) {
@@ -58,14 +58,14 @@ async function named<T>(seed: number, run: Promise<T>): Promise<T> {
   }
 }
 
-function expectOnlyWhatWasAskedFor({ zoo }: ServerFaultRun): void {
+function expectNoUnexpectedNodes({ zoo }: ServerFaultRun): void {
   const paths = zoo.nodes().map(({ path }) => path);
   expect(paths.filter((path) => !/^\/(zookeeper.*|(alice|bob|carol)(\/[a-e])?)?$/.test(path))).toEqual([]);
 }
 
 describe('the tree has every acknowledged write, in order, and no others', () => {
   test('after power losses at random moments, which drop or tear unsynced data', async () => {
-    const totals = await overSeeds(200, { faultTypes: ['power loss'] });
+    const totals = await runSeeds(200, { faultTypes: ['power loss'] });
     expect(totals.acknowledged).toBeGreaterThan(30_000);
     expect(totals.crashes).toBeGreaterThan(600);
     expect(totals.crashesDuringStartup).toBeGreaterThan(50);
@@ -78,14 +78,14 @@ describe('the tree has every acknowledged write, in order, and no others', () =>
   });
 
   test('after the process is killed at random moments', async () => {
-    const totals = await overSeeds(30, { faultTypes: ['killed process'] });
+    const totals = await runSeeds(30, { faultTypes: ['killed process'] });
     expect(totals.acknowledged).toBeGreaterThan(4000);
     expect(totals.crashes).toBeGreaterThan(90);
   });
 
   test('after a power loss during a fuzzy snapshot', async () => {
     // The snapshot takes several slices, so other writes interleave with it.
-    const totals = await overSeeds(15, {
+    const totals = await runSeeds(15, {
       faultTypes: ['power loss'],
       rounds: 8,
       writesPerClient: 100,
@@ -100,7 +100,7 @@ describe('the tree has every acknowledged write, in order, and no others', () =>
 
   test('after a power loss during a log roll', async () => {
     // With a slow fsync, the end of one file is still in flight when the next file is created.
-    const totals = await overSeeds(40, {
+    const totals = await runSeeds(40, {
       faultTypes: ['power loss'],
       rounds: 8,
       config: { ...BUSY_CONFIG, snapCount: 2 },
@@ -113,12 +113,12 @@ describe('the tree has every acknowledged write, in order, and no others', () =>
 
   test('with logs and snapshots in separate directories', async () => {
     const config = { ...BUSY_CONFIG, dataDir: '/one/snapshots', dataLogDir: '/other/logs' };
-    const totals = await overSeeds(20, { faultTypes: ['power loss'], config });
+    const totals = await runSeeds(20, { faultTypes: ['power loss'], config });
     expect(totals.acknowledged).toBeGreaterThan(3000);
   });
 
   test('with all kinds of fault combined', async () => {
-    const totals = await overSeeds(40, {
+    const totals = await runSeeds(40, {
       faultTypes: [
         'power loss',
         'killed process',

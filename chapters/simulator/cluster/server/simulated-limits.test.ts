@@ -45,8 +45,8 @@ describe('a client that requests far more than it reads', () => {
     const { zoo, alice } = await withLargeNode(500);
     const greedy = await new SimulatedRawClient(zoo, 'greedy').openSession();
     greedy.pause();
-    const asked = 60;
-    greedy.send('getData', ...numbers(asked).map(() => ({ path: '/large', watch: false })));
+    const requestCount = 60;
+    greedy.send('getData', ...numbers(requestCount).map(() => ({ path: '/large', watch: false })));
     const before = zoo.server?.stats.reads ?? 0;
     await zoo.simulation.runFor(200);
     const answered = (zoo.server?.stats.reads ?? 0) - before;
@@ -55,8 +55,8 @@ describe('a client that requests far more than it reads', () => {
     expect(answered).toBeLessThan(8);
     expect(await zoo.settle(alice.create('/other'))).toBe('/other');
     greedy.resume();
-    await zoo.simulation.runUntil(() => greedy.replies.length === asked);
-    expect(greedy.replies.map(({ xid, err }) => [xid, err])).toEqual(numbers(asked).map((xid) => [xid, 0]));
+    await zoo.simulation.runUntil(() => greedy.replies.length === requestCount);
+    expect(greedy.replies.map(({ xid, err }) => [xid, err])).toEqual(numbers(requestCount).map((xid) => [xid, 0]));
   });
 
   test('keeps its session while it reads slowly, as long as it pings', async () => {
@@ -91,12 +91,12 @@ describe('request_throttle_max_requests', () => {
       client.send('create', ...numbers(20).map((n) => createRequest(`/${i}-${n}`)));
       client.send('getData', ...numbers(5).map((n) => ({ path: `/${i}-${n}`, watch: false })));
     }
-    let most = 0;
+    let maxOutstanding = 0;
     await zoo.simulation.runUntil(() => {
-      most = Math.max(most, zoo.server?.outstanding ?? 0);
+      maxOutstanding = Math.max(maxOutstanding, zoo.server?.outstanding ?? 0);
       return clients.every(({ replies }) => replies.length === 25);
     });
-    expect(most).toBeGreaterThan(50);
+    expect(maxOutstanding).toBeGreaterThan(50);
     for (const { replies } of clients) {
       expect(replies.map(({ xid, err }) => [xid, err])).toEqual(numbers(25).map((xid) => [xid, 0]));
     }
@@ -221,8 +221,10 @@ test('closeSession lists the ephemeral nodes only if the list is small enough fo
   client.send('closeSession', null);
   await zoo.simulation.runUntil(() => client.isClosed);
   expect(zoo.server?.tree.require('/').childCount).toBe(1);
-  const closings = zoo.dataFiles().flatMap(({ lines }) => lines.filter((line) => line.includes('closeSession')));
-  expect(closings).toEqual([expect.stringMatching(/ {2}closeSession$/)]);
+  const closeSessionLines = zoo
+    .dataFiles()
+    .flatMap(({ lines }) => lines.filter((line) => line.includes('closeSession')));
+  expect(closeSessionLines).toEqual([expect.stringMatching(/ {2}closeSession$/)]);
   await zoo.settle(zoo.restart());
   expect(zoo.server?.tree.require('/').childCount).toBe(1);
 });
@@ -247,12 +249,12 @@ describe('an ACL', () => {
   test('expands to at most 64 identities of a client', async () => {
     const zoo = await startedServer();
     const client = await new SimulatedRawClient(zoo, 'alice').openSession();
-    const proofs = numbers(64).map((n) => ({ type: 0, scheme: 'digest', auth: Buffer.from(`u${n}:p`) }));
-    client.send('auth', ...proofs.slice(0, 63));
+    const credentials = numbers(64).map((n) => ({ type: 0, scheme: 'digest', auth: Buffer.from(`u${n}:p`) }));
+    client.send('auth', ...credentials.slice(0, 63));
     client.send('create', createRequest('/mine', { acl: [AUTH, AUTH] }));
     await zoo.simulation.runUntil(() => client.replies.length === 64);
     expect(zoo.server?.tree.acl(zoo.server.tree.require('/mine'))).toHaveLength(63);
-    client.send('auth', ...proofs.slice(63));
+    client.send('auth', ...credentials.slice(63));
     await zoo.simulation.runUntil(() => client.isClosed);
     expect(client.replies.at(-1)?.err).toBe(ErrorCode.AuthFailed);
   });
@@ -282,9 +284,9 @@ test('a session expires on time, however busy the server is', async () => {
   zoo.machine.disk.faults.syncMs = [5, 5];
   let sent = 0;
   do {
-    const fewer = 3000 + busy.replies.length - sent;
-    busy.send('create', ...numbers(fewer).map((n) => createRequest(`/n-${sent + n}`)));
-    sent += fewer;
+    const batchSize = 3000 + busy.replies.length - sent;
+    busy.send('create', ...numbers(batchSize).map((n) => createRequest(`/n-${sent + n}`)));
+    sent += batchSize;
     await zoo.simulation.runFor(3);
     expect(zoo.simulation.nowMs).toBeLessThan(42_050);
   } while (zoo.server?.tree.get('/lock'));

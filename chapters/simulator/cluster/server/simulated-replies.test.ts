@@ -16,22 +16,22 @@ const REQUESTS_EACH = 120;
 const MODES = Object.values(CreateMode).filter((mode) => mode <= CreateMode.ephemeralSequential);
 
 /** Sends random valid and invalid requests, most of them pipelined. */
-async function doAnything(client: ZooKeeper, random: Random, name: string): Promise<void> {
-  const answers: Promise<unknown>[] = [];
+async function sendRandomRequests(client: ZooKeeper, random: Random, name: string): Promise<void> {
+  const replies: Promise<unknown>[] = [];
   for (let i = 0; i < REQUESTS_EACH; i++) {
-    const answer = request(client, random, `${name}.${i}`).catch((error: unknown) => {
+    const reply = request(client, random, `${name}.${i}`).catch((error: unknown) => {
       if (!(error instanceof KeeperException)) throw error;
       expect(error.code).not.toBe(ErrorCode.ConnectionLoss);
     });
-    answers.push(answer);
-    if (random.integer(4) === 0) await answer;
+    replies.push(reply);
+    if (random.integer(4) === 0) await reply;
   }
-  await Promise.all(answers);
+  await Promise.all(replies);
   if (random.integer(2) === 0) await client.close();
 }
 
 function request(client: ZooKeeper, random: Random, data: string): Promise<unknown> {
-  const path = drawPath(random);
+  const path = randomPath(random);
   const version = random.integer(3) - 1;
   const mode = MODES[random.integer(MODES.length)] ?? CreateMode.persistent;
   switch (random.integer(9)) {
@@ -47,8 +47,8 @@ function request(client: ZooKeeper, random: Random, data: string): Promise<unkno
       return client.multi([
         { op: 'create', path, data },
         { op: 'check', path: '/a', version },
-        { op: 'setData', path: drawPath(random), data },
-        { op: 'delete', path: drawPath(random) },
+        { op: 'setData', path: randomPath(random), data },
+        { op: 'delete', path: randomPath(random) },
       ]);
     case 5:
       return client.multi([
@@ -65,33 +65,37 @@ function request(client: ZooKeeper, random: Random, data: string): Promise<unkno
 }
 
 /** `/a`, `/b`, `/c`, or a child of one of them. */
-function drawPath(random: Random): string {
+function randomPath(random: Random): string {
   const name = () => 'abc'[random.integer(3)] as string;
   return random.integer(2) === 0 ? `/${name()}` : `/${name()}/${name()}`;
 }
 
-async function anythingRun(seed: number, network: Partial<NetworkConditions>, isDiskSlow = false): Promise<Exchange[]> {
+async function runRandomWorkload(
+  seed: number,
+  network: Partial<NetworkConditions>,
+  isDiskSlow = false,
+): Promise<Exchange[]> {
   const zoo = new SimulatedServer({ seed, network, config: { snapCount: 30 } });
   if (isDiskSlow) Object.assign(zoo.machine.disk.faults, { syncMs: [1, 200], writeMs: [1, 200] });
   await zoo.settle(zoo.start());
   const work: Promise<void>[] = [];
   for (const name of CLIENTS) {
     const client = await zoo.settle(zoo.connect(name));
-    work.push(doAnything(client, zoo.simulation.random.fork(name), name));
+    work.push(sendRandomRequests(client, zoo.simulation.random.fork(name), name));
   }
   await zoo.settle(Promise.all(work));
   return extractExchanges(zoo.transcript.entries);
 }
 
 /** Expects every reply of several runs to be correct, and the runs to cover each common result code. */
-async function expectRightAnswers(
+async function expectCorrectReplies(
   seeds: number,
   network: Partial<NetworkConditions>,
   isDiskSlow = false,
 ): Promise<void> {
   const errors = new Set<number>();
   for (let seed = 1; seed <= seeds; seed++) {
-    const exchanges = await anythingRun(seed, network, isDiskSlow);
+    const exchanges = await runRandomWorkload(seed, network, isDiskSlow);
     checkOrder(exchanges);
     expect(checkReplies(exchanges)).toBe(exchanges.length);
     expect(exchanges.length).toBeGreaterThanOrEqual(CLIENTS.length * REQUESTS_EACH);
@@ -102,10 +106,10 @@ async function expectRightAnswers(
 }
 
 describe('every reply matches the model', () => {
-  test('on a normal network', () => expectRightAnswers(10, {}));
+  test('on a normal network', () => expectCorrectReplies(10, {}));
 
   test('when data is delayed and fragmented', () =>
-    expectRightAnswers(10, {
+    expectCorrectReplies(10, {
       ...FAULTY_NETWORK,
       resetProbability: 0,
       refuseProbability: 0,
@@ -114,19 +118,19 @@ describe('every reply matches the model', () => {
     }));
 
   test('when socket writes are deferred and the window is small', () =>
-    expectRightAnswers(10, { deferWriteProbability: 0.5, windowBytes: 100 }));
+    expectCorrectReplies(10, { deferWriteProbability: 0.5, windowBytes: 100 }));
 
-  test('when the disk is slow', () => expectRightAnswers(6, {}, true));
+  test('when the disk is slow', () => expectCorrectReplies(6, {}, true));
 });
 
 describe('the checks detect an incorrect reply', () => {
   /** The exchanges of a run, with one of them altered. */
-  async function withOneChanged(
-    isIt: (exchange: Exchange) => boolean,
+  async function withAlteredExchange(
+    matches: (exchange: Exchange) => boolean,
     change: (exchange: Exchange) => Partial<Exchange>,
   ): Promise<Exchange[]> {
-    const exchanges = await anythingRun(1, {});
-    const index = exchanges.findLastIndex(isIt);
+    const exchanges = await runRandomWorkload(1, {});
+    const index = exchanges.findLastIndex(matches);
     const exchange = exchanges[index] as Exchange;
     expect(exchange).toBeDefined();
     exchanges[index] = { ...exchange, ...change(exchange) };
@@ -146,19 +150,19 @@ describe('the checks detect an incorrect reply', () => {
     ],
     ['a stale zxid', isOk(OpCode.exists), () => ({ zxid: zxid(0n) })],
     ['a node that was created twice', (e: Exchange) => e.error === ErrorCode.NodeExists, () => ({ error: 0 })],
-  ])('%s', async (_what, isIt, change) => {
-    const exchanges = await withOneChanged(isIt, change);
+  ])('%s', async (_description, matches, change) => {
+    const exchanges = await withAlteredExchange(matches, change);
     expect(() => checkReplies(exchanges)).toThrow(ReplyViolation);
   });
 
   test('a read of an older state than another client has already seen', async () => {
     const isRead = ({ isWrite, zxid }: Exchange) => !isWrite && zxid > 100n;
-    const exchanges = await withOneChanged(isRead, (exchange) => ({ zxid: zxid(exchange.zxid - 90n) }));
+    const exchanges = await withAlteredExchange(isRead, (exchange) => ({ zxid: zxid(exchange.zxid - 90n) }));
     expect(() => checkOrder(exchanges)).toThrow('a later request saw an older state');
   });
 
   test('two writes with the same zxid', async () => {
-    const exchanges = await withOneChanged(isOk(OpCode.setData), () => ({}));
+    const exchanges = await withAlteredExchange(isOk(OpCode.setData), () => ({}));
     const [first, second] = exchanges.filter(({ isWrite }) => isWrite).slice(-2);
     expect(() => checkOrder([first as Exchange, { ...(second as Exchange), zxid: (first as Exchange).zxid }])).toThrow(
       'two writes have the same zxid',

@@ -7,7 +7,7 @@ import { isPing, type TranscriptEntry } from '#simulator/cluster/server/transcri
 import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 
 /** A running server on an ideal network. */
-async function calmServer(seed = 7): Promise<SimulatedServer> {
+async function startServer(seed = 7): Promise<SimulatedServer> {
   const zoo = new SimulatedServer({ seed, network: IDEAL_NETWORK });
   await zoo.settle(zoo.start());
   return zoo;
@@ -18,7 +18,7 @@ async function connected(zoo: SimulatedServer, name: string): Promise<ZooKeeper>
 }
 
 /** The transcript without times, log lines and pings. */
-function story(zoo: SimulatedServer, from = 0): string[] {
+function transcriptLines(zoo: SimulatedServer, from = 0): string[] {
   const entries = zoo.transcript.entries.slice(from).filter((entry) => entry.kind !== 'log' && !isPing(entry));
   return zoo.transcript
     .text(entries)
@@ -29,7 +29,7 @@ function story(zoo: SimulatedServer, from = 0): string[] {
 
 describe('a transcript', () => {
   test('lists the packets between clients and server in order', async () => {
-    const zoo = await calmServer();
+    const zoo = await startServer();
     const alice = await connected(zoo, 'alice');
     const bob = await connected(zoo, 'bob');
     await zoo.settle(bob.exists('/job', { watch: () => {} }));
@@ -38,7 +38,7 @@ describe('a transcript', () => {
     await zoo.settle(bob.delete('/nothing').catch(() => {}));
     const id = hex(alice.sessionId);
     const otherId = hex(bob.sessionId);
-    expect(story(zoo)).toEqual([
+    expect(transcriptLines(zoo)).toEqual([
       'alice -> server  connect timeout 30000 session 0x0',
       `server -> alice  connected timeout 30000 session 0x${id}`,
       'bob -> server  connect timeout 30000 session 0x0',
@@ -56,7 +56,7 @@ describe('a transcript', () => {
   });
 
   test('has entries with timestamps, machine names and the decoded packet', async () => {
-    const zoo = await calmServer();
+    const zoo = await startServer();
     const alice = await connected(zoo, 'alice');
     await zoo.settle(alice.create('/job', 'paint'));
     const sent = zoo.transcript.entries.find(({ text }) => text.startsWith('create'));
@@ -112,7 +112,7 @@ describe('a transcript', () => {
   });
 
   test('marks packets that were never delivered', async () => {
-    const zoo = await calmServer();
+    const zoo = await startServer();
     const alice = await connected(zoo, 'alice');
     const from = zoo.transcript.entries.length;
     const lost = expect(zoo.settle(alice.create('/a'))).rejects.toThrow(/ConnectionLoss/);
@@ -121,7 +121,7 @@ describe('a transcript', () => {
       if (event.kind === 'send' && event.from === 'server') zoo.simulation.network.breakConnections('server', 'alice');
     });
     await lost;
-    expect(story(zoo, from).slice(0, 3)).toEqual([
+    expect(transcriptLines(zoo, from).slice(0, 3)).toEqual([
       'alice -> server  create /a ""',
       'server -> alice  reply #1 create ok /a zxid 0x2  (not delivered)',
       'alice -> server  the connection breaks',
@@ -129,7 +129,7 @@ describe('a transcript', () => {
   });
 
   test('records machine, disk and network events', async () => {
-    const zoo = await calmServer();
+    const zoo = await startServer();
     const { simulation, machine } = zoo;
     const alice = await connected(zoo, 'alice');
     const from = zoo.transcript.entries.length;
@@ -145,7 +145,7 @@ describe('a transcript', () => {
     zoo.crash();
     await simulation.runFor(2000);
     await zoo.settle(zoo.restart());
-    expect([...new Set(story(zoo, from))]).toEqual([
+    expect([...new Set(transcriptLines(zoo, from))]).toEqual([
       'server  freezes for 10 ms',
       'server  wall clock jumps by -5000 ms',
       'alice -> server  network partition',
@@ -166,7 +166,7 @@ describe('a transcript', () => {
   });
 
   test('includes four-letter words and omits traffic to other ports', async () => {
-    const zoo = await calmServer();
+    const zoo = await startServer();
     const { network } = zoo.simulation.machine('admin').world;
     await zoo.machine.world.network.listen({ host: '', port: 8080 }, (connection) =>
       connection.setHandler({ data: () => {}, closed: () => {} }),
@@ -175,7 +175,7 @@ describe('a transcript', () => {
       network.connect({ host: 'server', port }, { data: () => {}, closed: () => {} }).write(Buffer.from('srvr'));
     }
     await zoo.simulation.runFor(100);
-    expect(story(zoo)).toEqual([
+    expect(transcriptLines(zoo)).toEqual([
       'admin -> server  srvr',
       expect.stringMatching(/^server -> admin {2}answer "Zookeeper version/),
     ]);
@@ -184,14 +184,14 @@ describe('a transcript', () => {
   test('is the same when the run is stepped', async () => {
     const run = async (isStepping: boolean): Promise<string> => {
       const zoo = new SimulatedServer({ seed: 5 });
-      const play = async (): Promise<void> => {
+      const script = async (): Promise<void> => {
         await zoo.start();
         const alice = await zoo.connect('alice');
         await Promise.all([alice.create('/a'), alice.create('/b')]);
         await alice.close();
       };
-      const played = play();
-      if (!isStepping) await zoo.settle(played);
+      const finished = script();
+      if (!isStepping) await zoo.settle(finished);
       const seen: TranscriptEntry[] = [];
       for (let isNew = isStepping; isNew; ) {
         const entries = await zoo.step();
@@ -205,7 +205,7 @@ describe('a transcript', () => {
   });
 
   test('has no next step once the server is idle', async () => {
-    const zoo = await calmServer();
+    const zoo = await startServer();
     expect(await zoo.step()).toEqual([]);
     expect(zoo.simulation.nowMs).toBeGreaterThan(60_000);
   });
@@ -213,7 +213,7 @@ describe('a transcript', () => {
 
 describe('a simulated server', () => {
   test('keeps acknowledged writes across a crash, a kill and a shutdown', async () => {
-    const zoo = await calmServer();
+    const zoo = await startServer();
     const alice = await connected(zoo, 'alice');
     const endings = [() => zoo.crash(), () => zoo.kill(), () => zoo.settle(zoo.stop()), () => {}];
     for (const [i, end] of endings.entries()) {
@@ -231,7 +231,7 @@ describe('a simulated server', () => {
   });
 
   test('shows its tree, and its files even when it is down', async () => {
-    const zoo = await calmServer();
+    const zoo = await startServer();
     const alice = await connected(zoo, 'alice');
     await zoo.settle(alice.create('/b', 'x'));
     await zoo.settle(alice.create('/a'));
@@ -254,7 +254,7 @@ describe('a simulated server', () => {
   });
 
   test('shows the error in a corrupt file', async () => {
-    const zoo = await calmServer();
+    const zoo = await startServer();
     const alice = await connected(zoo, 'alice');
     await zoo.settle(alice.create('/a'));
     const file = zoo.machine.world.disk.open('/data/version-2/log.1', 'write');
@@ -265,7 +265,7 @@ describe('a simulated server', () => {
   });
 
   test('cannot be started twice', async () => {
-    const zoo = await calmServer();
+    const zoo = await startServer();
     expect(() => zoo.start()).toThrow('the server is already running');
   });
 
@@ -280,11 +280,11 @@ describe('a simulated server', () => {
   });
 
   test('can crash during startup', async () => {
-    for (const goDown of ['crash', 'kill'] as const) {
+    for (const failure of ['crash', 'kill'] as const) {
       const zoo = new SimulatedServer({ seed: 1 });
       const starting = zoo.start();
       zoo.simulation.onEvent((event) => {
-        if (event.kind === 'rename') zoo[goDown]();
+        if (event.kind === 'rename') zoo[failure]();
       });
       await expect(zoo.settle(starting)).rejects.toThrow('the machine went down during server startup');
       expect([zoo.server, zoo.failure]).toEqual([null, null]);
@@ -292,7 +292,7 @@ describe('a simulated server', () => {
   });
 
   test('that stops itself is no longer exposed, and reports the cause', async () => {
-    const zoo = await calmServer();
+    const zoo = await startServer();
     const alice = await connected(zoo, 'alice');
     zoo.machine.disk.faults.failWrites = Number.POSITIVE_INFINITY;
     await expect(zoo.settle(alice.create('/a'))).rejects.toThrow(/ConnectionLoss/);
@@ -307,7 +307,7 @@ describe('a simulated server', () => {
   });
 
   test('has clients on separate machines, which can crash too', async () => {
-    const zoo = await calmServer();
+    const zoo = await startServer();
     const alice = await connected(zoo, 'alice');
     const other = await connected(zoo, 'alice');
     expect(other.sessionId).not.toBe(alice.sessionId);
@@ -319,7 +319,7 @@ describe('a simulated server', () => {
   });
 
   test('measures request latency: a write waits for the disk, and reads do not', async () => {
-    const zoo = await calmServer();
+    const zoo = await startServer();
     const alice = await connected(zoo, 'alice');
     Object.assign(zoo.machine.disk.faults, { syncMs: [40, 40] });
     await zoo.settle(alice.exists('/'));

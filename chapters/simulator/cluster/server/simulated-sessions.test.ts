@@ -24,7 +24,7 @@ async function connected(zoo: SimulatedServer, name: string): Promise<ZooKeeper>
 }
 
 /** A client that owns an ephemeral node named after it. */
-async function present(zoo: SimulatedServer, name: string): Promise<ZooKeeper> {
+async function connectWithEphemeral(zoo: SimulatedServer, name: string): Promise<ZooKeeper> {
   const client = await connected(zoo, name);
   await zoo.settle(client.create(`/${name}`, '', EPHEMERAL));
   return client;
@@ -33,20 +33,20 @@ async function present(zoo: SimulatedServer, name: string): Promise<ZooKeeper> {
 const exists = (zoo: SimulatedServer, path: string): boolean => zoo.nodes().some((node) => node.path === path);
 
 /** @returns the time until the node was deleted */
-async function untilGone(zoo: SimulatedServer, path: string): Promise<number> {
+async function waitForDeletion(zoo: SimulatedServer, path: string): Promise<number> {
   const startMs = zoo.simulation.nowMs;
   await zoo.simulation.runUntil(() => !exists(zoo, path));
   return zoo.simulation.nowMs - startMs;
 }
 
-function expectedLifeMs(silentForMs: number): void {
+function expectExpiryOnTime(silentForMs: number): void {
   // Never early, and late by at most one tick plus the time to log the closeSession.
   expect(silentForMs).toBeGreaterThanOrEqual(TIMEOUT_MS);
   expect(silentForMs).toBeLessThan(TIMEOUT_MS + TICK_MS + 10);
 }
 
 /** When the last packet from a machine reached the server. */
-function lastHeardMs(zoo: SimulatedServer, from: string): number {
+function lastPacketArrivalMs(zoo: SimulatedServer, from: string): number {
   const packet = zoo.transcript.entries.findLast((entry) => entry.kind === 'packet' && entry.from === from);
   return (packet?.kind === 'packet' && packet.arrivedMs) || Number.NaN;
 }
@@ -55,11 +55,11 @@ describe('an idle session', () => {
   test('expires on time, which deletes its ephemeral nodes and triggers their watches', async () => {
     for (let seed = 1; seed <= 20; seed++) {
       const zoo = await startedServer(seed);
-      await present(zoo, 'alice');
+      await connectWithEphemeral(zoo, 'alice');
       const bob = await connected(zoo, 'bob');
-      const told: string[] = [];
+      const events: string[] = [];
       const watch = ({ type, path }: { type: string; path: string | null }): void => {
-        if (path !== null) told.push(`${type} ${path}`);
+        if (path !== null) events.push(`${type} ${path}`);
       };
       await zoo.settle(bob.exists('/alice', { watch }));
       await zoo.settle(bob.getChildren('/', { watch }));
@@ -67,17 +67,17 @@ describe('an idle session', () => {
       // The client disappears without closing its session or its connection.
       zoo.simulation.network.isolate('alice');
       await zoo.simulation.runFor(5);
-      const heardMs = lastHeardMs(zoo, 'alice');
-      await untilGone(zoo, '/alice');
-      expectedLifeMs(zoo.simulation.nowMs - heardMs);
+      const lastPacketMs = lastPacketArrivalMs(zoo, 'alice');
+      await waitForDeletion(zoo, '/alice');
+      expectExpiryOnTime(zoo.simulation.nowMs - lastPacketMs);
       await zoo.simulation.runFor(10);
-      expect(told).toEqual(['NodeDeleted /alice', 'NodeChildrenChanged /']);
+      expect(events).toEqual(['NodeDeleted /alice', 'NodeChildrenChanged /']);
     }
   });
 
   test('has expired for a client that reconnects too late', async () => {
     const zoo = await startedServer();
-    const alice = await present(zoo, 'alice');
+    const alice = await connectWithEphemeral(zoo, 'alice');
     zoo.simulation.machine('alice').freeze(10_000);
     await zoo.simulation.runFor(9_000);
     expect(exists(zoo, '/alice')).toBe(false);
@@ -88,14 +88,14 @@ describe('an idle session', () => {
 
   test('stays alive as long as its client pings', async () => {
     const zoo = await startedServer();
-    const alice = await present(zoo, 'alice');
+    const alice = await connectWithEphemeral(zoo, 'alice');
     await zoo.simulation.runFor(HOUR_MS, { maxEvents: 1_000_000 });
     expect([exists(zoo, '/alice'), alice.state]).toEqual([true, 'SyncConnected']);
   });
 
   test('that is closed gracefully ends at once, and stays closed after a crash', async () => {
     const zoo = await startedServer();
-    const alice = await present(zoo, 'alice');
+    const alice = await connectWithEphemeral(zoo, 'alice');
     await zoo.settle(alice.close());
     expect(exists(zoo, '/alice')).toBe(false);
     zoo.crash();
@@ -109,8 +109,8 @@ describe('an idle session', () => {
 describe('a wall clock that jumps', () => {
   test.each([HOUR_MS, -HOUR_MS])('by %i ms neither expires a session early nor keeps one alive', async (byMs) => {
     const zoo = await startedServer();
-    const alice = await present(zoo, 'alice');
-    await present(zoo, 'bob');
+    const alice = await connectWithEphemeral(zoo, 'alice');
+    await connectWithEphemeral(zoo, 'bob');
     for (let i = 0; i < 5; i++) {
       zoo.machine.jumpWallClock(byMs);
       await zoo.simulation.runFor(TIMEOUT_MS);
@@ -119,10 +119,10 @@ describe('a wall clock that jumps', () => {
 
     zoo.simulation.network.isolate('bob');
     await zoo.simulation.runFor(5);
-    const heardMs = lastHeardMs(zoo, 'bob');
+    const lastPacketMs = lastPacketArrivalMs(zoo, 'bob');
     zoo.machine.jumpWallClock(byMs);
-    await untilGone(zoo, '/bob');
-    expectedLifeMs(zoo.simulation.nowMs - heardMs);
+    await waitForDeletion(zoo, '/bob');
+    expectExpiryOnTime(zoo.simulation.nowMs - lastPacketMs);
     expect([exists(zoo, '/alice'), alice.state]).toEqual([true, 'SyncConnected']);
   });
 
@@ -161,7 +161,7 @@ describe('a frozen server', () => {
   test('responds late but loses nothing', async () => {
     for (let seed = 1; seed <= 10; seed++) {
       const zoo = await startedServer(seed);
-      const alice = await present(zoo, 'alice');
+      const alice = await connectWithEphemeral(zoo, 'alice');
       const { sessionId } = alice;
       const writes = [1, 2, 3].map((i) => alice.create(`/${i}`));
       // Too short for the client to try another server.
@@ -175,7 +175,7 @@ describe('a frozen server', () => {
   test("can outlast the client's read timeout and still have the session when it resumes", async () => {
     for (let seed = 1; seed <= 10; seed++) {
       const zoo = await startedServer(seed);
-      const alice = await present(zoo, 'alice');
+      const alice = await connectWithEphemeral(zoo, 'alice');
       const { sessionId } = alice;
       zoo.machine.freeze(TIMEOUT_MS + 1000);
       await zoo.simulation.runFor(3 * TIMEOUT_MS);
@@ -186,7 +186,7 @@ describe('a frozen server', () => {
 
   test('can pause for too long; the client then considers its session expired before the server does', async () => {
     const zoo = await startedServer();
-    const alice = await present(zoo, 'alice');
+    const alice = await connectWithEphemeral(zoo, 'alice');
     zoo.machine.freeze(5 * TIMEOUT_MS);
     await zoo.simulation.runFor(3 * TIMEOUT_MS);
     expect([alice.state, exists(zoo, '/alice')]).toEqual(['Expired', true]);
@@ -199,30 +199,30 @@ describe('a server that was down', () => {
   test('gives each session a full timeout, then expires those whose clients do not reconnect', async () => {
     for (let seed = 1; seed <= 20; seed++) {
       const zoo = await startedServer(seed);
-      await present(zoo, 'alice');
-      const bob = await present(zoo, 'bob');
+      await connectWithEphemeral(zoo, 'alice');
+      const bob = await connectWithEphemeral(zoo, 'bob');
       zoo.simulation.machine('alice').crash();
       zoo.crash();
       // Alice's session would have expired by now, but Bob's client is still retrying.
       await zoo.simulation.runFor(TIMEOUT_MS + 1000);
       await zoo.settle(zoo.restart());
       expect(exists(zoo, '/alice')).toBe(true);
-      expectedLifeMs(await untilGone(zoo, '/alice'));
+      expectExpiryOnTime(await waitForDeletion(zoo, '/alice'));
       expect([exists(zoo, '/bob'), bob.state]).toEqual([true, 'SyncConnected']);
     }
   });
 
   test('never revives a session whose expiry a client has seen, whenever the power fails', async () => {
-    let goneBefore = 0;
+    let notifiedBeforeCrash = 0;
     for (let seed = 1; seed <= 40; seed++) {
       const zoo = await startedServer(seed);
-      await present(zoo, 'alice');
+      await connectWithEphemeral(zoo, 'alice');
       const bob = await connected(zoo, 'bob');
-      let isToldOfEnd = false;
+      let isNotified = false;
       await zoo.settle(
         bob.exists('/alice', {
           watch: ({ type }) => {
-            isToldOfEnd ||= type === 'NodeDeleted';
+            isNotified ||= type === 'NodeDeleted';
           },
         }),
       );
@@ -236,16 +236,16 @@ describe('a server that was down', () => {
       await zoo.simulation.runFor(TICK_MS + 110);
       if (zoo.machine.isRunning) zoo.crash();
       left = -1;
-      const wasTold = isToldOfEnd;
+      const wasNotified = isNotified;
       await zoo.settle(zoo.restart());
-      if (wasTold) expect(exists(zoo, '/alice')).toBe(false);
-      if (wasTold) goneBefore++;
+      if (wasNotified) expect(exists(zoo, '/alice')).toBe(false);
+      if (wasNotified) notifiedBeforeCrash++;
       await zoo.simulation.runFor(TIMEOUT_MS + TICK_MS + 100);
       expect(exists(zoo, '/alice')).toBe(false);
-      expect(isToldOfEnd).toBe(true);
+      expect(isNotified).toBe(true);
     }
-    expect(goneBefore).toBeGreaterThan(5);
-    expect(goneBefore).toBeLessThan(35);
+    expect(notifiedBeforeCrash).toBeGreaterThan(5);
+    expect(notifiedBeforeCrash).toBeLessThan(35);
   });
 });
 
@@ -309,7 +309,7 @@ test('ephemeral nodes of an unknown session are deleted at startup', async () =>
   log.commitNow();
   log.close();
   await zoo.settle(zoo.restart());
-  await untilGone(zoo, '/lost');
+  await waitForDeletion(zoo, '/lost');
   zoo.crash();
   // No client requested the close, so its cxid is 0.
   const closing = zoo.dataFiles().flatMap(({ lines }) => lines.filter((line) => line.includes('closeSession')));
@@ -335,9 +335,9 @@ test('no event is lost if the connection breaks while watches are being restored
   const [alice, bob] = [await connected(zoo, 'alice'), await connected(zoo, 'bob')];
   // More than fit in one setWatches request.
   const paths = Array.from({ length: 1500 }, (_, i) => `/${'x'.repeat(100)}-${i}`);
-  const told: string[] = [];
+  const events: string[] = [];
   await zoo.settle(Promise.all(paths.map((path) => bob.create(path))));
-  const watch = ({ path }: { path: string | null }): unknown => path !== null && told.push(path);
+  const watch = ({ path }: { path: string | null }): unknown => path !== null && events.push(path);
   await zoo.settle(Promise.all(paths.map((path) => alice.exists(path, { watch }))));
   const breakConnection = async (): Promise<void> => {
     simulation.network.breakConnections('alice', 'server');
@@ -351,8 +351,8 @@ test('no event is lost if the connection breaks while watches are being restored
   await simulation.runUntil(() => transcript.entries.slice(before).some(isAnswered));
   await simulation.runFor(1.5);
   await breakConnection();
-  await simulation.runUntil(() => told.length > 0);
-  expect(told).toEqual([last]);
+  await simulation.runUntil(() => events.length > 0);
+  expect(events).toEqual([last]);
 });
 
 test("after reconnecting, a read waits for the client's earlier write that is still in flight", async () => {
@@ -361,8 +361,8 @@ test("after reconnecting, a read waits for the client's earlier write that is st
   await zoo.settle(alice.create('/lock'));
   await zoo.settle(alice.getChildren('/lock'));
   zoo.machine.disk.faults.syncMs = [1000, 1000];
-  const made = alice.create('/lock/guid-', '', { mode: CreateMode.ephemeralSequential });
-  await Promise.all([expect(zoo.settle(made)).rejects.toThrow('ConnectionLoss'), breakSoon()]);
+  const created = alice.create('/lock/guid-', '', { mode: CreateMode.ephemeralSequential });
+  await Promise.all([expect(zoo.settle(created)).rejects.toThrow('ConnectionLoss'), breakSoon()]);
   expect(await zoo.settle(alice.getChildren('/lock'))).toMatchObject({ children: ['guid-0000000000'] });
 
   async function breakSoon(): Promise<void> {

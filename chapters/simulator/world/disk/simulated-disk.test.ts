@@ -8,9 +8,9 @@ let simulation: Simulation;
 let machine: SimulatedMachine;
 let disk: Disk;
 
-beforeEach(() => begin(1));
+beforeEach(() => reset(1));
 
-function begin(seed: number): void {
+function reset(seed: number): void {
   simulation = new Simulation({ seed });
   machine = simulation.machine('a');
   disk = machine.world.disk;
@@ -28,7 +28,7 @@ function durableFile(path: string, bytes: Uint8Array): void {
 /** Returns the file's contents after a power loss, for each seed; null if the file does not exist. */
 function afterCrashes(path: string, prepare: () => void, seeds = 200): (string | null)[] {
   return Array.from({ length: seeds }, (_, seed) => {
-    begin(seed);
+    reset(seed);
     prepare();
     machine.crash();
     const restarted = machine.restart().disk;
@@ -71,7 +71,7 @@ describe('unsynced writes after a crash', () => {
 
   test('all survive after a blocking or an asynchronous fsync', async () => {
     for (let seed = 0; seed < 50; seed++) {
-      begin(seed);
+      reset(seed);
       durableFile('/f', Buffer.alloc(0));
       const file = disk.open('/f', 'write');
       file.writeNow(Buffer.from('one'), 0);
@@ -169,17 +169,17 @@ describe('unsynced writes after a crash', () => {
 
 describe('directory entries after a crash', () => {
   test('a new file may be lost unless its directory was fsynced', () => {
-    const make = (): void => {
+    const create = (): void => {
       const file = disk.open('/new', 'create');
       file.writeNow(Buffer.from('x'), 0);
       file.syncNow();
     };
-    expect(new Set(afterCrashes('/new', make))).toEqual(new Set([null, 'x']));
-    const makeCertain = (): void => {
-      make();
+    expect(new Set(afterCrashes('/new', create))).toEqual(new Set([null, 'x']));
+    const createDurably = (): void => {
+      create();
       disk.syncDirectory('/');
     };
-    expect(new Set(afterCrashes('/new', makeCertain))).toEqual(new Set(['x']));
+    expect(new Set(afterCrashes('/new', createDurably))).toEqual(new Set(['x']));
   });
 
   test('a rename is atomic', () => {
@@ -189,16 +189,16 @@ describe('directory entries after a crash', () => {
       disk.rename('/old', '/target');
     };
     const targets = afterCrashes('/target', prepare);
-    const olds = afterCrashes('/old', prepare);
+    const sources = afterCrashes('/old', prepare);
     expect(new Set(targets)).toEqual(new Set(['old content', 'new content']));
     targets.forEach((text, seed) => {
-      expect(olds[seed]).toBe(text === 'old content' ? 'new content' : null);
+      expect(sources[seed]).toBe(text === 'old content' ? 'new content' : null);
     });
-    const renameCertainly = (): void => {
+    const renameDurably = (): void => {
       prepare();
       disk.syncDirectory('/');
     };
-    expect(new Set(afterCrashes('/target', renameCertainly))).toEqual(new Set(['new content']));
+    expect(new Set(afterCrashes('/target', renameDurably))).toEqual(new Set(['new content']));
   });
 
   test('a removed file may reappear unless its directory was fsynced', () => {
@@ -207,25 +207,25 @@ describe('directory entries after a crash', () => {
       disk.remove('/f');
     };
     expect(new Set(afterCrashes('/f', remove))).toEqual(new Set([null, 'x']));
-    const removeCertainly = (): void => {
+    const removeDurably = (): void => {
       remove();
       disk.syncDirectory('/');
     };
-    expect(new Set(afterCrashes('/f', removeCertainly))).toEqual(new Set([null]));
+    expect(new Set(afterCrashes('/f', removeDurably))).toEqual(new Set([null]));
   });
 
   test('a file is lost with its directory unless the parent directories were fsynced', () => {
-    const make = (): void => {
+    const create = (): void => {
       disk.makeDirectories('/a/b');
       durableFile('/a/b/f', Buffer.from('x'));
     };
-    expect(new Set(afterCrashes('/a/b/f', make))).toEqual(new Set([null, 'x']));
-    const makeCertain = (): void => {
-      make();
+    expect(new Set(afterCrashes('/a/b/f', create))).toEqual(new Set([null, 'x']));
+    const createDurably = (): void => {
+      create();
       disk.syncDirectory('/a');
       disk.syncDirectory('/');
     };
-    expect(new Set(afterCrashes('/a/b/f', makeCertain))).toEqual(new Set(['x']));
+    expect(new Set(afterCrashes('/a/b/f', createDurably))).toEqual(new Set(['x']));
   });
 
   test("a rename survives only if the file's creation did", () => {
@@ -237,7 +237,7 @@ describe('directory entries after a crash', () => {
       disk.open('/f2', 'create');
     };
     const seen = Array.from({ length: 200 }, (_, seed) => {
-      begin(seed);
+      reset(seed);
       prepare();
       machine.crash();
       return machine.restart().disk.list('/').join();
@@ -247,7 +247,7 @@ describe('directory entries after a crash', () => {
 
   test('reusing a name after a rename never loses the renamed file', () => {
     const contents = Array.from({ length: 200 }, (_, seed) => {
-      begin(seed);
+      reset(seed);
       durableFile('/log', Buffer.from('old'));
       disk.rename('/log', '/log.1');
       const file = disk.open('/log', 'create');
@@ -290,8 +290,8 @@ describe('faults', () => {
     machine.disk.faults.limitBytes = 10;
     const file = disk.open('/f', 'create');
     file.writeNow(Buffer.from('12345678'), 0);
-    const tooMuch = (): void => file.writeNow(Buffer.from('xyz'), 8);
-    expect(tooMuch).toThrow('cannot write /f: no space left on device (ENOSPC)');
+    const overflow = (): void => file.writeNow(Buffer.from('xyz'), 8);
+    expect(overflow).toThrow('cannot write /f: no space left on device (ENOSPC)');
     expect(disk.readFile('/f').toString()).toBe('12345678');
     file.writeNow(Buffer.from('over'), 0);
     file.truncate(4);
@@ -315,16 +315,16 @@ describe('faults', () => {
   });
 
   test('emit a fault event, except that a failed fsync emits a sync event with the error', async () => {
-    const told: unknown[] = [];
+    const events: unknown[] = [];
     const file = disk.open('/f', 'create');
-    simulation.onEvent((event) => told.push(event));
+    simulation.onEvent((event) => events.push(event));
     Object.assign(machine.disk.faults, { failWrites: 1, failNameChanges: 1, failSyncs: 1, limitBytes: 3 });
     expect(() => file.writeNow(Buffer.from('x'), 0)).toThrow(/EIO/);
     expect(() => file.writeNow(Buffer.from('much'), 0)).toThrow(/ENOSPC/);
     expect(() => disk.remove('/f')).toThrow(/EIO/);
     expect(() => file.syncNow()).toThrow(/EIO/);
     const common = { atMs: 0, machine: 'a', path: '/f' };
-    expect(told).toEqual([
+    expect(events).toEqual([
       { ...common, kind: 'fault', action: 'write', error: 'EIO' },
       { ...common, kind: 'fault', action: 'write', error: 'ENOSPC' },
       { ...common, kind: 'fault', action: 'remove', error: 'EIO' },
@@ -333,9 +333,9 @@ describe('faults', () => {
   });
 
   test('a failed fsync may lose data, and later fsyncs do not report it', async () => {
-    const left = new Set<string>();
+    const contents = new Set<string>();
     for (let seed = 0; seed < 50; seed++) {
-      begin(seed);
+      reset(seed);
       durableFile('/f', Buffer.alloc(0));
       const file = disk.open('/f', 'write');
       file.writeNow(Buffer.alloc(1024, 'a'), 0);
@@ -348,10 +348,10 @@ describe('faults', () => {
       machine.crash();
       const text = machine.restart().disk.readFile('/f').toString('latin1');
       expect(text[1024]).toBe('b');
-      left.add(text.slice(0, 1024));
+      contents.add(text.slice(0, 1024));
     }
-    expect(left).toContain('a'.repeat(1024));
-    expect(left).toContain('\0'.repeat(1024));
+    expect(contents).toContain('a'.repeat(1024));
+    expect(contents).toContain('\0'.repeat(1024));
   });
 
   test('file fsyncs can fail permanently, and directory fsyncs can fail too', () => {

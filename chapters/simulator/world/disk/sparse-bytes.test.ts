@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { SparseBytes } from '#simulator/world/disk/sparse-bytes.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 
-function all(bytes: SparseBytes): Buffer {
+function readAll(bytes: SparseBytes): Buffer {
   const into = Buffer.alloc(bytes.sizeBytes, 0xff);
   expect(bytes.read(into, 0)).toBe(bytes.sizeBytes);
   return into;
@@ -28,7 +28,7 @@ test('behaves like a plain buffer under random writes, resizes and reads', () =>
       }
       piece.copy(plain, position);
     }
-    expect(all(bytes).equals(plain)).toBe(true);
+    expect(readAll(bytes).equals(plain)).toBe(true);
   }
 });
 
@@ -37,7 +37,7 @@ test('a clone is independent of the original', () => {
   bytes.write(Buffer.from('abc'), 0);
   const copy = bytes.clone();
   bytes.write(Buffer.from('X'), 1);
-  expect([all(copy).toString(), all(bytes).toString()]).toEqual(['abc', 'aXc']);
+  expect([readAll(copy).toString(), readAll(bytes).toString()]).toEqual(['abc', 'aXc']);
 });
 
 test('reads from any position, up to the end of the contents', () => {

@@ -8,9 +8,9 @@ import type { SimulationEvent } from '#simulator/world/simulation-event.js';
 let simulation: Simulation;
 let events: SimulationEvent[];
 
-beforeEach(() => begin(1));
+beforeEach(() => reset(1));
 
-function begin(seed: number, conditions: Partial<NetworkConditions> = {}): void {
+function reset(seed: number, conditions: Partial<NetworkConditions> = {}): void {
   simulation = new Simulation({ seed });
   Object.assign(simulation.network.conditions, IDEAL_NETWORK, conditions);
   events = [];
@@ -19,53 +19,53 @@ function begin(seed: number, conditions: Partial<NetworkConditions> = {}): void 
 
 /** A handler that records each callback with its simulated time. */
 class Recorder implements ConnectionHandler {
-  readonly told: string[] = [];
+  readonly calls: string[] = [];
   readonly chunks: Buffer[] = [];
   error: Error | null = null;
   opened(): void {
-    this.tell('opened');
+    this.record('opened');
   }
   data(chunk: Buffer): void {
     this.chunks.push(Buffer.from(chunk));
-    this.tell(`data ${chunk.length}`);
+    this.record(`data ${chunk.length}`);
   }
   drained(): void {
-    this.tell('drained');
+    this.record('drained');
   }
   closed(error: Error | null): void {
     this.error = error;
-    this.tell('closed');
+    this.record('closed');
   }
   get text(): string {
     return Buffer.concat(this.chunks).toString('latin1');
   }
   get kinds(): string[] {
-    return this.told.map((line) => line.replace(/^[^ ]+ /, '').replace(/ .*/, ''));
+    return this.calls.map((line) => line.replace(/^[^ ]+ /, '').replace(/ .*/, ''));
   }
-  private tell(what: string): void {
-    this.told.push(`${simulation.nowMs} ${what}`);
+  private record(description: string): void {
+    this.calls.push(`${simulation.nowMs} ${description}`);
   }
 }
 
 interface Pair {
   readonly client: Connection;
-  readonly atClient: Recorder;
+  readonly clientHandler: Recorder;
   readonly server: Connection;
-  readonly atServer: Recorder;
+  readonly serverHandler: Recorder;
 }
 
 /** Returns both ends of a connection from the machine `client` to the machine `server`. */
 async function pair(): Promise<Pair> {
-  const atClient = new Recorder();
-  const atServer = new Recorder();
+  const clientHandler = new Recorder();
+  const serverHandler = new Recorder();
   const accepted: Connection[] = [];
   await simulation.machine('server').world.network.listen({ host: '', port: 2181 }, (connection) => {
     accepted.push(connection);
-    connection.setHandler(atServer);
+    connection.setHandler(serverHandler);
   });
-  const client = simulation.machine('client').world.network.connect({ host: 'server', port: 2181 }, atClient);
-  await simulation.runUntil(() => atClient.kinds.includes('opened'));
-  return { client, atClient, server: accepted[0] as Connection, atServer };
+  const client = simulation.machine('client').world.network.connect({ host: 'server', port: 2181 }, clientHandler);
+  await simulation.runUntil(() => clientHandler.kinds.includes('opened'));
+  return { client, clientHandler, server: accepted[0] as Connection, serverHandler };
 }
 
 /** Returns the byte sequence 0, 1, 2, …, which repeats every 251 bytes. */
@@ -75,16 +75,21 @@ function pattern(length: number): Buffer {
 
 describe('a connection', () => {
   test('is accepted after one hop and open after a round trip, and each message takes one hop', async () => {
-    const { client, atClient, server, atServer } = await pair();
+    const { client, clientHandler, server, serverHandler } = await pair();
     client.write(Buffer.from('ping'));
     await simulation.runFor(1);
     server.write(Buffer.from('pong'));
     await simulation.runFor(10);
     client.end();
     await simulation.runFor(10);
-    expect(atClient.told).toEqual(['2 opened', '4 data 4', '13 closed']);
-    expect(atServer.told).toEqual(['3 data 4', '14 closed']);
-    expect([atServer.text, atClient.text, atServer.error, atClient.error]).toEqual(['ping', 'pong', null, null]);
+    expect(clientHandler.calls).toEqual(['2 opened', '4 data 4', '13 closed']);
+    expect(serverHandler.calls).toEqual(['3 data 4', '14 closed']);
+    expect([serverHandler.text, clientHandler.text, serverHandler.error, clientHandler.error]).toEqual([
+      'ping',
+      'pong',
+      null,
+      null,
+    ]);
     const kinds = events.map((event) => event.kind);
     expect(kinds).toEqual(['listen', 'connect', 'open', 'send', 'data', 'send', 'data', 'close', 'close']);
     expect(events[4]).toEqual({
@@ -107,24 +112,24 @@ describe('a connection', () => {
 
   test('can reach the local machine by any of its names', async () => {
     const { network } = simulation.machine('a').world;
-    const atServer = new Recorder();
+    const serverHandler = new Recorder();
     const listener = await network.listen({ host: '127.0.0.1', port: 0 }, (connection) =>
-      connection.setHandler(atServer),
+      connection.setHandler(serverHandler),
     );
     for (const host of ['localhost', '127.0.0.1', '::1', 'a']) {
       network.connect({ host, port: listener.address.port }, new Recorder()).write(Buffer.from(`${host} `));
     }
     await simulation.runFor(10);
-    expect(atServer.text.split(' ').sort()).toEqual(['', '127.0.0.1', '::1', 'a', 'localhost']);
+    expect(serverHandler.text.split(' ').sort()).toEqual(['', '127.0.0.1', '::1', 'a', 'localhost']);
   });
 
   test('to a closed port is refused asynchronously', async () => {
     const recorder = new Recorder();
     simulation.machine('server');
     simulation.machine('client').world.network.connect({ host: 'server', port: 1 }, recorder);
-    expect(recorder.told).toEqual([]);
+    expect(recorder.calls).toEqual([]);
     await simulation.runFor(10);
-    expect(recorder.told).toEqual(['2 closed']);
+    expect(recorder.calls).toEqual(['2 closed']);
     expect(recorder.error).toMatchObject({ name: 'NetworkError', code: 'ECONNREFUSED' });
     expect(recorder.error?.message).toContain('cannot connect to server:1: connection refused');
     expect(events.map(({ kind }) => kind)).toEqual(['connect', 'refused', 'close']);
@@ -147,84 +152,88 @@ describe('a connection', () => {
   });
 
   test('delivers data written before it was established, but not data written after `end`', async () => {
-    const atServer = new Recorder();
-    const atClient = new Recorder();
-    await simulation.machine('server').world.network.listen({ host: '', port: 1 }, (c) => c.setHandler(atServer));
-    const client = simulation.machine('client').world.network.connect({ host: 'server', port: 1 }, atClient);
+    const serverHandler = new Recorder();
+    const clientHandler = new Recorder();
+    await simulation.machine('server').world.network.listen({ host: '', port: 1 }, (c) => c.setHandler(serverHandler));
+    const client = simulation.machine('client').world.network.connect({ host: 'server', port: 1 }, clientHandler);
     expect(client.write(Buffer.from('early'))).toBe(false);
     expect(client.unsentBytes).toBe(5);
     client.end();
     expect(client.write(Buffer.from('late'))).toBe(true);
     await simulation.runFor(20);
-    expect([atServer.text, atServer.kinds, atClient.kinds]).toEqual(['early', ['data', 'closed'], ['closed']]);
+    expect([serverHandler.text, serverHandler.kinds, clientHandler.kinds]).toEqual([
+      'early',
+      ['data', 'closed'],
+      ['closed'],
+    ]);
   });
 
   test('that is ended before it is established, with no data, closes cleanly', async () => {
-    const atServer = new Recorder();
-    const atClient = new Recorder();
-    await simulation.machine('server').world.network.listen({ host: '', port: 1 }, (c) => c.setHandler(atServer));
-    simulation.machine('client').world.network.connect({ host: 'server', port: 1 }, atClient).end();
+    const serverHandler = new Recorder();
+    const clientHandler = new Recorder();
+    await simulation.machine('server').world.network.listen({ host: '', port: 1 }, (c) => c.setHandler(serverHandler));
+    simulation.machine('client').world.network.connect({ host: 'server', port: 1 }, clientHandler).end();
     await simulation.runFor(20);
-    expect([atServer.kinds, atClient.kinds, atServer.error]).toEqual([['closed'], ['closed'], null]);
+    expect([serverHandler.kinds, clientHandler.kinds, serverHandler.error]).toEqual([['closed'], ['closed'], null]);
   });
 
   test('that is destroyed before it is established closes without an error', async () => {
-    const atClient = new Recorder();
+    const clientHandler = new Recorder();
     await simulation.machine('server').world.network.listen({ host: '', port: 1 }, () => {
       throw new Error('accepted');
     });
-    simulation.machine('client').world.network.connect({ host: 'server', port: 1 }, atClient).destroy();
-    expect(atClient.told).toEqual([]);
+    simulation.machine('client').world.network.connect({ host: 'server', port: 1 }, clientHandler).destroy();
+    expect(clientHandler.calls).toEqual([]);
     await simulation.runFor(20);
-    expect([atClient.told, atClient.error]).toEqual([['0 closed'], null]);
+    expect([clientHandler.calls, clientHandler.error]).toEqual([['0 closed'], null]);
     expect(events.map(({ kind }) => kind)).toEqual(['listen', 'connect', 'close']);
   });
 
   test('calls only `closed` after `destroy`, and the peer still receives what was already sent', async () => {
-    const { client, atClient, server, atServer } = await pair();
+    const { client, clientHandler, server, serverHandler } = await pair();
     server.write(Buffer.from('on its way'));
     client.write(Buffer.from('sent'));
     client.destroy();
     await simulation.runFor(20);
-    expect(atClient.kinds).toEqual(['opened', 'closed']);
-    expect(atServer.text).toBe('sent');
-    expect(atServer.kinds).toEqual(['data', 'closed']);
+    expect(clientHandler.kinds).toEqual(['opened', 'closed']);
+    expect(serverHandler.text).toBe('sent');
+    expect(serverHandler.kinds).toEqual(['data', 'closed']);
   });
 
   test('that is destroyed with unread data resets the peer', async () => {
-    const { client, server, atServer } = await pair();
+    const { client, server, serverHandler } = await pair();
     client.pause();
     server.write(Buffer.from('unread'));
     await simulation.runFor(5);
     client.destroy();
     await simulation.runFor(5);
-    expect(atServer.error).toMatchObject({ code: 'ECONNRESET' });
+    expect(serverHandler.error).toMatchObject({ code: 'ECONNRESET' });
   });
 
   test('that was destroyed resets a peer that keeps writing', async () => {
     for (let seed = 1; seed <= 20; seed++) {
-      begin(seed, { latencyMs: [1, 5] });
-      const { client, server, atServer } = await pair();
+      reset(seed, { latencyMs: [1, 5] });
+      const { client, server, serverHandler } = await pair();
       client.destroy();
       server.write(Buffer.alloc(100_000));
       await simulation.runFor(50);
-      expect(atServer.kinds).toEqual(['closed']);
-      expect(atServer.error).toMatchObject({ code: 'ECONNRESET' });
+      expect(serverHandler.kinds).toEqual(['closed']);
+      expect(serverHandler.error).toMatchObject({ code: 'ECONNRESET' });
       expect(server.unsentBytes).toBe(0);
     }
   });
 
   test('that was ended discards further data from the peer', async () => {
-    const { client, server, atServer, atClient } = await pair();
+    const { client, server, serverHandler, clientHandler } = await pair();
     server.write(Buffer.alloc(100_000));
     client.end();
     await simulation.runFor(50);
-    expect([atServer.kinds, atServer.error]).toEqual([['closed'], null]);
-    expect([atClient.kinds, atClient.error]).toEqual([['opened', 'closed'], null]);
+    expect([serverHandler.kinds, serverHandler.error]).toEqual([['closed'], null]);
+    expect([clientHandler.kinds, clientHandler.error]).toEqual([['opened', 'closed'], null]);
   });
 
   test('that was ended with unsent data keeps reading, so it does not block the peer', async () => {
-    const { client, server, atClient } = await pair();
+    const { client, server, clientHandler } = await pair();
     client.pause();
     server.pause();
     client.write(pattern(100_000));
@@ -232,7 +241,7 @@ describe('a connection', () => {
     await simulation.runFor(50);
     server.end();
     await simulation.runFor(50);
-    expect(atClient.kinds).toEqual(['opened', 'drained']);
+    expect(clientHandler.kinds).toEqual(['opened', 'drained']);
   });
 
   test('must be given a handler when accepted, unless it is closed immediately', async () => {
@@ -269,8 +278,8 @@ describe('listening', () => {
 
   test('stops without closing accepted connections', async () => {
     const { network } = simulation.machine('a').world;
-    const atServer = new Recorder();
-    const listener = await network.listen({ host: '', port: 5 }, (connection) => connection.setHandler(atServer));
+    const serverHandler = new Recorder();
+    const listener = await network.listen({ host: '', port: 5 }, (connection) => connection.setHandler(serverHandler));
     const client = network.connect({ host: 'a', port: 5 }, new Recorder());
     await simulation.runFor(10);
     await listener.close();
@@ -278,7 +287,7 @@ describe('listening', () => {
     const refused = new Recorder();
     network.connect({ host: 'a', port: 5 }, refused);
     await simulation.runFor(10);
-    expect(atServer.text).toBe('still here');
+    expect(serverHandler.text).toBe('still here');
     expect(refused.error).toMatchObject({ code: 'ECONNREFUSED' });
   });
 });
@@ -286,13 +295,13 @@ describe('listening', () => {
 describe('chunks', () => {
   /** Sends 2,000 bytes in small writes, and returns the sizes of the chunks that arrive. */
   async function sizesOf(conditions: Partial<NetworkConditions>): Promise<number[]> {
-    begin(5, conditions);
-    const { client, atServer } = await pair();
+    reset(5, conditions);
+    const { client, serverHandler } = await pair();
     const bytes = pattern(2000);
     for (let at = 0; at < bytes.length; at += 20) client.write(bytes.subarray(at, at + 20));
     await simulation.runFor(1000);
-    expect(Buffer.concat(atServer.chunks).equals(bytes)).toBe(true);
-    return atServer.chunks.map((chunk) => chunk.length);
+    expect(Buffer.concat(serverHandler.chunks).equals(bytes)).toBe(true);
+    return serverHandler.chunks.map((chunk) => chunk.length);
   }
 
   test('match the writes on an ideal network', async () => {
@@ -326,47 +335,47 @@ describe('chunks', () => {
   });
 
   test('are delayed by a latency spike', async () => {
-    begin(1, { slowProbability: 1, slowMs: [500, 600] });
-    const { client, atServer } = await pair();
+    reset(1, { slowProbability: 1, slowMs: [500, 600] });
+    const { client, serverHandler } = await pair();
     const sentAtMs = simulation.nowMs;
     client.write(Buffer.from('x'));
-    await simulation.runUntil(() => atServer.text === 'x');
+    await simulation.runUntil(() => serverHandler.text === 'x');
     expect(simulation.nowMs - sentAtMs).toBeGreaterThanOrEqual(501);
   });
 
   test('are overwritten after the `data` callback returns', async () => {
     const { client, server } = await pair();
-    const kept: Buffer[] = [];
+    const retained: Buffer[] = [];
     const other = simulation.machine('server').world.network;
     await other.listen({ host: '', port: 9 }, (connection) =>
-      connection.setHandler({ data: (chunk) => void kept.push(chunk), closed: () => {} }),
+      connection.setHandler({ data: (chunk) => void retained.push(chunk), closed: () => {} }),
     );
     simulation
       .machine('client')
       .world.network.connect({ host: 'server', port: 9 }, new Recorder())
       .write(Buffer.from('abc'));
     await simulation.runFor(10);
-    expect(kept.map((chunk) => chunk.toString('hex'))).toEqual(['dbdbdb']);
+    expect(retained.map((chunk) => chunk.toString('hex'))).toEqual(['dbdbdb']);
     client.destroy();
     server.destroy();
   });
 
   test('use the latency configured for their direction of the link', async () => {
-    const { client, server, atServer, atClient } = await pair();
+    const { client, server, serverHandler, clientHandler } = await pair();
     simulation.network.setLatency('client', 'server', [30, 30]);
     const startMs = simulation.nowMs;
     client.write(Buffer.from('x'));
     server.write(Buffer.from('y'));
     await simulation.runFor(100);
-    expect(atServer.told).toEqual([`${startMs + 30} data 1`]);
-    expect(atClient.told[1]).toBe(`${startMs + 1} data 1`);
+    expect(serverHandler.calls).toEqual([`${startMs + 30} data 1`]);
+    expect(clientHandler.calls[1]).toBe(`${startMs + 1} data 1`);
   });
 });
 
 describe('buffer ownership and flow control', () => {
   test('a buffer may be reused after `write` returns true, and reuse after false corrupts the data', async () => {
-    begin(1, { deferWriteProbability: 0.5 });
-    const { client, atServer } = await pair();
+    reset(1, { deferWriteProbability: 0.5 });
+    const { client, serverHandler } = await pair();
     const memory = Buffer.alloc(1);
     const results: boolean[] = [];
     for (let i = 0; i < 40; i++) {
@@ -376,41 +385,41 @@ describe('buffer ownership and flow control', () => {
     }
     memory[0] = 99;
     await simulation.runFor(100);
-    const arrived = [...Buffer.concat(atServer.chunks)];
+    const arrived = [...Buffer.concat(serverHandler.chunks)];
     expect(new Set(results).size).toBe(2);
-    results.forEach((wasTaken, i) => {
-      if (wasTaken) expect(arrived[i]).toBe(i);
+    results.forEach((wasAccepted, i) => {
+      if (wasAccepted) expect(arrived[i]).toBe(i);
     });
     expect(arrived.filter((byte, i) => byte !== i).length).toBeGreaterThan(0);
   });
 
   test('deferred writes are flushed, and then `drained` is called', async () => {
-    begin(1, { deferWriteProbability: 1 });
-    const { client, atClient, atServer } = await pair();
+    reset(1, { deferWriteProbability: 1 });
+    const { client, clientHandler, serverHandler } = await pair();
     expect(client.write(Buffer.from('abc'))).toBe(false);
     expect(client.write(Buffer.from('def'))).toBe(false);
     expect(client.unsentBytes).toBe(6);
     await simulation.runFor(10);
-    expect([client.unsentBytes, atServer.text, atClient.kinds]).toEqual([0, 'abcdef', ['opened', 'drained']]);
+    expect([client.unsentBytes, serverHandler.text, clientHandler.kinds]).toEqual([0, 'abcdef', ['opened', 'drained']]);
   });
 
   test('a paused reader makes the writer buffer everything beyond the window', async () => {
-    const { client, atClient, server, atServer } = await pair();
+    const { client, clientHandler, server, serverHandler } = await pair();
     server.pause();
     const bytes = pattern(200_000);
     for (let at = 0; at < bytes.length; at += 20_000) client.write(bytes.subarray(at, at + 20_000));
     await simulation.runFor(100);
-    expect(atServer.kinds).toEqual([]);
+    expect(serverHandler.kinds).toEqual([]);
     expect(client.unsentBytes).toBe(200_000 - 65_536);
     server.resume();
     await simulation.runFor(100);
     expect(client.unsentBytes).toBe(0);
-    expect(atClient.kinds).toEqual(['opened', 'drained']);
-    expect(Buffer.concat(atServer.chunks).equals(bytes)).toBe(true);
+    expect(clientHandler.kinds).toEqual(['opened', 'drained']);
+    expect(Buffer.concat(serverHandler.chunks).equals(bytes)).toBe(true);
   });
 
   test('a reader may pause and resume inside `data`', async () => {
-    begin(4, { splitProbability: 1, latencyMs: [0, 1] });
+    reset(4, { splitProbability: 1, latencyMs: [0, 1] });
     const chunks: Buffer[] = [];
     const { clock, network } = simulation.machine('server').world;
     await network.listen({ host: '', port: 1 }, (connection) =>
@@ -432,16 +441,16 @@ describe('buffer ownership and flow control', () => {
   });
 
   test('`end` flushes all data even if the window is full', async () => {
-    const { client, atClient, server, atServer } = await pair();
+    const { client, clientHandler, server, serverHandler } = await pair();
     server.pause();
     client.write(pattern(150_000));
     client.end();
     await simulation.runFor(100);
-    expect(atClient.kinds).toEqual(['opened']);
+    expect(clientHandler.kinds).toEqual(['opened']);
     server.resume();
     await simulation.runFor(100);
-    expect(atServer.chunks.reduce((sum, chunk) => sum + chunk.length, 0)).toBe(150_000);
-    expect([atClient.kinds.at(-1), atServer.kinds.at(-1)]).toEqual(['closed', 'closed']);
+    expect(serverHandler.chunks.reduce((sum, chunk) => sum + chunk.length, 0)).toBe(150_000);
+    expect([clientHandler.kinds.at(-1), serverHandler.kinds.at(-1)]).toEqual(['closed', 'closed']);
   });
 });
 
@@ -449,19 +458,19 @@ describe('connection resets', () => {
   test('close both ends once with an error, and deliver only a prefix of the in-flight data', async () => {
     const lengths = new Set<number>();
     for (let seed = 1; seed <= 30; seed++) {
-      begin(seed);
-      const { client, atClient, atServer } = await pair();
+      reset(seed);
+      const { client, clientHandler, serverHandler } = await pair();
       for (let i = 0; i < 10; i++) client.write(Buffer.from([i]));
       simulation.network.breakConnections('server', 'client');
       simulation.network.breakConnections('server', 'client');
       client.write(Buffer.from('lost'));
       await simulation.runFor(100);
-      for (const recorder of [atClient, atServer]) {
+      for (const recorder of [clientHandler, serverHandler]) {
         expect(recorder.kinds.filter((kind) => kind === 'closed')).toHaveLength(1);
         expect(recorder.kinds.at(-1)).toBe('closed');
         expect(recorder.error).toMatchObject({ code: 'ECONNRESET' });
       }
-      const arrived = [...Buffer.concat(atServer.chunks)];
+      const arrived = [...Buffer.concat(serverHandler.chunks)];
       expect(arrived).toEqual(Array.from({ length: arrived.length }, (_, i) => i));
       expect(arrived.length).toBeLessThanOrEqual(10);
       lengths.add(arrived.length);
@@ -472,14 +481,14 @@ describe('connection resets', () => {
 
   test('are reported to a paused reader, whose unread data is discarded', async () => {
     for (let seed = 1; seed <= 20; seed++) {
-      begin(seed);
-      const { client, server, atServer } = await pair();
+      reset(seed);
+      const { client, server, serverHandler } = await pair();
       server.pause();
       for (let i = 0; i < 5; i++) client.write(Buffer.from('unread'));
       await simulation.runFor(10);
       simulation.network.breakConnections('client', 'server');
       await simulation.runFor(10);
-      expect(atServer.kinds).toEqual(['closed']);
+      expect(serverHandler.kinds).toEqual(['closed']);
     }
   });
 
@@ -497,22 +506,22 @@ describe('connection resets', () => {
   });
 
   test('occur at random according to resetProbability', async () => {
-    begin(1, { resetProbability: 0.1 });
-    const { client, atClient, atServer } = await pair();
-    const writeOn = (): void => {
+    reset(1, { resetProbability: 0.1 });
+    const { client, clientHandler, serverHandler } = await pair();
+    const keepWriting = (): void => {
       client.write(Buffer.from('x'));
-      simulation.schedule(1, writeOn);
+      simulation.schedule(1, keepWriting);
     };
-    writeOn();
-    await simulation.runUntil(() => atClient.kinds.includes('closed') && atServer.kinds.includes('closed'));
-    expect(atServer.error).toMatchObject({ code: 'ECONNRESET' });
+    keepWriting();
+    await simulation.runUntil(() => clientHandler.kinds.includes('closed') && serverHandler.kinds.includes('closed'));
+    expect(serverHandler.error).toMatchObject({ code: 'ECONNRESET' });
   });
 
   test('never leave a gap: nothing arrives after a lost chunk, and the close reports an error', async () => {
     let losses = 0;
     for (let seed = 1; seed <= 60; seed++) {
-      begin(seed, { resetProbability: 0.1, latencyMs: [0.1, 2] });
-      const { client, atClient, server, atServer } = await pair();
+      reset(seed, { resetProbability: 0.1, latencyMs: [0.1, 2] });
+      const { client, clientHandler, server, serverHandler } = await pair();
       for (let i = 0; i < 20; i++) {
         client.write(Buffer.from([i]));
         server.write(Buffer.from([i]));
@@ -520,7 +529,7 @@ describe('connection resets', () => {
       // A side that has ended the connection ignores further input, so only its peer is checked.
       if (seed % 2 === 0) client.end();
       await simulation.runFor(100);
-      for (const recorder of seed % 2 === 0 ? [atServer] : [atClient, atServer]) {
+      for (const recorder of seed % 2 === 0 ? [serverHandler] : [clientHandler, serverHandler]) {
         const arrived = [...Buffer.concat(recorder.chunks)];
         expect(arrived).toEqual(Array.from({ length: arrived.length }, (_, i) => i));
         if (arrived.length === 20) continue;
@@ -534,27 +543,27 @@ describe('connection resets', () => {
 
 describe('a partition', () => {
   test('blocks data in both directions until it is healed', async () => {
-    const { client, atClient, server, atServer } = await pair();
+    const { client, clientHandler, server, serverHandler } = await pair();
     client.write(Buffer.from('before '));
     simulation.network.partition('client', 'server');
     client.write(Buffer.from('during'));
     server.write(Buffer.from('back'));
     await simulation.runFor(60_000);
-    expect([atServer.text, atClient.text]).toEqual(['', '']);
+    expect([serverHandler.text, clientHandler.text]).toEqual(['', '']);
     simulation.network.heal();
     await simulation.runFor(10);
-    expect([atServer.text, atClient.text]).toEqual(['before during', 'back']);
-    const told = events.filter(({ kind }) => kind === 'partition' || kind === 'heal');
-    expect(told.map(({ kind }) => kind)).toEqual(['partition', 'partition', 'heal', 'heal']);
+    expect([serverHandler.text, clientHandler.text]).toEqual(['before during', 'back']);
+    const faultEvents = events.filter(({ kind }) => kind === 'partition' || kind === 'heal');
+    expect(faultEvents.map(({ kind }) => kind)).toEqual(['partition', 'partition', 'heal', 'heal']);
   });
 
   test('that is one-way does not block the other direction', async () => {
-    const { client, atClient, server, atServer } = await pair();
+    const { client, clientHandler, server, serverHandler } = await pair();
     simulation.network.partitionOneWay('client', 'server');
     client.write(Buffer.from('held'));
     server.write(Buffer.from('passes'));
     await simulation.runFor(100);
-    expect([atServer.text, atClient.text]).toEqual(['', 'passes']);
+    expect([serverHandler.text, clientHandler.text]).toEqual(['', 'passes']);
   });
 
   test('blocks a new connection, which opens once the partition is healed', async () => {
@@ -563,34 +572,34 @@ describe('a partition', () => {
     const recorder = new Recorder();
     simulation.machine('client').world.network.connect({ host: 'server', port: 2181 }, recorder);
     await simulation.runFor(60_000);
-    expect(recorder.told).toEqual([]);
+    expect(recorder.calls).toEqual([]);
     simulation.network.heal('server');
     await simulation.runFor(10);
     expect(recorder.kinds).toEqual(['opened']);
   });
 
   test('that is healed for one pair of machines remains for the others', async () => {
-    const { client, atServer } = await pair();
+    const { client, serverHandler } = await pair();
     simulation.machine('third');
     simulation.network.isolate('client');
     simulation.network.heal('client', 'third');
     client.write(Buffer.from('held'));
     await simulation.runFor(100);
-    expect(atServer.text).toBe('');
+    expect(serverHandler.text).toBe('');
     simulation.network.heal('server', 'client');
     await simulation.runFor(100);
-    expect(atServer.text).toBe('held');
+    expect(serverHandler.text).toBe('held');
   });
 
   test('delays a connection reset until it is healed', async () => {
-    const { atClient, atServer } = await pair();
+    const { clientHandler, serverHandler } = await pair();
     simulation.network.partition('client', 'server');
     simulation.network.breakConnections('client', 'server');
     await simulation.runFor(1000);
-    expect([atClient.kinds, atServer.kinds]).toEqual([['opened'], []]);
+    expect([clientHandler.kinds, serverHandler.kinds]).toEqual([['opened'], []]);
     simulation.network.heal();
     await simulation.runFor(10);
-    expect([atClient.kinds, atServer.kinds]).toEqual([['opened', 'closed'], ['closed']]);
+    expect([clientHandler.kinds, serverHandler.kinds]).toEqual([['opened', 'closed'], ['closed']]);
   });
 
   test('that names an unknown machine throws', () => {

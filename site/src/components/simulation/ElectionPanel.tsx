@@ -2,10 +2,10 @@
 import type { ElectionAction } from '@chapters/simulator/player/election-run.js';
 import { type ReactNode, useCallback } from 'react';
 import { createActionButton } from './action-buttons';
-import ServerDoings from './ClusterActions';
+import ClusterActions from './ClusterActions';
 import { fromElectionEntry } from './diagram-entries';
-import Servers from './ElectionServerList';
-import What from './EventSummary';
+import ElectionServerList from './ElectionServerList';
+import EventSummary from './EventSummary';
 import PanelFrame, { RunPlaceholder } from './PanelFrame';
 import type { Lane } from './SequenceDiagram';
 import type { PanelProps } from './StandalonePanel';
@@ -44,7 +44,7 @@ export default function ElectionPanel({ scenario, seed }: PanelProps): ReactNode
       pauseMs={PAUSE_MS}
       mergeBroadcasts
       actionControls={
-        <ServerDoings
+        <ClusterActions
           servers={servers}
           hasActions={inputs.actions.length > 0}
           onAct={(action) => void act(action)}
@@ -58,9 +58,9 @@ export default function ElectionPanel({ scenario, seed }: PanelProps): ReactNode
         <>
           <section className={styles.state}>
             <h4>This step</h4>
-            <What entry={run.entries[stepped.activeIndex]} />
+            <EventSummary entry={run.entries[stepped.activeIndex]} />
           </section>
-          <Servers servers={servers} previous={run.frames[cursor - 1]?.servers ?? []} />
+          <ElectionServerList servers={servers} previous={run.frames[cursor - 1]?.servers ?? []} />
         </>
       }
     />

@@ -2,10 +2,10 @@
 import type { EnsembleAction } from '@chapters/simulator/player/ensemble-run.js';
 import { type ReactNode, useCallback, useState } from 'react';
 import { createActionButton } from './action-buttons';
-import ServerDoings from './ClusterActions';
+import ClusterActions from './ClusterActions';
 import { fromEnsembleEntry } from './diagram-entries';
-import What from './EventSummary';
-import Members from './MemberList';
+import EventSummary from './EventSummary';
+import MemberList from './MemberList';
 import OperationForm from './OperationForm';
 import PanelFrame, { RunPlaceholder } from './PanelFrame';
 import type { Lane } from './SequenceDiagram';
@@ -38,7 +38,7 @@ export default function EnsemblePanel({ scenario, seed, freePlay = false }: Pane
   const button = createActionButton(onAct);
   const servers = frame?.servers ?? [];
   const actionControls = (
-    <ServerDoings
+    <ClusterActions
       servers={servers}
       hasActions={inputs.actions.length > 0}
       onAct={onAct}
@@ -53,7 +53,7 @@ export default function EnsemblePanel({ scenario, seed, freePlay = false }: Pane
         onClient={setClient}
         onAct={onAct}
       />
-    </ServerDoings>
+    </ClusterActions>
   );
   return (
     <PanelFrame
@@ -80,9 +80,9 @@ export default function EnsemblePanel({ scenario, seed, freePlay = false }: Pane
         <>
           <section className={styles.state}>
             <Subtitle>This step</Subtitle>
-            <What entry={run.entries[stepped.activeIndex]} />
+            <EventSummary entry={run.entries[stepped.activeIndex]} />
           </section>
-          <Members Title={Subtitle} members={servers} previous={run.frames[cursor - 1]?.servers ?? []} />
+          <MemberList Title={Subtitle} members={servers} previous={run.frames[cursor - 1]?.servers ?? []} />
         </>
       }
     />

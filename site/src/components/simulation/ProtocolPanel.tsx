@@ -4,7 +4,7 @@ import clsx from 'clsx';
 import { type ReactNode, useCallback } from 'react';
 import { createActionButton, WaitOrUndo } from './action-buttons';
 import { fromProtocolEntry } from './diagram-entries';
-import What from './EventSummary';
+import EventSummary from './EventSummary';
 import PanelFrame, { RunPlaceholder } from './PanelFrame';
 import type { PanelProps } from './StandalonePanel';
 import { runScenario } from './simulator';
@@ -60,7 +60,7 @@ export default function ProtocolPanel({ scenario, seed }: PanelProps): ReactNode
         <>
           <section className={styles.state}>
             <h4>This step</h4>
-            <What entry={run.entries[stepped.activeIndex]} />
+            <EventSummary entry={run.entries[stepped.activeIndex]} />
           </section>
           <section className={clsx(styles.state, styles.wide)}>
             <h4>Node state</h4>

@@ -2,10 +2,10 @@
 import type { Action } from '@chapters/simulator/player/server-actions.js';
 import { type ReactNode, useCallback } from 'react';
 import { fromServerEntry } from './diagram-entries';
-import Details from './PacketDetails';
+import PacketDetails from './PacketDetails';
 import PanelFrame, { RunPlaceholder } from './PanelFrame';
 import { Chunks, Files, Tree } from './ServerState';
-import Doings from './StandaloneActions';
+import StandaloneActions from './StandaloneActions';
 import { runScenario } from './simulator';
 import { END, type Inputs, useSteppedRun } from './stepped-run';
 import styles from './styles.module.css';
@@ -74,7 +74,7 @@ export default function StandalonePanel({ scenario, seed, freePlay = false }: Pa
       mergeBroadcasts={false}
       isPage={freePlay}
       actionControls={
-        <Doings
+        <StandaloneActions
           run={run}
           isServing={frame?.isServing ?? false}
           hasActions={actions.length > 0}
@@ -87,7 +87,7 @@ export default function StandalonePanel({ scenario, seed, freePlay = false }: Pa
         <>
           <section className={styles.state}>
             <Subtitle>This step</Subtitle>
-            <Details
+            <PacketDetails
               entry={entry}
               isInFlight={isInFlight}
               onDrop={

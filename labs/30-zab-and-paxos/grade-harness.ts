@@ -8,24 +8,24 @@ import { withDisplayName } from '../runner/report/format-value.js';
 
 const SERVERS = ['zoo1', 'zoo2', 'zoo3'];
 
-export class Desk extends ProtocolHarness<SingleDecreePaxos, PaxosMessage, PaxosEntry> {
+export class PaxosHarness extends ProtocolHarness<SingleDecreePaxos, PaxosMessage, PaxosEntry> {
   /** The ballot of the server's latest attempt. */
   ballot = 102;
   private readonly type: typeof SingleDecreePaxos;
 
   constructor(attempt: Attempt, type: typeof SingleDecreePaxos = SingleDecreePaxos) {
-    super(attempt, 'zoo2', textOf);
+    super(attempt, 'zoo2', formatMessage);
     this.type = type;
   }
 
-  protected createParticipant(place: NodeDependencies<PaxosMessage, PaxosEntry>): SingleDecreePaxos {
+  protected createParticipant(deps: NodeDependencies<PaxosMessage, PaxosEntry>): SingleDecreePaxos {
     const random = withDisplayName({ integer: () => 7 }, 'random');
-    return this.attempt.construct('zoo2', this.type, place, SERVERS, random);
+    return this.attempt.construct('zoo2', this.type, deps, SERVERS, random);
   }
 }
 
 /** Formats a message with all of its fields. */
-function textOf({ kind, ...rest }: PaxosMessage): string {
+function formatMessage({ kind, ...rest }: PaxosMessage): string {
   const parts = Object.entries(rest).map(([name, value]) => {
     if (name !== 'accepted') return String(value);
     return value === null ? 'with nothing accepted' : `with ${value.value} accepted in ${value.ballot}`;

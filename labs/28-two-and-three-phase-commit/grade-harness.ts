@@ -6,11 +6,11 @@ import type { Attempt } from '../runner/checks/attempt.js';
 import { ProtocolHarness } from '../runner/checks/protocol-harness.js';
 import { withDisplayName } from '../runner/report/format-value.js';
 
-export const ALL = ['w1', 'bank1', 'bank2', 'ledger'];
+export const MEMBERS = ['w1', 'bank1', 'bank2', 'ledger'];
 
-export class Desk extends ProtocolHarness<Participant, CommitMessage, ParticipantEntry> {
+export class ParticipantHarness extends ProtocolHarness<Participant, CommitMessage, ParticipantEntry> {
   /** The resource's answer to `canCommit`. */
-  isAble = true;
+  canCommit = true;
   private readonly type: typeof Participant;
 
   constructor(attempt: Attempt, type: typeof Participant = Participant) {
@@ -18,8 +18,8 @@ export class Desk extends ProtocolHarness<Participant, CommitMessage, Participan
     this.type = type;
   }
 
-  hasKept(transaction: string): boolean {
-    return this.kept.some((entry) => entry.transaction === transaction);
+  hasPersisted(transaction: string): boolean {
+    return this.persistedEntries.some((entry) => entry.transaction === transaction);
   }
 
   override crashAndRestart(): void {
@@ -27,11 +27,11 @@ export class Desk extends ProtocolHarness<Participant, CommitMessage, Participan
     this.participant.recover();
   }
 
-  protected createParticipant(place: NodeDependencies<CommitMessage, ParticipantEntry>): Participant {
-    const work: Resource = {
-      canCommit: () => this.isAble,
+  protected createParticipant(deps: NodeDependencies<CommitMessage, ParticipantEntry>): Participant {
+    const resource: Resource = {
+      canCommit: () => this.canCommit,
       apply: (transaction) => this.record(`applies ${transaction}`),
     };
-    return this.attempt.construct('bank1', this.type, place, withDisplayName(work, 'resource'));
+    return this.attempt.construct('bank1', this.type, deps, withDisplayName(resource, 'resource'));
   }
 }

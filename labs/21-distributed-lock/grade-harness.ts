@@ -10,160 +10,161 @@ import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 
-export type LineModule = typeof import('#21-distributed-lock/lock-internals.js');
+export type LockModule = typeof import('#21-distributed-lock/lock-internals.js');
 
 export const DIRECTORY = '/payout/lock';
-const KIND = 'lock-';
+const LOCK_NAME = 'lock-';
 /** Long enough for all notifications to arrive and all clients to reconnect. */
-const REST_MS = 300;
+const SETTLE_MS = 300;
 const RETRY_DELAY_MS = 20;
 
 /** How a worker joins the queue: with a node that the harness creates, or entirely through the learner's code. */
-export type Way = 'waitUntilAcquired' | 'acquireLock';
+export type EntryPoint = 'waitUntilAcquired' | 'acquireLock';
 
 interface Worker {
-  way: Way;
+  entryPoint: EntryPoint;
   readonly client: ZooKeeper;
   state: string;
-  place: LockNode | null;
+  lockNode: LockNode | null;
   controller: AbortController;
 }
 
-const OUTSIDE = 'is not in the queue';
-const WAITS = 'waits';
-const HAS_IT = 'holds the lock';
-const GONE = 'found its node deleted';
+const NOT_QUEUED = 'is not in the queue';
+const WAITING = 'waits';
+const HOLDING = 'holds the lock';
+const NODE_DELETED = 'found its node deleted';
 
-export class LineUnderTest {
+export class LockHarness {
   readonly zoo = new SimulatedServer({ seed: 1, network: IDEAL_NETWORK });
   private readonly attempt: Attempt;
-  private readonly module: LineModule;
+  private readonly module: LockModule;
   private readonly workers = new Map<string, Worker>();
   /** The first error that the learner's code threw in the background. */
   private failure: { readonly error: unknown } | null = null;
 
-  private constructor(attempt: Attempt, module: LineModule) {
+  private constructor(attempt: Attempt, module: LockModule) {
     this.attempt = attempt;
     this.module = module;
   }
 
-  static async of(attempt: Attempt, module: LineModule, ...names: readonly string[]): Promise<LineUnderTest> {
-    const line = new LineUnderTest(attempt, module);
-    const { zoo, workers } = line;
+  static async of(attempt: Attempt, module: LockModule, ...names: readonly string[]): Promise<LockHarness> {
+    const harness = new LockHarness(attempt, module);
+    const { zoo, workers } = harness;
     await zoo.settle(zoo.start());
     for (const name of names) {
       const client = await zoo.settle(zoo.connect(name, { retryDelayMs: RETRY_DELAY_MS }));
       workers.set(name, {
         client,
-        way: 'waitUntilAcquired',
-        state: OUTSIDE,
-        place: null,
+        entryPoint: 'waitUntilAcquired',
+        state: NOT_QUEUED,
+        lockNode: null,
         controller: new AbortController(),
       });
     }
-    return line;
+    return harness;
   }
 
   // -------------------------------------------------------------------------------------- worker actions
 
   /** Creates a node for the worker and calls `waitUntilAcquired`. */
-  async waits(name: string): Promise<void> {
+  async joinAndWait(name: string): Promise<void> {
     const worker = this.worker(name);
-    if (worker.state === WAITS || worker.state === HAS_IT) return;
+    if (worker.state === WAITING || worker.state === HOLDING) return;
     const { client } = worker;
-    worker.way = 'waitUntilAcquired';
+    worker.entryPoint = 'waitUntilAcquired';
     await this.zoo.settle(client.ensurePath(DIRECTORY));
-    const path = `${DIRECTORY}/_c_${idOf(name)}-${KIND}`;
+    const path = `${DIRECTORY}/_c_${idOf(name)}-${LOCK_NAME}`;
     const mode = CreateMode.ephemeralSequential;
     const created = await this.zoo.settle(client.createWithStat(path, name, { mode }));
     this.attempt.record(`${name} joins the queue as ${created.path.slice(-15)}: waitUntilAcquired(signal)`);
-    const place = new this.module.LockNode(client, this.line(name), created);
-    worker.place = place;
-    this.follow(worker, async (signal) => ((await place.waitUntilAcquired(signal)) ? place : null));
-    await this.rest();
+    const lockNode = new this.module.LockNode(client, this.lockSpec(name), created);
+    worker.lockNode = lockNode;
+    this.track(worker, async (signal) => ((await lockNode.waitUntilAcquired(signal)) ? lockNode : null));
+    await this.settle();
   }
 
-  async takesTurn(name: string): Promise<void> {
+  async acquire(name: string): Promise<void> {
     const worker = this.worker(name);
-    if (worker.state === WAITS || worker.state === HAS_IT) return;
-    worker.way = 'acquireLock';
+    if (worker.state === WAITING || worker.state === HOLDING) return;
+    worker.entryPoint = 'acquireLock';
     this.attempt.record(`${name} joins the queue: acquireLock(client, lockSpec, signal)`);
-    this.follow(worker, (signal) => this.module.acquireLock(worker.client, this.line(name), signal));
-    await this.rest();
+    this.track(worker, (signal) => this.module.acquireLock(worker.client, this.lockSpec(name), signal));
+    await this.settle();
   }
 
   /** Releases the lock if the worker has acquired it. @returns whether its signal is aborted afterward */
-  async leaves(name: string): Promise<boolean> {
+  async release(name: string): Promise<boolean> {
     const worker = this.worker(name);
-    if (worker.place === null || worker.state !== HAS_IT) return true;
-    const { signal } = worker.place;
+    if (worker.lockNode === null || worker.state !== HOLDING) return true;
+    const { signal } = worker.lockNode;
     this.attempt.record(`${name} releases the lock: release()`);
-    await this.zoo.settle(worker.place.release());
-    worker.place = null;
-    worker.state = OUTSIDE;
-    await this.rest();
+    await this.zoo.settle(worker.lockNode.release());
+    worker.lockNode = null;
+    worker.state = NOT_QUEUED;
+    await this.settle();
     return signal.aborted;
   }
 
-  async givesUp(name: string): Promise<void> {
+  async abortWait(name: string): Promise<void> {
     const worker = this.worker(name);
-    if (worker.state !== WAITS) return;
+    if (worker.state !== WAITING) return;
     this.attempt.record(`${name} stops waiting: the signal passed to it is aborted`);
     worker.controller.abort(new Error('aborted by the caller'));
-    await this.rest();
-    const { place, way, client } = worker;
+    await this.settle();
+    const { lockNode, entryPoint, client } = worker;
     // `waitUntilAcquired` does not delete the node, so the harness does once the worker has stopped waiting.
-    if (way === 'waitUntilAcquired' && place && !this.isWaiting(name)) await this.zoo.settle(client.delete(place.path));
+    if (entryPoint === 'waitUntilAcquired' && lockNode && !this.isWaiting(name))
+      await this.zoo.settle(client.delete(lockNode.path));
   }
 
   // ------------------------------------------------------------------------------------------------ faults
 
   /** Deletes the worker's node, as an operator might. */
-  async nodeGoes(name: string): Promise<void> {
+  async deleteNode(name: string): Promise<void> {
     const path = this.zoo.nodes().find(({ data }) => String(data) === name)?.path;
     if (path === undefined) return;
     this.attempt.record(`an operator deletes the node of ${name}`);
     await this.zoo.settle(this.worker(name).client.delete(path));
-    await this.rest();
+    await this.settle();
   }
 
   /** Deletes the empty directory, as the server eventually does with a container. */
-  async directoryGoes(): Promise<void> {
+  async deleteDirectory(): Promise<void> {
     this.attempt.record(`${DIRECTORY} is deleted because it is empty`);
     const [worker] = this.workers.values();
     await this.zoo.settle(worker?.client.delete(DIRECTORY) ?? Promise.reject());
   }
 
-  async losesConnection(name: string): Promise<void> {
+  async breakConnection(name: string): Promise<void> {
     this.attempt.record(`${name} loses its connection and soon reconnects`);
     this.zoo.simulation.network.breakConnections(name, 'server');
-    await this.rest();
+    await this.settle();
   }
 
   /** Closes the worker's client gracefully. */
-  async closes(name: string): Promise<void> {
+  async closeClient(name: string): Promise<void> {
     this.attempt.record(`the client of ${name} is closed`);
     await this.zoo.settle(this.worker(name).client.close());
-    await this.rest();
+    await this.settle();
   }
 
   /**
    * Lets the simulation settle.
    * @throws any error that the learner's code threw in the background
    */
-  async rest(): Promise<void> {
-    await this.zoo.simulation.runFor(REST_MS);
+  async settle(): Promise<void> {
+    await this.zoo.simulation.runFor(SETTLE_MS);
     if (this.failure) throw this.failure.error;
   }
 
   // ----------------------------------------------------------------------------------------- observations
 
-  wayOf(name: string): Way {
-    return this.worker(name).way;
+  entryPointOf(name: string): EntryPoint {
+    return this.worker(name).entryPoint;
   }
 
   isWaiting(name: string): boolean {
-    return this.worker(name).state === WAITS;
+    return this.worker(name).state === WAITING;
   }
 
   expectStates(expected: Record<string, string>): void {
@@ -175,14 +176,14 @@ export class LineUnderTest {
   }
 
   /** Whether the worker has acquired the lock and its signal is aborted. */
-  isTold(name: string): boolean {
-    const { place, state } = this.worker(name);
-    return state === HAS_IT && (place?.signal.aborted ?? false);
+  isSignalAborted(name: string): boolean {
+    const { lockNode, state } = this.worker(name);
+    return state === HOLDING && (lockNode?.signal.aborted ?? false);
   }
 
   /** The fencing token of a worker that holds the lock. */
   tokenOf(name: string): bigint {
-    return (this.worker(name).place as LockNode).token;
+    return (this.worker(name).lockNode as LockNode).token;
   }
 
   /** Whether the directory is a container node. */
@@ -193,7 +194,7 @@ export class LineUnderTest {
   }
 
   /** The owners of the nodes in the directory, in order of creation. */
-  inLine(): string[] {
+  contenders(): string[] {
     return this.zoo
       .nodes()
       .filter(({ path }) => path.startsWith(`${DIRECTORY}/`))
@@ -204,28 +205,29 @@ export class LineUnderTest {
   // ---------------------------------------------------------------------------------------------- helpers
 
   /** @param run resolves to the acquired lock node, or to null if the node was deleted */
-  private follow(worker: Worker, run: (signal: AbortSignal) => Promise<LockNode | null>): void {
+  private track(worker: Worker, run: (signal: AbortSignal) => Promise<LockNode | null>): void {
     const controller = new AbortController();
-    Object.assign(worker, { controller, state: WAITS });
+    Object.assign(worker, { controller, state: WAITING });
     run(controller.signal).then(
-      (place) => {
-        worker.place = place;
-        worker.state = place === null ? GONE : HAS_IT;
+      (lockNode) => {
+        worker.lockNode = lockNode;
+        worker.state = lockNode === null ? NODE_DELETED : HOLDING;
       },
       (error: unknown) => {
-        worker.state = OUTSIDE;
+        worker.state = NOT_QUEUED;
         if (!controller.signal.aborted) this.failure ??= { error };
       },
     );
   }
 
-  private line(name: string) {
+  private lockSpec(name: string) {
     const { findPredecessor, sequenceNumberOf } = this.module;
     return {
       directory: DIRECTORY,
-      name: KIND,
+      name: LOCK_NAME,
       data: name,
-      blocker: (names: readonly string[], own: string) => findPredecessor(sequenceNumberOf(own, KIND), names, [KIND]),
+      blocker: (names: readonly string[], ownName: string) =>
+        findPredecessor(sequenceNumberOf(ownName, LOCK_NAME), names, [LOCK_NAME]),
     };
   }
 

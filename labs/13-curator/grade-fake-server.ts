@@ -9,41 +9,41 @@ import type { CacheChange, CachedNode } from '#13-curator/cache-changes.js';
 import type { CachedTree, TreeSource } from '#13-curator/cached-tree.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { withDisplayName } from '../runner/report/format-value.js';
-import { Follower } from './grade-follower.js';
+import { Subscriber } from './grade-subscriber.js';
 
 export type TreeModule = typeof import('#13-curator/cached-tree.js');
 
 export const ROOT = '/payout';
 
-interface PaperNode {
+interface FakeNode {
   readonly czxid: number;
   readonly mzxid: number;
   readonly text: string;
 }
 
-export class PaperServer implements TreeSource {
+export class FakeServer implements TreeSource {
   readonly tree: CachedTree;
   /** The paths passed to `readNode`, in order. */
-  readonly asked: string[] = [];
+  readonly readPaths: string[] = [];
   /** The paths passed to `readChildren`, in order. */
-  readonly listed: string[] = [];
+  readonly listedPaths: string[] = [];
   /** Whether the server answers reads and delivers events. */
   isConnected = false;
   /** Whether the server answers `readChildren`. */
-  hasLists = true;
+  answersListings = true;
   /** The largest number of reads that were in flight at once. */
-  mostUnderWay = 0;
-  private underWay = 0;
+  maxInFlight = 0;
+  private inFlight = 0;
   readonly attempt: Attempt;
-  private readonly follower = new Follower(ROOT);
-  private readonly nodes = new Map<string, PaperNode>();
+  private readonly subscriber = new Subscriber(ROOT);
+  private readonly nodes = new Map<string, FakeNode>();
   private zxid = 0;
 
   constructor(attempt: Attempt, { CachedTree }: TreeModule) {
     this.attempt = attempt;
     const source = withDisplayName(this, '<source>');
-    const tell = (change: CacheChange): void => this.follower.take(change, this.tree.nodes);
-    this.tree = attempt.construct('tree', CachedTree, ROOT, source, withDisplayName(tell, '<emit>'));
+    const emit = (change: CacheChange): void => this.subscriber.apply(change, this.tree.nodes);
+    this.tree = attempt.construct('tree', CachedTree, ROOT, source, withDisplayName(emit, '<emit>'));
   }
 
   // ---------------------------------------------------------------------------------- writes and connections
@@ -96,8 +96,8 @@ export class PaperServer implements TreeSource {
 
   notify(type: EventTypeName, path: string | null): void {
     if (!this.isConnected) return;
-    const words = `{ type: '${type}', path: ${path && `'${path}'`} }`;
-    this.tree.onEvent(withDisplayName({ type, state: 'SyncConnected', path }, words));
+    const displayName = `{ type: '${type}', path: ${path && `'${path}'`} }`;
+    this.tree.onEvent(withDisplayName({ type, state: 'SyncConnected', path }, displayName));
   }
 
   // --------------------------------------------------------------------------------------------------- reads
@@ -109,22 +109,22 @@ export class PaperServer implements TreeSource {
     const { czxid, mzxid, text } = node;
     const numChildren = this.childrenOf(path).length;
     const stat = { ...STAT, czxid: zxid(BigInt(czxid)), mzxid: zxid(BigInt(mzxid)), numChildren };
-    const words = `<node with data "${text}", czxid ${czxid}, mzxid ${mzxid}>`;
-    return withDisplayName({ data: Buffer.from(text), stat: { ...stat, dataLength: text.length } }, words);
+    const displayName = `<node with data "${text}", czxid ${czxid}, mzxid ${mzxid}>`;
+    return withDisplayName({ data: Buffer.from(text), stat: { ...stat, dataLength: text.length } }, displayName);
   }
 
   async readNode(path: string): Promise<CachedNode | null | undefined> {
-    this.asked.push(path);
-    this.mostUnderWay = Math.max(this.mostUnderWay, ++this.underWay);
+    this.readPaths.push(path);
+    this.maxInFlight = Math.max(this.maxInFlight, ++this.inFlight);
     const node = this.isConnected ? this.nodeAt(path) : undefined;
     await null;
-    this.underWay--;
+    this.inFlight--;
     return node;
   }
 
   async readChildren(path: string): Promise<readonly string[] | undefined> {
-    this.listed.push(path);
-    return this.isConnected && this.hasLists ? this.childrenOf(path) : undefined;
+    this.listedPaths.push(path);
+    return this.isConnected && this.answersListings ? this.childrenOf(path) : undefined;
   }
 
   /** Passes the current state of a path to the tree's `put`. */
@@ -136,8 +136,8 @@ export class PaperServer implements TreeSource {
   // -------------------------------------------------------------------------------------------- observations
 
   /** Returns the changes emitted since the previous call. */
-  takeTold(): string[] {
-    return this.follower.told.splice(0);
+  drainEmitted(): string[] {
+    return this.subscriber.received.splice(0);
   }
 
   /** The cache's contents, as sorted strings such as `/payout=7`. */
@@ -145,8 +145,8 @@ export class PaperServer implements TreeSource {
     return Array.from(this.tree.nodes, ([path, { data }]) => `${path}=${data}`).sort();
   }
 
-  expectTold(...expected: readonly string[]): void {
-    this.attempt.equal(this.takeTold(), [...expected], 'the emitted changes');
+  expectEmitted(...expected: readonly string[]): void {
+    this.attempt.equal(this.drainEmitted(), [...expected], 'the emitted changes');
   }
 
   expectCopy(...expected: readonly string[]): void {

@@ -12,11 +12,11 @@ const PATH = '/payout/lock';
 const WORKERS = ['w1', 'w2', 'w3'];
 const SESSION_TIMEOUT_MS = 4000;
 /** Long enough for every client to renew its session and to acquire the lock more than once. */
-const CALM_MS = 20_000;
-const REST_MS = 100;
+const RECOVERY_MS = 20_000;
+const SETTLE_MS = 100;
 
 /** Checks that waiters send no requests while idle, even after a reconnect, and that each release wakes exactly one. */
-export async function oneIsWoken(attempt: SimulatedAttempt): Promise<void> {
+export async function checkNoHerdEffect(attempt: SimulatedAttempt): Promise<void> {
   const zoo = attempt.server();
   await zoo.settle(zoo.start());
   const names = Array.from({ length: 3 + attempt.random.integer(6) }, (_, index) => `w${index + 1}`);
@@ -24,38 +24,38 @@ export async function oneIsWoken(attempt: SimulatedAttempt): Promise<void> {
   for (const name of names) {
     const client = await zoo.settle(zoo.connect(name, { retryDelayMs: 20 }));
     locks.push(new Mutex(client, PATH, name).acquire());
-    await zoo.simulation.runFor(REST_MS);
+    await zoo.simulation.runFor(SETTLE_MS);
   }
   attempt.record(`the waiter ${names.at(-1)} loses its connection and soon reconnects`);
   zoo.simulation.network.breakConnections(names.at(-1) as string, 'server');
-  await zoo.simulation.runFor(REST_MS);
+  await zoo.simulation.runFor(SETTLE_MS);
   for (const [index, name] of names.entries()) {
     const lock = await zoo.settle(locks[index] ?? Promise.reject());
-    await zoo.simulation.runFor(REST_MS);
-    attempt.equal(await whoSpeaks(zoo, REST_MS), [], 'the workers that send requests while idle');
+    await zoo.simulation.runFor(SETTLE_MS);
+    attempt.equal(await activeClients(zoo, SETTLE_MS), [], 'the workers that send requests while idle');
     attempt.record(`${name} releases the lock; waiters: ${names.length - index - 1}`);
     void lock.release();
-    const woken = (await whoSpeaks(zoo, REST_MS)).filter((other) => other !== name);
+    const woken = (await activeClients(zoo, SETTLE_MS)).filter((other) => other !== name);
     attempt.equal(woken, names.slice(index + 1, index + 2), `the waiters that wake up when ${name} releases the lock`);
   }
 }
 
 /** The clients that send or receive any packet but a ping in the next `durationMs`. */
-async function whoSpeaks(zoo: SimulatedAttempt['zoo'], durationMs: number): Promise<string[]> {
+async function activeClients(zoo: SimulatedAttempt['zoo'], durationMs: number): Promise<string[]> {
   const { entries } = zoo.transcript;
   const earlier = entries.length;
   await zoo.simulation.runFor(durationMs);
-  const speakers = entries
+  const endpoints = entries
     .slice(earlier)
     .flatMap((entry) => (entry.kind === 'packet' && !isPing(entry) ? [entry.from, entry.to] : []));
-  return [...new Set(speakers)].filter((name) => name !== 'server').sort();
+  return [...new Set(endpoints)].filter((name) => name !== 'server').sort();
 }
 
 /**
  * Breaks a connection while a client joins the queue: before the server receives the create, after that, or after the
  * reply.
  */
-export async function oneNodeEach(attempt: SimulatedAttempt): Promise<void> {
+export async function checkNoDuplicateNodes(attempt: SimulatedAttempt): Promise<void> {
   const zoo = attempt.server();
   await zoo.settle(zoo.start());
   const [w1, w2] = [await zoo.settle(zoo.connect('w1')), await zoo.settle(zoo.connect('w2', { retryDelayMs: 20 }))];
@@ -65,7 +65,7 @@ export async function oneNodeEach(attempt: SimulatedAttempt): Promise<void> {
     const second = new Mutex(w2, PATH, 'w2').acquire();
     await zoo.simulation.runFor(attempt.random.integer(8));
     zoo.simulation.network.breakConnections('w2', 'server');
-    await zoo.simulation.runFor(10 * REST_MS);
+    await zoo.simulation.runFor(10 * SETTLE_MS);
     attempt.equal(
       zoo.nodes().filter(({ data }) => String(data) === 'w2').length,
       1,
@@ -77,39 +77,39 @@ export async function oneNodeEach(attempt: SimulatedAttempt): Promise<void> {
 }
 
 /** Breaks connections at random times, and partitions some clients for longer than their session timeout. */
-export async function oneHasIt(attempt: SimulatedAttempt): Promise<void> {
-  const run = await begin(attempt);
+export async function checkMutualExclusion(attempt: SimulatedAttempt): Promise<void> {
+  const run = await startWorkload(attempt);
   const { simulation } = run.zoo;
-  for (let trouble = 0; trouble < 40; trouble++) {
+  for (let fault = 0; fault < 40; fault++) {
     await simulation.runFor(attempt.random.integer(400));
-    const name = anyOf(attempt);
+    const name = randomWorker(attempt);
     if (attempt.random.withProbability(0.1)) {
       simulation.network.partition(name, 'server');
       simulation.schedule(2 * SESSION_TIMEOUT_MS, () => simulation.network.heal(name));
     } else simulation.network.breakConnections(name, 'server');
   }
   simulation.network.heal();
-  await calm(attempt, run);
-  const { users } = run;
-  attempt.equal(users.overlaps, 0, 'how often two clients held the lock with neither signal aborted');
-  attempt.equal(users.rejectedWrites, 0, 'the number of writes with a stale fencing token');
+  await checkLiveness(attempt, run);
+  const { workload } = run;
+  attempt.equal(workload.overlaps, 0, 'how often two clients held the lock with neither signal aborted');
+  attempt.equal(workload.rejectedWrites, 0, 'the number of writes with a stale fencing token');
 }
 
 /** Pauses machines for longer than their session timeout, after which they resume where they left off. */
-export async function whoSleptIsStopped(attempt: SimulatedAttempt): Promise<void> {
-  const run = await begin(attempt);
-  const { zoo, users } = run;
+export async function checkPausedHolder(attempt: SimulatedAttempt): Promise<void> {
+  const run = await startWorkload(attempt);
+  const { zoo, workload } = run;
   for (let pause = 0; pause < 10; pause++) {
     await zoo.simulation.runFor(attempt.random.integer(3000));
-    zoo.simulation.machine(anyOf(attempt)).freeze(2 * SESSION_TIMEOUT_MS);
+    zoo.simulation.machine(randomWorker(attempt)).freeze(2 * SESSION_TIMEOUT_MS);
   }
-  await calm(attempt, run);
+  await checkLiveness(attempt, run);
   attempt.equal(
-    users.staleHolderCount,
+    workload.staleHolderCount,
     0,
     'how often lock.signal was not aborted although another client had since acquired the lock',
   );
-  const { writerSequence, acceptedWrites } = users;
+  const { writerSequence, acceptedWrites } = workload;
   attempt.equal(
     writerSequence.length - new Set(acceptedWrites).size,
     0,
@@ -121,38 +121,38 @@ export async function whoSleptIsStopped(attempt: SimulatedAttempt): Promise<void
 
 interface Run {
   readonly zoo: SimulatedAttempt['zoo'];
-  readonly users: LockWorkload;
+  readonly workload: LockWorkload;
   readonly work: Promise<unknown>;
   /** Unexpected errors from the learner's code. */
   readonly errors: readonly unknown[];
 }
 
-async function begin(attempt: SimulatedAttempt): Promise<Run> {
+async function startWorkload(attempt: SimulatedAttempt): Promise<Run> {
   const zoo = attempt.server({ config: { tickTimeMs: 500 } });
   await zoo.settle(zoo.start());
   const connect = (name: string) => zoo.connect(name, { sessionTimeoutMs: SESSION_TIMEOUT_MS, retryDelayMs: 100 });
-  const users = new LockWorkload({ path: PATH, connect, onProgress: (what) => attempt.record(what) });
-  const work = Promise.all(WORKERS.map((name) => users.runClient(name)));
+  const workload = new LockWorkload({ path: PATH, connect, onProgress: (message) => attempt.record(message) });
+  const work = Promise.all(WORKERS.map((name) => workload.runClient(name)));
   const errors: unknown[] = [];
   work.catch((error: unknown) => errors.push(error));
-  return { zoo, users, work, errors };
+  return { zoo, workload, work, errors };
 }
 
 /** Checks liveness: once the faults stop, every worker acquires the lock. */
-async function calm(attempt: SimulatedAttempt, { zoo, users, work, errors }: Run): Promise<void> {
-  await zoo.simulation.runFor(CALM_MS / 2);
+async function checkLiveness(attempt: SimulatedAttempt, { zoo, workload, work, errors }: Run): Promise<void> {
+  await zoo.simulation.runFor(RECOVERY_MS / 2);
   if (errors.length > 0) throw errors[0];
-  const earlier = users.holders.length;
+  const earlier = workload.holders.length;
   attempt.record('the faults have stopped');
-  await zoo.simulation.runFor(CALM_MS / 2);
-  const holders = new Set(users.holders.slice(earlier));
+  await zoo.simulation.runFor(RECOVERY_MS / 2);
+  const holders = new Set(workload.holders.slice(earlier));
   attempt.equal(
     [...holders].sort(),
     WORKERS,
-    `the workers that acquire the lock within ${CALM_MS / 2000} s without faults`,
+    `the workers that acquire the lock within ${RECOVERY_MS / 2000} s without faults`,
   );
-  users.stop();
+  workload.stop();
   await zoo.settle(work);
 }
 
-const anyOf = ({ random }: SimulatedAttempt): string => WORKERS[random.integer(WORKERS.length)] as string;
+const randomWorker = ({ random }: SimulatedAttempt): string => WORKERS[random.integer(WORKERS.length)] as string;

@@ -6,33 +6,33 @@ import type { RecoverySettings } from '#32-storage/data-files.js';
 import { applyTransaction } from '#32-storage/tree-and-sessions.js';
 import { DryRunDisk } from '#runtime/dry-run-disk.js';
 import { DataDirFixture, LOG_DIR, SNAPSHOT_DIR } from '#testing/fixtures/data-dir-fixture.js';
-import { inWords, SETTINGS, txn } from './grade-files.js';
+import { formatData, SETTINGS, txn } from './grade-files.js';
 
 type Recover = typeof import('#32-storage/recovery.js').recover;
 
 const range = (from: number, to: number) => Array.from({ length: to - from + 1 }, (_, index) => txn(from + index));
 
-export class StoredFolder {
-  private static folder: Promise<StoredFolder> | null = null;
+export class StoredDataDir {
+  private static dataDir: Promise<StoredDataDir> | null = null;
   readonly names: readonly string[];
   private readonly disk: Disk;
 
-  static get(): Promise<StoredFolder> {
-    StoredFolder.folder ??= StoredFolder.make();
-    return StoredFolder.folder;
+  static get(): Promise<StoredDataDir> {
+    StoredDataDir.dataDir ??= StoredDataDir.create();
+    return StoredDataDir.dataDir;
   }
 
   /** Writes ten transactions, with snapshots at zxids 0, 4 and 8. The one at 4 is fuzzy and finishes after 6. */
-  private static async make(): Promise<StoredFolder> {
-    const stored = new DataDirFixture();
+  private static async create(): Promise<StoredDataDir> {
+    const fixture = new DataDirFixture();
     const data = { tree: DataTree.fresh({ extendedTypes: true, digest: true }), sessionTimeoutsMs: new Map() };
     const apply = (from: number, to: number): void => {
       for (const transaction of range(from, to)) applyTransaction(data, transaction);
     };
-    const writeSnapshot = (): Promise<string> => stored.writeSnapshot(data.tree, data.sessionTimeoutsMs);
+    const writeSnapshot = (): Promise<string> => fixture.writeSnapshot(data.tree, data.sessionTimeoutsMs);
     await writeSnapshot();
     apply(1, 4);
-    const stop = stored.simulation.onEvent((event) => {
+    const stop = fixture.simulation.onEvent((event) => {
       if (event.kind !== 'create') return;
       stop();
       apply(5, 6);
@@ -45,30 +45,30 @@ export class StoredFolder {
       [4, 7],
       [8, 10],
     ] as const;
-    for (const [from, to] of logs) stored.writeLog(...range(from, to));
-    return new StoredFolder(stored.disk);
+    for (const [from, to] of logs) fixture.writeLog(...range(from, to));
+    return new StoredDataDir(fixture.disk);
   }
 
   private constructor(disk: Disk) {
     this.disk = disk;
-    this.names = [SNAPSHOT_DIR, LOG_DIR].flatMap((folder) => disk.list(folder));
+    this.names = [SNAPSHOT_DIR, LOG_DIR].flatMap((dataDir) => disk.list(dataDir));
   }
 
-  /** Runs recovery without the files in `gone`, and returns the results with labels for failure messages. */
+  /** Runs recovery without the files in `deleted`, and returns the results with labels for failure messages. */
   recover(
     recover: Recover,
-    gone: readonly string[],
+    deleted: readonly string[],
     settings: Partial<RecoverySettings> = {},
   ): Readonly<Record<string, unknown>> {
     const disk = new DryRunDisk(this.disk);
-    for (const name of gone) disk.remove(`${name.startsWith('log') ? LOG_DIR : SNAPSHOT_DIR}/${name}`);
+    for (const name of deleted) disk.remove(`${name.startsWith('log') ? LOG_DIR : SNAPSHOT_DIR}/${name}`);
     let warnings = 0;
     const log: Log = { info() {}, warn: () => void warnings++, error() {} };
-    const folders = { snapshotDirectory: SNAPSHOT_DIR, logDirectory: LOG_DIR, digest: true };
-    const found = recover(disk, log, { ...SETTINGS, ...folders, ...settings });
-    const { replayed, lastTimeMs, lastSessions, digestsCompared, digestMismatches, isNew, isComplete } = found;
+    const dirs = { snapshotDirectory: SNAPSHOT_DIR, logDirectory: LOG_DIR, digest: true };
+    const recovered = recover(disk, log, { ...SETTINGS, ...dirs, ...settings });
+    const { replayed, lastTimeMs, lastSessions, digestsCompared, digestMismatches, isNew, isComplete } = recovered;
     return {
-      data: inWords(found),
+      data: formatData(recovered),
       replayed,
       warnings,
       isNew,

@@ -3,20 +3,20 @@ import type { InstancePool, PoolMember } from '#23-load-balancing/instance-pool.
 import type { ServiceInstance } from '#23-load-balancing/service-instance.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 
-export type MembersModule = typeof import('#23-load-balancing/instance-pool.js');
+export type PoolModule = typeof import('#23-load-balancing/instance-pool.js');
 
-export const REST_MS = 1000;
+export const COOLDOWN_MS = 1000;
 
 /** How a call ends. */
 export type Ending = 'succeeds' | 'fails' | 'is aborted';
 
 interface Call {
   readonly id: string;
-  readonly end: (how: Ending) => void;
+  readonly end: (ending: Ending) => void;
   readonly ended: Promise<string>;
 }
 
-class GivenUp extends Error {}
+class CallerAbortError extends Error {}
 
 export const instance = (id: string, changes: Partial<ServiceInstance> = {}): ServiceInstance => ({
   name: 'payout',
@@ -30,27 +30,27 @@ export const instance = (id: string, changes: Partial<ServiceInstance> = {}): Se
   ...changes,
 });
 
-export class MembersUnderTest {
-  readonly members: InstancePool;
+export class PoolHarness {
+  readonly pool: InstancePool;
   private readonly attempt: Attempt;
   private readonly calls: Call[] = [];
   private nowMs = 10_000;
   /** The member that `choose` picks if it is a candidate. */
-  private wanted = '';
+  private preferredId = '';
   /** The candidates and the key most recently passed to `choose`. */
-  private offered: string[] = [];
+  private lastCandidates: string[] = [];
 
-  constructor(attempt: Attempt, { InstancePool }: MembersModule) {
+  constructor(attempt: Attempt, { InstancePool }: PoolModule) {
     this.attempt = attempt;
-    this.members = new InstancePool({
+    this.pool = new InstancePool({
       clock: { monotonicMs: () => this.nowMs },
-      restMs: REST_MS,
-      isFailure: (error) => !(error instanceof GivenUp),
+      restMs: COOLDOWN_MS,
+      isFailure: (error) => !(error instanceof CallerAbortError),
       choose: (candidates, key) => {
-        this.offered = candidates.map(({ instance: { id }, underWay }) => `${id} (${underWay})`).sort();
-        if (key !== undefined) this.offered.push(`for ${key}`);
+        this.lastCandidates = candidates.map(({ instance: { id }, underWay }) => `${id} (${underWay})`).sort();
+        if (key !== undefined) this.lastCandidates.push(`for ${key}`);
         const sorted = [...candidates].sort((one, other) => (one.instance.id < other.instance.id ? -1 : 1));
-        const candidate = sorted.find(({ instance: { id } }) => id === this.wanted) ?? sorted[0];
+        const candidate = sorted.find(({ instance: { id } }) => id === this.preferredId) ?? sorted[0];
         if (!candidate) return attempt.fail('at least one candidate', 'none', 'the arguments of choose');
         return candidate;
       },
@@ -67,7 +67,7 @@ export class MembersUnderTest {
       ].join(''),
     );
     this.attempt.record(`update([${texts.join(', ')}])`);
-    this.members.update(instances);
+    this.pool.update(instances);
   }
 
   wait(ms: number): void {
@@ -78,46 +78,47 @@ export class MembersUnderTest {
   /** Calls `next`. @returns the candidates passed to `choose`, each with its number of calls in flight */
   candidates(key?: string): string {
     this.attempt.record(`next(${key === undefined ? '' : `'${key}'`})`);
-    this.members.next(key);
-    return this.offered.join(', ');
+    this.pool.next(key);
+    return this.lastCandidates.join(', ');
   }
 
   /**
    * Starts a call to `id` if it is a candidate, and otherwise to the first candidate. @returns the ID that was called
    */
-  async ask(id: string): Promise<string> {
-    this.wanted = id;
-    const member = this.members.next();
-    const asked = member.instance.id;
-    this.attempt.record(`call(${asked}, …)`);
-    let end = (_how: Ending): void => {};
-    const answer = new Promise<string>((resolve, reject) => {
-      end = (how) => {
-        if (how === 'succeeds') resolve(`the reply from ${asked}`);
-        else reject(how === 'fails' ? new Error(`${asked} timed out`) : new GivenUp('the caller aborted'));
+  async startCall(id: string): Promise<string> {
+    this.preferredId = id;
+    const member = this.pool.next();
+    const calledId = member.instance.id;
+    this.attempt.record(`call(${calledId}, …)`);
+    let end = (_ending: Ending): void => {};
+    const reply = new Promise<string>((resolve, reject) => {
+      end = (ending) => {
+        if (ending === 'succeeds') resolve(`the reply from ${calledId}`);
+        else
+          reject(ending === 'fails' ? new Error(`${calledId} timed out`) : new CallerAbortError('the caller aborted'));
       };
     });
-    const ended = this.members.call(member, (its) => {
-      if (its !== member.instance)
+    const ended = this.pool.call(member, (target) => {
+      if (target !== member.instance)
         this.attempt.fail('the instance of the member', 'a different instance', 'the argument of run');
-      return answer;
+      return reply;
     });
-    this.calls.push({ id: asked, end: (how) => end(how), ended });
+    this.calls.push({ id: calledId, end: (ending) => end(ending), ended });
     // The call has not ended yet, so any rejection at this point comes from the learner's code.
-    await Promise.race([ended, aMomentLater()]);
-    return asked;
+    await Promise.race([ended, flushMicrotasks()]);
+    return calledId;
   }
 
   /**
    * Ends a call that is in flight.
-   * @param which the index of the call, oldest first
+   * @param callIndex the index of the call, oldest first
    * @returns the caller's result or error message, or null if there is no such call
    */
-  async end(how: Ending, which = 0): Promise<string | null> {
-    const [call] = this.calls.splice(which, 1);
+  async end(ending: Ending, callIndex = 0): Promise<string | null> {
+    const [call] = this.calls.splice(callIndex, 1);
     if (!call) return null;
-    this.attempt.record(`the call to ${call.id} ${how}`);
-    call.end(how);
+    this.attempt.record(`the call to ${call.id} ${ending}`);
+    call.end(ending);
     return call.ended.catch((error: Error) => error.message);
   }
 
@@ -127,7 +128,7 @@ export class MembersUnderTest {
       if (downUntilMs === 0) return 'is healthy';
       return downUntilMs > this.nowMs ? 'is in cooldown' : 'is due for a probe';
     };
-    return this.members.all
+    return this.pool.all
       .map((member) => {
         const { instance, underWay } = member;
         return `${instance.id} ${stateOf(member)}, ${underWay} in flight${instance.payload ? ', new data' : ''}`;
@@ -136,10 +137,10 @@ export class MembersUnderTest {
   }
 
   get ids(): string[] {
-    return this.members.all.map(({ instance }) => instance.id).sort();
+    return this.pool.all.map(({ instance }) => instance.id).sort();
   }
 }
 
-async function aMomentLater(): Promise<void> {
+async function flushMicrotasks(): Promise<void> {
   for (let turn = 0; turn < 5; turn++) await null;
 }

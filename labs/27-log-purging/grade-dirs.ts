@@ -16,24 +16,24 @@ export const snapshot = (name: string): SnapshotFileName => parseSnapshotName(na
 export const log = (name: string): LogFileName => parseLogName(name) as LogFileName;
 
 /** Formats each decision like `log.1 outdated`. */
-export const inWords = (verdicts: readonly PurgeDecision[]): string[] =>
-  verdicts.map(({ file, reason }) => `${file.name} ${reason}`);
+export const formatDecisions = (decisions: readonly PurgeDecision[]): string[] =>
+  decisions.map(({ file, reason }) => `${file.name} ${reason}`);
 
-export class ListedFolders implements PurgeableDirs {
+export class InMemoryDirs implements PurgeableDirs {
   /** The snapshots that were passed to `isValid`. */
   readonly read: string[] = [];
   /** Called after each deletion. */
-  meanwhile: (() => void) | null = null;
+  onRemove: (() => void) | null = null;
   private readonly attempt: Pick<Attempt, 'record'>;
   private readonly names: Set<string>;
-  private readonly damaged: ReadonlySet<string>;
+  private readonly corrupt: ReadonlySet<string>;
 
-  constructor(attempt: Pick<Attempt, 'record'>, names: readonly string[], damaged: readonly string[] = []) {
+  constructor(attempt: Pick<Attempt, 'record'>, names: readonly string[], corrupt: readonly string[] = []) {
     this.attempt = attempt;
     this.names = new Set(names);
-    this.damaged = new Set(damaged);
-    const notWhole = damaged.length === 0 ? '' : ` (corrupt: ${damaged.join(', ')})`;
-    attempt.record(`the directory contains ${names.join(', ')}${notWhole}`);
+    this.corrupt = new Set(corrupt);
+    const corruptNote = corrupt.length === 0 ? '' : ` (corrupt: ${corrupt.join(', ')})`;
+    attempt.record(`the directory contains ${names.join(', ')}${corruptNote}`);
   }
 
   get snapshots(): SnapshotFileName[] {
@@ -44,24 +44,24 @@ export class ListedFolders implements PurgeableDirs {
     return sortLogNames(this.names);
   }
 
-  get left(): string[] {
+  get remaining(): string[] {
     return [...this.snapshots.toReversed(), ...this.logs].map(({ name }) => name);
   }
 
   async isValid({ name }: SnapshotFileName): Promise<boolean> {
     this.read.push(name);
-    return !this.damaged.has(name);
+    return !this.corrupt.has(name);
   }
 
   async remove({ name }: SnapshotFileName | LogFileName): Promise<void> {
     this.attempt.record(`${name} is deleted`);
     this.names.delete(name);
-    this.meanwhile?.();
+    this.onRemove?.();
   }
 
   /** Simulates a concurrent change to the directories. */
-  change(what: string, change: (names: Set<string>) => void): void {
-    this.attempt.record(what);
+  change(description: string, change: (names: Set<string>) => void): void {
+    this.attempt.record(description);
     change(this.names);
   }
 }

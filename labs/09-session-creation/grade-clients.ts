@@ -19,14 +19,18 @@ export async function startServer(attempt: SimulatedAttempt): Promise<void> {
 }
 
 /** Connects a client and creates an ephemeral node named after it. */
-export async function join(attempt: SimulatedAttempt, name: string, sessionTimeoutMs = 10_000): Promise<ZooKeeper> {
+export async function connectWithEphemeral(
+  attempt: SimulatedAttempt,
+  name: string,
+  sessionTimeoutMs = 10_000,
+): Promise<ZooKeeper> {
   const { zoo } = attempt;
   const client = await zoo.settle(zoo.connect(name, { sessionTimeoutMs, retryDelayMs: 200 }));
   await zoo.settle(client.create(`/${name}`, '', { mode: CreateMode.ephemeral }));
   return client;
 }
 
-export interface Visit {
+export interface HandshakeOptions {
   readonly id?: bigint;
   /** Null is sent as the length -1. */
   readonly password?: Uint8Array | null;
@@ -34,7 +38,7 @@ export interface Visit {
   readonly lastZxidSeen?: bigint;
 }
 
-export interface Granted {
+export interface GrantedSession {
   readonly timeoutMs: number;
   readonly id: bigint;
   readonly password: Buffer;
@@ -44,12 +48,12 @@ export interface Granted {
 export const closeSession = (xid: number): string => framed(int(xid) + int(OpCode.closeSession));
 
 /** A raw connection that sends a custom ConnectRequest. */
-export class Visitor {
+export class HandshakeClient {
   readonly peer: RawClient;
   private readonly attempt: SimulatedAttempt;
 
-  constructor(attempt: SimulatedAttempt, name: string, visit: Visit = {}) {
-    const { id = 0n, password = NO_PASSWORD, timeoutMs = 10_000, lastZxidSeen = 0n } = visit;
+  constructor(attempt: SimulatedAttempt, name: string, options: HandshakeOptions = {}) {
+    const { id = 0n, password = NO_PASSWORD, timeoutMs = 10_000, lastZxidSeen = 0n } = options;
     const bytes = password === null ? int(-1) : int(password.length) + Buffer.from(password).toString('hex');
     this.attempt = attempt;
     this.peer = new RawClient(attempt, name);
@@ -57,29 +61,29 @@ export class Visitor {
   }
 
   /** Expects a response that grants a session. */
-  async expectSession(): Promise<Granted> {
-    const answer = await this.answer();
+  async expectSession(): Promise<GrantedSession> {
+    const response = await this.answer();
     const granted = {
-      timeoutMs: answer.readInt32BE(4),
-      id: answer.readBigInt64BE(8),
-      password: answer.subarray(20, 36),
+      timeoutMs: response.readInt32BE(4),
+      id: response.readBigInt64BE(8),
+      password: response.subarray(20, 36),
     };
     this.attempt.assert(
       granted.timeoutMs > 0,
       'the client gets a session',
-      `the expired-session response: ${described(answer)}`,
+      `the expired-session response: ${formatResponse(response)}`,
     );
     return granted;
   }
 
   /** Expects the expired-session response, after which the server closes the connection. */
   async expectExpired(): Promise<void> {
-    const got = await this.answer();
+    const actual = await this.answer();
     const expected = fromHex(int(0), int(0), long(0n), int(16), '00'.repeat(16), '00');
     this.attempt.assert(
-      got.equals(expected),
-      `the expired-session response: ${described(expected)}`,
-      `the response: ${described(got)}`,
+      actual.equals(expected),
+      `the expired-session response: ${formatResponse(expected)}`,
+      `the response: ${formatResponse(actual)}`,
     );
     await this.peer.expectClosed();
   }
@@ -91,10 +95,10 @@ export class Visitor {
   }
 
   /** Expects the server to answer a ping on this session. */
-  async expectServed(what: string): Promise<void> {
+  async expectServed(clientName: string): Promise<void> {
     this.peer.send(RawClient.ping());
     const reply = await this.peer.readFrame();
-    this.attempt.equal(reply.readInt32BE(0), -2, `the xid of the reply to ${what}'s ping`);
+    this.attempt.equal(reply.readInt32BE(0), -2, `the xid of the reply to ${clientName}'s ping`);
   }
 
   private async answer(): Promise<Buffer> {
@@ -105,7 +109,7 @@ export class Visitor {
 }
 
 /** Formats a ConnectResponse. */
-function described(answer: Buffer): string {
-  const [timeoutMs, id] = [answer.readInt32BE(4), BigInt.asUintN(64, answer.readBigInt64BE(8))];
-  return `timeout ${timeoutMs}, session 0x${id.toString(16)}, password ${toHex(answer.subarray(20, 36))}`;
+function formatResponse(response: Buffer): string {
+  const [timeoutMs, id] = [response.readInt32BE(4), BigInt.asUintN(64, response.readBigInt64BE(8))];
+  return `timeout ${timeoutMs}, session 0x${id.toString(16)}, password ${toHex(response.subarray(20, 36))}`;
 }

@@ -13,11 +13,11 @@ import { withDisplayName } from '../runner/report/format-value.js';
 const SESSION_TIMEOUT_MS = 10_000;
 const PAYMENT_MS = 100;
 /** How long to wait for a new leader. It is longer than the session timeout. */
-const PATIENCE_MS = 20_000;
+const FAILOVER_TIMEOUT_MS = 20_000;
 /** Long enough for all pending notifications to be delivered. */
-const REST_MS = 1000;
+const QUIESCE_MS = 1000;
 
-export class PayoutNight {
+export class PayoutHarness {
   private readonly attempt: Attempt;
   private readonly zoo: SimulatedServer;
   private readonly clients = new Map<string, ZooKeeper>();
@@ -25,7 +25,7 @@ export class PayoutNight {
   private readonly payers: string[] = [];
   private paymentCount = 0;
   /** If set, throws the first failure that occurred in a worker. */
-  private complain: (() => never) | null = null;
+  private throwFailure: (() => never) | null = null;
 
   private constructor(attempt: Attempt, zoo: SimulatedServer) {
     this.attempt = attempt;
@@ -33,33 +33,33 @@ export class PayoutNight {
   }
 
   /** Starts three workers and records a diagram of the election. @returns the harness and the elected leader */
-  static async ofThree(attempt: SimulatedAttempt): Promise<{ night: PayoutNight; leader: string }> {
+  static async startThreeWorkers(attempt: SimulatedAttempt): Promise<{ harness: PayoutHarness; leader: string }> {
     const zoo = new SimulatedServer({ seed: attempt.seed });
     const transcript = {
       get entries() {
-        return zoo.transcript.entries.flatMap(shown);
+        return zoo.transcript.entries.flatMap(simplifyEntry);
       },
     };
     attempt.observe({ simulation: zoo.simulation, transcript });
-    const night = await PayoutNight.begin(attempt, ['w1', 'w2', 'w3'], zoo);
-    night.runAll();
-    return { night, leader: await night.nextPayer() };
+    const harness = await PayoutHarness.create(attempt, ['w1', 'w2', 'w3'], zoo);
+    harness.runAll();
+    return { harness, leader: await harness.nextPayer() };
   }
 
   /** @param names the workers to connect; they are not started yet */
-  static async begin(
+  static async create(
     attempt: Attempt,
     names: readonly string[],
     zoo = new SimulatedServer({ seed: 1, network: IDEAL_NETWORK }),
-  ): Promise<PayoutNight> {
-    const night = new PayoutNight(attempt, zoo);
+  ): Promise<PayoutHarness> {
+    const harness = new PayoutHarness(attempt, zoo);
     await zoo.settle(zoo.start());
     for (const name of names) {
       const client = await zoo.settle(zoo.connect(name, { sessionTimeoutMs: SESSION_TIMEOUT_MS }));
-      night.clients.set(name, withDisplayName(client, 'zoo'));
+      harness.clients.set(name, withDisplayName(client, 'zoo'));
     }
-    await zoo.settle(night.client('w1').create('/payout'));
-    return night;
+    await zoo.settle(harness.client('w1').create('/payout'));
+    return harness;
   }
 
   /** Creates a worker whose methods a check calls directly. */
@@ -77,13 +77,13 @@ export class PayoutNight {
   runAll(): void {
     for (const [name, client] of this.clients) {
       const pay = (): Promise<void> => {
-        this.notePayment(name);
+        this.recordPayment(name);
         return new Promise((resolve) => {
           client.world.clock.schedule(PAYMENT_MS, resolve);
         });
       };
       new PayoutWorker(name, client).run(pay).catch((error: unknown) => {
-        this.complain ??= () => {
+        this.throwFailure ??= () => {
           throw error;
         };
       });
@@ -91,19 +91,19 @@ export class PayoutNight {
   }
 
   /** Crashes a worker's machine. */
-  dies(name: string): void {
+  crash(name: string): void {
     this.attempt.record(`${name} loses power`);
     this.zoo.simulation.machine(name).crash();
   }
 
   /** Partitions a worker from the network. It keeps running. */
-  isCutOff(name: string): void {
+  partition(name: string): void {
     this.attempt.record(`${name} is partitioned from the server`);
     this.zoo.simulation.network.isolate(name);
   }
 
   /** Closes a worker's session gracefully. */
-  async ends(name: string): Promise<void> {
+  async closeSession(name: string): Promise<void> {
     this.attempt.record(`${name} closes its session`);
     await this.zoo.settle(this.client(name).close());
   }
@@ -116,33 +116,33 @@ export class PayoutNight {
   }
 
   /** Runs until pending notifications have been delivered. @throws the first failure in a worker */
-  async rest(): Promise<void> {
-    await this.goOn(REST_MS, () => false);
+  async quiesce(): Promise<void> {
+    await this.runUntil(QUIESCE_MS, () => false);
   }
 
   // ------------------------------------------------------------------------------------------- observations
 
   /** @returns the data of /payout/leader; null if the znode does not exist */
-  nameOfLeader(): string | null {
+  leaderName(): string | null {
     const node = this.zoo.nodes().find(({ path }) => path === '/payout/leader');
     return node === undefined ? null : Buffer.from(node.data ?? []).toString();
   }
 
   /** Waits for a different worker to start paying, and returns its name. @throws {Mismatch} if none does */
   async nextPayer(): Promise<string> {
-    const known = this.payers.length;
-    await this.goOn(PATIENCE_MS, () => this.payers.length > known);
+    const previousCount = this.payers.length;
+    await this.runUntil(FAILOVER_TIMEOUT_MS, () => this.payers.length > previousCount);
     return (
-      this.payers[known] ??
-      this.attempt.fail('one worker', 'none', `the workers that start paying within ${PATIENCE_MS / 1000} s`)
+      this.payers[previousCount] ??
+      this.attempt.fail('one worker', 'none', `the workers that start paying within ${FAILOVER_TIMEOUT_MS / 1000} s`)
     );
   }
 
   /** @returns the number of payments made in one second, after the system has settled */
-  async paymentsAtRest(): Promise<number> {
-    await this.rest();
+  async countPaymentsAfterQuiesce(): Promise<number> {
+    await this.quiesce();
     const before = this.paymentCount;
-    await this.rest();
+    await this.quiesce();
     return this.paymentCount - before;
   }
 
@@ -150,28 +150,28 @@ export class PayoutNight {
     return this.clients.get(name) as ZooKeeper;
   }
 
-  private async goOn(durationMs: number, isThere: () => boolean): Promise<void> {
+  private async runUntil(durationMs: number, condition: () => boolean): Promise<void> {
     const { simulation } = this.zoo;
     const untilMs = simulation.nowMs + durationMs;
-    await simulation.run({ untilMs, until: () => this.complain !== null || isThere() });
-    this.complain?.();
+    await simulation.run({ untilMs, until: () => this.throwFailure !== null || condition() });
+    this.throwFailure?.();
   }
 
-  private notePayment(name: string): void {
+  private recordPayment(name: string): void {
     this.paymentCount++;
     const payer = this.payers.at(-1);
     if (name === payer) return;
     this.attempt.record(`${name} pays`);
     if (this.payers.includes(name))
-      this.complain ??= () => this.attempt.fail(`${payer}`, `${payer} and ${name}`, 'the workers that are paying');
+      this.throwFailure ??= () => this.attempt.fail(`${payer}`, `${payer} and ${name}`, 'the workers that are paying');
     this.payers.push(name);
   }
 }
 
 /** Reduces the transcript to the election's requests, replies and session expirations, simplified for a beginner. */
-function shown(entry: TranscriptEntry): TranscriptEntry[] {
-  const said = /^create .*leader.*|(?<=^reply #\d+ create )(ok(?= \/payout\/leader)|NodeExists)/.exec(entry.text);
-  if (said !== null) return [{ ...entry, text: said[0] }];
-  const isGivenUp = entry.text.includes('expired');
-  return isGivenUp ? [{ ...entry, text: "expires the leader's session after 10 s and deletes its znode" }] : [];
+function simplifyEntry(entry: TranscriptEntry): TranscriptEntry[] {
+  const match = /^create .*leader.*|(?<=^reply #\d+ create )(ok(?= \/payout\/leader)|NodeExists)/.exec(entry.text);
+  if (match !== null) return [{ ...entry, text: match[0] }];
+  const isExpiration = entry.text.includes('expired');
+  return isExpiration ? [{ ...entry, text: "expires the leader's session after 10 s and deletes its znode" }] : [];
 }

@@ -6,21 +6,21 @@ import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import type * as learners from '#22-distributed-id/id-block-allocator.js';
 import { withDisplayName } from '../runner/report/format-value.js';
 
-export type NumbersModule = typeof learners;
+export type AllocatorModule = typeof learners;
 
 export const PATH = '/payout/numbers';
 
 /** A fault to inject into the next write. */
-export type Mishap =
+export type WriteFault =
   | 'another client reserves 5'
   | 'the connection breaks before the write is applied'
   | 'the connection breaks after the write is applied'
   | 'the server rejects the write';
 
-export class OneNode {
+export class FakeZnode {
   /** The high-water mark, or null if the node does not exist. */
   reserved: number | null;
-  mishap: Mishap | null = null;
+  fault: WriteFault | null = null;
   private version = 0;
 
   constructor(reserved: number | null) {
@@ -28,7 +28,7 @@ export class OneNode {
   }
 
   /** Simulates a reservation by another client. */
-  moveOn(count: number): void {
+  reserveElsewhere(count: number): void {
     this.set((this.reserved ?? 0) + count);
   }
 
@@ -36,17 +36,17 @@ export class OneNode {
   get client(): ZooKeeper {
     const client = {
       status: 'connected',
-      world: QUICK_WORLD,
+      world: INSTANT_WORLD,
       until: async () => {},
       sync: async () => {},
       exists: async () => (this.reserved === null ? null : this.stat),
       getData: async (path: string) => {
         this.check('getData', path);
-        return { data: bytesOf(this.reserved ?? 0), stat: this.stat };
+        return { data: encodeCounter(this.reserved ?? 0), stat: this.stat };
       },
       setData: async (path: string, data: Uint8Array, version = -1) => this.write('setData', path, data, version),
       create: async (path: string, data?: Uint8Array) => {
-        if (this.reserved !== null) throw failed(ErrorCode.NodeExists, 'create');
+        if (this.reserved !== null) throw operationError(ErrorCode.NodeExists, 'create');
         this.reserved = 0;
         this.write('create', path, data ?? Buffer.alloc(0), -1);
         return path;
@@ -64,16 +64,16 @@ export class OneNode {
 
   private write(operation: string, path: string, data: Uint8Array, version: number): { version: number } {
     this.check(operation, path);
-    const { mishap } = this;
-    this.mishap = null;
-    if (mishap === 'another client reserves 5') this.moveOn(5);
-    if (mishap === 'the connection breaks before the write is applied')
-      throw failed(ErrorCode.ConnectionLoss, operation);
-    if (mishap === 'the server rejects the write') throw failed(ErrorCode.NoAuth, operation);
-    if (version !== -1 && version !== this.version) throw failed(ErrorCode.BadVersion, operation);
+    const { fault } = this;
+    this.fault = null;
+    if (fault === 'another client reserves 5') this.reserveElsewhere(5);
+    if (fault === 'the connection breaks before the write is applied')
+      throw operationError(ErrorCode.ConnectionLoss, operation);
+    if (fault === 'the server rejects the write') throw operationError(ErrorCode.NoAuth, operation);
+    if (version !== -1 && version !== this.version) throw operationError(ErrorCode.BadVersion, operation);
     this.set(data.length === 0 ? 0 : Number(Buffer.from(data).readBigInt64BE()));
-    if (mishap === 'the connection breaks after the write is applied')
-      throw failed(ErrorCode.ConnectionLoss, operation);
+    if (fault === 'the connection breaks after the write is applied')
+      throw operationError(ErrorCode.ConnectionLoss, operation);
     return this.stat;
   }
 
@@ -83,23 +83,23 @@ export class OneNode {
   }
 
   private check(operation: string, path: string): void {
-    if (path !== PATH || this.reserved === null) throw failed(ErrorCode.NoNode, operation, path);
+    if (path !== PATH || this.reserved === null) throw operationError(ErrorCode.NoNode, operation, path);
   }
 }
 
-const failed = (code: ErrorCode, operation: string, path = PATH): OperationError => {
+const operationError = (code: ErrorCode, operation: string, path = PATH): OperationError => {
   const isLost = code === ErrorCode.ConnectionLoss;
   return new OperationError(code, { operation, path, isSent: true, outcome: isLost ? 'unknown' : 'notDone' });
 };
 
-function bytesOf(number: number): Buffer {
+function encodeCounter(number: number): Buffer {
   const bytes = Buffer.alloc(number === 0 ? 0 : 8);
   if (number !== 0) bytes.writeBigInt64BE(BigInt(number));
   return bytes;
 }
 
 /** A world whose timers fire at once, for solutions that back off before retrying. */
-const QUICK_WORLD = {
+const INSTANT_WORLD = {
   clock: {
     monotonicMs: () => 0,
     wallMs: () => 0,
