@@ -47,7 +47,7 @@ export class ExpiryQueue<E> {
    * timeout has become shorter. This is called for every request and ping of every client, so its cost must not depend
    * on the number of elements.
    *
-   * @param timeoutMs 0 or more, so the target bucket has never been polled already
+   * @param timeoutMs 0 or more, so the target bucket has not been polled yet
    * @param nowMs monotonic milliseconds, so never earlier than the time of a previous poll
    * @returns false if it is too late: `expireDue` has taken the element from its bucket and is about to report it
    * @apache server.ExpiryQueue#update

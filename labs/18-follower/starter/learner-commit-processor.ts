@@ -164,7 +164,7 @@ export class LearnerCommitProcessor implements RequestChain {
   /**
    * Handles a client that reconnects to this server with an existing session, and possibly with a different timeout.
    * Only the leader knows whether the session is still open, so it is sent a REVALIDATE with the id and the new
-   * timeout. If the session is open, this server knows it from then on.
+   * timeout. The reply is passed to `callback`, and an open session is added to `knownSessions` first.
    *
    * @lab 18.3
    */

@@ -109,8 +109,9 @@ export class SingleDecreePaxos implements ProtocolNode<PaxosMessage> {
 
   /**
    * Starts a new attempt. Its ballot must be higher than every ballot that this server has seen, and unique to this
-   * server: the ballot's last two digits are the server's position in `servers`. Sends `prepare` to all servers,
-   * including itself.
+   * server: the ballot's last two digits are the server's position in `servers`, counting from 1. Sends `prepare` to
+   * all servers, including itself, and schedules the next attempt (see `RETRY_DELAY_MS`). Once `chosen` is set, no
+   * attempt starts.
    *
    * @lab 30.3
    */
