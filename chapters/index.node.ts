@@ -31,7 +31,7 @@ export { Queue } from '#21-distributed-lock/queue.js';
 export { ReadWriteLock } from '#21-distributed-lock/read-write-lock.js';
 export { Semaphore } from '#21-distributed-lock/semaphore.js';
 export { Sequence } from '#22-distributed-id/sequence.js';
-export { snowflakeParts, snowflakeText } from '#22-distributed-id/snowflake.js';
+export { formatSnowflake, parseSnowflake } from '#22-distributed-id/snowflake.js';
 export { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
 export { Balancer } from '#23-load-balancing/balancer.js';
 export { NoInstanceError } from '#23-load-balancing/instance-pool.js';
@@ -84,7 +84,7 @@ export type {
   Reconfiguration,
   WatchOptions,
 } from '#10-client-cnxn/requests/request-arguments.js';
-export type { AuthInfo, SessionHandover } from '#10-client-cnxn/session/client-cnxn-options.js';
+export type { AuthInfo, SessionCredentials } from '#10-client-cnxn/session/client-cnxn-options.js';
 export type { SessionOwner } from '#10-client-cnxn/session/expire-session.node.js';
 export type { SessionStatus } from '#10-client-cnxn/session/session-status.js';
 export type { ChangesOptions } from '#10-client-cnxn/watches/watch-changes.js';
@@ -107,3 +107,16 @@ export type { Connect } from '#23-load-balancing/renewing-session.js';
 export type { NewInstance } from '#23-load-balancing/service-discovery.js';
 export type { ServiceInstance } from '#23-load-balancing/service-instance.js';
 export type { Candidate, Strategy, StrategyName } from '#23-load-balancing/strategies.js';
+
+// Deprecated aliases.
+
+export type {
+  /** @deprecated Use `SessionCredentials`. */
+  SessionCredentials as SessionHandover,
+} from '#10-client-cnxn/session/client-cnxn-options.js';
+export {
+  /** @deprecated Use `formatSnowflake`. */
+  formatSnowflake as snowflakeText,
+  /** @deprecated Use `parseSnowflake`. */
+  parseSnowflake as snowflakeParts,
+} from '#22-distributed-id/snowflake.js';

@@ -5,7 +5,7 @@ import { hex } from '#06-network-protocol/ids.js';
 import { opCodeName } from '#06-network-protocol/opcodes.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
-import { writeOvertakenByPowerCut } from '#07-standalone-startup/scenarios/write-overtaken-by-power-cut.js';
+import { powerLossDuringWrite } from '#07-standalone-startup/scenarios/power-loss-during-write.js';
 import { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import { readConfiguration } from '#08-cluster-startup/config/configuration.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
@@ -216,7 +216,7 @@ function formatCounts(values: readonly string[]): string {
 }
 
 test('recovery truncates a torn write at the end of the log', async () => {
-  const { zoo } = await ScenarioRun.of(writeOvertakenByPowerCut, { seed: 7 });
+  const { zoo } = await ScenarioRun.of(powerLossDuringWrite, { seed: 7 });
   expect(codeBlockWith('truncating a torn write')).toBe(logMessageWith(zoo, 'truncating a torn write'));
 });
 

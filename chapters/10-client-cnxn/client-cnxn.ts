@@ -40,7 +40,7 @@ import { OutstandingRequests } from '#10-client-cnxn/outstanding-requests.js';
 import { applyCallLimits, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import { Chroot } from '#10-client-cnxn/requests/chroot.js';
 import { type ClientRequest, Packet } from '#10-client-cnxn/requests/client-request.js';
-import type { AuthInfo, ClientCnxnOptions, SessionHandover } from '#10-client-cnxn/session/client-cnxn-options.js';
+import type { AuthInfo, ClientCnxnOptions, SessionCredentials } from '#10-client-cnxn/session/client-cnxn-options.js';
 import { ConnectionFailures, throwIfSessionRejected } from '#10-client-cnxn/session/connection-failures.js';
 import { SaslClientLogin } from '#10-client-cnxn/session/sasl-client-login.js';
 import { WritableServerSearch } from '#10-client-cnxn/session/writable-server-search.js';
@@ -102,7 +102,7 @@ export class ClientCnxn {
   private readonly expiry: SessionExpiry;
   private readonly authInfos: AuthInfo[];
   private state: State;
-  private session: SessionHandover;
+  private session: SessionCredentials;
   /** Whether the ensemble knows the session. A session created by a read-only server does not count. */
   private hasSession: boolean;
   private hasReachedServer = false;

@@ -13,7 +13,7 @@ import {
   checkSession,
   NULLABLE_WATCHER_OPTION,
 } from '#10-client-cnxn/requests/request-arguments.js';
-import type { AuthInfo, ClientCnxnOptions, SessionHandover } from '#10-client-cnxn/session/client-cnxn-options.js';
+import type { AuthInfo, ClientCnxnOptions, SessionCredentials } from '#10-client-cnxn/session/client-cnxn-options.js';
 import { parseConnectString } from '#10-client-cnxn/session/connect-string.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
@@ -55,7 +55,7 @@ export interface ConnectOptions {
    */
   readonly canBeReadOnly?: boolean;
   /** Resumes an existing session instead of creating one. Pass another client's `sessionId` and `sessionPassword`. */
-  readonly session?: SessionHandover;
+  readonly session?: SessionCredentials;
   /** Credentials to send on every connection, as with `addAuthInfo`. */
   readonly auth?: readonly AuthInfo[];
   /** Authenticates with SASL on every connection, before any request is sent. */

@@ -1,6 +1,6 @@
 /** Checks the figures in this chapter's text against the simulated runs that they describe. */
 import { expect, test } from 'vitest';
-import { paidTwice } from '#10-client-cnxn/scenarios/paid-twice.js';
+import { duplicateWrite } from '#10-client-cnxn/scenarios/duplicate-write.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import { ScenarioRun } from '#simulator/player/scenario-run.js';
 import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
@@ -15,7 +15,7 @@ test('the table of duplicate payments', async () => {
     let duplicateCount = 0;
     for (let seed = 0; seed < SEEDS; seed++) {
       const choices = { application: strategy, 'connection lost after': after };
-      const { outcome } = await ScenarioRun.of(paidTwice, { seed, choices });
+      const { outcome } = await ScenarioRun.of(duplicateWrite, { seed, choices });
       expect(outcome).toMatch(/^order 17 is paid (once|2 times)$/);
       if (outcome?.endsWith('2 times')) duplicateCount++;
     }

@@ -11,7 +11,7 @@ import type { Operation } from '#12-request-processors/operations/operation.js';
 import { setData } from '#12-request-processors/operations/set-data.js';
 import { PrepRequestProcessor } from '#12-request-processors/prep-request-processor.js';
 import type { Request } from '#12-request-processors/request.js';
-import { notThereYet } from '#12-request-processors/scenarios/not-there-yet.js';
+import { outstandingWrite } from '#12-request-processors/scenarios/outstanding-write.js';
 import { toFileViews } from '#simulator/cluster/server/data-views.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
 import { ScenarioRun } from '#simulator/player/scenario-run.js';
@@ -171,7 +171,7 @@ test('which nodes closeSession deletes', async () => {
 });
 
 test('what each client sees while a create is being fsynced', async () => {
-  const run = await ScenarioRun.of(notThereYet, { seed: 7 });
+  const run = await ScenarioRun.of(outstandingWrite, { seed: 7 });
   expect(run.outcome).toBe('w1: created, w2: NodeExists, w3 saw none, then one');
   const at = (text: string): string => {
     const entry = run.entries.find((each) => each.text.includes(text));
@@ -184,7 +184,7 @@ test('what each client sees while a create is being fsynced', async () => {
 });
 
 test('what each client sees if power is lost during that fsync', async () => {
-  const run = await ScenarioRun.of(notThereYet, { seed: 7, choices: { power: 'fails' } });
+  const run = await ScenarioRun.of(outstandingWrite, { seed: 7, choices: { power: 'fails' } });
   expect(run.outcome).toBe('w1: ConnectionLoss, w2: ConnectionLoss, w3 saw none, then none');
 });
 

@@ -5,7 +5,7 @@ import { IdBlockAllocator } from '#22-distributed-id/id-block-allocator.js';
 import { clockSetBack } from '#22-distributed-id/scenarios/clock-set-back.js';
 import { Sequence } from '#22-distributed-id/sequence.js';
 import { nextSequentialNodeId } from '#22-distributed-id/simulation/sequential-node-id.js';
-import { MAX_WORKERS, snowflakeParts } from '#22-distributed-id/snowflake.js';
+import { MAX_WORKERS, parseSnowflake } from '#22-distributed-id/snowflake.js';
 import { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import { EnsembleRun } from '#simulator/player/ensemble-run.js';
@@ -61,7 +61,7 @@ test('a paused worker and the successor that reuses its worker ID', async () => 
   const rows: string[][] = [];
   const seconds = (ms: number): string => `${Math.round(ms / 1000)} s`;
   const recordRow = (label: string, id: bigint): void => {
-    const { madeAt, worker } = snowflakeParts(id);
+    const { madeAt, worker } = parseSnowflake(id);
     rows.push([seconds(simulation.nowMs - startMs), label, seconds(madeAt.getTime() - startWallMs), `${worker}`]);
   };
   const connect = (name: string) => zoo.settle(zoo.connect(name, { sessionTimeoutMs: 6000 }));
@@ -119,6 +119,6 @@ test('how many IDs are wasted by restarts', async () => {
 
 test('what an ID reveals to an outsider', () => {
   const [id = '', parts] = TEXT.fenceAfter('What does it tell?');
-  const { madeAt, worker, count } = snowflakeParts(BigInt(id));
+  const { madeAt, worker, count } = parseSnowflake(BigInt(id));
   expect(parts).toBe(`${madeAt.toISOString()}, worker ${worker}, ${count}`);
 });

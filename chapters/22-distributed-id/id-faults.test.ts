@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest';
 import { ignoreSessionLoss } from '#21-distributed-lock/simulation/lock-workload.js';
 import { Sequence } from '#22-distributed-id/sequence.js';
-import { MAX_WORKERS, snowflakeParts } from '#22-distributed-id/snowflake.js';
+import { MAX_WORKERS, parseSnowflake } from '#22-distributed-id/snowflake.js';
 import { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
 import { EnsembleFaultInjector } from '#simulator/cluster/ensemble/ensemble-fault-injector.js';
 import { createEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
@@ -56,7 +56,7 @@ class Run {
     const last = new Map<number, string>();
     let changes = 0;
     for (const [id, origin] of this.generatedBy) {
-      const { worker } = snowflakeParts(BigInt(id));
+      const { worker } = parseSnowflake(BigInt(id));
       if (last.get(worker) !== origin) changes++;
       last.set(worker, origin);
     }

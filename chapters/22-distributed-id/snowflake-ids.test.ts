@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { composeSnowflake, IDS_PER_MS, snowflakeParts, snowflakeText, tickAt } from '#22-distributed-id/snowflake.js';
+import { composeSnowflake, formatSnowflake, IDS_PER_MS, parseSnowflake, tickAt } from '#22-distributed-id/snowflake.js';
 import { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 
@@ -18,7 +18,7 @@ async function start() {
     machine,
     ids: new SnowflakeIds(client, PATH, 'w1'),
     /** How far an ID's timestamp is ahead of the clock. */
-    aheadMs: (id: bigint) => snowflakeParts(id).madeAt.getTime() - machine.world.clock.wallMs(),
+    aheadMs: (id: bigint) => parseSnowflake(id).madeAt.getTime() - machine.world.clock.wallMs(),
     leases: () => zoo.nodes().filter(({ path }) => path.startsWith(`${PATH}/workers/`)),
   };
 }
@@ -27,13 +27,13 @@ describe('a Snowflake ID', () => {
   test('encodes a timestamp, worker ID and counter, and sorts the same as a number and as a string', () => {
     const atMs = Date.UTC(2026, 11, 24, 9, 30);
     const id = composeSnowflake(tickAt(atMs) + 5, 17);
-    expect([id, snowflakeText(id)]).toEqual([261787484160069637n, '03a20e5470011005']);
-    expect(snowflakeParts(id)).toEqual({ madeAt: new Date(atMs), worker: 17, count: 5 });
+    expect([id, formatSnowflake(id)]).toEqual([261787484160069637n, '03a20e5470011005']);
+    expect(parseSnowflake(id)).toEqual({ madeAt: new Date(atMs), worker: 17, count: 5 });
     const inOrder = [0n, 9n, 10n, 255n, id, composeSnowflake(tickAt(atMs + 1), 0), 2n ** 63n - 1n];
-    expect(inOrder.map(snowflakeText).sort()).toEqual(inOrder.map(snowflakeText));
-    expect(BigInt(`0x${snowflakeText(id)}`)).toBe(id);
-    expect(() => snowflakeParts(17 as never)).toThrow('id must be a bigint from 0 to 2^63 - 1');
-    expect(() => snowflakeText(-1n)).toThrow('id must be a bigint');
+    expect(inOrder.map(formatSnowflake).sort()).toEqual(inOrder.map(formatSnowflake));
+    expect(BigInt(`0x${formatSnowflake(id)}`)).toBe(id);
+    expect(() => parseSnowflake(17 as never)).toThrow('id must be a bigint from 0 to 2^63 - 1');
+    expect(() => formatSnowflake(-1n)).toThrow('id must be a bigint');
   });
 
   test('fits in 63 bits up to the last timestamp, and later times are rejected', () => {
@@ -87,8 +87,8 @@ describe('SnowflakeIds', () => {
     machine.jumpWallClock(-HOUR_MS);
     const right = await zoo.settle(ids.next());
     expect(aheadMs(right)).toBeLessThan(10);
-    expect(snowflakeParts(right).worker).not.toBe(snowflakeParts(wrong).worker);
-    expect(leases().map(({ path }) => path)).toEqual([`${PATH}/workers/${snowflakeParts(right).worker}`]);
+    expect(parseSnowflake(right).worker).not.toBe(parseSnowflake(wrong).worker);
+    expect(leases().map(({ path }) => path)).toEqual([`${PATH}/workers/${parseSnowflake(right).worker}`]);
   });
 });
 
@@ -101,11 +101,11 @@ describe('a worker ID', () => {
     await zoo.settle(ids.release());
     expect(leases()).toEqual([]);
     // Occupy all other worker IDs.
-    const { worker } = snowflakeParts(first);
+    const { worker } = parseSnowflake(first);
     for (let number = 0; number < 1024; number++)
       if (number !== worker) await zoo.settle(client.create(`${PATH}/workers/${number}`));
     const second = await zoo.settle(ids.next());
-    expect([snowflakeParts(second).worker, second > first]).toEqual([worker, true]);
+    expect([parseSnowflake(second).worker, second > first]).toEqual([worker, true]);
   });
 
   test('is awaited when all are taken', async () => {
@@ -114,17 +114,17 @@ describe('a worker ID', () => {
     for (let number = 0; number < 1024; number++) await zoo.settle(client.create(`${PATH}/workers/${number}`));
     await expect(zoo.settle(ids.next({ timeoutMs: 3000 }))).rejects.toMatchObject({ code: ErrorCode.RequestTimeout });
     await zoo.settle(client.delete(`${PATH}/workers/700`));
-    expect(snowflakeParts(await zoo.settle(ids.next())).worker).toBe(700);
+    expect(parseSnowflake(await zoo.settle(ids.next())).worker).toBe(700);
   });
 
   test('is kept despite timestamps ahead of the clock when no other is free', async () => {
     const { zoo, client, ids, machine, aheadMs } = await start();
-    const { worker } = snowflakeParts(await zoo.settle(ids.next()));
+    const { worker } = parseSnowflake(await zoo.settle(ids.next()));
     for (let number = 0; number < 1024; number++)
       if (number !== worker) await zoo.settle(client.create(`${PATH}/workers/${number}`));
     machine.jumpWallClock(-HOUR_MS);
     const late = await zoo.settle(ids.next());
-    expect(snowflakeParts(late).worker).toBe(worker);
+    expect(parseSnowflake(late).worker).toBe(worker);
     expect(aheadMs(late)).toBeGreaterThan(HOUR_MS);
   });
 });

@@ -37,7 +37,7 @@ interface Worker extends WorkerIdLease {
  * ```ts
  * const ids = new SnowflakeIds(client, '/payout/ids');
  * const id = await ids.next(); // 261787484160069632n
- * snowflakeText(id); // '03a20e5470011000', which sorts in the same order
+ * formatSnowflake(id); // '03a20e5470011000', which sorts in the same order
  * ```
  */
 export class SnowflakeIds implements AsyncDisposable {

@@ -46,11 +46,11 @@ export function composeSnowflake(tick: number, worker: number): bigint {
  * Decodes a Snowflake ID. These fields are visible to anyone who has the ID.
  * @example
  * ```ts
- * snowflakeParts(261787484160069632n); // { madeAt: 2026-12-24T09:30:00.000Z, worker: 17, count: 0 }
+ * parseSnowflake(261787484160069632n); // { madeAt: 2026-12-24T09:30:00.000Z, worker: 17, count: 0 }
  * ```
  * @throws {InvalidArgumentError} if `id` is not a bigint from 0 to 2^63 - 1
  */
-export function snowflakeParts(id: bigint): SnowflakeParts {
+export function parseSnowflake(id: bigint): SnowflakeParts {
   checkArgument('id', id, SNOWFLAKE_ARGUMENT);
   const timeAndWorker = Number(id / BigInt(IDS_PER_MS));
   return {
@@ -65,7 +65,7 @@ export function snowflakeParts(id: bigint): SnowflakeParts {
  * text)` converts one back.
  * @throws {InvalidArgumentError} if `id` is not a bigint from 0 to 2^63 - 1
  */
-export function snowflakeText(id: bigint): string {
+export function formatSnowflake(id: bigint): string {
   checkArgument('id', id, SNOWFLAKE_ARGUMENT);
   return id.toString(16).padStart(16, '0');
 }

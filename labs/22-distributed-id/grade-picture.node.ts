@@ -4,7 +4,7 @@
  */
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { Sequence } from '#22-distributed-id/sequence.js';
-import { snowflakeParts } from '#22-distributed-id/snowflake.js';
+import { parseSnowflake } from '#22-distributed-id/snowflake.js';
 import { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
 import { startApacheServer } from '#testing/peers/apache-server.node.js';
 import { peers } from '#testing/peers/peers.node.js';
@@ -24,7 +24,7 @@ const clients = await Promise.all(WORKERS.map(() => connect(address)));
 for (const [index, client] of clients.entries()) {
   const order = await new Sequence(client, '/payout/orders').next();
   const id = await new SnowflakeIds(client, '/payout/ids').next();
-  const { madeAt, worker } = snowflakeParts(id);
+  const { madeAt, worker } = parseSnowflake(id);
   console.log(
     `  ${WORKERS[index]}  order ${String(order).padEnd(4)} payment ${id}, from worker ${worker} at ${madeAt.toISOString()}`,
   );

@@ -7,7 +7,7 @@ import { ConnectError } from '#10-client-cnxn/client-errors.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { hasErrorCode } from '#13-curator/retry-loop.js';
 import { Sequence } from '#22-distributed-id/sequence.js';
-import { MAX_WORKERS, snowflakeParts } from '#22-distributed-id/snowflake.js';
+import { MAX_WORKERS, parseSnowflake } from '#22-distributed-id/snowflake.js';
 import { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
@@ -147,7 +147,7 @@ export async function checkPrefetching(attempt: SimulatedAttempt): Promise<void>
   await zoo.settle(zoo.start());
   const client = await zoo.settle(zoo.connect('w1'));
   const ids = new SnowflakeIds(client, '/payout/ids');
-  const { worker } = snowflakeParts(await zoo.settle(ids.next()));
+  const { worker } = parseSnowflake(await zoo.settle(ids.next()));
   const startMs = zoo.simulation.nowMs;
   while (zoo.simulation.nowMs < startMs + 120_000) {
     await zoo.simulation.runFor(1000 + attempt.random.integer(5000));
@@ -194,7 +194,7 @@ function expectUnique<T extends bigint | number>(
 
 function formatId(id: bigint | number): string {
   if (typeof id === 'number') return String(id);
-  const { madeAt, worker, count } = snowflakeParts(id);
+  const { madeAt, worker, count } = parseSnowflake(id);
   return `${madeAt.toISOString().slice(11, 23)}/${worker}/${count}`;
 }
 

@@ -10,7 +10,7 @@ import { CreateMode, isCreateMode, isSequential, isTtl } from '#06-network-proto
 import { validateCreatePath, validatePath } from '#06-network-protocol/znode/paths.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
-import type { AuthInfo, SessionHandover } from '#10-client-cnxn/session/client-cnxn-options.js';
+import type { AuthInfo, SessionCredentials } from '#10-client-cnxn/session/client-cnxn-options.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import { NO_BYTES } from '#runtime/no-bytes.js';
 import {
@@ -207,7 +207,7 @@ const AUTH_INFO_FIELDS: OptionSchema<AuthInfo> = {
     matches: (value) => aString.matches(value) || value instanceof Uint8Array,
   }),
 };
-const SESSION_FIELDS: OptionSchema<SessionHandover> = {
+const SESSION_FIELDS: OptionSchema<SessionCredentials> = {
   id: required({ expected: 'the sessionId of another client', matches: (value) => typeof value === 'bigint' }),
   password: required({
     expected: 'the sessionPassword of that client',
@@ -219,7 +219,7 @@ const SESSION_FIELDS: OptionSchema<SessionHandover> = {
 export const checkAuthInfo = (info: AuthInfo): void => checkOptions('auth', info, AUTH_INFO_FIELDS);
 
 /** @throws {InvalidArgumentError} */
-export const checkSession = (session: SessionHandover): void => checkOptions('session', session, SESSION_FIELDS);
+export const checkSession = (session: SessionCredentials): void => checkOptions('session', session, SESSION_FIELDS);
 
 function invalidPathError(path: unknown, reason: string): InvalidArgumentError {
   const formatted = typeof path === 'string' ? JSON.stringify(path) : describeValue(path);

@@ -7,7 +7,7 @@ import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import type { Credentials } from '#security/sasl/digest-md5.js';
 
 /** The credentials that another client needs to resume a session. */
-export interface SessionHandover {
+export interface SessionCredentials {
   /** The `sessionId` of the client that created the session. */
   readonly id: SessionId;
   /** That client's `sessionPassword`: 16 bytes. */
@@ -33,7 +33,7 @@ export interface ClientCnxnOptions {
   /** The largest frame to accept from a server. */
   readonly maxFrameBytes: number;
   readonly defaultWatcher: Watcher | null;
-  readonly session: SessionHandover | null;
+  readonly session: SessionCredentials | null;
   readonly authInfos: readonly AuthInfo[];
   /** The SASL credentials. Default: no SASL authentication. */
   readonly sasl?: Credentials | undefined;

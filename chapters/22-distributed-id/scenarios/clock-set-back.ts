@@ -1,6 +1,6 @@
 /** Scenario: a worker generates time-based IDs, and its clock is set back. */
 import type { Clock } from '#00-introduction/world.js';
-import { composeSnowflake, snowflakeParts, tickAt } from '#22-distributed-id/snowflake.js';
+import { composeSnowflake, parseSnowflake, tickAt } from '#22-distributed-id/snowflake.js';
 import { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
 import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
 
@@ -61,6 +61,6 @@ class NaiveSnowflakeIds {
 }
 
 function describeId(id: bigint): string {
-  const { madeAt, worker, count } = snowflakeParts(id);
+  const { madeAt, worker, count } = parseSnowflake(id);
   return `${madeAt.toISOString().slice(11, 23)}, worker ${worker}, ${count}`;
 }

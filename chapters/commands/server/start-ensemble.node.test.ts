@@ -48,11 +48,11 @@ test('an ensemble survives a killed leader and a partitioned leader, and all mem
   expect((await zoo.leader()).id).not.toBe(killed.id);
   await killed.restart();
 
-  const cutOff = await zoo.leader();
-  await cutOff.cutOff();
+  const isolated = await zoo.leader();
+  await isolated.isolate();
   await write(client, 'without another');
-  expect((await zoo.leader()).id).not.toBe(cutOff.id);
-  await cutOff.heal();
+  expect((await zoo.leader()).id).not.toBe(isolated.id);
+  await isolated.heal();
 
   await zoo.leader();
   expect(await dataOfAll(zoo)).toEqual(['without another', 'without another', 'without another']);
@@ -78,7 +78,7 @@ test('dropClients disconnects clients, and expireSession expires a session', asy
 test('leader() rejects when there is no quorum', async () => {
   await using zoo = await startEnsemble(3, QUIET);
   await zoo.members[0]?.kill();
-  await zoo.members[1]?.cutOff();
+  await zoo.members[1]?.cutOff(); // the deprecated alias of isolate
   await expect(zoo.leader()).rejects.toThrow('no quorum: a leader needs 2 of 3 members, but only 1 is reachable');
 });
 

@@ -78,8 +78,10 @@ export interface RunningMember {
    * Partitions the member from the others by closing its connections to them and blocking new ones. Clients can still
    * reach it.
    */
+  isolate(): Promise<void>;
+  /** @deprecated Use `isolate`. */
   cutOff(): Promise<void>;
-  /** Undoes `cutOff`. */
+  /** Undoes `isolate`. */
   heal(): Promise<void>;
   /** Closes all client connections. The clients may reconnect immediately, to this member or another. */
   dropClients(): Promise<void>;
@@ -148,6 +150,7 @@ function toRunningMember(member: LocalMember): RunningMember {
     },
     kill: () => member.kill(),
     restart: () => member.start(),
+    isolate: () => member.sendCommand('partition'),
     cutOff: () => member.sendCommand('partition'),
     heal: () => member.sendCommand('heal'),
     dropClients: () => member.sendCommand('drop clients'),

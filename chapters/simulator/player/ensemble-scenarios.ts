@@ -11,7 +11,7 @@ import { pausedLockHolder } from '#21-distributed-lock/scenarios/paused-lock-hol
 import { clockSetBack } from '#22-distributed-id/scenarios/clock-set-back.js';
 import { strategyComparison } from '#23-load-balancing/scenarios/strategy-comparison.js';
 import { zombieController } from '#24-kafka-and-dubbo/scenarios/zombie-controller.js';
-import { diagnoseEnsemble } from '#26-monitoring/scenarios/which-is-sick.js';
+import { diagnoseEnsemble } from '#26-monitoring/scenarios/diagnose-ensemble.js';
 import { leaderCrash } from '#29-zab/scenarios/leader-crash.js';
 import { quorumVersusUnanimity } from '#31-two-phase-commit-in-zookeeper/scenarios/quorum-versus-unanimity.js';
 import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';

@@ -4,7 +4,7 @@ import type { Scenario } from '#simulator/player/scenario.js';
 
 const ORDER_PREFIX = '/payout/order-17-';
 
-export const paidTwice: Scenario = {
+export const duplicateWrite: Scenario = {
   title: 'Paid twice',
   description:
     'w1 adds order 17 to the payout as a sequential node, and loses its connection a moment later. What should the application do?',

@@ -6,7 +6,7 @@ import { DEFAULT_NETWORK } from '#simulator/world/network/network-conditions.js'
 
 const REPETITIONS = 2;
 
-export const framesCutByTheNetwork: Scenario = {
+export const fragmentedFrames: Scenario = {
   title: 'Frames split by the network',
   description:
     'Two workers talk to the server over a network that splits chunks, coalesces them, and sometimes delivers single bytes.',

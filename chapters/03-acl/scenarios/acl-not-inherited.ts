@@ -4,7 +4,7 @@ import { errorCodeName, KeeperException } from '#06-network-protocol/error-codes
 import { CREATOR_ALL_ACL, OPEN_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
 import type { Scenario } from '#simulator/player/scenario.js';
 
-export const openBelowClosed: Scenario = {
+export const aclNotInherited: Scenario = {
   title: 'An open node below a protected node',
   description:
     "w1 creates /payout, which only its team may access, and /payout/orders below it. A guest without the team's password tries to read the orders and then to take them over by replacing their ACL.",

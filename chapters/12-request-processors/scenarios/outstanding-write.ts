@@ -7,7 +7,7 @@ import type { Scenario } from '#simulator/player/scenario.js';
 const SYNC_MS = 40;
 const SECOND_CREATE_DELAY_MS = 10;
 
-export const notThereYet: Scenario = {
+export const outstandingWrite: Scenario = {
   title: 'NodeExists for a node that is not visible yet',
   description:
     'An fsync takes 40 ms. w1 creates /payout/leader. 10 ms later, during the fsync, w2 creates the same node and w3 checks whether it exists.',

@@ -3,7 +3,7 @@
 import type { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import type { Scenario } from '#simulator/player/scenario.js';
 
-export const writeOvertakenByPowerCut: Scenario = {
+export const powerLossDuringWrite: Scenario = {
   title: 'Power loss during a write',
   description:
     'w1 changes /payout/config from batch=100 to batch=200. Power is lost during the fsync of the log. After the restart, w3 reads the node.',
