@@ -12,13 +12,9 @@ import {
   ENSEMBLE,
   leaderInfo,
   newLeader,
-<<<<<<< HEAD
   PENDING,
   peek,
   ScriptedPeer,
-=======
-  OtherSide,
->>>>>>> 4eeb4a05 (Update the checks and mutant lists of the Zab labs)
   ServerUnderTest,
   sid,
   stateOf,
@@ -161,13 +157,8 @@ function startCall(fixture: Fixture, step: Step): StartedCall | null {
       return { name: `waitForEpochAck(server ${id})`, answer };
     }
     case 'admit': {
-<<<<<<< HEAD
       const promise = ackEpoch(state.zxid, hasAcceptedBefore ? EPOCH_ALREADY_ACCEPTED : Number(state.epoch));
       const other = new ScriptedPeer(attempt, `server ${id}`, sendsWrongPacket ? ack(state.zxid) : promise, () => {
-=======
-      const promise = ackEpoch(knowledge.zxid, hasPromisedBefore ? EPOCH_ALREADY_ACCEPTED : Number(knowledge.epoch));
-      const other = new OtherSide(attempt, `server ${id}`, isConfused ? ack(knowledge.zxid) : promise, () => {
->>>>>>> 4eeb4a05 (Update the checks and mutant lists of the Zab labs)
         const [accepted] = leader.epochsText.split(',');
         return `, while the leader's disk says ${accepted}`;
       });
@@ -178,13 +169,8 @@ function startCall(fixture: Fixture, step: Step): StartedCall | null {
       };
     }
     case 'acceptEpoch': {
-<<<<<<< HEAD
       const says = sendsWrongPacket ? newLeader(epoch) : leaderInfo(epoch);
       const other = new ScriptedPeer(attempt, 'the leader', says, () => `, while this disk says ${learner.epochsText}`);
-=======
-      const says = isConfused ? newLeader(epoch) : leaderInfo(epoch);
-      const other = new OtherSide(attempt, 'the leader', says, () => `, while this disk says ${learner.epochsText}`);
->>>>>>> 4eeb4a05 (Update the checks and mutant lists of the Zab labs)
       const promiseEpoch = attempt.function('acceptEpoch', module.acceptEpoch);
       return {
         name: 'acceptEpoch',

@@ -134,11 +134,6 @@ export const ackEpoch = (last: Zxid, epoch: number): Buffer =>
 /** Valid packets of a later phase, which only the type check of the code under test can reject. */
 export const newLeader = (epoch: number): Buffer => encodeRawPacket(PacketType.newLeader, epochZxid(BigInt(epoch)));
 export const ack = (last: Zxid): Buffer => encodeRawPacket(PacketType.ack, last);
-<<<<<<< HEAD
-=======
-
-export const STILL_WAITS = 'pending';
->>>>>>> 4eeb4a05 (Update the checks and mutant lists of the Zab labs)
 
 export const PENDING = 'pending';
 
