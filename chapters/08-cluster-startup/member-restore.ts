@@ -66,7 +66,7 @@ export class MemberRestore {
         else timer = scheduleElectionTimeout();
       });
     let timer = scheduleElectionTimeout();
-    peer.world.log.info('stepping down to start the next epoch from an uploaded snapshot');
+    peer.world.log.info('stopped leading: the next epoch starts from an uploaded snapshot');
     this.pending = restore;
     this.leader?.stop();
     try {

@@ -205,7 +205,7 @@ test('an export that only the checks use is required too', async () => {
 test.each([
   ['by a relative path', "export { ExpiryQueue } from '../../../chapters/11-session-buckets/expiry-queue.js';"],
   ['by a dynamic import', `${'const other = '}import('../../../chapters/11-session-buckets/expiry-queue.js');\n`],
-  ['a module of Node', 'a Node.js module'],
+  ['a Node.js module', "import 'node:fs';"],
   ['a Node-only project file', "import '#runtime/node/real-world.node.js';"],
   ['a package', "import 'vitest';"],
 ])('importing the reference or platform code is rejected: %s', async (_, code) => {
