@@ -82,7 +82,7 @@ describeServers('the handshake', (server) => {
   test('a client that has seen a later zxid is disconnected without a response', async () => {
     using connection = await connectRaw(running.port);
     await expect(handshake(connection, { lastZxidSeen: zxid(1_000_000_000n) })).rejects.toThrow(
-      'closed the connection; 0 bytes',
+      'closed the connection with 0 bytes',
     );
     proves('HS-4');
   });
