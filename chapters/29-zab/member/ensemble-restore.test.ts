@@ -117,7 +117,7 @@ test('a restore on a follower, of a corrupt snapshot, or from the last epoch is 
   const { zoo, snapshot } = await ensemble();
   const { database, server } = peerOf(zoo.member(2));
   await expect(zoo.settle(restore(zoo.member(1), snapshot))).rejects.toThrow('Server 2 is the leader');
-  await expect(zoo.settle(restore(zoo.member(2), snapshot.subarray(0, 100)))).rejects.toThrow('not whole');
+  await expect(zoo.settle(restore(zoo.member(2), snapshot.subarray(0, 100)))).rejects.toThrow('incomplete or corrupt');
   database.tree.setData('/after', null, 1, zxid(0x7fff_ffff_0000_0001n), 0);
   await expect(zoo.settle(restore(zoo.member(2), await takeSnapshot(zoo)))).rejects.toThrow('too few epochs');
   await zoo.simulation.runFor(1000);
