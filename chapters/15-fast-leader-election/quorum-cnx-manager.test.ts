@@ -93,7 +93,7 @@ class Fixture {
   /** The initial messages in the transcript, one per connection, as `from -> to`. */
   initialMessages(): string[] {
     return this.transcript.entries.flatMap((entry) =>
-      entry.kind === 'message' && entry.text.startsWith('this is') ? `${entry.from} -> ${entry.to}` : [],
+      entry.kind === 'message' && entry.text.startsWith('handshake:') ? `${entry.from} -> ${entry.to}` : [],
     );
   }
 

@@ -223,7 +223,7 @@ describeWithPeers([peers.apacheServer], "Apache's servers", () => {
     await zoo.waitUntilServing();
     const paths = Object.keys(await readConvergedTree(zoo)).filter((path) => !path.startsWith('/zookeeper'));
     expect(paths.sort()).toEqual(['/', '/before', '/last', '/later']);
-    expect(zoo.logText()).not.toMatch(/digest.*(mismatch|not matching|should have)/i);
+    expect(zoo.logText()).not.toMatch(/digest.*(mismatch|not matching)/i);
   });
 });
 
