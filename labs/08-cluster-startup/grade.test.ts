@@ -308,7 +308,7 @@ simulated(
         .map(
           ({ machine: { name } }) =>
             (loggedMs(zoo, name, /looking for a leader/)[1] ?? 0) -
-            (loggedMs(zoo, name, /^stopped (following|observing)/)[0] ?? 0),
+            (loggedMs(zoo, name, /stopped (following|observing)/)[0] ?? 0),
         );
     attempt.equal(waitsMs('participant'), [0, 0], 'how long the followers waited');
     const observers = waitsMs('observer');
