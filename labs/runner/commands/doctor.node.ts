@@ -5,6 +5,7 @@ import { type Lab, projectWorkspace, readText } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import { wrap } from '../report/theme.js';
 import { displayPath, hasNewStarter } from '../workspace/learner-file.node.js';
+import { missingPackages } from '../workspace/packages.node.js';
 import { findZkCli } from './zk-cli.node.js';
 
 interface Finding {
@@ -59,9 +60,7 @@ function checkNode(): Finding {
 }
 
 function checkPackages(): Finding {
-  const missing = ['tsx', 'typescript', 'diff', 'node-diff3'].filter(
-    (name) => !existsSync(projectWorkspace.path('node_modules', name)),
-  );
+  const missing = missingPackages(projectWorkspace);
   return missing.length === 0
     ? good('packages', 'installed')
     : bad('packages', `${missing.join(', ')} not installed: run npm ci`);

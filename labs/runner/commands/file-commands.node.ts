@@ -3,7 +3,6 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { createTwoFilesPatch } from 'diff';
 import { type Lab, LabError, projectWorkspace, readText } from '../project.node.js';
-import { renderMarkdown } from '../report/markdown.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import { type Theme, wrap } from '../report/theme.js';
 import * as file from '../workspace/learner-file.node.js';
@@ -56,7 +55,7 @@ export function update(lab: Lab): void {
   );
 }
 
-export function solution(lab: Lab, flags: Flags & { readonly spoil?: boolean }): void {
+export async function solution(lab: Lab, flags: Flags & { readonly spoil?: boolean }): Promise<void> {
   const { hasPassed } = readProgress(projectWorkspace, lab);
   const number = Number(lab.number);
   if (!hasPassed && !flags.spoil) {
@@ -72,6 +71,8 @@ export function solution(lab: Lab, flags: Flags & { readonly spoil?: boolean }):
     .split('\n')
     .map((line) => colorDiffLine(line, theme))
     .join('\n');
+  // Loaded on demand, so that the runner still starts if the Markdown package is missing, and can say so.
+  const { renderMarkdown } = await import('../report/markdown.js');
   const explanation = existsSync(text) ? renderMarkdown(readText(text), theme).join('\n') : '';
   print(`${explanation}\n\n${theme.bold('Diff from the starter to the reference solution')}\n\n${patch}`);
 }

@@ -1,9 +1,11 @@
 /** Defines the commands, options and help of `npm run lab`. */
+
 import { join } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
 import { migrateLearnerFile } from '../migration/learner-files.node.js';
 import { findLab, type Lab, LabError, projectRoot, projectWorkspace } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
+import { requirePackages } from '../workspace/packages.node.js';
 import { autograder } from './autograder.node.js';
 import { gradeClass } from './class.node.js';
 import { doctor } from './doctor.node.js';
@@ -83,6 +85,7 @@ export function createProgram(labs: readonly Lab[]): Command {
       helpWidth: terminalTheme().terminal.width,
     })
     .hook('preAction', async (_, command) => {
+      if (command.name() !== 'doctor') requirePackages(projectWorkspace);
       for (const lab of labsToMigrate(command, labs)) {
         const notice = await migrateLearnerFile(projectWorkspace, lab);
         // On stderr, so that the output of --json stays JSON.
