@@ -4,7 +4,7 @@ import { DataTree } from '#01-data-model/data-tree.js';
 import { sessionId } from '#06-network-protocol/ids.js';
 import { receiveSnapshot, sendSnapshot } from '#16-leader-follower-sync/snapshot-stream.js';
 import { ChannelError } from '#29-zab/quorum-channel.js';
-import { applyTransaction as applyTo, type TreeAndSessions } from '#32-storage/database.js';
+import { applyTransaction, type TreeAndSessions } from '#32-storage/database.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 import { type ChannelPair, createChannelPair } from '#testing/fixtures/channel-pair.js';
 import { describeTree } from '#testing/fixtures/model-tree.js';
@@ -25,7 +25,7 @@ function buildState(count: number, dataBytes: number): TreeAndSessions {
 }
 
 const create = (data: TreeAndSessions, id: number, dataBytes = 5): void =>
-  void applyTo(data, createNode(id, Buffer.alloc(dataBytes, id), null));
+  void applyTransaction(data, createNode(id, Buffer.alloc(dataBytes, id), null));
 
 function receive({ simulation, learner }: ChannelPair, last: DataTree['lastProcessedZxid']): Promise<TreeAndSessions> {
   learner.setMaxPacketBytes(Number.MAX_SAFE_INTEGER);

@@ -19,6 +19,8 @@ export async function main(args: readonly string[], version: string): Promise<vo
   const program = new Command('zoowalk')
     .description('A ZooKeeper server, client and tools.')
     .version(version)
+    // By default, Commander would not wrap the narrow description column of `zoowalk files --help`.
+    .configureHelp({ minWidthToWrap: 30 })
     .enablePositionalOptions()
     .exitOverride();
   const commands = [

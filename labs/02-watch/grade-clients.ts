@@ -166,7 +166,7 @@ export class WatchingClients {
     await this.perform(change, path);
   }
 
-  private async perform(change: Change, path: string, { isNotified: isNotified = true } = {}): Promise<void> {
+  private async perform(change: Change, path: string, { isNotified = true } = {}): Promise<void> {
     const { zoo } = this.attempt;
     const { alice } = this;
     const actions = {

@@ -29,11 +29,7 @@ import { HttpListener } from '#26-monitoring/http/http-listener.node.js';
 import type { MetricsSource } from '#26-monitoring/metrics.js';
 import { processView } from '#26-monitoring/process-view.node.js';
 import { KeyStoreError } from '#security/tls/key-store-contents.js';
-import {
-  certificateOf,
-  createTlsAcceptor as receiveTls,
-  type TlsAcceptorOptions,
-} from '#security/tls/tls-acceptor.node.js';
+import { certificateOf, createTlsAcceptor, type TlsAcceptorOptions } from '#security/tls/tls-acceptor.node.js';
 import type { TlsConfig } from '#security/tls/tls-config.js';
 import { TlsKeys } from '#security/tls/tls-keys.node.js';
 
@@ -77,7 +73,7 @@ export async function startAdminServer(
   if (!(adminEnableServer ?? adminServerPort !== -1)) return null;
   const port = adminServerPort === -1 ? DEFAULT_PORT : adminServerPort;
   try {
-    const tls = createTlsAcceptor(config, adminTls ?? null, log);
+    const tls = createAdminTls(config, adminTls ?? null, log);
     const server = new AdminServer({
       log,
       config,
@@ -111,7 +107,7 @@ export async function startAdminServer(
  * Returns the admin server's TLS options, or null for plain HTTP.
  * @throws {KeyStoreError} if a required key store or trust store is missing or unusable
  */
-function createTlsAcceptor(
+function createAdminTls(
   { adminForceHttps, adminPortUnification, adminNeedClientAuth }: ServerConfig,
   tls: TlsConfig | null,
   log: Log,
@@ -172,7 +168,7 @@ export class AdminServer {
     this.http = new HttpListener(
       (request, response) => void this.handleRequest(request, response),
       limits,
-      tls && ((admit) => receiveTls(log, tls, admit)),
+      tls && ((admit) => createTlsAcceptor(log, tls, admit)),
     );
   }
 
