@@ -83,6 +83,7 @@ export function createProgram(labs: readonly Lab[]): Command {
       commandUsage: (command) => `npm run lab ${formatUsage(command)}`,
       subcommandTerm: (command) => formatUsage(command).replace(' -- [options]', ''),
       helpWidth: terminalTheme().terminal.width,
+      minWidthToWrap: 30,
     })
     .hook('preAction', async (_, command) => {
       if (command.name() !== 'doctor') requirePackages(projectWorkspace);
