@@ -33,10 +33,15 @@ export class Attempt {
   private depth = 0;
   private isRecordingPaused = false;
   private readonly onCall: (call: string) => void;
+  private readonly keepsAllCalls: boolean;
 
-  /** @param onCall receives each call as soon as it is recorded */
-  constructor(onCall: (call: string) => void = () => {}) {
+  /**
+   * @param onCall receives each call as soon as it is recorded
+   * @param keepsAllCalls whether the trace is complete, however long it is
+   */
+  constructor(onCall: (call: string) => void = () => {}, { keepsAllCalls } = { keepsAllCalls: false }) {
     this.onCall = onCall;
+    this.keepsAllCalls = keepsAllCalls;
   }
 
   // ------------------------------------------------------------------------------------- recording
@@ -119,7 +124,8 @@ export class Attempt {
   }
 
   trace(): Omit<Trace, 'printed'> {
-    return { sent: elideMiddle(this.calls, HEAD_CALLS, TAIL_CALLS), seed: null, diagram: [] };
+    const sent = this.keepsAllCalls ? [...this.calls] : elideMiddle(this.calls, HEAD_CALLS, TAIL_CALLS);
+    return { sent, seed: null, diagram: [] };
   }
 }
 

@@ -12,27 +12,36 @@
  *       …
  *     });
  *
- * Unit checks follow the order of the gaps, and none depends on a later gap. Simulated checks run only if all unit
- * checks pass, except when a class is graded. Last comes `compared`, a differential test against the reference.
+ * Unit checks follow the order of the gaps, and none depends on a later gap. The other layers follow in the order of
+ * this file's functions. They run only if all unit checks pass, except when a class is graded.
  */
 
 import { toFailure } from '../grading/failure.js';
-import type { CheckInfo, CheckResult, Trace } from '../grading/result.js';
+import { type CheckInfo, type CheckResult, type Cost, isGapCorrect, type Trace } from '../grading/result.js';
 import { emitEvent, printed, request, setDiagramSource } from '../sandbox/events.node.js';
 import { loadBothModules } from '../sandbox/reference.node.js';
-import { Attempt } from './attempt.js';
+import { Attempt, Mismatch } from './attempt.js';
+import { formatCost, formatCount, roundCost } from './budget.js';
 import { Comparison, type ComparisonSpec } from './comparison.js';
+import { Search, type SearchSpec } from './search.js';
+import { consecutiveSeeds, isDerivedSeed, withDerivedSeeds } from './seeds.js';
 import type { SimulatedAttempt } from './simulated-attempt.js';
+import { countSituations } from './situations.js';
 
 export type CheckOptions = Omit<CheckInfo, 'points'> & {
   /** Default: 1. */
   readonly points?: number;
+  /** The situations that the check must reach with the reference solution. It counts them with `reach`. */
+  readonly situations?: readonly string[];
 };
 
 export type SimulatedOptions = CheckOptions & {
-  /** The number of seeds. They are offset by the check's number, so that no two checks share a run. */
+  /** The number of public seeds. They are offset by the check's number, so that no two checks share a run. */
   readonly seeds: number;
 };
+
+/** `labs:verify` checks that the reference solution costs exactly `reference`. */
+export type BudgetOptions = CheckOptions & Omit<Cost, 'used'>;
 
 /** A check registered by a grade file. */
 export interface Check {
@@ -46,8 +55,7 @@ export const checks: Check[] = [];
 /** Registers a check of the learner's code in isolation. */
 export function unit(options: CheckOptions, run: (attempt: Attempt) => void | Promise<void>): void {
   register('unit', options, async () => {
-    setDiagramSource(() => []);
-    const attempt = new Attempt((call) => emitEvent({ event: 'sent', call }));
+    const attempt = startAttempt();
     return { attempt, error: await captureError(async () => run(attempt)) };
   });
 }
@@ -55,19 +63,10 @@ export function unit(options: CheckOptions, run: (attempt: Attempt) => void | Pr
 /** Registers a check of the learner's code inside a simulated server. It stops at the first failing seed. */
 export function simulated(options: SimulatedOptions, run: (attempt: SimulatedAttempt) => Promise<void>): void {
   register('simulation', options, async (id) => {
-    // Imported lazily: loading the server takes longer than running all unit checks.
-    const { SimulatedAttempt } = await import('./simulated-attempt.js');
     let outcome: CheckOutcome | null = null;
     for (const seed of seedsOf(options, id)) {
-      emitEvent({ event: 'seed', seed });
-      const attempt = new SimulatedAttempt(seed, request?.isReplay ?? false);
-      setDiagramSource(() => attempt.trace().diagram);
-      const error = await captureError(async () => {
-        await run(attempt);
-        attempt.checkServers();
-      });
-      outcome = { attempt, error };
-      if (error !== null) break;
+      outcome = await runSimulation(seed, run);
+      if (outcome.error !== null) return { ...outcome, details: secrecyOf(seed) };
     }
     if (outcome === null) throw new Error(`check ${id} has no seeds`);
     return outcome;
@@ -75,30 +74,90 @@ export function simulated(options: SimulatedOptions, run: (attempt: SimulatedAtt
 }
 
 /**
- * Registers a lab's last check, a differential test: random sequences of steps must give the same results as with the
- * reference. It runs even after a failed simulation, because it identifies the faulty gap.
+ * Registers a differential test: random sequences of steps must give the same results as with the reference. It runs
+ * even after a failed simulation, because it identifies the faulty gap.
  * @typeParam Module the exports of both the learner's file and the reference
  */
-export function compared<Module, State, Step>(options: CheckOptions, spec: ComparisonSpec<Module, State, Step>): void {
-  register('comparison', options, async () => {
-    setDiagramSource(() => []);
-    const attempt = new Attempt((call) => emitEvent({ event: 'sent', call }));
+export function compared<Module, State, Step, Config = undefined>(
+  options: CheckOptions,
+  spec: ComparisonSpec<Module, State, Step, Config>,
+): void {
+  register('comparison', options, async (id) => {
+    const attempt = startAttempt();
     const { learnerModule, referenceModule } = await loadBothModules<Module>();
-    const comparison = new Comparison(learnerModule, referenceModule, spec, () => emitEvent({ event: 'sequence' }));
-    return { attempt, error: await captureError(() => comparison.run(attempt)), gap: comparison.gap };
+    const comparison = new Comparison(learnerModule, referenceModule, spec, {
+      extendSeeds: (seeds) => withDerivedSeeds(seeds, request?.teacherSeeds ?? null, id),
+      onSequence: sendHeartbeat,
+    });
+    const error = await captureError(() => comparison.run(attempt));
+    const { gap, failedSeed } = comparison;
+    return { attempt, error, details: { gap: gap ?? options.gap, ...secrecyOf(failedSeed) } };
+  });
+}
+
+/** Registers a bounded exhaustive search over the schedules of a small system that runs the learner's code. */
+export function explored<System, Step, Config = undefined>(
+  options: CheckOptions,
+  spec: SearchSpec<System, Step, Config>,
+): void {
+  register('search', options, async () => {
+    const attempt = startAttempt({ keepsAllCalls: true });
+    let details: CheckOutcome['details'] = {};
+    const error = await captureError(async () => {
+      const { states, steps, isComplete } = await new Search(spec, sendHeartbeat).run(attempt);
+      const measured = `${formatCount(states)} states: every schedule of up to ${steps} steps`;
+      details = isComplete ? { measured } : { measured, isTruncated: true };
+    });
+    return { attempt, error, details };
+  });
+}
+
+/**
+ * Registers a budget. It has one fixed seed, for teachers too, and runs only if the code is correct.
+ * @param measure runs a workload, asserts that the work was done, and returns its cost
+ */
+export function budget(options: BudgetOptions, measure: (attempt: SimulatedAttempt) => number | Promise<number>): void {
+  const { unit, reference, limit } = options;
+  register('budget', options, async () => {
+    let details: CheckOutcome['details'] = {};
+    const outcome = await runSimulation(BUDGET_SEED, async (attempt) => {
+      const cost = { unit, used: roundCost(await measure(attempt)), reference, limit };
+      details = { cost, measured: formatCost(cost) };
+      if (cost.used <= limit) return;
+      throw new Mismatch(unit, undefined, `at most ${formatCount(limit)}`, formatCount(cost.used));
+    });
+    return { ...outcome, details };
   });
 }
 
 type Layer = keyof typeof ID_PREFIXES;
-const ID_PREFIXES = { unit: 'u', simulation: 's', comparison: 'c' } as const;
+const ID_PREFIXES = { unit: 'u', simulation: 's', comparison: 'c', search: 'e', budget: 'm' } as const;
 
 /** The outcome of a check's last attempt. */
 export interface CheckOutcome {
   readonly attempt: Attempt;
   /** Null if the attempt passed. */
   readonly error: { readonly thrown: unknown } | null;
-  /** The faulty gap, if the check identified it. */
-  readonly gap?: string | null;
+  /** What the check adds to its result. */
+  readonly details?: Partial<CheckResult>;
+}
+
+function startAttempt(options?: { readonly keepsAllCalls: boolean }): Attempt {
+  setDiagramSource(() => []);
+  return new Attempt((call) => emitEvent({ event: 'sent', call }), options);
+}
+
+async function runSimulation(seed: number, run: (attempt: SimulatedAttempt) => Promise<void>): Promise<CheckOutcome> {
+  // Imported lazily: loading the server takes longer than running all unit checks.
+  const { SimulatedAttempt } = await import('./simulated-attempt.js');
+  emitEvent({ event: 'seed', seed });
+  const attempt = new SimulatedAttempt(seed, request?.isReplay ?? false);
+  setDiagramSource(() => attempt.trace().diagram);
+  const error = await captureError(async () => {
+    await run(attempt);
+    attempt.checkServers();
+  });
+  return { attempt, error };
 }
 
 async function captureError(run: () => Promise<void>): Promise<CheckOutcome['error']> {
@@ -110,47 +169,65 @@ async function captureError(run: () => Promise<void>): Promise<CheckOutcome['err
   }
 }
 
+const sendHeartbeat = (): void => emitEvent({ event: 'heartbeat' });
+
 /** The distance between the seed ranges of consecutive checks. */
 const SEEDS_PER_CHECK = 1000;
+const BUDGET_SEED = 1;
 
 function seedsOf({ seeds }: SimulatedOptions, id: string): readonly number[] {
-  const first = Number(id.slice(1)) * SEEDS_PER_CHECK;
-  return request?.seeds ?? Array.from({ length: seeds }, (_, index) => first + index + 1);
+  const publicSeeds = consecutiveSeeds(Number(id.slice(1)) * SEEDS_PER_CHECK + 1, seeds);
+  return request?.seeds ?? withDerivedSeeds(publicSeeds, request?.teacherSeeds ?? null, id);
 }
+
+const secrecyOf = (failedSeed: number | null): Pick<CheckResult, 'isSecretSeed'> =>
+  request?.teacherSeeds && failedSeed !== null && isDerivedSeed(failedSeed) ? { isSecretSeed: true } : {};
 
 function register(layer: Layer, options: CheckOptions, run: (id: string) => Promise<CheckOutcome>): void {
   const number = checks.filter(({ text }) => text.layer === layer).length + 1;
   const id = `${ID_PREFIXES[layer]}${number}`;
-  const { gap, name, invariant, points = 1 } = options;
-  checks.push({ text: { id, layer, gap, name, invariant, points }, run: () => run(id) });
+  const { gap, name, invariant, points = 1, situations } = options;
+  const runAndCount = async (): Promise<CheckOutcome> => {
+    const { result, reached } = await countSituations(situations ?? [], () => run(id));
+    return situations === undefined ? result : { ...result, details: { ...result.details, reached } };
+  };
+  checks.push({ text: { id, layer, gap, name, invariant, points }, run: runAndCount });
 }
 
-/** The checks without the simulations that the request leaves out. */
+const QUICK_LAYERS: readonly string[] = ['unit', 'comparison'];
+
+/** The checks without the slow ones that the request leaves out. */
 export const selectedChecks = (): Check[] =>
-  checks.filter(({ text }) => text.layer !== 'simulation' || (request?.simulations?.includes(text.id) ?? true));
+  checks.filter(({ text }) => QUICK_LAYERS.includes(text.layer) || (request?.slowChecks?.includes(text.id) ?? true));
 
 /** Runs the requested checks and emits their results as events. */
 export async function runChecks(): Promise<void> {
   for (const { text } of checks) emitEvent({ event: 'check', check: { ...text, state: 'not run', failure: null } });
-  let hasFailed = false;
+  const results: CheckResult[] = [];
   for (const check of selectedChecks()) {
-    const { id, layer } = check.text;
-    const isBlocked = layer !== 'unit' && hasFailed && !request?.keepGoing;
-    if (request?.only ? !request.only.includes(id) : isBlocked) continue;
+    if (!shouldRun(check, results)) continue;
     const result = await runCheck(check);
     emitEvent({ event: 'end', check: result });
-    if (result.state !== 'passed' && layer === 'unit') hasFailed = true;
+    results.push(result);
   }
+}
+
+function shouldRun({ text: { id, layer, gap } }: Check, results: readonly CheckResult[]): boolean {
+  if (request?.only) return request.only.includes(id);
+  if (request?.keepGoing) return layer !== 'budget' || isGapCorrect(gap, results);
+  const failed = results.filter(({ state }) => state !== 'passed');
+  if (layer === 'budget') return failed.every((result) => result.layer === 'budget');
+  return layer === 'unit' || !failed.some((result) => result.layer === 'unit');
 }
 
 async function runCheck({ text, run }: Check): Promise<CheckResult> {
   printed?.drain();
   emitEvent({ event: 'start', id: text.id });
-  const { attempt, error, gap } = await run();
-  if (error === null && !request?.isReplay) return { ...text, state: 'passed', failure: null };
+  const { attempt, error, details } = await run();
+  const passed: CheckResult = { ...text, ...details, state: 'passed', failure: null };
+  if (error === null && !request?.isReplay) return passed;
   const trace: Trace = { ...attempt.trace(), printed: printed?.drain() ?? '' };
-  if (error === null) return { ...text, state: 'passed', failure: null, trace };
+  if (error === null) return { ...passed, trace };
   const failure = toFailure(error.thrown, trace, request?.learnerFile ?? null);
-  const state = failure.kind === 'unwritten' ? 'unwritten' : 'failed';
-  return { ...text, gap: gap ?? text.gap, state, failure };
+  return { ...passed, state: failure.kind === 'unwritten' ? 'unwritten' : 'failed', failure };
 }

@@ -9,20 +9,27 @@ import { isDeepStrictEqual } from 'node:util';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 import { shrink } from '#testing/differential/shrink.js';
 import { parseUnwritten } from '../grading/unwritten.js';
-import { type Attempt, SilentAttempt } from './attempt.js';
+import { type Attempt, Mismatch, SilentAttempt } from './attempt.js';
+import { consecutiveSeeds } from './seeds.js';
+import { withoutCounting } from './situations.js';
 
 /** Describes a differential test: the state to build from a module, and the steps to apply to it. */
-export interface ComparisonSpec<Module, State, Step> {
+export interface ComparisonSpec<Module, State, Step, Config = undefined> {
+  /** The initial conditions, such as ensemble sizes, simplest first. The sequences use them in turn. Default: one. */
+  readonly configurations?: readonly Config[];
   /** Objects whose calls should appear in the report must be created through the attempt. */
-  readonly setup: (module: Module, attempt: Attempt) => State;
+  readonly setup: (module: Module, attempt: Attempt, config: Config) => State;
   /**
    * Generates a random step. It must be valid after any other steps, because shrinking removes some.
    * @param index its position in the sequence
    */
-  readonly generate: (random: SeededRandom, index: number) => Step;
+  readonly generate: (random: SeededRandom, index: number, config: Config) => Step;
   /** The gap that a step exercises: `11.2`. */
   readonly gapOf: (step: Step) => string;
-  /** @returns the step's result, if the contract specifies one */
+  /**
+   * Where the contract allows several results, assert through the attempt that this one is allowed, and do not return it.
+   * @returns the step's result, if the contract specifies one
+   */
   readonly apply: (state: State, step: Step) => unknown;
   /** Further state to compare after each step, keyed by its label in the report. */
   readonly observe?: (state: State) => Readonly<Record<string, unknown>>;
@@ -30,6 +37,8 @@ export interface ComparisonSpec<Module, State, Step> {
   readonly simplify?: (step: Step) => readonly Step[];
   /** The number of sequences to run. Default: 500. */
   readonly sequences?: number;
+  /** The length of the longest sequence. Default: 24. */
+  readonly maxSteps?: number;
 }
 
 export const oneOf = <T>(random: SeededRandom, items: readonly T[]): T => items[random.integer(items.length)] as T;
@@ -43,57 +52,75 @@ export const simplifyToward =
       .map(([key, value]) => ({ ...step, [key]: value }));
 
 const DEFAULT_SEQUENCES = 500;
-const MAX_STEPS = 24;
+const DEFAULT_MAX_STEPS = 24;
 
-export class Comparison<Module, State, Step> {
+export interface ComparisonOptions {
+  /** Extends the public seeds, of which each sequence has one. */
+  readonly extendSeeds?: (publicSeeds: readonly number[]) => readonly number[];
+  /** Called before each sequence runs. */
+  readonly onSequence?: () => void;
+}
+
+interface Sequence<Step, Config> {
+  readonly seed: number;
+  readonly config: Config;
+  readonly steps: readonly Step[];
+}
+
+export class Comparison<Module, State, Step, Config = undefined> {
   private readonly learnerModule: Module;
   private readonly referenceModule: Module;
-  private readonly spec: ComparisonSpec<Module, State, Step>;
+  private readonly spec: ComparisonSpec<Module, State, Step, Config>;
+  private readonly seeds: readonly number[];
   private readonly onSequence: () => void;
   /** The gap of the diverging step; null if there is none. */
   gap: string | null = null;
+  /** The seed of the first sequence that diverged; null if there is none. */
+  failedSeed: number | null = null;
 
-  /** @param onSequence called before each sequence runs */
   constructor(
     learnerModule: Module,
     referenceModule: Module,
-    spec: ComparisonSpec<Module, State, Step>,
-    onSequence = (): void => {},
+    spec: ComparisonSpec<Module, State, Step, Config>,
+    { extendSeeds = (seeds) => seeds, onSequence = () => {} }: ComparisonOptions = {},
   ) {
     this.learnerModule = learnerModule;
     this.referenceModule = referenceModule;
     this.spec = spec;
+    this.seeds = extendSeeds(consecutiveSeeds(0, spec.sequences ?? DEFAULT_SEQUENCES));
     this.onSequence = onSequence;
   }
 
   /** @throws {Mismatch} if the modules diverge; the attempt then holds the shrunk sequence */
   async run(attempt: Attempt): Promise<void> {
-    let failing: readonly Step[] | null = null;
-    let next = await this.search();
-    // Later gaps call earlier ones, so blame the earliest gap that diverges.
-    while (next !== null) {
-      failing = next;
-      next = await this.search(this.gapOfLast(failing));
-    }
+    let failing = await this.search();
     if (failing === null) return;
-    const differs = async (part: readonly Step[]): Promise<boolean> => (await this.stepsUntilDivergence(part)) !== null;
-    const steps = await shrink(failing, differs, this.spec.simplify);
+    this.failedSeed = failing.seed;
+    // Later gaps call earlier ones, so blame the earliest gap that diverges.
+    for (let next: typeof failing | null = failing; next !== null; next = await this.search(this.gapOfLast(next.steps)))
+      failing = next;
+    const { config } = failing;
+    const differs = async (part: readonly Step[]): Promise<boolean> =>
+      (await this.stepsUntilDivergence(config, part)) !== null;
+    const steps = await shrink(failing.steps, differs, this.spec.simplify);
     this.gap = this.gapOfLast(steps);
-    await this.replay(attempt, steps);
+    await this.replay(attempt, config, steps);
   }
 
   /**
    * @param before use only steps of gaps before this one
    * @returns a sequence whose last step diverges; null if none was found
    */
-  private async search(before?: string): Promise<readonly Step[] | null> {
-    const { generate, gapOf, sequences = DEFAULT_SEQUENCES } = this.spec;
-    for (let sequence = 0; sequence < sequences; sequence++) {
-      const random = new SeededRandom(sequence);
-      const generated = Array.from({ length: 1 + random.integer(MAX_STEPS) }, (_, index) => generate(random, index));
+  private async search(before?: string): Promise<Sequence<Step, Config> | null> {
+    const { generate, gapOf, configurations = [undefined as Config], maxSteps = DEFAULT_MAX_STEPS } = this.spec;
+    for (const [position, seed] of this.seeds.entries()) {
+      const random = new SeededRandom(seed);
+      const config = configurations[position % configurations.length] as Config;
+      const length = 1 + random.integer(maxSteps);
+      const generated = Array.from({ length }, (_, index) => generate(random, index, config));
       const steps = before === undefined ? generated : generated.filter((step) => gapOf(step) < before);
-      const length = await this.stepsUntilDivergence(steps);
-      if (length !== null) return steps.slice(0, length);
+      const divergence = await this.stepsUntilDivergence(config, steps);
+      if (divergence !== null) return { seed, config, steps: steps.slice(0, divergence) };
     }
     return null;
   }
@@ -103,20 +130,20 @@ export class Comparison<Module, State, Step> {
   }
 
   /** @returns the number of steps up to and including the first divergence; null if there is none */
-  private async stepsUntilDivergence(steps: readonly Step[]): Promise<number | null> {
-    const [learnerState, referenceState] = this.createStates(new SilentAttempt());
+  private async stepsUntilDivergence(config: Config, steps: readonly Step[]): Promise<number | null> {
+    const [learnerState, referenceState] = await this.createStates(new SilentAttempt(), config);
     for (const [index, step] of steps.entries()) {
-      const actual = await this.runStep(learnerState, step);
-      if (!isDeepStrictEqual(actual, await this.runStep(referenceState, step))) return index + 1;
+      const actual = await withoutCounting(() => this.runStep(learnerState, step));
+      if (!isDeepStrictEqual(actual, await this.runReferenceStep(referenceState, step))) return index + 1;
     }
     return null;
   }
 
   /** Runs the steps again, recording them for the report. */
-  private async replay(attempt: Attempt, steps: readonly Step[]): Promise<never> {
-    const [learnerState, referenceState] = this.createStates(attempt);
+  private async replay(attempt: Attempt, config: Config, steps: readonly Step[]): Promise<never> {
+    const [learnerState, referenceState] = await this.createStates(attempt, config);
     for (const step of steps) {
-      const expected = await this.runStep(referenceState, step);
+      const expected = await this.runReferenceStep(referenceState, step);
       const { spec } = this;
       let result: unknown;
       try {
@@ -134,17 +161,28 @@ export class Comparison<Module, State, Step> {
     throw new Error('the same steps gave a different result on replay: the code is not deterministic');
   }
 
-  private createStates(attempt: Attempt): [actual: State, referenceModule: State] {
+  private async createStates(attempt: Attempt, config: Config): Promise<[learner: State, reference: State]> {
     this.onSequence();
     const { setup } = this.spec;
-    return [setup(this.learnerModule, attempt), setup(this.referenceModule, new SilentAttempt())];
+    return [
+      await withoutCounting(() => setup(this.learnerModule, attempt, config)),
+      setup(this.referenceModule, new SilentAttempt(), config),
+    ];
   }
 
-  private async runStep(state: State, step: Step): Promise<StepOutcome> {
+  /** @throws {Error} if the reference fails an assertion, which would hide the same failure in the learner's code */
+  private runReferenceStep(state: State, step: Step): Promise<StepOutcome> {
+    return this.runStep(state, step, (error) => {
+      if (error instanceof Mismatch) throw new Error(`the check rejects the reference solution: ${error.message}`);
+    });
+  }
+
+  private async runStep(state: State, step: Step, onError = (_error: unknown): void => {}): Promise<StepOutcome> {
     const { apply, observe } = this.spec;
     try {
       return { thrown: null, result: await apply(state, step), observed: observe?.(state) };
     } catch (error) {
+      onError(error);
       return { thrown: errorKey(error) };
     }
   }

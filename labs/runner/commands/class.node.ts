@@ -129,7 +129,7 @@ export async function gradeFile(
 ): Promise<GradedFile> {
   if (statSync(path).size > MAX_FILE_BYTES) return { result: null, message: 'the file is larger than 1 MB' };
   writeFileSync(workspace.learnerFile(lab), await migrateSource(lab, readText(path)));
-  const result = await grade(workspace, lab, { seeds, keepGoing: true, ...(runner ? { runner } : {}) });
+  const result = await grade(workspace, lab, { teacherSeeds: seeds, keepGoing: true, ...(runner ? { runner } : {}) });
   return { result, message: messageOf(result) };
 }
 

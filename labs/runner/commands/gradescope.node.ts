@@ -25,19 +25,15 @@ export async function gradescope(
       ? { result: null, message: `There is nothing to grade: ${submission.reason}.` }
       : await gradeFile(projectWorkspace, lab, submission.path, seeds);
   ensureDir(dirname(resolve(resultsFile)));
-  writeFileSync(resolve(resultsFile), `${JSON.stringify(toGradescopeResults(lab, graded, seeds !== null), null, 2)}\n`);
+  writeFileSync(resolve(resultsFile), `${JSON.stringify(toGradescopeResults(lab, graded), null, 2)}\n`);
 }
 
-function toGradescopeResults(lab: Lab, { result, message }: GradedFile, hidesSeeds: boolean): object {
+function toGradescopeResults(lab: Lab, { result, message }: GradedFile): object {
   if (result === null) return { score: 0, output: message, tests: [] };
   return {
     score: result.points,
     max_score: result.of,
-    output: formatReport(
-      result,
-      { ...createReportContext(lab, result), hidesSeeds, isDemonstration: true },
-      PLAIN_THEME,
-    ),
+    output: formatReport(result, { ...createReportContext(lab, result), isDemonstration: true }, PLAIN_THEME),
     output_format: 'text',
     tests: result.checks.map((check) => toGradescopeTest(check, result)),
   };

@@ -217,7 +217,7 @@ export function initialCwdLab(labs: readonly Lab[]): Lab | null {
 
 function parseCheckIds(text: string): string[] {
   const ids = text.split(',');
-  const invalid = ids.find((id) => !/^[usbc]\d+$/.test(id));
+  const invalid = ids.find((id) => !/^[usbcem]\d+$/.test(id));
   if (invalid !== undefined)
     throw new InvalidArgumentError(`"${invalid}" is not a check ID. Use the IDs in the report, such as u3, s1 or b2.`);
   return ids;

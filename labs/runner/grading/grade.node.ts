@@ -1,7 +1,7 @@
 /**
  * Grades a learner's file layer by layer, stopping at the first layer that fails.
  *
- *     unit checks → simulated server and differential test → benchmark
+ *     unit checks → simulated server, differential test and exhaustive search → budgets → benchmark
  *     types
  *
  * The type check is the slowest to report a first error, so it runs in parallel with the others. When a class is
@@ -13,16 +13,19 @@ import { type Lab, LabError, type Workspace } from '../project.node.js';
 import { type CheckRun, CheckRunner } from '../sandbox/check-runner.node.js';
 import { isStarter } from '../workspace/learner-file.node.js';
 import { runBenchmark } from './bench-layer.node.js';
-import type { BlockingError, CheckResult, GradeResult, Layer } from './result.js';
+import { type BlockingError, type CheckResult, type GradeResult, isGapCorrect, type Layer } from './result.js';
 
 export interface GradeOptions {
   /** Other labs for which the learner's file is used too. */
   readonly otherLabs?: readonly Lab[];
   /** Run only these checks. The result is then a partial run, without a total. */
   readonly only?: readonly string[] | null;
-  /** Run only these simulated checks. */
-  readonly simulations?: readonly string[] | null;
+  /** Run only these of the slow checks: simulations, searches and budgets. */
+  readonly slowChecks?: readonly string[] | null;
+  /** Replaces the seeds of the simulated checks. */
   readonly seeds?: readonly number[] | null;
+  /** Each randomized check also runs with seeds derived from these. */
+  readonly teacherSeeds?: readonly number[] | null;
   readonly isReplay?: boolean;
   /** Continue after a layer fails. */
   readonly keepGoing?: boolean;
@@ -103,7 +106,7 @@ class Grader {
     if (options.withBenchmark === false || !this.hasBenchmark) return;
     const wantsBenchmark = only === null ? this.canBenchmark : only.some((id) => id.startsWith('b'));
     if (!wantsBenchmark) return;
-    const shouldRun = ({ id, gap }: CheckResult): boolean => only?.includes(id) ?? this.isGapPassing(gap);
+    const shouldRun = ({ id, gap }: CheckResult): boolean => only?.includes(id) ?? isGapCorrect(gap, this.checks);
     this.checks.push(...(await runBenchmark(workspace, lab, this.conditions, { ...options, shouldRun })));
   }
 
@@ -119,8 +122,9 @@ class Grader {
   private async runChecks(runner: CheckRunner): Promise<CheckRun> {
     const {
       only = null,
-      simulations = null,
+      slowChecks = null,
       seeds = null,
+      teacherSeeds = null,
       isReplay = false,
       keepGoing = false,
       onCheck,
@@ -129,10 +133,20 @@ class Grader {
       this.checks = [...checks];
       this.emitEarlyResult();
     };
-    const options = { simulations, seeds, isReplay, keepGoing, onSimulation, ...(onCheck ? { onCheck } : {}) };
+    const options = {
+      slowChecks,
+      seeds,
+      teacherSeeds,
+      isReplay,
+      keepGoing,
+      onSimulation,
+      ...(onCheck ? { onCheck } : {}),
+    };
     let run = await runner.run({ only, ...options });
     for (let restarts = 1; keepGoing && restarts <= MAX_RESTARTS; restarts++) {
-      const remaining = run.checks.filter(({ id, state }) => state === 'not run' && (only?.includes(id) ?? true));
+      const remaining = run.checks.filter(
+        ({ id, state, layer }) => state === 'not run' && layer !== 'budget' && (only?.includes(id) ?? true),
+      );
       if (remaining.length === 0) break;
       // Killing a check's process also skipped the checks after it.
       const next = await runner.run({ only: remaining.map(({ id }) => id), ...options });
@@ -157,6 +171,8 @@ class Grader {
         unit: this.stateOf('unit'),
         simulation: this.stateOf('simulation'),
         comparison: this.stateOf('comparison'),
+        search: this.hasLayer('search') ? this.stateOf('search') : 'none',
+        budget: this.hasLayer('budget') ? this.stateOf('budget') : 'none',
         benchmark: this.hasBenchmark ? this.stateOf('benchmark') : 'none',
       },
       checks,
@@ -165,6 +181,10 @@ class Grader {
       modules: this.modules,
       seconds: (performance.now() - this.startedMs) / 1000,
     };
+  }
+
+  private hasLayer(layer: Layer): boolean {
+    return this.checks.some((check) => check.layer === layer);
   }
 
   private get hasBenchmark(): boolean {
@@ -225,12 +245,6 @@ class Grader {
 
   private get canBenchmark(): boolean {
     return this.isPassingSoFar || (this.options.keepGoing === true && this.obstacle === null);
-  }
-
-  /** Benchmarking incorrect code is meaningless. */
-  private isGapPassing(gap: string): boolean {
-    const checks = this.checks.filter((check) => check.gap === gap);
-    return checks.length > 0 && checks.every(({ state }) => state === 'passed');
   }
 
   private get state(): GradeResult['state'] {

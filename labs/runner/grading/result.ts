@@ -1,10 +1,10 @@
 /** The result of grading, as consumed by the report, the JSON and CSV output, and `labs:verify`. */
 import type { UnwrittenGap } from './unwritten.js';
 
-export type Layer = 'types' | 'unit' | 'simulation' | 'comparison' | 'benchmark';
+export type Layer = 'types' | 'unit' | 'simulation' | 'comparison' | 'search' | 'budget' | 'benchmark';
 
 /** In report order. For a learner, grading stops at the first layer that fails. */
-export const LAYERS: readonly Layer[] = ['unit', 'types', 'simulation', 'comparison', 'benchmark'];
+export const LAYERS: readonly Layer[] = ['unit', 'types', 'simulation', 'comparison', 'search', 'budget', 'benchmark'];
 
 export interface CheckInfo {
   /** The gap that the check tests: `11.2`. */
@@ -17,15 +17,32 @@ export interface CheckInfo {
 }
 
 export interface CheckResult extends CheckInfo {
-  /** `u3`, `s1`, `c1`, `b2`: the layer, and the check's one-based position in it. */
+  /** `u3`, `s1`, `c1`, `e1`, `m1`, `b2`: the layer, and the check's one-based position in it. */
   readonly id: string;
   readonly layer: Layer;
   readonly state: 'passed' | 'failed' | 'unwritten' | 'not run';
   readonly failure: Failure | null;
   /** Present for a passing check if its trace was requested. */
   readonly trace?: Trace;
-  /** What a benchmark measured, in one line. */
+  /** What a search, a budget or a benchmark measured, in one line. */
   readonly measured?: string;
+  /** For a budget. */
+  readonly cost?: Cost;
+  /** How often the check reached each situation that it lists. */
+  readonly reached?: Readonly<Record<string, number>>;
+  /** Set if a search stopped at its limit of states, before its limit of steps. */
+  readonly isTruncated?: true;
+  /** Set if the check passed on the public seeds, and failed on one derived from the teacher's. */
+  readonly isSecretSeed?: true;
+}
+
+export interface Cost {
+  /** What is counted: `messages per write`. */
+  readonly unit: string;
+  readonly used: number;
+  /** What the reference solution uses. */
+  readonly reference: number;
+  readonly limit: number;
 }
 
 export interface Failure extends Trace {
@@ -109,7 +126,7 @@ export const firstFailure = (result: GradeResult): CheckResult | null =>
 /** The gap to fix first. */
 export interface SuspectedGap {
   readonly gap: string;
-  /** A simulation shows that there is a bug, but not always in which gap. */
+  /** A simulation or a search shows that there is a bug, but not always in which gap. */
   readonly isGuess: boolean;
 }
 
@@ -117,19 +134,29 @@ export interface SuspectedGap {
 export function suspectedGap(result: GradeResult): SuspectedGap | null {
   const failed = firstFailure(result);
   if (failed === null) return null;
-  const compared = failedComparison(result);
-  if (failed.layer !== 'simulation') return { gap: failed.gap, isGuess: false };
+  const compared = failedCheckOf('comparison', result);
+  if (failed.layer !== 'simulation' && failed.layer !== 'search') return { gap: failed.gap, isGuess: false };
   return { gap: (compared ?? failed).gap, isGuess: compared === null };
 }
 
-/** The failed differential test; null if there is none. */
-export const failedComparison = ({ checks }: GradeResult): CheckResult | null =>
-  checks.find(({ layer, failure }) => layer === 'comparison' && failure !== null) ?? null;
+/** The first failed check of a layer; null if there is none. */
+export const failedCheckOf = (layer: Layer, { checks }: GradeResult): CheckResult | null =>
+  checks.find((check) => check.layer === layer && check.failure !== null) ?? null;
+
+/**
+ * Whether it makes sense to measure a gap's cost. Incorrect code can be arbitrarily cheap.
+ * @param checks the results so far
+ */
+export function isGapCorrect(gap: string, checks: readonly CheckResult[]): boolean {
+  const ofGap = checks.filter((check) => check.gap === gap && check.layer !== 'budget');
+  return ofGap.length > 0 && ofGap.every(({ state }) => state === 'passed');
+}
 
 /** The failure category; empty for a pass. */
-export function failureReason(result: GradeResult): BlockingError['why'] | Failure['kind'] | 'slow' | '' {
+export function failureReason(result: GradeResult): BlockingError['why'] | Failure['kind'] | 'slow' | 'budget' | '' {
   if (result.obstacle !== null) return result.obstacle.why;
   const failed = firstFailure(result);
   if (failed?.failure?.kind === 'wrong' && failed.layer === 'benchmark') return 'slow';
+  if (failed?.cost !== undefined) return 'budget';
   return failed?.failure?.kind ?? '';
 }

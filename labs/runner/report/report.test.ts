@@ -49,7 +49,15 @@ function result(change: Partial<GradeResult>): GradeResult {
     points: 1,
     of: 4,
     state: 'failed',
-    layers: { types: 'passed', unit: 'failed', simulation: 'not run', comparison: 'not run', benchmark: 'not run' },
+    layers: {
+      types: 'passed',
+      unit: 'failed',
+      simulation: 'not run',
+      comparison: 'not run',
+      search: 'none',
+      budget: 'none',
+      benchmark: 'not run',
+    },
     checks: [],
     obstacle: null,
     ran: CONTEXT.path,
@@ -104,7 +112,14 @@ Lab 11  Session buckets
 });
 
 test('after a pass, serve is suggested only for server-side labs', () => {
-  const layers = { ...FAILED.layers, unit: 'passed', simulation: 'passed', benchmark: 'none' } as const;
+  const layers = {
+    ...FAILED.layers,
+    unit: 'passed',
+    simulation: 'passed',
+    search: 'none',
+    budget: 'none',
+    benchmark: 'none',
+  } as const;
   const passed = result({ state: 'passed', checks: [check('u1'), check('s1')], layers });
   expect(formatReport(passed, CONTEXT, plain)).toContain('npm run lab 11 serve ');
   const ofClient = formatReport(passed, { ...CONTEXT, isClientSide: true, hasDemo: true }, plain);
@@ -116,7 +131,14 @@ test('after a pass, serve is suggested only for server-side labs', () => {
 
 describe('an incremental report', () => {
   const passed = [check('u1'), check('s1')];
-  const layers = { unit: 'passed', simulation: 'not run', comparison: 'not run', benchmark: 'not run' } as const;
+  const layers = {
+    unit: 'passed',
+    simulation: 'not run',
+    comparison: 'not run',
+    search: 'none',
+    budget: 'none',
+    benchmark: 'not run',
+  } as const;
 
   test('starts with a prefix of the full report, with or without the type check', () => {
     const done = { ...layers, types: 'passed', simulation: 'passed' } as const;
@@ -185,8 +207,8 @@ test("a teacher's seeds are hidden", () => {
     diagram: [{ atMs: 1, kind: 'note', from: '', to: '', text: 'a note', isLost: false } as const],
   };
   const text = formatReport(
-    result({ checks: [check('s1', { state: 'failed', failure })] }),
-    { ...CONTEXT, hidesSeeds: true },
+    result({ checks: [check('s1', { state: 'failed', failure, isSecretSeed: true })] }),
+    CONTEXT,
     plain,
   );
   expect(text).not.toContain('2001');
@@ -236,6 +258,8 @@ test('a blocking error is shown instead of the checks', () => {
     unit: 'not run',
     simulation: 'not run',
     comparison: 'not run',
+    search: 'none',
+    budget: 'none',
     benchmark: 'not run',
   } as const;
   const text = formatReport(result({ points: 0, obstacle, layers }), CONTEXT, plain);
@@ -245,7 +269,7 @@ test('a blocking error is shown instead of the checks', () => {
 });
 
 test('a layer that the lab does not have is omitted', () => {
-  const layers = { ...FAILED.layers, benchmark: 'none' } as const;
+  const layers = { ...FAILED.layers, search: 'none', budget: 'none', benchmark: 'none' } as const;
   expect(formatReport({ ...FAILED, layers }, CONTEXT, plain)).not.toContain('benchmark');
 });
 
@@ -255,6 +279,8 @@ test('a pass names the file that was graded', () => {
     unit: 'passed',
     simulation: 'passed',
     comparison: 'not run',
+    search: 'none',
+    budget: 'none',
     benchmark: 'passed',
   } as const;
   const text = formatReport(

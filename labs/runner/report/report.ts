@@ -3,10 +3,11 @@
  * expected and actual results, a sequence diagram, and the command to reproduce it.
  */
 
+import { formatCount } from '../checks/budget.js';
 import {
   type CheckResult,
   type Failure,
-  failedComparison,
+  failedCheckOf,
   firstFailure,
   type GradeResult,
   LAYERS,
@@ -37,8 +38,6 @@ export interface ReportContext {
   readonly gapTitles: ReadonlyMap<string, string>;
   /** The hints for the gap that failed first. */
   readonly hints: { readonly shown: number; readonly total: number };
-  /** Set when the seeds are the teacher's, and must stay secret. */
-  readonly hidesSeeds?: boolean;
   /** Omits the next steps, because the reader is not working on this lab. */
   readonly isDemonstration?: boolean;
   /** Shows a requested run in full, however long it is. */
@@ -95,10 +94,12 @@ const LAYER_LABELS: Record<Layer, string> = {
   unit: 'unit checks',
   simulation: 'simulated server',
   comparison: 'differential test',
+  search: 'exhaustive search',
+  budget: 'budget',
   benchmark: 'benchmark',
 };
 
-/** A passing layer takes one line. Failing layers and benchmarks list each check. */
+/** A passing layer takes one line. Failing layers and layers that measure something list each check. */
 const formatTable = (result: GradeResult, theme: Theme): string[] =>
   LAYERS.flatMap((layer) => formatLayer(layer, result, theme));
 
@@ -119,7 +120,7 @@ function formatLayer(layer: Layer, result: GradeResult, theme: Theme): string[] 
   }
   const sum = (results: readonly CheckResult[]): number => results.reduce((total, { points }) => total + points, 0);
   const score = `${sum(checks.filter((check) => check.state === 'passed'))} of ${sum(checks)} points`;
-  const isExpanded = state !== 'passed' || layer === 'benchmark' || isPartial;
+  const isExpanded = state !== 'passed' || checks.some(({ measured }) => measured !== undefined) || isPartial;
   return [`${heading}${score}`, ...(isExpanded ? checks.flatMap((check) => formatCheck(check, theme)) : [])];
 }
 
@@ -229,9 +230,12 @@ function formatFailure(
 ): string[] {
   const { id, layer, name, invariant } = check;
   const { subject, expected, got, printed } = failure;
+  // A budget's seed cannot be chosen.
+  const seed = check.isSecretSeed || layer === 'budget' ? null : failure.seed;
   // A partial run means that the check was requested with --check.
   const isReplay = result.state === 'partial run';
   const suspect = suspectedGap(result);
+  const hasCounterexample = failedCheckOf('search', result) !== null;
   return [
     '',
     formatRule(`${id}  ${suspect?.isGuess ? 'possibly ' : ''}gap ${suspect?.gap}`, theme),
@@ -240,17 +244,17 @@ function formatFailure(
     ...formatLabeled('Invariant', [invariant], theme),
     ...(failure.diagram.length === 0 && failure.sent.length > 0 ? ['', ...formatCalls(check, failure, theme)] : []),
     ...(failure.diagram.length > 0
-      ? ['', ...formatRun(failure, [subject, expected, got].join(' '), context, theme, isReplay)]
+      ? ['', ...formatRun({ ...failure, seed }, [subject, expected, got].join(' '), context, theme, isReplay)]
       : []),
     ...formatExpectedAndGot(failure, theme),
-    ...(layer === 'simulation' ? formatMinimalRepro(result, theme) : []),
+    ...(layer === 'simulation' || (layer === 'comparison' && hasCounterexample)
+      ? formatMinimalRepro(result, theme)
+      : []),
     ...formatLocation(failure, context, theme),
     ...(printed === ''
       ? []
       : ['', ...formatLabeled('Output', elideMiddle(printed.trimEnd().split('\n'), 6, 4), theme)]),
-    ...(context.isDemonstration
-      ? []
-      : ['', ...formatLabeled('Reproduce', [replayCommand(check, failure, context)], theme)]),
+    ...(context.isDemonstration ? [] : ['', ...formatLabeled('Reproduce', [replayCommand(id, seed, context)], theme)]),
     ...(context.isDemonstration ? [] : formatHints(context, theme)),
   ];
 }
@@ -265,11 +269,10 @@ function formatExpectedAndGot({ subject, expected, got }: Failure, theme: Theme)
   ];
 }
 
-/** The differential test's shrunk sequence, which probably shows the same bug without a server. */
+/** A shortest counterexample or a shrunk sequence, which probably shows the same bug without a server. */
 function formatMinimalRepro(result: GradeResult, theme: Theme): string[] {
-  const compared = failedComparison(result);
-  if (compared?.failure == null) return [];
-  const { failure } = compared;
+  const failure = (failedCheckOf('search', result) ?? failedCheckOf('comparison', result))?.failure;
+  if (!failure) return [];
   return ['', ...formatLabeled('Minimal case', failure.sent, theme), ...formatExpectedAndGot(failure, theme)];
 }
 
@@ -278,6 +281,8 @@ const TRACE_LABELS = {
   unit: 'Calls',
   simulation: 'Steps',
   comparison: 'Calls',
+  search: 'Shortest run',
+  budget: 'Steps',
   benchmark: 'Measured',
 } as const;
 
@@ -294,22 +299,30 @@ function formatPassingCheck(check: CheckResult, trace: Trace, context: ReportCon
     ...formatLabeled('Invariant', [check.invariant], theme),
     ...(trace.diagram.length > 0
       ? ['', ...formatRun(trace, null, context, theme, true)]
-      : ['', ...formatCalls(check, trace, theme)]),
+      : trace.sent.length > 0
+        ? ['', ...formatCalls(check, trace, theme)]
+        : []),
+    ...formatReached(check, theme),
     ...(trace.printed === '' ? [] : ['', ...formatLabeled('Output', trace.printed.trimEnd().split('\n'), theme)]),
     '',
     `  ${theme.good('The check passes.')}`,
   ];
 }
 
+function formatReached({ reached = {} }: CheckResult, theme: Theme): string[] {
+  const lines = Object.entries(reached).map(([situation, count]) => `${situation}: ${formatCount(count)}`);
+  return lines.length === 0 ? [] : ['', ...formatLabeled('Reached', lines, theme)];
+}
+
 /** @param failureText the failure message; null if there is no failure */
 function formatRun(
   { diagram, seed }: Trace,
   failureText: string | null,
-  { hidesSeeds, showsFullRun }: ReportContext,
+  { showsFullRun }: ReportContext,
   theme: Theme,
   isReplay: boolean,
 ): string[] {
-  const title = hidesSeeds || seed === null ? 'The run' : `The run with seed ${seed}`;
+  const title = seed === null ? 'The run' : `The run with seed ${seed}`;
   const limits = isReplay ? LONG_DIAGRAM_LIMITS : SHORT_DIAGRAM_LIMITS;
   const indexes = showsFullRun ? [...diagram.keys()] : selectEntries(diagram, failureText, limits);
   const note =
@@ -339,8 +352,8 @@ function formatLocation({ place }: Failure, { source, path }: ReportContext, the
   ];
 }
 
-function replayCommand({ id }: CheckResult, { seed }: Failure, { number, hidesSeeds }: ReportContext): string {
-  const flags = seed === null || hidesSeeds ? `--check ${id}` : `--check ${id} --seed ${seed}`;
+function replayCommand(id: string, seed: number | null, { number }: ReportContext): string {
+  const flags = seed === null ? `--check ${id}` : `--check ${id} --seed ${seed}`;
   return `npm run lab ${number} -- ${flags}`;
 }
 

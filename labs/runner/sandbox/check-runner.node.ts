@@ -22,8 +22,9 @@ export interface RunnerOptions {
 
 export interface RunOptions {
   readonly only?: readonly string[] | null;
-  readonly simulations?: readonly string[] | null;
+  readonly slowChecks?: readonly string[] | null;
   readonly seeds?: readonly number[] | null;
+  readonly teacherSeeds?: readonly number[] | null;
   readonly isReplay?: boolean;
   /** Run the simulated checks even if unit checks fail. */
   readonly keepGoing?: boolean;
@@ -112,12 +113,12 @@ export class CheckRunner {
   }
 
   /** Tries mutants in the instrumented learner's file, stopping at the first whose process has to be killed. */
-  async runMutants(mutants: readonly string[], simulations: RunRequest['simulations']): Promise<MutantRun> {
+  async runMutants(mutants: readonly string[], slowChecks: RunRequest['slowChecks']): Promise<MutantRun> {
     const statuses = new Map<string, MutantStatus>();
     let baselineError: string | null = null;
     let modules: readonly string[] = [];
     let current = '';
-    await this.runProcess({ mutants, simulations }, (event) => {
+    await this.runProcess({ mutants, slowChecks }, (event) => {
       if (event.event === 'unloadable') baselineError = event.summary;
       if (event.event === 'modules') modules = event.paths;
       if (event.event === 'mutant') current = event.id;
@@ -161,8 +162,9 @@ export class CheckRunner {
   private createRequest(options: Partial<RunRequest>): RunRequest {
     const {
       only = null,
-      simulations = null,
+      slowChecks = null,
       seeds = null,
+      teacherSeeds = null,
       isReplay = false,
       keepGoing = false,
       mutants = null,
@@ -176,8 +178,9 @@ export class CheckRunner {
       eventsFile,
       stuckFile,
       only,
-      simulations,
+      slowChecks,
       seeds,
+      teacherSeeds,
       isReplay,
       keepGoing,
       mutants,

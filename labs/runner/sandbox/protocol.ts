@@ -14,10 +14,12 @@ export interface RunRequest {
   readonly referenceFile: string;
   /** Run only these checks. */
   readonly only: readonly string[] | null;
-  /** Run only these of the simulated checks, and the other layers as usual; null for all of them. */
-  readonly simulations: readonly string[] | null;
+  /** Run only these simulations, searches and budgets, and the other layers as usual; null for all of them. */
+  readonly slowChecks: readonly string[] | null;
   /** The seeds for simulated runs; null for the checks' own. */
   readonly seeds: readonly number[] | null;
+  /** Each randomized check also runs with seeds derived from these. */
+  readonly teacherSeeds: readonly number[] | null;
   /** Record the trace even if the check passes, and include pings. */
   readonly isReplay: boolean;
   /** Run the simulated checks even if unit checks fail. */
@@ -34,8 +36,8 @@ export type RunEvent =
   /** A call to the learner's code, sent in advance so that a hang can be explained. */
   | { readonly event: 'sent'; readonly call: string }
   | { readonly event: 'seed'; readonly seed: number }
-  /** A heartbeat before each sequence of a differential test, which takes seconds in total. */
-  | { readonly event: 'sequence' }
+  /** Sent regularly by a differential test or a search, which takes seconds in total. */
+  | { readonly event: 'heartbeat' }
   | HangEvent
   | { readonly event: 'end'; readonly check: CheckResult }
   /** An error outside any check, such as an unhandled rejection. */

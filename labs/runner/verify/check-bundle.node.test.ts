@@ -14,9 +14,9 @@ test('a bundle runs the current answer inside the simulated server, and reports 
   onTestFinished(() => runner.close());
   const run = async (answer: string) => {
     writeFileSync(workspace.learnerFile(lab), answer);
-    const { checks, modules } = await runner.run({ simulations: ['s2'] });
+    const { checks, modules } = await runner.run({ slowChecks: ['s2'] });
     const simulations = checks.filter(({ layer, state }) => layer === 'simulation' && state !== 'not run');
-    return { modules, simulations: simulations.map(({ id, state }) => `${id} ${state}`) };
+    return { modules, slowChecks: simulations.map(({ id, state }) => `${id} ${state}`) };
   };
 
   expect((await run(wrong)).simulations).toEqual(['s2 failed']);

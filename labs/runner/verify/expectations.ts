@@ -1,5 +1,5 @@
 /** The cases that verify a lab: each is a learner's file with the result that the grader must give. */
-import { firstFailure, type GradeResult, suspectedGap } from '../grading/result.js';
+import { type CheckResult, failedCheckOf, firstFailure, type GradeResult, suspectedGap } from '../grading/result.js';
 
 export interface VerifyCase {
   /** `wrong touch-only-later`. */
@@ -7,6 +7,8 @@ export interface VerifyCase {
   /** The learner's file. */
   readonly text: string;
   readonly expectation: Expectation;
+  /** Grades the file as a teacher does. */
+  readonly teacherSeeds?: readonly number[];
 }
 
 export type Expectation =
@@ -15,15 +17,16 @@ export type Expectation =
   /** The gaps up to `upTo` are written: their checks pass, and the others report an unwritten gap. */
   | { readonly kind: 'on the way'; readonly upTo: string }
   | { readonly kind: 'full marks' }
+  /** Full marks, and the checks describe the reference correctly. */
+  | { readonly kind: 'reference' }
   | { readonly kind: 'caught'; readonly by: string; readonly message: string; readonly gap: string };
 
 /**
- * The simulated checks that a case needs; null for all. A wrong answer needs only the one that is said to catch it, but
- * must pass all of them to reach the benchmark.
+ * The slow checks that a case needs; null for all. A wrong answer needs only the one that is said to catch it, but must
+ * pass all of them to reach a budget or the benchmark.
  */
-export function simulationsFor(expectation: Expectation): readonly string[] | null {
-  if (expectation.kind !== 'caught' || expectation.by.startsWith('b')) return null;
-  return expectation.by.startsWith('s') ? [expectation.by] : [];
+export function slowChecksFor(expectation: Expectation): readonly string[] | null {
+  return expectation.kind !== 'caught' || /^[bm]/.test(expectation.by) ? null : [expectation.by];
 }
 
 /** @returns how the result differs from the expectation; null if it matches */
@@ -36,6 +39,8 @@ export function checkExpectation(expectation: Expectation, result: GradeResult):
       return checkPartialAnswer(expectation.upTo, result);
     case 'full marks':
       return checkFullMarks(result);
+    case 'reference':
+      return checkFullMarks(result) ?? result.checks.map(checkReferenceFigures).find(Boolean) ?? null;
     case 'caught':
       return checkCaught(expectation, result);
   }
@@ -68,10 +73,21 @@ function checkFullMarks(result: GradeResult): string | null {
   return result.points === result.of && result.state === 'passed' ? null : `${result.points} of ${result.of} points`;
 }
 
+function checkReferenceFigures({ id, layer, cost, reached, isTruncated }: CheckResult): string | null {
+  if (cost && cost.used !== cost.reference)
+    return `${id} says that the reference costs ${cost.reference}, not ${cost.used}`;
+  if (isTruncated) return `${id} reaches maxStates before maxSteps`;
+  if (layer === 'comparison' && reached === undefined) return `${id} lists no situations`;
+  const missed = Object.entries(reached ?? {}).filter(([, count]) => count === 0);
+  return missed.length === 0 ? null : `${id} never reaches: ${missed.map(([situation]) => situation).join('; ')}`;
+}
+
 function checkCaught({ by, message, gap }: Expectation & { kind: 'caught' }, result: GradeResult): string | null {
-  const failed = firstFailure(result);
+  // The differential test comes before a search, and usually finds the same bug.
+  const failed = (by.startsWith('e') ? failedCheckOf('search', result) : null) ?? firstFailure(result);
   if (failed?.failure == null) return `${by} does not catch it`;
-  if (failed.id !== by) return `caught by ${failed.id} (${failed.failure.summary})instead of ${by}`;
+  if (failed.id !== by) return `caught by ${failed.id} (${failed.failure.summary}) instead of ${by}`;
+  if (failed.isSecretSeed) return `${by} catches it only with a teacher's seeds`;
   if (!failed.failure.summary.includes(message))
     return `${by} catches it, but with "${failed.failure.summary}" instead of "${message}"`;
   const suspect = suspectedGap(result);

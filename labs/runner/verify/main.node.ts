@@ -2,30 +2,38 @@
  * The entry point of `npm run labs:verify`, which verifies every lab in a copy of the project.
  *
  *     npm run labs:verify -- 11              verify only that lab
+ *     npm run labs:verify -- 11 --only right  verify only the answers whose name matches
  *     npm run labs:verify -- --no-cache      ignore cached results
  *     npm run labs:verify -- --no-mutants    skip mutation testing
  */
 import { availableParallelism } from 'node:os';
-import { Command, CommanderError } from 'commander';
+import { Command, CommanderError, InvalidArgumentError } from 'commander';
 import { GapError } from '../generate/gaps.js';
 import { copyWorkspace, findLab, type Lab, LabError, loadLabs } from '../project.node.js';
 import { VerifyCache } from './cache.node.js';
 import { verifyMutants } from './mutants.node.js';
 import { type Verdict, verifyLab } from './verify-lab.node.js';
 
+interface VerifyOptions {
+  readonly cache: boolean;
+  readonly mutants: boolean;
+  readonly only?: RegExp;
+}
+
 const program = new Command('npm run labs:verify --')
   .description('Verify every lab: its starter, right answers, wrong answers and mutants.')
   .argument('[labs...]', 'verify only these labs')
+  .option('--only <pattern>', 'verify only the answers whose name matches, such as "wrong|mutants"', parsePattern)
   .option('--no-cache', 'ignore cached results')
   .option('--no-mutants', 'skip mutation testing')
   .exitOverride();
 
 try {
   await program.parseAsync();
-  const { cache, mutants } = program.opts<{ cache: boolean; mutants: boolean }>();
+  const options = program.opts<VerifyOptions>();
   const labs = await loadLabs();
   const selected = program.args.length === 0 ? labs : program.args.map((name) => findLab(labs, name));
-  process.exitCode = (await verify(labs, selected, cache, mutants)) ? 0 : 1;
+  process.exitCode = (await verify(labs, selected, options)) ? 0 : 1;
 } catch (error) {
   if (error instanceof LabError || error instanceof GapError) console.error(error.message);
   else if (!(error instanceof CommanderError)) throw error;
@@ -36,8 +44,7 @@ process.exit();
 async function verify(
   labs: readonly Lab[],
   selected: readonly Lab[],
-  usesCache: boolean,
-  withMutants: boolean,
+  { cache: usesCache, mutants: withMutants, only = /^/ }: VerifyOptions,
 ): Promise<boolean> {
   using workspace = copyWorkspace(labs);
   const cache = new VerifyCache(usesCache);
@@ -55,8 +62,8 @@ async function verify(
         // Save after every verdict, so that an interrupted run can resume.
         cache.save();
       };
-      await verifyLab(workspace, lab, cache, onVerdict);
-      if (withMutants) onVerdict(await verifyMutants(workspace, lab, cache));
+      await verifyLab(workspace, lab, cache, only, onVerdict);
+      if (withMutants && only.test('mutants')) onVerdict(await verifyMutants(workspace, lab, cache));
     }
   };
   await Promise.all(Array.from({ length: availableParallelism() }, worker));
@@ -66,6 +73,14 @@ async function verify(
     `\n${all.length - failures.length} passed, ${failures.length} failed${cachedCount > 0 ? ` (${cachedCount} cached)` : ''}`,
   );
   return failures.length === 0;
+}
+
+function parsePattern(text: string): RegExp {
+  try {
+    return new RegExp(text);
+  } catch (error) {
+    throw new InvalidArgumentError((error as Error).message);
+  }
 }
 
 function formatVerdict(lab: string, { name, problem, isFromCache, seconds }: Verdict): string {

@@ -76,12 +76,12 @@ async function mutate(
 
   const survivorsOf = async (
     candidates: readonly Mutant[],
-    simulations: readonly string[] | null,
+    slowChecks: readonly string[] | null,
   ): Promise<Mutant[]> => {
     const survivors = new Set<string>();
     const batches = candidates.length > 0 ? [candidates.map(({ id }) => id)] : [];
     for (let batch = batches.pop(); batch !== undefined; batch = batches.pop()) {
-      const { statuses, baselineError, modules } = await runner.runMutants(batch, simulations);
+      const { statuses, baselineError, modules } = await runner.runMutants(batch, slowChecks);
       if (baselineError !== null || statuses.size === 0) {
         throw new LabError(`Lab ${lab.number}: cannot run the mutants: ${baselineError ?? 'the process exited'}`);
       }
@@ -96,7 +96,7 @@ async function mutate(
   };
 
   try {
-    // Simulations are expensive, so only the mutants that survive the other checks face them.
+    // Only the mutants that survive the quick checks face the slow ones.
     const surviving = await survivorsOf(await survivorsOf(mutants, []), null);
     const score = {
       caught: mutants.length - surviving.length,

@@ -16,7 +16,7 @@ import { CheckRunner, type RunnerOptions } from '../sandbox/check-runner.node.js
 import { dropInAnswers } from './answer-types.node.js';
 import type { VerifyCache } from './cache.node.js';
 import { bundleChecks } from './check-bundle.node.js';
-import { checkExpectation, simulationsFor, type VerifyCase } from './expectations.js';
+import { checkExpectation, slowChecksFor, type VerifyCase } from './expectations.js';
 import { readRightAnswers, readWrongAnswers } from './known-answers.node.js';
 
 export interface Verdict {
@@ -28,17 +28,22 @@ export interface Verdict {
 }
 
 const REFERENCE_ANSWER = 'answer.patch';
+const TEACHER_SEEDS = [271828, 314159, 161803];
 
-/** @param workspace a copy of the project, whose learner file is overwritten */
+/**
+ * @param workspace a copy of the project, whose learner file is overwritten
+ * @param filter selects the answers by name
+ */
 export async function verifyLab(
   workspace: Workspace,
   lab: Lab,
   cache: VerifyCache,
+  filter: RegExp,
   onVerdict: (verdict: Verdict) => void,
 ): Promise<void> {
   for (const each of staticChecks(lab)) onVerdict({ ...each, isFromCache: false, seconds: 0 });
   const cases: VerifyCase[] = [];
-  for (const each of [...casesOf(lab), ...(await releasedCases(lab))]) {
+  for (const each of [...casesOf(lab), ...(await releasedCases(lab))].filter(({ name }) => filter.test(name))) {
     if (cache.get(cacheKey(lab, each), each.text) === undefined) cases.push(each);
     else onVerdict({ name: each.name, problem: null, isFromCache: true, seconds: 0 });
   }
@@ -71,7 +76,11 @@ async function verifyCase(
 ): Promise<Verdict> {
   const startedMs = performance.now();
   writeFileSync(workspace.learnerFile(lab), testCase.text);
-  const result = await grade(workspace, lab, { runner, simulations: simulationsFor(testCase.expectation) });
+  const result = await grade(workspace, lab, {
+    runner,
+    slowChecks: slowChecksFor(testCase.expectation),
+    teacherSeeds: testCase.teacherSeeds ?? null,
+  });
   const problem = checkExpectation(testCase.expectation, result);
   // A killed process reports no modules, so its dependencies are unknown and the result cannot be cached.
   if (problem === null && result.modules.length > 0) {
@@ -113,18 +122,20 @@ function casesOf(lab: Lab): VerifyCase[] {
   const ids = lab.manifest.gaps.map(({ id }) => id);
   const answer = applyPatch(starter, readText(`${projectWorkspace.solutionDir(lab)}/answer.patch`));
   const fullMarks = { kind: 'full marks' } as const;
+  // A teacher's run includes the student's, so one run verifies both modes.
+  const teacherSeeds = TEACHER_SEEDS;
   return [
     { name: 'starter', text: starter, expectation: { kind: 'starter' } },
     ...ids.slice(0, -1).map((upTo, index): VerifyCase => {
       const text = createStarter(path, reference, (id) => ids.indexOf(id) > index);
       return { name: `gaps up to ${upTo}`, text, expectation: { kind: 'on the way', upTo } };
     }),
-    { name: REFERENCE_ANSWER, text: answer === false ? '' : answer, expectation: fullMarks },
+    { name: REFERENCE_ANSWER, text: answer === false ? '' : answer, expectation: { kind: 'reference' } },
     ...readRightAnswers(projectWorkspace, lab).map(
-      ({ name, text }): VerifyCase => ({ name: `right ${name}`, text, expectation: fullMarks }),
+      ({ name, text }): VerifyCase => ({ name: `right ${name}`, text, expectation: fullMarks, teacherSeeds }),
     ),
     ...readWrongAnswers(projectWorkspace, lab).map(({ name, text, caughtBy: by, message, gap }): VerifyCase => {
-      return { name: `wrong ${name}`, text, expectation: { kind: 'caught', by, message, gap } };
+      return { name: `wrong ${name}`, text, expectation: { kind: 'caught', by, message, gap }, teacherSeeds };
     }),
   ];
 }
