@@ -1,12 +1,16 @@
 /**
  * Generates random calls for comparison with the reference: valid and invalid parser input, and fields of every type.
  */
+import type { PrimitiveType } from '#04-serialization/record-type.js';
+import { flattenType } from '#05-jute/codegen/typescript-types.js';
 import { JuteError } from '#05-jute/jute-error.js';
 import { type FieldDeclaration, qualifiedName, type Type } from '#05-jute/schema.js';
 import { SymbolTable } from '#05-jute/symbol-table.js';
 import { TokenReader } from '#05-jute/token-reader.js';
+import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
+import { reach } from '../runner/checks/situations.js';
 import { canonical } from './grade-canonical.js';
 import { formatType, MODULE, mapOf, POSITION, primitive, recordNamed, typeOf, vectorOf } from './grade-types.js';
 
@@ -16,48 +20,64 @@ type RecordParser = InstanceType<CompilerModule['RecordParser']>;
 const GAPS = { type: '05.1', field: '05.3', record: '05.3', writeField: '05.4', readField: '05.5' } as const;
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 
-/** The same class name in several modules. */
-const DECLARED_RECORDS = [MODULE, 'bank', 'bank.payout', `${MODULE}.bank`].map((module) =>
-  recordNamed(module, 'Worker'),
-);
-const [worker, ...otherWorkers] = DECLARED_RECORDS.map(typeOf) as [Type, Type, Type, Type];
-const int = primitive('int');
-const ustring = primitive('ustring');
+const SITUATIONS = {
+  nestedCollections: 'code for a collection inside a collection',
+  brandedElement: 'code for a collection of longs in a field with a special name',
+  ownModule: 'a qualified name in the current module',
+  foreignClassName: 'a class whose name is taken only in another module',
+  similarNames: 'field names that differ only in case',
+  inheritedName: 'a field named after a property of Object.prototype',
+  strayComment: 'a comment on a token inside a field',
+  quotedToken: 'a quoted keyword or punctuation mark',
+  duplicateName: 'two fields with the same name',
+  invalidType: 'an invalid map key or an unknown record',
+} as const;
+export const COMPILER_SITUATIONS = Object.values(SITUATIONS);
 
-const TYPES: readonly Type[] = [
-  int,
-  primitive('long'),
-  primitive('buffer'),
-  vectorOf(ustring),
-  vectorOf(primitive('long')),
-  vectorOf(vectorOf(vectorOf(int))),
-  mapOf(ustring, int),
-  mapOf(int, vectorOf(ustring)),
-  vectorOf(mapOf(primitive('boolean'), mapOf(primitive('double'), int))),
-  worker,
-  ...otherWorkers,
-  vectorOf(worker),
-  mapOf(int, worker),
-  mapOf(int, vectorOf(worker)),
+/** The same class name in several modules, and one that exists only in another module. */
+const DECLARED_RECORDS = [
+  ...[MODULE, 'bank', 'bank.payout', `${MODULE}.bank`].map((module) => recordNamed(module, 'Worker')),
+  recordNamed('bank', 'Account'),
 ];
+const RECORD_TYPES = DECLARED_RECORDS.map(typeOf);
+const worker = RECORD_TYPES[0] as Type;
+const int = primitive('int');
+
+const KEY_TYPES: readonly PrimitiveType[] = ['byte', 'boolean', 'int', 'long', 'float', 'double', 'ustring'];
+/** `long` is the most frequent, because its code depends on the field's name. */
+const LEAF_TYPES = [
+  ...[...KEY_TYPES, 'buffer', 'long', 'long'].map((name) => primitive(name as PrimitiveType)),
+  ...RECORD_TYPES,
+];
+
+/** Returns a valid type with `depth` levels of vectors and maps. */
+function randomType(random: SeededRandom, depth: number): Type {
+  if (depth === 0) return oneOf(random, LEAF_TYPES);
+  const element = randomType(random, depth - 1);
+  return random.integer(2) === 0 ? vectorOf(element) : mapOf(primitive(oneOf(random, KEY_TYPES)), element);
+}
+
 /** Types that are invalid for a field of class Payout. */
 const INVALID_TYPES: readonly Type[] = [
   mapOf(primitive('buffer'), int),
   mapOf(vectorOf(int), int),
   vectorOf(mapOf(mapOf(int, int), int)),
   mapOf(worker, int),
+  typeOf(recordNamed(MODULE, 'Account')),
+  mapOf(int, mapOf(primitive('buffer'), int)),
   typeOf(recordNamed(MODULE, 'Payout')),
   vectorOf(typeOf(recordNamed(MODULE, 'Payout'))),
   vectorOf(typeOf(recordNamed('payout', 'Worker'))),
 ];
-/** A long field's name determines its TypeScript type. */
-const NAMES = ['batch', 'zxid', 'ctime', 'sessionId', 'owner'];
-const REPLACEMENT_TOKENS = ['', ';', '}', '>', ',', 'int', 'Worker', 'batch'];
+/** These names determine the TypeScript type of a long. */
+const SPECIAL_NAMES = ['zxid', 'lastZxidSeen', 'ctime', 'ttl', 'sessionId', 'ephemeralOwner'];
+const NAMES = ['batch', 'owner', 'constructor', 'Worker', ...SPECIAL_NAMES];
+const REPLACEMENT_TOKENS = ['', ';', '}', '>', ',', 'int', 'Worker', 'batch', '"int"', '"vector"', '"}"', '";"'];
 
 /** Matches if a type starts with a record name instead of a keyword. */
-const TYPE_BY_NAME = /(?:^|[<,])\s*(?!(?:int|long|buffer|boolean|double|ustring|vector|map)\b)\w/;
+const TYPE_BY_NAME = /(?:^|[<,])\s*(?!(?:byte|int|long|float|buffer|boolean|double|ustring|vector|map)\b)\w/;
 
-const COMMENTS = ['none', 'above', 'behind', 'above and behind'] as const;
+const COMMENTS = ['none', 'above', 'after', 'above and after', 'inside'] as const;
 
 interface Step {
   readonly call: (typeof CALLS)[number];
@@ -66,6 +86,8 @@ interface Step {
   readonly name: string;
   /** Whether the last of several fields has the same name as the first. */
   readonly hasDuplicateName: boolean;
+  /** Whether records of the current module are written with their qualified names. */
+  readonly isQualified: boolean;
   /** Where each field has a comment. */
   readonly comments: (typeof COMMENTS)[number];
   /** The class name: either a new one or one that is already declared. */
@@ -73,9 +95,9 @@ interface Step {
   /** The token that follows the construct. */
   readonly next: string;
   /** The text that replaces one token, to cause a syntax error; null to leave the input intact. */
-  readonly slip: string | null;
+  readonly replacement: string | null;
   /** The index of the replaced token, modulo the number of tokens. */
-  readonly slipAt: number;
+  readonly replacedIndex: number;
 }
 
 interface Fixture {
@@ -87,18 +109,22 @@ export const COMPILER_COMPARISON: ComparisonSpec<CompilerModule, Fixture, Step> 
   setup: (module, attempt) => ({ module, attempt }),
   generate: (random) => {
     // Inject at most one mistake, because with two it is unspecified which is reported.
-    const mistake = oneOf(random, ['none', 'slip', 'type', 'name']);
-    const types = Array.from({ length: 1 + random.integer(3) }, () => oneOf(random, TYPES));
+    const mistake = oneOf(random, ['none', 'replacement', 'replacement', 'type', 'name']);
+    const call = oneOf(random, CALLS);
+    // The generator gets only types that the parser has accepted.
+    const hasInvalidType = mistake === 'type' && call !== 'writeField' && call !== 'readField';
+    const types = Array.from({ length: 1 + random.integer(3) }, () => randomType(random, random.integer(4)));
     return {
-      call: oneOf(random, CALLS),
-      types: mistake === 'type' ? [oneOf(random, INVALID_TYPES)] : types,
+      call,
+      types: hasInvalidType ? [oneOf(random, INVALID_TYPES)] : types,
       name: oneOf(random, NAMES),
       hasDuplicateName: mistake === 'name',
+      isQualified: random.integer(3) === 0,
       comments: oneOf(random, COMMENTS),
-      className: oneOf(random, ['Payout', 'Payout', 'Worker']),
+      className: oneOf(random, ['Payout', 'Payout', 'Account', 'Worker']),
       next: oneOf(random, ['end', '']),
-      slip: mistake === 'slip' ? oneOf(random, REPLACEMENT_TOKENS) : null,
-      slipAt: random.integer(100),
+      replacement: mistake === 'replacement' ? oneOf(random, REPLACEMENT_TOKENS) : null,
+      replacedIndex: random.integer(100),
     };
   },
   gapOf: (step) => (step.call === 'type' && TYPE_BY_NAME.test(textOf(step)) ? '05.2' : GAPS[step.call]),
@@ -107,16 +133,21 @@ export const COMPILER_COMPARISON: ComparisonSpec<CompilerModule, Fixture, Step> 
     if (call !== 'writeField' && call !== 'readField') return parse(module, attempt, step);
     const type = types[0] as Type;
     attempt.record(`${call} for the field: ${formatType(type)} ${name};`);
+    const [, ...nested] = flattenType(type);
+    if (nested.some(({ kind }) => kind === 'vector' || kind === 'map')) reach(SITUATIONS.nestedCollections);
+    if (SPECIAL_NAMES.includes(name) && nested.some((inner) => formatType(inner) === 'long'))
+      reach(SITUATIONS.brandedElement);
     return canonical(module[call]({ name, position: POSITION, type, comment: [] }));
   },
   simplify: (step) => [
     ...simplifyToward<Step>({
       types: [int],
       name: 'batch',
+      isQualified: false,
       comments: 'none',
       className: 'Payout',
       next: 'end',
-      slip: null,
+      replacement: null,
     })(step),
     ...(step.types.length > 1 ? step.types.map((type) => ({ ...step, types: [type] })) : []),
   ],
@@ -134,11 +165,29 @@ function parse({ RecordParser }: CompilerModule, attempt: Attempt, step: Step): 
   attempt.record(`${call}('${MODULE}') on the input: ${text}`);
   try {
     const result = resultOf(parser, call, symbols);
+    if (step.replacement === null) reachAccepted(step, text);
     return { ...result, 'the next token': tokens.peek().text };
   } catch (error) {
     if (!(error instanceof JuteError)) throw error;
+    reachRejected(step);
     return `a JuteError at line ${error.position.line}, column ${error.position.column}`;
   }
+}
+
+function reachAccepted({ call, types, name, comments, className }: Step, text: string): void {
+  if (text.includes(`${MODULE} . Worker`)) reach(SITUATIONS.ownModule);
+  if (call !== 'type' && comments === 'inside') reach(SITUATIONS.strayComment);
+  if (call !== 'record') return;
+  if (className === 'Account') reach(SITUATIONS.foreignClassName);
+  if (types.length > 1) reach(SITUATIONS.similarNames);
+  if (name in Object.prototype) reach(SITUATIONS.inheritedName);
+}
+
+function reachRejected({ call, types, hasDuplicateName, className, replacement }: Step): void {
+  if (call === 'record' && className === 'Worker') return;
+  if (replacement?.startsWith('"')) reach(SITUATIONS.quotedToken);
+  if (hasDuplicateName) reach(SITUATIONS.duplicateName);
+  if (types.some((type) => INVALID_TYPES.includes(type))) reach(SITUATIONS.invalidType);
 }
 
 function resultOf(parser: RecordParser, call: Step['call'], symbols: SymbolTable): Record<string, unknown> {
@@ -170,20 +219,26 @@ function describeType(type: Type, symbols: SymbolTable): string {
   return symbols.get(name) === type.record ? name : `a copy of ${name}`;
 }
 
-function textOf({ call, types, name, hasDuplicateName, comments, className, next, slip, slipAt }: Step): string {
+function textOf(step: Step): string {
+  const { call, types, name, hasDuplicateName, isQualified, comments, className, next, replacement, replacedIndex } =
+    step;
+  const names = [name, name.toUpperCase(), 'more'];
   const tokensOf = (text: string): string[] => text.match(/\w+|[^\w\s]/g) ?? [];
   const has = (where: string): boolean => call !== 'type' && comments.includes(where);
   const fields = types.map((type, index) => [
     ...(has('above') ? ['\n// above\n'] : []),
-    ...tokensOf(formatType(type)),
-    index === 0 || (hasDuplicateName && index === types.length - 1) ? name : `more${index}`,
+    ...tokensOf(formatType(type).replace(/(?<!\.)Worker/g, isQualified ? `${MODULE}.Worker` : 'Worker')),
+    ...(has('inside') ? ['// after the type\n// before the name\n'] : []),
+    hasDuplicateName && index === types.length - 1 ? name : (names[index] as string),
+    ...(has('inside') ? ['// after the name\n// before the semicolon\n'] : []),
     ';',
-    ...(has('behind') ? ['// behind\n'] : []),
+    ...(has('after') ? ['// after\n'] : []),
   ]);
   const classComment = has('above') ? ['// A class.\n'] : [];
   const parts =
     call === 'record' ? [...classComment, 'class', className, '{', ...fields.flat(), '}'] : (fields[0] ?? []);
   const tokenIndexes = parts.flatMap((part, index) => (part.includes('//') ? [] : [index]));
-  const text = slip === null ? parts : parts.with(tokenIndexes[slipAt % tokenIndexes.length] as number, slip);
+  const text =
+    replacement === null ? parts : parts.with(tokenIndexes[replacedIndex % tokenIndexes.length] as number, replacement);
   return [...text, next].filter((part) => part !== '').join(' ');
 }

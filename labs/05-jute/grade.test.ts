@@ -15,7 +15,7 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
-import { COMPILER_COMPARISON } from './grade-calls.js';
+import { COMPILER_COMPARISON, COMPILER_SITUATIONS } from './grade-calls.js';
 import { GeneratedClient, type Proto } from './grade-client.js';
 import { CHAPTER, compileSources, evaluateModules, firstDifference, sourcesIn } from './grade-compiled.js';
 import { formatType, MODULE, POSITION, primitive, recordNamed, typeOf } from './grade-types.js';
@@ -358,6 +358,7 @@ compared(
     name: 'random sources and field types match the reference implementation',
     invariant: MATCHES_CONTRACT,
     points: 2,
+    situations: COMPILER_SITUATIONS,
   },
   COMPILER_COMPARISON,
 );
