@@ -69,8 +69,8 @@ export class OutstandingRequests {
   }
 
   /**
-   * Sends queued requests in call order until none is left or the socket is congested. Requests that their callers have
-   * canceled are dropped.
+   * Sends as many queued requests as it can, in call order, without waiting for replies. It never passes one to a
+   * congested socket, and never sends a request that its caller has canceled.
    *
    * @lab 10.1
    */
@@ -82,7 +82,8 @@ export class OutstandingRequests {
   }
 
   /**
-   * Assigns the next `xid` to a request and sends it. From then on the request is in flight and awaits its reply.
+   * Sends one request under the xid that follows `this.xid` (see `nextXid`). From then on the request is in flight
+   * until it gets its reply or fails, even if its caller cancels it.
    *
    * If the socket throws, nothing was sent: the caller passed an argument that cannot be serialized, such as an invalid
    * number. That call fails with the thrown error, and other calls are unaffected.
@@ -103,12 +104,13 @@ export class OutstandingRequests {
   }
 
   /**
-   * Processes a reply: records its zxid in `lastZxidSeen` and settles its request through `deliveries`. The server
-   * replies in request order.
+   * Processes a reply, and gives the caller its result through `deliveries`. A correct server replies to every request,
+   * in request order. `lastZxidSeen` reflects every accepted reply that carries a zxid, whatever its result.
    * @param header a `zxid` of 0 or less means that the reply carries no zxid
    * @returns the request that the reply belongs to
-   * @throws {ProtocolError | ArchiveError} if this is not the reply expected next, or if it cannot be deserialized. The
-   * request then stays in flight, and no state changes.
+   * @throws {ProtocolError} if a correct server could not have sent this reply next
+   * @throws {ArchiveError} if the reply cannot be deserialized. After either error, no state has changed, and the
+   * client closes the connection.
    * @lab 10.2
    */
   receive(header: ReplyHeader, archive: BinaryInputArchive): Packet {
@@ -125,9 +127,8 @@ export class OutstandingRequests {
   }
 
   /**
-   * Handles the loss of the connection or the session, after which no more replies will arrive. Fails every call that
-   * has no reply yet, in call order, and leaves nothing queued for the next connection. A packet knows from its `xid`
-   * whether it was sent.
+   * Handles the loss of the connection or the session, after which no more replies will arrive. Every call that has no
+   * reply yet fails with `code`, in call order, and none of them is sent on a later connection.
    *
    * @lab 10.3
    */
@@ -154,20 +155,26 @@ export class OutstandingRequests {
   }
 
   /**
-   * Restores the watches on a new connection, before any queued request is sent. `setWatchesBatches` builds the
-   * requests; there are several if there are many watches. The server immediately fires the watches on nodes that
-   * changed after the zxid in the request.
+   * Restores the watches on a new connection. The requests from `setWatchesBatches` must all be sent before any queued
+   * request, even if they congest the socket. They are in flight like any others: they have xids, and their replies go
+   * through `receive`. The server handles each by setting its watches, and by firing those on nodes that changed after
+   * the zxid in the request.
    *
-   * That zxid must be one up to which every watch is current. Normally it is `lastZxidSeen` as of the end of the
-   * previous connection. But if that connection was lost before the last of its SetWatches requests was answered, it is
-   * still the zxid that those requests carried.
+   * No change may be missed, however often the connection is lost, and at whatever moment. A reply with zxid z shows
+   * that the client has received the events up to z, but only for the watches that the server had by then set on that
+   * connection.
+   *
+   * Nor may old changes fire watches needlessly. The zxid is never lower than `lastZxidSeen` was at the end of the last
+   * connection that had no SetWatches request left unanswered.
    *
    * @lab 10.4
    */
   restoreWatches(socket: RequestSocket): void {
+    // The replies to an interrupted restore advanced lastZxidSeen, but did not cover the watches in its later batches.
     const relativeZxid = this.restoreFromZxid ?? this.lastZxidSeen;
     const batches = [...setWatchesBatches(this.watches, relativeZxid)];
     this.restoreFromZxid = batches.length > 0 ? relativeZxid : null;
+    // Replies arrive in order, so the reply to the last batch confirms all of them.
     const onRestored = (): void => {
       this.restoreFromZxid = null;
     };

@@ -12,16 +12,22 @@ import type { OutstandingRequests, RequestSocket } from '#10-client-cnxn/outstan
 import { Packet } from '#10-client-cnxn/requests/client-request.js';
 import { ClientWatchRegistry } from '#10-client-cnxn/watches/client-watch-registry.js';
 import type { Attempt } from '../runner/checks/attempt.js';
+import { fingerprintOf } from '../runner/checks/search.js';
 
 export type RequestsModule = typeof import('#10-client-cnxn/outstanding-requests.js');
 
 const MAX_FRAME_BYTES = 1024 * 1024;
-/** With paths this long, each watch needs its own SetWatches request. */
-const LONG_PATH_BYTES = 70_000;
-/** The prefix of the name of a SetWatches request. */
-const SET_WATCHES_PREFIX = 'setWatches ';
-const UNSENT_REQUEST = { name: 'a request that was never sent', xid: 1 };
+/** 66 kB in UTF-8. With paths this long, each watch needs its own SetWatches request. */
+const PADDING = '…'.repeat(22_000);
+const UNSENT_REQUEST: SentRequest = { name: 'a request that was never sent', xid: 1, restores: null };
 const SILENT_LOG = { info: () => {}, warn: () => {}, error: () => {} };
+
+export interface SentRequest {
+  readonly name: string;
+  readonly xid: number;
+  /** The contents of a SetWatches request; null for any other request. */
+  readonly restores: { readonly paths: readonly string[]; readonly sinceZxid: number } | null;
+}
 
 export interface Reply {
   /** The zxid in the reply header. */
@@ -33,15 +39,17 @@ export interface Reply {
 
 export class PipelineHarness {
   readonly requests: OutstandingRequests;
+  /** The requests that the socket has accepted and that have no reply yet, oldest first. */
+  readonly unanswered: SentRequest[] = [];
+  readonly watchedPaths = new Set<string>();
   private readonly attempt: Attempt;
   private readonly watches = new ClientWatchRegistry(null);
   private readonly deliveries: DeliveryQueue;
-  private readonly packets = new Map<string, Packet>();
-  /** The requests that the server has received but not answered. */
-  private readonly unanswered: { readonly name: string; readonly xid: number }[] = [];
-  private atEndOfTurn: (() => void)[] = [];
-  private sent: string[] = [];
-  private delivered: string[] = [];
+  /** The calls that have no result yet, by name. */
+  private readonly pendingCalls = new Map<string, Packet>();
+  private readonly atEndOfTurn: (() => void)[] = [];
+  private readonly sent: SentRequest[] = [];
+  private readonly delivered: string[] = [];
 
   constructor(attempt: Attempt, { OutstandingRequests }: RequestsModule) {
     this.attempt = attempt;
@@ -73,16 +81,20 @@ export class PipelineHarness {
     });
   }
 
+  /** Does nothing if the call already has a result. */
   cancel(name: string): void {
+    const packet = this.pendingCalls.get(name);
+    if (!packet) return;
     this.attempt.record(`the application cancels ${name}`);
-    this.packets.get(name)?.cancel(new Error('canceled'));
+    packet.cancel(new Error('canceled'));
   }
 
   /** Registers watches as if the server had confirmed them. */
   watch(...paths: readonly string[]): void {
     for (const path of paths) {
       this.attempt.record(`the application watches ${path}`);
-      this.watches.register('data', path.padEnd(LONG_PATH_BYTES, '.'), () => {});
+      this.watchedPaths.add(path);
+      this.watches.register('data', padded(path), () => {});
     }
   }
 
@@ -90,15 +102,13 @@ export class PipelineHarness {
 
   /** @param capacity the number of requests that the socket accepts before it is congested */
   send(capacity = Number.POSITIVE_INFINITY): void {
-    this.attempt.record(
-      `send(a socket${capacity === Number.POSITIVE_INFINITY ? '' : ` that is congested after ${capacity}`})`,
-    );
+    this.attempt.record(`send(${describeSocket(capacity)})`);
     this.requests.send(this.socket(capacity));
   }
 
-  restoreWatches(): void {
-    this.attempt.record('restoreWatches(a socket)');
-    this.requests.restoreWatches(this.socket(Number.POSITIVE_INFINITY));
+  restoreWatches(capacity = Number.POSITIVE_INFINITY): void {
+    this.attempt.record(`restoreWatches(${describeSocket(capacity)})`);
+    this.requests.restoreWatches(this.socket(capacity));
   }
 
   /**
@@ -106,26 +116,21 @@ export class PipelineHarness {
    * @returns the name of the request that the learner's code matched the reply to
    */
   reply(reply: Reply = {}): string {
-    const { xid, name: requestName } = this.unanswered[0] ?? UNSENT_REQUEST;
-    const name = this.receive(
-      xid,
-      requestName,
-      requestName.startsWith(SET_WATCHES_PREFIX) ? { ...reply, err: ErrorCode.OK } : reply,
-    );
+    const { xid, name, restores } = this.unanswered[0] ?? UNSENT_REQUEST;
+    const matched = this.receive(xid, name, restores ? { ...reply, err: ErrorCode.OK } : reply);
     this.unanswered.shift();
-    return name;
+    return matched;
   }
 
-  /** Replies to the newest in-flight request, which is out of order if there are several. */
-  replyToLast(): string {
-    const { xid, name } = this.unanswered.at(-1) ?? UNSENT_REQUEST;
-    return this.receive(xid, name, {});
+  /** Replies to a request other than the oldest in-flight one, as only a faulty server does. */
+  replyOutOfOrder({ xid, name }: SentRequest = UNSENT_REQUEST, reply: Reply = {}): string {
+    return this.receive(xid, name, reply);
   }
 
-  fail(): void {
-    this.attempt.record('fail(ConnectionLoss)');
+  fail(code: ErrorCode = ErrorCode.ConnectionLoss): void {
+    this.attempt.record(`fail(${errorCodeName(code)})`);
     this.unanswered.length = 0;
-    this.requests.fail(ErrorCode.ConnectionLoss);
+    this.requests.fail(code);
   }
 
   failNext(): void {
@@ -134,11 +139,12 @@ export class PipelineHarness {
     this.requests.failNext(ErrorCode.ConnectionLoss, 'the reply is too large');
   }
 
-  /** Queues a watch event, which is delivered at the end of the turn. */
-  event(): void {
-    this.attempt.record('a watch event arrives');
-    const event = { type: 'NodeDataChanged', state: 'SyncConnected', path: '/' } as const;
-    this.deliveries.queueEvent(event, new Set([() => this.delivered.push('watch event')]));
+  /** Fires the watch on a path, if there is one. The event is delivered at the end of the turn. */
+  event(path: string): void {
+    this.attempt.record(`a watch event for ${path} arrives`);
+    if (this.watchedPaths.delete(path)) this.watches.materialize('NodeDataChanged', padded(path));
+    const event = { type: 'NodeDataChanged', state: 'SyncConnected', path } as const;
+    this.deliveries.queueEvent(event, new Set([() => this.delivered.push(`${path}: watch event`)]));
   }
 
   endTurn(): void {
@@ -148,7 +154,7 @@ export class PipelineHarness {
   // -------------------------------------------------------------------------------------------- observations
 
   /** Returns the requests sent since the previous call. */
-  drainSent(): string[] {
+  drainSent(): SentRequest[] {
     return this.sent.splice(0);
   }
 
@@ -158,28 +164,44 @@ export class PipelineHarness {
   }
 
   expectSent(...expected: readonly string[]): void {
-    this.attempt.equal(this.drainSent(), expected, 'the requests sent');
+    this.attempt.equal(
+      this.drainSent().map(({ name }) => name),
+      expected,
+      'the requests sent',
+    );
   }
 
   expectDelivered(...expected: readonly string[]): void {
     this.attempt.equal(this.drainDelivered(), expected, 'the results delivered');
   }
 
-  /** The xids of the in-flight requests. */
-  get inFlightXids(): number[] {
-    return this.unanswered.map(({ xid }) => xid);
+  get hasQueuedDeliveries(): boolean {
+    return this.atEndOfTurn.length > 0;
+  }
+
+  /** The client's state, for a search. */
+  get fingerprint(): string {
+    return fingerprintOf([this.requests, [...this.watchedPaths]], [this.watches]);
   }
 
   // ------------------------------------------------------------------------------------------------- helpers
 
   private add(name: string, writeBody: (archive: BinaryOutputArchive) => void): void {
     const request = { type: OpCode.getData, operation: name, writeBody, readReply: readInt };
-    const packet = new Packet<unknown>(
+    let hasCanceledResult = false;
+    const deliver = (result: string): void => {
+      // The caller's promise is already rejected, so settling a canceled call is harmless, and so is skipping it.
+      if (hasCanceledResult) return;
+      hasCanceledResult = packet.isCanceled;
+      this.pendingCalls.delete(name);
+      this.delivered.push(`${name}: ${result}`);
+    };
+    const packet: Packet = new Packet<unknown>(
       request,
-      () => this.delivered.push(`${name}: done`),
-      (error) => this.delivered.push(`${name}: ${formatError(error)}`),
+      () => deliver('done'),
+      (error) => deliver(formatError(error)),
     );
-    this.packets.set(name, packet);
+    this.pendingCalls.set(name, packet);
     this.requests.add(packet);
   }
 
@@ -190,12 +212,12 @@ export class PipelineHarness {
         return accepted >= capacity;
       },
       send: (packet) => {
-        const archive = new BinaryOutputArchive();
+        const archive = new UnpaddedArchive(128);
         packet.writeFrame(archive);
         accepted++;
-        const name = formatFrame(packet.request.operation, archive.bytes());
-        this.sent.push(name);
-        this.unanswered.push({ name, xid: packet.xid });
+        const request = parseFrame(packet.request.operation, archive.bytes());
+        this.sent.push(request);
+        this.unanswered.push(request);
       },
     };
   }
@@ -213,6 +235,24 @@ export class PipelineHarness {
   }
 }
 
+/** Omits the padding of paths, which would take most of a check's time to write. */
+class UnpaddedArchive extends BinaryOutputArchive {
+  override writeString(value: string | null): void {
+    super.writeString(value?.slice(0, -PADDING.length) ?? null);
+  }
+}
+
+const paddedPaths = new Map<string, string>();
+
+function padded(path: string): string {
+  const result = paddedPaths.get(path) ?? path + PADDING;
+  paddedPaths.set(path, result);
+  return result;
+}
+
+const describeSocket = (capacity: number): string =>
+  capacity === Number.POSITIVE_INFINITY ? 'a socket' : `a socket that is congested after ${capacity}`;
+
 const readInt = (archive: BinaryInputArchive): number => archive.readInt();
 
 function formatError(error: unknown): string {
@@ -221,10 +261,12 @@ function formatError(error: unknown): string {
 }
 
 /** Names a request by its operation or, for SetWatches, by its paths and relative zxid. */
-function formatFrame(operation: string, frame: Uint8Array): string {
-  const archive = new BinaryInputArchive(Buffer.from(frame), 0, frame.length, MAX_FRAME_BYTES);
-  if (RequestHeader.read(archive).type !== OpCode.setWatches) return operation;
+function parseFrame(operation: string, frame: Buffer): SentRequest {
+  const archive = new BinaryInputArchive(frame, 0, frame.length, MAX_FRAME_BYTES);
+  const { xid, type } = RequestHeader.read(archive);
+  if (type !== OpCode.setWatches) return { name: operation, xid, restores: null };
   const { relativeZxid, dataWatches } = SetWatches.read(archive);
-  const paths = (dataWatches ?? []).map((path) => path?.replace(/\.+$/, ''));
-  return `${SET_WATCHES_PREFIX}${paths.join(' ')} since zxid ${relativeZxid}`;
+  const paths = (dataWatches ?? []).map(String);
+  const name = `setWatches ${paths.join(' ')} since zxid ${relativeZxid}`;
+  return { name, xid, restores: { paths, sinceZxid: Number(relativeZxid) } };
 }

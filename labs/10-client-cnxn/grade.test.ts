@@ -1,12 +1,13 @@
 /** The checks of lab 10, in the order of the handout. Each unit check needs only the gaps up to its own. */
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { ProtocolError } from '#10-client-cnxn/client-errors.js';
-import * as learners from '#10-client-cnxn/outstanding-requests.js';
+import * as submission from '#10-client-cnxn/outstanding-requests.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { compared, simulated, unit } from '../runner/checks/checks.node.js';
-import { REQUESTS_COMPARISON } from './grade-calls.js';
+import { compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
+import { REQUESTS_COMPARISON, SITUATIONS } from './grade-calls.js';
 import { checkNoChangeIsMissed, checkOutcomesAreAccurate, checkRepliesMatchCalls } from './grade-clients.js';
 import { PipelineHarness } from './grade-requests.js';
+import { CALL_SITUATIONS, CALLS_SEARCH, WATCH_SITUATIONS, WATCHES_SEARCH } from './grade-search.js';
 
 const IN_ORDER = 'Requests are sent in call order, without waiting for earlier replies.';
 const REPLY_MATCHES_REQUEST = 'Each call receives the reply to its own request.';
@@ -15,7 +16,7 @@ const ACCURATE_OUTCOMES =
 const NO_CHANGE_LOST = 'A change made between two connections still fires its watch.';
 const MATCHES_CONTRACT = 'Each method behaves as its doc comment specifies.';
 
-const createHarness = (attempt: Attempt): PipelineHarness => new PipelineHarness(attempt, learners);
+const createHarness = (attempt: Attempt): PipelineHarness => new PipelineHarness(attempt, submission);
 
 // ------------------------------------------------------------------------------------- 10.1 sending requests
 
@@ -26,7 +27,11 @@ unit({ gap: '10.1', name: 'requests are sent in call order with increasing xids'
   harness.call('c');
   harness.send();
   harness.expectSent('a', 'b', 'c');
-  attempt.equal(harness.inFlightXids, [1, 2, 3], 'the xids');
+  attempt.equal(
+    harness.unanswered.map(({ xid }) => xid),
+    [1, 2, 3],
+    'the xids',
+  );
   attempt.equal(harness.requests.hasInFlight, true, 'hasInFlight');
 });
 
@@ -88,7 +93,7 @@ unit(
     attempt.throws(() => harness.reply(), ProtocolError);
     harness.call('a', 'b');
     harness.send();
-    attempt.throws(() => harness.replyToLast(), ProtocolError);
+    attempt.throws(() => harness.replyOutOfOrder(harness.unanswered[1]), ProtocolError);
     harness.expectDelivered();
   },
 );
@@ -128,6 +133,7 @@ unit({ gap: '10.4', name: 'watches are restored from the last zxid seen', invari
   harness.reply({ zxid: 5 });
   harness.watch('/payout');
   harness.drainSent();
+  harness.fail();
   harness.restoreWatches();
   harness.expectSent('setWatches /payout since zxid 5');
 });
@@ -168,6 +174,36 @@ simulated(
 );
 
 compared(
-  { gap: '10.4', name: 'random call sequences match the reference solution', invariant: MATCHES_CONTRACT, points: 3 },
+  {
+    gap: '10.4',
+    name: 'random call sequences match the reference solution',
+    invariant: MATCHES_CONTRACT,
+    points: 3,
+    situations: Object.values(SITUATIONS),
+  },
   REQUESTS_COMPARISON,
+);
+
+// ----------------------------------------------------------------------------------------- exhaustive search
+
+explored(
+  {
+    gap: '10.3',
+    name: 'in every schedule, each call gets one accurate result, in call order',
+    invariant: ACCURATE_OUTCOMES,
+    points: 2,
+    situations: Object.values(CALL_SITUATIONS),
+  },
+  CALLS_SEARCH,
+);
+
+explored(
+  {
+    gap: '10.4',
+    name: 'in every schedule, a change to a watched node fires its watch',
+    invariant: NO_CHANGE_LOST,
+    points: 2,
+    situations: Object.values(WATCH_SITUATIONS),
+  },
+  WATCHES_SEARCH,
 );

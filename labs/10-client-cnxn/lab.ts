@@ -6,7 +6,7 @@ export default defineLab({
   file: 'outstanding-requests.ts',
   effortMinutes: [45, 90],
   after: [],
-  points: 23,
+  points: 27,
   isClientSide: true,
   gaps: [
     {
@@ -42,7 +42,7 @@ export default defineLab({
       hints: [
         'The requests from `setWatchesBatches(this.watches, relativeZxid)` lack two fields: `operation` and `readReply`. Use `noop` for callbacks that you do not need.',
         'Each reply to one of these requests advances `lastZxidSeen`. If the connection is lost after the first of three replies, up to which zxid are the watches in the third request current?',
-        'Keep the zxid in a field until the server has replied to every batch. Replies arrive in order, so the last one covers them all. The second argument of `new Packet` is called when a request succeeds.',
+        'Keep the zxid in a field until the server has replied to every batch. Replies arrive in order, so the last one covers them all. The `resolve` callback of that packet is one place to clear the field. A connection with no watches to restore has nothing to wait for.',
       ],
     },
   ],
