@@ -72,8 +72,9 @@ export class Membership implements QuorumVerifier {
   // ------------------------------------------------------------------------------------- reconfiguration
 
   /**
-   * Whether these servers are a quorum of the committed configuration and, if one is proposed, also a quorum of the
-   * proposed one. Extra servers in one configuration do not make up for missing servers in the other.
+   * Whether these servers are enough to elect a leader or commit a transaction. While a configuration is proposed,
+   * each of the other servers may be using either one, and all of them must accept the set as a quorum. Nothing more
+   * is required. Every configuration has its own quorum rule, which need not be a majority.
    *
    * @lab 25.1
    */
@@ -82,26 +83,27 @@ export class Membership implements QuorumVerifier {
   }
 
   /**
-   * Records the leader's newest configuration, which this server is about to acknowledge. Other servers will rely on
-   * that acknowledgment, so the configuration is saved as proposed (`store`) before it takes effect here.
+   * Records the leader's newest configuration, which this server is about to acknowledge. Afterward, `proposed` is
+   * that configuration if its version is later than the committed one's, and null otherwise. An earlier proposal never
+   * survives, whatever its version: a quorum elected this leader without knowing it, so it was never committed.
    *
-   * It replaces any previously proposed configuration, even one with a later version: a quorum elected this leader
-   * without knowing that proposal, so it was never committed. If the leader's configuration is not newer than the
-   * committed one, it is still saved, but no proposal remains pending. A configuration with the same version as
-   * `latest` is already known and is not saved again.
+   * Other servers rely on the acknowledgment, so no change may take effect before it is durable: a `Membership` that is
+   * constructed from what `store` holds must have the same two configurations. A version identifies a configuration,
+   * and the leader repeats its newest one on every connection. Each save costs an fsync, so avoid needless ones.
    *
    * @lab 25.2
    */
   propose(configuration: QuorumVerifier): void {
     if (configuration.version === this.latest.version) return;
+    // Even a configuration that is not newer is saved, to overwrite the withdrawn proposal on disk.
     this.store.saveProposed(configuration);
     this.next = configuration.version > this.current.version ? configuration : null;
   }
 
   /**
-   * Commits a configuration. It is saved first, then takes effect, and then `onChange` is called with the previous one.
-   * A proposed configuration remains proposed only if its version is later than this one's. A configuration whose
-   * version is not later than the committed one's is stale and changes nothing.
+   * Makes a configuration the committed one, with the same durability as `propose`. This server may have missed its
+   * proposal, or may already know of a later one, which stays pending. `onChange` is called once, and must find the
+   * change complete. A configuration whose version is not later than the committed one's is stale and changes nothing.
    *
    * @lab 25.3
    */
@@ -142,19 +144,19 @@ export class Membership implements QuorumVerifier {
   /**
    * The server that leads once the proposed configuration is committed. If none is proposed, it is the current leader.
    *
-   * The current leader stays if it has nonzero weight in the new configuration and its quorum addresses are unchanged
-   * (`hasSameQuorumAddresses`). Otherwise a successor is designated, which avoids an election: among the other servers
-   * with nonzero weight in the new configuration, the one that has acknowledged the highest zxid. The highest ID breaks
-   * a tie. If there is no such server, the result is the current leader.
+   * A server can lead only if it has nonzero weight in the new configuration. The current leader stays if it can, unless
+   * its quorum addresses change (`hasSameQuorumAddresses`). Otherwise a successor avoids an election: of the followers
+   * in `acknowledged` that can lead, the most up-to-date one, with the highest ID breaking a tie. If there is none, the
+   * result is the current leader.
    * @param leader the current leader
-   * @param acknowledged the last zxid that each follower has on disk
+   * @param acknowledged the last zxid that each follower has on disk. It has no entry for the leader
    * @lab 25.5
    */
   designatedLeader(leader: ServerId, acknowledged: ReadonlyMap<ServerId, Zxid>): ServerId {
     const { next } = this;
     if (next === null || (next.weightOf(leader) > 0 && hasSameQuorumAddresses(leader, this.current, next)))
       return leader;
-    const candidates = [...acknowledged].filter(([id]) => id !== leader && next.weightOf(id) > 0);
+    const candidates = [...acknowledged].filter(([id]) => next.weightOf(id) > 0);
     const [best] = candidates.sort(([oneId, one], [otherId, other]) => {
       if (one !== other) return one > other ? -1 : 1;
       return oneId > otherId ? -1 : 1;
@@ -208,7 +210,7 @@ export class Membership implements QuorumVerifier {
 
 /**
  * Whether a server has the same quorum addresses (the `quorum` field of each of its addresses) in both configurations.
- * The order of the addresses does not matter.
+ * The order of the addresses does not matter. The server is a member of `after`; if it is new, the result is false.
  *
  * @lab 25.5
  */
@@ -224,9 +226,9 @@ const quorumAddressKey = (server: QuorumServer | undefined): string =>
     .join();
 
 /**
- * Returns the servers that remain after first removing `leaving` and then adding `joining`. Removing an unknown server
- * has no effect. A joining server replaces any server with the same ID, whether or not that ID is also leaving, which
- * is how a server's role or ports are changed.
+ * Returns the servers after a change, in any order: all of `joining`, and those of `servers` that are neither leaving
+ * nor replaced. A joining server replaces any server with the same ID, whether or not that ID is also leaving, which is
+ * how a server's role or ports are changed. Removing an unknown server has no effect.
  *
  * A joining server must not share an address (`addressesOf`) with any other server in the result.
  * @throws {KeeperException} BadArguments if it does

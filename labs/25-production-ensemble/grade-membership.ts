@@ -1,67 +1,63 @@
-/**
- * A test harness for `Membership`, with a store that can run out of space. Configurations have short names: `5:123` is
- * version 5 with servers 1, 2 and 3.
- */
+/** A test harness for `Membership`, with a store that can run out of space. */
 import { DiskError } from '#00-introduction/world.js';
 import { ErrorCode, errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
-import { QuorumHierarchical } from '#14-leader-election/quorum-hierarchical.js';
-import { QuorumMaj } from '#14-leader-election/quorum-maj.js';
-import type { QuorumServer } from '#14-leader-election/quorum-server.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
-import { type ServerId, serverId } from '#14-leader-election/server-id.js';
-import type { Membership } from '#25-production-ensemble/membership.js';
+import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ConfigurationStore, Membership } from '#25-production-ensemble/membership.js';
 import type { Attempt } from '../runner/checks/attempt.js';
+import { describe, formatZxid, ids, nameOf, sid } from './grade-configurations.js';
 
 export type MembershipModule = typeof import('#25-production-ensemble/membership.js');
 
-export const sid = (id: number): ServerId => serverId(BigInt(id));
-export const ids = (...numbers: readonly number[]): Set<ServerId> => new Set(numbers.map(sid));
+type Configurations = Pick<Membership, 'committed' | 'proposed'>;
 
-/** @param hostPort the `host` or `host:port` of the server. Default: its own host */
-export function server(id: number, hostPort = `zoo${id}`, role: QuorumServer['role'] = 'participant'): QuorumServer {
-  const [host = '', port = '2888'] = hostPort.split(':');
-  const address = { quorum: { host, port: Number(port) }, election: { host, port: Number(port) + 1000 } };
-  return { id: sid(id), addresses: [address], clientAddress: { host: '0.0.0.0', port: 2181 }, role };
+export const formatState = ({ committed, proposed }: Configurations): string =>
+  `committed ${nameOf(committed)}, proposed ${nameOf(proposed)}`;
+
+export class MemoryStore implements ConfigurationStore {
+  committed: QuorumVerifier;
+  proposed: QuorumVerifier | null;
+  isFull = false;
+  /** Includes the saves that failed. */
+  saves = 0;
+  /** Called when a save starts. */
+  onSave = (): void => {};
+
+  constructor(committed: QuorumVerifier, proposed: QuorumVerifier | null) {
+    this.committed = committed;
+    this.proposed = proposed;
+  }
+
+  saveProposed(configuration: QuorumVerifier): void {
+    this.beginSave();
+    this.proposed = configuration;
+  }
+
+  saveCommitted(configuration: QuorumVerifier): void {
+    this.beginSave();
+    this.committed = configuration;
+  }
+
+  /** The state that a restart would find. */
+  get state(): string {
+    const { committed, proposed } = this;
+    return formatState({ committed, proposed: proposed && proposed.version > committed.version ? proposed : null });
+  }
+
+  private beginSave(): void {
+    this.saves++;
+    this.onSave();
+    if (this.isFull) throw new DiskError('ENOSPC', '/conf/zoo.cfg');
+  }
 }
 
-/**
- * Each server is on two networks. The order of its addresses must not matter, so it alternates with the version.
- * @param moved the servers that use a different port
- */
-export function configuration(
-  version: number,
-  members: readonly number[],
-  moved: readonly number[] = [],
-): QuorumVerifier {
-  const servers = members.map((id) => {
-    const port = moved.includes(id) ? 2999 : 2888;
-    const [one, other] = [`zoo${id}`, `inner${id}`].map((host) => server(id, `${host}:${port}`));
-    const addresses = [...(one?.addresses ?? []), ...(other?.addresses ?? [])];
-    return { ...server(id), addresses: version % 2 === 0 ? addresses.reverse() : addresses };
-  });
-  return new QuorumMaj(servers, BigInt(version));
-}
-
-/** A configuration in which the last server has zero weight. */
-export function lastWithoutWeight(version: number, members: readonly number[]): QuorumVerifier {
-  const groups = new Map([[1n, members.map(sid)]]);
-  const weights = new Map([[sid(members.at(-1) ?? 0), 0]]);
-  return new QuorumHierarchical(
-    members.map((id) => server(id)),
-    { groups, weights },
-    BigInt(version),
-  );
-}
-
-export const nameOf = (verifier: QuorumVerifier | null): string =>
-  verifier === null ? 'none' : `${verifier.version}:${[...verifier.allMembers.keys()].sort().join('')}`;
-
+/** Checks durability on every change, without prescribing which saves achieve it. */
 export class MembershipUnderTest {
   readonly membership: Membership;
-  isDiskFull = false;
+  readonly store: MemoryStore;
   private readonly attempt: Attempt;
-  private effects: string[] = [];
+  private readonly notifications: string[] = [];
 
   constructor(
     attempt: Attempt,
@@ -70,38 +66,45 @@ export class MembershipUnderTest {
     proposed: QuorumVerifier | null,
   ) {
     this.attempt = attempt;
-    attempt.record(`committed ${nameOf(committed)}, proposed ${nameOf(proposed)}`);
-    const recordSave = (kind: string) => (saved: QuorumVerifier) => {
-      if (this.isDiskFull) throw new DiskError('ENOSPC', '/conf/zoo.cfg');
-      this.effects.push(`saves ${nameOf(saved)} as ${kind} (state: ${this.state})`);
-    };
-    const store = { saveProposed: recordSave('proposed'), saveCommitted: recordSave('committed') };
-    this.membership = new Membership(committed, proposed, store, (before) => {
-      this.effects.push(`calls onChange(${nameOf(before)}) (state: ${this.state})`);
+    attempt.record(`committed ${describe(committed)}, proposed ${describe(proposed)}`);
+    this.store = new MemoryStore(committed, proposed);
+    this.membership = new Membership(committed, proposed, this.store, (previous) => {
+      this.expectDurable();
+      this.notifications.push(`onChange(${nameOf(previous)}), with ${this.state}`);
     });
   }
 
-  /** Describes the committed and proposed configurations. */
   get state(): string {
-    const { committed, proposed } = this.membership;
-    return `committed ${nameOf(committed)}, proposed ${nameOf(proposed)}`;
+    return formatState(this.membership);
   }
 
-  /** Returns the side effects since the last call. */
-  takeEffects(): string[] {
-    const { effects } = this;
-    this.effects = [];
-    return effects;
+  /** Returns and clears the calls of `onChange`. */
+  drainNotifications(): string[] {
+    return this.notifications.splice(0);
   }
 
-  propose(next: QuorumVerifier): string {
-    this.attempt.record(`propose(${nameOf(next)})${this.isDiskFull ? ', the disk is full' : ''}`);
-    return outcomeOf(() => this.membership.propose(next));
+  propose(configuration: QuorumVerifier): void {
+    this.change('propose', configuration);
   }
 
-  activate(next: QuorumVerifier): string {
-    this.attempt.record(`activate(${nameOf(next)})${this.isDiskFull ? ', the disk is full' : ''}`);
-    return outcomeOf(() => this.membership.activate(next));
+  activate(configuration: QuorumVerifier): void {
+    this.change('activate', configuration);
+  }
+
+  private change(method: 'propose' | 'activate', configuration: QuorumVerifier): void {
+    const { attempt, store } = this;
+    attempt.record(`${method}(${describe(configuration)})${store.isFull ? ', the disk is full' : ''}`);
+    const [stateBefore, savesBefore] = [this.state, store.saves];
+    store.onSave = () => {
+      if (this.state !== stateBefore) attempt.equal(this.state, store.state, 'the state in effect when a save starts');
+    };
+    const outcome = outcomeOf(() => this.membership[method](configuration));
+    attempt.equal(outcome, store.isFull && store.saves > savesBefore ? 'DiskError' : 'done');
+    this.expectDurable();
+  }
+
+  private expectDurable(): void {
+    this.attempt.equal(this.store.state, this.state, 'the state that a restart would find');
   }
 
   containsQuorum(...members: number[]): boolean {
@@ -109,26 +112,24 @@ export class MembershipUnderTest {
     return this.membership.containsQuorum(ids(...members));
   }
 
-  /** @param next null if the client's request is invalid */
-  validateReconfig(from: number, synced: readonly number[], next: QuorumVerifier | null): string {
+  /** @param requested null if the client's request is invalid */
+  validateReconfig(expectedVersion: number, synced: readonly number[], requested: QuorumVerifier | null): string {
+    const request = requested === null ? 'an invalid request' : describe(requested);
     this.attempt.record(
-      `validateReconfig(version ${from}, synced ${synced.join(', ')}, ${next === null ? 'an invalid request' : nameOf(next)})`,
+      `validateReconfig(version ${formatZxid(expectedVersion)}, synced ${synced.join(', ')}, ${request})`,
     );
-    return outcomeOf(() =>
-      nameOf(
-        this.membership.validateReconfig(BigInt(from), ids(...synced), () => {
-          if (next === null) throw KeeperException.of(ErrorCode.BadArguments);
-          return next;
-        }),
-      ),
-    );
+    const build = (base: QuorumVerifier): QuorumVerifier => {
+      if (requested === null) throw KeeperException.of(ErrorCode.BadArguments);
+      this.attempt.equal(nameOf(base), nameOf(this.membership.committed), 'the argument of build');
+      return requested;
+    };
+    return outcomeOf(() => nameOf(this.membership.validateReconfig(BigInt(expectedVersion), ids(...synced), build)));
   }
 
-  /** @param acknowledged each server with its last zxid, in the order of their acknowledgments */
+  /** @param acknowledged each follower with its last zxid, in the order of their acknowledgments */
   designatedLeader(leader: number, acknowledged: readonly (readonly [id: number, last: number])[]): number {
-    this.attempt.record(
-      `designatedLeader(${leader}, {${acknowledged.map(([id, last]) => `${id}: ${last}`).join(', ')}})`,
-    );
+    const entries = acknowledged.map(([id, last]) => `${id}: ${formatZxid(last)}`);
+    this.attempt.record(`designatedLeader(${leader}, {${entries.join(', ')}})`);
     const zxids = acknowledged.map(([id, last]): [ServerId, Zxid] => [sid(id), zxid(BigInt(last))]);
     return Number(this.membership.designatedLeader(sid(leader), new Map(zxids)));
   }
@@ -144,10 +145,3 @@ export function outcomeOf(run: () => unknown): string {
     throw error;
   }
 }
-
-/** Describes each server's address and role, sorted by ID. */
-export const formatServers = (servers: readonly QuorumServer[]): string =>
-  servers
-    .map(({ id, addresses, role }) => `${id} at ${addresses[0]?.quorum.host}:${addresses[0]?.quorum.port} (${role})`)
-    .sort()
-    .join(', ');

@@ -1,10 +1,12 @@
 /** The checks of lab 25, in the order of the chapter. Each unit check depends only on its own gap and earlier ones. */
 import * as learners from '#25-production-ensemble/membership.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
 import { expectGuaranteesHoldInShortRun } from '../runner/checks/ensemble-checks.js';
-import { MEMBERSHIP_COMPARISON } from './grade-calls.js';
-import { configuration, formatServers, MembershipUnderTest, outcomeOf, server, sid } from './grade-membership.js';
+import { COMPARISON_SITUATIONS, MEMBERSHIP_COMPARISON } from './grade-calls.js';
+import { configuration, formatServers, server, sid } from './grade-configurations.js';
+import { MembershipUnderTest, outcomeOf } from './grade-membership.js';
+import { RECONFIGURATION_SEARCH, SEARCH_SITUATIONS } from './grade-search.js';
 
 const MATCHES_CONTRACT = 'Each method behaves as its doc comment specifies.';
 const QUORUM_INTERSECTION = 'Any two quorums intersect, whichever configurations their servers use.';
@@ -44,19 +46,15 @@ unit(
   (attempt) => {
     const server = createMembership(attempt);
     server.propose(OTHERS);
-    attempt.equal(
-      server.takeEffects(),
-      ['saves 2:345 as proposed (state: committed 1:123, proposed none)'],
-      'the side effects',
-    );
-    attempt.equal(server.state, 'committed 1:123, proposed 2:345', 'the configurations');
+    attempt.equal(server.state, 'committed v1 {1 2 3}, proposed v2 {3 4 5}', 'the configurations');
   },
 );
 
-unit({ gap: '25.2', name: 'a known configuration is not saved again', invariant: DURABILITY }, (attempt) => {
-  const server = createMembership(attempt, OTHERS);
-  server.propose(configuration(2, [3, 4, 5]));
-  attempt.equal(server.takeEffects(), [], 'the side effects');
+unit({ gap: '25.2', name: 'a proposal that cannot be saved has no effect', invariant: DURABILITY }, (attempt) => {
+  const server = createMembership(attempt);
+  server.store.isFull = true;
+  server.propose(OTHERS);
+  attempt.equal(server.state, 'committed v1 {1 2 3}, proposed none', 'the configurations');
 });
 
 // --------------------------------------------------------------------------------------------- 25.3 activate
@@ -65,20 +63,17 @@ unit({ gap: '25.3', name: 'activate saves, switches and then calls onChange', in
   const server = createMembership(attempt, OTHERS);
   server.activate(OTHERS);
   attempt.equal(
-    server.takeEffects(),
-    [
-      'saves 2:345 as committed (state: committed 1:123, proposed 2:345)',
-      'calls onChange(1:123) (state: committed 2:345, proposed none)',
-    ],
-    'the side effects',
+    server.drainNotifications(),
+    ['onChange(v1 {1 2 3}), with committed v2 {3 4 5}, proposed none'],
+    'the calls of onChange',
   );
 });
 
 unit({ gap: '25.3', name: 'an older configuration is ignored', invariant: QUORUM_INTERSECTION }, (attempt) => {
   const server = createMembership(attempt, null, configuration(3, [1, 2, 3]));
   server.activate(OTHERS);
-  attempt.equal(server.takeEffects(), [], 'the side effects');
-  attempt.equal(server.state, 'committed 3:123, proposed none', 'the configurations');
+  attempt.equal(server.drainNotifications(), [], 'the calls of onChange');
+  attempt.equal(server.state, 'committed v3 {1 2 3}, proposed none', 'the configurations');
 });
 
 // ------------------------------------------------------------------------------------- 25.4 validateReconfig
@@ -86,7 +81,7 @@ unit({ gap: '25.3', name: 'an older configuration is ignored', invariant: QUORUM
 unit(
   { gap: '25.4', name: 'a concurrent change or a version mismatch is rejected', invariant: ONE_AT_A_TIME },
   (attempt) => {
-    attempt.equal(createMembership(attempt).validateReconfig(-1, [1, 2, 3], configuration(2, [1, 2])), '2:12');
+    attempt.equal(createMembership(attempt).validateReconfig(-1, [1, 2, 3], configuration(2, [1, 2])), 'v2 {1 2}');
     attempt.equal(createMembership(attempt).validateReconfig(7, [1, 2, 3], configuration(2, [1, 2])), 'BadVersion');
     attempt.equal(
       createMembership(attempt, OTHERS).validateReconfig(1, [1, 2, 3], configuration(3, [1, 2])),
@@ -97,7 +92,7 @@ unit(
 
 unit({ gap: '25.4', name: 'the new configuration needs a synced quorum', invariant: ONE_AT_A_TIME }, (attempt) => {
   attempt.equal(createMembership(attempt).validateReconfig(1, [1, 2, 3], OTHERS), 'NewConfigNoQuorum');
-  attempt.equal(createMembership(attempt).validateReconfig(1, [1, 2, 3, 4], OTHERS), '2:345');
+  attempt.equal(createMembership(attempt).validateReconfig(1, [1, 2, 3, 4], OTHERS), 'v2 {3 4 5}');
 });
 
 // ------------------------------------------------------------------------------------- 25.5 designatedLeader
@@ -131,15 +126,15 @@ unit(
 // -------------------------------------------------------------------------------- 25.6 applyMembershipChange
 
 unit({ gap: '25.6', name: 'servers are removed, added and replaced', invariant: UNIQUE_ADDRESSES }, (attempt) => {
-  const serversAfter = attempt.function('applyMembershipChange', learners.applyMembershipChange);
-  const after = serversAfter(
+  const applyChange = attempt.function('applyMembershipChange', learners.applyMembershipChange);
+  const after = applyChange(
     [1, 2, 3].map((id) => server(id)),
     [sid(1)],
     [server(4), server(3, 'zoo3:2999')],
   );
   attempt.equal(
     formatServers(after),
-    '2 at zoo2:2888 (participant), 3 at zoo3:2999 (participant), 4 at zoo4:2888 (participant)',
+    '2 at zoo2:2888:3888, 3 at zoo3:2999:3999, 4 at zoo4:2888:3888',
     'the resulting servers',
   );
 });
@@ -187,6 +182,49 @@ simulated(
 );
 
 compared(
-  { gap: '25.6', name: 'random sequences of calls match the reference', invariant: MATCHES_CONTRACT, points: 8 },
+  {
+    gap: '25.6',
+    name: 'random sequences of calls match the reference',
+    invariant: MATCHES_CONTRACT,
+    points: 8,
+    situations: COMPARISON_SITUATIONS,
+  },
   MEMBERSHIP_COMPARISON,
+);
+
+explored(
+  {
+    gap: '25.1',
+    name: 'no schedule of a reconfiguration elects two leaders or loses a change',
+    invariant: `${QUORUM_INTERSECTION} ${LEADER_COMPLETENESS} ${DURABILITY}`,
+    points: 3,
+    situations: Object.values(SEARCH_SITUATIONS),
+  },
+  RECONFIGURATION_SEARCH,
+);
+
+budget(
+  {
+    gap: '25.2',
+    name: 'a follower that keeps reconnecting saves only what has changed',
+    invariant: 'A configuration that is already durable is not saved again.',
+    unit: 'saves per reconfiguration',
+    reference: 2,
+    limit: 3,
+  },
+  (attempt) => {
+    const reconfigurations = 10;
+    const follower = createMembership(attempt);
+    for (let version = 2; version < 2 + reconfigurations; version++) {
+      const received = (): typeof THREE => configuration(version, [1, 2, 2 + version]);
+      // After each reconnection, the leader sends its newest configuration again.
+      for (let connection = 0; connection < 3; connection++) follower.propose(received());
+      for (let connection = 0; connection < 3; connection++) {
+        follower.activate(received());
+        follower.propose(received());
+      }
+      attempt.equal(follower.state, `committed v${version} {1 2 ${2 + version}}, proposed none`, 'the configurations');
+    }
+    return follower.store.saves / reconfigurations;
+  },
 );

@@ -6,7 +6,7 @@ export default defineLab({
   file: 'membership.ts',
   effortMinutes: [60, 120],
   after: ['14', '17'],
-  points: 31,
+  points: 35,
   gaps: [
     {
       id: '25.1',
@@ -23,6 +23,7 @@ export default defineLab({
         'The power can fail between any two lines. What has this server acknowledged by then, and what will it know after a restart?',
         'The leader was elected by a quorum. Could it have missed a committed configuration?',
         "`next` must always be newer than `current`. What if the leader's configuration is no newer than `current`?",
+        'Return early if the version is that of `latest`. Otherwise call `saveProposed` first, even for an old configuration, because that overwrites a withdrawn proposal on disk.',
       ],
     },
     {
@@ -32,6 +33,7 @@ export default defineLab({
         'Three things must happen, and one of them can fail. Which one comes first?',
         '`next` may be the configuration that you are committing, an older one or a newer one. In which case is it still pending?',
         'Compare only versions. A configuration that was parsed from a message is a different object.',
+        'Ignore a stale version. Otherwise call `saveCommitted`, update `current` and `next`, and call `onChange` last, with the previous configuration.',
       ],
     },
     {
@@ -48,7 +50,7 @@ export default defineLab({
       hints: [
         'Start with the cases in which the leader stays. A server with zero weight cannot lead (chapter 14).',
         'Which of the other servers is the most up to date? `acknowledged` maps servers to zxids, and may include servers that have no vote in the new configuration.',
-        'The current leader may be in the map too, and must not be chosen as its own successor.',
+        'Filter `acknowledged` by `weightOf`, then compare zxids and IDs as bigints. To compare two lists of addresses, format and sort them.',
       ],
     },
     {
