@@ -47,6 +47,8 @@ const COMPOSITION_ROOTS = [
   '^chapters/(index|zoowalk)\\.node\\.ts$',
   // The book's first program uses the client, as a reader's program would.
   '^chapters/00-[^/]+/payout-worker\\.ts$',
+  // The capstone lab assembles a server around the student's Zab.
+  '^chapters/33-[^/]+/(capstone/|zab\\.ts$)',
   ...TESTS,
 ];
 

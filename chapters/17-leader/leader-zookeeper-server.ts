@@ -23,7 +23,7 @@ import type { Request } from '#12-request-processors/request.js';
 import type { ChainOwner, LearnerStats, RoleReport } from '#12-request-processors/request-chain.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { AckLatencyTracker } from '#17-leader/health/ack-latency-tracker.js';
-import { Proposals } from '#17-leader/proposals.js';
+import { type ProposalSink, Proposals } from '#17-leader/proposals.js';
 import { ReconfigCoordinator } from '#17-leader/reconfig/reconfig-coordinator.js';
 import { ReconfigGate } from '#17-leader/reconfig/reconfig-gate.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
@@ -68,6 +68,8 @@ export interface LeaderZooKeeperServerDependencies {
   readonly stepDown: (reason: string) => void;
   /** Called when the server can no longer acknowledge writes. */
   readonly onFailure: (error: unknown) => void;
+  /** Lets the capstone lab substitute its own broadcast. */
+  readonly createProposals?: (sink: ProposalSink<Proposal>) => Proposals<Proposal>;
 }
 
 export class LeaderZooKeeperServer {
@@ -99,7 +101,8 @@ export class LeaderZooKeeperServer {
     this.reconfig = member.quorumConfig.reconfigEnabled
       ? new ReconfigCoordinator(member, () => learners.syncedFollowerIds)
       : null;
-    this.proposals = new Proposals(member, epoch, {
+    const { createProposals = (sink) => new Proposals(member, epoch, sink) } = dependencies;
+    this.proposals = createProposals({
       sendToFollowers: (packet) => learners.sendToFollowers(this.reconfig?.withActivation(packet) ?? packet),
       sendToObservers: (packet) => learners.sendToObservers(this.reconfig?.withActivation(packet) ?? packet),
       // Without the request, which a slow disk would keep in memory long after its commit.

@@ -17,6 +17,10 @@ export interface LabManifest {
   readonly points: number;
   /** Whether the file belongs to the client, so that no server runs it. */
   readonly isClientSide?: boolean;
+  /** Whether the starter is a blank page. Its gaps are then stages of one program, which are graded one after another. */
+  readonly isCapstone?: boolean;
+  /** Other modules that are replaced while the learner's file runs: a specifier, and a path below chapters/. */
+  readonly substitutes?: Readonly<Record<string, string>>;
 }
 
 export interface GapInfo {

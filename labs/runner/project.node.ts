@@ -85,11 +85,18 @@ export async function loadLabs(root = projectRoot): Promise<Lab[]> {
  */
 export function findLab(labs: readonly Lab[], name: string): Lab {
   const number = /^\d+$/.test(name) ? name.padStart(2, '0') : name;
-  const lab = labs.find(({ folder }) => folder === name || folder.startsWith(`${number}-`) || folder.slice(3) === name);
+  const lab = labs.find((each) => each.number === number || namesOf(each).includes(name));
   if (lab) return lab;
   const available = labs.map((each) => `${each.number} (${each.manifest.title})`).join(', ');
   throw new LabError(`There is no lab "${name}". Available labs: ${available}.`);
 }
+
+/** The names that select a lab, besides its number. */
+export const namesOf = ({ folder, manifest }: Lab): string[] => [
+  folder,
+  folder.slice(3),
+  ...(manifest.isCapstone ? ['capstone'] : []),
+];
 
 async function loadLab(root: string, folder: string): Promise<Lab> {
   const module = (await import(pathToFileURL(join(root, 'labs', folder, 'lab.ts')).href)) as { default: LabManifest };

@@ -3,6 +3,7 @@
  *
  * @apache server.ZooKeeperServerMain
  */
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
@@ -27,6 +28,7 @@ import { processView } from '#26-monitoring/process-view.node.js';
 import { startMetricsServer } from '#26-monitoring/prometheus/metrics-server.node.js';
 import { ExitCode } from '#commands/exit-code.js';
 import { startWithDataDirLock } from '#commands/server/data-dir-lock.node.js';
+import { createMemberRoles } from '#commands/server/ensemble/member-roles.js';
 import { waitForNpmExit } from '#commands/server/npm-parent.node.js';
 import { waitForShutdownSignal } from '#commands/server/shutdown-signal.node.js';
 import { formatAddress, isWildcard } from '#runtime/network-error.js';
@@ -110,7 +112,7 @@ async function runServer(
     server =
       configuration.kind === 'standalone'
         ? new StandaloneServer(world, configuration.server, options)
-        : createSecuredPeer(world, configuration, options);
+        : createSecuredPeer(world, configuration, { ...options, roles: createMemberRoles });
     monitorMemory(world, {
       isEnsembleMember: configuration.kind === 'peer',
       isServing: () => server.server !== null,

@@ -33,15 +33,12 @@ export class Attempt {
   private depth = 0;
   private isRecordingPaused = false;
   private readonly onCall: (call: string) => void;
-  private readonly keepsAllCalls: boolean;
+  /** Whether the trace shows every call, however many there are. */
+  keepsAllCalls = false;
 
-  /**
-   * @param onCall receives each call as soon as it is recorded
-   * @param keepsAllCalls whether the trace is complete, however long it is
-   */
-  constructor(onCall: (call: string) => void = () => {}, { keepsAllCalls } = { keepsAllCalls: false }) {
+  /** @param onCall receives each call as soon as it is recorded */
+  constructor(onCall: (call: string) => void = () => {}) {
     this.onCall = onCall;
-    this.keepsAllCalls = keepsAllCalls;
   }
 
   // ------------------------------------------------------------------------------------- recording

@@ -101,7 +101,8 @@ export function explored<System, Step, Config = undefined>(
   spec: SearchSpec<System, Step, Config>,
 ): void {
   register('search', options, async () => {
-    const attempt = startAttempt({ keepsAllCalls: true });
+    const attempt = startAttempt();
+    attempt.keepsAllCalls = true;
     let details: CheckOutcome['details'] = {};
     const error = await captureError(async () => {
       const { states, steps, isComplete } = await new Search(spec, sendHeartbeat).run(attempt);
@@ -142,9 +143,9 @@ export interface CheckOutcome {
   readonly details?: Partial<CheckResult>;
 }
 
-function startAttempt(options?: { readonly keepsAllCalls: boolean }): Attempt {
+function startAttempt(): Attempt {
   setDiagramSource(() => []);
-  return new Attempt((call) => emitEvent({ event: 'sent', call }), options);
+  return new Attempt((call) => emitEvent({ event: 'sent', call }));
 }
 
 async function runSimulation(seed: number, run: (attempt: SimulatedAttempt) => Promise<void>): Promise<CheckOutcome> {

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
 import { migrateLearnerFile } from '../migration/learner-files.node.js';
-import { findLab, type Lab, LabError, projectRoot, projectWorkspace } from '../project.node.js';
+import { findLab, type Lab, LabError, namesOf, projectRoot, projectWorkspace } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import { requirePackages } from '../workspace/packages.node.js';
 import { autograder } from './autograder.node.js';
@@ -202,7 +202,7 @@ export function normalizeArgs(args: readonly string[], labs: readonly Lab[], cwd
 
 /** Whether an argument looks like a lab name. The lab may not exist. */
 export const isLabName = (labs: readonly Lab[], arg: string): boolean =>
-  /^\d+$/.test(arg) || labs.some(({ folder }) => folder === arg || folder.slice(3) === arg);
+  /^\d+$/.test(arg) || labs.some((lab) => namesOf(lab).includes(arg));
 
 /** The lab in whose directory npm was run. */
 export function initialCwdLab(labs: readonly Lab[]): Lab | null {

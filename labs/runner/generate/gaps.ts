@@ -59,13 +59,17 @@ export function findGaps(path: string, text: string): Gap[] {
  */
 export function createStarter(path: string, text: string, isOpen: (id: string) => boolean = () => true): string {
   let result = text;
-  const gaps = findGaps(path, text).filter(({ id }) => isOpen(id));
+  const gaps = outermostGaps(findGaps(path, text).filter(({ id }) => isOpen(id)));
   for (const gap of gaps.sort((a, b) => b.start - a.start)) {
     const body = `{\n${gap.indent}  throw new Error('${unwrittenMessage(gap)}');\n${gap.indent}}`;
     result = result.slice(0, gap.start) + (gap.role === 'helper' ? '' : body) + result.slice(gap.end);
   }
   return result;
 }
+
+/** Leaves out the gaps inside a helper, which mark the later stages of a capstone. */
+export const outermostGaps = (gaps: readonly Gap[]): Gap[] =>
+  gaps.filter((gap) => !gaps.some((other) => other.start < gap.start && gap.end <= other.end));
 
 type TaggedFunction = ts.FunctionDeclaration | ts.MethodDeclaration | ts.GetAccessorDeclaration | ts.ArrowFunction;
 

@@ -1,7 +1,7 @@
 /** Renders the table of labs in `site/for-teachers.md`, which `npm run labs:generate` keeps up to date. */
 
 import type { LabManifest } from '../manifest.js';
-import { findGaps } from './gaps.js';
+import { findGaps, outermostGaps } from './gaps.js';
 
 export interface LabTableEntry {
   readonly number: string;
@@ -41,7 +41,7 @@ function formatRow({ number, folder, manifest, reference }: LabTableEntry): stri
 /** Counts the reference's lines in the gaps, excluding comments and blank lines. */
 export function linesToWrite(path: string, text: string): number {
   const lines = text.split('\n');
-  return findGaps(path, text)
+  return outermostGaps(findGaps(path, text))
     .flatMap(({ role, firstLine, lastLine }) =>
       // The first and last lines of a body hold its braces, which the starter already has.
       role === 'helper' ? lines.slice(firstLine - 1, lastLine) : lines.slice(firstLine, lastLine - 1),

@@ -101,9 +101,12 @@ function checkNoOtherTags(labs: readonly Lab[], workspace: Workspace): void {
 function renderPackageJson(labs: readonly Lab[], workspace: Workspace): string {
   const json = JSON.parse(readText(workspace.path('package.json'))) as { imports: Record<string, unknown> };
   const others = Object.entries(json.imports).filter(([name]) => name.includes('*'));
-  const exact = labs.map(({ specifier, condition, folder, manifest }): [string, unknown] => [
-    specifier,
-    { [condition]: `./labs/${folder}/${manifest.file}`, default: `./chapters/${folder}/${manifest.file}` },
+  const exact = labs.flatMap(({ specifier, condition, folder, manifest }): [string, unknown][] => [
+    [specifier, { [condition]: `./labs/${folder}/${manifest.file}`, default: `./chapters/${folder}/${manifest.file}` }],
+    ...Object.entries(manifest.substitutes ?? {}).map(([name, path]): [string, unknown] => [
+      name,
+      { [condition]: `./chapters/${path}`, default: `./chapters/${name.slice(1).replace(/\.js$/, '.ts')}` },
+    ]),
   ]);
   json.imports = Object.fromEntries([...exact, ...others]);
   return `${JSON.stringify(json, null, 2)}\n`;

@@ -105,7 +105,8 @@ export class CheckRunner {
   async run(options: RunOptions): Promise<CheckRun> {
     const collector = new RunCollector();
     const reason = await this.runProcess(options, (event) => {
-      if (event.event === 'start' && event.id === 's1') options.onSimulation?.([...collector.checks.values()]);
+      if (event.event === 'start' && event.id === 's1' && collector.hasRunUnitChecks)
+        options.onSimulation?.([...collector.checks.values()]);
       collector.add(event);
       if (event.event === 'end') options.onCheck?.(event.check);
     });
@@ -235,6 +236,11 @@ class RunCollector {
   private loadError: CheckRun['loadFailure'] = null;
   private modules: readonly string[] = [];
   private readonly strayErrors: string[] = [];
+
+  /** False at the first simulated check of a capstone, whose later stages have unit checks too. */
+  get hasRunUnitChecks(): boolean {
+    return [...this.checks.values()].every(({ layer, state }) => layer !== 'unit' || state !== 'not run');
+  }
 
   add(event: RunEvent): void {
     switch (event.event) {

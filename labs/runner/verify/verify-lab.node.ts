@@ -149,7 +149,7 @@ function staticChecks(lab: Lab): { name: string; problem: string | null }[] {
   const linesToWrite = readText(`${projectWorkspace.solutionDir(lab)}/answer.patch`)
     .split('\n')
     .filter((line) => /^\+(?!\+\+)/.test(line)).length;
-  const [minLines, maxLines] = lab.number === FIRST_LAB ? FIRST_LAB_LINE_RANGE : LINE_RANGE;
+  const [minLines, maxLines] = lineRangeOf(lab);
   const underHinted = lab.manifest.gaps.filter(({ hints }) => hints.length < MIN_HINTS).map(({ id }) => id);
   return [
     {
@@ -180,7 +180,9 @@ function staticChecks(lab: Lab): { name: string; problem: string | null }[] {
 }
 
 const MIN_HINTS = 2;
-const LINE_RANGE = [40, 200] as const;
-/** Lab 0 is a ten-minute introduction to the workflow. */
-const FIRST_LAB = '00';
-const FIRST_LAB_LINE_RANGE = [5, 15] as const;
+
+function lineRangeOf({ number, manifest }: Lab): [min: number, max: number] {
+  // Lab 0 is a ten-minute introduction to the workflow.
+  if (number === '00') return [5, 15];
+  return manifest.isCapstone ? [200, 400] : [40, 200];
+}

@@ -2,6 +2,7 @@
  * `zoowalk member <zoo.cfg>`: the hidden command that runs one member of a local ensemble (see local-member.node.ts).
  * It reports its status to the parent process, can be partitioned on request, and exits when the parent does.
  */
+
 import { Command } from 'commander';
 import { DiskError, NetworkError } from '#00-introduction/world.js';
 import { loadAuthSchemes } from '#07-standalone-startup/config/auth-scheme-loader.node.js';
@@ -19,6 +20,7 @@ import { monitorMemory } from '#26-monitoring/memory/memory-monitor.node.js';
 import { processView } from '#26-monitoring/process-view.node.js';
 import { startMetricsServer } from '#26-monitoring/prometheus/metrics-server.node.js';
 import { startWithDataDirLock } from '#commands/server/data-dir-lock.node.js';
+import { createMemberRoles } from '#commands/server/ensemble/member-roles.js';
 import { absolutePath } from '#runtime/node/real-disk.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
 import { PartitionableNetwork } from '#runtime/partitionable-network.js';
@@ -61,6 +63,7 @@ async function runMember(path: string): Promise<void> {
   const peer: QuorumPeer = new QuorumPeer({ ...world, network }, configuration, {
     words: createFourLetterWords(processView),
     clientNetworks: createClientNetworks(world, configuration),
+    roles: createMemberRoles,
   });
   monitorMemory(world, { isEnsembleMember: true, isServing: () => peer.server !== null, exit: () => process.exit(1) });
   const { unlock } = await startWithDataDirLock(peer, world, configuration.server);

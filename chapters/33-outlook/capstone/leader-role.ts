@@ -1,0 +1,269 @@
+/**
+ * Hosts the capstone's leader in a real server. It accepts followers, detects failures and processes client requests, and
+ * leaves every decision of the protocol to the state machine. It supports neither observers nor reconfiguration.
+ */
+import type { Connection, Timer } from '#00-introduction/world.js';
+import { hex } from '#06-network-protocol/ids.js';
+import { OpCode } from '#06-network-protocol/opcodes.js';
+import { acceptClaim } from '#15-fast-leader-election/connections/peer-identity.js';
+import { LeaderZooKeeperServer, type LearnerSet } from '#17-leader/leader-zookeeper-server.js';
+import { listenForLearners } from '#17-leader/learner-cnx-acceptor.js';
+import { PING_ROUNDS_PER_TICK } from '#17-leader/ping-rounds.js';
+import type { EnsembleMember, Role } from '#29-zab/member/ensemble-member.js';
+import { decodePacket, decodeSessions, encodeRevalidateResult, unexpectedPacket } from '#29-zab/packet-codec.js';
+import { ChannelError, QuorumChannel } from '#29-zab/quorum-channel.js';
+import { type LearnerPacket, PacketType } from '#29-zab/quorum-packets.js';
+import { EventQueue } from '#33-outlook/capstone/event-queue.js';
+import { FollowerConnection } from '#33-outlook/capstone/follower-connection.js';
+import { HostedProposals } from '#33-outlook/capstone/hosted-proposals.js';
+import type { LeaderHost, LeaderStorage, ServerId, Zab, ZabLeader, Zxid } from '#33-outlook/capstone/zab-api.js';
+
+/** Enough for a forwarded request, or a PING reply with a million sessions. */
+const MAX_PACKET_BYTES = 0x100_0000;
+
+export class LeaderRole implements Role {
+  private readonly member: EnsembleMember;
+  private readonly zab: Zab;
+  private readonly events = new EventQueue((error) => this.fail(error));
+  private readonly channels = new Set<QuorumChannel>();
+  private readonly followers = new Map<ServerId, FollowerConnection>();
+  private readonly ended: Promise<void>;
+  private leader!: ZabLeader;
+  /** Null until the state machine calls `serve`. */
+  private server: LeaderZooKeeperServer | null = null;
+  private proposals: HostedProposals | null = null;
+  /** The zxid of the next `deliver`. */
+  private nextZxid = 0n;
+  private timer: Timer | null = null;
+  private hasEnded = false;
+  private resolveEnded!: () => void;
+  private fail!: (error: unknown) => void;
+
+  constructor(member: EnsembleMember, zab: Zab) {
+    this.member = member;
+    this.zab = zab;
+    this.ended = new Promise((resolve, reject) => {
+      this.resolveEnded = resolve;
+      this.fail = reject;
+    });
+    // A failure may be reported while `run` is not awaiting this promise.
+    this.ended.catch(() => {});
+  }
+
+  async run(): Promise<void> {
+    const { member } = this;
+    const { database, epochs, quorumConfig, serverConfig, world } = member;
+    const listeners = await listenForLearners(member, (connection) => this.accept(connection));
+    try {
+      this.timer = world.clock.schedule(quorumConfig.initLimitTicks * serverConfig.tickTimeMs, () =>
+        this.stepDown('no quorum has synchronized within initLimit'),
+      );
+      this.events.dispatch(() => {
+        this.leader = this.zab.createLeader(this.createHost());
+      });
+      await this.ended;
+    } finally {
+      this.stop();
+      this.timer?.cancel();
+      this.server?.stop();
+      for (const channel of this.channels) channel.close();
+      await Promise.all(listeners.map((listener) => listener.close()));
+      await database.applyUncommitted(this.proposals?.outstandingProposals ?? []);
+      epochs.advanceToZxid(database.lastLoggedZxid);
+    }
+  }
+
+  stop(): void {
+    this.hasEnded = true;
+    this.events.close();
+    this.resolveEnded();
+  }
+
+  private stepDown(reason: string): void {
+    if (!this.hasEnded) this.member.world.log.warn(`stopped leading: ${reason}`);
+    this.stop();
+  }
+
+  // ----------------------------------------------------------------------------------------------------- the host
+
+  private createHost(): LeaderHost {
+    const { id, verifier, database } = this.member;
+    return {
+      id,
+      storage: this.createStorage(),
+      isQuorum: (ids) => verifier.containsQuorum(new Set(ids)),
+      send: (to, message) => this.unlessEnded(() => this.followers.get(to)?.send(message)),
+      takeSnapshot: () => ({ zxid: database.tree.lastProcessedZxid }),
+      disconnect: (followerId, reason) => this.disconnect(followerId, reason),
+      deliver: (zxid) => this.unlessEnded(() => this.deliver(zxid)),
+      serve: () => this.unlessEnded(() => this.serve()),
+      stepDown: (reason) => this.stepDown(reason),
+    };
+  }
+
+  /** The log is the part of the history that the database keeps in memory. */
+  private createStorage(): LeaderStorage {
+    const { database, epochs } = this.member;
+    const outstanding = (): LeaderStorage['log'] => this.proposals?.outstandingProposals ?? [];
+    return {
+      get acceptedEpoch() {
+        return epochs.accepted;
+      },
+      get currentEpoch() {
+        return epochs.current;
+      },
+      get lastZxid() {
+        return database.lastLoggedZxid;
+      },
+      get snapshotZxid() {
+        return database.committedLog.first?.zxid ?? database.tree.lastProcessedZxid;
+      },
+      get log() {
+        return [...database.committedLog.toArray().slice(1), ...outstanding()];
+      },
+      setAcceptedEpoch: (epoch) => this.unlessEnded(() => epochs.setAccepted(epoch)),
+      setCurrentEpoch: (epoch) => this.unlessEnded(() => epochs.setCurrent(epoch)),
+    };
+  }
+
+  private unlessEnded(effect: () => void): void {
+    if (!this.hasEnded) effect();
+  }
+
+  private deliver(zxid: Zxid): void {
+    if (this.proposals === null || zxid !== this.nextZxid || zxid > this.member.database.lastLoggedZxid)
+      throw new Error(`deliver(0x${hex(zxid)}): that is not the oldest undelivered transaction`);
+    this.nextZxid++;
+    this.proposals.deliver(zxid);
+  }
+
+  private serve(): void {
+    const { member, events } = this;
+    const epoch = member.epochs.current;
+    if (this.server !== null) throw new Error('serve() was called twice');
+    this.nextZxid = (epoch << 32n) + 1n;
+    const server = new LeaderZooKeeperServer({
+      member,
+      epoch,
+      learners: this.createLearnerSet(),
+      expiryHorizonMs: (nowMs) => nowMs,
+      stepDown: (reason) => this.stepDown(reason),
+      onFailure: (error) => this.fail(error),
+      createProposals: (sink) => {
+        this.proposals = new HostedProposals(member, sink, {
+          onRequest: (txn) => events.dispatch(() => this.leader.onRequest(txn)),
+          onDurable: (zxid) => events.dispatch(() => this.leader.onDurable(zxid)),
+        });
+        return this.proposals;
+      },
+    });
+    this.server = server;
+    member.onEpochEstablished(epoch);
+    server.zkServer.start();
+    member.world.log.info(`serving clients as the leader, in epoch ${epoch}`);
+    this.timer?.cancel();
+    this.scheduleHeartbeat(server);
+  }
+
+  // ---------------------------------------------------------------------------------------------------- followers
+
+  private accept(connection: Connection): void {
+    const channel = new QuorumChannel(this.member.world.clock);
+    channel.attach(connection);
+    this.channels.add(channel);
+    if (this.hasEnded) channel.close();
+    this.readFrom(connection, channel).catch((error) => {
+      this.channels.delete(channel);
+      channel.close();
+      if (!(error instanceof ChannelError)) this.fail(error);
+      for (const [id, follower] of this.followers) if (follower.channel === channel) this.disconnect(id, error.message);
+    });
+  }
+
+  /** Never resolves. @throws {ChannelError} (as a rejection) why the connection has ended */
+  private async readFrom(connection: Connection, channel: QuorumChannel): Promise<void> {
+    const { database, quorumConfig, serverConfig, verifier } = this.member;
+    channel.setReadTimeoutMs(quorumConfig.initLimitTicks * serverConfig.tickTimeMs);
+    const first = decodePacket(await channel.readPacket(), 'learner');
+    if (first.type !== PacketType.followerInfo) throw unexpectedPacket(first, PacketType.followerInfo);
+    const id = first.info?.serverId;
+    if (id === undefined || !verifier.allMembers.has(id) || !acceptClaim(connection, id))
+      throw new ChannelError('is not a member of the ensemble');
+    this.disconnect(id, 'opened a new connection');
+    const follower = new FollowerConnection(channel, database);
+    this.followers.set(id, follower);
+    channel.setMaxPacketBytes(MAX_PACKET_BYTES);
+    this.events.dispatch(() => this.leader.onMessage(id, { type: 'FOLLOWERINFO', acceptedEpoch: first.acceptedEpoch }));
+    await channel.readPackets(
+      (record) => this.processPacket(id, follower, decodePacket(record, 'learner')),
+      () => this.server?.zkServer.onBatchDone(),
+    );
+  }
+
+  private processPacket(id: ServerId, follower: FollowerConnection, packet: LearnerPacket): void {
+    const { server, member } = this;
+    if (packet.type === PacketType.ackEpoch || packet.type === PacketType.ack) {
+      const { isSynced } = follower;
+      const message = follower.toMessage(packet);
+      if (follower.isSynced !== isSynced)
+        follower.channel.setReadTimeoutMs(member.quorumConfig.syncLimitTicks * member.serverConfig.tickTimeMs);
+      if (message !== null) this.events.dispatch(() => this.leader.onMessage(id, message));
+    } else if (server === null || this.hasEnded) {
+      throw unexpectedPacket(packet);
+    } else if (packet.type === PacketType.request) {
+      if (packet.opcode !== OpCode.sync) server.submitLearnerRequest(id, packet);
+      else server.readBarrier(() => follower.syncs.add(member.database.tree.lastProcessedZxid));
+    } else if (packet.type === PacketType.ping) {
+      server.touchSessions(decodeSessions(packet.sessions));
+      server.proposals.onPingReply(id, packet.zxid);
+    } else if (packet.type === PacketType.revalidate) {
+      const isOpen = server.revalidateSession(id, packet);
+      follower.sendPacket({
+        type: packet.type,
+        result: encodeRevalidateResult({ sessionId: packet.sessionId, isOpen }),
+      });
+    } else throw unexpectedPacket(packet);
+  }
+
+  private disconnect(id: ServerId, reason: string): void {
+    const follower = this.followers.get(id);
+    if (follower === undefined || this.hasEnded) return;
+    this.followers.delete(id);
+    follower.channel.close();
+    this.member.world.log.warn(`server ${id} is disconnected: ${reason}`);
+    this.events.dispatch(() => this.leader.onDisconnect(id));
+  }
+
+  private get syncedFollowers(): [ServerId, FollowerConnection][] {
+    return [...this.followers].filter(([, { isSynced }]) => isSynced);
+  }
+
+  /** Pings the followers twice per tick, and steps down unless a quorum of them is still connected. */
+  private scheduleHeartbeat(server: LeaderZooKeeperServer): void {
+    const { id, serverConfig, verifier, world } = this.member;
+    this.timer = world.clock.schedule(serverConfig.tickTimeMs / PING_ROUNDS_PER_TICK, () => {
+      const synced = this.syncedFollowers;
+      for (const [, follower] of synced)
+        follower.sendPacket({ type: PacketType.ping, zxid: server.proposals.pingZxid });
+      if (verifier.containsQuorum(new Set([id, ...synced.map(([each]) => each)]))) this.scheduleHeartbeat(server);
+      else this.stepDown('lost the quorum');
+    });
+  }
+
+  private createLearnerSet(): LearnerSet {
+    const synced = (): LeaderRole['syncedFollowers'] => this.syncedFollowers;
+    return {
+      sendToFollowers: (packet) => {
+        for (const [, { channel }] of synced()) channel.send(packet);
+      },
+      sendToObservers: () => {},
+      syncedObservers: [],
+      get syncedFollowerIds() {
+        return new Set(synced().map(([id]) => id));
+      },
+      get counts() {
+        return { followers: synced().length, nonVotingFollowers: 0, observers: 0 };
+      },
+    };
+  }
+}

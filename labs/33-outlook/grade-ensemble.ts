@@ -1,0 +1,179 @@
+/** What the model's leaders and followers share: the servers, the quorums, and the ground truth of what is committed. */
+import { serverId } from '#14-leader-election/server-id.js';
+import { epochOf, type Storage, type Zxid } from '#33-outlook/capstone/zab-api.js';
+import { type Attempt, SilentAttempt } from '../runner/checks/attempt.js';
+import {
+  CLOSE,
+  createServer,
+  formatHistory,
+  formatZxid,
+  isPrefix,
+  lastOf,
+  parseHistory,
+  type Scenario,
+  type Server,
+} from './grade-state.js';
+
+/** The invariants, as the lab's README names them. */
+export type Invariant =
+  | 'fresh-epoch'
+  | 'durable-promise'
+  | 'one-leader-per-epoch'
+  | 'leader-completeness'
+  | 'prefix-history'
+  | 'history-before-epoch'
+  | 'established-before-serving'
+  | 'durable-ack'
+  | 'quorum-commit'
+  | 'agreement'
+  | 'message-order'
+  | 'progress';
+
+export class Ensemble {
+  readonly servers: readonly Server[];
+  /** The transactions that must never be lost. */
+  committed: readonly Zxid[];
+  private readonly attempt: Attempt;
+
+  constructor(attempt: Attempt, scenario: Scenario) {
+    this.attempt = attempt;
+    this.servers = scenario.servers.map((setup, index) => createServer(index + 1, setup));
+    this.committed = parseHistory(scenario.committed);
+    for (const { id, weight, acceptedEpoch, currentEpoch, history } of this.servers) {
+      const vote = weight === 1 ? '' : `, weight ${weight}`;
+      this.record(
+        () => `server ${id}: accepted ${acceptedEpoch}, current ${currentEpoch}, ${formatHistory(history)}${vote}`,
+      );
+    }
+  }
+
+  server(id: number): Server {
+    return this.servers[id - 1] as Server;
+  }
+
+  isQuorum(ids: Iterable<number>): boolean {
+    const members = new Set(ids);
+    let balance = 0;
+    for (const { id, weight } of this.servers) balance += members.has(id) ? weight : -weight;
+    return balance > 0;
+  }
+
+  /** The text is computed only for a run that will be shown. */
+  record(describe: () => string): void {
+    if (!(this.attempt instanceof SilentAttempt)) this.attempt.record(describe());
+  }
+
+  /** @param describe returns what should have happened, and what did */
+  require(invariant: Invariant, holds: boolean, describe: () => [expected: string, got: string]): void {
+    if (!holds) this.attempt.fail(...describe(), invariant);
+  }
+
+  /** Marks a prefix of a leader's history as committed. */
+  commit(history: readonly Zxid[]): void {
+    const { committed } = this;
+    this.require('agreement', isPrefix(history, committed) || isPrefix(committed, history), () => [
+      `a history that extends the committed ${formatHistory(committed)}`,
+      `${formatHistory(history)} is committed`,
+    ]);
+    if (history.length > committed.length) this.committed = history;
+    this.requireCommitsDurable();
+  }
+
+  requireCommitsDurable(): void {
+    const { committed } = this;
+    const holders = this.servers
+      .filter(({ history, durableCount }) => durableCount >= committed.length && isPrefix(committed, history))
+      .map(({ id }) => id);
+    this.require('quorum-commit', this.isQuorum(holders), () => [
+      `${formatZxid(lastOf(committed))} is durable on a quorum, because it is committed`,
+      holders.length === 0 ? 'no server has it on disk' : `it is on disk only at server ${holders.join(' and ')}`,
+    ]);
+  }
+
+  /** Checks what a server's clients can see. */
+  requireDeliveredIsCommitted({ id, history, deliveredCount, isServing }: Server): void {
+    const delivered = history.slice(0, deliveredCount);
+    this.require('agreement', !isServing || isPrefix(delivered, this.committed), () => [
+      `clients see only committed transactions: ${formatHistory(this.committed)}`,
+      `server ${id} serves ${formatHistory(delivered)}`,
+    ]);
+  }
+
+  deliverNext(server: Server, zxid: Zxid): void {
+    this.record(() => `  delivers ${formatZxid(zxid)}`);
+    const next = server.history[server.deliveredCount];
+    this.require('agreement', zxid === next, () => [
+      next === undefined
+        ? 'no delivery, because the whole history is delivered'
+        : `the delivery of ${formatZxid(next)}`,
+      `deliver(${formatZxid(zxid)})`,
+    ]);
+    server.deliveredCount++;
+  }
+
+  startServing(server: Server): void {
+    this.record(() => '  serves clients');
+    this.require('established-before-serving', !server.isServing, () => ['one call of serve', 'a second call']);
+    server.isServing = true;
+  }
+
+  /**
+   * The part of the host that both roles have.
+   * @param checks are called before an epoch is written
+   */
+  createStorage(
+    server: Server,
+    unlessEnded: (effect: () => void) => void,
+    checks: { accepted(epoch: bigint): void; current(epoch: bigint): void },
+  ): Storage {
+    return {
+      get acceptedEpoch() {
+        return server.acceptedEpoch;
+      },
+      get currentEpoch() {
+        return server.currentEpoch;
+      },
+      get lastZxid() {
+        return lastOf(server.history);
+      },
+      setAcceptedEpoch: (epoch) =>
+        unlessEnded(() => {
+          this.record(() => `  sets its accepted epoch to ${epoch}`);
+          this.require('durable-promise', epoch >= server.acceptedEpoch, () => [
+            `the accepted epoch stays at ${server.acceptedEpoch} or above`,
+            `it is lowered to ${epoch}`,
+          ]);
+          checks.accepted(epoch);
+          server.acceptedEpoch = epoch;
+        }),
+      setCurrentEpoch: (epoch) =>
+        unlessEnded(() => {
+          this.record(() => `  sets its current epoch to ${epoch}`);
+          this.require('durable-promise', epoch === server.acceptedEpoch, () => [
+            `the current epoch becomes the accepted one, ${server.acceptedEpoch}`,
+            `it is set to ${epoch}`,
+          ]);
+          checks.current(epoch);
+          server.currentEpoch = epoch;
+        }),
+    };
+  }
+
+  /** Closes the role's connections, and leaves the history durable and delivered, as the real host does. */
+  endRole(server: Server): void {
+    const { role, history } = server;
+    if (role?.kind === 'follower') role.connection.toLeader.push(CLOSE);
+    for (const other of this.servers) {
+      if (other.role?.kind === 'follower' && other.role.connection.term === role)
+        other.role.connection.toFollower.push(CLOSE);
+    }
+    server.role = null;
+    server.isServing = false;
+    server.durableCount = history.length;
+    server.deliveredCount = history.length;
+    // A server that has a transaction has the whole initial history of that transaction's epoch.
+    if (epochOf(lastOf(history)) > server.currentEpoch) server.currentEpoch = epochOf(lastOf(history));
+  }
+}
+
+export const toServerId = (id: number): ReturnType<typeof serverId> => serverId(BigInt(id));

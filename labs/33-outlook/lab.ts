@@ -1,0 +1,41 @@
+import { defineLab } from '../runner/manifest.js';
+
+export default defineLab({
+  title: 'Capstone: Zab from a blank page',
+  goal: "Write discovery, synchronization and broadcast for the leader and the follower, and join a quorum with Apache's servers.",
+  file: 'zab.ts',
+  effortMinutes: [240, 480],
+  after: ['16', '17', '29'],
+  points: 50,
+  isCapstone: true,
+  substitutes: { '#commands/server/ensemble/member-roles.js': '33-outlook/capstone/roles.ts' },
+  gaps: [
+    {
+      id: '33.1',
+      title: 'Discovery',
+      hints: [
+        'Write a class for each role. The leader waits for a quorum twice: before it chooses the epoch, and before it relies on it. It counts itself both times, and in an ensemble of one that is enough.',
+        'Two leaders can choose the same epoch from different quorums of FOLLOWERINFO. Which ACKEPOCH may each of them count, so that only one gets a quorum?',
+        'Choose one more than the highest accepted epoch, persist it, and send LEADERINFO to everyone who is connected or connects later. Count an ACKEPOCH only if its currentEpoch is not null. Step down if (currentEpoch, lastZxid) is above your own pair. With a quorum, call setCurrentEpoch.',
+      ],
+    },
+    {
+      id: '33.2',
+      title: 'Synchronization',
+      hints: [
+        "A follower reports only its last zxid. If the leader's history contains that zxid, the two histories are identical up to it. If not, when can the leader be sure of a transaction that both have?",
+        "Find the leader's last delivered transaction at or below the follower's zxid. If it is that zxid, send DIFF. If both are from the same epoch, send TRUNC. Otherwise, or if the log does not reach back that far, send SNAP.",
+        'On NEWLEADER, the follower may still be waiting for onDurable. Remember lastZxid, and once that is durable, call setCurrentEpoch and only then send the ACK. After truncate or installSnapshot, everything is durable, and no onDurable will come.',
+      ],
+    },
+    {
+      id: '33.3',
+      title: 'Broadcast',
+      hints: [
+        'Keep the undelivered transactions in a queue, and for each server the highest zxid that it has made durable. The leader learns its own from onDurable.',
+        'A follower can join while proposals are outstanding, and may even have logged them over an earlier connection. They count as delivered there, so its clients would see them before they commit.',
+        'Synchronize a follower to the delivered history only, with TRUNC if it has more. Send it the outstanding proposals in the same handler, and include it in every broadcast from then on. Forget its ACKs in onDisconnect, because that TRUNC takes them back.',
+      ],
+    },
+  ],
+});
