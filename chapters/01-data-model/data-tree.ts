@@ -70,7 +70,7 @@ export class DataTree extends NodeStore {
   /**
    * Creates a node (`insert` links it into the tree) and updates the parent: its `cversion` becomes `parentCVersion`
    * and its `pzxid` becomes the zxid of this create. The two fields only advance, and only together: if the parent's
-   * cversion is already at least `parentCVersion`, the parent is left unchanged.
+   * cversion is already at least `parentCVersion`, compared as signed integers, the parent is left unchanged.
    *
    * During replay the node may already exist. Its parent may still be out of date, and its ACL id may be stale. In that
    * case the parent is updated and the node's ACL is replaced (`replaceAcl`) before NodeExists is thrown; the rest of
@@ -104,8 +104,8 @@ export class DataTree extends NodeStore {
   }
 
   /**
-   * Replaces a node's data, sets its version, and records the zxid and time of the modification. The parent does not
-   * change.
+   * Replaces a node's data, sets its version, and records the zxid and time of the modification, even if the node is
+   * newer than the transaction. The parent does not change.
    * @param version the node's new version
    * @param timeMs wall-clock time of the transaction
    * @throws {KeeperException} NoNode if the node does not exist
@@ -159,9 +159,11 @@ export class DataTree extends NodeStore {
   /**
    * Deletes the ephemeral nodes of a closed session as `deleteNode` does, in the order that the transaction lists them.
    * During replay some of them may already be gone, which is not an error. Any node that the session owns but the list
-   * omits is deleted too, after the listed ones, because nothing else would ever delete it.
-   * @param paths the paths listed in the transaction; null if it has no list, which means all of the session's nodes
-   * @returns the paths that the session owned but the transaction did not list; empty unless something is wrong
+   * omits is deleted too, after the listed ones and in any order, because nothing else would ever delete it.
+   * @param paths the paths listed in the transaction; null if it has no list, which means all of the session's nodes,
+   * in any order
+   * @returns the paths that the session owned but the transaction did not list, in any order; empty if `paths` is
+   * null
    * @apache server.DataTree#killSession
    * @lab 01.5
    */

@@ -2,15 +2,17 @@
  * The differential check for lab 01: random transactions on a tree that may be partly newer than they are, as in a
  * replay.
  */
-import type { DataNode } from '#01-data-model/data-node.js';
-import type { TreeListener } from '#01-data-model/data-tree.js';
+import type { DataTree, TreeListener } from '#01-data-model/data-tree.js';
 import { CONTAINER_OWNER, ttlOwner } from '#01-data-model/ephemeral-owner.js';
+import { parentPath } from '#01-data-model/node-path.js';
 import type { ACL } from '#05-jute/records/data.js';
 import { errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
-import { hex, NO_SESSION, type SessionId } from '#06-network-protocol/ids.js';
+import { hex, NO_SESSION, type SessionId, sessionId } from '#06-network-protocol/ids.js';
 import { CREATOR_ALL_ACL, READ_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
+import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
-import { ALICE, BOB, TreeUnderTest } from './grade-trees.js';
+import { countSituations } from './grade-situations.js';
+import { ALICE, TreeUnderTest } from './grade-trees.js';
 
 type TreeModule = typeof import('#01-data-model/data-tree.js');
 
@@ -27,13 +29,16 @@ const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 const PARENTS = ['/a', '/b'];
 /** Only leaves get an owner, because an ephemeral node cannot have children. */
 const LEAVES = ['/a/x', '/a/y', '/b/x', '/c'];
-const OWNERS = [NO_SESSION, ALICE, ALICE, BOB, CONTAINER_OWNER, ttlOwner(1000)];
+/** A session id starts with the id of its server, so it is negative on server 128 and above. */
+const SESSIONS = [ALICE, ALICE, ALICE, sessionId(-0x7fff_ffff_ffff_ffffn)];
+const OWNERS = [NO_SESSION, ...SESSIONS, CONTAINER_OWNER, ttlOwner(1000)];
 const ACLS = [null, [...READ_ACL_UNSAFE], [...CREATOR_ALL_ACL]];
+const MAX_INT = 2 ** 31 - 1;
 /** 2^30 overflows a signed 32-bit int when `stat` doubles it. */
-const COUNTS = [0, 1, 2, 3, 4, 2 ** 30];
+const COUNTS = [0, 1, 2, 3, 4, 2 ** 30, MAX_INT];
 const MAX_ZXID = 12;
 
-interface Step {
+export interface Step {
   readonly call: keyof typeof GAPS;
   readonly path: string;
   readonly owner: SessionId;
@@ -44,25 +49,43 @@ interface Step {
   /** A version, or the `cversion` of a node in a snapshot. */
   readonly count: number;
   readonly parentCVersion: number;
+  /** The session that is closed. */
+  readonly session: SessionId;
   /** The paths listed in a closeSession transaction. */
   readonly paths: readonly string[] | null;
 }
 
-interface Fixture {
-  readonly test: TreeUnderTest;
-  events: string[];
+interface Config {
+  readonly extendedTypes: boolean;
+  /** A tree has no listener while it is being loaded. */
+  readonly hasListener: boolean;
 }
 
-export const TREE_COMPARISON: ComparisonSpec<TreeModule, Fixture, Step> = {
-  setup: ({ DataTree }, attempt) => {
-    const fixture: Fixture = { test: new TreeUnderTest(attempt, DataTree), events: [] };
-    fixture.test.tree.listener = listenerOf(fixture);
+interface Fixture {
+  readonly attempt: Attempt;
+  readonly test: TreeUnderTest;
+  /** The notifications of the current step. */
+  events: { readonly path: string; readonly text: string; readonly stats: string }[];
+}
+
+export const TREE_COMPARISON: ComparisonSpec<TreeModule, Fixture, Step, Config> = {
+  configurations: [
+    { extendedTypes: true, hasListener: true },
+    { extendedTypes: false, hasListener: true },
+    { extendedTypes: true, hasListener: false },
+  ],
+  maxSteps: 32,
+  setup: ({ DataTree }, attempt, { extendedTypes, hasListener }) => {
+    attempt.record(`a tree ${extendedTypes ? 'with' : 'without'} TTL nodes, and ${hasListener ? 'a' : 'no'} listener`);
+    const fixture: Fixture = { attempt, test: new TreeUnderTest(attempt, DataTree, extendedTypes), events: [] };
+    if (hasListener) fixture.test.tree.listener = listenerOf(fixture);
     return fixture;
   },
   generate: (random) => {
     const path = oneOf(random, [...PARENTS, ...LEAVES]);
+    const listed = LEAVES.filter(() => random.withProbability(1 / 2));
     return {
-      call: oneOf(random, CALLS),
+      call: random.integer(4) === 0 ? 'createNode' : oneOf(random, CALLS),
       path,
       owner: LEAVES.includes(path) ? oneOf(random, OWNERS) : NO_SESSION,
       data: oneOf(random, [null, '', 'batch=100 €']),
@@ -70,14 +93,17 @@ export const TREE_COMPARISON: ComparisonSpec<TreeModule, Fixture, Step> = {
       at: 1 + random.integer(MAX_ZXID),
       count: oneOf(random, COUNTS),
       parentCVersion: random.integer(5) - 1,
-      paths: random.integer(4) === 0 ? null : LEAVES.filter(() => random.withProbability(1 / 2)),
+      session: oneOf(random, SESSIONS),
+      paths: oneOf(random, [null, [], listed, listed, listed.toReversed(), listed.toReversed()]),
     };
   },
   gapOf: ({ call }) => GAPS[call],
-  apply: (fixture, step) => {
+  apply: (fixture, generated) => {
+    const step = adaptToTree(generated, fixture.test.tree);
+    countSituations(step, fixture.test.tree);
     fixture.events = [];
     try {
-      return applyStep(fixture.test, step);
+      return applyStep(fixture, step);
     } catch (error) {
       if (error instanceof KeeperException) return errorCodeName(error.code);
       throw error;
@@ -87,45 +113,83 @@ export const TREE_COMPARISON: ComparisonSpec<TreeModule, Fixture, Step> = {
     const fields: Record<string, Record<string, unknown>> = {};
     for (const [path, node] of tree.entries()) {
       if (path.startsWith('/zookeeper')) continue;
-      for (const [name, value] of Object.entries({ ...tree.stat(node), ACL: formatAcl(tree.acl(node)) })) {
+      const state = { ...tree.stat(node), data: node.data?.toString() ?? null, ACL: formatAcl(tree.acl(node)) };
+      for (const [name, value] of Object.entries(state)) {
         fields[name] ??= {};
         fields[name][path] = typeof value === 'bigint' ? `0x${hex(value)}` : value;
       }
     }
-    const cachedAcls = [...tree.acls.entries()].map(({ acl }) => formatAcl(acl)).sort();
-    return { 'listener events': events, ...fields, 'cached ACLs': cachedAcls };
+    return {
+      'listener events': events.map(({ text }) => text),
+      ...fields,
+      'cached ACLs': [...tree.acls.entries()].map(({ acl }) => formatAcl(acl)).sort(),
+      approximateDataSizeBytes: tree.approximateDataSizeBytes,
+    };
   },
 };
 
-function applyStep(test: TreeUnderTest, step: Step): unknown {
-  const { call, path, owner, data, acl, at, count, parentCVersion, paths } = step;
+/** Makes a step one that a server could issue for this tree, and whose result the contract specifies. */
+function adaptToTree(step: Step, tree: DataTree): Step {
+  const isOwnedOrAbsent = (path: string): boolean => (tree.get(path)?.ephemeralOwner ?? step.session) === step.session;
+  const isWrapping = tree.get(parentPath(step.path))?.cversion === MAX_INT;
+  return {
+    ...step,
+    parentCVersion: isWrapping ? -MAX_INT - 1 : step.parentCVersion,
+    paths: step.paths?.filter(isOwnedOrAbsent) ?? null,
+  };
+}
+
+function applyStep(fixture: Fixture, step: Step): unknown {
+  const { attempt, test } = fixture;
+  const { call, path, owner, data, acl, at, count, parentCVersion, session, paths } = step;
+  const afterChange = <T>(result: T): T => {
+    for (const { stats } of fixture.events)
+      attempt.equal(stats, formatStats(test.tree, path), 'the state of the tree when the listener was notified');
+    return result;
+  };
   switch (call) {
     case 'restoreNode':
       return test.restore(path, { ephemeralOwner: owner, cversion: count, pzxid: at }, data).path;
     case 'createNode':
-      return test.create(path, { data: data ?? '', owner, acl, parentCVersion, at }).path;
+      return afterChange(test.create(path, { data, owner, acl, parentCVersion, at }).path);
     case 'setData':
-      return test.setData(path, data, count).path;
+      return afterChange(test.setData(path, data, count, at).path);
     case 'setAcl':
       return test.setAcl(path, acl, count).path;
     case 'deleteNode':
-      return test.delete(path, at);
+      return afterChange(test.delete(path, at));
     case 'killSession': {
-      // The contract does not specify what happens if another owner's node has replaced a listed one, so skip those.
-      const isOwnedOrAbsent = (node: DataNode | undefined): boolean =>
-        node === undefined || node.ephemeralOwner === ALICE;
-      return test.killSession(ALICE, paths?.filter((each) => isOwnedOrAbsent(test.tree.get(each))) ?? null);
+      const unlisted = test.killSession(session, paths, at);
+      // The nodes that the transaction does not list may be deleted in any order, after the listed ones.
+      const rest = fixture.events.splice(fixture.events.findLastIndex((event) => paths?.includes(event.path)) + 1);
+      fixture.events.push(...rest.sort((a, b) => a.path.localeCompare(b.path)));
+      return unlisted.toSorted();
     }
   }
 }
 
-const listenerOf = (fixture: Fixture): TreeListener => ({
-  nodeCreated: (path, zxid, acl, parentAcl) =>
-    fixture.events.push(`created ${path}, ${zxid}: ${formatAcl(acl)}; its parent: ${formatAcl(parentAcl)}`),
-  nodeDeleted: (path, zxid, acl, parentAcl) =>
-    fixture.events.push(`deleted ${path}, ${zxid}: ${formatAcl(acl)}; its parent: ${formatAcl(parentAcl)}`),
-  dataChanged: (path, zxid, acl) => fixture.events.push(`changed ${path}, ${zxid}: ${formatAcl(acl)}`),
-});
+function listenerOf(fixture: Fixture): TreeListener {
+  const record = (path: string, text: string): void => {
+    fixture.events.push({ path, text, stats: formatStats(fixture.test.tree, path) });
+  };
+  return {
+    nodeCreated: (path, zxid, acl, parentAcl) =>
+      record(path, `created ${path}, ${zxid}: ${formatAcl(acl)}; its parent: ${formatAcl(parentAcl)}`),
+    nodeDeleted: (path, zxid, acl, parentAcl) =>
+      record(path, `deleted ${path}, ${zxid}: ${formatAcl(acl)}; its parent: ${formatAcl(parentAcl)}`),
+    dataChanged: (path, zxid, acl) => record(path, `changed ${path}, ${zxid}: ${formatAcl(acl)}`),
+  };
+}
+
+/** The stored fields that a change to this path can affect. */
+function formatStats(tree: DataTree, path: string): string {
+  const node = tree.get(path);
+  const parent = tree.require(parentPath(path));
+  const own = node
+    ? `${node.dataLength} bytes, version ${node.version}, mzxid ${node.mzxid}, mtime ${node.mtime}`
+    : 'no node';
+  return `${own}; its parent: cversion ${parent.cversion}, pzxid ${parent.pzxid}`;
+}
 
 const formatAcl = (acl: readonly ACL[] | null): string =>
   acl === null ? 'the open ACL' : acl.map(({ perms, id }) => `${id.scheme} has ${perms}`).join(', ');

@@ -21,9 +21,9 @@ export class TreeUnderTest {
   private readonly attempt: Attempt;
   private lastZxid = 0;
 
-  constructor(attempt: Attempt, Tree: typeof DataTree = DataTree) {
+  constructor(attempt: Attempt, Tree: typeof DataTree = DataTree, extendedTypes = true) {
     this.attempt = attempt;
-    this.tree = new Tree({ extendedTypes: true });
+    this.tree = new Tree({ extendedTypes });
     this.tree.createReservedNodes();
   }
 
@@ -42,22 +42,26 @@ export class TreeUnderTest {
 
   create(
     path: string,
-    { data = '', owner = NO_SESSION, acl = null as ACL[] | null, parentCVersion = 1, at = this.lastZxid + 1 } = {},
+    {
+      data = '' as string | null,
+      owner = NO_SESSION,
+      acl = null as ACL[] | null,
+      parentCVersion = 1,
+      at = this.lastZxid + 1,
+    } = {},
   ): DataNode {
     this.lastZxid = at;
     const ownerSuffix = owner === NO_SESSION ? '' : `, ephemeralOwner 0x${hex(owner)}`;
     this.attempt.record(
-      `createNode('${path}', '${data}', …) in transaction ${at}${ownerSuffix}, with parentCVersion ${parentCVersion}`,
+      `createNode('${path}', ${formatData(data)}, …) in transaction ${at}${ownerSuffix}, with parentCVersion ${parentCVersion}`,
     );
     const stat = newStat(zxid(BigInt(at)), at * 1000, owner);
-    return this.tree.createNode(path, Buffer.from(data), acl, stat, parentCVersion);
+    return this.tree.createNode(path, data === null ? null : Buffer.from(data), acl, stat, parentCVersion);
   }
 
-  setData(path: string, data: string | null, version: number): DataNode {
-    const at = ++this.lastZxid;
-    this.attempt.record(
-      `setData('${path}', ${data === null ? 'null' : `'${data}'`}, …) to version ${version} in transaction ${at}`,
-    );
+  setData(path: string, data: string | null, version: number, at = this.lastZxid + 1): DataNode {
+    this.lastZxid = at;
+    this.attempt.record(`setData('${path}', ${formatData(data)}, …) to version ${version} in transaction ${at}`);
     const bytes = data === null ? null : Buffer.from(data);
     return this.tree.setData(path, bytes, version, zxid(BigInt(at)), at * 1000);
   }
@@ -74,8 +78,8 @@ export class TreeUnderTest {
     this.tree.deleteNode(path, zxid(BigInt(at)));
   }
 
-  killSession(owner: SessionId, paths: readonly string[] | null): string[] {
-    const at = ++this.lastZxid;
+  killSession(owner: SessionId, paths: readonly string[] | null, at = this.lastZxid + 1): string[] {
+    this.lastZxid = at;
     const formattedPaths = paths === null ? 'null' : `[${paths.join(', ')}]`;
     this.attempt.record(`killSession(0x${hex(owner)}, ${formattedPaths}) in transaction ${at}`);
     return this.tree.killSession(owner, paths, zxid(BigInt(at)));
@@ -121,6 +125,8 @@ export class TreeUnderTest {
     this.attempt.fail(`KeeperException ${name}`, 'no error');
   }
 }
+
+const formatData = (data: string | null): string => (data === null ? 'null' : `'${data}'`);
 
 const ZXIDS = new Set(['czxid', 'mzxid', 'pzxid']);
 

@@ -6,6 +6,7 @@ import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { TREE_COMPARISON } from './grade-calls.js';
 import { randomOperations } from './grade-clients.js';
 import { busyWriters, closingSessions, expectSameTreeAfterRestart } from './grade-restarts.js';
+import { TREE_SITUATIONS } from './grade-situations.js';
 import { ALICE, BOB, TreeUnderTest } from './grade-trees.js';
 
 const INDEPENDENT_FIELDS = 'Each Stat field tracks one kind of change, and no other operation affects it.';
@@ -222,6 +223,7 @@ compared(
     name: 'random transactions on a tree that may be ahead of them',
     invariant: MATCHES_CONTRACT,
     points: 2,
+    situations: Object.values(TREE_SITUATIONS),
   },
   TREE_COMPARISON,
 );
