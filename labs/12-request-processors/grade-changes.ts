@@ -47,7 +47,13 @@ export class ChangesUnderTest {
     this.tree.createNode(path, Buffer.alloc(0), null, newStat(zxid(0n), 0, owner), -1);
   }
 
-  /** Adds the records of one new transaction. */
+  /** Prepares a successful request with these records. */
+  prepare(...changes: Change[]): Zxid {
+    this.decide(changes);
+    return zxid(BigInt(this.lastZxid));
+  }
+
+  /** Adds the records of one new transaction, without `decide`, which is a later gap. */
   add(...changes: Change[]): Zxid {
     const txnZxid = this.next();
     for (const change of changes) this.addOne(txnZxid, change);
@@ -129,7 +135,7 @@ export class ChangesUnderTest {
     const actual = bodies.map((body) => (body.type === OpCode.error ? errorCodeName(body.record.err) : 'done'));
     const names = expected.map((each) => (each === 'done' ? each : errorCodeName(each)));
     if (actual.join() !== names.join())
-      this.attempt.fail(names.join("the steps' transactions"), actual.join('; '), 'the transactions of the steps');
+      this.attempt.fail(names.join('; '), actual.join('; '), 'the transactions of the steps');
   }
 
   /** @param version null if the node must not be found */
@@ -141,19 +147,19 @@ export class ChangesUnderTest {
   }
 
   /** The number of records and map entries reachable from the object, whatever its fields are. */
-  get held(): number {
+  get retainedCount(): number {
     const seen = new Set<unknown>([this.tree]);
-    const waiting: unknown[] = [this.changes];
-    let held = 0;
-    for (let each = waiting.pop(); each !== undefined; each = waiting.pop()) {
+    const stack: unknown[] = [this.changes];
+    let count = 0;
+    for (let each = stack.pop(); each !== undefined; each = stack.pop()) {
       if (typeof each !== 'object' || each === null || seen.has(each)) continue;
       seen.add(each);
-      if ('czxid' in each && 'zxid' in each) held++;
-      if (each instanceof Map || each instanceof PathMap) held += each.size;
+      if ('czxid' in each && 'zxid' in each) count++;
+      if (each instanceof Map || each instanceof PathMap) count += each.size;
       const items = each instanceof Map || each instanceof Set ? each.values() : Object.values(each);
-      for (const item of items) waiting.push(item ?? null);
+      for (const item of items) stack.push(item ?? null);
     }
-    return held;
+    return count;
   }
 
   private next(): Zxid {

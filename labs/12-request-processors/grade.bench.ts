@@ -3,6 +3,7 @@
 import { Buffer } from 'node:buffer';
 import { newStat } from '#01-data-model/data-node.js';
 import { DataTree } from '#01-data-model/data-tree.js';
+import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { NO_SESSION, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { TxnBody } from '#06-network-protocol/txn.js';
@@ -11,6 +12,8 @@ import { OutstandingChanges } from '#12-request-processors/outstanding-changes.j
 import { slope } from '../runner/checks/bench-checks.js';
 
 const SUCCESS_TXN: TxnBody = { type: OpCode.check, record: { path: '/', version: 0 } };
+/** Created once, because capturing a stack trace costs more than the rollback that is being measured. */
+const REJECTION = KeeperException.of(ErrorCode.NoAuth);
 const NODES = 16_000;
 
 const paths = Array.from({ length: NODES }, (_, index) => `/node${index}`);
@@ -22,12 +25,13 @@ function changesOverTree(): OutstandingChanges {
 }
 
 /** Prepares a request like a setData: looks up the node and adds a record for it. */
-function decideOne(changes: OutstandingChanges, txnZxid: Zxid): void {
+function decideOne(changes: OutstandingChanges, txnZxid: Zxid, isRejected = false): void {
   const path = paths[Number(txnZxid) % NODES] as string;
   changes.decide(() => {
     const record = nextRecord(changes.require(path), txnZxid);
     record.version++;
     changes.add(record);
+    if (isRejected) throw REJECTION;
     return SUCCESS_TXN;
   });
 }
@@ -44,7 +48,7 @@ export default [
     prepare: (size) => {
       const changes = changesOverTree();
       return () => {
-        for (let i = 1; i <= size; i++) decideOne(changes, zxid(BigInt(i)));
+        for (let i = 1; i <= size; i++) decideOne(changes, zxid(BigInt(i)), i % 4 === 0);
       };
     },
   }),

@@ -12,6 +12,7 @@ import {
   MULTIS,
   SIMPLE,
 } from './grade-clients.js';
+import { CHANGES_SITUATIONS } from './grade-fixture.js';
 
 const SEES_OUTSTANDING_CHANGES = 'A request is validated against the state after all earlier transactions.';
 const FAILURE_ROLLS_BACK = 'A failed request leaves no records: the next request sees the same state as without it.';
@@ -176,7 +177,7 @@ unit(
   { gap: '12.4', name: "an applied transaction's records are released", invariant: RELEASED_WHEN_APPLIED },
   (attempt) => {
     const test = new ChangesUnderTest(attempt);
-    const first = test.add({ path: '/payout', version: 1 }, { path: '/payout/leader' });
+    const first = test.prepare({ path: '/payout', version: 1 }, { path: '/payout/leader' });
     attempt.equal(test.changes.count, 2, 'the number of records');
     test.applied(first);
     attempt.equal(test.changes.count, 0, 'the number of records');
@@ -189,9 +190,9 @@ unit(
   { gap: '12.4', name: 'the records of later transactions are kept', invariant: RELEASED_WHEN_APPLIED },
   (attempt) => {
     const test = new ChangesUnderTest(attempt);
-    const first = test.add({ path: '/payout', version: 1 }, { path: '/payout/leader', version: 1 });
-    const second = test.add({ path: '/payout', version: 2 });
-    test.add({ path: '/payout/leader', version: 3 });
+    const first = test.prepare({ path: '/payout', version: 1 }, { path: '/payout/leader', version: 1 });
+    const second = test.prepare({ path: '/payout', version: 2 });
+    test.prepare({ path: '/payout/leader', version: 3 });
     test.applied(first);
     test.expectFound('/payout', 2);
     test.expectFound('/payout/leader', 3);
@@ -205,9 +206,9 @@ unit(
   { gap: '12.4', name: 'one call releases the records of several transactions', invariant: RELEASED_WHEN_APPLIED },
   (attempt) => {
     const test = new ChangesUnderTest(attempt);
-    test.add({ path: '/payout', version: 1 });
-    const second = test.add({ path: '/payout/leader' });
-    test.add({ path: '/payout/w1' });
+    test.prepare({ path: '/payout', version: 1 });
+    const second = test.prepare({ path: '/payout/leader' });
+    test.prepare({ path: '/payout/w1' });
     test.applied(second);
     attempt.equal(test.changes.count, 1, 'the number of records');
     test.expectFound('/payout', 0);
@@ -224,12 +225,12 @@ unit(
     const test = new ChangesUnderTest(attempt);
     test.runWithoutIdling(10_000);
     attempt.equal(test.changes.count, 1, 'the number of records');
-    const { held } = test;
+    const { retainedCount } = test;
     const description = 'the number of retained records and map entries';
-    if (held > 10_000)
+    if (retainedCount > 10_000)
       attempt.fail(
         'at most 10000: those of one transaction, plus a bounded number not yet freed',
-        `${held}`,
+        `${retainedCount}`,
         description,
       );
   },
@@ -247,8 +248,8 @@ unit(
     const test = new ChangesUnderTest(attempt);
     test.createInTree('/w1', ALICE);
     test.createInTree('/w2', BOB);
-    test.add({ path: '/w3', owner: ALICE }, { path: '/payout', version: 1 });
-    test.add({ path: '/w4', owner: BOB });
+    test.prepare({ path: '/w3', owner: ALICE }, { path: '/payout', version: 1 });
+    test.prepare({ path: '/w4', owner: BOB });
     attempt.record("ephemerals(alice's session)");
     attempt.equal(test.changes.ephemerals(ALICE).sort(), ['/w1', '/w3']);
     attempt.record("ephemerals(bob's session)");
@@ -308,6 +309,7 @@ compared(
     name: 'random sequences of prepared and applied transactions match the reference',
     invariant: MATCHES_CONTRACT,
     points: 2,
+    situations: Object.values(CHANGES_SITUATIONS),
   },
   CHANGES_COMPARISON,
 );

@@ -40,8 +40,8 @@ export class OutstandingChanges {
   }
 
   /**
-   * Returns the node as the next transaction will see it: the newest record for the path or, if there is none, the
-   * node's state in the tree. The caller does not modify the result; `nextRecord` makes a modifiable copy.
+   * Returns the node as it will be once every change recorded so far has been applied to the tree. The caller does not
+   * modify the result; `nextRecord` makes a modifiable copy.
    *
    * @returns undefined if the node will not exist, including when an outstanding transaction deletes it
    * @apache server.PrepRequestProcessor#getRecordForPath
@@ -75,6 +75,7 @@ export class OutstandingChanges {
    *
    * A multi may create many children of one node. A transaction may modify its own record of the parent in place,
    * because all its records are kept or rolled back together. It must never modify a record of an earlier transaction.
+   * `digestAfter` finds a node's earlier state through `previous`, which `nextRecord` sets.
    *
    * @param parent as returned by `require`
    * @lab 12.1
@@ -85,8 +86,8 @@ export class OutstandingChanges {
 
   /**
    * Prepares one request atomically. If `prepare` throws a KeeperException, all records that it added are rolled back,
-   * so that the next request sees the same state as if this one had never been made. The cost must not depend on the
-   * number of outstanding transactions.
+   * so that the next request sees the same state as if this one had never been made. Whether it succeeds or fails,
+   * the cost must not depend on the number of outstanding transactions.
    *
    * @param prepare validates the request, adds its records and returns its transaction
    * @returns the transaction from `prepare` or, if it throws a KeeperException, an `error` transaction with that code
@@ -101,7 +102,7 @@ export class OutstandingChanges {
   /**
    * Prepares the steps of a multi atomically. It is called from within `decide`. Each step sees the changes of the
    * steps before it. If a step throws a KeeperException, the records of all steps are rolled back and the remaining
-   * steps are not prepared.
+   * steps are not prepared. The caller may still reject the whole request afterward.
    *
    * @param prepare validates one step, adds its records and returns its transaction
    * @returns one transaction per step. A failed step gets an `error` transaction with its code. The steps before it
@@ -116,9 +117,9 @@ export class OutstandingChanges {
   }
 
   /**
-   * Releases the records of all transactions up to and including `zxid`, which have been applied to the tree. A newer
-   * record for the same path from a later transaction is kept. This is called for every transaction, so its cost must
-   * not depend on the number of outstanding transactions. Memory use must not grow with the number of completed
+   * Releases the records of all transactions up to and including `zxid`, which have been applied to the tree. The
+   * changes of later transactions remain visible. This is called for every transaction, so its amortized cost must not
+   * depend on the number of outstanding transactions. Memory use must not grow with the number of completed
    * transactions, even if there are always some outstanding.
    *
    * @apache server.FinalRequestProcessor#processRequest
