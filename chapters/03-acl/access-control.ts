@@ -108,9 +108,9 @@ export class AccessControl {
 
   /**
    * Validates and expands one entry of an ACL that a client sent. An entry of the scheme `auth` stands for the client
-   * itself: it expands to one entry for each of the client's authenticated identities (`isAuthenticated`), with this
-   * entry's permissions, and its id is ignored. Any other entry expands to itself, provided that this server knows the
-   * scheme and the scheme accepts the id (`isValid`).
+   * itself: it expands to one entry for each of the client's authenticated identities (`isAuthenticated`), in their
+   * order and with this entry's permissions, and its id is ignored. Any other entry expands to itself, provided that
+   * this server knows the scheme and the scheme accepts the id (`isValid`).
    * @throws {KeeperException} InvalidACL if the client has no authenticated identity for `auth`, the scheme is unknown,
    * or the id is invalid; MarshallingError if the scheme is known but the id is null
    * @lab 03.2
@@ -130,11 +130,11 @@ export class AccessControl {
 
   /**
    * Converts the ACL that a client sent into the ACL to store: the expansion of each entry, in order, without
-   * duplicates. Two entries are duplicates if their permissions, scheme and id are equal.
+   * duplicates. Two entries are duplicates if their permissions, scheme and id are equal, and the first one is kept.
    *
    * ACLs are not inherited, so an ACL with no entries is an error. A small request can also expand to a large ACL,
    * because `auth` stands for all of the client's identities. The size of every expanded entry therefore counts,
-   * including duplicates, and `enforceSizeLimit` is called with the running total before the entry is kept.
+   * including duplicates, and the expansion stops as soon as the total is too large (`enforceSizeLimit`).
    * @throws {KeeperException} InvalidACL if the ACL is null, empty or too large; also any error from `expandEntry`
    * @lab 03.3
    */
@@ -175,8 +175,8 @@ export class AccessControl {
   /**
    * Returns a node's ACL as a client may see it. A client that is permitted to change the ACL sees it unmodified. Other
    * clients see all the entries, but nothing that would help to guess a password: in an entry of the scheme `digest`,
-   * the id `user:hash` becomes `user:x`.
-   * @param acl the node's stored ACL, never null
+   * the id `user:hash` becomes `user:x`, even if that scheme has since been disabled.
+   * @param acl the node's stored ACL, which is never null and must not be modified
    * @lab 03.4
    */
   redactFor(acl: readonly ACL[], identities: Identities): readonly ACL[] {

@@ -1,5 +1,5 @@
 /** Identities, ACL builders and other fixtures for the checks of lab 03. */
-import { AccessControl, type Identities } from '#03-acl/access-control.js';
+import { AccessControl, type AccessSettings, type Identities } from '#03-acl/access-control.js';
 import { generateDigest, ipIdentity } from '#03-acl/auth-providers.js';
 import type { ACL, Id } from '#05-jute/records/data.js';
 import { errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
@@ -20,15 +20,13 @@ export const clientOf = (...names: readonly string[]): Identities => [ipIdentity
 
 export const SUPER: Identities = [...clientOf(), { scheme: 'super', id: '' }];
 
+export const SETTINGS: AccessSettings = withDefaults({ dataDir: '/data', clientPort: 0, juteMaxBufferBytes: 600 });
+
 /** @param skipACL as in zoo.cfg */
-export function accessControl(attempt: Attempt, skipACL: 'yes' | 'no' = 'no', type = AccessControl): AccessControl {
-  const settings = withDefaults({
-    dataDir: '/data',
-    clientPort: 0,
-    skipAcl: skipACL === 'yes',
-    juteMaxBufferBytes: 600,
-  });
-  return attempt.construct('access', type, withDisplayName(settings, `skipACL=${skipACL}, jute.maxbuffer=600`));
+export function accessControl(attempt: Attempt, skipACL: 'yes' | 'no' = 'no'): AccessControl {
+  const description = `skipACL=${skipACL}, jute.maxbuffer=${SETTINGS.juteMaxBufferBytes}`;
+  const settings = withDisplayName({ ...SETTINGS, skipAcl: skipACL === 'yes' }, description);
+  return attempt.construct('access', AccessControl, settings);
 }
 
 /** Returns the result, or the name of the error that a client would receive. */

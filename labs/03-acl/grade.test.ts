@@ -3,7 +3,7 @@
 import { Perms } from '#06-network-protocol/znode/acls.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { ANYONE, AUTH, accessControl, clientOf, entry, login, network, outcomeOf, SUPER } from './grade-access.js';
-import { ACCESS_COMPARISON } from './grade-calls.js';
+import { ACCESS_COMPARISON, ACCESS_SITUATIONS } from './grade-calls.js';
 import { AclClients } from './grade-clients.js';
 
 const ONE_ENTRY = "A single entry of the node's own ACL must both grant the permission and match the client.";
@@ -123,6 +123,12 @@ simulated(
 );
 
 compared(
-  { gap: '03.4', name: 'random calls with random ACLs and identities', invariant: MATCHES_CONTRACT, points: 4 },
+  {
+    gap: '03.4',
+    name: 'random calls with random ACLs and identities',
+    invariant: MATCHES_CONTRACT,
+    points: 4,
+    situations: Object.values(ACCESS_SITUATIONS),
+  },
   ACCESS_COMPARISON,
 );
