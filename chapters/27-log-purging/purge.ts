@@ -62,7 +62,7 @@ export async function findNewestValidSnapshots(dirs: PurgeableDirs, count: numbe
  * Classifies each snapshot with one of the reasons in `PurgeReason`.
  * @param snapshots newest first
  * @param retained the valid snapshots among them that must be kept, newest first; never empty
- * @returns one decision per snapshot, oldest first
+ * @returns one decision per snapshot, in the reverse order of `snapshots`
  * @lab 27.2
  */
 export function classifySnapshots(
@@ -112,11 +112,12 @@ export function planPurge(
 }
 
 /**
- * Deletes the outdated files, one at a time.
+ * Deletes the outdated files, one at a time. The directories may change during any wait for the disk, and a file must
+ * be outdated at the moment when it is deleted. The cost that matters is the number of snapshots read.
  * @param retainCount the number of valid snapshots to keep
  * @param isStopped once this returns true, no further file is deleted
  * @returns the deleted files, in deletion order
- * @throws {DiskError} (as a rejection)
+ * @throws {DiskError} (as a rejection) if a disk operation fails, which ends the purge
  * @lab 27.5
  */
 export async function purge(
@@ -174,8 +175,9 @@ export class Autopurge {
 
   /**
    * Purges now, and schedules the next purge to start `intervalMs` after this one started, or immediately if this one
-   * took longer. If any files were deleted, logs their names in one info message. A disk failure is logged as an error
-   * and does not end the schedule. The timer must not keep the process alive.
+   * took longer. If the purge succeeds and has deleted any files, logs their names in one info message. A disk failure
+   * is logged as an error and does not change the schedule. The timer must not keep the process alive, and none may be
+   * set after `stop`.
    * @returns a promise that resolves when this purge has finished, and never rejects
    * @lab 27.6
    */

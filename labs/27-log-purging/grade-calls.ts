@@ -1,8 +1,13 @@
 /**
  * The randomized comparison of lab 27: generates directory contents and calls on them, to compare with the reference.
  */
+import { hex, type Zxid, zxid } from '#06-network-protocol/ids.js';
+import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
-import { formatDecisions, InMemoryDirs, log, snapshot } from './grade-dirs.js';
+import { reach } from '../runner/checks/situations.js';
+import { formatDecisions, InMemoryDirs } from './grade-dirs.js';
+import { runPurge, type Scenario } from './grade-interruptions.js';
+import { PURGE_SITUATIONS } from './grade-situations.js';
 
 type PurgeModule = typeof import('#27-log-purging/purge.js');
 
@@ -15,82 +20,97 @@ const GAPS = {
 } as const;
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 
-/** The zxids that files may be named after: multiples of 0x10 up to 0x80. */
-const ZXIDS = Array.from({ length: 9 }, (_, index) => (index * 0x10).toString(16));
+/** Each configuration is the zxids that files may be named after. In the first, the names grow from one digit to two. */
+const ZXID_RANGES: readonly (readonly Zxid[])[] = [
+  [0n, 1n, 8n, 9n, 0xan, 0xfn, 0x10n, 0x11n, 0x20n].map((value) => zxid(value)),
+  [0x7ffen, 0x7fffn].flatMap((epoch) => [1n, 2n, 3n, 9n].map((counter) => zxid((epoch << 48n) | counter))),
+];
 /** A compressed and an uncompressed snapshot can have the same zxid. */
 const SUFFIXES = [[''], [''], ['', '.gz'], ['.gz']];
 
-interface Step {
+interface Step extends Scenario {
   readonly call: keyof typeof GAPS;
-  readonly names: readonly string[];
-  readonly corrupt: readonly string[];
-  /** Whether one of the valid snapshots has been deleted since it was verified. */
-  readonly isOneDeleted: boolean;
-  readonly count: number;
-  /** The purge is stopped after this many deletions. */
-  readonly stoppedAfter: number;
+  /** For `planPurge`: the snapshots that have been deleted since they were verified. */
+  readonly deleted: readonly string[];
+  /** For `classifyLogs`. */
+  readonly oldestZxid: Zxid;
 }
 
 interface Context {
   readonly module: PurgeModule;
-  readonly attempt: ConstructorParameters<typeof InMemoryDirs>[0];
+  readonly attempt: Attempt;
 }
 
-export const PURGE_COMPARISON: ComparisonSpec<PurgeModule, Context, Step> = {
+export const PURGE_COMPARISON: ComparisonSpec<PurgeModule, Context, Step, readonly Zxid[]> = {
+  configurations: ZXID_RANGES,
+  // The steps are independent of each other, so long sequences would add nothing.
+  maxSteps: 12,
   setup: (module, attempt) => ({ module, attempt }),
-  generate: (random) => {
-    const snapshots = ZXIDS.filter(() => random.integer(3) > 0).flatMap((at) =>
-      oneOf(random, SUFFIXES).map((suffix) => `snapshot.${at}${suffix}`),
-    );
-    const logs = ZXIDS.filter(() => random.integer(3) > 0).map((at) => `log.${at}`);
+  generate: (random, _index, zxids) => {
+    const snapshots = zxids
+      .filter(() => random.integer(3) > 0)
+      .flatMap((at) => oneOf(random, SUFFIXES).map((suffix) => `snapshot.${hex(at)}${suffix}`));
+    const logs = zxids.filter((at) => at > 0n && random.integer(3) > 0).map((at) => `log.${hex(at)}`);
+    const event = oneOf(random, [null, 'stop', 'replace', 'lose', 'fail'] as const);
     return {
       call: oneOf(random, CALLS),
       names: [...snapshots, ...logs],
       corrupt: snapshots.filter(() => random.integer(4) === 0),
-      isOneDeleted: random.integer(4) === 0,
+      deleted: snapshots.filter(() => random.integer(6) === 0),
       count: 1 + random.integer(4),
-      stoppedAfter: oneOf(random, [0, 1, 100]),
+      oldestZxid: oneOf(random, zxids),
+      interruption: event === null ? null : { event, during: random.integer(4) },
     };
   },
   gapOf: ({ call }) => GAPS[call],
   apply,
   simplify: (step) => [
-    ...step.names.map((left) => ({
-      ...step,
-      names: step.names.filter((name) => name !== left),
-      corrupt: step.corrupt.filter((name) => name !== left),
-    })),
-    ...(step.isOneDeleted ? [{ ...step, isOneDeleted: false }] : []),
+    ...step.names.map((omitted) => {
+      const omit = (names: readonly string[]): string[] => names.filter((name) => name !== omitted);
+      return { ...step, names: omit(step.names), corrupt: omit(step.corrupt), deleted: omit(step.deleted) };
+    }),
+    ...(step.deleted.length > 0 ? [{ ...step, deleted: [] }] : []),
+    ...(step.interruption === null ? [] : [{ ...step, interruption: null }]),
   ],
 };
 
 async function apply({ module, attempt }: Context, step: Step): Promise<unknown> {
-  const { call, names, corrupt, isOneDeleted, count, stoppedAfter } = step;
+  const { call, names, corrupt, deleted, count, oldestZxid } = step;
+  if (call === 'purge') return runPurge(attempt, module.purge, step);
   const dirs = new InMemoryDirs(attempt, names, corrupt);
-  if (call === 'findNewestValidSnapshots') {
-    attempt.record(`findNewestValidSnapshots(dirs, ${count})`);
-    const valid = await module.findNewestValidSnapshots(dirs, count);
-    return { valid: valid.map(({ name }) => name), read: dirs.read };
-  }
-  if (call === 'purge') {
-    const before = names.length;
-    attempt.record(`purge(dirs, ${count}), stopped after ${stoppedAfter} deletions`);
-    const removed = await module.purge(dirs, count, () => before - dirs.remaining.length >= stoppedAfter);
-    return { removed: removed.map(({ name }) => name), left: dirs.remaining };
-  }
   const valid = dirs.snapshots.filter(({ name }) => !corrupt.includes(name));
-  const verified = isOneDeleted ? [snapshot('snapshot.88'), ...valid] : valid;
-  if (call === 'planPurge') {
-    attempt.record(`planPurge(dirs, [${verified.map(({ name }) => name).join(', ')}], ${count})`);
-    return formatDecisions(module.planPurge(dirs, verified, count));
-  }
   const retained = valid.slice(0, count);
-  if (call === 'classifySnapshots') {
-    if (retained.length === 0) return null;
-    attempt.record(`classifySnapshots(dirs.snapshots, [${retained.map(({ name }) => name).join(', ')}])`);
-    return formatDecisions(module.classifySnapshots(dirs.snapshots, retained));
+  switch (call) {
+    case 'findNewestValidSnapshots': {
+      if (valid.length < count) reach(PURGE_SITUATIONS.tooFewValid);
+      attempt.record(`findNewestValidSnapshots(dirs, ${count})`);
+      const found = await module.findNewestValidSnapshots(dirs, count);
+      return { valid: found.map(({ name }) => name), read: dirs.read.toSorted() };
+    }
+    case 'classifySnapshots': {
+      const oldest = retained.at(-1);
+      if (oldest === undefined) return null;
+      if (dirs.snapshots.some((each) => each.zxid === oldest.zxid && !retained.some(({ name }) => name === each.name)))
+        reach(PURGE_SITUATIONS.sameZxid);
+      attempt.record(`classifySnapshots(dirs.snapshots, [${retained.map(({ name }) => name).join(', ')}])`);
+      return formatDecisions(module.classifySnapshots(dirs.snapshots, retained));
+    }
+    case 'classifyLogs':
+      for (const log of dirs.logs) {
+        if (log.zxid === oldestZxid) reach(PURGE_SITUATIONS.logAtSnapshot);
+        if (log.zxid === oldestZxid + 1n) reach(PURGE_SITUATIONS.logAfterSnapshot);
+        if (log.zxid > oldestZxid && Number(log.zxid) === Number(oldestZxid)) reach(PURGE_SITUATIONS.highEpoch);
+      }
+      attempt.record(`classifyLogs(dirs.logs, 0x${hex(oldestZxid)})`);
+      return formatDecisions(module.classifyLogs(dirs.logs, oldestZxid));
+    case 'planPurge': {
+      for (const name of deleted) dirs.change(`${name} is deleted`, (present) => present.delete(name));
+      for (const gone of retained.filter(({ name }) => deleted.includes(name))) {
+        if (valid.filter(({ name }) => !deleted.includes(name)).length >= count) reach(PURGE_SITUATIONS.spareSnapshot);
+        if (dirs.snapshots.some((each) => each.zxid === gone.zxid)) reach(PURGE_SITUATIONS.twinRemains);
+      }
+      attempt.record(`planPurge(dirs, [${valid.map(({ name }) => name).join(', ')}], ${count})`);
+      return formatDecisions(module.planPurge(dirs, valid, count));
+    }
   }
-  const oldest = log(`log.${(count * 0x18).toString(16)}`).zxid;
-  attempt.record(`classifyLogs(dirs.logs, 0x${oldest.toString(16)})`);
-  return formatDecisions(module.classifyLogs(dirs.logs, oldest));
 }

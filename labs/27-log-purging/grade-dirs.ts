@@ -50,7 +50,7 @@ export class InMemoryDirs implements PurgeableDirs {
 
   async isValid({ name }: SnapshotFileName): Promise<boolean> {
     this.read.push(name);
-    return !this.corrupt.has(name);
+    return this.names.has(name) && !this.corrupt.has(name);
   }
 
   async remove({ name }: SnapshotFileName | LogFileName): Promise<void> {

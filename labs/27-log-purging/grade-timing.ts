@@ -1,11 +1,11 @@
 /** Runs `Autopurge` in simulated time and records when each purge starts. */
 
-import { DiskError } from '#00-introduction/world.js';
+import { type Clock, DiskError, type Timer } from '#00-introduction/world.js';
 import type { LogFileName, SnapshotFileName } from '#20-data-files/file-names.js';
 import { Autopurge } from '#27-log-purging/purge.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { InMemoryDirs, snapshot } from './grade-dirs.js';
+import { InMemoryDirs } from './grade-dirs.js';
 
 interface Timing {
   readonly intervalMs: number;
@@ -14,19 +14,31 @@ interface Timing {
   readonly durationMs: number;
   readonly fails?: boolean;
   readonly stopAtMs?: number;
-  /** The files in the directory. Default: a single snapshot, so that nothing is deleted. */
+  /** The files in the directory. Default: three snapshots and two logs, none of them outdated. */
   readonly names?: readonly string[];
+  /** Default: 3. */
+  readonly retainCount?: number;
 }
 
-/** @returns the start time of each purge in milliseconds, the number of logged errors, and the info messages */
-export async function runAutopurge(
-  attempt: Attempt,
-  { intervalMs, purgeMs, durationMs, fails = false, stopAtMs, names = ['snapshot.1'] }: Timing,
-): Promise<{
+interface Outcome {
   readonly startTimesMs: readonly number[];
+  /** The number of logged errors. */
   readonly errors: number;
   readonly infoMessages: readonly string[];
-}> {
+  readonly remaining: readonly string[];
+  /** The number of timers that have neither run nor been canceled. */
+  readonly pendingTimers: number;
+  /** The number of timers that were set to keep the process alive. */
+  readonly foregroundTimers: number;
+}
+
+const NOTHING_OUTDATED = ['snapshot.10', 'snapshot.20', 'snapshot.30', 'log.1', 'log.21'];
+const WALL_CLOCK_JUMP_MS = 3_600_000;
+
+export async function runAutopurge(
+  attempt: Attempt,
+  { intervalMs, purgeMs, durationMs, fails = false, stopAtMs, names = NOTHING_OUTDATED, retainCount = 3 }: Timing,
+): Promise<Outcome> {
   const simulation = new Simulation({ seed: 1 });
   const machine = simulation.machine('server');
   const { clock } = machine.world;
@@ -36,8 +48,8 @@ export async function runAutopurge(
     override async isValid(file: SnapshotFileName): Promise<boolean> {
       if (file.name !== this.snapshots[0]?.name) return true;
       startTimesMs.push(Math.round(clock.monotonicMs() - startMs));
-      if (fails) throw new DiskError('EIO', snapshot('snapshot.1').name);
       await new Promise<void>((resolve) => clock.schedule(purgeMs, resolve));
+      if (fails) throw new DiskError('EIO', file.name);
       return true;
     }
 
@@ -47,12 +59,41 @@ export async function runAutopurge(
     }
   }
   const dirs = new SlowDirs(attempt, names);
-  const autopurge = new Autopurge(machine.world, dirs, { snapRetainCount: 3, purgeIntervalMs: intervalMs });
+  const pending = new Set<Timer>();
+  let foregroundTimers = 0;
+  const observedClock: Clock = {
+    monotonicMs: () => clock.monotonicMs(),
+    // The wall clock jumps forward during every purge.
+    wallMs: () => clock.wallMs() + startTimesMs.length * WALL_CLOCK_JUMP_MS,
+    atEndOfTurn: (run) => clock.atEndOfTurn(run),
+    schedule(delayMs, run, isBackground) {
+      if (!isBackground) foregroundTimers++;
+      const timer = clock.schedule(delayMs, () => {
+        pending.delete(timer);
+        run();
+      });
+      pending.add(timer);
+      return {
+        cancel() {
+          pending.delete(timer);
+          timer.cancel();
+        },
+      };
+    },
+  };
+  const settings = { snapRetainCount: retainCount, purgeIntervalMs: intervalMs };
+  const autopurge = new Autopurge({ clock: observedClock, log: machine.world.log }, dirs, settings);
   if (stopAtMs !== undefined) clock.schedule(stopAtMs, () => autopurge.stop());
   const stopped = stopAtMs === undefined ? '' : `, stopped after ${stopAtMs} ms`;
-  attempt.record(`autopurge.run() with an interval of ${intervalMs} ms and purges of ${purgeMs} ms${stopped}`);
+  const purges = `${fails ? 'failing ' : ''}purges of ${purgeMs} ms`;
+  attempt.record(
+    `autopurge.run() retaining ${retainCount}, with an interval of ${intervalMs} ms and ${purges}${stopped}`,
+  );
+  attempt.record('the wall clock jumps forward by an hour during each purge');
   await simulation.settle(autopurge.run());
   await simulation.runFor(startMs + durationMs - clock.monotonicMs());
   const infoMessages = machine.logEntries.filter(({ level }) => level === 'info').map(({ message }) => message);
-  return { startTimesMs, infoMessages, errors: machine.logEntries.filter(({ level }) => level === 'error').length };
+  const errors = machine.logEntries.filter(({ level }) => level === 'error').length;
+  const { remaining } = dirs;
+  return { startTimesMs, infoMessages, errors, remaining, pendingTimers: pending.size, foregroundTimers };
 }

@@ -1,20 +1,22 @@
 /** The checks of lab 27, in the order of the chapter. Each unit check depends only on the gaps up to its own. */
-import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { sortSnapshotNames } from '#20-data-files/file-names.js';
 import { classifyLogs, classifySnapshots, findNewestValidSnapshots, planPurge, purge } from '#27-log-purging/purge.js';
-import { corruptSnapshot, findGap } from '#27-log-purging/simulation/log-gap-check.js';
-import { compared, simulated, unit } from '../runner/checks/checks.node.js';
-import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
+import { corruptSnapshot } from '#27-log-purging/simulation/log-gap-check.js';
+import { budget, compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { registerAutopurgeChecks } from './grade-autopurge.js';
 import { PURGE_COMPARISON } from './grade-calls.js';
 import { formatDecisions, InMemoryDirs, log, snapshot } from './grade-dirs.js';
-import { runAutopurge } from './grade-timing.js';
-
-const VALID_SNAPSHOTS = 'Recovery can rely on the retained snapshots.';
-const NO_LOG_GAPS = 'At all times, every snapshot in the directory is followed by all later logs.';
-const ONLY_OUTDATED = 'A file is deleted only if it is known to be outdated at that moment.';
-const NO_LOST_WRITES = 'Recovery finds every acknowledged write.';
-const BOUNDED_SIZE = 'The data directory does not grow without bound.';
-const MATCHES_CONTRACT = 'Each function behaves as its doc comment specifies.';
+import {
+  BOUNDED_SIZE,
+  FEW_READS,
+  MATCHES_CONTRACT,
+  NO_LOG_GAPS,
+  NO_LOST_WRITES,
+  ONLY_OUTDATED,
+  VALID_SNAPSHOTS,
+} from './grade-invariants.js';
+import { DIRECTORIES, PurgingServer, write } from './grade-server.js';
+import { PURGE_SITUATIONS } from './grade-situations.js';
 
 // ---------------------------------------------------------------------------------- 27.1 finding valid snapshots
 
@@ -167,131 +169,9 @@ unit({ gap: '27.5', name: 'deletes nothing once it is stopped', invariant: ONLY_
 
 // -------------------------------------------------------------------------------------- 27.6 purging periodically
 
-unit(
-  { gap: '27.6', name: 'purges start at a fixed rate and never overlap', invariant: BOUNDED_SIZE },
-  async (attempt) => {
-    const { startTimesMs } = await runAutopurge(attempt, { intervalMs: 1000, purgeMs: 300, durationMs: 3500 });
-    attempt.equal(startTimesMs, [0, 1000, 2000, 3000], 'the start times of 300 ms purges at an interval of 1000 ms');
-  },
-);
-
-unit(
-  {
-    gap: '27.6',
-    name: 'a purge that outlasts the interval is followed immediately by the next',
-    invariant: BOUNDED_SIZE,
-  },
-  async (attempt) => {
-    const { startTimesMs } = await runAutopurge(attempt, { intervalMs: 100, purgeMs: 300, durationMs: 1000 });
-    attempt.equal(startTimesMs, [0, 300, 600, 900], 'the start times of 300 ms purges at an interval of 100 ms');
-  },
-);
-
-unit(
-  { gap: '27.6', name: 'a disk failure is logged, and the purge is retried', invariant: BOUNDED_SIZE },
-  async (attempt) => {
-    const { startTimesMs, errors } = await runAutopurge(attempt, {
-      intervalMs: 1000,
-      purgeMs: 0,
-      durationMs: 2500,
-      fails: true,
-    });
-    attempt.equal(startTimesMs, [0, 1000, 2000], 'the start times of the attempts');
-    attempt.equal(errors, 3, 'the number of logged errors');
-  },
-);
-
-unit(
-  { gap: '27.6', name: 'stopping during a purge schedules no further purge', invariant: ONLY_OUTDATED },
-  async (attempt) => {
-    const { startTimesMs } = await runAutopurge(attempt, {
-      intervalMs: 1000,
-      purgeMs: 300,
-      durationMs: 5000,
-      stopAtMs: 1100,
-    });
-    attempt.equal(startTimesMs, [0, 1000], 'the start times of purges, with a stop at 1100 ms');
-  },
-);
-
-const SIX_SNAPSHOTS = ['snapshot.0', 'snapshot.10', 'snapshot.20', 'snapshot.30', 'snapshot.40', 'snapshot.50'];
-
-unit(
-  { gap: '27.6', name: 'logs the names of deleted files, and nothing if there are none', invariant: BOUNDED_SIZE },
-  async (attempt) => {
-    const { infoMessages } = await runAutopurge(attempt, {
-      intervalMs: 1000,
-      purgeMs: 10,
-      durationMs: 3500,
-      names: SIX_SNAPSHOTS,
-    });
-    attempt.equal(
-      infoMessages.length,
-      1,
-      'the number of log messages after four purges, of which only the first deleted files',
-    );
-    const named = SIX_SNAPSHOTS.filter((name) => infoMessages[0]?.includes(name));
-    attempt.equal(named, ['snapshot.0', 'snapshot.10', 'snapshot.20'], 'the files named in the log message');
-  },
-);
-
-unit(
-  { gap: '27.6', name: 'stopping during a deletion makes it the last one', invariant: ONLY_OUTDATED },
-  async (attempt) => {
-    const { infoMessages } = await runAutopurge(attempt, {
-      intervalMs: 1000,
-      purgeMs: 100,
-      durationMs: 900,
-      stopAtMs: 150,
-      names: SIX_SNAPSHOTS,
-    });
-    const named = SIX_SNAPSHOTS.filter((name) => infoMessages[0]?.includes(name));
-    attempt.equal(named.length, 1, 'the number of files named in the log message');
-  },
-);
+registerAutopurgeChecks();
 
 // ---------------------------------------------------------------------------------------------- simulated server
-
-const DIRECTORIES = { snapshotDirectory: '/data/version-2', logDirectory: '/data/version-2' };
-
-/** A server that takes snapshots and purges frequently. After every deletion, it is checked for a gap in the logs. */
-class PurgingServer {
-  private readonly attempt: SimulatedAttempt;
-  private gap: ReturnType<typeof findGap> = null;
-
-  static async start(attempt: SimulatedAttempt): Promise<PurgingServer> {
-    const zoo = attempt.server({ config: { snapCount: 12, purgeIntervalMs: 30 } });
-    await zoo.settle(zoo.start());
-    return new PurgingServer(attempt);
-  }
-
-  private constructor(attempt: SimulatedAttempt) {
-    this.attempt = attempt;
-    const { zoo } = attempt;
-    zoo.simulation.onEvent((event) => {
-      if (event.kind === 'remove' && zoo.server) this.checkForGap(Number(zoo.server.lastZxid));
-    });
-  }
-
-  /** @param last the zxid of the last acknowledged transaction */
-  checkForGap(last: number): void {
-    this.gap ??= findGap(this.attempt.zoo.machine.world.disk, DIRECTORIES, last);
-  }
-
-  expectNoGap(): void {
-    const { gap } = this;
-    const actual = `${gap?.snapshot} existed, but transaction 0x${gap?.zxid.toString(16)} was in no log`;
-    this.attempt.assert(gap === null, 'every snapshot is followed by all later logs', actual);
-  }
-}
-
-async function write(attempt: SimulatedAttempt, name: string, count: number): Promise<void> {
-  const { zoo } = attempt;
-  const client = await zoo.settle(zoo.connect(name));
-  attempt.record(`${name} creates ${count} nodes`);
-  for (let written = 0; written < count; written++)
-    await zoo.settle(client.create('/node-', '', { mode: CreateMode.persistentSequential }));
-}
 
 simulated(
   {
@@ -341,6 +221,31 @@ simulated(
 );
 
 compared(
-  { gap: '27.5', name: 'matches the reference on random directory contents', invariant: MATCHES_CONTRACT, points: 2 },
+  {
+    gap: '27.5',
+    name: 'matches the reference on random directory contents',
+    invariant: MATCHES_CONTRACT,
+    points: 2,
+    situations: Object.values(PURGE_SITUATIONS),
+  },
   PURGE_COMPARISON,
+);
+
+budget(
+  {
+    gap: '27.5',
+    name: 'a purge of many files reads few snapshots',
+    invariant: FEW_READS,
+    unit: 'snapshots read',
+    reference: 4,
+    limit: 6,
+  },
+  async (attempt) => {
+    const names = Array.from({ length: 12 }, (_, index) => [`snapshot.${index + 1}0`, `log.${index + 1}1`]).flat();
+    const dirs = new InMemoryDirs(attempt, names, ['snapshot.110']);
+    attempt.record('purge(dirs, 3)');
+    const removed = await purge(dirs, 3);
+    attempt.equal(removed.length, 15, 'the number of deleted files');
+    return dirs.read.length;
+  },
 );

@@ -6,7 +6,7 @@ export default defineLab({
   file: 'purge.ts',
   effortMinutes: [30, 75],
   after: [],
-  points: 23,
+  points: 26,
   gaps: [
     {
       id: '27.1',

@@ -1,0 +1,110 @@
+/** The unit checks of gap 27.6, which run `Autopurge` in simulated time. */
+import { unit } from '../runner/checks/checks.node.js';
+import { BOUNDED_SIZE, ONLY_OUTDATED, VALID_SNAPSHOTS } from './grade-invariants.js';
+import { runAutopurge } from './grade-timing.js';
+
+const SIX_SNAPSHOTS = ['snapshot.0', 'snapshot.10', 'snapshot.20', 'snapshot.30', 'snapshot.40', 'snapshot.50'];
+
+export function registerAutopurgeChecks(): void {
+  unit(
+    { gap: '27.6', name: 'purges start at a fixed rate and never overlap', invariant: BOUNDED_SIZE },
+    async (attempt) => {
+      const { startTimesMs } = await runAutopurge(attempt, { intervalMs: 1000, purgeMs: 300, durationMs: 3500 });
+      attempt.equal(startTimesMs, [0, 1000, 2000, 3000], 'the start times of 300 ms purges at an interval of 1000 ms');
+    },
+  );
+
+  unit(
+    {
+      gap: '27.6',
+      name: 'a purge that outlasts the interval is followed immediately by the next',
+      invariant: BOUNDED_SIZE,
+    },
+    async (attempt) => {
+      const { startTimesMs } = await runAutopurge(attempt, { intervalMs: 100, purgeMs: 300, durationMs: 1000 });
+      attempt.equal(startTimesMs, [0, 300, 600, 900], 'the start times of 300 ms purges at an interval of 100 ms');
+    },
+  );
+
+  unit(
+    { gap: '27.6', name: 'a disk failure is logged, and the purge is retried', invariant: BOUNDED_SIZE },
+    async (attempt) => {
+      const { startTimesMs, errors } = await runAutopurge(attempt, {
+        intervalMs: 1000,
+        purgeMs: 300,
+        durationMs: 2500,
+        fails: true,
+      });
+      attempt.equal(startTimesMs, [0, 1000, 2000], 'the start times of the attempts');
+      attempt.equal(errors, 3, 'the number of logged errors');
+    },
+  );
+
+  unit(
+    { gap: '27.6', name: 'stopping during a purge schedules no further purge', invariant: ONLY_OUTDATED },
+    async (attempt) => {
+      const { startTimesMs } = await runAutopurge(attempt, {
+        intervalMs: 1000,
+        purgeMs: 300,
+        durationMs: 5000,
+        stopAtMs: 1100,
+      });
+      attempt.equal(startTimesMs, [0, 1000], 'the start times of purges, with a stop at 1100 ms');
+    },
+  );
+
+  unit(
+    { gap: '27.6', name: 'logs the names of deleted files, and nothing if there are none', invariant: BOUNDED_SIZE },
+    async (attempt) => {
+      const { infoMessages } = await runAutopurge(attempt, {
+        intervalMs: 1000,
+        purgeMs: 10,
+        durationMs: 3500,
+        names: SIX_SNAPSHOTS,
+      });
+      attempt.equal(
+        infoMessages.length,
+        1,
+        'the number of log messages after four purges, of which only the first deleted files',
+      );
+      const named = SIX_SNAPSHOTS.filter((name) => infoMessages[0]?.includes(name));
+      attempt.equal(named, ['snapshot.0', 'snapshot.10', 'snapshot.20'], 'the files named in the log message');
+    },
+  );
+
+  unit(
+    { gap: '27.6', name: 'stopping during a deletion makes it the last one', invariant: ONLY_OUTDATED },
+    async (attempt) => {
+      const { infoMessages } = await runAutopurge(attempt, {
+        intervalMs: 1000,
+        purgeMs: 100,
+        durationMs: 900,
+        stopAtMs: 150,
+        names: SIX_SNAPSHOTS,
+      });
+      const named = SIX_SNAPSHOTS.filter((name) => infoMessages[0]?.includes(name));
+      attempt.equal(named.length, 1, 'the number of files named in the log message');
+    },
+  );
+
+  unit(
+    { gap: '27.6', name: 'keeps the configured number of snapshots', invariant: VALID_SNAPSHOTS },
+    async (attempt) => {
+      const timing = { intervalMs: 1000, purgeMs: 10, durationMs: 500 };
+      const { remaining } = await runAutopurge(attempt, { ...timing, names: SIX_SNAPSHOTS, retainCount: 5 });
+      attempt.equal(remaining, SIX_SNAPSHOTS.slice(1), 'the remaining files');
+    },
+  );
+
+  unit(
+    { gap: '27.6', name: 'a timer neither outlives stop nor keeps the process alive', invariant: ONLY_OUTDATED },
+    async (attempt) => {
+      const timing = { intervalMs: 1000, purgeMs: 300, durationMs: 900 };
+      const idle = await runAutopurge(attempt, { ...timing, stopAtMs: 500 });
+      attempt.equal(idle.foregroundTimers, 0, 'the number of timers that keep the process alive');
+      attempt.equal(idle.pendingTimers, 0, 'the number of timers left after a stop between two purges');
+      const failing = await runAutopurge(attempt, { ...timing, stopAtMs: 100, fails: true });
+      attempt.equal(failing.pendingTimers, 0, 'the number of timers left after a stop during a purge that fails');
+    },
+  );
+}
