@@ -1,8 +1,11 @@
 /** The differential check of lab 14: random calls with random configurations. */
-import type { SeededRandom } from '#simulator/world/seeded-random.js';
+import type { GroupConfig } from '#14-leader-election/quorums.js';
+import type { ServerId } from '#14-leader-election/server-id.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
-import { configOf, ids, sid } from './grade-groups.js';
+import { reach } from '../runner/checks/situations.js';
+import { randomServers, type Server, toGroupConfig, withMistake } from './grade-configs.js';
+import { offendingKeys, SITUATIONS } from './grade-situations.js';
 
 type QuorumsModule = typeof import('#14-leader-election/quorums.js');
 
@@ -16,108 +19,102 @@ const GAPS = {
 } as const;
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 
-interface Server {
-  readonly id: number;
-  /** An unknown server has no server line, but may still appear in a group. */
-  readonly role: 'voter' | 'observer' | 'unknown';
-  readonly groups: readonly number[];
-  /** Null if no weight is configured. */
-  readonly weight: number | null;
-  readonly hasAgreed: boolean;
-}
-
 interface Step {
   readonly call: keyof typeof GAPS;
-  /** The first server is a voter with nonzero weight, unless the step tests an invalid configuration. */
+  /** At least one is a participant. */
   readonly servers: readonly Server[];
-  /** The ID of the server or group that the call is about. */
-  readonly subjectId: number;
+  /** Selects the server or group that the call is about, and whether the voters are a set or a map. */
+  readonly pick: number;
 }
 
-const MAX_SERVERS = 8;
-const MAX_GROUPS = 4;
+interface State {
+  readonly module: QuorumsModule;
+  readonly attempt: Attempt;
+}
 
-export const QUORUM_COMPARISON: ComparisonSpec<QuorumsModule, { module: QuorumsModule; attempt: Attempt }, Step> = {
+export const QUORUM_COMPARISON: ComparisonSpec<QuorumsModule, State, Step> = {
   setup: (module, attempt) => ({ module, attempt }),
   generate: (random) => {
     const call = oneOf(random, CALLS);
-    const groups = 1 + random.integer(MAX_GROUPS);
-    const servers = Array.from({ length: 1 + random.integer(MAX_SERVERS) }, (_, index) =>
-      randomServer(random, index + 1, groups),
-    );
-    const subjectId = 1 + random.integer(call === 'hasGroupQuorum' ? groups : servers.length);
+    let servers: readonly Server[] = randomServers(random);
     const mayBeInvalid = call === 'effectiveWeight' || call === 'findGroupConfigError';
-    return { call, servers: mayBeInvalid ? withMutation(random, servers, subjectId) : servers, subjectId };
+    for (let left = mayBeInvalid ? oneOf(random, [0, 1, 1, 1, 2]) : 0; left > 0; left--)
+      servers = withMistake(random, servers);
+    return { call, servers, pick: random.integer(60) };
   },
   gapOf: ({ call }) => GAPS[call],
-  apply: ({ module, attempt }, { call, servers, subjectId }) => {
-    const config = toGroupConfig(servers);
-    const agreed = ids(...servers.filter(({ hasAgreed }) => hasAgreed).map(({ id }) => id));
-    switch (call) {
-      case 'hasMajority': {
-        const voters = servers.filter(({ role }) => role === 'voter').map(({ id }) => id);
-        return attempt.function(call, module.hasMajority)(agreed, ids(...voters));
-      }
-      case 'effectiveWeight':
-        return attempt.function(call, module.effectiveWeight)(config, sid(subjectId));
-      case 'findGroupConfigError':
-        // If there are several errors, any of them may be reported.
-        return attempt.function(call, module.findGroupConfigError)(config) === null ? 'no error' : 'an error';
-      case 'hasGroupQuorum':
-        return attempt.function(call, module.hasGroupQuorum)(
-          agreed,
-          config.groups.get(BigInt(subjectId)) ?? [],
-          config,
-        );
-      case 'hasGroupMajority':
-        return attempt.function(call, module.hasGroupMajority)(agreed, config);
-      case 'failuresTolerated':
-        return attempt.function(call, module.failuresTolerated)(config);
-    }
+  apply: (state, step) => {
+    const config = toGroupConfig(step.servers);
+    const agreed = agreedOf(step.servers);
+    const result = invoke(state, step, config, agreed);
+    // The server keeps using both after the call.
+    state.attempt.equal(agreed, agreedOf(step.servers), 'the set of IDs after the call');
+    state.attempt.equal(config.groups, toGroupConfig(step.servers).groups, 'the groups after the call');
+    return result;
   },
   simplify: (step) =>
-    step.servers.flatMap((server, index) => [
-      ...(index === 0 ? [] : [{ ...step, servers: step.servers.toSpliced(index, 1) }]),
-      ...(server.weight === null ? [] : [{ ...step, servers: step.servers.with(index, { ...server, weight: null }) }]),
-    ]),
+    step.servers
+      .flatMap((server, index) => [
+        step.servers.toSpliced(index, 1),
+        ...(server.weight === null ? [] : [step.servers.with(index, { ...server, weight: null })]),
+      ])
+      .filter((servers) => servers.some((server) => weightOf(server) > 0))
+      .map((servers) => ({ ...step, servers })),
 };
 
-function randomServer(random: SeededRandom, id: number, groups: number): Server {
-  const group = 1 + random.integer(groups);
-  const hasAgreed = random.withProbability(1 / 2);
-  if (id === 1) return { id, role: 'voter', groups: [group], weight: oneOf(random, [null, 1, 2, 3]), hasAgreed };
-  const role = oneOf(random, ['voter', 'voter', 'voter', 'observer'] as const);
-  return role === 'voter'
-    ? { id, role, groups: [group], weight: oneOf(random, [null, null, 0, 0, 1, 2, 3]), hasAgreed }
-    : { id, role, groups: oneOf(random, [[], [group]]), weight: oneOf(random, [null, 0]), hasAgreed };
+function invoke({ module, attempt }: State, step: Step, config: GroupConfig, agreed: Set<ServerId>): unknown {
+  const { call, servers, pick } = step;
+  const membersOf = (group: bigint): Server[] => servers.filter(({ groups }) => groups.includes(group));
+  const groupIds = [...config.groups.keys()];
+  switch (call) {
+    case 'hasMajority': {
+      const voters = new Map(servers.filter(({ role }) => role === 'participant').map(({ id }) => [id, 'voter']));
+      const votes = [...agreed].filter((id) => voters.has(id)).length;
+      if (2 * votes === voters.size) reach(SITUATIONS.halfOfVoters);
+      if (2 * votes <= voters.size && 2 * agreed.size > voters.size) reach(SITUATIONS.nonVotersTip);
+      return attempt.function(call, module.hasMajority)(agreed, pick % 2 === 0 ? new Set(voters.keys()) : voters);
+    }
+    case 'effectiveWeight': {
+      const { id, role, weight } = servers[pick % servers.length] as Server;
+      if (role !== 'participant' && weight) reach(SITUATIONS.weightedNonVoter);
+      if (role === 'participant' && weight === 0) reach(SITUATIONS.zeroWeight);
+      return attempt.function(call, module.effectiveWeight)(config, id);
+    }
+    case 'findGroupConfigError': {
+      const error = attempt.function(call, module.findGroupConfigError)(config);
+      const keys = offendingKeys(config);
+      if (error !== null && keys.length > 0 && !keys.includes(error.key))
+        attempt.fail(keys.join(' or '), error.key, 'the key of the error');
+      return error === null ? 'no error' : 'an error';
+    }
+    case 'hasGroupQuorum': {
+      const group = groupIds[pick % groupIds.length] as bigint;
+      const members = membersOf(group);
+      if (!hasWeight(members)) reach(SITUATIONS.weightlessGroup);
+      else if (marginOf(members) === 0) reach(SITUATIONS.halfOfWeight);
+      return attempt.function(call, module.hasGroupQuorum)(agreed, config.groups.get(group) ?? [], config);
+    }
+    case 'hasGroupMajority': {
+      const groups = groupIds.map(membersOf).filter(hasWeight);
+      if (2 * groups.filter((members) => marginOf(members) > 0).length === groups.length)
+        reach(SITUATIONS.halfOfGroups);
+      return attempt.function(call, module.hasGroupMajority)(agreed, config);
+    }
+    case 'failuresTolerated': {
+      const weights = groupIds.map((group) => membersOf(group).map(weightOf));
+      if (weights.some((group) => group.includes(9) && group.includes(10))) reach(SITUATIONS.twoDigitWeights);
+      return attempt.function(call, module.failuresTolerated)(config);
+    }
+  }
 }
 
-/** Mutates one server in a way that may make the configuration invalid. */
-function withMutation(random: SeededRandom, servers: readonly Server[], id: number): readonly Server[] {
-  const server = servers[id - 1] as Server;
-  const group = 1 + random.integer(MAX_GROUPS);
-  const changes: readonly Partial<Server>[] = [
-    {},
-    { weight: oneOf(random, [-1, 0, 2]) },
-    { groups: oneOf(random, [[], [group], [...server.groups, group]]) },
-    // The first server stays a participant, so that there is always one.
-    id === 1 ? { weight: 0 } : { role: 'unknown', groups: oneOf(random, [[], [group]]) },
-  ];
-  return servers.with(id - 1, { ...server, ...oneOf(random, changes) });
-}
+const agreedOf = (servers: readonly Server[]): Set<ServerId> =>
+  new Set(servers.filter(({ hasAgreed }) => hasAgreed).map(({ id }) => id));
 
-function toGroupConfig(servers: readonly Server[]): ReturnType<typeof configOf> {
-  const inRole = (wanted: Server['role']): number[] =>
-    servers.filter(({ role }) => role === wanted).map(({ id }) => id);
-  const groupCount = Math.max(0, ...servers.flatMap(({ groups }) => groups));
-  const groups = Array.from({ length: groupCount }, (_, index) =>
-    servers.flatMap(({ id, groups }) => groups.filter((group) => group === index + 1).map(() => id)),
-  ).filter((group) => group.length > 0);
-  const weights = servers.flatMap(({ id, weight }) => (weight === null ? [] : [[id, weight] as const]));
-  return configOf({
-    voters: inRole('voter'),
-    observers: inRole('observer'),
-    groups,
-    weights: Object.fromEntries(weights),
-  });
-}
+const weightOf = ({ role, weight }: Server): number => (role === 'participant' ? (weight ?? 1) : 0);
+
+const hasWeight = (members: readonly Server[]): boolean => members.some((server) => weightOf(server) > 0);
+
+/** The weight that has agreed, minus the weight that has not. */
+const marginOf = (members: readonly Server[]): number =>
+  members.reduce((sum, server) => sum + (server.hasAgreed ? 1 : -1) * weightOf(server), 0);

@@ -12,6 +12,7 @@ import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { QUORUM_COMPARISON } from './grade-calls.js';
 import { crash, expectLeaderAmong, partition, partitionRepeatedly, settle, startEnsemble } from './grade-ensemble.js';
 import { configOf, type GroupSpec, ids, sid } from './grade-groups.js';
+import { SITUATIONS } from './grade-situations.js';
 
 const QUORUM_INTERSECTION = 'Any two quorums intersect, so there are never two leaders.';
 const AVAILABILITY = 'One quorum is enough: the ensemble stays available without the other servers.';
@@ -155,6 +156,12 @@ unit(
   },
 );
 
+unit({ gap: '14.6', name: 'a large group does not make up for a small one', invariant: AVAILABILITY }, (attempt) => {
+  const voters = Array.from({ length: 22 }, (_, index) => index + 1);
+  const config = configOf({ voters, groups: [voters.slice(0, 3), voters.slice(3)] });
+  attempt.equal(attempt.function('failuresTolerated', failuresTolerated)(config), 1);
+});
+
 // ---------------------------------------------------------------------------------------- simulated ensembles
 
 simulated(
@@ -294,6 +301,12 @@ simulated(
 );
 
 compared(
-  { gap: '14.6', name: 'random configurations match the reference', invariant: MATCHES_CONTRACT, points: 2 },
+  {
+    gap: '14.6',
+    name: 'random configurations match the reference',
+    invariant: MATCHES_CONTRACT,
+    points: 2,
+    situations: Object.values(SITUATIONS),
+  },
   QUORUM_COMPARISON,
 );

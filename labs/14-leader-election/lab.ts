@@ -6,7 +6,7 @@ export default defineLab({
   file: 'quorums.ts',
   effortMinutes: [40, 80],
   after: [],
-  points: 30,
+  points: 31,
   gaps: [
     {
       id: '14.1',

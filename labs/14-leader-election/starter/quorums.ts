@@ -62,7 +62,7 @@ export function effectiveWeight(config: Pick<GroupConfig, 'roles' | 'weights'>, 
  * - Every ID that is in a group or has a weight is a configured server.
  * - No weight is negative, and an observer's weight, if configured, is 0.
  * - At least one participant has a nonzero weight.
- * @returns the first error found, or null if the configuration is valid
+ * @returns any one of the errors, or null if the configuration is valid
  * @lab 14.3
  */
 export function findGroupConfigError(config: GroupConfig): GroupConfigError | null {
@@ -91,9 +91,9 @@ export function hasGroupMajority(ids: ReadonlySet<ServerId>, config: GroupConfig
 }
 
 /**
- * The largest number of servers that can fail, no matter which ones, while the rest still form a quorum. For a majority
- * of n servers, it is the largest integer below n / 2. With groups, it is one less than the smallest number of
- * failures that leaves at least half of the groups with nonzero weight without a quorum.
+ * The largest number of servers that can fail, no matter which ones, while the rest still form a quorum
+ * (`hasGroupMajority`). For one group of n servers with equal weights, it is the largest integer below n / 2. An
+ * ensemble can have dozens of servers, which is too many to try every subset.
  * @param config a valid configuration
  * @lab 14.6
  */
