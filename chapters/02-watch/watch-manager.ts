@@ -99,8 +99,8 @@ export class WatchManager {
 
   /**
    * The watchers that an event on a path notifies, each listed once. First come those with a watch of any mode on the
-   * path itself, in registration order, then those with a recursive watch on an ancestor, from the parent up to the
-   * root.
+   * path itself, then those with a recursive watch on an ancestor, from the parent up to the root. The watchers of one
+   * path are in registration order, and each keeps its position for as long as it has a watch of any mode there.
    * @returns a new set, which later changes to the watches do not affect
    * @apache server.watch.PathParentIterator
    * @lab 02.3

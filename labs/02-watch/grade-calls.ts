@@ -1,11 +1,13 @@
 /** The differential check for lab 02: every watch operation, in random order. */
 import { inspect } from 'node:util';
+import { parentPath } from '#01-data-model/node-path.js';
 import type { TreeWatches, Watcher, WatchManager } from '#02-watch/watch-manager.js';
 import type { ACL } from '#05-jute/records/data.js';
 import { EventType } from '#06-network-protocol/event-types.js';
 import { zxid } from '#06-network-protocol/ids.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
+import { reach } from '../runner/checks/situations.js';
 import { withDisplayName } from '../runner/report/format-value.js';
 import { Listener, namesOf } from './grade-watchers.js';
 
@@ -25,18 +27,48 @@ const GAPS = {
   nodeDeleted: '02.5',
   dataChanged: '02.5',
 } as const;
-const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
+type Call = keyof typeof GAPS;
 
-const NAMES = ['bob', 'dave'];
-const PATHS = ['/a', '/a/b', '/ab'];
-const MODES = [1, 2, 4];
+/** A call that is listed more often is chosen more often. */
+const MANAGER_CALLS: readonly Call[] = [
+  ...(['add', 'add', 'add', 'add', 'add', 'add', 'contains', 'remove', 'remove', 'removeWatcher'] as const),
+  ...(['watchersOf', 'watchersOf', 'trigger', 'trigger'] as const),
+];
+const TREE_CALLS: readonly Call[] = [
+  ...(['addOneShot', 'addOneShot', 'addOneShot', 'addPersistent', 'addRecursive'] as const),
+  ...(['nodeCreated', 'nodeDeleted', 'dataChanged'] as const),
+];
+
+const NAMES = ['bob', 'carol', 'dave'];
+const PATHS = ['/a', '/a/b', '/a/b/c', '/ab'];
+const [STANDARD, PERSISTENT, RECURSIVE] = [1, 2, 4];
+const MODES = [STANDARD, PERSISTENT, RECURSIVE];
 const MODE_MASKS = [1, 2, 3, 4, 5, 6, 7];
+
+/** Each sequence concentrates on one object, and some on two paths, so that its watches overlap. */
+interface Config {
+  readonly calls: readonly Call[];
+  readonly paths: readonly string[];
+}
+
+export const WATCH_SITUATIONS = {
+  sameModeAgain: 'a recursive watch is added twice',
+  someModesRemoved: "some of a watcher's modes on a path are removed, and others stay",
+  absentModeRemoved: 'a removal includes the recursive mode, but the watcher has only other modes',
+  severalAncestors: 'recursive watches on several ancestors match an event',
+  pathAndAncestor: 'one watcher matches both on the path and on an ancestor',
+  otherModeOnAncestor: 'a watcher has a one-shot and a recursive watch on an ancestor',
+  suppressedOneShot: 'a suppressed watcher has a one-shot watch',
+  watchedAgain: 'a watcher sets its watch again while it is being notified',
+  dataAndChildWatch: 'a watcher has both a data watch and a child watch on a deleted node',
+  nodeAndParent: 'a watcher watches both a deleted node and the children of its parent',
+} as const;
 
 const NODE_ACL: ACL[] = withDisplayName([], "the node's ACL");
 const PARENT_ACL: ACL[] = withDisplayName([], "the parent's ACL");
 
 interface Step {
-  readonly call: keyof typeof GAPS;
+  readonly call: Call;
   readonly path: string;
   readonly name: string;
   /** A single mode, for `add`. */
@@ -49,14 +81,21 @@ interface Step {
   readonly set: 'data' | 'children';
 }
 
-export const WATCH_COMPARISON: ComparisonSpec<WatchModule, Fixture, Step> = {
+export const WATCH_COMPARISON: ComparisonSpec<WatchModule, Fixture, Step, Config> = {
+  configurations: [
+    { calls: MANAGER_CALLS, paths: ['/a'] },
+    { calls: MANAGER_CALLS, paths: PATHS },
+    { calls: TREE_CALLS, paths: PATHS },
+  ],
+  sequences: 750,
+  maxSteps: 32,
   setup: (module, attempt) => new Fixture(module, attempt),
-  generate: (random) => {
-    const call = random.integer(3) === 0 ? 'add' : oneOf(random, CALLS);
+  generate: (random, _index, { calls, paths }) => {
+    const call = oneOf(random, calls);
     return {
       call,
       // The root is never created or deleted.
-      path: oneOf(random, call.startsWith('node') ? PATHS : ['/', ...PATHS]),
+      path: oneOf(random, call.startsWith('node') ? paths : ['/', ...paths]),
       name: oneOf(random, NAMES),
       mode: oneOf(random, MODES),
       modes: oneOf(random, MODE_MASKS),
@@ -87,11 +126,13 @@ class Fixture {
     this.tree = attempt.construct('tree', TreeWatches);
   }
 
-  apply({ call, path, name, mode, modes, suppressed, set }: Step): unknown {
+  apply(step: Step): unknown {
+    const { call, path, name, mode, modes, suppressed, set } = step;
     const { attempt, watches, tree } = this;
     const watcher = this.listener(name);
     const eventZxid = zxid(++this.lastZxid);
     this.events = [];
+    attempt.withoutRecording(() => this.countSituations(step));
     switch (call) {
       case 'add':
         return watches.add(path, watcher, mode);
@@ -105,7 +146,10 @@ class Fixture {
         this.lastWatchers = watches.watchersOf(path);
         return namesOf(this.lastWatchers);
       case 'trigger': {
-        this.recordEvents((notified) => watches.add(path, notified));
+        this.recordEvents((notified) => {
+          reach(WATCH_SITUATIONS.watchedAgain);
+          watches.add(path, notified);
+        });
         const before = new Set(suppressed.map((each) => this.listener(each)));
         return namesOf(watches.trigger(path, EventType.NodeDataChanged, eventZxid, NODE_ACL, before)).sort();
       }
@@ -138,15 +182,38 @@ class Fixture {
     };
   }
 
+  /** Call this before the step is applied. */
+  private countSituations({ call, path, name, mode, modes, suppressed }: Step): void {
+    const { watches, tree } = this;
+    const held = modesOf(watches, path, this.listener(name));
+    if (call === 'add' && held & mode & RECURSIVE) reach(WATCH_SITUATIONS.sameModeAgain);
+    if (call === 'remove' && held & modes && held & ~modes) reach(WATCH_SITUATIONS.someModesRemoved);
+    if (call === 'remove' && held & modes && modes & ~held & RECURSIVE) reach(WATCH_SITUATIONS.absentModeRemoved);
+    for (const watcher of this.listeners.values()) {
+      if (call === 'trigger') this.countMatches(path, watcher, suppressed.includes(watcher.name));
+      if (call !== 'nodeDeleted' || !tree.data.contains(path, watcher)) continue;
+      if (tree.children.contains(path, watcher)) reach(WATCH_SITUATIONS.dataAndChildWatch);
+      if (tree.children.contains(parentPath(path), watcher)) reach(WATCH_SITUATIONS.nodeAndParent);
+    }
+  }
+
+  private countMatches(path: string, watcher: Watcher, isSuppressed: boolean): void {
+    const held = modesOf(this.watches, path, watcher);
+    const above = ancestorsOf(path)
+      .map((ancestor) => modesOf(this.watches, ancestor, watcher))
+      .filter((modes) => modes & RECURSIVE);
+    if (above.length > 1) reach(WATCH_SITUATIONS.severalAncestors);
+    if (above.length > 0 && held !== 0) reach(WATCH_SITUATIONS.pathAndAncestor);
+    if (above.some((modes) => modes & STANDARD)) reach(WATCH_SITUATIONS.otherModeOnAncestor);
+    if (isSuppressed && held & STANDARD) reach(WATCH_SITUATIONS.suppressedOneShot);
+  }
+
   /** The first released starter had no `entries` method, so a file written for it is queried with `contains`. */
   private entries(): Iterable<readonly [string, Iterable<readonly [Watcher, number]>]> {
     const { watches } = this;
     if (typeof watches.entries === 'function') return watches.entries();
     return ['/', ...PATHS].map((path) => {
-      const modes = [...this.listeners.values()].map((watcher) => {
-        const registered = MODES.filter((mode) => watches.contains(path, watcher, mode));
-        return [watcher, registered.reduce((all, mode) => all | mode, 0)] as const;
-      });
+      const modes = [...this.listeners.values()].map((watcher) => [watcher, modesOf(watches, path, watcher)] as const);
       return [path, modes.filter(([, mode]) => mode !== 0)];
     });
   }
@@ -167,3 +234,9 @@ class Fixture {
     }
   }
 }
+
+const modesOf = (watches: WatchManager, path: string, watcher: Watcher): number =>
+  MODES.filter((mode) => watches.contains(path, watcher, mode)).reduce((all, mode) => all | mode, 0);
+
+const ancestorsOf = (path: string): string[] =>
+  path === '/' ? [] : [parentPath(path), ...ancestorsOf(parentPath(path))];

@@ -4,7 +4,7 @@ import { TreeWatches, WatchManager, WatchMode } from '#02-watch/watch-manager.js
 import { EventType } from '#06-network-protocol/event-types.js';
 import { CREATOR_ALL_ACL } from '#06-network-protocol/znode/acls.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
-import { WATCH_COMPARISON } from './grade-calls.js';
+import { WATCH_COMPARISON, WATCH_SITUATIONS } from './grade-calls.js';
 import { ONE_SHOT, PERSISTENT_KINDS, WatchingClients } from './grade-clients.js';
 import { EVENT_ZXID, type Listener, listeners, namesOf } from './grade-watchers.js';
 
@@ -274,6 +274,7 @@ compared(
     name: 'random sequences of watch operations and events',
     invariant: MATCHES_CONTRACT,
     points: 2,
+    situations: Object.values(WATCH_SITUATIONS),
   },
   WATCH_COMPARISON,
 );
