@@ -89,9 +89,9 @@ export class Proposals<P extends LoggedTxn> {
   }
 
   /**
-   * Proposes a transaction that already has its zxid, which makes it outstanding. The followers are sent a PROPOSAL
-   * before this server starts to log it, so that all disks work in parallel.
-   * @returns false, without proposing anything, if the zxid is beyond the last one of this epoch
+   * Starts to replicate a transaction that already has its zxid. It is outstanding from now on, every follower is sent
+   * its PROPOSAL, and this server logs it. Writing to the log can block, and the PROPOSAL must not wait for that.
+   * @returns false, with no effect at all, if the zxid is beyond the last one of this epoch
    * @lab 17.1
    */
   propose(proposal: P): boolean {
@@ -104,7 +104,8 @@ export class Proposals<P extends LoggedTxn> {
   }
 
   /**
-   * Records that a server has logged a transaction, and so all earlier ones. An ACK may be repeated or arrive late.
+   * Records that a server has logged a transaction. Every server logs in zxid order, but an ACK may be skipped, repeated
+   * or late. The sender may have no vote, or get one later.
    *
    * @lab 17.2
    */
@@ -113,7 +114,7 @@ export class Proposals<P extends LoggedTxn> {
   }
 
   /**
-   * Whether a quorum has acknowledged a transaction. This server counts like any other.
+   * Whether the servers that are known to have logged a transaction are a quorum, as the verifier defines it now.
    *
    * @lab 17.2
    */
@@ -124,16 +125,20 @@ export class Proposals<P extends LoggedTxn> {
   }
 
   /**
-   * Records an ACK and commits every outstanding proposal that a quorum has now acknowledged, strictly in zxid order.
-   * For each one, the followers are sent a COMMIT and the observers an INFORM, and then it is applied on this server.
+   * Handles an ACK. When this returns, no outstanding proposal has a quorum. That holds even if the ACK says nothing
+   * new, because the verifier's definition of a quorum can change between calls, and whenever a transaction is applied.
    *
-   * Calls `releasePendingSyncs` before each commit and once more when nothing is left to commit, so that a `sync` is
-   * answered before any transaction that was proposed after it is committed.
+   * Transactions commit one at a time, in zxid order. A commit is a COMMIT to the followers and an INFORM to the
+   * observers, in either order, after which this server applies the transaction.
+   *
+   * An ACK can also end the wait of a `sync`, whose place among the commits is given by the invariants of this file.
+   * `releasePendingSyncs` answers those that are ready at the moment of the call.
    *
    * @lab 17.3
    */
   processAck(id: ServerId, ackedZxid: Zxid): void {
     this.recordAck(id, ackedZxid);
+    // Before every commit, so that no transaction overtakes an earlier `sync`.
     this.releasePendingSyncs();
     for (
       let oldest = this.outstanding.peek();
@@ -155,9 +160,9 @@ export class Proposals<P extends LoggedTxn> {
   }
 
   /**
-   * Sends a PROPOSAL for each outstanding transaction to a follower that has just joined. The follower already has
-   * everything that is committed and will get everything that is broadcast from here on, including the COMMITs of these
-   * proposals.
+   * Called when a follower joins. It has everything that is committed, and gets everything that is broadcast from here
+   * on. Sends it exactly the packets that it needs in order to follow that broadcast, in which a COMMIT carries only a
+   * zxid.
    *
    * @lab 17.4
    */
@@ -166,8 +171,8 @@ export class Proposals<P extends LoggedTxn> {
   }
 
   /**
-   * Discards the ACKs of a server that has disconnected. It may have lost its disk, and will report what it has when it
-   * reconnects.
+   * Called when a server has disconnected. It may return with an empty disk, so nothing that it has logged so far can be
+   * relied on. Whether it still counts as having confirmed a pending `sync` is unspecified.
    *
    * @lab 17.4
    */
@@ -177,9 +182,8 @@ export class Proposals<P extends LoggedTxn> {
 
   /**
    * Calls back once this server has applied every write that any leader had acknowledged to a client before this call.
-   * That is the case when all proposals that are outstanding now are committed, and a quorum has confirmed that it
-   * still follows this leader. To ask for that confirmation, the followers are immediately sent a PING whose zxid is a
-   * new heartbeat id: 1, 2, 3 and so on.
+   * `canReleaseSync` defines that moment, and the callback runs during the call that brings it about, which may be this
+   * one. Each `sync` immediately sends the followers one PING, whose zxid is a new heartbeat ID: 1, 2, 3 and so on.
    *
    * @lab 17.5
    */
@@ -191,8 +195,8 @@ export class Proposals<P extends LoggedTxn> {
   }
 
   /**
-   * Handles the reply to a PING. It echoes either a heartbeat id or, for a periodic PING, an ordinary zxid, which
-   * confirms nothing.
+   * Handles the reply to a PING from `readBarrier` or to a periodic one (see `pingZxid`), which echoes the PING's zxid.
+   * A server replies in order, but may have missed some PINGs.
    *
    * @lab 17.5
    */
@@ -216,15 +220,17 @@ export class Proposals<P extends LoggedTxn> {
   }
 
   /**
-   * Whether every proposal that was outstanding when the `sync` arrived is committed, and a quorum has confirmed since
-   * then that it follows this leader. This server always counts. Another server counts if it has echoed this heartbeat
-   * id or a later one, or if it has acknowledged a transaction that was proposed after the `sync`.
+   * Whether every proposal that was outstanding when the `sync` arrived is committed, and a quorum is known to have
+   * followed this leader at some time after it arrived. This server always follows itself. Any message from another
+   * server proves that it was following when it received the packet that the message answers, and nothing more: replies
+   * can be delayed for any length of time. All such proof counts.
    *
    * @lab 17.5
    */
   private canReleaseSync({ heartbeatId, barrierZxid }: PendingSync): boolean {
     if (this.lastCommittedZxid < barrierZxid) return false;
     const confirmedIds = new Set([this.leader.id]);
+    // These heartbeats and proposals were sent after the `sync` arrived.
     for (const [id, acked] of this.ackedHeartbeatIds) if (acked >= heartbeatId) confirmedIds.add(id);
     for (const [id, acked] of this.ackedZxids) if (acked > barrierZxid) confirmedIds.add(id);
     return this.leader.verifier.containsQuorum(confirmedIds);

@@ -1,71 +1,123 @@
 /** Wraps the `Proposals` under test, and records its calls and effects as text. */
 import { Buffer } from 'node:buffer';
-import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
-import { QuorumPacket } from '#05-jute/records/quorum.js';
-import { type Zxid, zxid } from '#06-network-protocol/ids.js';
-import { parseQuorum } from '#14-leader-election/quorum-config.js';
+import { NO_ZXID, type Zxid, zxid } from '#06-network-protocol/ids.js';
+import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { serverId } from '#14-leader-election/server-id.js';
-import type { Proposals } from '#17-leader/proposals.js';
-import { PacketType } from '#29-zab/quorum-packets.js';
+import type { ProposalSink, Proposals } from '#17-leader/proposals.js';
+import { Membership } from '#25-production-ensemble/membership.js';
+import { peekRecord } from '#29-zab/packet-codec.js';
+import { packetName } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import type { Attempt } from '../runner/checks/attempt.js';
+import { fingerprintOf } from '../runner/checks/search.js';
+import { type Ensemble, majorityOf } from './grade-quorums.js';
 
 export type ProposalsModule = typeof import('#17-leader/proposals.js');
 
-/** The epoch of the leader, server 1. */
-const EPOCH = 1n;
-const FIRST = EPOCH << 32n;
 /** The highest counter that an epoch may use. */
-export const LAST = 0xffff_fffe;
+export const MAX_COUNTER = 0xffff_fffe;
 
-const NAMES = new Map<number, string>(Object.entries(PacketType).map(([name, type]) => [type, name.toUpperCase()]));
+/** A packet to the followers. `counter` is the heartbeat ID in a PING. */
+export interface SentPacket {
+  readonly type: number;
+  readonly counter: number;
+}
 
-/** Transactions are identified by their counter: 1, 2, 3. */
+export interface LeaderOptions {
+  readonly ensemble?: Ensemble;
+  readonly epoch?: bigint;
+  readonly onBroadcast?: (packet: SentPacket) => void;
+  readonly onLog?: (counter: number) => void;
+  readonly onApply?: (counter: number) => void;
+}
+
+const THREE_VOTERS = majorityOf(3);
+const NO_STORE = { saveProposed: () => {}, saveCommitted: () => {} };
+
+/** The leader is server 1. Transactions are identified by their counter: 1, 2, 3. */
 export class LeaderUnderTest {
   readonly proposals: Proposals<LoggedTxn>;
+  readonly membership: Membership;
   private readonly attempt: Attempt;
+  private readonly epochZxid: bigint;
+  private readonly sink: ProposalSink<LoggedTxn>;
+  /** The counter of the outstanding reconfiguration. */
+  private reconfigCounter: number | null = null;
   private effects: string[] = [];
 
-  /** @param voters the number of voters, with ids from 1; the next id is an observer */
-  constructor(attempt: Attempt, { Proposals }: ProposalsModule, voters = 3) {
+  constructor(attempt: Attempt, { Proposals }: ProposalsModule, options: LeaderOptions = {}) {
+    const { ensemble = THREE_VOTERS, epoch = 1n, onBroadcast, onLog, onApply } = options;
     this.attempt = attempt;
-    const lines = Array.from({ length: voters + 1 }, (_, index) => {
-      const role = index < voters ? 'participant' : 'observer';
-      return `server.${index + 1}=zoo${index + 1}:2888:3888:${role}`;
-    });
-    const leader = { id: serverId(1n), verifier: parseQuorum(lines.join('\n'), 'the check') };
-    attempt.record(`server 1 leads an ensemble of ${voters} voters`);
-    this.proposals = new Proposals<LoggedTxn>(leader, EPOCH, {
-      sendToFollowers: (packet) => this.recordEffect(`followers are sent ${formatPacket(packet)}`),
-      sendToObservers: (packet) => this.recordEffect(`observers are sent ${formatPacket(packet)}`),
-      log: (txn) => this.recordEffect(`starts logging ${counterOf(txn.zxid)}`),
-      apply: (txn) => this.recordEffect(`applies ${counterOf(txn.zxid)}`),
-    });
+    this.epochZxid = epoch << 32n;
+    this.membership = new Membership(ensemble.verifier, null, NO_STORE);
+    this.sink = {
+      sendToFollowers: (packet) => {
+        this.recordEffect(`followers are sent ${this.formatPacket(packet)}`);
+        onBroadcast?.(toSentPacket(packet));
+      },
+      sendToObservers: (packet) => this.recordEffect(`observers are sent ${this.formatPacket(packet)}`),
+      log: (txn) => {
+        this.recordEffect(`starts logging ${counterOf(txn.zxid)}`);
+        onLog?.(counterOf(txn.zxid));
+      },
+      apply: (txn) => {
+        const counter = counterOf(txn.zxid);
+        this.recordEffect(`applies ${counter}`);
+        onApply?.(counter);
+        if (counter === this.reconfigCounter) this.membership.activate(this.membership.latest);
+      },
+    };
+    attempt.record(`server 1 leads ${ensemble.description}${epoch === 1n ? '' : `, in epoch ${epoch}`}`);
+    this.proposals = new Proposals<LoggedTxn>({ id: serverId(1n), verifier: this.membership }, epoch, this.sink);
+  }
+
+  zxidAt(counter: number): Zxid {
+    return zxid(this.epochZxid + BigInt(counter));
   }
 
   propose(counter: number): boolean {
     this.attempt.record(`propose(transaction ${counter})`);
-    return this.proposals.propose({ zxid: zxidAt(counter), bytes: bytesOf(counter) });
+    return this.proposals.propose({ zxid: this.zxidAt(counter), bytes: bytesOf(counter) });
+  }
+
+  /** Proposes a reconfiguration, which requires a joint quorum until it is applied. */
+  proposeReconfig(counter: number, next: QuorumVerifier): boolean {
+    const voters = [...next.votingMembers.keys()].join(', ');
+    this.attempt.record(
+      `transaction ${counter} changes the voters to {${voters}}: until it is applied, quorums are joint`,
+    );
+    this.membership.propose(next);
+    this.reconfigCounter = counter;
+    return this.propose(counter);
   }
 
   recordAck(server: number, counter: number): void {
     this.attempt.record(`recordAck(server ${server}, ${counter})`);
-    this.proposals.recordAck(serverId(BigInt(server)), zxidAt(counter));
+    this.proposals.recordAck(serverId(BigInt(server)), this.zxidAt(counter));
   }
 
   hasQuorumAck(counter: number): boolean {
     this.attempt.record(`hasQuorumAck(${counter})`);
-    return this.proposals.hasQuorumAck(zxidAt(counter));
+    return this.proposals.hasQuorumAck(this.zxidAt(counter));
   }
 
   processAck(server: number, counter: number): void {
     this.attempt.record(`processAck(server ${server}, ${counter})`);
-    this.proposals.processAck(serverId(BigInt(server)), zxidAt(counter));
+    this.proposals.processAck(serverId(BigInt(server)), this.zxidAt(counter));
   }
 
-  sendOutstandingProposals(): void {
+  /** What the leader does after it has consulted its oracle. */
+  processEmptyAck(): void {
+    this.attempt.record('processAck(server 1, NO_ZXID)');
+    this.proposals.processAck(serverId(1n), NO_ZXID);
+  }
+
+  sendOutstandingProposals(onPacket?: (packet: SentPacket) => void): void {
     this.attempt.record('sendOutstandingProposals(a new follower)');
-    this.proposals.sendOutstandingProposals((packet) => this.recordEffect(`it is sent ${formatPacket(packet)}`));
+    this.proposals.sendOutstandingProposals((packet) => {
+      this.recordEffect(`it is sent ${this.formatPacket(packet)}`);
+      onPacket?.(toSentPacket(packet));
+    });
   }
 
   removeLearner(server: number): void {
@@ -73,9 +125,10 @@ export class LeaderUnderTest {
     this.proposals.removeLearner(serverId(BigInt(server)));
   }
 
-  readBarrier(name: string): void {
+  /** @param onComplete by default, the completion is recorded as an effect */
+  readBarrier(name: string, onComplete = (): void => this.recordEffect(`the sync of ${name} completes`)): void {
     this.attempt.record(`readBarrier(the sync of ${name})`);
-    this.proposals.readBarrier(() => this.recordEffect(`the sync of ${name} completes`));
+    this.proposals.readBarrier(onComplete);
   }
 
   /** Delivers the reply to a heartbeat. */
@@ -86,8 +139,8 @@ export class LeaderUnderTest {
 
   /** Delivers the reply to an ordinary PING, which carries a transaction's zxid. */
   replyToPing(server: number, counter: number): void {
-    this.attempt.record(`onPingReply(server ${server}, ${formatZxid(zxidAt(counter))})`);
-    this.proposals.onPingReply(serverId(BigInt(server)), zxidAt(counter));
+    this.attempt.record(`onPingReply(server ${server}, the zxid of transaction ${counter})`);
+    this.proposals.onPingReply(serverId(BigInt(server)), this.zxidAt(counter));
   }
 
   /** Returns and clears the recorded effects. */
@@ -101,15 +154,29 @@ export class LeaderUnderTest {
     this.attempt.equal(this.drainEffects(), expected, 'the effects');
   }
 
-  get pending(): number[] {
-    return this.proposals.outstandingProposals.map(({ zxid: number }) => counterOf(number));
+  get outstanding(): number[] {
+    return this.proposals.outstandingProposals.map((txn) => counterOf(txn.zxid));
   }
 
-  /** The contract leaves open whether COMMIT or INFORM is sent first, so this normalizes their order. */
+  get fingerprint(): string {
+    return fingerprintOf(this.proposals, [this.membership, this.sink]);
+  }
+
+  /** Normalizes the orders that the contract leaves open: COMMIT and INFORM, and a PING and the end of its `sync`. */
   private recordEffect(effect: string): void {
-    const last = this.effects.length - 1;
-    const isSwapped = effect.startsWith('followers are sent COMMIT') && this.effects[last]?.startsWith('observers');
-    this.effects.splice(isSwapped ? last : last + 1, 0, effect);
+    const previous = this.effects.at(-1) ?? '';
+    const isSwapped =
+      (effect.startsWith('followers are sent COMMIT') && previous.startsWith('observers')) ||
+      (effect.startsWith('followers are sent PING') && previous.startsWith('the sync'));
+    this.effects.splice(this.effects.length - (isSwapped ? 1 : 0), 0, effect);
+  }
+
+  private formatPacket(packet: Buffer): string {
+    const { type, zxid: packetZxid, data } = peekRecord(packet);
+    const isHeartbeat = packetZxid >> 32n === 0n;
+    const name = `${packetName(type)} ${isHeartbeat ? `heartbeat ${packetZxid}` : packetZxid - this.epochZxid}`;
+    if (data === null || data.length === 0) return name;
+    return `${name} with ${data.equals(bytesOf(counterOf(packetZxid))) ? 'its' : 'other'} bytes`;
   }
 }
 
@@ -121,16 +188,10 @@ export const committed = (...counters: number[]): string[] =>
     `applies ${counter}`,
   ]);
 
-const zxidAt = (counter: number): Zxid => zxid(FIRST + BigInt(counter));
-const counterOf = (number: bigint): number => Number(number - FIRST);
-const bytesOf = (counter: number): Buffer => Buffer.from(`transaction ${counter}`);
+export const counterOf = (txnZxid: bigint): number => Number(txnZxid & 0xffff_ffffn);
+const bytesOf = (counter: number): Buffer => Buffer.from(`txn ${counter}`);
 
-function formatPacket(packet: Buffer): string {
-  const { type, zxid: number, data } = QuorumPacket.read(new BinaryInputArchive(packet));
-  const name = `${NAMES.get(type) ?? `a packet of type ${type}`} ${formatZxid(number)}`;
-  if (data === null || data.length === 0) return name;
-  return `${name} with ${data.equals(bytesOf(counterOf(number))) ? 'its' : 'other'} bytes`;
+function toSentPacket(packet: Buffer): SentPacket {
+  const record = peekRecord(packet);
+  return { type: record.type, counter: counterOf(record.zxid) };
 }
-
-/** Formats a heartbeat id or a transaction's counter. */
-const formatZxid = (number: bigint): string => (number < FIRST ? `heartbeat ${number}` : String(counterOf(number)));

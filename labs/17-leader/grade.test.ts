@@ -1,12 +1,14 @@
 /** The checks of lab 17, in gap order. A unit check needs only its own gap and earlier ones. */
 
-import * as learners from '#17-leader/proposals.js';
+import * as proposalsModule from '#17-leader/proposals.js';
 import type { EnsembleFault } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
 import { expectGuaranteesHoldInShortRun } from '../runner/checks/ensemble-checks.js';
-import { PROPOSALS_COMPARISON } from './grade-calls.js';
-import { committed, LAST, LeaderUnderTest } from './grade-leader.js';
+import { PROPOSALS_COMPARISON, SITUATIONS } from './grade-calls.js';
+import { committed, LeaderUnderTest, MAX_COUNTER } from './grade-leader.js';
+import { majorityOf } from './grade-quorums.js';
+import { BROADCAST_SEARCH, SEARCH_SITUATIONS } from './grade-search.js';
 
 const CONTRACT = 'Each method meets the contract in its doc comment.';
 const ALL_RECEIVE = 'Every follower receives every outstanding proposal.';
@@ -15,7 +17,8 @@ const DURABLE = 'A committed transaction is durable on a quorum.';
 const IN_ORDER = 'Transactions are committed in zxid order, without gaps.';
 const UP_TO_DATE = 'A sync completes only on a current leader that has committed all earlier writes.';
 
-const leaderOf = (attempt: Attempt, voters?: number) => new LeaderUnderTest(attempt, learners, voters);
+const leaderOf = (attempt: Attempt, voters = 3): LeaderUnderTest =>
+  new LeaderUnderTest(attempt, proposalsModule, { ensemble: majorityOf(voters) });
 
 // ------------------------------------------------------------------------------------------ 17.1 propose
 
@@ -33,7 +36,7 @@ unit(
   (attempt) => {
     const leader = leaderOf(attempt);
     for (const counter of [1, 2]) leader.propose(counter);
-    attempt.equal(leader.pending, [1, 2], 'the outstanding proposals');
+    attempt.equal(leader.outstanding, [1, 2], 'the outstanding proposals');
     attempt.equal(leader.proposals.pingZxid, 0x1_0000_0002n, 'the zxid of a PING');
   },
 );
@@ -42,11 +45,12 @@ unit(
   { gap: '17.1', name: 'nothing is proposed after the last zxid of the epoch', invariant: UNIQUE_ZXIDS },
   (attempt) => {
     const leader = leaderOf(attempt);
-    attempt.equal(leader.propose(LAST), true);
+    attempt.equal(leader.propose(MAX_COUNTER), true);
     leader.drainEffects();
-    for (const beyond of [LAST + 1, LAST + 2]) attempt.equal(leader.propose(beyond), false);
+    for (const beyond of [MAX_COUNTER + 1, MAX_COUNTER + 2]) attempt.equal(leader.propose(beyond), false);
     leader.expectEffects();
-    attempt.equal(leader.pending, [LAST], 'the outstanding proposals');
+    attempt.equal(leader.outstanding, [MAX_COUNTER], 'the outstanding proposals');
+    attempt.equal(leader.proposals.pingZxid, leader.zxidAt(MAX_COUNTER), 'the zxid of a PING');
   },
 );
 
@@ -87,7 +91,7 @@ unit({ gap: '17.3', name: 'the ACK that completes a quorum commits the proposal'
   leader.expectEffects();
   leader.processAck(3, 1);
   leader.expectEffects(...committed(1));
-  attempt.equal(leader.pending, [], 'the outstanding proposals');
+  attempt.equal(leader.outstanding, [], 'the outstanding proposals');
 });
 
 unit({ gap: '17.3', name: 'one ACK can commit several proposals', invariant: IN_ORDER }, (attempt) => {
@@ -97,7 +101,7 @@ unit({ gap: '17.3', name: 'one ACK can commit several proposals', invariant: IN_
   leader.processAck(1, 3);
   leader.processAck(2, 2);
   leader.expectEffects(...committed(1, 2));
-  attempt.equal(leader.pending, [3], 'the outstanding proposals');
+  attempt.equal(leader.outstanding, [3], 'the outstanding proposals');
 });
 
 unit({ gap: '17.3', name: 'nothing is committed twice', invariant: IN_ORDER }, (attempt) => {
@@ -232,6 +236,23 @@ simulated(
 );
 
 compared(
-  { gap: '17.5', name: 'any sequence of ACKs, syncs and pings', invariant: CONTRACT, points: 2 },
+  {
+    gap: '17.5',
+    name: 'any sequence of ACKs, syncs and pings',
+    invariant: CONTRACT,
+    points: 2,
+    situations: Object.values(SITUATIONS),
+  },
   PROPOSALS_COMPARISON,
+);
+
+explored(
+  {
+    gap: '17.3',
+    name: 'every order of fsyncs, replies and failures in a small ensemble',
+    invariant: `${DURABLE} ${UP_TO_DATE}`,
+    points: 2,
+    situations: Object.values(SEARCH_SITUATIONS),
+  },
+  BROADCAST_SEARCH,
 );

@@ -6,7 +6,7 @@ export default defineLab({
   file: 'proposals.ts',
   effortMinutes: [60, 120],
   after: ['14'],
-  points: 30,
+  points: 32,
   gaps: [
     {
       id: '17.1',
@@ -23,7 +23,7 @@ export default defineLab({
       hints: [
         'Each server logs in order. What does its ACK of transaction 7 say about transaction 5?',
         'One zxid per server is enough: the highest that it has acknowledged. A late ACK must not replace it.',
-        'Collect the IDs of the servers that have acknowledged at least this zxid, and ask `leader.verifier.containsQuorum`, which ignores non-voters.',
+        'Collect the IDs of the servers that have acknowledged at least this zxid, and ask `leader.verifier.containsQuorum`. Do not count or filter them yourself: with weights, groups or a pending reconfiguration, a majority is the wrong test.',
       ],
     },
     {
@@ -31,7 +31,7 @@ export default defineLab({
       title: 'Commit',
       hints: [
         'One ACK can complete the quorum of several proposals. It can also be for a proposal that must wait for an earlier one.',
-        'Use a loop: if a quorum has acknowledged the oldest outstanding proposal, commit it and check the next one.',
+        'Use a loop: if a quorum has acknowledged the oldest outstanding proposal, commit it and check the next one. Do not stop at the zxid of the ACK: applying a reconfiguration can give later proposals their quorum.',
         'For each one: update `lastCommittedZxid`, send COMMIT to the followers and INFORM to the observers, and `apply`. Call `releasePendingSyncs` before the first commit and after each.',
       ],
     },
@@ -41,6 +41,7 @@ export default defineLab({
       hints: [
         'A follower that joins now will receive a COMMIT for every outstanding proposal. What does it need first?',
         'A follower that disconnects may return with an empty disk. Can you still count its ACKs?',
+        'Send a PROPOSAL for each outstanding transaction, oldest first. On a disconnect, delete the entry in `ackedZxids`.',
       ],
     },
     {
@@ -49,8 +50,10 @@ export default defineLab({
       hints: [
         'Two conditions must hold, and they can become true in either order: the proposals that were outstanding are committed, and a quorum still follows this leader.',
         'A pending sync records the last proposed zxid and its own heartbeat ID. Replies to earlier heartbeats may have been sent before the sync arrived.',
+        'Two kinds of packets get a reply: PINGs and PROPOSALs. Which of them can the leader only have sent after the sync arrived?',
         'Start with a set that contains this server. Add the servers that replied to this heartbeat or a later one, and those that acknowledged a proposal made after the sync. Is that set a quorum?',
         "A transaction's zxid has the epoch in its upper half, so it is far larger than any heartbeat ID. `epochOf` tells them apart.",
+        'Call `releasePendingSyncs` after recording a heartbeat reply, and at the end of `readBarrier`, because the leader may be a quorum by itself.',
       ],
     },
   ],
