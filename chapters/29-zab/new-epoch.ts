@@ -12,6 +12,9 @@
  * Each step completes when a quorum has taken it. The leader takes the steps too, and counts like any other server. A
  * learner that connects later takes the same steps without waiting.
  *
+ * Writing an epoch file blocks the server for two fsyncs, so a server avoids writes that change nothing. If a write
+ * fails, the call that attempted it is rejected, and no caller or packet may act as if it had succeeded.
+ *
  * Invariants: no epoch has two leaders, and every epoch starts with all writes that were acknowledged in earlier ones.
  *
  * @apache server.quorum.Leader#getEpochToPropose, server.quorum.Leader#waitForEpochAck, server.quorum.Learner#registerWithLeader
@@ -54,10 +57,10 @@ export class QuorumBarrier {
   }
 
   /**
-   * Records that a server has reached the step. The same server may be added again, and servers without a vote do not
-   * count toward the quorum.
-   * @param onQuorum called once, when the quorum is reached and before the barrier completes. If it throws, the barrier
-   * stays incomplete
+   * Records that a server has reached the step. The barrier completes as soon as the servers that have reached it are a
+   * quorum, as the verifier defines it. Any server may be added, any number of times.
+   * @param onQuorum runs only in the call that completes the barrier, and must have returned before anything can observe
+   * the completion. Its error propagates. Whether a later call then tries again is unspecified
    * @lab 29.1
    */
   add(id: ServerId, onQuorum: () => void = () => {}): void {
@@ -95,9 +98,9 @@ export class NewEpoch {
   }
 
   /**
-   * Records that a server has connected. Once a quorum has, the new epoch is decided: one more than the highest epoch
-   * accepted by any server that has connected so far, with or without a vote. The leader persists it as its accepted
-   * epoch before any caller learns it. Servers that connect later do not change it.
+   * Records that a server has connected. The new epoch is decided at the moment when a quorum has, and never changes. It
+   * is the lowest epoch that the leader and every server that has connected by then, voter or not, could still accept
+   * for the first time. No caller may learn it while a crash could make the leader forget that it has accepted it.
    * @param acceptedEpoch the highest epoch that the server has accepted
    * @returns the new epoch, once it is decided
    * @throws {DiskError} (as a rejection)
@@ -111,20 +114,18 @@ export class NewEpoch {
   }
 
   /**
-   * Records that a server has accepted the new epoch. A server whose history is more recent than the leader's is
-   * rejected, because following would make it discard writes that may have been acknowledged. A history is more recent
-   * if its epoch is higher, or if the epochs are equal and its zxid is higher.
+   * Records that a server has accepted the new epoch. The step is complete once a quorum has promised this epoch to this
+   * leader, with no history more recent than the leader's. Histories are ordered by current epoch, then by last zxid.
    *
-   * Once a quorum has accepted, the leader persists the new epoch as its current epoch. From then on no server is
-   * rejected: whatever that quorum lacks was never committed.
-   * @param stateSummary null if the server had already accepted this epoch, possibly from another leader. It then does
-   * not count toward the quorum
-   * @returns resolves once a quorum has accepted
-   * @throws {ChannelError | DiskError} (as a rejection) a `ChannelError` if the server's history is more recent than
-   * the leader's
+   * Following makes a server discard whatever the leader lacks. So a server with a more recent history, voter or not, is
+   * rejected while the step is incomplete. A server that arrives later is never rejected.
+   * @param stateSummary null if the server had already accepted this epoch, possibly from another leader
+   * @returns resolves once the step is complete and the new epoch is the leader's current epoch on disk
+   * @throws {ChannelError | DiskError} (as a rejection) a `ChannelError`, immediately, if the server is rejected
    * @lab 29.3
    */
   async waitForEpochAck(id: ServerId, stateSummary: StateSummary | null): Promise<void> {
+    // After the quorum, no history needs checking, because whatever that quorum lacks was never committed.
     if (stateSummary !== null && !this.epochAcks.isComplete) {
       if (isMoreRecent(stateSummary, this.leaderStateSummary)) {
         throw new ChannelError(
@@ -137,12 +138,12 @@ export class NewEpoch {
   }
 
   /**
-   * Runs discovery with one learner. Once the new epoch is decided, sends it in a LEADERINFO. Then reads the learner's
-   * ACKEPOCH, which `toStateSummary` converts, and waits until a quorum has accepted the epoch.
-   * @param acceptedEpoch as in `getEpochToPropose`
-   * @returns the new epoch and the learner's last zxid
-   * @throws {ChannelError | DiskError} (as a rejection) a `ChannelError` if the learner replies with another packet, or
-   * if its history is more recent than the leader's
+   * Runs the leader's side of discovery with a learner that has just connected and reported its accepted epoch. Every
+   * learner is sent one LEADERINFO, as early as possible, and replies with an ACKEPOCH or closes the connection.
+   * @returns the new epoch and the last zxid that the learner reported, once the leader may synchronize the learner, which
+   * can make it discard transactions
+   * @throws {ChannelError | DiskError} (as a rejection) a `ChannelError` if the connection closes, the learner replies
+   * with another packet, or `waitForEpochAck` rejects it
    * @lab 29.4
    */
   async negotiateEpoch(
@@ -184,16 +185,17 @@ function toStateSummary({ currentEpoch, lastZxid }: AckEpochPacket): StateSummar
 }
 
 /**
- * The learner's side of discovery: reads the new epoch from a LEADERINFO, and replies with an ACKEPOCH, the promise
- * never to follow a leader of an earlier epoch.
+ * The learner's side of discovery: answers the leader's LEADERINFO with an ACKEPOCH, the promise never to follow a leader
+ * of an earlier epoch. The server must keep every promise that it has sent, even if it crashes at any point. It refuses
+ * a leader only if a promise requires that.
  *
- * An epoch below this server's accepted epoch is rejected. The promise must survive a crash, so it is persisted before
- * it is sent. The ACKEPOCH carries `lastZxid` and this server's current epoch, or a `currentEpoch` of null if this
- * server had already accepted the new epoch.
+ * The ACKEPOCH reports this server's history, which discovery does not change: `lastZxid` and its current epoch. Two
+ * leaders may propose the same epoch, and each counts every ACKEPOCH whose `currentEpoch` is not null. So `currentEpoch`
+ * is null exactly if another leader may already have counted this server for the epoch, judging by the epoch files.
  * @param lastZxid the last transaction that this server has, or wants to keep
  * @returns the new epoch
- * @throws {ChannelError | DiskError} (as a rejection) a `ChannelError` if the leader sends another packet or an earlier
- * epoch
+ * @throws {ChannelError | DiskError} (as a rejection, with nothing sent) a `ChannelError` if the connection closes, or
+ * the leader sends another packet or is refused
  * @lab 29.5
  */
 export async function acceptEpoch(channel: HandshakeChannel, epochs: Epochs, lastZxid: Zxid): Promise<bigint> {

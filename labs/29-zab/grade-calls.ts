@@ -1,217 +1,288 @@
-/** Random sequences of discovery calls, on a leader and on a learner. */
+/** Random sequences of discovery calls, on a leader and on a learner, under every kind of quorum. */
 import { DiskError } from '#00-introduction/world.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
-import type { NewEpoch, QuorumBarrier } from '#29-zab/new-epoch.js';
+import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
+import { epochOf } from '#29-zab/epochs.js';
+import type { NewEpoch, StateSummary } from '#29-zab/new-epoch.js';
 import { ChannelError } from '#29-zab/quorum-channel.js';
-import { EPOCH_ALREADY_ACCEPTED } from '#29-zab/quorum-packets.js';
+import { EPOCH_ALREADY_ACCEPTED, NO_PACKET_ZXID } from '#29-zab/quorum-packets.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
+import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
+import { reach } from '../runner/checks/situations.js';
+import { BARRIER_SITUATIONS, BarrierUnderTest } from './grade-barrier.js';
 import {
   ack,
   ackEpoch,
-  ENSEMBLE,
+  EpochFiles,
   leaderInfo,
   newLeader,
   PENDING,
-  peek,
+  runMicrotasks,
   ScriptedPeer,
-  ServerUnderTest,
-  sid,
+  startLeading,
   stateOf,
 } from './grade-epochs.js';
+import { HIERARCHICAL, JOINT, majorityOf, sid, THREE_VOTERS, weighted } from './grade-quorums.js';
 
 type EpochModule = typeof import('#29-zab/new-epoch.js');
 
+export const SITUATIONS = {
+  ...BARRIER_SITUATIONS,
+  lateHigherEpoch: 'a late server with a higher accepted epoch',
+  higherZxidLowerCounter: 'a last zxid with a higher epoch and a lower counter',
+  lowerZxidHigherCounter: 'a last zxid with a lower epoch and a higher counter',
+  lowerEpochHigherZxid: 'a history with a lower current epoch and a higher zxid',
+  lateAhead: 'a server that is ahead of the leader and arrives after the quorum',
+  alreadyAccepted: 'a server that had already accepted the epoch, before the quorum',
+  closed: 'a connection that closes during discovery',
+  diskFailure: 'an epoch that cannot be persisted',
+} as const;
+
 const GAPS = {
-  begin: '29.1',
   add: '29.1',
-  join: '29.2',
-  promise: '29.3',
-  admit: '29.4',
+  connect: '29.2',
+  ackEpoch: '29.3',
+  negotiate: '29.4',
+  reply: '29.4',
   acceptEpoch: '29.5',
 } as const;
-const CALLS = ['add', 'join', 'promise', 'admit', 'acceptEpoch'] as const;
+const CALLS = [
+  'add',
+  'add',
+  'connect',
+  'connect',
+  'ackEpoch',
+  'ackEpoch',
+  'negotiate',
+  'reply',
+  'acceptEpoch',
+] as const;
 
-/** The leader's state, and states ahead of and behind it. */
-const LEADER_STATE = stateOf(4, 7);
-const STATES = [LEADER_STATE, stateOf(4, 0), stateOf(3, 99, 3), stateOf(4, 8), stateOf(5, 0, 4), stateOf(3, 1, 5)];
-/** The epoch that both the leader and the learner have accepted at the start. */
-const BEFORE = 5n;
-/** Disk faults are rare, because they end the sequence's current servers. */
-const FAULT_ONE_IN = 20;
+interface Config {
+  readonly verifier: QuorumVerifier;
+  /** The voters, and one server without a vote. */
+  readonly servers: number;
+  /** The leader's accepted epoch and history. */
+  readonly accepted: number;
+  readonly state: StateSummary;
+}
 
+const ENSEMBLES = [
+  { verifier: THREE_VOTERS, servers: 4 },
+  { verifier: majorityOf(1), servers: 2 },
+  { verifier: majorityOf(2), servers: 3 },
+  { verifier: majorityOf(4), servers: 5 },
+  { verifier: majorityOf(5), servers: 6 },
+  { verifier: weighted(1, 1, 3, 0), servers: 5 },
+  { verifier: weighted(3, 1, 1), servers: 4 },
+  { verifier: HIERARCHICAL, servers: 6 },
+  { verifier: JOINT, servers: 5 },
+];
+const LEADERS = [
+  { accepted: 5, state: stateOf(4, 7) },
+  { accepted: 0, state: stateOf(0, 0) },
+  { accepted: 9, state: stateOf(9, 9, 7) },
+  // Its zxids are too large for a `number`.
+  { accepted: 0x7654_3211, state: stateOf(0x7654_3210, 15, 0x7654_320f) },
+];
+
+/** The other server's values are offsets from the leader's. */
 interface Step {
   readonly call: keyof typeof GAPS;
   readonly id: number;
-  /** The other side's accepted epoch, or the epoch that it proposes. */
-  readonly epoch: number;
-  readonly state: (typeof STATES)[number];
-  readonly hasAcceptedBefore: boolean;
-  /** The other side sends a packet of the wrong type. */
-  readonly sendsWrongPacket: boolean;
+  /** Its accepted epoch, or the epoch that it proposes. */
+  readonly accepted: number;
+  readonly current: number;
+  readonly zxidEpoch: number;
+  readonly counter: number;
+  readonly variant: 'normal' | 'already accepted' | 'no history' | 'wrong packet' | 'closed';
   readonly isDiskBroken: boolean;
 }
 
 interface Call {
   readonly name: string;
+  readonly peer: ScriptedPeer | undefined;
   outcome: string;
 }
 
-interface Fixture {
-  readonly module: EpochModule;
-  readonly attempt: Attempt;
-  leader: ServerUnderTest;
-  learner: ServerUnderTest;
-  newEpoch: NewEpoch;
-  barrier: QuorumBarrier;
-  /** How often the barrier has called `onQuorum`. */
-  decisions: number;
-  calls: Call[];
-  /** An unexpected error, which is rethrown with its stack. */
-  unexpected: unknown;
-  /** A disk has failed, so the contract no longer applies. */
-  isOver: boolean;
-}
+class Fixture {
+  readonly leaderFiles: EpochFiles;
+  readonly learnerFiles: EpochFiles;
+  readonly calls: Call[] = [];
+  private readonly module: EpochModule;
+  private readonly attempt: Attempt;
+  private readonly config: Config;
+  private readonly newEpoch: NewEpoch;
+  private readonly barrier: BarrierUnderTest;
+  /** The learners that have not replied to LEADERINFO yet. */
+  private readonly negotiations: { readonly peer: ScriptedPeer; readonly step: Step }[] = [];
+  /** A leader stops after a disk failure, so later calls are unspecified. */
+  private hasLeaderFailed = false;
+  private unexpectedError: unknown = null;
 
-export const EPOCH_COMPARISON: ComparisonSpec<EpochModule, Fixture, Step> = {
-  setup: (module, attempt) => {
-    const fixture = { module, attempt, ...createServers(module, attempt) };
-    waitForBarrier(fixture);
-    return fixture;
-  },
-  generate: (random) => ({
-    call: random.integer(12) === 0 ? 'begin' : oneOf(random, CALLS),
-    id: 1 + random.integer(4),
-    epoch: 3 + random.integer(5),
-    state: oneOf(random, STATES),
-    hasAcceptedBefore: random.integer(5) === 0,
-    sendsWrongPacket: random.integer(10) === 0,
-    isDiskBroken: random.integer(FAULT_ONE_IN) === 0,
-  }),
-  sequences: 1000,
-  gapOf: ({ call }) => GAPS[call],
-  apply,
-  observe: ({ leader, learner, barrier, decisions, calls }) => ({
-    'whether the barrier is complete': barrier.isComplete,
-    'how often onQuorum ran': decisions,
-    "the epochs on the leader's disk": leader.epochsText,
-    "the epochs on the learner's disk": learner.epochsText,
-    'the results of the calls': calls.map(({ name, outcome }) => `${name}: ${outcome}`),
-  }),
-};
-
-function createServers(module: EpochModule, attempt: Attempt): Omit<Fixture, 'module' | 'attempt'> {
-  const leader = new ServerUnderTest(Number(BEFORE), 4);
-  return {
-    leader,
-    learner: new ServerUnderTest(Number(BEFORE), 4),
-    newEpoch: leader.lead(attempt, module.NewEpoch, LEADER_STATE),
-    barrier: attempt.construct('barrier', module.QuorumBarrier, ENSEMBLE),
-    decisions: 0,
-    calls: [],
-    unexpected: null,
-    isOver: false,
-  };
-}
-
-async function apply(fixture: Fixture, step: Step): Promise<void> {
-  if (fixture.isOver || step.call === 'begin') {
-    Object.assign(fixture, createServers(fixture.module, fixture.attempt));
-    waitForBarrier(fixture);
+  constructor(module: EpochModule, attempt: Attempt, config: Config) {
+    const { accepted, state, verifier } = config;
+    this.module = module;
+    this.attempt = attempt;
+    this.config = config;
+    this.leaderFiles = new EpochFiles(accepted, state.epoch);
+    this.learnerFiles = new EpochFiles(accepted, state.epoch);
+    this.newEpoch = startLeading(attempt, module.NewEpoch, this.leaderFiles, state, verifier);
+    this.barrier = new BarrierUnderTest(attempt, module.QuorumBarrier, verifier);
   }
-  const { leader, learner } = fixture;
-  const server = step.call === 'acceptEpoch' ? learner : leader;
-  if (step.isDiskBroken) server.breakDisk();
-  const started = startCall(fixture, step);
-  if (started !== null) track(fixture, started);
-  await peek(new Promise(() => {}));
-  if (step.isDiskBroken) fixture.isOver = server.repairDisk();
-  if (fixture.unexpected !== null) throw fixture.unexpected;
-}
 
-const waitForBarrier = (fixture: Fixture): void =>
-  track(fixture, { name: 'barrier.complete', answer: fixture.barrier.complete });
+  async apply(step: Step): Promise<void> {
+    if (step.call === 'add') return this.barrier.add(step.id, step.isDiskBroken);
+    if (step.call !== 'acceptEpoch' && this.hasLeaderFailed) return;
+    const files = step.call === 'acceptEpoch' ? this.learnerFiles : this.leaderFiles;
+    if (step.isDiskBroken) this.attempt.record('during the next step, writes to the disk fail');
+    files.isBroken = step.isDiskBroken;
+    this[step.call](step);
+    await runMicrotasks();
+    files.isBroken = false;
+    if (this.unexpectedError !== null) throw this.unexpectedError;
+  }
 
-interface StartedCall {
-  readonly name: string;
-  readonly answer: Promise<unknown>;
-  readonly other?: ScriptedPeer;
-}
+  private connect(step: Step): void {
+    const accepted = this.acceptedEpochOf(step);
+    if (this.isEpochDecided && accepted > this.leaderFiles.accepted) reach(SITUATIONS.lateHigherEpoch);
+    this.track(`getEpochToPropose(server ${step.id})`, this.newEpoch.getEpochToPropose(sid(step.id), accepted));
+  }
 
-/** @returns null when there is nothing to wait for */
-function startCall(fixture: Fixture, step: Step): StartedCall | null {
-  const { module, attempt, leader, learner, newEpoch } = fixture;
-  const { call, epoch, state, hasAcceptedBefore, sendsWrongPacket } = step;
-  const id = sid(step.id);
-  switch (call) {
-    case 'begin':
-      return null;
-    case 'add':
-      return { name: `add(server ${id})`, answer: addToBarrier(fixture, id, step.isDiskBroken) };
-    case 'join':
-      return { name: `getEpochToPropose(server ${id})`, answer: newEpoch.getEpochToPropose(id, BigInt(epoch)) };
-    case 'promise': {
-      // No server can acknowledge an epoch that has not been chosen yet.
-      if (leader.epochs.accepted === BEFORE) return null;
-      const answer = newEpoch.waitForEpochAck(id, hasAcceptedBefore ? null : state);
-      return { name: `waitForEpochAck(server ${id})`, answer };
-    }
-    case 'admit': {
-      const promise = ackEpoch(state.zxid, hasAcceptedBefore ? EPOCH_ALREADY_ACCEPTED : Number(state.epoch));
-      const other = new ScriptedPeer(attempt, `server ${id}`, sendsWrongPacket ? ack(state.zxid) : promise, () => {
-        const [accepted] = leader.epochsText.split(',');
-        return `, while the leader's disk says ${accepted}`;
-      });
-      return {
-        name: `negotiateEpoch(server ${id})`,
-        answer: newEpoch.negotiateEpoch(other.channel, id, BigInt(epoch)),
-        other,
-      };
-    }
-    case 'acceptEpoch': {
-      const says = sendsWrongPacket ? newLeader(epoch) : leaderInfo(epoch);
-      const other = new ScriptedPeer(attempt, 'the leader', says, () => `, while this disk says ${learner.epochsText}`);
-      const promiseEpoch = attempt.function('acceptEpoch', module.acceptEpoch);
-      return {
-        name: 'acceptEpoch',
-        answer: promiseEpoch(other.channel, learner.epochs, state.zxid),
-        other,
-      };
+  private ackEpoch(step: Step): void {
+    const state = this.historyOf(step);
+    if (!this.isEpochDecided || state.epoch >= this.leaderFiles.accepted) return;
+    const summary = step.id !== 1 && step.variant === 'already accepted' ? null : state;
+    this.countHistorySituations(summary);
+    this.track(`waitForEpochAck(server ${step.id})`, this.newEpoch.waitForEpochAck(sid(step.id), summary));
+  }
+
+  private negotiate(step: Step): void {
+    if (step.id === 1) return;
+    const annotate = (): string => `, while the leader's disk says accepted ${this.leaderFiles.accepted}`;
+    const peer = new ScriptedPeer(this.attempt, `server ${step.id}`, annotate);
+    this.negotiations.push({ peer, step });
+    const result = this.newEpoch.negotiateEpoch(peer.channel, sid(step.id), this.acceptedEpochOf(step));
+    this.track(`negotiateEpoch(server ${step.id})`, result, peer);
+  }
+
+  /** One of the learners that have received LEADERINFO replies. */
+  private reply({ id }: Step): void {
+    if (!this.isEpochDecided || this.negotiations.length === 0) return;
+    const [{ peer, step }] = this.negotiations.splice(id % this.negotiations.length, 1) as [Fixture['negotiations'][0]];
+    const state = this.historyOf(step);
+    const lead = this.acceptedEpochOf(step) - this.leaderFiles.accepted;
+    if (lead > 0n || step.variant === 'closed') peer.send(null);
+    else if (step.variant === 'wrong packet') peer.send(ack(state.zxid));
+    else if (lead === 0n || step.variant === 'already accepted')
+      peer.send(ackEpoch(state.zxid, EPOCH_ALREADY_ACCEPTED));
+    else peer.send(ackEpoch(step.variant === 'no history' ? NO_PACKET_ZXID : state.zxid, Number(state.epoch)));
+  }
+
+  private acceptEpoch(step: Step): void {
+    const files = this.learnerFiles;
+    const peer = new ScriptedPeer(this.attempt, 'the leader', () => `, while this disk says ${files.text}`);
+    const lastZxid = step.variant === 'no history' ? stateOf(0, 0).zxid : this.config.state.zxid;
+    const acceptEpoch = this.attempt.function('acceptEpoch', this.module.acceptEpoch);
+    this.track('acceptEpoch', acceptEpoch(peer.channel, files, lastZxid), peer);
+    const epoch = Math.max(1, Number(files.accepted) + step.accepted);
+    if (step.variant === 'closed') reach(SITUATIONS.closed);
+    peer.send(
+      step.variant === 'closed' ? null : step.variant === 'wrong packet' ? newLeader(epoch) : leaderInfo(epoch),
+    );
+  }
+
+  private get isEpochDecided(): boolean {
+    return this.leaderFiles.accepted > BigInt(this.config.accepted);
+  }
+
+  /** Every server satisfies: epoch of the last zxid ≤ current epoch ≤ accepted epoch. */
+  private historyOf({ id, current, zxidEpoch, counter }: Step): StateSummary {
+    const { state } = this.config;
+    if (id === 1) return state;
+    const epoch = Math.max(0, Number(state.epoch) + current);
+    const inEpoch = Math.min(epoch, Math.max(0, Number(epochOf(state.zxid)) + zxidEpoch));
+    return stateOf(epoch, Math.max(0, Number(counterOf(state)) + counter), inEpoch);
+  }
+
+  /** The leader may report more than its own accepted epoch, for example when it restores a snapshot. */
+  private acceptedEpochOf(step: Step): bigint {
+    const offset = step.id === 1 ? Math.max(0, step.accepted) : step.accepted;
+    return BigInt(Math.max(this.config.accepted + offset, Number(this.historyOf(step).epoch)));
+  }
+
+  /** Records the outcome of a call when it settles. */
+  private track(name: string, result: Promise<unknown>, peer?: ScriptedPeer): void {
+    const call: Call = { name, peer, outcome: PENDING };
+    this.calls.push(call);
+    result.then(
+      (value) => {
+        call.outcome = formatResult(value);
+      },
+      (error: unknown) => {
+        if (error instanceof DiskError) reach(SITUATIONS.diskFailure);
+        if (error instanceof DiskError && name !== 'acceptEpoch') this.hasLeaderFailed = true;
+        if (error instanceof ChannelError || error instanceof DiskError) call.outcome = error.name;
+        else this.unexpectedError = error;
+      },
+    );
+  }
+
+  private countHistorySituations(summary: StateSummary | null): void {
+    const { state } = this.config;
+    const isEstablished = this.leaderFiles.current > state.epoch;
+    if (isEstablished && summary?.epoch === state.epoch && summary.zxid > state.zxid) reach(SITUATIONS.lateAhead);
+    if (isEstablished) return;
+    if (summary === null) reach(SITUATIONS.alreadyAccepted);
+    else if (summary.epoch < state.epoch && summary.zxid > state.zxid) reach(SITUATIONS.lowerEpochHigherZxid);
+    else if (summary.epoch === state.epoch) {
+      if (summary.zxid > state.zxid && counterOf(summary) < counterOf(state)) reach(SITUATIONS.higherZxidLowerCounter);
+      if (summary.zxid < state.zxid && counterOf(summary) > counterOf(state)) reach(SITUATIONS.lowerZxidHigherCounter);
     }
   }
 }
 
-/** `onQuorum` writes to the disk, which may fail. The report shows the names of these functions. */
-async function addToBarrier(fixture: Fixture, id: ServerId, isDiskBroken: boolean): Promise<void> {
-  const { epochs } = fixture.leader;
-  const decide = (): void => {
-    epochs.setAccepted(epochs.accepted);
-    fixture.decisions++;
-  };
-  const decideAndThrow = (): void => decide();
-  fixture.barrier.add(id, isDiskBroken ? decideAndThrow : decide);
-}
+const counterOf = ({ zxid }: StateSummary): bigint => zxid & 0xffff_ffffn;
 
-/** Records the outcome of a call when it settles. */
-function track(fixture: Fixture, { name, answer, other }: StartedCall): void {
-  const call: Call = { name, outcome: PENDING };
-  fixture.calls.push(call);
-  const heard = (): string => (other ? `; the other side has received ${other.received.join(', ') || 'nothing'}` : '');
-  answer.then(
-    (result) => {
-      call.outcome = `${resultText(result)}${heard()}`;
-    },
-    (error: unknown) => {
-      if (error instanceof ChannelError || error instanceof DiskError) call.outcome = `${error.name}${heard()}`;
-      else fixture.unexpected = error;
-    },
-  );
-}
-
-function resultText(result: unknown): string {
+function formatResult(result: unknown): string {
   if (result === undefined) return 'done';
   if (typeof result !== 'object' || result === null) return `epoch ${result}`;
-  return Object.entries(result)
-    .map(([name, value]) => `${name} ${value}`)
-    .join(', ');
+  const { epoch, lastZxid } = result as Awaited<ReturnType<NewEpoch['negotiateEpoch']>>;
+  return `epoch ${epoch}, lastZxid ${lastZxid}`;
 }
+
+const formatCall = ({ name, outcome, peer }: Call): string =>
+  `${name}: ${outcome}${peer ? `; the other side has received ${peer.received.join(', ') || 'nothing'}` : ''}`;
+
+const RARE_VARIANTS = ['already accepted', 'already accepted', 'no history', 'wrong packet', 'closed'] as const;
+
+export const EPOCH_COMPARISON: ComparisonSpec<EpochModule, Fixture, Step, Config> = {
+  configurations: LEADERS.flatMap((leader) => ENSEMBLES.map((ensemble) => ({ ...ensemble, ...leader }))),
+  setup: (module, attempt, config) => new Fixture(module, attempt, config),
+  generate: (random, _index, { servers }) => ({
+    call: oneOf(random, CALLS),
+    id: 1 + random.integer(servers),
+    accepted: oneOf(random, [0, 0, 0, -2, -1, 1, 1, 3]),
+    current: oneOf(random, [0, 0, 0, -1, 1]),
+    zxidEpoch: oneOf(random, [0, 0, -1, 1]),
+    counter: oneOf(random, [0, -1, 1]),
+    variant: random.integer(3) === 0 ? oneOf(random, RARE_VARIANTS) : 'normal',
+    isDiskBroken: random.integer(12) === 0,
+  }),
+  sequences: 1080,
+  maxSteps: 50,
+  gapOf: ({ call }) => GAPS[call],
+  apply: (fixture, step) => fixture.apply(step),
+  observe: ({ leaderFiles, learnerFiles, calls }) => ({
+    "the epochs on the leader's disk": leaderFiles.text,
+    "the epochs on the learner's disk": learnerFiles.text,
+    'the results of the calls': calls.map(formatCall),
+  }),
+  simplify: simplifyToward<Step>({
+    accepted: 0,
+    current: 0,
+    zxidEpoch: 0,
+    counter: 0,
+    variant: 'normal',
+    isDiskBroken: false,
+  }),
+};

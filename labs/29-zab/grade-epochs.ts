@@ -1,146 +1,176 @@
-/** Fixtures for the checks: a server's epoch files, and a scripted peer. */
-import type { Buffer } from 'node:buffer';
-import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
-import { QuorumPacket } from '#05-jute/records/quorum.js';
+/** Fixtures for the checks: a server's epoch files, and the other end of a connection. */
+import { Buffer } from 'node:buffer';
+import { inspect } from 'node:util';
+import { invariant } from '#00-introduction/invariant.js';
+import { type Disk, DiskError } from '#00-introduction/world.js';
+import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import { hex, type Zxid, zxid } from '#06-network-protocol/ids.js';
-import { parseQuorum } from '#14-leader-election/quorum-config.js';
-import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
-import { type ServerId, serverId } from '#14-leader-election/server-id.js';
-import { ACCEPTED_EPOCH, CURRENT_EPOCH, readEpochFile } from '#20-data-files/epoch-file.js';
 import { Epochs } from '#29-zab/epochs.js';
 import type { NewEpoch, StateSummary } from '#29-zab/new-epoch.js';
-import { ChannelError } from '#29-zab/quorum-channel.js';
+import { peekRecord } from '#29-zab/packet-codec.js';
+import { ChannelError, type QuorumChannel } from '#29-zab/quorum-channel.js';
 import { epochZxid, PacketType } from '#29-zab/quorum-packets.js';
 import { formatQuorumPacket } from '#simulator/cluster/ensemble/quorum-transcript.js';
-import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
-import { Simulation } from '#simulator/world/simulation.js';
 import { encodeInt, encodeRawPacket } from '#testing/fixtures/raw-packets.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { formatValue, withDisplayName } from '../runner/report/format-value.js';
+import { describeEnsemble, THREE_VOTERS } from './grade-quorums.js';
 
-export const sid = (id: number): ServerId => serverId(BigInt(id));
-
-const ENSEMBLE_TEXT = '3 voters and an observer';
-
-/** Servers 1, 2 and 3 vote, server 4 does not. */
-export const ENSEMBLE: QuorumVerifier = withDisplayName(
-  parseQuorum(
-    [1, 2, 3, 4].map((id) => `server.${id}=zoo${id}:2888:3888:${id < 4 ? 'participant' : 'observer'}`).join('\n'),
-    ENSEMBLE_TEXT,
-  ),
-  ENSEMBLE_TEXT,
-);
+type HandshakeChannel = Pick<QuorumChannel, 'readPacket' | 'send'>;
 
 /** The state of a server with this current epoch, whose last zxid is that many transactions into `inEpoch`. */
 export function stateOf(epoch: number, transactions: number, inEpoch = epoch): StateSummary {
-  const last = zxid((BigInt(inEpoch) << 32n) + BigInt(transactions));
-  const summary = { epoch: BigInt(epoch), zxid: last };
+  const summary = { epoch: BigInt(epoch), zxid: zxid((BigInt(inEpoch) << 32n) + BigInt(transactions)) };
   return withDisplayName(summary, formatState(summary));
 }
 
-/** A server's epoch files on a simulated disk. */
-export class ServerUnderTest {
-  readonly epochs: Epochs;
-  private readonly machine: SimulatedMachine;
+export const formatState = (state: StateSummary): string => `(epoch ${state.epoch}, zxid 0x${hex(state.zxid)})`;
 
-  constructor(accepted: number, current: number) {
-    this.machine = new Simulation({ seed: 1 }).machine('zoo1');
-    const { disk } = this.machine.world;
-    disk.makeDirectories(DATA_DIR);
-    this.epochs = new Epochs(disk, DATA_DIR, { accepted: BigInt(accepted), current: BigInt(current) });
-    this.epochs.setAccepted(BigInt(accepted));
-    this.epochs.setCurrent(BigInt(current));
-    withDisplayName(this.epochs, `accepted epoch ${accepted}, current epoch ${current}`);
+/** A server's epoch files, kept in memory because a search creates them many thousands of times. */
+export class EpochFiles extends Epochs {
+  writeCount = 0;
+  /** While set, a write that would change an epoch fails. A redundant write is the budget's concern. */
+  isBroken = false;
+  private readonly values: { accepted: bigint; current: bigint };
+
+  constructor(accepted: number | bigint, current: number | bigint) {
+    const values = { accepted: BigInt(accepted), current: BigInt(current) };
+    // Every method that uses the disk is overridden.
+    super({} as Disk, '', values);
+    this.values = values;
   }
 
-  get epochsText(): string {
-    const [accepted, current] = [ACCEPTED_EPOCH, CURRENT_EPOCH].map((name) =>
-      readEpochFile(this.machine.world.disk, `${DATA_DIR}/${name}`),
-    );
-    return `accepted ${accepted}, current ${current}`;
+  override get accepted(): bigint {
+    return this.values.accepted;
   }
 
-  /** Makes the next fsync fail. */
-  breakDisk(): void {
-    this.machine.disk.faults.failSyncs = 1;
+  override get current(): bigint {
+    return this.values.current;
   }
 
-  /** @returns whether anything has failed since `breakDisk` */
-  repairDisk(): boolean {
-    const { faults } = this.machine.disk;
-    const hasFailed = faults.failSyncs === 0;
-    faults.failSyncs = 0;
-    return hasFailed;
+  get text(): string {
+    return `accepted ${this.accepted}, current ${this.current}`;
   }
 
-  /** Creates the `NewEpoch` of this server as the elected leader. */
-  lead(attempt: Attempt, Class: typeof NewEpoch, own: StateSummary): NewEpoch {
-    const leader = { epochs: this.epochs, database: { lastLoggedZxid: own.zxid }, verifier: ENSEMBLE };
-    const words = `server 1 of ${ENSEMBLE_TEXT}, with accepted epoch ${this.epochs.accepted} and state ${formatState(own)}`;
-    return attempt.construct('newEpoch', Class, withDisplayName(leader, words));
+  override prepareCurrent(): void {
+    this.writeCount++;
+  }
+
+  override advanceToZxid(lastZxid: Zxid): void {
+    if (lastZxid >> 32n > this.current) this.setCurrent(lastZxid >> 32n);
+  }
+
+  override setAccepted(epoch: bigint): void {
+    invariant('accepted-epoch-never-decreases', epoch >= this.accepted);
+    this.write('accepted', epoch);
+  }
+
+  override setCurrent(epoch: bigint): void {
+    invariant('current-epoch-was-accepted', epoch <= this.accepted && epoch >= this.current);
+    this.write('current', epoch);
+  }
+
+  [inspect.custom](): string {
+    return `accepted epoch ${this.accepted}, current epoch ${this.current}`;
+  }
+
+  private write(name: 'accepted' | 'current', epoch: bigint): void {
+    if (this.isBroken && epoch !== this.values[name]) throw diskFailure();
+    this.writeCount++;
+    this.values[name] = epoch;
   }
 }
 
-const DATA_DIR = '/data';
-const formatState = ({ epoch, zxid: last }: StateSummary): string => `(epoch ${epoch}, zxid 0x${hex(last)})`;
+export const diskFailure = (): DiskError => new DiskError('EIO', 'version-2');
 
-/** The other end of a connection. It sends one scripted packet and records those that it receives. */
+/** Creates the `NewEpoch` of server 1 as the elected leader. */
+export function startLeading(
+  attempt: Attempt,
+  Class: typeof NewEpoch,
+  epochs: EpochFiles,
+  state: StateSummary,
+  verifier = THREE_VOTERS,
+): NewEpoch {
+  const leader = { epochs, database: { lastLoggedZxid: state.zxid }, verifier };
+  const name = `server 1 of ${describeEnsemble(verifier)}, with accepted epoch ${epochs.accepted} and state ${formatState(state)}`;
+  return attempt.construct('newEpoch', Class, withDisplayName(leader, name));
+}
+
+/** One direction of a connection. Its reader waits until a packet or the end of the connection is delivered. */
+export class Inbox {
+  /** @param packet null closes the connection */
+  deliver!: (packet: QuorumPacket | null) => void;
+  private readonly delivery: Promise<QuorumPacket | null>;
+  private isRead = false;
+
+  constructor() {
+    this.delivery = new Promise((resolve) => {
+      this.deliver = resolve;
+    });
+  }
+
+  /** Discovery has one packet in each direction, so a second read waits forever. */
+  readonly readPacket = async (): Promise<QuorumPacket> => {
+    if (this.isRead) return new Promise(() => {});
+    this.isRead = true;
+    const packet = await this.delivery;
+    if (packet === null) throw new ChannelError('closed the connection');
+    return packet;
+  };
+}
+
+/** The other end of a connection. It sends what the check tells it to, and records the packets that it receives. */
 export class ScriptedPeer {
   readonly received: string[] = [];
+  readonly channel: HandshakeChannel;
   private readonly attempt: Attempt;
   private readonly name: string;
-  private readonly scriptedPacket: Buffer;
-  private readonly annotate: () => string;
+  private readonly inbox = new Inbox();
 
   /** @param annotate returns a note to record with each received packet */
-  constructor(attempt: Attempt, name: string, scriptedPacket: Buffer, annotate = (): string => '') {
+  constructor(attempt: Attempt, name: string, annotate = (): string => '') {
     this.attempt = attempt;
     this.name = name;
-    this.scriptedPacket = scriptedPacket;
-    this.annotate = annotate;
+    const send = (bytes: Uint8Array): void => {
+      const text = `${formatPacket(toRecord(bytes))}${annotate()}`;
+      attempt.record(`${name} receives ${text}`);
+      this.received.push(text);
+    };
+    this.channel = withDisplayName({ readPacket: this.inbox.readPacket, send }, `the connection to ${name}`);
   }
 
-  get channel(): { readPacket: () => Promise<QuorumPacket>; send: (bytes: Uint8Array) => void } {
-    return withDisplayName(
-      {
-        readPacket: () => {
-          const packet = readPacket(this.scriptedPacket);
-          this.attempt.record(`${this.name} sends ${formatQuorumPacket(packet)}${dataText(packet)}`);
-          return Promise.resolve(packet);
-        },
-        send: (bytes: Uint8Array) => {
-          const packet = readPacket(bytes as Buffer);
-          const text = `${formatQuorumPacket(packet)}${dataText(packet)}${this.annotate()}`;
-          this.attempt.record(`${this.name} receives ${text}`);
-          this.received.push(text);
-        },
-      },
-      `the connection to ${this.name}`,
-    );
+  /** @param packet null closes the connection */
+  send(packet: Buffer | null): void {
+    const record = packet && toRecord(packet);
+    this.attempt.record(`${this.name} ${record ? `sends ${formatPacket(record)}` : 'closes the connection'}`);
+    this.inbox.deliver(record);
   }
 }
 
-const readPacket = (bytes: Buffer): QuorumPacket => QuorumPacket.read(new BinaryInputArchive(bytes));
+export const toRecord = (bytes: Uint8Array): QuorumPacket => peekRecord(Buffer.from(bytes));
 
 /** Every payload in the discovery phase is one integer. */
-const dataText = ({ data }: QuorumPacket): string => (data?.length === 4 ? `, data ${data.readInt32BE()}` : '');
+const formatPacket = (packet: QuorumPacket): string =>
+  `${formatQuorumPacket(packet)}${packet.data?.length === 4 ? `, data ${packet.data.readInt32BE()}` : ''}`;
 
 export const leaderInfo = (epoch: number): Buffer =>
   encodeRawPacket(PacketType.leaderInfo, epochZxid(BigInt(epoch)), encodeInt(0x1_0000));
 
-export const ackEpoch = (last: Zxid, epoch: number): Buffer =>
-  encodeRawPacket(PacketType.ackEpoch, last, encodeInt(epoch));
+export const ackEpoch = (lastZxid: Zxid, epoch: number): Buffer =>
+  encodeRawPacket(PacketType.ackEpoch, lastZxid, encodeInt(epoch));
 
 /** Valid packets of a later phase, which only the type check of the code under test can reject. */
 export const newLeader = (epoch: number): Buffer => encodeRawPacket(PacketType.newLeader, epochZxid(BigInt(epoch)));
-export const ack = (last: Zxid): Buffer => encodeRawPacket(PacketType.ack, last);
+export const ack = (lastZxid: Zxid): Buffer => encodeRawPacket(PacketType.ack, lastZxid);
 
 export const PENDING = 'pending';
 
+/** Resolves once all microtasks have run. */
+export const runMicrotasks = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+
 /** Returns the result of a call once all microtasks have run, or `PENDING`. */
 export function peek<T>(call: Promise<T>): Promise<T | typeof PENDING> {
-  const later = new Promise<typeof PENDING>((resolve) => setImmediate(resolve, PENDING));
-  return Promise.race([call, later]);
+  return Promise.race([call, runMicrotasks().then((): typeof PENDING => PENDING)]);
 }
 
 /** Expects a call to be rejected with a ChannelError. */

@@ -2,21 +2,23 @@
 
 import { acceptEpoch, NewEpoch, QuorumBarrier } from '#29-zab/new-epoch.js';
 import { createEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
-import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
 import { expectGuaranteesHold } from '../runner/checks/ensemble-checks.js';
-import { EPOCH_COMPARISON } from './grade-calls.js';
+import { countEpochWrites } from './grade-budget.js';
+import { EPOCH_COMPARISON, SITUATIONS } from './grade-calls.js';
 import {
   ackEpoch,
-  ENSEMBLE,
+  EpochFiles,
   expectRejected,
   leaderInfo,
   PENDING,
   peek,
   ScriptedPeer,
-  ServerUnderTest,
-  sid,
+  startLeading,
   stateOf,
 } from './grade-epochs.js';
+import { sid, THREE_VOTERS } from './grade-quorums.js';
+import { DISCOVERY_SEARCH, SEARCH_SITUATIONS } from './grade-search.js';
 
 const CONTRACT = 'Each function meets the contract in its doc comment.';
 const TWO_QUORUMS = 'Any two quorums intersect, so only one leader can have a quorum.';
@@ -33,7 +35,7 @@ const LEADER_STATE = stateOf(4, 7);
 unit(
   { gap: '29.1', name: 'the barrier completes with a quorum, and not before', invariant: TWO_QUORUMS },
   async (attempt) => {
-    const barrier = attempt.construct('barrier', QuorumBarrier, ENSEMBLE);
+    const barrier = attempt.construct('barrier', QuorumBarrier, THREE_VOTERS);
     barrier.add(sid(1));
     barrier.add(sid(1));
     barrier.add(sid(4));
@@ -45,7 +47,7 @@ unit(
 );
 
 unit({ gap: '29.1', name: 'onQuorum runs once, when the quorum forms', invariant: TWO_QUORUMS }, (attempt) => {
-  const barrier = attempt.construct('barrier', QuorumBarrier, ENSEMBLE);
+  const barrier = attempt.construct('barrier', QuorumBarrier, THREE_VOTERS);
   const decided: number[] = [];
   for (const id of [1, 2, 3]) barrier.add(sid(id), () => decided.push(id));
   attempt.equal(decided, [2], 'the servers whose onQuorum ran');
@@ -54,17 +56,17 @@ unit({ gap: '29.1', name: 'onQuorum runs once, when the quorum forms', invariant
 // ------------------------------------------------------------------------ 29.2 choose the epoch
 
 unit({ gap: '29.2', name: 'the new epoch exceeds every accepted epoch', invariant: ONE_LEADER }, async (attempt) => {
-  const server = new ServerUnderTest(5, 4);
-  const newEpoch = server.lead(attempt, NewEpoch, LEADER_STATE);
+  const epochs = new EpochFiles(5, 4);
+  const newEpoch = startLeading(attempt, NewEpoch, epochs, LEADER_STATE);
   const leader = newEpoch.getEpochToPropose(sid(1), 5n);
   attempt.equal(await peek(leader), PENDING);
   attempt.equal(await peek(newEpoch.getEpochToPropose(sid(2), 8n)), 9n);
   attempt.equal(await peek(leader), 9n, "the leader's result");
-  attempt.equal(server.epochsText, 'accepted 9, current 4', 'the epochs on its disk');
+  attempt.equal(epochs.text, 'accepted 9, current 4', 'the epochs on its disk');
 });
 
 unit({ gap: '29.2', name: 'a late learner gets the same epoch', invariant: ONE_LEADER }, async (attempt) => {
-  const newEpoch = new ServerUnderTest(5, 4).lead(attempt, NewEpoch, LEADER_STATE);
+  const newEpoch = startLeading(attempt, NewEpoch, new EpochFiles(5, 4), LEADER_STATE);
   await Promise.all([newEpoch.getEpochToPropose(sid(1), 5n), newEpoch.getEpochToPropose(sid(2), 5n)]);
   attempt.equal(await peek(newEpoch.getEpochToPropose(sid(3), 8n)), 6n);
 });
@@ -74,22 +76,22 @@ unit({ gap: '29.2', name: 'a late learner gets the same epoch', invariant: ONE_L
 unit(
   { gap: '29.3', name: "a quorum of ACKEPOCHs sets the leader's current epoch", invariant: NOTHING_LOST },
   async (attempt) => {
-    const server = new ServerUnderTest(5, 4);
-    const newEpoch = server.lead(attempt, NewEpoch, LEADER_STATE);
+    const epochs = new EpochFiles(5, 4);
+    const newEpoch = startLeading(attempt, NewEpoch, epochs, LEADER_STATE);
     await Promise.all([newEpoch.getEpochToPropose(sid(1), 5n), newEpoch.getEpochToPropose(sid(2), 5n)]);
     const leader = newEpoch.waitForEpochAck(sid(1), LEADER_STATE);
     attempt.equal(await peek(leader), PENDING);
-    attempt.equal(server.epochsText, 'accepted 6, current 4', 'the epochs on its disk');
+    attempt.equal(epochs.text, 'accepted 6, current 4', 'the epochs on its disk');
     attempt.equal(await peek(newEpoch.waitForEpochAck(sid(2), stateOf(4, 3))), undefined);
     attempt.equal(await peek(leader), undefined, "the leader's result");
-    attempt.equal(server.epochsText, 'accepted 6, current 6', 'the epochs on its disk');
+    attempt.equal(epochs.text, 'accepted 6, current 6', 'the epochs on its disk');
   },
 );
 
 unit(
   { gap: '29.3', name: 'a learner that is ahead of the leader is rejected', invariant: NOTHING_LOST },
   async (attempt) => {
-    const newEpoch = new ServerUnderTest(5, 4).lead(attempt, NewEpoch, LEADER_STATE);
+    const newEpoch = startLeading(attempt, NewEpoch, new EpochFiles(5, 4), LEADER_STATE);
     await Promise.all([newEpoch.getEpochToPropose(sid(1), 5n), newEpoch.getEpochToPropose(sid(2), 5n)]);
     const leader = newEpoch.waitForEpochAck(sid(1), LEADER_STATE);
     await expectRejected(attempt, newEpoch.waitForEpochAck(sid(2), stateOf(4, 8)));
@@ -102,14 +104,16 @@ unit(
 unit(
   { gap: '29.4', name: 'a learner gets LEADERINFO, and its ACKEPOCH counts', invariant: CONTRACT },
   async (attempt) => {
-    const newEpoch = new ServerUnderTest(5, 4).lead(attempt, NewEpoch, LEADER_STATE);
-    const learner = new ScriptedPeer(attempt, 'server 2', ackEpoch(stateOf(4, 3).zxid, 4));
+    const newEpoch = startLeading(attempt, NewEpoch, new EpochFiles(5, 4), LEADER_STATE);
+    const learner = new ScriptedPeer(attempt, 'server 2');
     const negotiation = newEpoch.negotiateEpoch(learner.channel, sid(2), 5n);
     attempt.equal(await peek(negotiation), PENDING);
     attempt.equal(learner.received, [], 'the packets it received before a quorum connected');
     await newEpoch.getEpochToPropose(sid(1), 5n);
-    attempt.equal(await peek(negotiation), PENDING, 'the result before a quorum has accepted the epoch');
+    attempt.equal(await peek(negotiation), PENDING, 'the result before the learner has replied');
     attempt.equal(learner.received, ['LEADERINFO epoch 6, data 65536'], 'the packets it received');
+    learner.send(ackEpoch(stateOf(4, 3).zxid, 4));
+    attempt.equal(await peek(negotiation), PENDING, 'the result before a quorum has accepted the epoch');
     await newEpoch.waitForEpochAck(sid(1), LEADER_STATE);
     attempt.equal(
       await peek(negotiation),
@@ -124,20 +128,22 @@ unit(
 unit(
   { gap: '29.5', name: 'a learner accepts the epoch and reports its state', invariant: EPOCHS_ADVANCE },
   async (attempt) => {
-    const server = new ServerUnderTest(5, 4);
-    const leader = new ScriptedPeer(attempt, 'the leader', leaderInfo(6));
-    const promise = attempt.function('acceptEpoch', acceptEpoch);
-    attempt.equal(await peek(promise(leader.channel, server.epochs, stateOf(4, 3).zxid)), 6n);
+    const epochs = new EpochFiles(5, 4);
+    const leader = new ScriptedPeer(attempt, 'the leader');
+    leader.send(leaderInfo(6));
+    const accept = attempt.function('acceptEpoch', acceptEpoch);
+    attempt.equal(await peek(accept(leader.channel, epochs, stateOf(4, 3).zxid)), 6n);
     attempt.equal(leader.received, ['ACKEPOCH 0x400000003, data 4'], 'the packets that the leader received');
-    attempt.equal(server.epochsText.split(',')[0], 'accepted 6', 'the epoch on its disk');
+    attempt.equal(epochs.accepted, 6n, 'the accepted epoch on its disk');
   },
 );
 
 unit({ gap: '29.5', name: 'a leader of an earlier epoch is rejected', invariant: EPOCHS_ADVANCE }, async (attempt) => {
-  const { epochs } = new ServerUnderTest(5, 4);
-  const leader = new ScriptedPeer(attempt, 'the leader', leaderInfo(4));
-  const promise = attempt.function('acceptEpoch', acceptEpoch);
-  await expectRejected(attempt, promise(leader.channel, epochs, stateOf(4, 3).zxid));
+  const epochs = new EpochFiles(5, 4);
+  const leader = new ScriptedPeer(attempt, 'the leader');
+  leader.send(leaderInfo(4));
+  const accept = attempt.function('acceptEpoch', acceptEpoch);
+  await expectRejected(attempt, accept(leader.channel, epochs, stateOf(4, 3).zxid));
   attempt.equal(leader.received, [], 'the packets that the leader received');
 });
 
@@ -199,4 +205,36 @@ simulated(
   },
 );
 
-compared({ gap: '29.5', name: 'any order of learners and packets', invariant: CONTRACT, points: 4 }, EPOCH_COMPARISON);
+compared(
+  {
+    gap: '29.5',
+    name: 'any order of learners and packets',
+    invariant: CONTRACT,
+    points: 4,
+    situations: Object.values(SITUATIONS),
+  },
+  EPOCH_COMPARISON,
+);
+
+explored(
+  {
+    gap: '29.3',
+    name: 'every order of connections, packets and power losses, with rival leaders',
+    invariant: `${ONE_LEADER} ${NOTHING_LOST} ${EPOCHS_ADVANCE}`,
+    points: 2,
+    situations: Object.values(SEARCH_SITUATIONS),
+  },
+  DISCOVERY_SEARCH,
+);
+
+budget(
+  {
+    gap: '29.5',
+    name: 'five servers establish an epoch, and every follower reconnects twice',
+    invariant: 'Writing an epoch file blocks the server for two fsyncs, so it is written only to change it.',
+    unit: 'epoch files written',
+    reference: 6,
+    limit: 8,
+  },
+  countEpochWrites,
+);

@@ -6,13 +6,13 @@ export default defineLab({
   file: 'new-epoch.ts',
   effortMinutes: [60, 120],
   after: ['14', '15'],
-  points: 22,
+  points: 25,
   gaps: [
     {
       id: '29.1',
       title: 'The quorum barrier',
       hints: [
-        "Do not count servers. The verifier's `containsQuorum` knows which sets are quorums.",
+        "Do not count servers. The verifier's `containsQuorum` knows which sets are quorums, even with weights, groups or a pending reconfiguration.",
         'There are three states: no quorum yet, a quorum formed by this call, and a quorum formed earlier. Which one requires action?',
         'If `onQuorum` throws, the lines after it do not run. Which statements must come after it, so that no waiter is released?',
       ],
@@ -24,15 +24,18 @@ export default defineLab({
         'Any server may have accepted an epoch that the leader has never seen. Track the highest in `maxAcceptedEpoch`.',
         "Choose the epoch in the barrier's `onQuorum`: at that moment a quorum has connected, and no waiter has been released yet.",
         'After `await this.learnerInfos.complete`, the epoch is fixed, even if more servers have connected since. Where is it stored, so that every caller gets the same value?',
+        'In `onQuorum`, pass `maxAcceptedEpoch + 1n` to `epochs.setAccepted`. After the barrier, return `epochs.accepted`.',
       ],
     },
     {
       id: '29.3',
       title: 'Collect ACKEPOCHs',
       hints: [
+        'Every committed transaction is on some server of every quorum. Once a quorum is known not to be ahead of the leader, what can the extra transactions of a latecomer be?',
         'First find the cases that need no comparison: an ACKEPOCH that does not count, and any that arrives after the quorum.',
         'Compare epochs first, and zxids only if the epochs are equal. A learner that is exactly as recent as the leader may follow.',
         'A rejected learner must not be counted. A learner whose `stateSummary` is null is not counted either, but it must still wait for the quorum.',
+        'Add the other servers to `epochAcks`, with an `onQuorum` that calls `epochs.setCurrent`.',
       ],
     },
     {
@@ -52,6 +55,7 @@ export default defineLab({
         'The power may fail between any two lines. What would the leader assume, and what would this server remember?',
         '`setAccepted` changes `epochs.accepted`, so a comparison after it always finds the two equal.',
         "Accepting an epoch says nothing about this server's history. Its current epoch stays unchanged, and that is the one to report.",
+        'Reject a lower epoch. Persist a higher one, and then reply with the current epoch. For an equal one, write nothing and reply with null.',
       ],
     },
   ],
