@@ -1,162 +1,148 @@
 /** Wraps the `Observer` under test, and records its input and effects as text. */
 import { Buffer } from 'node:buffer';
-import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
-import { QuorumPacket } from '#05-jute/records/quorum.js';
-import { zxid } from '#06-network-protocol/ids.js';
-import { parseQuorum } from '#14-leader-election/quorum-config.js';
-import { serverId } from '#14-leader-election/server-id.js';
+import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import type { LearnerContext } from '#18-follower/learner-role.js';
 import type { Observer } from '#19-observer/observer.js';
-import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
+import { peekRecord } from '#29-zab/packet-codec.js';
 import { ChannelError } from '#29-zab/quorum-channel.js';
-import { PacketType } from '#29-zab/quorum-packets.js';
+import { type InformAndActivatePacket, PacketType, packetName } from '#29-zab/quorum-packets.js';
 import { OutOfOrderError, PendingTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
+import type { LoggedTxn } from '#32-storage/committed-log.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 
 export type ObserverModule = typeof import('#19-observer/observer.js');
 
 export type PacketName = keyof typeof PacketType;
 
-const EPOCH = 1n << 32n;
+const EPOCH_ZXID = 2n << 32n;
 /** The counter of the observer's last transaction at the start. */
-const FIRST = 5;
-export const HALF_BACKLOG_BYTES = 0x200_0000;
-const LONG = Buffer.alloc(HALF_BACKLOG_BYTES);
+export const LAST_COUNTER = 5;
+export const MAX_BACKLOG_BYTES = 0x400_0000;
+const ZEROS = Buffer.alloc(MAX_BACKLOG_BYTES);
 
-/** The first eight bytes of an INFORMANDACTIVATE are the designated leader. */
-const PAYLOADS: Partial<Record<PacketName, string>> = { revalidate: 'alice', informAndActivate: '12345678txn' };
+/** The first eight bytes of these two packets are the designated leader. */
+const PAYLOADS: Partial<Record<PacketName, string>> = {
+  informAndActivate: '\0\0\0\0\0\0\0\x02t',
+  commitAndActivate: '\0\0\0\0\0\0\0\x02',
+  revalidate: 'alice',
+};
 
-const numbered = (count: number) => zxid(EPOCH + BigInt(FIRST + count));
-const nameOf = (number: bigint): string => `transaction ${number - EPOCH}`;
+const zxidAt = (counter: number): Zxid => zxid(EPOCH_ZXID + BigInt(counter));
+const formatZxid = (value: bigint): string =>
+  value >> 32n === 0n ? `heartbeat ${value}` : `transaction ${value - EPOCH_ZXID}`;
 
+/** Transactions are identified by their counter. After an error, the connection is closed and nothing is delivered. */
 export class ObserverUnderTest {
+  readonly pendingTxns: PendingTxns;
+  isClosed = false;
   private readonly attempt: Attempt;
   private readonly observer: Observer;
-  private readonly unsynced: { readonly zxid: ReturnType<typeof zxid>; readonly bytes: Buffer }[] = [];
-  private effects: string[] = [];
-  private hasThrown = false;
+  private readonly unsynced: LoggedTxn[] = [];
+  private readonly touchedSessions: string[] = [];
+  private readonly effects: string[] = [];
 
-  constructor(attempt: Attempt, { Observer }: ObserverModule) {
+  /** @param isNewEpoch whether the observer's last transaction is from an earlier epoch, so that the next counter is 1 */
+  constructor(attempt: Attempt, { Observer }: ObserverModule, isNewEpoch = false) {
     this.attempt = attempt;
+    this.pendingTxns = new PendingTxns(zxid(zxidAt(LAST_COUNTER) - (isNewEpoch ? 1n << 32n : 0n)));
+    attempt.record(`the observer has applied transaction ${LAST_COUNTER}${isNewEpoch ? ' of the previous epoch' : ''}`);
     const context = {
       chain: {
-        commit: ({ zxid: number }: { zxid: bigint }) => this.recordEffect(`${nameOf(number)} is applied`),
-        drainTouchedSessions: () => Buffer.from('alice and bob'),
+        commit: (txn: LoggedTxn) => this.recordEffect(`${formatZxid(txn.zxid)} is applied`),
+        drainTouchedSessions: () => Buffer.from(this.touchedSessions.splice(0).join(' and ')),
         onRevalidateReply: (data: Buffer) => this.recordEffect(`the commit processor gets a revalidation for ${data}`),
         onSyncReply: () => this.recordEffect('the commit processor gets a sync reply'),
       },
       log: {
-        add: (txn: (typeof this.unsynced)[0]) => {
+        add: (txn: LoggedTxn) => {
           this.unsynced.push(txn);
-          this.recordEffect(`${nameOf(txn.zxid)} is logged`);
+          this.recordEffect(`${formatZxid(txn.zxid)} is logged`);
         },
       },
       upstream: {
         channel: { send: (packet: Uint8Array) => this.recordEffect(`it sends ${formatPacket(packet)}`) },
-        pendingTxns: new PendingTxns(numbered(0)),
-        reconfig: { onInform: () => this.recordEffect('the new configuration is activated') },
+        pendingTxns: this.pendingTxns,
+        reconfig: {
+          onInform: ({ designatedLeaderId }: Partial<InformAndActivatePacket>) => {
+            // The real one also ignores a transaction that is not a reconfiguration.
+            if (designatedLeaderId !== undefined) this.recordEffect('the new configuration is activated');
+          },
+        },
       },
     };
     // Only the parts of the context that an observer uses.
     this.observer = new Observer(context as unknown as LearnerContext);
   }
 
-  /**
-   * Delivers an INFORM.
-   * @param count 1 for the first transaction that the observer lacks
-   */
-  processInform(count: number, isLong = false): void {
-    const txn = { zxid: numbered(count), bytes: isLong ? LONG : Buffer.from('txn') };
-    this.call(`processInform(${nameOf(txn.zxid)}${isLong ? ', which is 32 MiB long' : ''})`, () =>
-      this.observer.processInform(txn),
-    );
+  get backlogBytes(): number {
+    return this.unsynced.reduce((sum, { bytes }) => sum + bytes.length, 0);
+  }
+
+  get hasTouchedSessions(): boolean {
+    return this.touchedSessions.length > 0;
+  }
+
+  processInform(counter: number, sizeBytes = 1): void {
+    const txn = { zxid: zxidAt(counter), bytes: ZEROS.subarray(0, sizeBytes) };
+    const size = sizeBytes === 1 ? '1 byte' : `${sizeBytes >> 20} MiB`;
+    this.call(`processInform(transaction ${counter}, ${size})`, () => this.observer.processInform(txn));
   }
 
   /** Completes the oldest pending log write. */
   completeLogWrite(): void {
     const txn = this.unsynced.shift();
-    if (txn) this.call(`onLogged(${nameOf(txn.zxid)})`, () => this.observer.onLogged(txn));
+    if (txn) this.call(`onLogged(${formatZxid(txn.zxid)})`, () => this.observer.onLogged(txn));
   }
 
-  processPacket(name: PacketName, count: number): void {
-    const data = Buffer.from(PAYLOADS[name] ?? 'txn');
-    const packet = { type: PacketType[name], zxid: numbered(count), data, authinfo: null };
-    this.call(`processPacket(${name.toUpperCase()} ${nameOf(packet.zxid)})`, () => this.observer.processPacket(packet));
+  touchSession(name: string): void {
+    this.attempt.record(`${name} contacts the observer`);
+    if (!this.touchedSessions.includes(name)) this.touchedSessions.push(name);
+  }
+
+  /** @param isHeartbeat whether the packet's zxid is a heartbeat ID, which has no epoch */
+  processPacket(name: PacketName, counter: number, isHeartbeat = false): void {
+    const packetZxid = isHeartbeat ? zxid(BigInt(counter)) : zxidAt(counter);
+    const packet = {
+      type: PacketType[name],
+      zxid: packetZxid,
+      data: Buffer.from(PAYLOADS[name] ?? 't'),
+      authinfo: null,
+    };
+    this.call(`processPacket(${name.toUpperCase()} ${formatZxid(packetZxid)})`, () =>
+      this.observer.processPacket(packet),
+    );
   }
 
   /** Returns and clears the recorded effects. */
   drainEffects(): string[] {
-    const { effects } = this;
-    this.effects = [];
-    return effects;
+    return this.effects.splice(0);
   }
 
   expectEffects(...expected: string[]): void {
     this.attempt.equal(this.drainEffects(), expected, 'the effects');
   }
 
-  private call(what: string, run: () => void): void {
-    if (this.hasThrown) return;
-    this.attempt.record(what);
+  private call(description: string, run: () => void): void {
+    if (this.isClosed) return;
+    this.attempt.record(description);
     try {
       run();
     } catch (error) {
       if (error instanceof OutOfOrderError) this.recordEffect('throws OutOfOrderError');
       else if (error instanceof ChannelError) this.recordEffect('throws ChannelError');
       else throw error;
-      this.hasThrown = true;
+      this.isClosed = true;
     }
   }
 
-  private recordEffect(what: string): void {
-    this.effects.push(what);
+  /** The contract leaves open whether a transaction is first logged or applied, so this normalizes the order. */
+  private recordEffect(effect: string): void {
+    const isSwapped = effect.endsWith('is logged') && this.effects.at(-1) === effect.replace('logged', 'applied');
+    this.effects.splice(this.effects.length - (isSwapped ? 1 : 0), 0, effect);
   }
 }
 
 function formatPacket(bytes: Uint8Array): string {
-  const { type, zxid: number, data } = QuorumPacket.read(new BinaryInputArchive(Buffer.from(bytes)));
-  const name = Object.entries(PacketType).find(([, value]) => value === type)?.[0] ?? `type ${type}`;
-  return `${name.toUpperCase()} ${nameOf(number)}${data?.length ? `, with ${data}` : ''}`;
-}
-
-// ------------------------------------------------------------------------------------------ observer masters
-
-export interface Ensemble {
-  readonly voters: number;
-  readonly observers: number;
-  /** The number of addresses per server. */
-  readonly addresses: number;
-  readonly leader: number;
-  readonly port: number;
-  readonly reconnectDelayMs: number;
-}
-
-/** @returns the masters that the answer lists, as `host:port after delay`, with the followers sorted */
-export function mastersIn(
-  { observerMasterAddresses }: ObserverModule,
-  ensemble: Ensemble,
-  random = (below: number): number => below - 1,
-): { readonly followers: string[]; readonly leader: string[] } {
-  const { voters, observers, addresses, leader, port, reconnectDelayMs } = ensemble;
-  const lines = Array.from({ length: voters + observers }, (_, index) => {
-    const role = index < voters ? 'participant' : 'observer';
-    const hosts = Array.from(
-      { length: addresses },
-      (_, net) => `zoo${index + 1}${net === 0 ? '' : '-b'}:2888:3888:${role}`,
-    );
-    return `server.${index + 1}=${hosts.join('|')}`;
-  });
-  const member = {
-    quorumConfig: { observerMasterPort: port, observerReconnectDelayMs: reconnectDelayMs, syncLimitTicks: 5 },
-    serverConfig: { tickTimeMs: 2000 },
-    world: { random: { integer: random } },
-    verifier: parseQuorum(lines.join('\n'), 'the ensemble', { multiAddressEnabled: true }),
-  };
-  const masters = observerMasterAddresses(member as unknown as EnsembleMember, serverId(BigInt(leader)));
-  const texts = masters.map(
-    ({ address, delayMs = 0 }) => `${address.host}:${address.port}${delayMs > 0 ? ` after ${delayMs} ms` : ''}`,
-  );
-  const firstOfLeader = texts.findIndex((text) => text.includes(':2888'));
-  const split = firstOfLeader === -1 ? texts.length : firstOfLeader;
-  return { followers: texts.slice(0, split).sort(), leader: texts.slice(split) };
+  const { type, zxid: packetZxid, data } = peekRecord(Buffer.from(bytes));
+  return `${packetName(type)} ${formatZxid(packetZxid)}${data?.length ? `, with ${data}` : ''}`;
 }

@@ -1,11 +1,18 @@
 import * as observers from '#19-observer/observer.js';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
-import type { Attempt } from '../runner/checks/attempt.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { expectGuaranteesHoldInShortRun } from '../runner/checks/ensemble-checks.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
-import { OBSERVER_COMPARISON } from './grade-calls.js';
-import { type Ensemble, mastersIn, ObserverUnderTest } from './grade-observer.js';
+import { OBSERVER_COMPARISON, SITUATIONS } from './grade-calls.js';
+import {
+  expectAddresses,
+  expectDelays,
+  MASTER_SITUATIONS,
+  MASTERS_COMPARISON,
+  sampleMasters,
+  THREE_VOTERS,
+} from './grade-masters.js';
+import { MAX_BACKLOG_BYTES, ObserverUnderTest, type PacketName } from './grade-observer.js';
 
 const CONTRACT = 'Each method meets the contract in its doc comment.';
 const FOLLOWERS_FIRST = 'Observers connect to the leader only if no follower can serve them.';
@@ -13,42 +20,30 @@ const NON_BLOCKING = 'An observer only learns of commits. No write waits for it,
 const ONE_HISTORY = 'An observer applies each committed transaction once, in zxid order.';
 const ALIVE = 'A session stays open as long as its client contacts any server.';
 
-const THREE: Ensemble = { voters: 3, observers: 0, addresses: 1, leader: 3, port: 0, reconnectDelayMs: 0 };
-
-function mastersOf(attempt: Attempt, ensemble: Ensemble): ReturnType<typeof mastersIn> {
-  const port = ensemble.port > 0 ? `observerMasterPort is ${ensemble.port}` : 'there is no observerMasterPort';
-  attempt.record(`observerMasterAddresses(a member of three servers, 3): ${port}`);
-  return mastersIn(observers, ensemble);
-}
-
 // ------------------------------------------------------------------------------------ 19.1 choose an observer master
+
+const WITH_PORT = { ...THREE_VOTERS, port: 2191 };
 
 unit(
   { gap: '19.1', name: 'without observerMasterPort, the leader is the only master', invariant: FOLLOWERS_FIRST },
   (attempt) => {
-    attempt.equal(mastersOf(attempt, THREE), { followers: [], leader: ['zoo3:2888'] });
+    const samples = sampleMasters(attempt, observers, THREE_VOTERS);
+    expectAddresses(attempt, samples, THREE_VOTERS);
+    expectDelays(attempt, samples, THREE_VOTERS);
   },
 );
 
 unit({ gap: '19.1', name: 'followers come first, and the leader last', invariant: FOLLOWERS_FIRST }, (attempt) => {
-  const { followers, leader } = mastersOf(attempt, { ...THREE, port: 2191 });
-  attempt.equal(followers, ['zoo1:2191', 'zoo2:2191'], 'the followers, in any order');
-  attempt.equal(
-    leader.map((text) => text.split(' ')[0]),
-    ['zoo3:2888'],
-    'the addresses after the followers',
-  );
+  expectAddresses(attempt, sampleMasters(attempt, observers, WITH_PORT), WITH_PORT);
 });
 
 unit(
   { gap: '19.1', name: 'an observer waits before it connects to the leader', invariant: FOLLOWERS_FIRST },
   (attempt) => {
-    const withDelay = { ...THREE, reconnectDelayMs: 300 };
-    attempt.record(
-      'the random source returns its maximum; observerReconnectDelayMs is 300, and syncLimit is 5 ticks of 2 s',
-    );
-    attempt.equal(mastersOf(attempt, withDelay).leader, ['zoo3:2888 after 299 ms'], 'the leader');
-    attempt.equal(mastersOf(attempt, { ...withDelay, port: 2191 }).leader, ['zoo3:2888 after 10299 ms'], 'the leader');
+    for (const base of [THREE_VOTERS, WITH_PORT]) {
+      const ensemble = { ...base, reconnectDelayMs: 300 };
+      expectDelays(attempt, sampleMasters(attempt, observers, ensemble), ensemble);
+    }
   },
 );
 
@@ -58,17 +53,17 @@ unit(
   { gap: '19.2', name: 'a transaction is applied without waiting for the disk', invariant: NON_BLOCKING },
   (attempt) => {
     const observer = new ObserverUnderTest(attempt, observers);
-    observer.processInform(1);
-    const done = observer.drainEffects();
-    attempt.equal(done.includes('transaction 6 is applied'), true, 'whether it is applied');
+    observer.processInform(6);
+    const effects = observer.drainEffects();
+    attempt.equal(effects.includes('transaction 6 is applied'), true, 'whether it is applied');
   },
 );
 
 unit({ gap: '19.2', name: 'a gap in the zxids is detected', invariant: ONE_HISTORY }, (attempt) => {
   const observer = new ObserverUnderTest(attempt, observers);
-  observer.processInform(1);
+  observer.processInform(6);
   observer.drainEffects();
-  observer.processInform(3);
+  observer.processInform(8);
   observer.expectEffects('throws OutOfOrderError');
 });
 
@@ -76,16 +71,16 @@ unit(
   { gap: '19.2', name: 'a transaction that the snapshot contained is skipped', invariant: ONE_HISTORY },
   (attempt) => {
     const observer = new ObserverUnderTest(attempt, observers);
-    for (const count of [-1, 0]) observer.processInform(count);
+    for (const counter of [4, 5]) observer.processInform(counter);
     observer.expectEffects();
   },
 );
 
 unit({ gap: '19.2', name: 'the backlog for a slow disk is bounded', invariant: NON_BLOCKING }, (attempt) => {
   const observer = new ObserverUnderTest(attempt, observers);
-  for (const count of [1, 2]) observer.processInform(count, true);
+  for (const counter of [6, 7]) observer.processInform(counter, MAX_BACKLOG_BYTES / 2);
   observer.drainEffects();
-  observer.processInform(3);
+  observer.processInform(8);
   attempt.equal(observer.drainEffects().at(-1), 'throws ChannelError', 'the last effect');
 });
 
@@ -93,9 +88,9 @@ unit({ gap: '19.2', name: 'the backlog for a slow disk is bounded', invariant: N
 
 unit({ gap: '19.3', name: 'an observer sends no ACK', invariant: NON_BLOCKING }, (attempt) => {
   const observer = new ObserverUnderTest(attempt, observers);
-  observer.processPacket('inform', 1);
+  observer.processPacket('inform', 6);
   attempt.equal(
-    observer.drainEffects().filter((what) => what.startsWith('it sends')),
+    observer.drainEffects().filter((effect) => effect.startsWith('it sends')),
     [],
     'the packets sent',
   );
@@ -103,7 +98,7 @@ unit({ gap: '19.3', name: 'an observer sends no ACK', invariant: NON_BLOCKING },
 
 unit({ gap: '19.3', name: 'PROPOSAL and COMMIT are ignored', invariant: NON_BLOCKING }, (attempt) => {
   const observer = new ObserverUnderTest(attempt, observers);
-  for (const name of ['proposal', 'commit'] as const) observer.processPacket(name, 1);
+  for (const name of ['proposal', 'commit'] as const) observer.processPacket(name, 6);
   observer.expectEffects();
 });
 
@@ -111,7 +106,7 @@ unit(
   { gap: '19.3', name: 'SYNC and REVALIDATE replies reach the commit processor', invariant: CONTRACT },
   (attempt) => {
     const observer = new ObserverUnderTest(attempt, observers);
-    for (const name of ['sync', 'revalidate'] as const) observer.processPacket(name, 1);
+    for (const name of ['sync', 'revalidate'] as const) observer.processPacket(name, 6);
     observer.expectEffects(
       'the commit processor gets a sync reply',
       'the commit processor gets a revalidation for alice',
@@ -121,18 +116,24 @@ unit(
 
 unit({ gap: '19.3', name: 'an unexpected packet closes the connection', invariant: CONTRACT }, (attempt) => {
   const observer = new ObserverUnderTest(attempt, observers);
-  observer.processPacket('upToDate', 1);
-  const disconnected = observer.drainEffects();
-  attempt.equal(disconnected, ['throws ChannelError'], 'the effects');
+  observer.processPacket('upToDate', 6);
+  observer.expectEffects('throws ChannelError');
+});
 
-  const reconfigured = new ObserverUnderTest(attempt, observers);
-  reconfigured.processPacket('informAndActivate', 1);
-  const done = reconfigured.drainEffects();
-  // Released starters lack INFORMANDACTIVATE. Disconnecting is also safe, because synchronization then delivers the
-  // reconfig.
-  if (done.join() === disconnected.join()) return;
-  attempt.equal(done[0], 'the new configuration is activated', 'the first effect of INFORMANDACTIVATE');
-  attempt.equal(done.includes('transaction 6 is applied'), true, 'whether its transaction is applied');
+unit({ gap: '19.3', name: 'a reconfiguration is activated before it is applied', invariant: CONTRACT }, (attempt) => {
+  const effectsOf = (name: PacketName, counter: number): string[] => {
+    const observer = new ObserverUnderTest(attempt, observers);
+    observer.processPacket(name, counter);
+    return observer.drainEffects();
+  };
+  // Released starters know neither packet. Disconnecting is safe, because synchronization then delivers the reconfig.
+  const isUnknown = (name: PacketName): boolean => effectsOf(name, 6).join() === 'throws ChannelError';
+  if (attempt.withoutRecording(() => isUnknown('informAndActivate') && isUnknown('commitAndActivate'))) return;
+  for (const counter of [6, 5, 7]) {
+    const expected = ['the new configuration is activated', ...effectsOf('inform', counter)];
+    attempt.equal(effectsOf('informAndActivate', counter), expected, 'the effects');
+  }
+  attempt.equal(effectsOf('commitAndActivate', 6), [], 'the effects');
 });
 
 // ----------------------------------------------------------------------------------- simulated ensembles
@@ -197,4 +198,18 @@ simulated(
   (attempt) => expectGuaranteesHoldInShortRun(attempt, TWO_OBSERVERS),
 );
 
-compared({ gap: '19.3', name: 'any sequence of packets', invariant: CONTRACT, points: 3 }, OBSERVER_COMPARISON);
+compared(
+  {
+    gap: '19.3',
+    name: 'any sequence of packets',
+    invariant: CONTRACT,
+    points: 3,
+    situations: Object.values(SITUATIONS),
+  },
+  OBSERVER_COMPARISON,
+);
+
+compared(
+  { gap: '19.1', name: 'any ensemble and settings', invariant: CONTRACT, situations: Object.values(MASTER_SITUATIONS) },
+  MASTERS_COMPARISON,
+);

@@ -6,14 +6,14 @@ export default defineLab({
   file: 'observer.ts',
   effortMinutes: [45, 90],
   after: ['18'],
-  points: 24,
+  points: 26,
   gaps: [
     {
       id: '19.1',
       title: 'Choose an observer master',
       hints: [
         'Start with an ensemble that has no `observerMasterPort`: there is one address, possibly with a delay.',
-        'The followers are `verifier.votingMembers` without the leader. For each of their addresses, keep the host and replace the port.',
+        'The followers are `verifier.votingMembers` without the leader. For each of their addresses, keep the host and replace the port. Pass the list through `shuffled`.',
         'The leader always comes last. Its `delayMs` is the random reconnect delay. If `observerMasterPort` is set, add `syncLimitTicks`, converted to milliseconds.',
       ],
     },

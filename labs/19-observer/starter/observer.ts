@@ -35,13 +35,12 @@ export const observerType: LearnerType = {
 /**
  * The servers that an observer may connect to, in order of preference.
  *
- * If followers serve observers (`observerMasterPort` is set), they come first: every voting member except the leader,
- * at that port on each of its `quorum` addresses. Their order is random (`shuffled`), so that observers spread across
- * the followers. The leader comes last, at the addresses from `leaderAddresses`, and is tried only if no follower has
- * accepted the observer within `syncLimitTicks`. Without that port, the leader is the only choice.
+ * If `observerMasterPort` is set, every voting member except the leader serves observers at that port, on each of its
+ * `quorum` hosts. They are tried without delay, and observers must spread across them without coordinating.
  *
- * After an election, all observers would connect to the leader at once. So each one first waits for a random time below
- * `observerReconnectDelayMs`. The leader's `delayMs` is the sum of both waits.
+ * The leader (`leaderAddresses`) is the last resort, and two waits add up to its `delayMs`. If that port is set, the
+ * followers get `syncLimitTicks` to accept the observer; with no followers, this wait is optional. And so that observers
+ * do not all reach a new leader at once, each waits a uniformly random time below `observerReconnectDelayMs`, if set.
  *
  * @lab 19.1
  */
@@ -69,11 +68,11 @@ export class Observer implements LearnerRole {
   }
 
   /**
-   * Logs a committed transaction and applies it immediately, since no server depends on its being durable here.
+   * Handles a committed transaction. When this returns, it has been passed to the log and applied, in either order. The
+   * exception is a transaction that this server already has, as it may after a snapshot: that one has no effect.
    *
-   * After a snapshot, the first transactions may already be in the tree, and are skipped. `upstream.pendingTxns`
-   * recognizes those, and detects gaps. It must be told both steps that a follower would see, `propose` and `commit`.
-   * @throws {OutOfOrderError} if an earlier transaction is missing
+   * `upstream.pendingTxns` knows which transactions this server has. It must stay up to date, with nothing left pending.
+   * @throws {OutOfOrderError} without logging or applying it, if an earlier transaction is missing
    * @throws {ChannelError} if more than `MAX_UNSYNCED_BYTES` are waiting for the disk, counting this transaction, which
    * is still logged and applied. The observer then reconnects, and synchronization waits for the disk
    * @lab 19.2
@@ -83,7 +82,7 @@ export class Observer implements LearnerRole {
   }
 
   /**
-   * Called when a transaction that was added to the log is durable.
+   * Called once for each transaction that was added to the log, in order, when it is durable.
    *
    * @lab 19.2
    */
