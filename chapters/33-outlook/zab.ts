@@ -5,7 +5,6 @@
  * @apache server.quorum.Leader, server.quorum.LearnerHandler, server.quorum.Follower
  */
 import {
-  epochOf,
   epochZxid,
   type FollowerHost,
   type FollowerMessage,
@@ -149,9 +148,8 @@ class Leader implements ZabLeader {
     const { snapshotZxid, log } = host.storage;
     const delivered = log.filter(({ zxid }) => zxid <= this.deliveredZxid);
     const commonZxid = delivered.findLast(({ zxid }) => zxid <= peer.lastZxid)?.zxid ?? snapshotZxid;
-    // A server that has a transaction has everything that its leader had before it. Across epochs, nothing is known.
-    const hasCommon = commonZxid <= peer.lastZxid && [epochOf(commonZxid), this.epoch].includes(epochOf(peer.lastZxid));
-    if (!hasCommon) host.send(id, { type: 'SNAP', snapshot: host.takeSnapshot() });
+    // The follower has that transaction: both histories start with the initial history of the follower's last epoch.
+    if (peer.lastZxid < snapshotZxid) host.send(id, { type: 'SNAP', snapshot: host.takeSnapshot() });
     else {
       host.send(id, commonZxid === peer.lastZxid ? { type: 'DIFF' } : { type: 'TRUNC', zxid: commonZxid });
       for (const txn of delivered.filter(({ zxid }) => zxid > commonZxid)) {

@@ -2,7 +2,7 @@
  * A model of an ensemble that runs the student's Zab on every server. Each message, disk write and fault is a step of its
  * own, and the check chooses the next one. The election is arbitrary: any server may lead, and any other may follow it.
  */
-import { epochZxid, type Zab, zxid } from '#33-outlook/capstone/zab-api.js';
+import { epochOf, epochZxid, type Zab, zxid } from '#33-outlook/capstone/zab-api.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { fingerprintOf } from '../runner/checks/search.js';
 import { parseUnwritten } from '../runner/grading/unwritten.js';
@@ -25,7 +25,7 @@ export const STAGES = { discovery: '33.1', synchronization: '33.2', broadcast: '
 export type Stage = keyof typeof STAGES;
 
 export type Step =
-  | { readonly kind: 'lead' | 'write' | 'leave' | 'crash' | 'compact' | 'receive'; readonly server: number }
+  | { readonly kind: 'lead' | 'write' | 'leave' | 'crash' | 'compact' | 'receive' | 'reorder'; readonly server: number }
   | { readonly kind: 'follow' | 'receive from'; readonly server: number; readonly peer: number }
   /** The oldest pending append becomes durable, or all of them. */
   | { readonly kind: 'fsync one' | 'fsync all'; readonly server: number };
@@ -33,14 +33,15 @@ export type Step =
 export class Model {
   readonly ensemble: Ensemble;
   readonly stage: Stage;
-  private readonly zab: Zab;
+  private readonly zabOf: (id: number) => Zab;
   /** The connections with unread messages for their leader, oldest first. */
   private connections: Connection[] = [];
   private readonly hosts: object[] = [];
 
-  constructor(attempt: Attempt, zab: Zab, scenario: Scenario, stage: Stage) {
+  /** @param zabOf the implementation that a server runs */
+  constructor(attempt: Attempt, zabOf: (id: number) => Zab, scenario: Scenario, stage: Stage) {
     this.ensemble = new Ensemble(attempt, scenario);
-    this.zab = zab;
+    this.zabOf = zabOf;
     this.stage = stage;
   }
 
@@ -55,6 +56,7 @@ export class Model {
       }
       if (role.kind === 'follower' && this.isVisible(role.connection.toFollower[0]))
         steps.push({ kind: 'receive', server });
+      if (role.kind === 'follower' && canReorder(role.connection)) steps.push({ kind: 'reorder', server });
       for (const { id: peer } of role.kind === 'leader' ? this.ensemble.servers : [])
         if (this.unreadAt(role as Term, peer)) steps.push({ kind: 'receive from', server, peer });
       const pending = history.length - disk.durableCount;
@@ -78,6 +80,7 @@ export class Model {
     else if (step.kind === 'follow') this.follow(server, ensemble.server(step.peer).role as Term);
     else if (step.kind === 'receive') this.receiveAtFollower(server, role as Following);
     else if (step.kind === 'receive from') this.receiveAtLeader(this.unreadAt(role as Term, step.peer) as Connection);
+    else if (step.kind === 'reorder') this.reorder(role as Following);
     else if (step.kind === 'write') this.write(role as Term);
     else if (step.kind === 'fsync one') this.fsync(server, server.durableCount + 1);
     else if (step.kind === 'fsync all') this.fsync(server, server.history.length);
@@ -131,7 +134,7 @@ export class Model {
     server.role = term;
     this.hosts.push(host, host.storage);
     this.callLeader(term, () => {
-      term.machine = this.zab.createLeader(host);
+      term.machine = this.zabOf(server.id).createLeader(host);
     });
   }
 
@@ -143,7 +146,7 @@ export class Model {
     this.connections.push(role.connection);
     this.hosts.push(host, host.storage);
     this.call(() => {
-      role.machine = this.zab.createFollower(host);
+      role.machine = this.zabOf(server.id).createFollower(host);
     });
   }
 
@@ -177,6 +180,12 @@ export class Model {
     this.ensemble.record(() => `server ${term.server.id} receives ${formatMessage(message)} from ${from}`);
     observeAtLeader(connection, message);
     this.callLeader(term, () => term.machine?.onMessage(from, message));
+  }
+
+  /** Leaders differ in where they put NEWLEADER, and the real host sends it late after a snapshot. */
+  private reorder({ connection: { toFollower, follower } }: Following): void {
+    toFollower.unshift(...toFollower.splice(0, 2).reverse());
+    this.ensemble.record(() => `NEWLEADER and the broadcast change places on their way to server ${follower.id}`);
   }
 
   private write(term: Term): void {
@@ -214,6 +223,15 @@ export class Model {
       if (gap === undefined || gap <= STAGES[this.stage]) throw error;
     }
   }
+}
+
+/** Whether the next two messages are NEWLEADER and one of the broadcast, in either order. */
+function canReorder({ toFollower, term }: Connection): boolean {
+  const next = toFollower.slice(0, 2);
+  const isBroadcast = (message: (typeof next)[number]): boolean =>
+    (message.type === 'PROPOSAL' && epochOf(message.txn.zxid) === term.epoch) ||
+    (message.type === 'COMMIT' && epochOf(message.zxid) === term.epoch);
+  return next.some(({ type }) => type === 'NEWLEADER') && next.some(isBroadcast);
 }
 
 const isCurrent = (connection: Connection): boolean =>

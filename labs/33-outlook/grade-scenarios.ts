@@ -36,7 +36,6 @@ const scenarios = {
     committed: '1:1 2:1',
   },
   compacted: {
-    description: "a server is behind the leader's snapshot",
     servers: [{ history: '1:1 1:2 1:3', snapshotCount: 2 }, { history: '1:1' }, { history: '1:1 1:2 1:3' }],
     committed: '1:1 1:2 1:3',
   },

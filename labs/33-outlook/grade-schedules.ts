@@ -8,6 +8,7 @@ import { oneOf } from '../runner/checks/comparison.js';
 import type { SearchSpec } from '../runner/checks/search.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 import { withoutCounting } from '../runner/checks/situations.js';
+import { loadBothModules } from '../runner/sandbox/reference.node.js';
 import { Model, type Stage, type Step } from './grade-model.js';
 import { isSpontaneous, requireProgress } from './grade-progress.js';
 import { SCENARIOS } from './grade-scenarios.js';
@@ -25,7 +26,12 @@ const MAX_STEPS: Readonly<Record<Stage, number>> = { discovery: 60, synchronizat
 export async function runRandomSchedule(attempt: SimulatedAttempt, zab: Zab, stage: Stage): Promise<void> {
   const random = new SeededRandom(attempt.seed);
   const scenario = oneOf(random, Object.values(SCENARIOS));
-  const model = new Model(new SilentAttempt(), zab, scenario, stage);
+  // A mistake can hide between a leader and a follower that share it, so some runs have servers of both kinds.
+  const { referenceModule } = await loadBothModules<Zab>();
+  const isMixed = random.integer(2) === 0;
+  const referenceIds = scenario.servers.flatMap((_, index) => (isMixed && random.integer(2) === 0 ? [index + 1] : []));
+  const zabOf = (id: number): Zab => (referenceIds.includes(id) ? referenceModule : zab);
+  const model = new Model(new SilentAttempt(), zabOf, scenario, stage);
   const schedule: (Step | Recovery)[] = [];
   try {
     for (const step of generateSchedule(model, random)) {
@@ -35,7 +41,9 @@ export async function runRandomSchedule(attempt: SimulatedAttempt, zab: Zab, sta
   } catch (error) {
     const replay = (steps: readonly (Step | Recovery)[], recorder: Attempt): Promise<void> =>
       withoutCounting(() => {
-        const copy = new Model(recorder, zab, scenario, stage);
+        if (referenceIds.length > 0)
+          recorder.record(`the reference solution runs on server ${referenceIds.join(', ')}`);
+        const copy = new Model(recorder, zabOf, scenario, stage);
         for (const step of steps) if (isEnabled(copy, step)) take(copy, step);
       });
     const stillFails = (steps: readonly (Step | Recovery)[]): Promise<boolean> =>
@@ -125,7 +133,7 @@ export function createSearch(
   return {
     configurations: starts,
     setup: (attempt, { scenario, prepare, limits }) => {
-      const model = new Model(attempt, zab, scenario, stage);
+      const model = new Model(attempt, () => zab, scenario, stage);
       prepare(model);
       return { model, remaining: { ...limits } };
     },

@@ -13,7 +13,7 @@ const loadServerChecks = (): Promise<typeof import('./grade-server.js')> => impo
 
 function createModel(attempt: Attempt, scenario: Scenario, stage: Stage): Model {
   attempt.keepsAllCalls = true;
-  return new Model(attempt, zab, scenario, stage);
+  return new Model(attempt, () => zab, scenario, stage);
 }
 
 /** Registers a run without faults, in which the given servers complete a stage. */
@@ -176,7 +176,7 @@ explored(
   createSearch(
     zab,
     'broadcast',
-    [{ write: 2 }, { write: 1, follow: 1, leave: 1 }].map((limits) => ({
+    [{ write: 2 }, { write: 1, follow: 1, leave: 1, reorder: 1 }].map((limits) => ({
       scenario: SCENARIOS.fresh,
       prepare: (model) => establish(model, [2]),
       limits,

@@ -23,8 +23,8 @@ export default defineLab({
       id: '33.2',
       title: 'Synchronization',
       hints: [
-        "A follower reports only its last zxid. If the leader's history contains that zxid, the two histories are identical up to it. If not, when can the leader be sure of a transaction that both have?",
-        "Find the leader's last delivered transaction at or below the follower's zxid. If it is that zxid, send DIFF. If both are from the same epoch, send TRUNC. Otherwise, or if the log does not reach back that far, send SNAP.",
+        "A follower reports only its last zxid. If the leader's history contains that zxid, the two histories are identical up to it. If not, the follower has uncommitted transactions from its last epoch. Where do they start?",
+        "Find the leader's last delivered transaction at or below the follower's zxid. If it is that zxid, send DIFF. Otherwise, send TRUNC. If the log does not reach back that far, send SNAP.",
         'On NEWLEADER, the follower may still be waiting for onDurable. Remember lastZxid, and once that is durable, call setCurrentEpoch and only then send the ACK. After truncate or installSnapshot, everything is durable, and no onDurable will come.',
       ],
     },

@@ -4,6 +4,7 @@
  */
 import { NO_ZXID } from '#06-network-protocol/ids.js';
 import { sendSnapshot } from '#16-leader-follower-sync/snapshot-stream.js';
+import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { encodePacket } from '#29-zab/packet-codec.js';
 import type { QuorumChannel } from '#29-zab/quorum-channel.js';
 import {
@@ -13,9 +14,8 @@ import {
   type LeaderPacket,
   PacketType,
 } from '#29-zab/quorum-packets.js';
-import type { Database } from '#32-storage/database.js';
 import { HeldSyncs } from '#33-outlook/capstone/held-syncs.js';
-import { epochOf, type FollowerMessage, type LeaderMessage } from '#33-outlook/capstone/zab-api.js';
+import type { FollowerMessage, LeaderMessage } from '#33-outlook/capstone/zab-api.js';
 
 export class FollowerConnection {
   readonly channel: QuorumChannel;
@@ -23,25 +23,36 @@ export class FollowerConnection {
   isSynced = false;
   /** Tracks the last COMMIT that was sent, because the reply to a `sync` must follow the commits that precede it. */
   readonly syncs = new HeldSyncs(NO_ZXID, () => this.sendPacket({ type: PacketType.sync }));
-  private readonly database: Database;
+  private readonly member: EnsembleMember;
+  /** ACKs that overtook the one of NEWLEADER, as those of Apache's follower can. */
+  private readonly earlyAcks: FollowerMessage[] = [];
+  private lastAckedZxid = NO_ZXID;
   private snapshotSent: Promise<void> | null = null;
 
-  constructor(channel: QuorumChannel, database: Database) {
+  constructor(channel: QuorumChannel, member: EnsembleMember) {
     this.channel = channel;
-    this.database = database;
+    this.member = member;
   }
 
-  /** @returns null for an ACK that says nothing new */
-  toMessage(packet: AckEpochPacket | AckPacket): FollowerMessage | null {
+  toMessages(packet: AckEpochPacket | AckPacket): FollowerMessage[] {
     if (packet.type === PacketType.ackEpoch) {
       this.syncs.advanceTo(packet.lastZxid);
-      return { type: 'ACKEPOCH', currentEpoch: packet.currentEpoch, lastZxid: packet.lastZxid };
+      return [{ type: 'ACKEPOCH', currentEpoch: packet.currentEpoch, lastZxid: packet.lastZxid }];
     }
-    // Apache's follower also acknowledges UPTODATE, and transactions that it logs before it acknowledges NEWLEADER.
-    const isEpochAck = packet.zxid === epochZxid(epochOf(packet.zxid));
-    if (isEpochAck === this.isSynced) return null;
-    this.isSynced = true;
-    return { type: 'ACK', zxid: packet.zxid };
+    const { database, epochs } = this.member;
+    const { zxid } = packet;
+    const ack = { type: 'ACK', zxid } as const;
+    const newLeaderZxid = epochZxid(epochs.current);
+    if (zxid === newLeaderZxid && !this.isSynced) {
+      this.isSynced = true;
+      return [ack, ...this.earlyAcks.splice(0)];
+    }
+    // Apache's follower also acknowledges UPTODATE, and the transactions of the initial history.
+    if (zxid <= newLeaderZxid || zxid <= this.lastAckedZxid || zxid > database.lastLoggedZxid) return [];
+    this.lastAckedZxid = zxid;
+    if (this.isSynced) return [ack];
+    this.earlyAcks.push(ack);
+    return [];
   }
 
   send(message: LeaderMessage): void {
@@ -50,7 +61,7 @@ export class FollowerConnection {
         this.sendPacket({ type: PacketType.leaderInfo, epoch: message.epoch });
         break;
       case 'DIFF':
-        this.sendPacket({ type: PacketType.diff, zxid: this.database.tree.lastProcessedZxid });
+        this.sendPacket({ type: PacketType.diff, zxid: this.member.database.tree.lastProcessedZxid });
         break;
       case 'TRUNC':
         this.sendPacket({ type: PacketType.trunc, zxid: message.zxid });
@@ -59,7 +70,7 @@ export class FollowerConnection {
       case 'SNAP':
         this.sendPacket({ type: PacketType.snap, zxid: message.snapshot.zxid });
         this.syncs.advanceTo(message.snapshot.zxid);
-        this.snapshotSent = sendSnapshot(this.channel, this.database).catch((error) => this.channel.fail(error));
+        this.snapshotSent = sendSnapshot(this.channel, this.member.database).catch((error) => this.channel.fail(error));
         break;
       case 'PROPOSAL':
         this.sendPacket({ type: PacketType.proposal, txn: message.txn });

@@ -182,7 +182,7 @@ export class LeaderRole implements Role {
 
   /** Never resolves. @throws {ChannelError} (as a rejection) why the connection has ended */
   private async readFrom(connection: Connection, channel: QuorumChannel): Promise<void> {
-    const { database, quorumConfig, serverConfig, verifier } = this.member;
+    const { quorumConfig, serverConfig, verifier } = this.member;
     channel.setReadTimeoutMs(quorumConfig.initLimitTicks * serverConfig.tickTimeMs);
     const first = decodePacket(await channel.readPacket(), 'learner');
     if (first.type !== PacketType.followerInfo) throw unexpectedPacket(first, PacketType.followerInfo);
@@ -190,7 +190,7 @@ export class LeaderRole implements Role {
     if (id === undefined || !verifier.allMembers.has(id) || !acceptClaim(connection, id))
       throw new ChannelError('is not a member of the ensemble');
     this.disconnect(id, 'opened a new connection');
-    const follower = new FollowerConnection(channel, database);
+    const follower = new FollowerConnection(channel, this.member);
     this.followers.set(id, follower);
     channel.setMaxPacketBytes(MAX_PACKET_BYTES);
     this.events.dispatch(() => this.leader.onMessage(id, { type: 'FOLLOWERINFO', acceptedEpoch: first.acceptedEpoch }));
@@ -204,10 +204,12 @@ export class LeaderRole implements Role {
     const { server, member } = this;
     if (packet.type === PacketType.ackEpoch || packet.type === PacketType.ack) {
       const { isSynced } = follower;
-      const message = follower.toMessage(packet);
+      const messages = follower.toMessages(packet);
       if (follower.isSynced !== isSynced)
         follower.channel.setReadTimeoutMs(member.quorumConfig.syncLimitTicks * member.serverConfig.tickTimeMs);
-      if (message !== null) this.events.dispatch(() => this.leader.onMessage(id, message));
+      for (const message of messages) {
+        if (this.followers.get(id) === follower) this.events.dispatch(() => this.leader.onMessage(id, message));
+      }
     } else if (server === null || this.hasEnded) {
       throw unexpectedPacket(packet);
     } else if (packet.type === PacketType.request) {

@@ -5,7 +5,6 @@
  * @apache server.quorum.Leader, server.quorum.LearnerHandler, server.quorum.Follower
  */
 import {
-  epochOf,
   epochZxid,
   type FollowerHost,
   type FollowerMessage,
