@@ -64,7 +64,7 @@ export async function interleaveLoads(
       const results: LoadResult[] = [];
       for (const server of servers) {
         progress(`${title}: round ${round} of ${settings.rounds}, ${server.kind}`);
-        await waitUntilIdle(servers);
+        await waitUntilIdle(servers.flatMap(pidsOf));
         const { warmUpSeconds, measuredSeconds } = settings;
         results.push(await loadServer(server, workload, load, warmUpSeconds * 1000, measuredSeconds * 1000, role));
       }
@@ -151,9 +151,9 @@ export async function loadServer(
 }
 
 /** Waits for leftover work, such as a snapshot or garbage collection, so that it does not slow down the next run. */
-export async function waitUntilIdle(servers: readonly BenchServer[]): Promise<void> {
+export async function waitUntilIdle(pids: readonly number[]): Promise<void> {
   const endMs = performance.now() + IDLE_TIMEOUT_MS;
-  const totalCpuSeconds = () => servers.reduce((sum, server) => sum + (cpuSecondsOf(pidsOf(server)) ?? 0), 0);
+  const totalCpuSeconds = (): number => cpuSecondsOf(pids) ?? 0;
   for (let before = totalCpuSeconds(); performance.now() < endMs; ) {
     await sleep(IDLE_POLL_INTERVAL_MS);
     const now = totalCpuSeconds();

@@ -121,6 +121,7 @@ export const longTests = {
     'chapters/commands/packaging.test.ts',
   ],
   "the finale: an ensemble that runs a learner's files": ['labs/runner/finale/failover-run.node.test.ts'],
+  "the labs' benchmarks on real servers": ['labs/runner/bench/run-bench.node.test.ts'],
   'the lab runner as a process': [
     'labs/runner/main.node.test.ts',
     'labs/runner/verify/answer-types.node.test.ts',

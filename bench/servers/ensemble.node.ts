@@ -60,12 +60,25 @@ export async function measureFailover(
   fault: LeaderFault = 'crash',
 ): Promise<number> {
   const { ensemble, leader } = await startMembers(kind, { voters: count, observers: 0 });
+  try {
+    return await timeFailover(ensemble, leader, fault);
+  } finally {
+    await ensemble[Symbol.asyncDispose]();
+  }
+}
+
+/** Like `measureFailover`, on an ensemble that is running. The old leader stays down. */
+export async function timeFailover(
+  ensemble: EnsembleUnderTest,
+  leader: number,
+  fault: LeaderFault = 'crash',
+): Promise<number> {
   const survivors = [...ensemble.members.values()].filter(({ id }) => id !== leader);
   const connectString = survivors.map(({ clientPort }) => `127.0.0.1:${clientPort}`).join();
   const log = { info() {}, warn() {}, error() {} };
   const client = await connect(connectString, { sessionTimeoutMs: 30_000, retryDelayMs: RETRY_DELAY_MS, log });
   try {
-    await client.create('/bench');
+    if ((await client.exists('/bench')) === null) await client.create('/bench');
     // Servers delay the next election if they lose a leader that they have only just elected.
     await sleep(MIN_LEADER_UPTIME_MS);
     const startMs = performance.now();
@@ -76,7 +89,6 @@ export async function measureFailover(
     return failoverMs;
   } finally {
     await client.close().catch(() => {});
-    await ensemble[Symbol.asyncDispose]();
   }
 }
 

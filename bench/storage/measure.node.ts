@@ -75,7 +75,7 @@ async function measureServer(kind: ServerKind, initialDataDir: string, settings:
 
 async function runWriteLoad(server: BenchServer, { warmUpSeconds, measuredSeconds }: Settings) {
   while (listDataFiles(server).some((name) => name.startsWith(UNFINISHED_PREFIX))) await sleep(100);
-  await waitUntilIdle([server]);
+  await waitUntilIdle(server.members.map(({ pid }) => pid));
   await loadServer(server, 'set', LOAD, FIRST_WARM_UP_MS, 1000);
   return loadServer(server, 'set', LOAD, warmUpSeconds * 1000, measuredSeconds * 1000);
 }

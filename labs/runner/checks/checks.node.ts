@@ -151,7 +151,7 @@ function startAttempt(): Attempt {
 async function runSimulation(seed: number, run: (attempt: SimulatedAttempt) => Promise<void>): Promise<CheckOutcome> {
   // Imported lazily: loading the server takes longer than running all unit checks.
   const { SimulatedAttempt } = await import('./simulated-attempt.js');
-  emitEvent({ event: 'seed', seed });
+  emitEvent({ event: 'seed', seed, ...secrecyOf(seed) });
   const attempt = new SimulatedAttempt(seed, request?.isReplay ?? false);
   setDiagramSource(() => attempt.trace().diagram);
   const error = await captureError(async () => {

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { formatCsv, formatSummary, type GradeRow } from './grades.js';
+import { NO_SIMILARITY } from './similarity.js';
 
 const check = (id: string, state: GradeRow['checks'][number]['state']): GradeRow['checks'][number] => {
   return { id, gap: '11.1', name: `check ${id}`, points: 2, state };
@@ -18,16 +19,20 @@ const row = (student: string, change: Partial<GradeRow> = {}): GradeRow => ({
   seeds: null,
   grader: 'zoowalk 1.0.0',
   checks: [],
+  ...NO_SIMILARITY,
   ...change,
 });
 
 test('a check that did not run has an empty cell, and a failed check has 0', () => {
   const checks = [check('u1', 'passed'), check('s1', 'failed'), check('b1', 'not run')];
-  const rows = [row('alice', { points: 2, checks }), row('bob', { lab: '', state: 'missing', why: 'missing' })];
+  const rows = [
+    row('alice', { points: 2, checks, referenceSimilarity: 35, closestStudent: 'eve', closestSimilarity: 0 }),
+    row('bob', { lab: '', state: 'missing', why: 'missing' }),
+  ];
   expect(formatCsv(rows).split('\r\n')).toEqual([
-    'student,lab,points,of,state,why,failed,message,seconds,seeds,grader,u1,s1,b1',
-    'alice,11-session-buckets,2,4,failed,wrong,,,1.5,,zoowalk 1.0.0,2,0,',
-    'bob,,0,4,missing,missing,,,1.5,,zoowalk 1.0.0,,,',
+    'student,lab,points,of,state,why,failed,message,seconds,seeds,grader,u1,s1,b1,referenceSimilarity,closestStudent,closestSimilarity',
+    'alice,11-session-buckets,2,4,failed,wrong,,,1.5,,zoowalk 1.0.0,2,0,,35,eve,0',
+    'bob,,0,4,missing,missing,,,1.5,,zoowalk 1.0.0,,,,,,',
     '',
   ]);
 });
@@ -47,4 +52,15 @@ test('the summary lists the most frequent failures', () => {
     '     1 time   u1  lab 11  check u1',
   ]);
   expect(formatSummary([row('dave', { state: 'passed', why: '' })])).toEqual(['1 row: 1 passed.']);
+});
+
+test('the summary names the answers that are at least 80% like another', () => {
+  const rows = [
+    row('alice', { referenceSimilarity: 100, closestStudent: 'bob', closestSimilarity: 80 }),
+    row('carol', { referenceSimilarity: 79, closestStudent: 'bob', closestSimilarity: 40 }),
+  ];
+  expect(formatSummary(rows).slice(2)).toEqual([
+    'Similar answers, which are not proof of copying:',
+    '  alice, lab 11: 100% like the reference, 80% like bob',
+  ]);
 });

@@ -2,8 +2,9 @@
 
 import type { CheckResult } from '../grading/result.js';
 import { formatCsvLine } from './csv.js';
+import type { Similarity } from './similarity.js';
 
-export interface GradeRow {
+export interface GradeRow extends Similarity {
   readonly student: string;
   /** `11-session-buckets`; empty if the lab is unknown. */
   readonly lab: string;
@@ -12,15 +13,15 @@ export interface GradeRow {
   /** `passed`, `failed`, `expected start`, `refused`, `missing`. */
   readonly state: string;
   /**
-   * The failure category: `types`, `wrong`, `error`, `hang`, `memory`, `crash`, `unwritten`, `slow`, `refused`,
-   * `missing`.
+   * The failure category: `types`, `wrong`, `error`, `hang`, `memory`, `crash`, `unwritten`, `slow`, `budget`,
+   * `refused`, `missing`.
    */
   readonly why: string;
   /** The first check that fails. */
   readonly failed: string;
   readonly message: string;
   readonly seconds: number;
-  /** The number of seeds that the teacher supplied; null if the checks used their own. */
+  /** The number of seeds that the teacher supplied; null if only the public ones were used. */
   readonly seeds: number | null;
   /** The version of the grader. */
   readonly grader: string;
@@ -41,14 +42,20 @@ const COLUMNS = [
   'grader',
 ] as const;
 
+const SIMILARITY_COLUMNS = ['referenceSimilarity', 'closestStudent', 'closestSimilarity'] as const;
+
 /** One file for all labs, with a column per check. A check that did not run has an empty cell, not 0. */
 export function formatCsv(rows: readonly GradeRow[]): string {
   const ids = [...new Set(rows.flatMap(({ checks }) => checks.map(({ id }) => id)))];
   const lines = rows.map((row) => {
     const byCheck = new Map(row.checks.map((check) => [check.id, pointsOf(check)]));
-    return formatCsvLine([...COLUMNS.map((column) => row[column] ?? ''), ...ids.map((id) => byCheck.get(id) ?? '')]);
+    return formatCsvLine([
+      ...COLUMNS.map((column) => row[column] ?? ''),
+      ...ids.map((id) => byCheck.get(id) ?? ''),
+      ...SIMILARITY_COLUMNS.map((column) => row[column] ?? ''),
+    ]);
   });
-  return formatCsvLine([...COLUMNS, ...ids]) + lines.join('');
+  return formatCsvLine([...COLUMNS, ...ids, ...SIMILARITY_COLUMNS]) + lines.join('');
 }
 
 function pointsOf({ state, points }: GradeRow['checks'][number]): number | '' {
@@ -61,7 +68,10 @@ export function formatSummary(rows: readonly GradeRow[]): string[] {
   const states = countByFrequency(
     rows.map(({ state, why }) => (why === '' || why === state ? state : `${state} (${why})`)),
   );
-  const lines = [`${rows.length} ${rows.length === 1 ? 'row' : 'rows'}: ${states.map(formatCount).join(', ')}.`];
+  const lines = [
+    `${rows.length} ${rows.length === 1 ? 'row' : 'rows'}: ${states.map(formatCount).join(', ')}.`,
+    ...formatSimilar(rows),
+  ];
   const failures = rows.flatMap(({ lab, checks }) =>
     checks.filter(({ state }) => state === 'failed' || state === 'unwritten').map((check) => ({ lab, ...check })),
   );
@@ -80,6 +90,23 @@ export function formatSummary(rows: readonly GradeRow[]): string[] {
 }
 
 const MAX_LISTED_CHECKS = 8;
+
+/** From this percentage on, an answer is worth reading next to its match. */
+const NOTABLE_SIMILARITY = 80;
+
+function formatSimilar(rows: readonly GradeRow[]): string[] {
+  const lines = rows.flatMap(({ student, lab, referenceSimilarity, closestStudent, closestSimilarity }) => {
+    const matches = [
+      [referenceSimilarity, 'the reference'],
+      [closestSimilarity, closestStudent],
+    ] as const;
+    const notable = matches.flatMap(([percent, name]) =>
+      (percent ?? 0) >= NOTABLE_SIMILARITY ? [`${percent}% like ${name}`] : [],
+    );
+    return notable.length === 0 ? [] : [`  ${student}, lab ${lab.slice(0, 2)}: ${notable.join(', ')}`];
+  });
+  return lines.length === 0 ? [] : ['', 'Similar answers, which are not proof of copying:', ...lines];
+}
 
 const formatCount = ([label, count]: readonly [string, number]): string => `${count} ${label}`;
 

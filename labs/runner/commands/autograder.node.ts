@@ -22,12 +22,11 @@ export async function autograder(lab: Lab, flags: AutograderFlags): Promise<void
   const zip = join(out, `gradescope-lab-${lab.number}.zip`);
   const workflow = join(out, 'github', '.github', 'workflows', `lab-${lab.number}.yml`);
   ensureDir(join(workflow, '..'));
-  writeFileSync(zip, zipSync(gradescopeFiles(await loadLabs(), lab, seeds)));
+  writeFileSync(zip, createGradescopeZip(await loadLabs(), lab, seeds));
   writeFileSync(workflow, renderWorkflow(lab));
   console.log(`\n${zip}\n  Gradescope: upload it as the autograder, with the base image Ubuntu 22.04 or later.`);
   console.log(`\n${workflow}\n  GitHub Classroom: add it to the template repository (a copy of this project).`);
-  if (seeds !== null)
-    console.log(`\nThe zip uses your ${seeds.length} seeds for simulated runs. The workflow does not.`);
+  if (seeds !== null) console.log(`\nThe zip adds runs that are derived from your seeds. The workflow does not.`);
 }
 
 // --------------------------------------------------------------------------------------------- Gradescope
@@ -35,10 +34,10 @@ export async function autograder(lab: Lab, flags: AutograderFlags): Promise<void
 const EXECUTABLE_MODE = 0o755;
 const PROJECT_FILES = ['package.json', 'package-lock.json', 'tsconfig.json', 'labs/runner/migration/renames.json'];
 const PROJECT_DIRS = ['chapters', 'labs'];
-const PROJECT = 'zoowalk';
+export const ZIP_PROJECT_DIR = 'zoowalk';
 
 /** The seeds are stored outside the project directory, in which submissions run. */
-function gradescopeFiles(labs: readonly Lab[], lab: Lab, seeds: readonly number[] | null): Zippable {
+export function createGradescopeZip(labs: readonly Lab[], lab: Lab, seeds: readonly number[] | null): Uint8Array {
   const files: Zippable = {};
   const add = (name: string, text: Uint8Array, mode = 0o644): void => {
     files[name] = [text, { os: 3, attrs: (0o100000 | mode) * 0x10000 }];
@@ -46,21 +45,22 @@ function gradescopeFiles(labs: readonly Lab[], lab: Lab, seeds: readonly number[
   add('setup.sh', strToU8(setupScript()), EXECUTABLE_MODE);
   add('run_autograder', strToU8(runScript(lab, seeds !== null)), EXECUTABLE_MODE);
   if (seeds !== null) add('seeds.txt', strToU8(`${seeds.join('\n')}\n`));
-  for (const name of PROJECT_FILES) add(`${PROJECT}/${name}`, readFileSync(projectWorkspace.path(name)));
+  for (const name of PROJECT_FILES) add(`${ZIP_PROJECT_DIR}/${name}`, readFileSync(projectWorkspace.path(name)));
   const learnerFiles = new Set(labs.map((each) => projectWorkspace.learnerFile(each)));
   for (const folder of PROJECT_DIRS) {
     for (const entry of readdirSync(projectWorkspace.path(folder), { recursive: true, withFileTypes: true })) {
       const path = join(entry.parentPath, entry.name);
       const name = path.slice(projectWorkspace.root.length + 1).replaceAll('\\', '/');
-      if (entry.isFile() && !learnerFiles.has(path) && isNeeded(name)) add(`${PROJECT}/${name}`, readFileSync(path));
+      if (entry.isFile() && !learnerFiles.has(path) && isNeeded(name))
+        add(`${ZIP_PROJECT_DIR}/${name}`, readFileSync(path));
     }
   }
-  return files;
+  return zipSync(files);
 }
 
 /** Keeps sources but not tests, and from a lab's directory only the lab's own files. */
 function isNeeded(name: string): boolean {
-  if (!name.endsWith('.ts')) return false;
+  if (!/\.(?:ts|jute)$/.test(name)) return false;
   const inLab = /^labs\/\d\d-[\w-]+\/(.+)$/.exec(name)?.[1];
   if (inLab !== undefined) return /^(?:lab\.ts|grade[\w.-]*\.ts|starter\/.+)$/.test(inLab);
   return !name.endsWith('.test.ts');
@@ -78,7 +78,7 @@ if ! node --eval 'process.exit(parseInt(process.versions.node) >= 20 ? 0 : 1)' 2
   n ${NODE_MAJOR}
   hash -r
 fi
-cd "\${AUTOGRADER:-/autograder}/source/${PROJECT}"
+cd "\${AUTOGRADER:-/autograder}/source/${ZIP_PROJECT_DIR}"
 npm ci --ignore-scripts --no-audit --no-fund
 `;
 
@@ -87,7 +87,7 @@ const runScript = (lab: Lab, hasSeeds: boolean): string => `#!/usr/bin/env bash
 set -euo pipefail
 root="\${AUTOGRADER:-/autograder}"
 mkdir -p "$root/results"
-cd "$root/source/${PROJECT}"
+cd "$root/source/${ZIP_PROJECT_DIR}"
 npm run --silent lab -- gradescope ${Number(lab.number)} "$root/submission" "$root/results/results.json"${hasSeeds ? ' --seeds "$root/source/seeds.txt"' : ''}
 `;
 

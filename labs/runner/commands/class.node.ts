@@ -6,6 +6,7 @@ import { statSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { formatCsv, formatSummary, type GradeRow } from '../classroom/grades.js';
 import { readSeeds } from '../classroom/seeds.node.js';
+import { compareAnswer, type Fingerprint, fingerprintAnswer, NO_SIMILARITY } from '../classroom/similarity.js';
 import { findSubmissions, MAX_FILE_BYTES, type Submission, submissionsInDir } from '../classroom/submissions.node.js';
 import { grade } from '../grading/grade.node.js';
 import { failureReason, firstFailure, type GradeResult } from '../grading/result.js';
@@ -52,12 +53,13 @@ export async function gradeClass(labs: readonly Lab[], folder: string, flags: Cl
   const { width } = terminalTheme().terminal;
   using workspace = copyWorkspace(labs);
   const runners = new Map(labs.map((lab) => [lab, new CheckRunner(workspace, lab, [])]));
-  const rows: GradeRow[] = [];
+  const graded: GradedSubmission[] = [];
   for (const submission of submissions) {
     const row = await gradeSubmission(workspace, submission, seeds, runners);
-    rows.push(row);
-    console.log(truncate(formatRow(row, rows.length, submissions.length), width));
+    graded.push({ row, answer: readGradedAnswer(workspace, submission.lab, row) });
+    console.log(truncate(formatRow(row, graded.length, submissions.length), width));
   }
+  const rows = withSimilarities(graded);
   for (const runner of runners.values()) runner.close();
   ensureDir(out);
   writeFileSync(csv, formatCsv(rows));
@@ -67,6 +69,30 @@ export async function gradeClass(labs: readonly Lab[], folder: string, flags: Cl
       .flatMap((line) => wrap(line, width))
       .join('\n')}\n\nWrote ${csv} and grades.json`,
   );
+}
+
+interface GradedSubmission {
+  readonly row: GradeRow;
+  /** Null if no check ran. */
+  readonly answer: { readonly lab: Lab; readonly fingerprint: Fingerprint } | null;
+}
+
+const fingerprintFile = (lab: Lab, path: string): Fingerprint =>
+  fingerprintAnswer(readText(path), readText(projectWorkspace.starterFile(lab)));
+
+/** Reads the copy that was just graded, which has been migrated and is known to compile. */
+const readGradedAnswer = (workspace: Workspace, lab: Lab | null, { checks }: GradeRow): GradedSubmission['answer'] =>
+  lab === null || checks.length === 0 ? null : { lab, fingerprint: fingerprintFile(lab, workspace.learnerFile(lab)) };
+
+function withSimilarities(graded: readonly GradedSubmission[]): GradeRow[] {
+  return graded.map(({ row, answer }) => {
+    if (answer === null) return row;
+    const classmates = graded.flatMap((other) =>
+      other.row !== row && other.answer?.lab === answer.lab ? [{ student: other.row.student, ...other.answer }] : [],
+    );
+    const reference = fingerprintFile(answer.lab, projectWorkspace.referenceFile(answer.lab));
+    return { ...row, ...compareAnswer(answer.fingerprint, reference, classmates) };
+  });
 }
 
 async function gradeSubmission(
@@ -86,6 +112,7 @@ async function gradeSubmission(
     seeds: seeds?.length ?? null,
     grader: GRADER_VERSION,
     checks: [],
+    ...NO_SIMILARITY,
   };
   if (submission.path === null) return { ...emptyRow, state: 'missing', why: 'missing', message: submission.reason };
   const { result, message } = await gradeFile(

@@ -73,7 +73,9 @@ function selectLabs(labs: readonly Lab[], flags: FinaleFlags): { selected: reado
     const number = Number(missing.number);
     const reason = labs.includes(missing)
       ? `has unfilled gaps, so it cannot be included. To continue it: npm run lab ${number}`
-      : 'covers a different protocol, so a ZooKeeper server does not use its file.';
+      : missing.manifest.isCapstone
+        ? `replaces the files of several other labs, so it has its own demo: npm run lab ${number} picture`
+        : 'covers a different protocol, so a ZooKeeper server does not use its file.';
     throw new LabError(`Lab ${number} ${reason}`);
   }
   const allowed = written.filter((lab) => !flags.without?.includes(lab));

@@ -11,19 +11,22 @@ export interface LabHints {
 
 /** Patterns that recognize a flag's value, which npm leaves among the positional arguments. */
 const FLAG_VALUES: Readonly<Record<string, { readonly pattern: RegExp; readonly example: string }>> = {
-  check: { pattern: /^[usbc]\d+(?:,[usbc]\d+)*$/, example: 's1' },
+  check: { pattern: /^[usbcem]\d+(?:,[usbcem]\d+)*$/, example: 's1' },
   seed: { pattern: /^\d+$/, example: '1001' },
   with: { pattern: /^\d+(?:,\d+)*$/, example: '04,09' },
   without: { pattern: /^\d+(?:,\d+)*$/, example: '04,09' },
   lab: { pattern: /^\d+$/, example: '11' },
   seeds: { pattern: /[./]/, example: 'FILE' },
+  vs: { pattern: /^apache$/, example: 'apache' },
+  rounds: { pattern: /^\d+$/, example: '5' },
+  seconds: { pattern: /^[\d.]+$/, example: '5' },
   out: { pattern: /[./]/, example: 'DIR' },
 };
 
 /** Commands that precede the lab number or take none. */
 const GLOBAL_COMMANDS = new Set(['class', 'autograder', 'finale', 'list', 'doctor', 'help']);
 /** Flags that require a lab number. */
-const LAB_FLAGS = new Set(['check', 'seed', 'with', 'whole', 'all', 'spoil']);
+const LAB_FLAGS = new Set(['check', 'seed', 'with', 'whole', 'all', 'spoil', 'vs', 'rounds', 'seconds']);
 
 /**
  * @param flags this program's flags: `json`, `check`

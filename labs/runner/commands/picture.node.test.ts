@@ -1,13 +1,14 @@
-/** Runs the demos of labs 0, 10, 13 and 15 with the reference as the learner's file. */
+/** Runs the demos of labs 0, 10, 13, 15 and 33 with the reference as the learner's file. */
+import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { peers } from '#testing/peers/peers.node.js';
 import { runProgram } from '#testing/processes/child-process.node.js';
-import { projectRoot } from '../project.node.js';
+import { copyWorkspace, findLab, loadLabs, projectRoot, readText } from '../project.node.js';
 
-async function runDemo(lab: string): Promise<string> {
-  const args = ['--import', 'tsx', `labs/${lab}/grade-picture.node.ts`, '--ascii'];
+async function runDemo(lab: string, cwd = projectRoot, nodeArgs: readonly string[] = []): Promise<string> {
+  const args = [...nodeArgs, '--import', 'tsx', `labs/${lab}/grade-picture.node.ts`, '--ascii'];
   const { exitCode, stdout, stderr } = await runProgram(process.execPath, args, {
-    cwd: projectRoot,
+    cwd,
     env: { COLUMNS: '80' },
   });
   expect(`${exitCode} ${stderr}`).toBe('0 ');
@@ -63,4 +64,22 @@ test('a server in a real ensemble leads, is killed, restarts and follows', async
   }
   expect(stdout).toMatch(/\* follows server [13]/);
   expect(stdout).toMatch(/server [13] says: (LEADING - LEADER ELECTION TOOK|leading: round \d+ was won)/i);
+});
+
+test("the capstone's Zab follows and then leads a quorum of real servers", async () => {
+  const labs = await loadLabs();
+  const lab = findLab(labs, 'capstone');
+  using workspace = copyWorkspace(labs);
+  // The marker shows that the real server runs this file, and not its own roles.
+  const marker = workspace.path('roles.txt');
+  const mark = (role: string) => `appendFileSync(${JSON.stringify(marker)}, '${role} '); return new ${role}(`;
+  const reference = readText(workspace.referenceFile(lab));
+  writeFileSync(
+    workspace.learnerFile(lab),
+    `import { appendFileSync } from 'node:fs';\n${reference.replace(/return new (Leader|Follower)\(/g, (_, role) => mark(role))}`,
+  );
+  const stdout = await runDemo(lab.folder, workspace.root, [`--conditions=${lab.condition}`]);
+  expect(stdout).toContain(peers.apacheServer.isInstalled() ? "Apache's server 1" : 'our server 1');
+  expect(stdout).toContain('no write was lost');
+  expect(readText(marker)).toMatch(/^Follower .*Leader /);
 });

@@ -1,7 +1,7 @@
 /** Defines the commands, options and help of `npm run lab`. */
 
 import { join } from 'node:path';
-import { Command, InvalidArgumentError } from 'commander';
+import { Command, InvalidArgumentError, Option } from 'commander';
 import { migrateLearnerFile } from '../migration/learner-files.node.js';
 import { findLab, type Lab, LabError, namesOf, projectRoot, projectWorkspace } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
@@ -32,6 +32,9 @@ export const COMMAND_FLAGS = [
   'whole',
   'all',
   'without',
+  'vs',
+  'rounds',
+  'seconds',
 ];
 
 const HELP = `
@@ -42,6 +45,7 @@ The command follows the lab number, and flags follow --:
   npm run lab 11 hint            show the next hint
   npm run lab 11 -- --check u3   run one check and show its trace
   npm run lab 11 serve           run a real server with your file
+  npm run lab 11 bench           compare its speed with the reference's
   npm run lab finale             test a real ensemble built from all your files
 `;
 
@@ -140,6 +144,17 @@ export function createProgram(labs: readonly Lab[]): Command {
     .allowUnknownOption()
     .addHelpText('after', SERVE_HELP)
     .action(serve);
+  addCommand('bench', "compare a real server that runs your file with the reference's")
+    .argument('<lab>', 'the lab number', parseLab)
+    .addOption(new Option('--vs <server>', 'also measure this server').choices(['apache']))
+    .option('--rounds <count>', 'how often to measure each', parseInRange(1, 100, true), 3)
+    .option('--seconds <seconds>', 'the length of a round', parseInRange(0.1, 600, false), 2)
+    .option('--json', 'print every round as JSON')
+    .action(async (lab, options) => {
+      // Imported lazily, like the finale.
+      const { bench } = await import('./bench.node.js');
+      await bench(lab, options);
+    });
   addCommand('picture', 'run a demo of your file with real servers (not every lab has one)')
     .argument('<lab>', 'the lab number', parseLab)
     .action(picture);
@@ -163,12 +178,12 @@ export function createProgram(labs: readonly Lab[]): Command {
   addCommand('class', 'for teachers: grade a directory of submissions and write CSV and JSON')
     .argument('<folder>', 'contains one directory or file per submission')
     .option('--lab <lab>', 'the lab, if the file names do not identify it', parseLab)
-    .option('--seeds <file>', 'your own simulation seeds, separated by spaces or newlines')
+    .option('--seeds <file>', 'secret seeds, separated by spaces or newlines; they add runs to the public ones')
     .option('--out <folder>', 'where to write grades.csv and grades.json; default: the submissions directory')
     .action((folder, options) => gradeClass(labs, folder, options));
   addCommand('autograder', 'for teachers: generate a Gradescope zip and a GitHub Classroom workflow')
     .argument('<lab>', 'the lab number', parseLab)
-    .option('--seeds <file>', 'your own simulation seeds')
+    .option('--seeds <file>', 'secret seeds, which add runs to the public ones')
     .option('--out <folder>', 'output directory', 'autograder')
     .action(autograder);
   program
@@ -227,5 +242,13 @@ function parseSeed(text: string): number {
   if (/^\d+$/.test(text)) return Number(text);
   throw new InvalidArgumentError('The seed must be a whole number.');
 }
+
+const parseInRange =
+  (min: number, max: number, isInteger: boolean) =>
+  (text: string): number => {
+    const value = Number(text);
+    if (value >= min && value <= max && (!isInteger || Number.isInteger(value))) return value;
+    throw new InvalidArgumentError(`Expected a ${isInteger ? 'whole ' : ''}number from ${min} to ${max}.`);
+  };
 
 export { LabError };

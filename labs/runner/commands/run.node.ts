@@ -3,6 +3,7 @@
 import { watch as watchFolder } from 'node:fs';
 import { dirname } from 'node:path';
 import { ProgressLine } from '#runtime/node/progress-line.node.js';
+import { isInZooKeeper } from '../finale/server-diagram.js';
 import { type GradeOptions, grade } from '../grading/grade.node.js';
 import { firstFailure, type GradeResult, suspectedGap } from '../grading/result.js';
 import { unwrittenGaps } from '../grading/unwritten.js';
@@ -194,6 +195,7 @@ export function createReportContext(lab: Lab, result: GradeResult): ReportContex
     source: readOrEmpty(path),
     isClientSide: manifest.isClientSide,
     hasDemo: hasDemo(lab),
+    hasBench: isInZooKeeper(number) || manifest.isCapstone === true || manifest.isClientSide === true,
     gapTitles: new Map(manifest.gaps.map(({ id, title }) => [id, title])),
     hints: {
       shown: gap === undefined ? 0 : (readProgress(projectWorkspace, lab).hints[gap] ?? 0),

@@ -19,6 +19,8 @@ export interface ServerBuild extends Disposable {
   readonly program: readonly string[];
   /** The Node.js arguments that run learner-client.node.ts. */
   readonly client: readonly string[];
+  /** The Node.js arguments that run client-driver.node.ts. */
+  readonly benchDriver: readonly string[];
 }
 
 /** @throws {LabError} (as a rejection) if the build fails; the message names the responsible file */
@@ -34,6 +36,7 @@ export async function buildServer(workspace: Workspace, labs: readonly Lab[]): P
       input: {
         zoowalk: workspace.path('chapters/zoowalk.node.ts'),
         client: workspace.path('labs/runner/finale/learner-client.node.ts'),
+        driver: workspace.path('labs/runner/bench/client-driver.node.ts'),
       },
       cwd: workspace.root,
       platform: 'node',
@@ -49,7 +52,12 @@ export async function buildServer(workspace: Workspace, labs: readonly Lab[]): P
     throw error instanceof LabError ? error : toBuildError(workspace, labs, error as Error);
   }
   const nodeArgs = (name: string): string[] => ['--enable-source-maps', join(dir, 'dist', `${name}.js`)];
-  return { program: nodeArgs('zoowalk'), client: nodeArgs('client'), [Symbol.dispose]: dispose };
+  return {
+    program: nodeArgs('zoowalk'),
+    client: nodeArgs('client'),
+    benchDriver: nodeArgs('driver'),
+    [Symbol.dispose]: dispose,
+  };
 }
 
 /** Generates the protocol records with the learner's Jute compiler. @returns their directory */

@@ -144,9 +144,7 @@ class Grader {
     };
     let run = await runner.run({ only, ...options });
     for (let restarts = 1; keepGoing && restarts <= MAX_RESTARTS; restarts++) {
-      const remaining = run.checks.filter(
-        ({ id, state, layer }) => state === 'not run' && layer !== 'budget' && (only?.includes(id) ?? true),
-      );
+      const remaining = checksToResume(run.checks).filter(({ id }) => only?.includes(id) ?? true);
       if (remaining.length === 0) break;
       // Killing a check's process also skipped the checks after it.
       const next = await runner.run({ only: remaining.map(({ id }) => id), ...options });
@@ -263,6 +261,13 @@ class Grader {
     if (this.obstacle?.layer === layer) return 'failed';
     return checks.length > 0 && checks.every(({ state }) => state === 'passed') ? 'passed' : 'not run';
   }
+}
+
+/** The checks that a killed process did not reach. Budgets come last, because they depend on the other results. */
+function checksToResume(checks: readonly CheckResult[]): CheckResult[] {
+  const notRun = checks.filter(({ state }) => state === 'not run');
+  const others = notRun.filter(({ layer }) => layer !== 'budget');
+  return others.length > 0 ? others : notRun.filter(({ gap }) => isGapCorrect(gap, checks));
 }
 
 /** Settles only if the run is aborted. */

@@ -34,6 +34,8 @@ export interface ReportContext {
   readonly isClientSide?: boolean | undefined;
   /** Whether the lab has a demo with real servers. */
   readonly hasDemo?: boolean;
+  /** Whether real processes can run the file, so that it can be benchmarked. */
+  readonly hasBench?: boolean;
   /** Keyed by gap ID. */
   readonly gapTitles: ReadonlyMap<string, string>;
   /** The hints for the gap that failed first. */
@@ -169,9 +171,10 @@ function formatVerdict(result: GradeResult, context: ReportContext, theme: Theme
   }
 }
 
-const nextStepsAfterPass = ({ number, isClientSide, hasDemo }: ReportContext): string[] => [
+const nextStepsAfterPass = ({ number, isClientSide, hasDemo, hasBench }: ReportContext): string[] => [
   `npm run lab ${number} solution   read the explained solution`,
   ...(isClientSide ? [] : [`npm run lab ${number} serve      run a real server with your file`]),
+  ...(hasBench ? [`npm run lab ${number} bench      compare its speed with the reference's`] : []),
   ...(isClientSide && hasDemo ? [`npm run lab ${number} picture    run your client with a real server`] : []),
   `npm run lab ${'finale'.padEnd(number.length + ' solution'.length)}   run an ensemble with all your files`,
   `npm run lab ${' '.repeat(number.length + ' solution'.length)}   choose the next lab`,

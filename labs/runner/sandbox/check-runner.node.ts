@@ -255,6 +255,7 @@ class RunCollector {
         break;
       case 'seed':
         if (this.running) this.running.seed = event.seed;
+        if (this.running && event.isSecretSeed) this.running.isSecretSeed = true;
         break;
       case 'end':
         this.checks.set(event.check.id, event.check);
@@ -280,7 +281,13 @@ class RunCollector {
     const reason = killReason ?? (stuck === null ? 'crash' : 'hang');
     if (running !== null) {
       const check = checks.get(running.id) as CheckResult;
-      checks.set(running.id, { ...check, state: 'failed', failure: terminationFailure(reason, running, stuck) });
+      const failure = terminationFailure(reason, running, stuck);
+      checks.set(running.id, {
+        ...check,
+        state: 'failed',
+        failure,
+        ...(running.isSecretSeed && { isSecretSeed: true }),
+      });
     }
     const loadFailure =
       checks.size > 0
@@ -296,6 +303,7 @@ interface RunningCheck {
   readonly id: string;
   readonly sent: string[];
   seed: number | null;
+  isSecretSeed?: true;
 }
 
 const TERMINATION_MESSAGES: Record<TerminationReason, string> = {

@@ -35,7 +35,7 @@ export type RunEvent =
   | { readonly event: 'start'; readonly id: string }
   /** A call to the learner's code, sent in advance so that a hang can be explained. */
   | { readonly event: 'sent'; readonly call: string }
-  | { readonly event: 'seed'; readonly seed: number }
+  | ({ readonly event: 'seed'; readonly seed: number } & Pick<CheckResult, 'isSecretSeed'>)
   /** Sent regularly by a differential test or a search, which takes seconds in total. */
   | { readonly event: 'heartbeat' }
   | HangEvent

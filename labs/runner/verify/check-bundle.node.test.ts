@@ -16,7 +16,7 @@ test('a bundle runs the current answer inside the simulated server, and reports 
     writeFileSync(workspace.learnerFile(lab), answer);
     const { checks, modules } = await runner.run({ slowChecks: ['s2'] });
     const simulations = checks.filter(({ layer, state }) => layer === 'simulation' && state !== 'not run');
-    return { modules, slowChecks: simulations.map(({ id, state }) => `${id} ${state}`) };
+    return { modules, simulations: simulations.map(({ id, state }) => `${id} ${state}`) };
   };
 
   expect((await run(wrong)).simulations).toEqual(['s2 failed']);

@@ -28,7 +28,7 @@ export interface Verdict {
 }
 
 const REFERENCE_ANSWER = 'answer.patch';
-const TEACHER_SEEDS = [271828, 314159, 161803];
+export const TEACHER_SEEDS = [271828, 314159, 161803];
 
 /**
  * @param workspace a copy of the project, whose learner file is overwritten

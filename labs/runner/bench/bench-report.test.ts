@@ -1,0 +1,36 @@
+import { expect, test } from 'vitest';
+import { Theme } from '../report/theme.js';
+import { type BenchResult, formatBenchReport } from './bench-report.js';
+
+const theme = new Theme({ width: 80, hasColor: false, hasUnicode: false });
+const rounds = (speeds: number[], p50Us: number) =>
+  speeds.map((opsPerSecond) => ({ opsPerSecond, p50Us, p99Us: 4 * p50Us }));
+
+const result: BenchResult = {
+  lab: '17-leader',
+  workload: 'setData',
+  servers: 3,
+  isSingleShot: false,
+  columns: [
+    { name: 'yours', rounds: rounds([4000, 5000, 9000], 1500) },
+    { name: 'reference', rounds: rounds([10_000, 10_000, 10_000], 700) },
+  ],
+};
+
+test('the report shows medians, and the range of the ratios within a round', () => {
+  expect(formatBenchReport(result, 'Lab 17', theme).split('\n').slice(3, 10)).toEqual([
+    '  On 3 servers: setData.',
+    '',
+    '  Implementation    Per second      Median  99th perc.',
+    '  yours                  5,000      1.5 ms        6 ms  ###########',
+    '  reference             10,000      700 us      2.8 ms  ######################',
+    '',
+    '  Speed of yours / reference: 0.50 (0.40 to 0.90)',
+  ]);
+});
+
+test('a single operation has a time and no throughput', () => {
+  expect(formatBenchReport({ ...result, isSingleShot: true }, 'Lab 15', theme)).toContain(
+    '  Implementation          Time\n  yours                 1.5 ms\n',
+  );
+});
