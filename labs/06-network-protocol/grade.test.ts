@@ -3,10 +3,12 @@ import { Buffer } from 'node:buffer';
 import { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { FrameLengthError, FrameParser, readSteps, writeSteps } from '#06-network-protocol/framing.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { fromHex, toHex } from '../runner/checks/bytes.js';
-import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { fromHex, int, toHex } from '../runner/checks/bytes.js';
+import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
 import { RawClient } from '../runner/checks/raw-client.js';
-import { FRAMING_COMPARISON, LAST_HEADER, MAX_FRAME_BYTES } from './grade-calls.js';
+import { FRAMING_COMPARISON, FRAMING_SITUATIONS, LAST_HEADER, MAX_FRAME_BYTES } from './grade-calls.js';
+import { SPLIT_SEARCH } from './grade-search.js';
+import { STREAM_SITUATIONS } from './grade-stream.js';
 
 const EVERY_FRAME = 'Every frame is delivered exactly once and in order, wherever the network splits the stream.';
 const EXACT_LENGTH = 'A frame contains exactly the number of bytes that its length prefix specifies.';
@@ -140,8 +142,8 @@ unit(
       fromHex('00000001 00 ffffffff 00000007', '00000005 00 ffffffff 00000008', LAST_HEADER, '0000002a'),
     );
     const read = attempt.function('readSteps', readSteps<string>);
-    const readStep = (type: number, before: readonly string[]): string =>
-      `${before.length}: type ${type}, ${archive.readInt()}`;
+    const readStep = (type: number, previousSteps: readonly string[]): string =>
+      `${previousSteps.length}: type ${type}, ${archive.readInt()}`;
     attempt.equal(read(archive, readStep), ['0: type 1, 7', '1: type 5, 8']);
     attempt.equal(archive.readInt(), 42, 'the int after the steps');
   },
@@ -227,6 +229,60 @@ simulated(
 );
 
 compared(
-  { gap: '06.4', name: 'randomly split streams and random lists of steps', invariant: MATCHES_CONTRACT, points: 2 },
+  {
+    gap: '06.4',
+    name: 'randomly split streams and random lists of steps',
+    invariant: MATCHES_CONTRACT,
+    points: 2,
+    situations: FRAMING_SITUATIONS,
+  },
   FRAMING_COMPARISON,
+);
+
+explored(
+  {
+    gap: '06.2',
+    name: 'a short stream yields the same frames however it is split',
+    invariant: EVERY_FRAME,
+    points: 2,
+    situations: Object.values(STREAM_SITUATIONS),
+  },
+  SPLIT_SEARCH,
+);
+
+const LARGE_FRAME_BYTES = 4_000_000;
+/** Admits any growth factor of at least 1.1, because the contract does not prescribe one. */
+const MAX_ALLOCATION_RATIO = 12;
+
+budget(
+  {
+    gap: '06.2',
+    name: 'a large frame in small chunks needs few reallocations',
+    invariant: 'The memory allocated for a frame is proportional to its size.',
+    unit: 'bytes allocated per byte received',
+    reference: 2.1,
+    limit: MAX_ALLOCATION_RATIO,
+  },
+  (attempt) => {
+    attempt.record('a frame of 4 MB arrives in chunks of 1 KiB');
+    const payload = Buffer.alloc(LARGE_FRAME_BYTES, 'large');
+    const frame = Buffer.concat([fromHex(int(payload.length)), payload]);
+    const parser = new FrameParser(payload.length);
+    let previous: Buffer = frame;
+    let allocatedBytes = 0;
+    let frames = 0;
+    for (let offset = 0; offset < frame.length; offset += 1024) {
+      parser.push(frame.subarray(offset, offset + 1024));
+      const { buffer } = parser;
+      if (buffer.buffer !== previous.buffer || buffer.byteOffset !== previous.byteOffset)
+        allocatedBytes += buffer.length;
+      previous = buffer;
+      // A quadratic answer would take gigabytes to finish.
+      if (allocatedBytes > 10 * MAX_ALLOCATION_RATIO * frame.length) return allocatedBytes / frame.length;
+      if (parser.next() && payload.equals(parser.buffer.subarray(parser.start, parser.end))) frames++;
+      parser.saveRemainder();
+    }
+    attempt.equal(frames, 1, 'the number of intact frames');
+    return allocatedBytes / frame.length;
+  },
 );

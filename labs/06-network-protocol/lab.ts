@@ -6,7 +6,7 @@ export default defineLab({
   file: 'framing.ts',
   effortMinutes: [45, 90],
   after: ['04'],
-  points: 20,
+  points: 23,
   gaps: [
     {
       id: '06.1',

@@ -32,8 +32,8 @@ export class FrameLengthError extends Error {
  *     while (parser.next()) handle(parser.buffer, parser.start, parser.end);
  *     parser.saveRemainder();
  *
- * Invariants: a frame that is entirely within one chunk is not copied. Less than one frame is buffered between chunks,
- * unless the caller stopped early, in which case at most one more chunk is.
+ * Invariants: if no bytes are buffered, a chunk's complete frames are returned in place, without a copy. Less than one
+ * frame is buffered between chunks, unless the caller stopped early, in which case at most one more chunk is.
  */
 export class FrameParser {
   /** The payload of the frame that `next` found is `start` to `end` of `buffer`. It excludes the length prefix. */
@@ -88,7 +88,7 @@ export class FrameParser {
 
   /**
    * Saves the unread bytes for the next `push`. They must be copied, because the caller owns the chunk. The cost per
-   * byte of a large frame must be no higher when it arrives in many small chunks than when it arrives in two.
+   * byte, in time and in memory allocated, must not grow with the size of a frame, however small its chunks are.
    *
    * @lab 06.2
    */
