@@ -185,8 +185,8 @@ export class BinaryOutputArchive {
 
   /**
    * Ensures that there is room for `bytes` more bytes after `position`. If there is not, replaces `buffer` with a
-   * larger one that keeps the bytes already written. The amortized cost per byte must be constant, however long a
-   * series of small writes is. `view` must always be a view of the current `buffer`.
+   * larger one that keeps the bytes already written. The amortized cost per byte, in time and in memory allocated,
+   * must be constant, however long a series of small writes is. `view` must always be a view of the current `buffer`.
    *
    * @lab 04.1
    */
@@ -352,8 +352,8 @@ export class BinaryInputArchive {
   /**
    * Reads the length of a string or buffer, which must be from -1 to `maxElementBytes`, inclusive.
    *
-   * @throws {ArchiveError} with the reason `unreasonable-length` and a message like `Unreasonable length = -2` if it is
-   * out of range, or with the reason `end-of-data`
+   * @throws {ArchiveError} with the reason `unreasonable-length` if it is out of range, in which case the message
+   * includes a phrase like `Unreasonable length = -2`; or with the reason `end-of-data`
    * @lab 04.4
    */
   private readLength(): number {

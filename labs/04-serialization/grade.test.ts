@@ -14,8 +14,9 @@ import { errorCodeName } from '#06-network-protocol/error-codes.js';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
 import { SourceInputArchive } from '#20-data-files/io/source-input-archive.js';
 import { fromHex, int, text, toHex } from '../runner/checks/bytes.js';
-import { compared, simulated, unit } from '../runner/checks/checks.node.js';
-import { ARCHIVE_COMPARISON } from './grade-calls.js';
+import { budget, compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { MAX_ALLOCATION_RATIO, measureAllocations } from './grade-budget.js';
+import { ARCHIVE_COMPARISON, ARCHIVE_SITUATIONS } from './grade-calls.js';
 import { ForeignClient, type Reply } from './grade-foreign-client.js';
 
 const OUTPUT_IS_PRESERVED = 'Later writes never change or reorder the bytes already written.';
@@ -53,11 +54,11 @@ unit(
     const archive = new BinaryOutputArchive(16);
     attempt.record('call writeInt up to 100,000 times on an archive with an initial capacity of 16 bytes');
     const capacities = new Set<number>();
-    for (let value = 0; value < 100_000 && capacities.size <= 50; value++) {
+    for (let value = 0; value < 100_000 && capacities.size <= 150; value++) {
       archive.writeInt(value);
       capacities.add(archive.capacityBytes);
     }
-    attempt.assert(capacities.size <= 50, 'at most 50 different buffer sizes', `${capacities.size}`);
+    attempt.assert(capacities.size <= 150, 'at most 150 different buffer sizes', `${capacities.size}`);
   },
 );
 
@@ -390,8 +391,21 @@ compared(
     name: 'random writes and reads match the reference implementation',
     invariant: MATCHES_CONTRACT,
     points: 2,
+    situations: ARCHIVE_SITUATIONS,
   },
   ARCHIVE_COMPARISON,
+);
+
+budget(
+  {
+    gap: '04.1',
+    name: 'a long message of small values needs few reallocations',
+    invariant: LINEAR_COST,
+    unit: 'bytes allocated per byte written',
+    reference: 2.1,
+    limit: MAX_ALLOCATION_RATIO,
+  },
+  measureAllocations,
 );
 
 const WARNING = 'log warn: ';

@@ -6,7 +6,7 @@ export default defineLab({
   file: 'binary-archive.ts',
   effortMinutes: [45, 90],
   after: [],
-  points: 29,
+  points: 30,
   gaps: [
     {
       id: '04.1',
