@@ -6,10 +6,11 @@ import { classifyLogEnd, findEntryEnd, readTxnLog } from '#20-data-files/txn-log
 import { readRawEntries } from '#commands/files/repair/raw-log-entries.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { budget, compared, simulated, unit } from '../runner/checks/checks.node.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
-import { LOG_COMPARISON } from './grade-calls.js';
-import { fileOf, logOf, overwritten, windowOf } from './grade-logs.js';
+import { measureReads } from './grade-budget.js';
+import { LOG_COMPARISON, LOG_SITUATIONS } from './grade-calls.js';
+import { fileOf, logOf, overwritten, undecidableTail, windowOf } from './grade-logs.js';
 
 const VALID_ENTRIES = 'An entry is valid only if it is exactly as it was written.';
 const NO_SILENT_LOSS = 'The server recovers every acknowledged write, or reports that it cannot.';
@@ -187,6 +188,15 @@ unit({ gap: '20.5', name: 'a file with other content is not a log', invariant: N
   attempt.throws(read, TxnLogError, 'reading the log');
 });
 
+unit(
+  { gap: '20.5', name: 'a file that may contain a valid entry is not treated as empty', invariant: NO_SILENT_LOSS },
+  (attempt) => {
+    attempt.record('the newest log starts with 16 zeros, and classifyTail reports the rest as undecided');
+    const file = fileOf(Buffer.concat([Buffer.alloc(16), undecidableTail()]));
+    attempt.throws(() => readTxnLog(file, { isLastLog: true, onTornTail: 'cut' }).end, TxnLogError, 'reading the log');
+  },
+);
+
 // ------------------------------------------------------------------------------------------------ simulated server
 
 /** Large enough for a write to span several sectors. */
@@ -301,6 +311,24 @@ function flipRandomBit(attempt: SimulatedAttempt, disk: Disk, directory: string)
 }
 
 compared(
-  { gap: '20.3', name: 'matches the reference on randomly corrupted logs', invariant: MATCHES_CONTRACT, points: 5 },
+  {
+    gap: '20.3',
+    name: 'matches the reference on randomly corrupted logs',
+    invariant: MATCHES_CONTRACT,
+    points: 5,
+    situations: LOG_SITUATIONS,
+  },
   LOG_COMPARISON,
+);
+
+budget(
+  {
+    gap: '20.4',
+    name: 'the padding is read once for recovery, and not for a reread',
+    invariant: 'Reading a log costs one pass over the file.',
+    unit: 'KiB read',
+    reference: 4608,
+    limit: 6500,
+  },
+  measureReads,
 );

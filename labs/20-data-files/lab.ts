@@ -6,7 +6,7 @@ export default defineLab({
   file: 'txn-log-reader.ts',
   effortMinutes: [40, 90],
   after: ['04'],
-  points: 24,
+  points: 26,
   gaps: [
     {
       id: '20.1',
@@ -30,7 +30,7 @@ export default defineLab({
       id: '20.3',
       title: 'Reading the next entry',
       hints: [
-        '`findEntryEnd` returns either an offset or a string that gives the reason.',
+        '`findEntryEnd` returns either an offset or a string that gives the reason. Pass an offset to `readTransactionAt`, and a reason to `resolveEnd`.',
         "Three fields hold the reader's state: `offset`, `lastZxid` and `logEnd`. When may each of them change?",
       ],
     },
@@ -40,6 +40,8 @@ export default defineLab({
       hints: [
         'You can skip the scan in two cases: the reader is at the end of the file, or it has reached the padding and `checkPadding` is off.',
         '`needsTruncation` matters to the code that appends to this file. What could happen if leftover bytes remained after a new entry?',
+        "A znode's data may contain a copy of older entries. `classifyTail` ignores them only if it gets the zxid of the last entry, so `next` must keep `lastZxid` up to date.",
+        'Call `classifyTail` once. Pass its result to `classifyLogEnd`, along with a function that calls `hasUnwrittenSector` from `offset`. Null means corruption.',
       ],
     },
     {
@@ -48,6 +50,7 @@ export default defineLab({
       hints: [
         '`txnLogHeader()` returns the expected bytes. Find the first byte that differs.',
         'A header that corruption has zeroed looks like one that was never written. Only the bytes after it tell them apart.',
+        'Which of the four results of `classifyTail` make it certain that no valid entry follows?',
       ],
     },
   ],

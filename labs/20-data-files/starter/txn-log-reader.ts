@@ -86,12 +86,13 @@ export function readTxnLog(source: ByteSource, options: TxnLogOptions = {}): Txn
 
 /**
  * Validates the entry that should start at `startBytes`. The header comment of txn-log-format.ts defines the layout,
- * and `NoEntryReason` defines the failures. Check the parts in file order (prefix, length, body, closing byte) and the
- * checksum last, and report the first failure.
+ * and `NoEntryReason` defines the failures. If several apply, the one that is evident earliest in the file wins: an
+ * incomplete prefix, the length, a missing or wrong closing byte, and only then the checksum.
  *
  * `window.ensure(startBytes, bytes)` loads part of the file into `window.memory`, after which the byte at `startBytes`
  * has the index `startBytes - window.baseBytes`. It returns the number of bytes available from there, which is less
- * than `bytes` only at the end of the file. Each call may replace `window.memory` and change `window.baseBytes`.
+ * than `bytes` only at the end of the file. Each call may replace `window.memory`, change `window.baseBytes` and
+ * discard earlier bytes. `readTransactionAt` and `corruptLogError` expect to find the entry still in the window.
  * @param maxBodyBytes the maximum accepted body length; never request a longer body from the window
  * @returns the entry's end offset if it is valid, including all 64 bits of its checksum; otherwise the reason it is not
  * @lab 20.1
@@ -171,9 +172,8 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
    * Returns the next entry, or null at the end of the log and on every later call. It never returns an entry that
    * follows an invalid one: after an error, calling it again throws the same error.
    *
-   * `findEntryEnd` validates the entry at `offset`, and `readTransactionAt` deserializes it. If there is no valid
-   * entry, `resolveEnd` determines `logEnd`.
-   * @throws {TxnLogError} if the log is corrupt
+   * Once it has returned null, `logEnd` says how the log ends. The constructor sets `logEnd` if the header is missing.
+   * @throws {TxnLogError} if the log is corrupt, or if `readTransactionAt` cannot deserialize a valid entry
    * @lab 20.3
    */
   next(): TxnLogEntry | null {
@@ -181,9 +181,9 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
   }
 
   /**
-   * Determines how the log ends at `offset`, where there is no valid entry. `classifyTail` scans the rest of the file,
-   * using `lastZxid` to ignore anything that is not newer than the last entry. `classifyLogEnd` then decides, and
-   * `hasUnwrittenSector` checks the sectors between two offsets for it.
+   * Determines how the log ends at `offset`, where there is no valid entry, by the rules of `classifyLogEnd`. A later
+   * entry counts as valid only if it is within `maxEntryBytes` and newer than the last entry returned. The rest of the
+   * file may be 64 MiB long, so reading it is the cost that matters.
    *
    * `needsTruncation` is false only if the rest of the file is known to be empty or all zeros. At the end of the file
    * there is no rest. If `checkPadding` is off, the bytes after a length of 0 are not examined.
