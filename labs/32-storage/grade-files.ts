@@ -2,7 +2,7 @@
 import { Buffer } from 'node:buffer';
 import { DiskError, type Log } from '#00-introduction/world.js';
 import { DataTree } from '#01-data-model/data-tree.js';
-import { NO_SESSION, type SessionId, sessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
+import { type SessionId, sessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction, TxnBody } from '#06-network-protocol/txn.js';
 import {
@@ -29,7 +29,13 @@ export const SETTINGS: RecoverySettings = {
 
 export const snapshot = (name: string): SnapshotFileName => parseSnapshotName(name) as SnapshotFileName;
 export const log = (name: string): LogFileName => parseLogName(name) as LogFileName;
+export const zxidOf = (epoch: number, counter: number): Zxid => zxid((BigInt(epoch) << 32n) + BigInt(counter));
 export const at = (id: number | bigint): Zxid => zxid(BigInt(id));
+
+/** The counter of a request that failed. It still has a zxid and is logged. */
+const FAILED_TXN = 9;
+/** Issued by a server that creates none of the sessions in the logs. */
+const WRITER_SESSION = sessionId((3n << 56n) + 1n);
 
 /** Returns the test transaction with this zxid. They all use the same three nodes, so that their effects overlap. */
 export function txn(id: number | bigint): Transaction {
@@ -45,9 +51,10 @@ export function txn(id: number | bigint): Transaction {
     { type: OpCode.delete, record: { path } },
     { type: OpCode.create, record: { path, data: Buffer.from(`${n}`), acl: [], ephemeral: false, parentCVersion: n } },
   ];
-  const body = bodies[n % bodies.length] as TxnBody;
+  const body: TxnBody =
+    n === FAILED_TXN ? { type: OpCode.error, record: { err: -101 } } : (bodies[n % bodies.length] as TxnBody);
   const isSessionTxn = body.type === OpCode.createSession || body.type === OpCode.closeSession;
-  const clientId = isSessionTxn ? session : NO_SESSION;
+  const clientId = isSessionTxn ? session : WRITER_SESSION;
   return {
     header: { clientId, cxid: n, zxid: at(id), time: 1000 + ((7 * n) % 20), type: body.type },
     body,

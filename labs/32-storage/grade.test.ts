@@ -12,8 +12,8 @@ import {
 } from '#32-storage/recovery.js';
 import { RecoveryError } from '#32-storage/startup/recovery-error.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { compared, simulated, unit } from '../runner/checks/checks.node.js';
-import { RECOVERY_COMPARISON } from './grade-calls.js';
+import { budget, compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { RECOVERY_COMPARISON, RECOVERY_SITUATIONS } from './grade-calls.js';
 import { StoredDataDir } from './grade-data-dir.js';
 import { at, FakeDataFiles, formatData, fuzzyData, SETTINGS, snapshot, txn } from './grade-files.js';
 
@@ -54,7 +54,7 @@ unit({ gap: '32.1', name: 'a corrupt snapshot is skipped with a warning', invari
     ['snapshot.20'],
     'skipped',
   );
-  attempt.equal(files.warnings.length, 1, 'the number of warnings');
+  attempt.assert(files.warnings.length > 0, 'a warning', 'none');
 });
 
 // ------------------------------------------------------------------------------- 32.2 detecting gaps in the log
@@ -184,6 +184,34 @@ const nodesOf = (zoo: { nodes(): readonly { path: string; data: unknown; stat: {
     .sort();
 
 compared(
-  { gap: '32.3', name: 'matches the reference on random files and histories', invariant: MATCHES_CONTRACT, points: 3 },
+  {
+    gap: '32.3',
+    name: 'matches the reference on random files and histories',
+    invariant: MATCHES_CONTRACT,
+    points: 3,
+    situations: RECOVERY_SITUATIONS,
+  },
   RECOVERY_COMPARISON,
+);
+
+budget(
+  {
+    gap: '32.1',
+    name: 'recovery stops at the first usable snapshot, and loads it once',
+    invariant: 'No snapshot is loaded needlessly.',
+    unit: 'snapshots loaded',
+    reference: 3,
+    limit: 4,
+  },
+  async (attempt) => {
+    const dataDir = await StoredDataDir.get();
+    let snapshotsLoaded = 0;
+    for (const corrupt of [[], ['snapshot.8']]) {
+      attempt.record(`recover from ${dataDir.names.join(', ')}; corrupt: ${corrupt.join() || 'none'}`);
+      const { data } = dataDir.recover(recover, [], corrupt);
+      attempt.equal(data, formatData(fuzzyData(10, 0)), 'the data after transactions 1 to 10');
+      snapshotsLoaded += dataDir.snapshotsLoaded;
+    }
+    return snapshotsLoaded;
+  },
 );

@@ -6,7 +6,7 @@ export default defineLab({
   file: 'recovery.ts',
   effortMinutes: [40, 90],
   after: [],
-  points: 13,
+  points: 14,
   gaps: [
     {
       id: '32.1',
@@ -56,6 +56,7 @@ export default defineLab({
       title: 'Full recovery',
       hints: [
         'Combine `loadNewestSnapshot`, `LogReplay`, `replayLogs` and `checkLogCoversSkippedSnapshots`, in that order.',
+        'Create one `DigestVerifier`, pass it to `LogReplay`, and call its `finish` after the replay, before you read its totals.',
         'Before you replay, record whether any logs exist, because the replay removes unwritten logs.',
         "For `isComplete`, compare the zxid in the snapshot's digest with the last recovered zxid.",
       ],

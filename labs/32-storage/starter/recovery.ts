@@ -47,11 +47,11 @@ export interface RecoveryResult extends TreeAndSessions {
 const MAX_ZXID = zxid(2n ** 63n - 1n);
 
 /**
- * Recovers a server's data. Starts from the newest usable snapshot or, if there is none, from a fresh tree without
- * sessions. Then replays the logs and checks that they reach as far as any skipped snapshot. A single `DigestVerifier`
- * compares the digests during the replay, and its `finish` must be called afterward.
+ * Recovers a server's data as of the last logged transaction, or as of `settings.upTo`. Without a snapshot, the history
+ * starts from a fresh tree without sessions. The result's digest counts are those of one `DigestVerifier` that has seen
+ * the whole replay, including its end (`finish`), and that warns through `log`.
  * @throws {RecoveryError} `noSnapshotError` if there are logs but no snapshot, unless `trustEmptySnapshot` is set. Also
- * thrown if there are snapshots but none is usable, or if a transaction is missing
+ * thrown if there are snapshots but none is usable, or if a gap or a skipped snapshot shows that data is missing
  * @throws {TxnLogError} if a log is corrupt
  * @lab 32.6
  */
@@ -68,10 +68,11 @@ export interface NewestSnapshot extends LoadedSnapshot {
 /**
  * Loads the newest usable snapshot. Each unusable one is skipped with a warning, because an older snapshot plus more of
  * the log yields the same tree. `files.load` reports an unusable snapshot, and the reason, by throwing a
- * `RecoveryError`. Any other error says nothing about the snapshot and must propagate.
+ * `RecoveryError`. Any other error says nothing about the snapshot and must propagate. Loading a snapshot is the most
+ * expensive part of recovery, so none may be loaded needlessly.
  * @param settings if `upTo` is set, snapshots with a higher zxid are treated as if they did not exist
  * @returns null if there is no snapshot
- * @throws {RecoveryError} `noValidSnapshotError` if there are snapshots but none is usable
+ * @throws {RecoveryError} `noValidSnapshotError`, with the number tried, if there are snapshots but none is usable
  * @lab 32.1
  */
 export function loadNewestSnapshot(
@@ -133,8 +134,8 @@ export class LogReplay {
   /**
    * Processes the next transaction from the logs. Replays it if the snapshot may lack it and it is not after `upTo`,
    * provided that no transaction is missing before it. A fuzzy snapshot may already contain its effects: that is
-   * harmless, and an operation that fails for this reason is not an error. Each replayed transaction is counted and
-   * reported to `digests`.
+   * harmless, and an operation that fails for this reason is not an error. Each replayed transaction, even a
+   * repeated one, is counted and reported to `digests` once it has been applied.
    *
    * `lastTimeMs` and `lastSessions` cover every transaction, whether replayed or not. Update `lastSessions` with
    * `recordSessionId` when a session is created or closed.
