@@ -61,11 +61,12 @@ export class CachedTree {
   }
 
   /**
-   * Applies the result of a read: `node` is the current state of `path`.
+   * Applies the result of a read: `node` is the current state of `path`. The emitted changes must tell a subscriber
+   * what happened: a write is a change even if the data is the same, and a node that was deleted and recreated is a
+   * different node, with none of the old one's descendants. `stat.czxid` is the zxid that created a node, and
+   * `stat.mzxid` the one that last wrote its data.
    *
-   * `czxid` is the zxid that created the node, so a different `czxid` means a different node, even at the same path.
-   * `mzxid` is the zxid that last wrote its data. A node other than the root is ignored if its parent is not cached; it
-   * will be found once the parent is.
+   * A node other than the root is ignored if its parent is not cached.
    *
    * @lab 13.1
    */
@@ -98,12 +99,14 @@ export class CachedTree {
   }
 
   /**
-   * Handles a watch event. A deleted node is removed immediately; for any other event, the path is marked dirty.
-   * `NodeChildrenChanged` also means that the node may have different children. Only old servers send it; newer ones
-   * send an event for each child instead.
+   * Handles a watch event, without reading anything. A deleted node leaves the cache immediately. Whatever else may
+   * have changed must be found by the next `refresh`, which the caller starts only if `hasDirtyPaths` is true.
    *
-   * `path` is null when there is a new connection. Anything may then have happened to any cached node, and to the root,
-   * whether or not it is cached.
+   * `NodeCreated`, `NodeDataChanged` and `NodeDeleted` name the node itself. Old servers report a new child only with
+   * `NodeChildrenChanged` on its parent. For an event of any other type, the node at `path` may have changed.
+   *
+   * `path` is null when there is a new connection, including the first. Any number of events may have been missed
+   * before it, for any path in the subtree.
    *
    * @lab 13.3
    */
@@ -122,20 +125,26 @@ export class CachedTree {
   }
 
   /**
-   * Rereads all dirty paths concurrently, issuing the read of a parent before those of its descendants. Paths that
-   * become dirty in the meantime are left for the next call.
+   * Brings the paths that are dirty now up to date. Events keep arriving meanwhile; the paths that they make dirty are
+   * left for the next call, which never overlaps this one. The read of a dirty path is issued before those of its dirty
+   * descendants, so that a new node is never attached to a stale parent.
+   *
+   * Two costs matter: the number of requests, and the number of sequential round trips, which may grow with the depth
+   * of the tree but not with its width.
    * @returns a promise that resolves when the dirty paths, and all nodes discovered below them, have been read
    * @lab 13.4
    */
   async refresh(): Promise<void> {
+    // Sorting puts parents first. Clearing before the reads keeps the marks of events that arrive during them.
     const paths = [...this.dirty].sort();
     this.dirty.clear();
     await Promise.all(paths.map((path) => this.refreshPath(path)));
   }
 
   /**
-   * Reads one path and applies the result. If the node is in `needsListing`, lists its children and reads the uncached
-   * ones in the same way. If a read or a listing gets no reply, the path is marked dirty again.
+   * Brings one path up to date, and caches any nodes below it that no event will announce. Any request may go
+   * unanswered, even without a reconnect. That removes nothing from the cache, and a later `refresh` must make up for
+   * it.
    *
    * @lab 13.4
    */
@@ -151,6 +160,7 @@ export class CachedTree {
       return;
     }
     this.needsListing.delete(path);
+    // A cached child is kept current by its own events.
     await Promise.all(children.filter((child) => !this.nodes.has(child)).map((child) => this.refreshPath(child)));
   }
 

@@ -1,17 +1,20 @@
 /** The checks of lab 13, in the order of the handout. Each unit check needs only the gaps up to its own. */
-import * as learners from '#13-curator/cached-tree.js';
+import * as submission from '#13-curator/cached-tree.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { compared, simulated, unit } from '../runner/checks/checks.node.js';
-import { TREE_COMPARISON } from './grade-calls.js';
+import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
+import { measureRequests, measureRoundTrips } from './grade-budgets.js';
+import { SITUATIONS, TREE_COMPARISON } from './grade-calls.js';
 import { checkCacheConverges } from './grade-clients.js';
 import { FakeServer } from './grade-fake-server.js';
+import { SEARCH_SITUATIONS, TREE_SEARCH } from './grade-search.js';
 
 const EMITTED_ONCE = 'Each change is emitted once, and applying the changes in order reproduces the cache.';
 const CONVERGES = 'When no path is dirty, the cache matches the server.';
 const CATCHES_UP = 'Changes made during a disconnect are found after the reconnect.';
+const FEW_REQUESTS = 'A refresh reads only what may have changed, and pipelines its reads.';
 const MATCHES_CONTRACT = 'Each method behaves as its doc comment specifies.';
 
-const createServer = (attempt: Attempt): FakeServer => new FakeServer(attempt, learners);
+const createServer = (attempt: Attempt): FakeServer => new FakeServer(attempt, submission);
 
 // -------------------------------------------------------------------------------------- 13.1 applying a read
 
@@ -106,42 +109,6 @@ unit({ gap: '13.4', name: 'parents are read before their children', invariant: E
   attempt.equal(server.readPaths.slice(0, 2), ['/payout', '/payout/w1'], 'the first two reads');
 });
 
-unit({ gap: '13.4', name: 'no node is read twice after a reconnect', invariant: CONVERGES }, async (attempt) => {
-  const server = createServer(attempt);
-  for (const path of ['/payout', '/payout/w1', '/payout/w2']) server.create(path);
-  server.connect();
-  await server.tree.refresh();
-  server.readPaths.length = 0;
-  server.connect();
-  await server.tree.refresh();
-  const twice = server.readPaths.filter((path, index) => server.readPaths.indexOf(path) !== index);
-  attempt.equal(twice, [], 'the paths read twice');
-});
-
-unit(
-  { gap: '13.4', name: 'a data change does not cause the children to be listed', invariant: CONVERGES },
-  async (attempt) => {
-    const server = createServer(attempt);
-    server.create('/payout');
-    server.create('/payout/w1');
-    server.connect();
-    await server.tree.refresh();
-    server.listedPaths.length = 0;
-    server.set('/payout', '8');
-    await server.tree.refresh();
-    server.expectCopy('/payout/w1=', '/payout=8');
-    attempt.equal(server.listedPaths, [], 'the paths whose children were listed');
-  },
-);
-
-unit({ gap: '13.4', name: 'siblings are read concurrently', invariant: CONVERGES }, async (attempt) => {
-  const server = createServer(attempt);
-  for (const path of ['/payout', '/payout/w1', '/payout/w2', '/payout/w3']) server.create(path);
-  server.connect();
-  await server.tree.refresh();
-  attempt.equal(server.maxInFlight, 3, 'the most reads in flight at once');
-});
-
 unit(
   { gap: '13.4', name: 'a failed read is not treated as a missing node', invariant: CATCHES_UP },
   async (attempt) => {
@@ -150,7 +117,8 @@ unit(
     server.connect();
     await server.tree.refresh();
     server.set('/payout', '8');
-    server.disconnect();
+    server.timesOut = () => true;
+    attempt.record('the reads time out');
     await server.tree.refresh();
     server.expectCopy('/payout=');
     attempt.equal(server.tree.hasDirtyPaths, true, 'hasDirtyPaths');
@@ -187,6 +155,53 @@ simulated(
 );
 
 compared(
-  { gap: '13.4', name: 'random call sequences match the reference solution', invariant: MATCHES_CONTRACT, points: 3 },
+  {
+    gap: '13.4',
+    name: 'random call sequences match the reference solution',
+    invariant: MATCHES_CONTRACT,
+    points: 3,
+    situations: Object.values(SITUATIONS),
+  },
   TREE_COMPARISON,
+);
+
+// ----------------------------------------------------------------------------------------- exhaustive search
+
+explored(
+  {
+    gap: '13.4',
+    name: 'the cache converges in every order of writes, replies and reconnects',
+    invariant: CONVERGES,
+    points: 3,
+    situations: Object.values(SEARCH_SITUATIONS),
+  },
+  TREE_SEARCH,
+);
+
+// --------------------------------------------------------------------------------------------------- budgets
+
+budget(
+  {
+    gap: '13.4',
+    name: 'keeping the cache current takes few requests',
+    invariant: FEW_REQUESTS,
+    points: 2,
+    unit: 'requests',
+    reference: 104,
+    limit: 125,
+  },
+  measureRequests,
+);
+
+budget(
+  {
+    gap: '13.4',
+    name: 'loading and reloading the cache take few round trips',
+    invariant: FEW_REQUESTS,
+    points: 2,
+    unit: 'round trips',
+    reference: 7,
+    limit: 10,
+  },
+  measureRoundTrips,
 );

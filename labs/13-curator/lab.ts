@@ -6,7 +6,7 @@ export default defineLab({
   file: 'cached-tree.ts',
   effortMinutes: [45, 90],
   after: [],
-  points: 27,
+  points: 31,
   isClientSide: true,
   gaps: [
     {
@@ -32,6 +32,7 @@ export default defineLab({
       hints: [
         "An event does not carry the node's data, so there is nothing to apply yet. Record the path in `dirty` so that it is reread.",
         'After a reconnect, which nodes may have changed? And which may have children that you have never seen? That is what `needsListing` is for.',
+        '`NodeChildrenChanged` does not name the child, so only a listing can find it.',
         'The root may have been created during the disconnect. Mark it dirty even if it is not in `nodes`.',
       ],
     },
@@ -41,8 +42,9 @@ export default defineLab({
       hints: [
         'An event can arrive while reads are in flight. If you clear `dirty` after the replies arrive, you lose that mark, and with it the change.',
         '`undefined` and `null` differ: the first means that there was no reply, the second that the node does not exist.',
-        'A newly listed child may have children of its own. `refreshPath` can call itself.',
-        'Sorting paths lexicographically puts every parent before its children.',
+        'Sorting paths lexicographically puts every parent before its children. Start all the reads before you await any of them.',
+        'List a node only if it is in `needsListing`, and read only the children that are not cached. They may have children of their own, so `refreshPath` can call itself.',
+        'If a read or a listing gets no reply, put the path back in `dirty`. After a failed listing, it must also still be in `needsListing`.',
       ],
     },
   ],
