@@ -10,9 +10,14 @@ export const COOLDOWN_MS = 1000;
 /** How a call ends. */
 export type Ending = 'succeeds' | 'fails' | 'is aborted';
 
-interface Call {
-  readonly id: string;
-  readonly end: (ending: Ending) => void;
+export interface Call {
+  readonly member: PoolMember;
+  /** Whether the member had failed, and not yet recovered, when the call began. */
+  readonly isProbe: boolean;
+  /** How many calls to the member had failed when the call began. */
+  readonly earlierFailures: number;
+  /** @returns the reply or the error that `run` settles with */
+  readonly end: (ending: Ending) => unknown;
   readonly ended: Promise<string>;
 }
 
@@ -32,26 +37,30 @@ export const instance = (id: string, changes: Partial<ServiceInstance> = {}): Se
 
 export class PoolHarness {
   readonly pool: InstancePool;
+  /** The calls in flight, oldest first. */
+  readonly calls: Call[] = [];
+  nowMs = 10_000;
+  /** The members as `run` last saw them, which is what a call that it makes itself would find. */
+  statesDuringRun: string[] = [];
   private readonly attempt: Attempt;
-  private readonly calls: Call[] = [];
-  private nowMs = 10_000;
-  /** The member that `choose` picks if it is a candidate. */
-  private preferredId = '';
+  private readonly failures = new Map<PoolMember, number>();
   /** The candidates and the key most recently passed to `choose`. */
   private lastCandidates: string[] = [];
+  /** The results of `choose` during the latest call to `next`. */
+  private chosen: unknown[] = [];
 
-  constructor(attempt: Attempt, { InstancePool }: PoolModule) {
+  constructor(attempt: Attempt, { InstancePool }: PoolModule, cooldownMs = COOLDOWN_MS) {
     this.attempt = attempt;
     this.pool = new InstancePool({
       clock: { monotonicMs: () => this.nowMs },
-      restMs: COOLDOWN_MS,
+      restMs: cooldownMs,
       isFailure: (error) => !(error instanceof CallerAbortError),
       choose: (candidates, key) => {
         this.lastCandidates = candidates.map(({ instance: { id }, underWay }) => `${id} (${underWay})`).sort();
         if (key !== undefined) this.lastCandidates.push(`for ${key}`);
-        const sorted = [...candidates].sort((one, other) => (one.instance.id < other.instance.id ? -1 : 1));
-        const candidate = sorted.find(({ instance: { id } }) => id === this.preferredId) ?? sorted[0];
+        const candidate = sortedById(candidates)[candidates.length >> 1];
         if (!candidate) return attempt.fail('at least one candidate', 'none', 'the arguments of choose');
+        this.chosen.push(candidate);
         return candidate;
       },
     });
@@ -62,8 +71,8 @@ export class PoolHarness {
       [
         id,
         enabled ? '' : ' (not enabled)',
-        registeredMs === 1 ? '' : ' (restarted)',
-        payload ? ' (new data)' : '',
+        registeredMs === 1 ? '' : ` (registered at ${registeredMs})`,
+        payload ? ` (payload ${payload})` : '',
       ].join(''),
     );
     this.attempt.record(`update([${texts.join(', ')}])`);
@@ -78,32 +87,44 @@ export class PoolHarness {
   /** Calls `next`. @returns the candidates passed to `choose`, each with its number of calls in flight */
   candidates(key?: string): string {
     this.attempt.record(`next(${key === undefined ? '' : `'${key}'`})`);
-    this.pool.next(key);
+    this.next(key);
     return this.lastCandidates.join(', ');
   }
 
   /**
-   * Starts a call to `id` if it is a candidate, and otherwise to the first candidate. @returns the ID that was called
+   * Starts a call to `id` if `next` may pick it, and otherwise to another member. It does not call `next`, so that a bug
+   * there is not attributed to `call`.
+   * @returns the ID that was called, or null if the pool is empty
    */
-  async startCall(id: string): Promise<string> {
-    this.preferredId = id;
-    const member = this.pool.next();
+  async startCall(id: string): Promise<string | null> {
+    const all = sortedById(this.pool.all);
+    const available = all.filter(({ downUntilMs }) => downUntilMs <= this.nowMs);
+    const eligible = available.length > 0 ? available : all;
+    const member = eligible.find(({ instance }) => instance.id === id) ?? eligible[0];
+    if (!member) return null;
     const calledId = member.instance.id;
     this.attempt.record(`call(${calledId}, …)`);
-    let end = (_ending: Ending): void => {};
+    let end = (_ending: Ending): unknown => undefined;
     const reply = new Promise<string>((resolve, reject) => {
       end = (ending) => {
-        if (ending === 'succeeds') resolve(`the reply from ${calledId}`);
-        else
-          reject(ending === 'fails' ? new Error(`${calledId} timed out`) : new CallerAbortError('the caller aborted'));
+        if (ending === 'succeeds') {
+          resolve(`the reply from ${calledId}`);
+          return `the reply from ${calledId}`;
+        }
+        const error =
+          ending === 'fails' ? new Error(`${calledId} timed out`) : new CallerAbortError('the caller aborted');
+        reject(error);
+        return error;
       };
     });
+    const isProbe = member.downUntilMs !== 0;
     const ended = this.pool.call(member, (target) => {
       if (target !== member.instance)
         this.attempt.fail('the instance of the member', 'a different instance', 'the argument of run');
+      this.statesDuringRun = this.states;
       return reply;
     });
-    this.calls.push({ id: calledId, end: (ending) => end(ending), ended });
+    this.calls.push({ member, isProbe, earlierFailures: this.failuresOf(member), end, ended });
     // The call has not ended yet, so any rejection at this point comes from the learner's code.
     await Promise.race([ended, flushMicrotasks()]);
     return calledId;
@@ -117,21 +138,32 @@ export class PoolHarness {
   async end(ending: Ending, callIndex = 0): Promise<string | null> {
     const [call] = this.calls.splice(callIndex, 1);
     if (!call) return null;
-    this.attempt.record(`the call to ${call.id} ${ending}`);
-    call.end(ending);
-    return call.ended.catch((error: Error) => error.message);
+    const { member } = call;
+    this.attempt.record(`the call to ${member.instance.id} ${ending}`);
+    if (ending === 'fails') this.failures.set(member, this.failuresOf(member) + 1);
+    const outcome = call.end(ending);
+    return call.ended.catch((error: Error) => {
+      // Any other error comes from the learner's code.
+      if (error !== outcome) throw error;
+      return error.message;
+    });
+  }
+
+  failuresOf(member: PoolMember): number {
+    return this.failures.get(member) ?? 0;
   }
 
   /** A description of each member's current state. */
   get states(): string[] {
     const stateOf = ({ downUntilMs }: PoolMember): string => {
       if (downUntilMs === 0) return 'is healthy';
-      return downUntilMs > this.nowMs ? 'is in cooldown' : 'is due for a probe';
+      return downUntilMs > this.nowMs ? `is in cooldown for ${downUntilMs - this.nowMs} ms` : 'is due for a probe';
     };
     return this.pool.all
       .map((member) => {
-        const { instance, underWay } = member;
-        return `${instance.id} ${stateOf(member)}, ${underWay} in flight${instance.payload ? ', new data' : ''}`;
+        const { id, address, payload } = member.instance;
+        const details = `${address === id ? '' : `, address ${address}`}${payload ? `, payload ${payload}` : ''}`;
+        return `${id} ${stateOf(member)}, ${member.underWay} in flight${details}`;
       })
       .sort();
   }
@@ -139,7 +171,19 @@ export class PoolHarness {
   get ids(): string[] {
     return this.pool.all.map(({ instance }) => instance.id).sort();
   }
+
+  /** A strategy may keep state, as round robin does, so each pick must consult it exactly once. */
+  private next(key?: string): PoolMember {
+    this.chosen = [];
+    const member = this.pool.next(key);
+    this.attempt.equal(this.chosen.length, 1, 'the number of calls to choose');
+    if (member !== this.chosen[0]) this.attempt.fail('the result of choose', 'another object', 'the result of next');
+    return member;
+  }
 }
+
+const sortedById = <T extends { readonly instance: ServiceInstance }>(members: readonly T[]): T[] =>
+  [...members].sort((one, other) => (one.instance.id < other.instance.id ? -1 : 1));
 
 async function flushMicrotasks(): Promise<void> {
   for (let turn = 0; turn < 5; turn++) await null;

@@ -2,7 +2,7 @@
 import * as submission from '#23-load-balancing/instance-pool.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
-import { POOL_COMPARISON } from './grade-calls.js';
+import { POOL_COMPARISON, SITUATIONS } from './grade-calls.js';
 import { COOLDOWN_MS, instance, PoolHarness } from './grade-harness.js';
 import { checkCooldown, checkRegistryDataLoss } from './grade-payout.js';
 
@@ -126,6 +126,7 @@ compared(
     name: 'random sequences of updates and calls match the reference',
     invariant: MATCHES_CONTRACT,
     points: 4,
+    situations: Object.values(SITUATIONS),
   },
   POOL_COMPARISON,
 );

@@ -67,8 +67,8 @@ export class InstancePool {
   }
 
   /**
-   * Picks the member for the next call by passing the members that are not in cooldown to `choose`. If all are in
-   * cooldown, passes all of them, because the fault may be in the caller's own network.
+   * Picks the member for the next call, with one call to `choose`. A member in cooldown is a candidate only if every
+   * member is in cooldown, because the fault may then be in the caller's own network.
    * @param key the routing key, passed on to `choose`
    * @throws {NoInstanceError} if the pool has no members
    * @lab 23.2
@@ -78,14 +78,15 @@ export class InstancePool {
   }
 
   /**
-   * Calls a member. The call counts toward the member's `underWay` until it settles, whether it succeeds or fails.
+   * Calls a member. The call counts toward the member's `underWay` from the moment `run` is called until it settles.
    *
-   * If it fails with an error for which `isFailure` is true, the member's cooldown runs for `restMs` from the time of
-   * the failure. If the latest list was empty, the member is also removed, but a newer member with the same ID is not.
+   * A failure is an error for which `isFailure` is true. Each one leaves the member in cooldown for `restMs` from then.
+   * If the latest list is empty at that time, the member also leaves the pool; no other member does.
    *
-   * A call to a member that has failed is a probe. The cooldown restarts when the probe begins, so that no other calls
-   * follow before the result is known. A successful probe ends the cooldown. Nothing else ends it early: neither the
-   * success of a call that began before the failure, nor an error for which `isFailure` is false.
+   * A call to a member that has failed and not yet recovered is a probe. So that no other calls follow before its
+   * result is known, the member is in cooldown for `restMs` from the start of a probe. Only a successful probe makes
+   * the member healthy or shortens its cooldown. If another call failed while that probe was in flight, the evidence
+   * conflicts, and the pool may instead leave the cooldown as it is.
    *
    * @returns the result of `run`
    * @throws the error from `run`
