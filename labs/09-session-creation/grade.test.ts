@@ -12,16 +12,16 @@ import {
   isSessionPassword,
   negotiatedTimeoutMs,
   nextSessionId,
-  type SessionHistory,
   serverIdOf,
   sessionPassword,
 } from '#09-session-creation/session-handshake.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { fromHex, toHex } from '../runner/checks/bytes.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
-import { formatSessionId, HANDSHAKE_COMPARISON, parseSessionId } from './grade-calls.js';
+import { HANDSHAKE_COMPARISON, SITUATIONS } from './grade-calls.js';
 import { closeSession, connectWithEphemeral, HandshakeClient, startServer } from './grade-clients.js';
 import { readDataFiles, restartWithData } from './grade-data.js';
+import { expectFirstId, formatSessionId, type History, parseSessionId } from './grade-ids.js';
 
 const UNIQUE_IDS = 'Session IDs are unique across all servers and restarts.';
 const DETERMINISTIC_PASSWORD = 'Every server, including Apache ZooKeeper, computes the same password for a session.';
@@ -96,21 +96,16 @@ unit({ gap: '09.1', name: 'the server ID is read from the top byte', invariant: 
 
 // ---------------------------------------------------------------------------- 09.2 the first ID after a start
 
-const EMPTY_HISTORY: SessionHistory = { sessionTimeoutsMs: new Map(), lastSessions: new Map(), lastTimeMs: 0 };
-
-function expectAfter(attempt: Attempt, description: string, history: Partial<SessionHistory>, parts: string): void {
-  attempt.record(`server 1 starts at 0x1000 ms; ${description}`);
-  const actual = firstSessionIdAfter({ ...EMPTY_HISTORY, ...history }, 0x1000, 1);
-  attempt.equal(formatSessionId(actual), parts, 'the first session ID');
+function expectAfter(attempt: Attempt, history: History): void {
+  expectFirstId(attempt, firstSessionIdAfter, history, 0x1000, 1);
 }
 
 unit(
   { gap: '09.2', name: 'the first ID is based on the start time if the history is older', invariant: UNIQUE_IDS },
   (attempt) => {
-    expectAfter(attempt, 'its history is empty', {}, '01 0000001000 0000');
-    expectAfter(attempt, 'the latest transaction is older', { lastTimeMs: 0xfff }, '01 0000001000 0000');
-    const lastSessions = new Map([[1, parseSessionId('01 0000000fff 0003')]]);
-    expectAfter(attempt, 'its last session ID was 01 0000000fff 0003', { lastSessions }, '01 0000001000 0000');
+    expectAfter(attempt, {});
+    expectAfter(attempt, { lastTimeMs: 0xfff });
+    expectAfter(attempt, { last: [parseSessionId('01 0000000fff 0003')] });
   },
 );
 
@@ -121,23 +116,18 @@ unit(
     invariant: UNIQUE_IDS,
   },
   (attempt) => {
-    const description = 'the latest transaction is at';
-    expectAfter(attempt, `${description} 0x1000 ms`, { lastTimeMs: 0x1000 }, '01 0000001001 0000');
-    expectAfter(attempt, `${description} 0x5000 ms`, { lastTimeMs: 0x5000 }, '01 0000005001 0000');
+    expectAfter(attempt, { lastTimeMs: 0x1000 });
+    expectAfter(attempt, { lastTimeMs: 0x5000 });
   },
 );
 
 unit(
   { gap: '09.2', name: 'the first ID is higher than those of all open sessions', invariant: UNIQUE_IDS },
   (attempt) => {
-    const open = (...ids: string[]): Partial<SessionHistory> => ({
-      sessionTimeoutsMs: new Map(ids.map((parts) => [parseSessionId(parts), 6000])),
-    });
-    expectAfter(attempt, '01 0000001000 0000 is open', open('01 0000001000 0000'), '01 0000001000 0001');
-    const several = ['01 0000001000 0001', '01 0000001000 0007', '01 0000000fff 0009'];
-    expectAfter(attempt, `${several.join(', ')} are open`, open(...several), '01 0000001000 0008');
-    several.reverse();
-    expectAfter(attempt, `${several.join(', ')} are open`, open(...several), '01 0000001000 0008');
+    expectAfter(attempt, { open: [parseSessionId('01 0000001000 0000')] });
+    const open = ['01 0000001000 0001', '01 0000001000 0007', '01 0000000fff 0009'].map(parseSessionId);
+    expectAfter(attempt, { open });
+    expectAfter(attempt, { open: open.reverse() });
   },
 );
 
@@ -451,7 +441,13 @@ simulated(
 );
 
 compared(
-  { gap: '09.5', name: 'random calls give the same results as the reference', invariant: MATCHES_CONTRACT, points: 2 },
+  {
+    gap: '09.5',
+    name: 'random calls give the same results as the reference',
+    invariant: MATCHES_CONTRACT,
+    points: 2,
+    situations: Object.values(SITUATIONS),
+  },
   HANDSHAKE_COMPARISON,
 );
 

@@ -39,7 +39,7 @@ export default defineLab({
       id: '09.4',
       title: 'The handshake decision',
       hints: [
-        'Apply the four rules in the order of the doc comment. Each of them can return early.',
+        'Rule out the reasons to send the client elsewhere before you look at its session. Check read-only mode, then the zxid, then whether the client has a session, and return as soon as one of them decides.',
         "If the client's last zxid equals the server's, the server is not behind.",
         'A session is resumed only if all three conditions hold, and the client gets the same response whichever one fails. The timeout is also negotiated for a resumed session.',
       ],

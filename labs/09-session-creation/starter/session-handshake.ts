@@ -73,10 +73,10 @@ export interface SessionHistory {
 }
 
 /**
- * Returns the first session ID to use after a start. The clock may have been set back since the previous start, so the
- * history counts too: the ID is based on the current time or on the millisecond after the latest transaction, whichever
- * is later. It must also be higher than every ID that this server is known to have issued, whether the session is open
- * or closed.
+ * Returns the first session ID to use after a start. The clock may have been set back, either before this start or
+ * during an earlier run. The result is the `firstSessionId` of the earliest millisecond that is not before the current
+ * one and is after the latest transaction, provided that this is higher than every ID that this server is known to have
+ * issued, whether the session is open or closed. Otherwise it may be any of this server's IDs that is higher than them.
  *
  * IDs issued by other servers do not affect the result. The history may contain as many sessions as the ensemble has
  * clients.
@@ -173,17 +173,16 @@ export function negotiatedTimeoutMs(
 }
 
 /**
- * Decides how to handle a ConnectRequest, without side effects. The first rule that applies wins:
+ * Decides how to handle a ConnectRequest, without side effects.
  *
- * 1. A read-only server sends the client elsewhere if it does not accept read-only mode (`request.readOnly`), or if it
- *    wants to resume a session: only the quorum knows whether that session is still open.
- * 2. A server that has not applied a transaction that the client has seen sends the client elsewhere. Otherwise the
- *    client would read stale data, and the server might wrongly report a session as expired because its own state is
- *    out of date.
- * 3. A client without a session gets a new one.
- * 4. A client that asks to resume a session succeeds if the server knows the session, it is not closing, and the
- *    password is correct. The timeout is negotiated again from this request. Otherwise the session is reported as
- *    expired.
+ * A client without a session gets a new one. A client that asks for a session resumes it if the server knows it, it is
+ * not closing, and the password is correct; otherwise the session is reported as expired. The timeout is always
+ * negotiated from this request.
+ *
+ * None of these answers may come from a server that is unfit to give it, which sends the client elsewhere instead:
+ * - A server is behind if it has not applied a transaction that the client has seen.
+ * - A read-only server can serve only clients that accept read-only mode (`request.readOnly`), and cannot tell whether
+ *   any existing session is still open. If both reasons apply, it gives this one.
  *
  * @param request as sent by the client: its fields may hold any value
  * @lab 09.4
