@@ -3,7 +3,7 @@ import { Buffer } from 'node:buffer';
 import { PayoutWorker } from '#00-introduction/payout-worker.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
-import type { TranscriptEntry } from '#simulator/cluster/server/transcript.js';
+import { isPing, type TranscriptEntry } from '#simulator/cluster/server/transcript.js';
 import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
@@ -18,6 +18,8 @@ const FAILOVER_TIMEOUT_MS = 20_000;
 const QUIESCE_MS = 1000;
 
 export class PayoutHarness {
+  /** The workers whose `waitForLeadership` has resolved after `startWaiting`, in that order. */
+  readonly leaders: string[] = [];
   private readonly attempt: Attempt;
   private readonly zoo: SimulatedServer;
   private readonly clients = new Map<string, ZooKeeper>();
@@ -32,8 +34,15 @@ export class PayoutHarness {
     this.zoo = zoo;
   }
 
-  /** Starts three workers and records a diagram of the election. @returns the harness and the elected leader */
+  /** Starts three workers. @returns the harness and the elected leader */
   static async startThreeWorkers(attempt: SimulatedAttempt): Promise<{ harness: PayoutHarness; leader: string }> {
+    const harness = await PayoutHarness.simulate(attempt, ['w1', 'w2', 'w3']);
+    harness.runAll();
+    return { harness, leader: await harness.nextPayer() };
+  }
+
+  /** Like `create`, but uses the attempt's seed and records a diagram of the election. */
+  static simulate(attempt: SimulatedAttempt, names: readonly string[]): Promise<PayoutHarness> {
     const zoo = new SimulatedServer({ seed: attempt.seed });
     const transcript = {
       get entries() {
@@ -41,9 +50,7 @@ export class PayoutHarness {
       },
     };
     attempt.observe({ simulation: zoo.simulation, transcript });
-    const harness = await PayoutHarness.create(attempt, ['w1', 'w2', 'w3'], zoo);
-    harness.runAll();
-    return { harness, leader: await harness.nextPayer() };
+    return PayoutHarness.create(attempt, names, zoo);
   }
 
   /** @param names the workers to connect; they are not started yet */
@@ -82,11 +89,7 @@ export class PayoutHarness {
           client.world.clock.schedule(PAYMENT_MS, resolve);
         });
       };
-      new PayoutWorker(name, client).run(pay).catch((error: unknown) => {
-        this.throwFailure ??= () => {
-          throw error;
-        };
-      });
+      new PayoutWorker(name, client).run(pay).catch((error: unknown) => this.onWorkerError(error));
     }
   }
 
@@ -102,10 +105,41 @@ export class PayoutHarness {
     this.zoo.simulation.network.isolate(name);
   }
 
+  /** Breaks a worker's connection. It reconnects with the same session. */
+  breakConnection(name: string): void {
+    this.attempt.record(`the connection of ${name} breaks`);
+    this.zoo.simulation.network.breakConnections(name, 'server');
+  }
+
+  /** Calls `waitForLeadership`, and adds the worker to `leaders` if the call resolves. */
+  startWaiting(name: string): void {
+    this.worker(name)
+      .waitForLeadership()
+      .then(
+        () => this.leaders.push(name),
+        (error: unknown) => {
+          // A worker whose session has ended cannot become the leader, so it may fail.
+          if (this.client(name).status !== 'lost') this.onWorkerError(error);
+        },
+      );
+  }
+
+  /** Runs a worker that closes its session during its first payment. @returns how many payments it starts */
+  async payAndClose(name: string): Promise<number> {
+    const client = this.client(name);
+    let count = 0;
+    const pay = (): Promise<void> => {
+      this.attempt.record(`${name} pays, while its status is '${client.status}'`);
+      return ++count === 1 ? this.closeClient(name) : new Promise(() => {});
+    };
+    new PayoutWorker(name, client).run(pay).catch((error: unknown) => this.onWorkerError(error));
+    await this.quiesce();
+    return count;
+  }
+
   /** Closes a worker's session gracefully. */
   async closeSession(name: string): Promise<void> {
-    this.attempt.record(`${name} closes its session`);
-    await this.zoo.settle(this.client(name).close());
+    await this.zoo.settle(this.closeClient(name));
   }
 
   /** Deletes a znode from a separate client, as an operator would from the shell. */
@@ -144,6 +178,26 @@ export class PayoutHarness {
     const before = this.paymentCount;
     await this.quiesce();
     return this.paymentCount - before;
+  }
+
+  /** @returns the number of requests, other than pings, that the workers send in the next `durationMs` */
+  async countRequests(durationMs: number): Promise<number> {
+    const { entries } = this.zoo.transcript;
+    const start = entries.length;
+    await this.runUntil(durationMs, () => false);
+    return entries.slice(start).filter((entry) => entry.kind === 'packet' && entry.to === 'server' && !isPing(entry))
+      .length;
+  }
+
+  private closeClient(name: string): Promise<void> {
+    this.attempt.record(`${name} closes its session`);
+    return this.client(name).close();
+  }
+
+  private onWorkerError(error: unknown): void {
+    this.throwFailure ??= () => {
+      throw error;
+    };
   }
 
   private client(name: string): ZooKeeper {

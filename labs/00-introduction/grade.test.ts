@@ -10,6 +10,9 @@ const AT_MOST_ONE_LEADER = 'At most one worker is the leader.';
 const PAYMENTS_CONTINUE = 'As long as one worker is up, payments are made.';
 const MUTUAL_EXCLUSION = 'Two workers never pay at the same time, even after a crash or a partition.';
 
+/** Many round trips, but short enough that a worker that never stops sending requests is reported quickly. */
+const QUIET_MS = 50;
+
 // ---------------------------------------------------------------------------------------- 00.1 become the leader
 
 unit(
@@ -33,9 +36,10 @@ unit(
 unit(
   { gap: '00.1', name: 'the leader znode is deleted when its session ends', invariant: PAYMENTS_CONTINUE },
   async (attempt) => {
-    const harness = await PayoutHarness.create(attempt, ['w1']);
-    await harness.settle(harness.worker('w1').tryToLead());
-    await harness.closeSession('w1');
+    const harness = await PayoutHarness.create(attempt, ['w2']);
+    await harness.settle(harness.worker('w2').tryToLead());
+    attempt.equal(harness.leaderName(), 'w2', 'the data of /payout/leader');
+    await harness.closeSession('w2');
     attempt.equal(harness.leaderName() !== null, false, 'whether /payout/leader exists');
   },
 );
@@ -73,10 +77,13 @@ unit(
         isWaiting = false;
       });
     leadership.catch(() => {});
-    await harness.quiesce();
+    await harness.countRequests(QUIET_MS);
+    for (const durationMs of [QUIET_MS, 100 * QUIET_MS])
+      attempt.equal(await harness.countRequests(durationMs), 0, 'the number of requests that w2 sends while it waits');
     attempt.equal(isWaiting, true, 'whether w2 is still waiting');
     await harness.deleteNode('/payout/leader');
     await harness.settle(leadership);
+    attempt.equal(harness.leaderName(), 'w2', 'the data of /payout/leader');
   },
 );
 
@@ -140,5 +147,47 @@ simulated(
     harness.partition(leader);
     await harness.nextPayer();
     await harness.quiesce();
+  },
+);
+
+simulated(
+  { gap: '00.1', name: 'a connection loss during the attempt is rethrown', invariant: PAYMENTS_CONTINUE, seeds: 1 },
+  async (attempt) => {
+    const harness = await PayoutHarness.simulate(attempt, ['w1']);
+    const outcome = harness
+      .worker('w1')
+      .tryToLead()
+      .catch((error: unknown) => {
+        if (!hasErrorCode(error, ErrorCode.ConnectionLoss)) throw error;
+        return 'it throws ConnectionLoss';
+      });
+    harness.breakConnection('w1');
+    attempt.equal(await harness.settle(outcome), 'it throws ConnectionLoss', 'the result of tryToLead()');
+  },
+);
+
+simulated(
+  { gap: '00.2', name: 'a worker stops waiting only when it is the leader', invariant: AT_MOST_ONE_LEADER, seeds: 2 },
+  async (attempt) => {
+    const names = ['w1', 'w2', 'w3', 'w4', 'w5', 'w6', 'w7', 'w8'];
+    const harness = await PayoutHarness.simulate(attempt, names);
+    for (const name of names) harness.startWaiting(name);
+    await harness.quiesce();
+    // This worker is not the leader, and now it never will be.
+    await harness.closeSession(harness.leaderName() === 'w1' ? 'w2' : 'w1');
+    for (let term = 1; term < names.length; term++) {
+      await harness.quiesce();
+      const leader = harness.leaderName() ?? attempt.fail('one worker', 'none', 'the leader');
+      attempt.equal(harness.leaders.splice(0), [leader], 'the workers whose waitForLeadership() has resolved');
+      await harness.closeSession(leader);
+    }
+  },
+);
+
+simulated(
+  { gap: '00.3', name: 'a leader stops paying as soon as its session ends', invariant: MUTUAL_EXCLUSION, seeds: 1 },
+  async (attempt) => {
+    const harness = await PayoutHarness.simulate(attempt, ['w1']);
+    attempt.equal(await harness.payAndClose('w1'), 1, 'the number of payments by w1');
   },
 );

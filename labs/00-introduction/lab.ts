@@ -6,7 +6,7 @@ export default defineLab({
   file: 'payout-worker.ts',
   effortMinutes: [10, 15],
   after: [],
-  points: 16,
+  points: 19,
   isClientSide: true,
   gaps: [
     {
