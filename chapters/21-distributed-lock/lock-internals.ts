@@ -56,8 +56,8 @@ export function sequenceNumberOf(name: string, lockName: string): number | null 
 }
 
 /**
- * Returns the contenders in queue order, earliest first. Each name starts with a random ID that is unrelated to that
- * order.
+ * Returns the contenders in the order in which they joined the queue. Two with the same sequence number may come in
+ * either order.
  * @param names all children of a directory, unsorted
  * @param lockNames the lock names that identify contenders. Any other node is omitted.
  * @lab 21.1
@@ -68,7 +68,7 @@ export function sortBySequence(names: readonly string[], lockNames: readonly str
 
 /**
  * Returns the one node to wait for: the last contender that joined the queue before sequence number `number`.
- * @param number the waiter's sequence number, or null if it has none
+ * @param number the waiter's sequence number, or null if it has none, in which case the result is unspecified
  * @param lockNames the lock names of the contenders that can block the waiter. The waiter's own node may have another
  * lock name.
  * @returns null if there is no such contender
@@ -116,13 +116,17 @@ export class LockNode {
   }
 
   /**
-   * Waits until this contender holds the lock. Lists the contenders, waits for the one that blocks it, and then lists
-   * them again, because the blocker may have left the queue without ever holding the lock. The departure of any other
-   * contender must not wake it. The contender keeps its position across a connection loss. It acquires the lock only
-   * while the client's status is `connected`, because a read-only server also answers reads.
-   * @returns true once the lock is held, or false if another client has deleted this contender's node
-   * @throws the reason of `signal`, as soon as it is aborted
-   * @throws {OperationError} SessionExpired
+   * Waits until this contender holds the lock, and records that in `isHeld`.
+   *
+   * - Safety: it acquires the lock only while the client's status is `connected`, its node is in the queue, and
+   *   `lockSpec.blocker` finds no blocker there.
+   * - Liveness: once all of that is true, it does acquire the lock. Other clients may delete or write to any node at
+   *   any moment, and a connection loss costs the contender neither an error nor its position.
+   * - Cost: it sends no requests while nothing changes, and only a few after a change, however long the queue is. Unless
+   *   `lockSpec.watchesAllChildren` is set, it is not notified of any other contender than its blocker.
+   * @returns true once the lock is held, or false as soon as another client has deleted this contender's node
+   * @throws the reason of `signal` or an `AbortError`, as soon as it is aborted, even while the client is disconnected
+   * @throws {OperationError} SessionExpired; or NoNode, as an alternative to false, if the directory is gone too
    * @lab 21.2
    */
   async waitUntilAcquired(signal: AbortSignal): Promise<boolean> {
@@ -206,8 +210,8 @@ export class LockNode {
   }
 
   /**
-   * The fencing token: a number that is higher for every later holder of the lock, even if the directory has been
-   * deleted and recreated in between.
+   * The fencing token: a number that is higher for every later holder of the lock, on any machine and whatever has
+   * happened to the directory or the ensemble in between.
    *
    * @lab 21.3
    */
@@ -216,20 +220,21 @@ export class LockNode {
   }
 
   /**
-   * Aborted as soon as another client may hold the lock: when the connection is lost, the node is deleted, or the lock
-   * is released. The getter must reflect the client's status at the time of the call, because a process that resumes
-   * from a pause may read it before any status listener has run.
+   * Tells the holder to stop. It is aborted, for good, before this client's session can expire or its release lets
+   * another client acquire the lock, and when the node is deleted. What happened while the contender was waiting does not
+   * count. The getter's result must be up to date even for the first code that runs after a long process pause.
    *
    * @lab 21.3
    */
   get signal(): AbortSignal {
+    // A process that resumes from a pause may get here before any status listener has run.
     this.onStatusChange(this.client.status);
     return this.controller.signal;
   }
 
   /**
-   * Called when the client's status has changed, or may have. Calls `invalidate` if the lock could be lost in this
-   * status.
+   * Receives the client's status after each change. A holder that saved `signal` earlier, and a contender that is
+   * waiting, must both find out if the session is in danger or has ended.
    *
    * @lab 21.3
    */
@@ -240,9 +245,10 @@ export class LockNode {
   }
 
   /**
-   * Releases the lock or leaves the queue, so that the next contender can proceed. Must succeed despite connection
-   * loss.
+   * Releases the lock or leaves the queue, so that the next contender can proceed. Neither a connection loss nor the
+   * end of the session is an error.
    * @returns a promise that resolves once the node is gone, either deleted or removed with its session
+   * @throws {OperationError} if the server refuses to delete the node
    * @lab 21.4
    */
   async release(): Promise<void> {
@@ -266,7 +272,8 @@ export class LockNode {
  * Joins the queue and waits until the lock is acquired. If another client deletes the contender's node before then,
  * rejoins at the back of the queue.
  * @returns the node that holds the lock, which the caller must release
- * @throws whatever `waitUntilAcquired` throws, in which case the contender's node must not remain in the queue
+ * @throws whatever `createContenderNode` or `waitUntilAcquired` throws, without waiting for a lost connection to come
+ * back. The contender's node must still leave the queue as soon as that is possible.
  * @lab 21.4
  */
 export async function acquireLock(client: ZooKeeper, lockSpec: LockSpec, signal: AbortSignal): Promise<LockNode> {
@@ -274,7 +281,7 @@ export async function acquireLock(client: ZooKeeper, lockSpec: LockSpec, signal:
     const lockNode = new LockNode(client, lockSpec, await createContenderNode(client, lockSpec, signal));
     try {
       if (await lockNode.waitUntilAcquired(signal)) return lockNode;
-      await lockNode.release();
+      lockNode.releaseInBackground();
     } catch (error) {
       lockNode.releaseInBackground();
       throw error;
@@ -283,9 +290,11 @@ export async function acquireLock(client: ZooKeeper, lockSpec: LockSpec, signal:
 }
 
 /**
- * Creates exactly one contender node, even if the reply to the create is lost. If the directory does not exist, creates
- * it as a container node, which the server deletes some time after it becomes empty.
- *
+ * Adds exactly one node to the back of the queue, whenever connections break. It has the name and data from `lockSpec`,
+ * and does not outlive the session. A missing directory is created as a container node, which the server may delete at
+ * any moment while it is empty.
+ * @throws as `waitUntilAcquired` does if `signal` is aborted, and then leaves no node behind
+ * @throws {OperationError} SessionExpired, or the error with which the server refuses the node
  * @lab 21.4
  */
 export async function createContenderNode(

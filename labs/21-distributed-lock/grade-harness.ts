@@ -128,11 +128,18 @@ export class LockHarness {
     await this.settle();
   }
 
-  /** Deletes the empty directory, as the server eventually does with a container. */
-  async deleteDirectory(): Promise<void> {
-    this.attempt.record(`${DIRECTORY} is deleted because it is empty`);
-    const [worker] = this.workers.values();
-    await this.zoo.settle(worker?.client.delete(DIRECTORY) ?? Promise.reject());
+  /** Changes what every client may do with the directory's children. */
+  async setPermissions(perms: number, description: string): Promise<void> {
+    this.attempt.record(`the ACL of ${DIRECTORY} ${description}`);
+    const { client } = this.workers.values().next().value as Worker;
+    await this.zoo.settle(client.setACL(DIRECTORY, [{ perms, id: { scheme: 'world', id: 'anyone' } }]));
+  }
+
+  /** Takes the client from `connected` straight to `lost`, while its node stays in the queue. */
+  async failAuthentication(name: string): Promise<void> {
+    this.attempt.record(`the server rejects new credentials of ${name}, so its status becomes lost`);
+    this.worker(name).client.addAuthInfo('unknown-scheme', name);
+    await this.settle();
   }
 
   async breakConnection(name: string): Promise<void> {
@@ -167,6 +174,10 @@ export class LockHarness {
     return this.worker(name).state === WAITING;
   }
 
+  isHolding(name: string): boolean {
+    return this.worker(name).state === HOLDING;
+  }
+
   expectStates(expected: Record<string, string>): void {
     this.attempt.equal(this.states(), expected, 'the worker states');
   }
@@ -179,11 +190,6 @@ export class LockHarness {
   isSignalAborted(name: string): boolean {
     const { lockNode, state } = this.worker(name);
     return state === HOLDING && (lockNode?.signal.aborted ?? false);
-  }
-
-  /** The fencing token of a worker that holds the lock. */
-  tokenOf(name: string): bigint {
-    return (this.worker(name).lockNode as LockNode).token;
   }
 
   /** Whether the directory is a container node. */

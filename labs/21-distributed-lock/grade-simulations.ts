@@ -7,6 +7,12 @@ import { Mutex } from '#21-distributed-lock/mutex.js';
 import { LockWorkload } from '#21-distributed-lock/simulation/lock-workload.js';
 import { isPing } from '#simulator/cluster/server/transcript.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
+import { reach } from '../runner/checks/situations.js';
+
+export const SIMULATED_SITUATIONS = {
+  lostCreateReply: 'a client finds its node after the reply to its create was lost',
+  pausedHolder: 'the contender at the front of the queue is paused',
+} as const;
 
 const PATH = '/payout/lock';
 const WORKERS = ['w1', 'w2', 'w3'];
@@ -65,7 +71,12 @@ export async function checkNoDuplicateNodes(attempt: SimulatedAttempt): Promise<
     const second = new Mutex(w2, PATH, 'w2').acquire();
     await zoo.simulation.runFor(attempt.random.integer(8));
     zoo.simulation.network.breakConnections('w2', 'server');
+    const start = zoo.transcript.entries.length;
     await zoo.simulation.runFor(10 * SETTLE_MS);
+    // `protectedCreate` sends a sync only if it has no reply, and another create only if it then finds no node.
+    const sends = (operation: string): boolean =>
+      zoo.transcript.entries.slice(start).some(({ text }) => text.startsWith(operation));
+    if (sends('sync') && !sends('create')) reach(SIMULATED_SITUATIONS.lostCreateReply);
     attempt.equal(
       zoo.nodes().filter(({ data }) => String(data) === 'w2').length,
       1,
@@ -101,7 +112,11 @@ export async function checkPausedHolder(attempt: SimulatedAttempt): Promise<void
   const { zoo, workload } = run;
   for (let pause = 0; pause < 10; pause++) {
     await zoo.simulation.runFor(attempt.random.integer(3000));
-    zoo.simulation.machine(randomWorker(attempt)).freeze(2 * SESSION_TIMEOUT_MS);
+    const name = randomWorker(attempt);
+    const queue = zoo.nodes().filter(({ path }) => path.startsWith(`${PATH}/`));
+    const [first] = queue.sort((a, b) => Number(a.stat.czxid - b.stat.czxid));
+    if (String(first?.data) === name) reach(SIMULATED_SITUATIONS.pausedHolder);
+    zoo.simulation.machine(name).freeze(2 * SESSION_TIMEOUT_MS);
   }
   await checkLiveness(attempt, run);
   attempt.equal(

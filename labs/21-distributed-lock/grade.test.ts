@@ -1,21 +1,30 @@
 /** The checks of lab 21, in the order of the lab text. Each unit check depends only on its own gap and earlier ones. */
+import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { Perms } from '#06-network-protocol/znode/acls.js';
+import { hasErrorCode } from '#13-curator/retry-loop.js';
 import * as submission from '#21-distributed-lock/lock-internals.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { compared, simulated, unit } from '../runner/checks/checks.node.js';
-import { LOCK_COMPARISON } from './grade-calls.js';
+import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
+import { measureHandoffs } from './grade-budgets.js';
+import { LOCK_COMPARISON, LOCK_SITUATIONS } from './grade-comparison.js';
 import { DIRECTORY, idOf, LockHarness } from './grade-harness.js';
+import { ORDERING_COMPARISON, ORDERING_SITUATIONS } from './grade-ordering.js';
+import { ACQUIRE_SEARCH, ACQUIRE_SITUATIONS, WAIT_SEARCH, WAIT_SITUATIONS } from './grade-search.js';
 import {
   checkMutualExclusion,
   checkNoDuplicateNodes,
   checkNoHerdEffect,
   checkPausedHolder,
+  SIMULATED_SITUATIONS,
 } from './grade-simulations.js';
+import { checkTokensIncrease } from './grade-tokens.js';
 
 const FIFO_ORDER = 'Contenders acquire the lock in FIFO order.';
 const NO_HERD_EFFECT = 'Deleting a contender node wakes only the contender that waits for it.';
 const MUTUAL_EXCLUSION = 'At most one contender holds the lock at a time, and none waits forever.';
 const LOSS_IS_SIGNALED = 'A holder that may have lost the lock is notified before another contender acquires it.';
 const TOKENS_INCREASE = 'Every later holder of the lock has a higher fencing token.';
+const CHEAP_HANDOFF = 'The cost of a handoff is small, and does not depend on the length of the queue.';
 const MATCHES_CONTRACT = 'Each function behaves as its doc comment specifies.';
 
 const createHarness = (attempt: Attempt, ...names: readonly string[]) => LockHarness.of(attempt, submission, ...names);
@@ -24,7 +33,7 @@ const node = (worker: string, kind: string, number: number): string =>
 
 // ------------------------------------------------------------------------------------ 21.1 finding the predecessor
 
-const NAMES = [node('w2', 'lock-', 8), node('w1', 'lock-', 7), node('w3', 'lock-', 9), 'somebody-elses'];
+const NAMES = [node('w2', 'lock-', 8), node('w1', 'lock-', 7), node('w3', 'lock-', 9), 'unrelated'];
 
 unit({ gap: '21.1', name: 'contenders are sorted by sequence number, not by ID', invariant: FIFO_ORDER }, (attempt) => {
   const sortBySequence = attempt.function('sortBySequence', submission.sortBySequence);
@@ -87,20 +96,8 @@ unit({ gap: '21.2', name: 'an aborted contender stops waiting', invariant: MUTUA
 // ----------------------------------------------------------------------------------------- 21.3 losing the lock
 
 unit(
-  { gap: '21.3', name: 'tokens increase even after the directory is recreated', invariant: TOKENS_INCREASE },
-  async (attempt) => {
-    const harness = await createHarness(attempt, 'w1', 'w2', 'w3');
-    const tokens: bigint[] = [];
-    for (const name of ['w1', 'w2', 'w3']) {
-      await harness.joinAndWait(name);
-      tokens.push(harness.tokenOf(name));
-      await harness.deleteNode(name);
-      if (name === 'w2') await harness.deleteDirectory();
-    }
-    const [first = 0n, second = 0n, third = 0n] = tokens;
-    const isIncreasing = first < second && second < third;
-    if (!isIncreasing) attempt.fail('strictly increasing tokens', tokens.join(', '), 'the tokens of w1, w2, w3');
-  },
+  { gap: '21.3', name: 'tokens increase across new directories and new leaders', invariant: TOKENS_INCREASE },
+  checkTokensIncrease,
 );
 
 unit(
@@ -115,12 +112,14 @@ unit(
 );
 
 unit(
-  { gap: '21.3', name: 'closing the session aborts the signal of the holder', invariant: LOSS_IS_SIGNALED },
+  { gap: '21.3', name: 'the end of the session aborts the signal of the holder', invariant: LOSS_IS_SIGNALED },
   async (attempt) => {
-    const harness = await createHarness(attempt, 'w1');
-    await harness.joinAndWait('w1');
+    const harness = await createHarness(attempt, 'w1', 'w2');
+    for (const name of ['w1', 'w2']) await harness.joinAndWait(name);
     await harness.closeClient('w1');
     attempt.equal(harness.isSignalAborted('w1'), true, 'whether the signal of w1 is aborted');
+    await harness.failAuthentication('w2');
+    attempt.equal(harness.isSignalAborted('w2'), true, 'whether the signal of w2 is aborted');
   },
 );
 
@@ -162,6 +161,24 @@ unit(
   },
 );
 
+unit(
+  { gap: '21.4', name: 'a request that the server refuses is an error', invariant: MATCHES_CONTRACT },
+  async (attempt) => {
+    const harness = await createHarness(attempt, 'w1', 'w2');
+    await harness.acquire('w1');
+    await harness.setPermissions(Perms.read, 'now forbids creating and deleting nodes');
+    const expectNoAuth = async (call: Promise<unknown>, subject: string): Promise<void> => {
+      const outcome = await call.then(
+        () => 'no error',
+        (error: unknown) => (hasErrorCode(error, ErrorCode.NoAuth) ? 'it throws NoAuth' : Promise.reject(error)),
+      );
+      attempt.equal(outcome, 'it throws NoAuth', subject);
+    };
+    await expectNoAuth(harness.release('w1'), 'the result of release()');
+    await expectNoAuth(harness.acquire('w2'), 'the result of acquireLock()');
+  },
+);
+
 // -------------------------------------------------------------------------------------------- simulated checks
 
 simulated(
@@ -176,6 +193,7 @@ simulated(
     invariant: MUTUAL_EXCLUSION,
     points: 2,
     seeds: 8,
+    situations: [SIMULATED_SITUATIONS.lostCreateReply],
   },
   checkNoDuplicateNodes,
 );
@@ -198,6 +216,7 @@ simulated(
     invariant: LOSS_IS_SIGNALED,
     points: 4,
     seeds: 12,
+    situations: [SIMULATED_SITUATIONS.pausedHolder],
   },
   checkPausedHolder,
 );
@@ -208,6 +227,65 @@ compared(
     name: 'random sequences of operations and faults match the reference',
     invariant: MATCHES_CONTRACT,
     points: 3,
+    situations: Object.values(LOCK_SITUATIONS),
   },
   LOCK_COMPARISON,
+);
+
+compared(
+  {
+    gap: '21.1',
+    name: 'random directory listings are ordered correctly',
+    invariant: FIFO_ORDER,
+    situations: Object.values(ORDERING_SITUATIONS),
+  },
+  ORDERING_COMPARISON,
+);
+
+// ------------------------------------------------------------------------------------------ searches and budgets
+
+explored(
+  {
+    gap: '21.2',
+    name: 'a waiter gets its turn in every order of replies, departures and faults',
+    invariant: MUTUAL_EXCLUSION,
+    points: 3,
+    situations: Object.values(WAIT_SITUATIONS),
+  },
+  WAIT_SEARCH,
+);
+
+explored(
+  {
+    gap: '21.4',
+    name: 'contenders join and leave cleanly in every order of replies and faults',
+    invariant: MUTUAL_EXCLUSION,
+    points: 3,
+    situations: Object.values(ACQUIRE_SITUATIONS),
+  },
+  ACQUIRE_SEARCH,
+);
+
+budget(
+  {
+    gap: '21.2',
+    name: 'a handoff fires few watches',
+    invariant: CHEAP_HANDOFF,
+    unit: 'watch notifications per handoff',
+    reference: 2.4,
+    limit: 3,
+  },
+  async (attempt) => (await measureHandoffs(attempt)).notifications,
+);
+
+budget(
+  {
+    gap: '21.2',
+    name: 'a handoff takes few requests',
+    invariant: CHEAP_HANDOFF,
+    unit: 'requests per handoff',
+    reference: 8.8,
+    limit: 13,
+  },
+  async (attempt) => (await measureHandoffs(attempt)).requests,
 );

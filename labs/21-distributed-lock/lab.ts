@@ -6,7 +6,7 @@ export default defineLab({
   file: 'lock-internals.ts',
   effortMinutes: [60, 120],
   after: [],
-  points: 28,
+  points: 38,
   isClientSide: true,
   gaps: [
     {
@@ -22,10 +22,11 @@ export default defineLab({
       id: '21.2',
       title: 'Waiting for the lock',
       hints: [
-        'Use a loop. `this.listContenders(signal)` lists the queue, and `lockSpec.blocker(names, ownName)` returns the node to wait for. When that node is deleted, start over: its owner may have left without ever holding the lock.',
+        'Your blocker can leave without ever having held the lock. What does its deletion tell you, and how do you find out the rest?',
+        'Use a loop: list the queue with `this.listContenders(signal)`, ask `lockSpec.blocker(names, ownName)`, set a watch on that node with `getData`, wait, and start over. `NoNode` means that the blocker has already left. Any event uses up the watch, not only a deletion.',
         'A call to `this.wake()` means that you should check again. Assign the `resolve` function of a promise to it before you list the queue, so that no event between the read and the wait is missed. A watch should wake only the wait that it was set for.',
-        '`withRetry(client, run, signal)` retries after a connection loss. The signal may be aborted while you are waiting only for a watch, and that must wake you too.',
-        'Set `isHeld` only when there is no blocker and `client.status` is `connected`. In any other status, the session may be about to expire.',
+        'Every request can fail with a connection loss or be aborted, so wrap it in `withRetry(client, run, signal)` and pass it the signal. The signal may also be aborted while you are waiting only for a watch, and that must wake you too.',
+        "A read-only server also answers reads, from a tree that may be stale. If there is no blocker but `client.status` is not `connected`, wait with `client.until('connected', { signal })` and list the queue again.",
       ],
     },
     {
@@ -33,8 +34,9 @@ export default defineLab({
       title: 'Losing the lock',
       hints: [
         'What is the earliest point at which another client can hold the lock: when this client is `suspended`, or when it is `lost`?',
-        'Sequence numbers restart at 0 when the directory is recreated. Which number in ZooKeeper never restarts? `this.stat` holds the metadata of the node.',
+        'Sequence numbers restart at 0 when the directory is recreated. Clocks stall and go back. Which number in ZooKeeper only ever increases? `this.stat` holds the metadata of the node.',
         "After a pause, a process can read `signal` before any of the client's timers has fired. `client.status` checks the clock.",
+        'Call `this.invalidate` for every status but `connected`, and have the `signal` getter pass `client.status` to `onStatusChange` before it returns `this.controller.signal`.',
       ],
     },
     {
@@ -42,8 +44,9 @@ export default defineLab({
       title: 'Acquiring and releasing',
       hints: [
         'If the reply to a create is lost, you may own a node whose name you do not know. `protectedCreate` searches for it before creating another.',
-        'A leftover node blocks all other contenders for as long as your session lasts. `guaranteedDelete` retries until the node is gone.',
-        'In `acquireLock`, the node must be released if `waitUntilAcquired` throws, regardless of the error. The caller should not have to wait for that, so use `releaseInBackground`.',
+        'On `NoNode`, create the directory with `ensurePath` and `CreateMode.container`, and try again. Use a loop, because the server may delete an empty container at any time.',
+        'A leftover node blocks all other contenders for as long as your session lasts. `guaranteedDelete` retries until the node is gone. Call `this.invalidate` first, and ignore an error only if the status is `lost`.',
+        'In `acquireLock`, the node must be released if `waitUntilAcquired` throws, regardless of the error. The client may be disconnected, so use `releaseInBackground`. If it returns false, start over with a new node.',
       ],
     },
   ],
