@@ -40,9 +40,11 @@ export class IdBlockAllocator {
 
   /**
    * Reserves a block of `blockSize` IDs. The block starts right after the high-water mark in the node, or at `min` if
-   * that is higher. Afterward the node holds the block's last ID. Other clients may be reserving concurrently. A block
-   * whose reservation is in doubt after a connection loss is abandoned, and another is reserved. Creates the node if it
-   * does not exist.
+   * that is higher. Afterward the node holds the block's last ID. Creates the node if it does not exist.
+   *
+   * Other clients may be reserving concurrently, and no ID may end up in two blocks. `allocate` can be called at any
+   * time, and may use a block only once the server has confirmed its reservation. Lost races and connection losses,
+   * however many, are not errors. Without them, a reservation takes only a few requests.
    * @returns false, without reserving anything, if the block would start above `max`
    * @throws {OperationError} for errors such as SessionExpired or NoAuth
    * @throws {InvalidArgumentError} if the node's data is not a high-water mark
@@ -141,22 +143,24 @@ export class Prefetcher<T> {
   }
 
   /**
-   * Returns the next value, or null if there is none. If the supply is low afterward, starts a refill in the
-   * background. A failure of that refill is ignored, because a caller that has to wait starts another.
+   * Returns the next value, or null if there is none. If the supply is low afterward, a refill must be in
+   * flight. If that refill fails, only the callers that are waiting for it by then see the error.
    *
    * @lab 22.4
    */
   private tryNext(): T | null {
     const value = this.source.tryNext();
+    // The error can be ignored here, because a caller that has to wait awaits a refill itself.
     if (this.source.isLow()) this.refill().catch(() => {});
     return value;
   }
 
   /**
-   * Waits until a value is available and returns it. Other callers may have consumed all new values by the time a
-   * refill completes.
+   * Waits until a value is available and returns it. An empty supply needs a refill even if it does not report that it
+   * is low. A refill may add any number of values, and waiting callers may be served in any order. Taking a value has
+   * the same effects as in `tryNext`.
    * @param signal aborts this caller's wait. The refill continues for the other callers.
-   * @throws the reason of `signal`, or the error from the refill
+   * @throws the reason of `signal`, or the error from a refill that fails while this caller waits
    * @lab 22.4
    */
   private async waitForNext(signal: AbortSignal): Promise<T> {
@@ -169,7 +173,8 @@ export class Prefetcher<T> {
   }
 
   /**
-   * Starts a refill unless one is already in flight. All waiting callers share the same refill.
+   * Ensures that exactly one refill is in flight, which all waiting callers share. `waitForRefill` reads it from
+   * `pendingRefill`.
    * @returns the refill in flight
    * @lab 22.4
    */

@@ -1,59 +1,76 @@
-/** A fake client with a single znode, which can inject a conflict or a failure into the next write. */
+/** A fake server with a single znode. A check decides when each request to it is executed, and whether it fails. */
 import { Buffer } from 'node:buffer';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { OperationError } from '#10-client-cnxn/client-errors.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import type * as learners from '#22-distributed-id/id-block-allocator.js';
 import { withDisplayName } from '../runner/report/format-value.js';
 
-export type AllocatorModule = typeof learners;
+export type AllocatorModule = typeof import('#22-distributed-id/id-block-allocator.js');
 
 export const PATH = '/payout/numbers';
 
-/** A fault to inject into the next write. */
-export type WriteFault =
-  | 'another client reserves 5'
-  | 'the connection breaks before the write is applied'
-  | 'the connection breaks after the write is applied'
-  | 'the server rejects the write';
+export interface FakeRequest {
+  readonly operation: string;
+  /** The high-water mark that it writes; null if it writes none. */
+  readonly mark: number | null;
+  /** The version that it expects, or -1. */
+  readonly version: number;
+  /** @throws {OperationError} the server's error */
+  readonly execute: () => unknown;
+}
+
+/** Carries a request to the server. @returns the reply, or a promise of it */
+export type Transport = (request: FakeRequest) => unknown;
 
 export class FakeZnode {
   /** The high-water mark, or null if the node does not exist. */
-  reserved: number | null;
-  fault: WriteFault | null = null;
-  private version = 0;
+  mark: number | null;
+  version = 0;
+  /** Whether the node holds some other application's data. */
+  isCorrupt = false;
 
-  constructor(reserved: number | null) {
-    this.reserved = reserved;
+  constructor(mark: number | null) {
+    this.mark = mark;
   }
 
   /** Simulates a reservation by another client. */
   reserveElsewhere(count: number): void {
-    this.set((this.reserved ?? 0) + count);
+    this.setMark((this.mark ?? 0) + count);
   }
 
-  /** The subset of the client API that is needed to keep a counter in a node. */
-  get client(): ZooKeeper {
+  setMark(mark: number): void {
+    this.mark = mark;
+    this.version++;
+  }
+
+  /** Returns the subset of the client API that is needed to keep a counter in a node. */
+  connect(transport: Transport = ({ execute }) => execute()): ZooKeeper {
+    const send = async (operation: string, execute: () => unknown, mark: number | null = null, version = -1) =>
+      transport({ operation, mark, version, execute });
+    const create = (path: string, data: Uint8Array | string | undefined, result: () => unknown): Promise<unknown> => {
+      const mark = decodeMark(data);
+      const execute = (): unknown => {
+        if (path !== PATH || this.mark !== null) throw operationError(ErrorCode.NodeExists, 'create', path);
+        this.mark = mark ?? 0;
+        return result();
+      };
+      return send('create', execute, mark || null);
+    };
     const client = {
       status: 'connected',
       world: INSTANT_WORLD,
       until: async () => {},
-      sync: async () => {},
-      exists: async () => (this.reserved === null ? null : this.stat),
-      getData: async (path: string) => {
-        this.check('getData', path);
-        return { data: encodeCounter(this.reserved ?? 0), stat: this.stat };
-      },
-      setData: async (path: string, data: Uint8Array, version = -1) => this.write('setData', path, data, version),
-      create: async (path: string, data?: Uint8Array) => {
-        if (this.reserved !== null) throw operationError(ErrorCode.NodeExists, 'create');
-        this.reserved = 0;
-        this.write('create', path, data ?? Buffer.alloc(0), -1);
-        return path;
-      },
-      ensurePath: async (path: string) => {
-        if (path === PATH) this.reserved ??= 0;
-      },
+      sync: () => send('sync', () => {}),
+      exists: (path: string) => send('exists', () => (path === PATH && this.mark === null ? null : this.stat)),
+      getData: (path: string) => send('getData', () => this.read(path)),
+      setData: (path: string, data: Uint8Array, version = -1) =>
+        send('setData', () => this.write(path, data, version), decodeMark(data), version),
+      create: (path: string, data?: Uint8Array) => create(path, data, () => path),
+      createWithStat: (path: string, data?: Uint8Array) => create(path, data, () => ({ path, stat: this.stat })),
+      ensurePath: (path: string) =>
+        send('ensurePath', () => {
+          if (path === PATH) this.mark ??= 0;
+        }),
     };
     return withDisplayName(client as unknown as ZooKeeper, 'client');
   }
@@ -62,39 +79,33 @@ export class FakeZnode {
     return { version: this.version };
   }
 
-  private write(operation: string, path: string, data: Uint8Array, version: number): { version: number } {
-    this.check(operation, path);
-    const { fault } = this;
-    this.fault = null;
-    if (fault === 'another client reserves 5') this.reserveElsewhere(5);
-    if (fault === 'the connection breaks before the write is applied')
-      throw operationError(ErrorCode.ConnectionLoss, operation);
-    if (fault === 'the server rejects the write') throw operationError(ErrorCode.NoAuth, operation);
-    if (version !== -1 && version !== this.version) throw operationError(ErrorCode.BadVersion, operation);
-    this.set(data.length === 0 ? 0 : Number(Buffer.from(data).readBigInt64BE()));
-    if (fault === 'the connection breaks after the write is applied')
-      throw operationError(ErrorCode.ConnectionLoss, operation);
+  private read(path: string): { data: Buffer; stat: { version: number } } {
+    if (path !== PATH || this.mark === null) throw operationError(ErrorCode.NoNode, 'getData', path);
+    return { data: this.isCorrupt ? Buffer.from('text') : encodeMark(this.mark), stat: this.stat };
+  }
+
+  private write(path: string, data: Uint8Array, version: number): { version: number } {
+    if (path !== PATH || this.mark === null) throw operationError(ErrorCode.NoNode, 'setData', path);
+    if (version !== -1 && version !== this.version) throw operationError(ErrorCode.BadVersion, 'setData');
+    this.setMark(decodeMark(data) ?? 0);
     return this.stat;
-  }
-
-  private set(reserved: number): void {
-    this.reserved = reserved;
-    this.version++;
-  }
-
-  private check(operation: string, path: string): void {
-    if (path !== PATH || this.reserved === null) throw operationError(ErrorCode.NoNode, operation, path);
   }
 }
 
-const operationError = (code: ErrorCode, operation: string, path = PATH): OperationError => {
+export const operationError = (code: ErrorCode, operation: string, path = PATH): OperationError => {
   const isLost = code === ErrorCode.ConnectionLoss;
   return new OperationError(code, { operation, path, isSent: true, outcome: isLost ? 'unknown' : 'notDone' });
 };
 
-function encodeCounter(number: number): Buffer {
-  const bytes = Buffer.alloc(number === 0 ? 0 : 8);
-  if (number !== 0) bytes.writeBigInt64BE(BigInt(number));
+/** Resolves once all promise callbacks have run. */
+export const flushPromises = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+
+const decodeMark = (data: Uint8Array | string | undefined): number | null =>
+  data?.length ? Number(Buffer.from(data).readBigInt64BE()) : null;
+
+function encodeMark(mark: number): Buffer {
+  const bytes = Buffer.alloc(mark === 0 ? 0 : 8);
+  if (mark !== 0) bytes.writeBigInt64BE(BigInt(mark));
   return bytes;
 }
 

@@ -1,31 +1,56 @@
 /** A test harness for `Prefetcher`, with a source whose refills complete or fail only when the check says so. */
-import { ErrorCode, errorCodeName } from '#06-network-protocol/error-codes.js';
-import { AbortError, OperationError } from '#10-client-cnxn/client-errors.js';
+import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { AbortError } from '#10-client-cnxn/client-errors.js';
+import { hasErrorCode } from '#13-curator/retry-loop.js';
 import type { Prefetcher, PrefetchSource } from '#22-distributed-id/id-block-allocator.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { type AllocatorModule, FakeZnode, PATH } from './grade-fake-znode.js';
+import { reach } from '../runner/checks/situations.js';
+import { type AllocatorModule, FakeZnode, flushPromises, operationError, PATH } from './grade-fake-znode.js';
 
-const LOW = 2;
+export const PREFETCH_SITUATIONS = {
+  tooFewValues: 'a refill with fewer values than waiting callers',
+  failureWithWaiters: 'a refill fails while callers wait',
+  backgroundFailure: 'a refill fails while no caller waits',
+  abortAmongWaiters: 'one of several waiting callers aborts',
+  emptyButNotLow: 'an empty source that does not report that it is low',
+  falsyValue: 'a waiting caller gets the value 0',
+} as const;
+
+export interface SourceOptions {
+  /** The source is low while it has fewer values than this. */
+  readonly lowBelow: number;
+  readonly firstValue: number;
+}
+
+/** What the callers have received. The contract does not say which waiting caller gets which value. */
+export interface Results {
+  readonly values: number[];
+  readonly refillErrors: number;
+  readonly abortErrors: number;
+}
 
 export class PrefetcherHarness {
   /** The number of refills started. */
   refills = 0;
   private remaining = 0;
-  private last = 0;
+  private nextValue: number;
   private callerCount = 0;
-  private results: string[] = [];
+  private results = { values: [] as number[], refillErrors: 0, abortErrors: 0 };
   /** The first unexpected error that a caller received. */
   private unexpectedError: Error | null = null;
-  private pendingRefills: { resolve: () => void; reject: (error: Error) => void }[] = [];
-  private readonly controllers: AbortController[] = [];
+  private readonly pendingRefills: { resolve: () => void; reject: (error: Error) => void }[] = [];
+  /** By name, oldest first. */
+  private readonly waitingCallers = new Map<string, AbortController>();
+  private readonly source: PrefetchSource<number>;
   private readonly prefetcher: Prefetcher<number>;
   private readonly attempt: Attempt;
 
-  constructor(attempt: Attempt, { Prefetcher }: AllocatorModule) {
+  constructor(attempt: Attempt, module: AllocatorModule, options: SourceOptions = { lowBelow: 2, firstValue: 1 }) {
     this.attempt = attempt;
-    const source: PrefetchSource<number> = {
+    this.nextValue = options.firstValue;
+    this.source = {
       tryNext: () => (this.remaining > 0 ? this.takeNext() : null),
-      isLow: () => this.remaining < LOW,
+      isLow: () => this.remaining < options.lowBelow,
       refill: () => {
         this.refills++;
         attempt.record(`refill ${this.refills} starts`);
@@ -34,7 +59,7 @@ export class PrefetcherHarness {
         });
       },
     };
-    this.prefetcher = new Prefetcher(new FakeZnode(0).client, PATH, source);
+    this.prefetcher = new module.Prefetcher(new FakeZnode(0).connect(), PATH, this.source);
   }
 
   /** Makes `count` concurrent calls to `next`. */
@@ -42,65 +67,69 @@ export class PrefetcherHarness {
     for (let index = 0; index < count; index++) {
       const name = `caller ${++this.callerCount}`;
       const controller = new AbortController();
-      this.controllers.push(controller);
+      this.waitingCallers.set(name, controller);
       this.attempt.record(`${name} calls next()`);
-      this.prefetcher.next({ signal: controller.signal }).then(
-        (number) => this.recordResult(`${name}: ${number}`),
-        (error: Error) => {
-          if (error instanceof OperationError) this.recordResult(`${name}: ${errorCodeName(error.code)}`);
-          else if (error instanceof AbortError) this.recordResult(`${name}: AbortError`);
-          else this.unexpectedError ??= error;
-        },
-      );
+      if (this.remaining === 0 && !this.source.isLow()) reach(PREFETCH_SITUATIONS.emptyButNotLow);
+      this.prefetcher
+        .next({ signal: controller.signal })
+        .then(
+          (value) => void this.results.values.push(value),
+          (error: Error) => {
+            if (hasErrorCode(error, ErrorCode.NoAuth)) this.results.refillErrors++;
+            else if (error instanceof AbortError && controller.signal.aborted) this.results.abortErrors++;
+            else this.unexpectedError ??= error;
+          },
+        )
+        .finally(() => this.waitingCallers.delete(name));
     }
-    await this.flushPromises();
+    await this.settle();
   }
 
   /** Completes all refills in flight, adding `count` values in total. */
   async completeRefills(count: number): Promise<void> {
     if (this.pendingRefills.length === 0) return;
     this.attempt.record(`the refill completes with ${count} values`);
+    if (count < this.waitingCallers.size) reach(PREFETCH_SITUATIONS.tooFewValues);
+    if (count > 0 && this.nextValue === 0 && this.waitingCallers.size > 0) reach(PREFETCH_SITUATIONS.falsyValue);
     this.remaining += count;
     for (const { resolve } of this.pendingRefills.splice(0)) resolve();
-    await this.flushPromises();
+    await this.settle();
   }
 
   /** Fails all refills in flight. */
-  async fail(): Promise<void> {
+  async failRefills(): Promise<void> {
     if (this.pendingRefills.length === 0) return;
     this.attempt.record('the refill fails');
-    const status = { operation: 'setData', path: PATH, isSent: false, outcome: 'notDone' } as const;
-    for (const { reject } of this.pendingRefills.splice(0)) reject(new OperationError(ErrorCode.NoAuth, status));
-    await this.flushPromises();
+    reach(PREFETCH_SITUATIONS[this.waitingCallers.size > 0 ? 'failureWithWaiters' : 'backgroundFailure']);
+    for (const { reject } of this.pendingRefills.splice(0)) reject(operationError(ErrorCode.NoAuth, 'setData'));
+    await this.settle();
   }
 
-  /** Aborts a recent call, counting back from the latest. */
-  async abortCaller(fromLast: number): Promise<void> {
-    const controller = this.controllers.at(-fromLast);
+  /** Aborts one of the waiting callers, if there are any. */
+  async abortCaller(index: number): Promise<void> {
+    const [name, controller] = [...this.waitingCallers][index % this.waitingCallers.size] ?? [];
     if (!controller) return;
-    this.attempt.record(`caller ${this.controllers.length - fromLast + 1} aborts`);
+    this.attempt.record(`${name} aborts`);
+    if (this.waitingCallers.size > 1) reach(PREFETCH_SITUATIONS.abortAmongWaiters);
     controller.abort();
-    await this.flushPromises();
+    await this.settle();
   }
 
-  /** Returns and clears the results that callers have received. */
-  drainResults(): string[] {
+  /** Returns and clears the results. */
+  drainResults(): Results {
     const { results } = this;
-    this.results = [];
+    this.results = { values: [], refillErrors: 0, abortErrors: 0 };
+    results.values.sort((a, b) => a - b);
     return results;
   }
 
   private takeNext(): number {
     this.remaining--;
-    return ++this.last;
+    return this.nextValue++;
   }
 
-  private async flushPromises(): Promise<void> {
-    await new Promise((resolve) => setImmediate(resolve));
+  private async settle(): Promise<void> {
+    await flushPromises();
     if (this.unexpectedError) throw this.unexpectedError;
-  }
-
-  private recordResult(result: string): void {
-    this.results.push(result);
   }
 }

@@ -9,6 +9,7 @@ import { hasErrorCode } from '#13-curator/retry-loop.js';
 import { Sequence } from '#22-distributed-id/sequence.js';
 import { MAX_WORKERS, parseSnowflake } from '#22-distributed-id/snowflake.js';
 import { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
+import { isPing, type TranscriptEntry } from '#simulator/cluster/server/transcript.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
 const PATH = '/payout/orders';
@@ -163,6 +164,22 @@ export async function checkPrefetching(attempt: SimulatedAttempt): Promise<void>
   }
   const { stat } = await zoo.settle(client.getData(`/payout/ids/times/${worker}`));
   if (stat.version > 10) attempt.fail('at most 10', `${stat.version}`, 'the number of reservations in two minutes');
+}
+
+/** @returns the requests per block, without pings, of a client that has the node to itself */
+export async function measureRequestsPerBlock(attempt: SimulatedAttempt): Promise<number> {
+  const [blockSize, blockCount] = [10, 20];
+  const zoo = attempt.server();
+  await zoo.settle(zoo.start());
+  const sequence = new Sequence(await zoo.settle(zoo.connect('w1')), PATH, { blockSize });
+  // The first block also creates the node.
+  await zoo.settle(sequence.next());
+  const start = zoo.transcript.entries.length;
+  for (let expected = 2; expected <= blockSize * blockCount + 1; expected++)
+    attempt.equal(await zoo.settle(sequence.next()), expected, 'the next order number');
+  const isRequest = (entry: TranscriptEntry): boolean =>
+    entry.kind === 'packet' && entry.from === 'w1' && !isPing(entry);
+  return zoo.transcript.entries.slice(start).filter(isRequest).length / blockCount;
 }
 
 // ---------------------------------------------------------------------------------------------------- helpers

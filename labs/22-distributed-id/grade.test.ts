@@ -1,16 +1,18 @@
 /** The checks of lab 22, in the order of the lab text. Each unit check depends only on its own gap and earlier ones. */
 import * as submission from '#22-distributed-id/id-block-allocator.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { compared, simulated, unit } from '../runner/checks/checks.node.js';
-import { ALLOCATOR_COMPARISON } from './grade-calls.js';
+import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
+import { ALLOCATOR_COMPARISON, ALLOCATOR_SITUATIONS } from './grade-comparison.js';
 import { FakeZnode, PATH } from './grade-fake-znode.js';
-import { PrefetcherHarness } from './grade-prefetcher.js';
+import { PREFETCH_SITUATIONS, PrefetcherHarness } from './grade-prefetcher.js';
+import { ALLOCATOR_SEARCH, SEARCH_SITUATIONS } from './grade-search.js';
 import {
   checkBursts,
   checkClockJumps,
   checkPrefetching,
   checkUniqueOrderNumbers,
   checkWorkerIdReuse,
+  measureRequestsPerBlock,
 } from './grade-workers.js';
 
 const EXCLUSIVE_BLOCKS =
@@ -18,18 +20,19 @@ const EXCLUSIVE_BLOCKS =
 const UNIQUE_IDS = 'No ID is allocated twice, regardless of clock jumps and worker failures.';
 const NO_WAITING = 'A worker that generates IDs steadily never waits for the server.';
 const SHARED_REFILL = 'All waiting callers share one refill, and each gets a distinct ID.';
+const CHEAP_RESERVATION = 'A reservation without contention takes only a few requests.';
 const MATCHES_CONTRACT = 'Each method behaves as its doc comment specifies.';
 
 /** The block size is 10. */
 const createAllocator = (attempt: Attempt, node: FakeZnode) =>
-  attempt.construct('allocator', submission.IdBlockAllocator, node.client, PATH, 10);
+  attempt.construct('allocator', submission.IdBlockAllocator, node.connect(), PATH, 10);
 
 // ------------------------------------------------------------------------------------ 22.1 reserving a block
 
 unit({ gap: '22.1', name: 'the first reservation creates the node', invariant: EXCLUSIVE_BLOCKS }, async (attempt) => {
   const node = new FakeZnode(null);
   attempt.equal(await createAllocator(attempt, node).reserve(1), true);
-  attempt.equal(node.reserved, 10, 'the high-water mark');
+  attempt.equal(node.mark, 10, 'the high-water mark');
 });
 
 unit(
@@ -37,14 +40,14 @@ unit(
   async (attempt) => {
     const node = new FakeZnode(30);
     attempt.equal(await createAllocator(attempt, node).reserve(1), true);
-    attempt.equal(node.reserved, 40, 'the high-water mark');
+    attempt.equal(node.mark, 40, 'the high-water mark');
   },
 );
 
 unit({ gap: '22.1', name: 'a new block skips the IDs below min', invariant: EXCLUSIVE_BLOCKS }, async (attempt) => {
   const node = new FakeZnode(30);
   attempt.equal(await createAllocator(attempt, node).reserve(101), true);
-  attempt.equal(node.reserved, 110, 'the high-water mark');
+  attempt.equal(node.mark, 110, 'the high-water mark');
 });
 
 unit(
@@ -53,7 +56,7 @@ unit(
     const node = new FakeZnode(30);
     const allocator = createAllocator(attempt, node);
     attempt.equal(await allocator.reserve(1, 30), false);
-    attempt.equal(node.reserved, 30, 'the high-water mark');
+    attempt.equal(node.mark, 30, 'the high-water mark');
     attempt.equal(await allocator.reserve(1, 31), true);
   },
 );
@@ -102,7 +105,7 @@ unit({ gap: '22.4', name: 'all waiting callers share one refill', invariant: SHA
   await harness.callNext(3);
   attempt.equal(harness.refills, 1, 'the number of refills started');
   await harness.completeRefills(10);
-  attempt.equal(harness.drainResults(), ['caller 1: 1', 'caller 2: 2', 'caller 3: 3'], 'the results of next()');
+  attempt.equal(harness.drainResults().values, [1, 2, 3], 'the results of next()');
   attempt.equal(harness.refills, 1, 'the number of refills started');
 });
 
@@ -112,7 +115,7 @@ unit({ gap: '22.4', name: 'no caller waits for a prefetch', invariant: SHARED_RE
   await harness.completeRefills(4);
   harness.drainResults();
   await harness.callNext(2);
-  attempt.equal(harness.drainResults(), ['caller 2: 2', 'caller 3: 3'], 'the results of next()');
+  attempt.equal(harness.drainResults().values, [2, 3], 'the results of next()');
   attempt.equal(harness.refills, 2, 'the number of refills started');
 });
 
@@ -173,6 +176,30 @@ compared(
     name: 'random sequences of operations and faults match the reference',
     invariant: MATCHES_CONTRACT,
     points: 3,
+    situations: Object.values({ ...ALLOCATOR_SITUATIONS, ...PREFETCH_SITUATIONS }),
   },
   ALLOCATOR_COMPARISON,
+);
+
+explored(
+  {
+    gap: '22.1',
+    name: 'two workers get unique IDs in every order of requests and connection losses',
+    invariant: EXCLUSIVE_BLOCKS,
+    points: 3,
+    situations: Object.values(SEARCH_SITUATIONS),
+  },
+  ALLOCATOR_SEARCH,
+);
+
+budget(
+  {
+    gap: '22.1',
+    name: 'reserving a block takes few requests',
+    invariant: CHEAP_RESERVATION,
+    unit: 'requests per block',
+    reference: 2,
+    limit: 3,
+  },
+  measureRequestsPerBlock,
 );

@@ -6,7 +6,7 @@ export default defineLab({
   file: 'id-block-allocator.ts',
   effortMinutes: [40, 80],
   after: [],
-  points: 28,
+  points: 32,
   isClientSide: true,
   gaps: [
     {
@@ -43,6 +43,7 @@ export default defineLab({
         '`pendingRefill` holds the promise of the refill in flight. Later callers wait for the same promise.',
         'It must be reset to null when the refill settles, including when it fails. Use `finally`.',
         'An unhandled promise rejection terminates the process. Which promise here might not be awaited by any caller?',
+        'A refill may bring fewer values than there are waiting callers, so `waitForNext` needs a loop: call `this.tryNext()`, and if it returns null, wait for `this.refill()`.',
         '`abortable(promise, signal)` waits for a promise until the signal is aborted. The underlying operation keeps running.',
       ],
     },
