@@ -4,9 +4,8 @@
  *
  *     write → REQUEST … PROPOSAL, COMMIT → apply, as on every server → reply to the client
  *
- * The leader processes a learner's requests in the order in which they arrive, so their transactions come back in that
- * order, interleaved with those of other servers. A transaction can therefore only belong to the oldest forwarded
- * write.
+ * The leader answers a learner's writes and syncs in the order in which they were forwarded. Every write produces
+ * exactly one transaction, even if it fails or its session has ended, and other servers' transactions come in between.
  *
  * @apache server.quorum.FollowerRequestProcessor, server.quorum.CommitProcessor
  */
@@ -114,13 +113,12 @@ export class LearnerCommitProcessor implements RequestChain {
   // ------------------------------------------------------------------------------- requests and replies
 
   /**
-   * Handles a request from a client of this server. A request that must wait for the leader (`awaitsCommit`: a write or
-   * a `sync`) is forwarded, and answered when `commit` or `onSyncReply` is called. Any other request is a read from
-   * this server's tree. It is answered immediately, unless earlier requests of the same client are still outstanding.
+   * Handles a request from a client of this server. A write or a `sync` (`awaitsCommit`) needs the leader, and is
+   * forwarded at once. Any other request is a read from this server's tree, which the leader never sees.
    *
-   * `requester.order` keeps each client's requests in FIFO order, so every request that is not answered immediately
-   * must be added to it. When `finalProcessor` completes a write or a `sync`, it goes on to answer the reads queued
-   * behind it.
+   * Each connection gets its replies in the order of its requests, and a read sees the writes that preceded it there. A
+   * read waits no longer than that requires. `finalProcessor` expects every request that is not answered yet to be in
+   * `requester.order`.
    * @throws {Error} if the request has no requester, since a learner submits no requests of its own
    * @lab 18.1
    */
@@ -141,9 +139,11 @@ export class LearnerCommitProcessor implements RequestChain {
   }
 
   /**
-   * Applies a committed transaction, whichever server its request came through, and replies if it came through this
-   * one. If the transaction closes a session, this server removes the session from those it knows, and closes the
-   * client's connection unless the client requested the close here.
+   * Handles a committed transaction, which every server applies. If this server forwarded its request, that request is
+   * completed with the result, even if its connection has been lost or it has no requester (`upgradeSession`).
+   *
+   * A closed session must not stay in `knownSessions`, and its client must not stay connected. If the client requested
+   * the close here, `finalProcessor` disconnects it after the reply.
    *
    * @lab 18.2
    */
@@ -159,12 +159,14 @@ export class LearnerCommitProcessor implements RequestChain {
   }
 
   /**
-   * Removes and returns the forwarded write that produced a transaction; null if no client of this server sent it. The
-   * leader commits this server's requests in the order in which they were forwarded.
+   * Removes and returns the forwarded write that produced a transaction; null if this server did not forward it. Each
+   * session numbers its own requests, and one that has moved can have writes in flight on several servers. The cost must
+   * not depend on the number of writes in flight.
    *
    * @lab 18.2
    */
   private matchForwardedWrite({ header }: Transaction): Request | null {
+    // Transactions come back in the order of their requests, so only the oldest can match.
     const oldest = this.forwardedWrites.peek();
     if (oldest?.session.id !== header.clientId || oldest.xid !== header.cxid) return null;
     this.forwardedWrites.shift();
@@ -173,7 +175,7 @@ export class LearnerCommitProcessor implements RequestChain {
 
   /**
    * Handles the leader's reply to a `sync`, which means that this server has received everything that was committed
-   * when the `sync` reached the leader. The leader replies in the order of the requests.
+   * when the `sync` reached the leader. Each `sync` gets its own reply, in the order of the requests.
    *
    * @lab 18.2
    */
@@ -186,8 +188,9 @@ export class LearnerCommitProcessor implements RequestChain {
 
   /**
    * Handles a client that reconnects to this server with an existing session, and possibly with a different timeout.
-   * Only the leader knows whether the session is still open, so it is sent a REVALIDATE with the id and the new
-   * timeout. The reply is passed to `callback`, and an open session is added to `knownSessions` first.
+   * Only the leader knows whether the session is still open, and it must learn of every reconnection and its timeout,
+   * through one REVALIDATE each. `callback` gets the leader's reply. If the session is open, then by the time of that
+   * call `session` has the new timeout and is in `knownSessions`. A closed one is never added.
    *
    * @lab 18.3
    */
@@ -223,8 +226,9 @@ export class LearnerCommitProcessor implements RequestChain {
   }
 
   /**
-   * Returns the sessions that have been active since the last call, each once, encoded by `encodeSessions`. They go
-   * into the reply to each PING, because the leader tracks the expiry of all sessions.
+   * Returns the sessions that have been active since the last call, each once and with its current timeout, in any
+   * order, encoded by `encodeSessions`. They go into the reply to each PING, because the leader tracks the expiry of all
+   * sessions. A session that has been closed may be left out.
    *
    * @lab 18.4
    */

@@ -2,7 +2,7 @@
 import * as learners from '#18-follower/learner-commit-processor.js';
 import { SilentAttempt } from '../runner/checks/attempt.js';
 import { slope } from '../runner/checks/bench-checks.js';
-import { FollowerUnderTest } from './grade-follower.js';
+import { ScriptedEnsemble } from './grade-ensemble.js';
 
 const CHEAP = 'The cost of matching a commit to its request does not depend on the number of writes in flight.';
 
@@ -15,10 +15,10 @@ export default [
     sizes: [1000, 4000, 16_000],
     limit: 1.4,
     prepare: (size) => () => {
-      const follower = new FollowerUnderTest(new SilentAttempt(), learners);
-      follower.openSession('alice');
-      for (let i = 0; i < size; i++) follower.submit('alice', 'writes');
-      for (let i = 0; i < size; i++) follower.answerOldest();
+      const ensemble = new ScriptedEnsemble(new SilentAttempt(), learners);
+      ensemble.addClient('alice');
+      for (let i = 0; i < size; i++) ensemble.submit('alice', 'writes');
+      for (let i = 0; i < size; i++) ensemble.roundTrip();
     },
   }),
 ];

@@ -1,10 +1,11 @@
 import * as learners from '#18-follower/learner-commit-processor.js';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
 import { expectGuaranteesHoldInShortRun } from '../runner/checks/ensemble-checks.js';
-import { FOLLOWER_COMPARISON } from './grade-calls.js';
-import { FollowerUnderTest } from './grade-follower.js';
+import { COMPARISON_SITUATIONS, FOLLOWER_COMPARISON } from './grade-calls.js';
+import { ScriptedEnsemble } from './grade-ensemble.js';
+import { FOLLOWER_SEARCH, SEARCH_SITUATIONS } from './grade-search.js';
 
 const CONTRACT = 'Each method meets the contract in its doc comment.';
 const IN_ORDER = 'A client gets its replies in request order, and reads its own writes.';
@@ -13,37 +14,37 @@ const MATCHING_REPLY = 'A reply goes only to the request that caused it.';
 const LEADER_OWNS_SESSIONS = 'Only the leader decides whether a session is open.';
 const ALIVE = 'A session stays open as long as its client contacts any server.';
 
-function followerOf(attempt: Attempt, ...names: readonly string[]): FollowerUnderTest {
-  const follower = new FollowerUnderTest(attempt, learners);
-  for (const name of names) follower.openSession(name);
-  return follower;
+function ensembleWith(attempt: Attempt, ...names: readonly string[]): ScriptedEnsemble {
+  const ensemble = new ScriptedEnsemble(attempt, learners);
+  for (const name of names) ensemble.addClient(name);
+  return ensemble;
 }
 
 // ------------------------------------------------------------------------------------------- 18.1 submit a request
 
 unit({ gap: '18.1', name: 'a read is answered locally and immediately', invariant: INDEPENDENT_READS }, (attempt) => {
-  const follower = followerOf(attempt, 'alice');
-  follower.submit('alice', 'reads');
-  follower.expectEffects('alice gets the reply to request 1: version 0');
+  const ensemble = ensembleWith(attempt, 'alice');
+  ensemble.submit('alice', 'reads');
+  ensemble.expectEffects('alice gets the reply to request 1: version 0');
 });
 
 unit({ gap: '18.1', name: 'writes and syncs are forwarded to the leader', invariant: MATCHING_REPLY }, (attempt) => {
-  const follower = followerOf(attempt, 'alice');
-  follower.submit('alice', 'writes');
-  follower.expectEffects('forwards setData, request 1 of alice');
-  follower.submit('alice', 'syncs');
-  follower.expectEffects('forwards sync, request 2 of alice');
+  const ensemble = ensembleWith(attempt, 'alice');
+  ensemble.submit('alice', 'writes');
+  ensemble.expectEffects('sends setData, request 1 of alice');
+  ensemble.submit('alice', 'syncs');
+  ensemble.expectEffects('sends sync, request 2 of alice');
 });
 
 unit({ gap: '18.1', name: "a read waits for its own client's earlier requests", invariant: IN_ORDER }, (attempt) => {
-  const follower = followerOf(attempt, 'alice', 'bob', 'carol');
-  follower.submit('alice', 'writes');
-  follower.submit('bob', 'syncs');
-  follower.drainEffects();
-  for (const name of ['alice', 'bob']) follower.submit(name, 'reads');
-  follower.expectEffects();
-  follower.submit('carol', 'reads');
-  follower.expectEffects('carol gets the reply to request 1: version 0');
+  const ensemble = ensembleWith(attempt, 'alice', 'bob', 'carol');
+  ensemble.submit('alice', 'writes');
+  ensemble.submit('bob', 'syncs');
+  ensemble.drainEffects();
+  for (const name of ['alice', 'bob']) ensemble.submit(name, 'reads');
+  ensemble.expectEffects();
+  ensemble.submit('carol', 'reads');
+  ensemble.expectEffects('carol gets the reply to request 1: version 0');
 });
 
 // --------------------------------------------------------------------------- 18.2 apply a commit
@@ -51,45 +52,49 @@ unit({ gap: '18.1', name: "a read waits for its own client's earlier requests", 
 unit(
   { gap: '18.2', name: 'a commit answers its write, then the reads queued behind it', invariant: IN_ORDER },
   (attempt) => {
-    const follower = followerOf(attempt, 'alice');
-    for (const action of ['writes', 'reads', 'writes', 'reads'] as const) follower.submit('alice', action);
-    follower.drainEffects();
-    follower.answerOldest();
-    const has = (xid: number, version: number) => `alice gets the reply to request ${xid}: version ${version}`;
-    follower.expectEffects(has(1, 1), has(2, 1));
-    follower.answerOldest();
-    follower.expectEffects(has(3, 2), has(4, 2));
+    const ensemble = ensembleWith(attempt, 'alice');
+    for (const action of ['writes', 'reads', 'writes', 'reads'] as const) ensemble.submit('alice', action);
+    ensemble.drainEffects();
+    ensemble.roundTrip();
+    const reply = (xid: number, version: number): string =>
+      `alice gets the reply to request ${xid}: version ${version}`;
+    ensemble.expectEffects(reply(1, 1), reply(2, 1));
+    ensemble.roundTrip();
+    ensemble.expectEffects(reply(3, 2), reply(4, 2));
   },
 );
 
 unit(
   { gap: '18.2', name: 'a write from another server is applied without a reply', invariant: MATCHING_REPLY },
   (attempt) => {
-    const follower = followerOf(attempt, 'alice', 'bob');
-    follower.submit('alice', 'writes');
-    follower.drainEffects();
-    follower.commitRemoteWrite(1);
-    follower.expectEffects();
-    follower.submit('bob', 'reads');
-    follower.expectEffects('bob gets the reply to request 1: version 1');
+    const ensemble = ensembleWith(attempt, 'alice', 'bob');
+    ensemble.submit('alice', 'writes');
+    ensemble.drainEffects();
+    ensemble.writeOnLeader(1);
+    ensemble.deliver();
+    ensemble.expectEffects();
+    ensemble.submit('bob', 'reads');
+    ensemble.expectEffects('bob gets the reply to request 1: version 1');
   },
 );
 
 unit({ gap: '18.2', name: 'a sync completes when the leader replies to it', invariant: IN_ORDER }, (attempt) => {
-  const follower = followerOf(attempt, 'alice');
-  for (const action of ['syncs', 'reads'] as const) follower.submit('alice', action);
-  follower.drainEffects();
-  follower.commitRemoteWrite(7);
-  follower.answerOldest();
-  follower.expectEffects('alice gets the reply to request 1', 'alice gets the reply to request 2: version 1');
+  const ensemble = ensembleWith(attempt, 'alice');
+  for (const action of ['syncs', 'reads'] as const) ensemble.submit('alice', action);
+  ensemble.drainEffects();
+  ensemble.writeOnLeader(7);
+  ensemble.deliver();
+  ensemble.roundTrip();
+  ensemble.expectEffects('alice gets the reply to request 1', 'alice gets the reply to request 2: version 1');
 });
 
 unit(
   { gap: '18.2', name: 'the client of an expired session is disconnected', invariant: LEADER_OWNS_SESSIONS },
   (attempt) => {
-    const follower = followerOf(attempt, 'alice');
-    follower.expire('alice');
-    follower.expectEffects('the connection of alice is closed');
+    const ensemble = ensembleWith(attempt, 'alice');
+    ensemble.expire('alice');
+    ensemble.deliver();
+    ensemble.expectEffects('alice is disconnected');
   },
 );
 
@@ -98,26 +103,30 @@ unit(
 unit(
   { gap: '18.3', name: 'the leader decides whether a session is open', invariant: LEADER_OWNS_SESSIONS },
   (attempt) => {
-    const follower = followerOf(attempt);
-    for (const name of ['carol', 'dave']) follower.resume(name, 6000);
-    const asked = (name: string) => `revalidates the session of ${name}, 6000 ms`;
-    follower.expectEffects(asked('carol'), asked('dave'));
-    follower.revalidateOldest(true);
-    follower.expectEffects('carol resumes its session');
-    follower.revalidateOldest(false);
-    follower.expectEffects('dave learns that its session has expired');
+    const ensemble = ensembleWith(attempt);
+    for (const name of ['carol', 'dave']) ensemble.resume(name, 6000);
+    const revalidation = (name: string): string => `sends REVALIDATE for ${name}, 6000 ms`;
+    ensemble.expectEffects(revalidation('carol'), revalidation('dave'));
+    ensemble.roundTrip();
+    ensemble.expectEffects('carol resumes its session');
+    ensemble.expire('dave');
+    ensemble.roundTrip();
+    ensemble.expectEffects('dave learns that its session has expired');
   },
 );
 
 // ------------------------------------------------------------------------------------------ 18.4 report active sessions
 
 unit({ gap: '18.4', name: 'an active session is reported to the leader once', invariant: ALIVE }, (attempt) => {
-  const follower = followerOf(attempt, 'alice', 'bob');
-  for (const name of ['alice', 'bob']) follower.touch(name);
-  attempt.equal(follower.drainTouchedSessions(), ['alice, 4000 ms', 'bob, 4000 ms']);
-  follower.touch('bob');
-  attempt.equal(follower.drainTouchedSessions(), ['bob, 4000 ms']);
-  attempt.equal(follower.drainTouchedSessions(), []);
+  const ensemble = ensembleWith(attempt, 'alice', 'bob');
+  for (const name of ['alice', 'bob']) ensemble.touch(name);
+  attempt.equal(ensemble.drainTouchedSessions(), [
+    ['alice', 4000],
+    ['bob', 4000],
+  ]);
+  ensemble.touch('bob');
+  attempt.equal(ensemble.drainTouchedSessions(), [['bob', 4000]]);
+  attempt.equal(ensemble.drainTouchedSessions(), []);
 });
 
 // ----------------------------------------------------------------------------------- simulated ensembles
@@ -159,6 +168,23 @@ simulated(
 );
 
 compared(
-  { gap: '18.4', name: 'any interleaving of clients and leader', invariant: CONTRACT, points: 2 },
+  {
+    gap: '18.4',
+    name: 'any interleaving of clients and leader',
+    invariant: CONTRACT,
+    points: 2,
+    situations: Object.values(COMPARISON_SITUATIONS),
+  },
   FOLLOWER_COMPARISON,
+);
+
+explored(
+  {
+    gap: '18.2',
+    name: 'every schedule gives each client its own replies, in order',
+    invariant: `${IN_ORDER} ${MATCHING_REPLY} Every request on an open connection is answered.`,
+    points: 3,
+    situations: Object.values(SEARCH_SITUATIONS),
+  },
+  FOLLOWER_SEARCH,
 );

@@ -6,7 +6,7 @@ export default defineLab({
   file: 'learner-commit-processor.ts',
   effortMinutes: [60, 120],
   after: ['12'],
-  points: 21,
+  points: 24,
   gaps: [
     {
       id: '18.1',
@@ -25,6 +25,7 @@ export default defineLab({
         "The header identifies a transaction's request: `clientId` is the session, and `cxid` is the xid. Each client has its own xid sequence.",
         'Only the oldest entry of `forwardedWrites` can match. If it does not, the transaction came from elsewhere.',
         'Two things depend on whether a local client sent the request: whether you reply, and whether you close the connection when the session ends.',
+        'Decode, `applyCommitted`, and `completeWrite` if the oldest write has the same session ID and xid. For a `closeSession`, delete the session, and call `closeSessionConnection` if nothing matched.',
       ],
     },
     {
@@ -33,7 +34,7 @@ export default defineLab({
       hints: [
         'The reply arrives later, in `onRevalidateReply`, with only the session ID and the result. What must you keep until then?',
         'Use `pendingRevalidations`. Store a wrapper around `callback` that first adds the session to `knownSessions` if it is open.',
-        'The packet is `encodePacket({ type: PacketType.revalidate, sessionId, timeoutMs })`.',
+        'The packet is `encodePacket({ type: PacketType.revalidate, sessionId, timeoutMs })`. Set `session.timeoutMs` too.',
       ],
     },
     {
@@ -42,6 +43,7 @@ export default defineLab({
       hints: [
         'A client may send ten thousand requests between two pings. How many times does the leader need to learn that it is active?',
         'Each ping reply lists only the sessions that were active since the previous one.',
+        'Keep the `Session` objects in `touchedSessions`, keyed by ID, and empty the map when you encode it.',
       ],
     },
   ],
