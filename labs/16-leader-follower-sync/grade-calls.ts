@@ -1,16 +1,29 @@
 /** Random leader and learner histories, and the packets that synchronize them. */
 
-import type { Zxid } from '#06-network-protocol/ids.js';
-import type { SyncPlan, SyncTarget } from '#16-leader-follower-sync/synchronization.js';
-import { PacketType } from '#29-zab/quorum-packets.js';
+import type { Transaction } from '#06-network-protocol/txn.js';
+import type { SyncTarget } from '#16-leader-follower-sync/synchronization.js';
+import { PacketType, packetName } from '#29-zab/quorum-packets.js';
 import { PendingTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
-import { at, formatLearner, nameOf, namesOf, SyncPair, sendPacket, txn } from './grade-servers.js';
+import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
+import { reach } from '../runner/checks/situations.js';
+import { sendPacket } from './grade-packets.js';
+import { comparablePlan, PLAN_SITUATIONS, randomHistories } from './grade-plans.js';
+import { at, EPOCH, formatLearner, nameOf, namesOf, SyncPair, txn } from './grade-servers.js';
 
 type SyncModule = typeof import('#16-leader-follower-sync/synchronization.js');
+
+const SITUATIONS = {
+  packetBehindSnapshot: 'a packet is sent while a snapshot is being streamed',
+  cannotTruncate: 'the learner cannot truncate its log',
+  repeated: 'the leader repeats a transaction',
+  ping: 'a PING arrives between a proposal and its commit',
+  skipped: 'the leader skips a transaction',
+  pendingAtEnd: 'proposals are still uncommitted at UPTODATE',
+} as const;
+export const COMPARISON_SITUATIONS = [...Object.values(PLAN_SITUATIONS), ...Object.values(SITUATIONS)];
 
 const GAPS = {
   planSync: '16.1',
@@ -19,42 +32,30 @@ const GAPS = {
   receiveTxnsUntil: '16.4',
   syncWithLeader: '16.5',
 } as const;
-const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
-/** Weighted: `syncWithLeader` exercises the most, and `planSync` is cheap. */
-const WEIGHTED_CALLS: readonly (keyof typeof GAPS)[] = [
-  ...CALLS,
-  'planSync',
-  'planSync',
-  'planSync',
-  'syncWithLeader',
-  'syncWithLeader',
+type Call = keyof typeof GAPS;
+/** The calls that a sequence draws from. Most sequences use only `planSync`, which is cheap. */
+const CALL_SETS: readonly (readonly Call[])[] = [
+  ['planSync'],
+  ['planSync'],
+  ['planSync'],
+  ['syncFollower', 'beginSync', 'receiveTxnsUntil', 'receiveTxnsUntil', 'syncWithLeader'],
 ];
 
-const LEADERS = [
-  '1.1 1.2 1.3',
-  '1.1 1.2 1.3 1.4 2.1 2.2',
-  '1.1 1.2 2.1',
-  '1.1 1.2 1.3 1.4 1.5',
-  '1.3 1.4 2.1 3.1',
-  // Our leader never skips a zxid, but the plan must handle a gap too.
-  '1.1 1.3 1.5',
-];
-const LEARNERS = ['0.0', '1.1', '1.2', '1.3', '1.4', '1.5', '1.6', '2.0', '2.1', '2.2', '2.3', '3.0', '9.1'];
 const LEARNER_HISTORY = '1.1 1.2 1.3';
 /** The leader's first packet. A snapshot is fuzzy, so it may contain transactions after its zxid. */
 const FIRST_PACKETS = [
   'DIFF 2.2',
-  'TRUNC 1.3',
   'TRUNC 1.2',
   'TRUNC 1.9',
   'SNAP 1.3 with 1.1 1.2 1.3',
   'SNAP 1.2 with 1.1 1.2',
-  'SNAP 1.2 with 1.1 1.2 2.1',
+  'SNAP 1.2 with 1.1 1.2 1.3',
   'PING',
+  'NEWLEADER',
 ];
 
 interface Step {
-  readonly call: keyof typeof GAPS;
+  readonly call: Call;
   readonly leader: string;
   readonly learner: string;
   readonly firstPacket: string;
@@ -63,13 +64,17 @@ interface Step {
   readonly committed: number;
   /** How many are proposed after NEWLEADER. */
   readonly later: number;
-  /** The leader starts with a transaction that the learner already has. */
+  /** The leader starts with 1.3, which the learner may already have. */
   readonly isRepeated: boolean;
   /** The leader's history is unavailable, so it has only its tree. */
   readonly isHistoryPurged: boolean;
   readonly isObserver: boolean;
-  /** The learner loses power when the leader has received this many ACKs; 0 for never. */
-  readonly failsAfter: 0 | 1 | 2;
+  /** All proposals precede the first commit. */
+  readonly isPipelined: boolean;
+  /** A PING precedes each commit. */
+  readonly hasPings: boolean;
+  /** The packet that carries 2.2 is missing. */
+  readonly skips: boolean;
 }
 
 interface Fixture {
@@ -77,157 +82,141 @@ interface Fixture {
   readonly attempt: Attempt;
 }
 
-export const SYNC_COMPARISON: ComparisonSpec<SyncModule, Fixture, Step> = {
+export const SYNC_COMPARISON: ComparisonSpec<SyncModule, Fixture, Step, readonly Call[]> = {
+  configurations: CALL_SETS,
   setup: (module, attempt) => ({ module, attempt }),
   generate,
-  sequences: 60,
+  sequences: 200,
+  maxSteps: 10,
   gapOf: ({ call }) => GAPS[call],
   apply: ({ module, attempt }, step) => OPERATIONS[step.call](module, attempt, step),
+  simplify: simplifyToward<Step>({ isRepeated: false, isPipelined: false, hasPings: false, skips: false, later: 0 }),
 };
 
-function generate(random: SeededRandom): Step {
+function generate(random: SeededRandom, _index: number, calls: readonly Call[]): Step {
   const proposed = random.integer(4);
   return {
-    call: oneOf(random, WEIGHTED_CALLS),
-    leader: oneOf(random, LEADERS),
-    learner: oneOf(random, LEARNERS),
+    call: oneOf(random, calls),
+    ...randomHistories(random),
     firstPacket: oneOf(random, FIRST_PACKETS),
     proposed,
     committed: random.integer(proposed + 1),
     later: random.integer(3),
-    isRepeated: random.integer(3) === 0,
-    isHistoryPurged: random.integer(8) === 0,
-    isObserver: random.integer(4) === 0,
-    failsAfter: oneOf(random, [0, 1, 2]),
+    isRepeated: random.integer(2) === 0,
+    isHistoryPurged: random.integer(5) === 0,
+    isObserver: random.integer(3) === 0,
+    isPipelined: random.integer(2) === 0,
+    hasPings: random.integer(2) === 0,
+    skips: random.integer(4) === 0,
   };
 }
 
-const OPERATIONS: Record<keyof typeof GAPS, (module: SyncModule, attempt: Attempt, step: Step) => unknown> = {
-  planSync: (module, attempt, { leader, learner, isHistoryPurged }) =>
-    planFor(attempt, module, learner, leader, isHistoryPurged),
+const OPERATIONS: Record<Call, (module: SyncModule, attempt: Attempt, step: Step) => unknown> = {
+  planSync: (module, attempt, step) => comparablePlan(attempt, module, step),
 
   syncFollower: async (module, attempt, { leader, learner }) => {
     const pair = await SyncPair.create();
     const database = await pair.open('leader', leader);
     // Logged but not committed, so it must not be sent as history.
-    database.appendSerialized(txn('4.1'));
+    database.appendSerialized(txn('12.1'));
     attempt.record(`a learner connects with last zxid ${learner}`);
     const { sent } = attempt.function('syncFollower', module.syncFollower)(pair.leader, database, at(learner));
-    await pair.simulation.settle(sent);
+    attempt.record('the caller sends PROPOSAL 12.1 at once');
+    if (pair.leader.isStreaming) reach(SITUATIONS.packetBehindSnapshot);
+    void sendPacket(pair.leader, 'PROPOSAL 12.1');
+    const isStillStreaming = await pair.simulation.settle(sent.then(() => pair.leader.isStreaming));
+    attempt.equal(isStillStreaming, false, 'whether the snapshot is still being sent when `sent` resolves');
     await pair.simulation.runFor(10);
-    return pair.sent;
+    return pair.sentBy('leader');
   },
 
   beginSync: async (module, attempt, { firstPacket }) => {
     const pair = await SyncPair.create();
     const learner = await pair.openLearner(LEARNER_HISTORY);
-    attempt.record(`the leader sends ${firstPacket}`);
-    void sendPacket(pair.leader, firstPacket);
-    const commonHistory = attempt.function('beginSync', module.beginSync);
-    const history = await pair.simulation.settle(commonHistory(pair.learner, learner));
-    return `continues after ${history && nameOf(history.lastZxid)}; has ${formatLearner(learner)}`;
+    sendAll(attempt, pair, [firstPacket]);
+    const target = await pair.simulation.settle(attempt.function('beginSync', module.beginSync)(pair.learner, learner));
+    if (target === null) reach(SITUATIONS.cannotTruncate);
+    return `continues after ${target && nameOf(target.lastZxid)}; has ${formatLearner(learner)}`;
   },
 
   receiveTxnsUntil: async (module, attempt, step) => {
     const pair = await SyncPair.create();
-    const history = new RecordingTarget();
-    const proposed = new PendingTxns(history.lastZxid);
-    for (const packet of ['PING', ...packetsBeforeNewLeader(step), 'NEWLEADER', 'PING']) {
-      attempt.record(`the leader sends ${packet}`);
-      void sendPacket(pair.leader, packet);
-    }
-    const followUntil = attempt.function('receiveTxnsUntil', module.receiveTxnsUntil);
-    await pair.simulation.settle(followUntil(pair.learner, PacketType.newLeader, proposed, history));
+    const target = new RecordingTarget();
+    const pendingTxns = new PendingTxns(target.lastZxid);
+    const complete = packetsBeforeNewLeader(step);
+    const packets = complete.filter((packet) => !(step.skips && /^(PROPOSAL|INFORM) 2\.2/.test(packet)));
+    const [last, untilType] = step.later > 0 ? ['UPTODATE', PacketType.upToDate] : ['NEWLEADER', PacketType.newLeader];
+    if (step.isRepeated) reach(SITUATIONS.repeated);
+    if (packets.length < complete.length) reach(SITUATIONS.skipped);
+    if (step.hasPings && step.committed > 0 && !step.isObserver) reach(SITUATIONS.ping);
+    sendAll(attempt, pair, ['PING', ...packets, 'SYNC', last, 'PING']);
+    const receiveTxnsUntil = attempt.function('receiveTxnsUntil', module.receiveTxnsUntil);
+    await pair.simulation.settle(receiveTxnsUntil(pair.learner, untilType, pendingTxns, target));
     const next = await pair.simulation.settle(pair.learner.readPacket());
-    return { added: history.added, pending: namesOf(proposed.uncommitted), 'the next packet': next.type };
+    return { added: target.added, pending: namesOf(pendingTxns.uncommitted), 'the next packet': packetName(next.type) };
   },
 
   syncWithLeader: async (module, attempt, step) => {
     const pair = await SyncPair.create();
     const learner = await pair.openLearner(LEARNER_HISTORY);
-    const catchUp = attempt.function('syncWithLeader', module.syncWithLeader);
-    const replies: string[] = [];
-    const sendAll = async (...all: string[]): Promise<void> => {
-      for (const packet of all) {
-        attempt.record(`the leader sends ${packet}`);
-        await sendPacket(pair.leader, packet);
-      }
+    const lead = async (): Promise<void> => {
+      sendAll(attempt, pair, [step.firstPacket, ...packetsBeforeNewLeader(step), 'NEWLEADER']);
+      await pair.leader.readPacket();
+      sendAll(attempt, pair, [...packetsAfterNewLeader(step), 'UPTODATE']);
     };
-    const readReply = async (): Promise<void> => {
-      const { type, zxid } = await pair.leader.readPacket();
-      replies.push(`type ${type}, ${nameOf(zxid)}`);
-      attempt.record('the leader receives a reply');
-    };
-    const leading = (async (): Promise<void> => {
-      await sendAll(step.firstPacket, ...packetsBeforeNewLeader(step), 'NEWLEADER');
-      await readReply();
-      if (step.failsAfter === 1) return;
-      await sendAll(...packetsAfterNewLeader(step), 'UPTODATE');
-      await readReply();
-    })();
-    const learning = catchUp(pair.learner, learner, 2n).then((proposed) => proposed && namesOf(proposed.uncommitted));
-    const ended = learning.then(() => {});
-    await pair.simulation.settle(Promise.race([leading, ended]));
-    if (step.failsAfter > 0 && replies.length === step.failsAfter) {
-      attempt.record('the learner loses power and restarts');
-      return { replies, state: formatLearner(await pair.restartAfterPowerLoss()) };
-    }
-    const pending = await pair.simulation.settle(learning);
-    return { replies, pending, state: formatLearner(learner) };
+    // The connection ends if the learner rejects a packet.
+    lead().catch(() => {});
+    const syncWithLeader = attempt.function('syncWithLeader', module.syncWithLeader);
+    const pendingTxns = await pair.simulation.settle(syncWithLeader(pair.learner, learner, EPOCH));
+    if (pendingTxns?.uncommitted.length) reach(SITUATIONS.pendingAtEnd);
+    await pair.simulation.runFor(10);
+    const pending = pendingTxns && namesOf(pendingTxns.uncommitted);
+    return { replies: pair.sentBy('learner'), pending, state: formatLearner(learner) };
   },
 };
 
-/** The packets before NEWLEADER. */
-function packetsBeforeNewLeader({ proposed, committed, isRepeated, isObserver }: Step): string[] {
-  const names = numbered(1, proposed);
-  const done = [...(isRepeated ? ['1.3'] : []), ...names.slice(0, committed)];
-  if (isObserver) return done.map((name) => `INFORM ${name}`);
-  const both = done.flatMap((name) => [`PROPOSAL ${name}`, `COMMIT ${name}`]);
-  return [...both, ...names.slice(committed).map((name) => `PROPOSAL ${name}`)];
+/** Does not wait for a snapshot to be sent, because the channel queues later packets behind it. */
+function sendAll(attempt: Attempt, { leader }: SyncPair, packets: readonly string[]): void {
+  for (const packet of packets) {
+    attempt.record(`the leader sends ${packet}`);
+    sendPacket(leader, packet).catch(() => {});
+  }
 }
 
-/** The packets after NEWLEADER: commits for the pending proposals, and new proposals. */
+function packetsBeforeNewLeader(step: Step): string[] {
+  const { proposed, committed, isRepeated, isObserver, isPipelined, hasPings } = step;
+  const names = numbered(1, proposed);
+  const committedNames = [...(isRepeated ? ['1.3'] : []), ...names.slice(0, committed)];
+  const commitOf = (name: string): string[] => [
+    ...(hasPings ? ['PING'] : []),
+    `${isObserver ? 'INFORM' : 'COMMIT'} ${name}`,
+  ];
+  if (isObserver) return committedNames.flatMap(commitOf);
+  const outstanding = names.slice(committed).map(proposalOf);
+  if (isPipelined) return [...committedNames.map(proposalOf), ...outstanding, ...committedNames.flatMap(commitOf)];
+  return [...committedNames.flatMap((name) => [proposalOf(name), ...commitOf(name)]), ...outstanding];
+}
+
+/** Commits for the pending proposals, and new proposals. */
 function packetsAfterNewLeader({ proposed, committed, later, isObserver }: Step): string[] {
   if (isObserver) return numbered(committed + 1, later).map((name) => `INFORM ${name}`);
   const commits = numbered(committed + 1, proposed - committed).map((name) => `COMMIT ${name}`);
-  const more = numbered(proposed + 1, later).map((name) => `PROPOSAL ${name}`);
-  return [...commits, ...more, ...(later > 1 ? [`COMMIT 2.${proposed + 1}`] : [])];
+  const proposals = numbered(proposed + 1, later).map(proposalOf);
+  return [...commits, ...proposals, ...(later > 1 ? [`COMMIT 2.${proposed + 1}`] : [])];
 }
 
+const proposalOf = (name: string): string => `PROPOSAL ${name}`;
 const numbered = (from: number, count: number): string[] => Array.from({ length: count }, (_, i) => `2.${from + i}`);
-
-/** @returns the plan for a learner with this last zxid, such as `TRUNC to 1.4, then 1.6` */
-export function planFor(
-  attempt: Attempt,
-  { planSync }: Pick<SyncModule, 'planSync'>,
-  learner: string,
-  leader: string,
-  isHistoryPurged = false,
-): string {
-  const history = leader.split(' ').map(txn);
-  const historyFrom = (from: Zxid): readonly LoggedTxn[] | null => {
-    const index = isHistoryPurged ? -1 : history.findLastIndex(({ zxid }) => zxid <= from);
-    return index < 0 ? null : history.slice(index);
-  };
-  attempt.record(
-    `planSync(learner's last zxid ${learner}, leader's history ${leader}${isHistoryPurged ? ', of which only the tree is left' : ''})`,
-  );
-  return planText(planSync(at(learner), history.at(-1)?.zxid ?? at('0.0'), historyFrom));
-}
-
-function planText(plan: SyncPlan): string {
-  if (plan.kind === 'snap') return 'SNAP';
-  const how = plan.kind === 'diff' ? 'DIFF' : `TRUNC to ${nameOf(plan.truncZxid)}`;
-  return plan.missing.length === 0 ? how : `${how}, then ${namesOf(plan.missing)}`;
-}
 
 /** Records the transactions that are added to it. */
 export class RecordingTarget implements SyncTarget {
   readonly lastZxid = at('1.3');
   readonly added: string[] = [];
 
-  add({ zxid }: LoggedTxn): void {
-    this.added.push(nameOf(zxid));
+  add({ zxid }: LoggedTxn, { header }: Transaction): void {
+    this.added.push(
+      zxid === header.zxid ? nameOf(zxid) : `${nameOf(zxid)} with the contents of ${nameOf(header.zxid)}`,
+    );
   }
 
   persist(): Promise<void> {

@@ -1,27 +1,17 @@
 /** A leader and a learner on two simulated machines, with their databases and the connection between them. */
 import { Buffer } from 'node:buffer';
-import { DataTree } from '#01-data-model/data-tree.js';
 import { sessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { decodeTransaction, encodeTransaction } from '#06-network-protocol/txn.js';
 import { withDefaults } from '#07-standalone-startup/config/server-settings.js';
-import { sendSnapshot } from '#16-leader-follower-sync/snapshot-stream.js';
 import { Epochs } from '#29-zab/epochs.js';
 import type { QuorumChannel } from '#29-zab/quorum-channel.js';
-import { epochZxid, PacketType } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
-import {
-  applyTransaction,
-  type Database,
-  type DatabaseSettings,
-  openDatabase,
-  type TreeAndSessions,
-} from '#32-storage/database.js';
+import { type Database, type DatabaseSettings, openDatabase, type TreeAndSessions } from '#32-storage/database.js';
 import { QuorumTranscript } from '#simulator/cluster/ensemble/quorum-transcript.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import { connectChannelPair } from '#testing/fixtures/channel-pair.js';
-import { encodeRawPacket } from '#testing/fixtures/raw-packets.js';
 import { OPEN_ACL } from '#testing/fixtures/sample-log.js';
 import { withDisplayName } from '../runner/report/format-value.js';
 
@@ -48,7 +38,7 @@ const SETTINGS: DatabaseSettings = {
   ...withDefaults({ dataDir: '/data', clientPort: 2181, preAllocSizeBytes: 0x1000 }),
   maxElementBytes: 0x1_0000,
 };
-const DATA_DIR = '/data/version-2';
+export const DATA_DIR = '/data/version-2';
 /** The leader's epoch, which the learner has accepted. */
 export const EPOCH = 2n;
 /** Slow enough that an ACK which does not wait for the fsync reaches the leader first. */
@@ -59,6 +49,8 @@ export interface Learner {
   readonly epochs: Epochs;
   readonly world: SimulatedMachine['world'];
 }
+
+type Side = 'leader' | 'learner';
 
 export class SyncPair {
   readonly simulation: Simulation;
@@ -85,32 +77,17 @@ export class SyncPair {
     return new SyncPair(transcript, await connectChannelPair(simulation));
   }
 
-  /** The packets that the leader has sent, such as `PROPOSAL 2.3`. */
-  get sent(): string[] {
-    return this.transcript.entries.filter(({ from }) => from === 'leader').map(({ text }) => withNames(text));
+  /** The packets that one side has sent, such as `PROPOSAL 2.3`. */
+  sentBy(side: Side): string[] {
+    return this.transcript.entries.filter(({ from }) => from === side).map(({ text }) => withNames(text));
   }
 
-  /** A server with these transactions in its log, all of them committed. */
-  async open(machine: 'leader' | 'learner', history: string): Promise<Database> {
-    const { world } = this.simulation.machine(machine);
-    const database = await this.simulation.settle(openDatabase(world, SETTINGS));
-    for (const name of history.split(' ').filter(Boolean)) {
-      const logged = txn(name);
-      database.appendSerialized(logged);
-      database.applyCommitted(logged, decodeTransaction(logged.bytes));
-    }
-    database.commitNow();
-    return withDisplayName(database, `a database with ${history || 'nothing'}`);
+  open(side: Side, history: string): Promise<Database> {
+    return openWithHistory(this.simulation, side, history);
   }
 
-  /** A learner with current epoch 1 that has accepted epoch 2. */
-  async openLearner(history: string): Promise<Learner> {
-    const { world, disk } = this.simulation.machine('learner');
-    const database = await this.open('learner', history);
-    const epochs = Epochs.load(world, DATA_DIR, at(history.split(' ').at(-1) || '0.0'));
-    epochs.setAccepted(EPOCH);
-    disk.faults.syncMs = SLOW_DISK_MS;
-    return withDisplayName({ database, epochs, world }, `a server with ${history || 'nothing'}`);
+  openLearner(history: string): Promise<Learner> {
+    return openLearner(this.simulation, history);
   }
 
   /** Cuts the learner's power after this many disk operations, and resolves then. */
@@ -131,13 +108,41 @@ export class SyncPair {
    * Cuts the learner's power if it is still running, and restarts it.
    * @returns the recovered state
    */
-  async restartAfterPowerLoss(): Promise<Pick<Learner, 'database' | 'epochs'>> {
+  restartAfterPowerLoss(): Promise<Pick<Learner, 'database' | 'epochs'>> {
     const machine = this.simulation.machine('learner');
     if (machine.isRunning) machine.crash();
     machine.restart();
-    const database = await this.simulation.settle(openDatabase(machine.world, SETTINGS));
-    return { database, epochs: Epochs.load(machine.world, DATA_DIR, database.lastLoggedZxid) };
+    return recoverLearner(this.simulation);
   }
+}
+
+/** A database with these transactions in its log, all of them committed. */
+async function openWithHistory(simulation: Simulation, side: Side, history: string): Promise<Database> {
+  const database = await simulation.settle(openDatabase(simulation.machine(side).world, SETTINGS));
+  for (const name of history.split(' ').filter(Boolean)) {
+    const logged = txn(name);
+    database.appendSerialized(logged);
+    database.applyCommitted(logged, decodeTransaction(logged.bytes));
+  }
+  database.commitNow();
+  return withDisplayName(database, `a database with ${history || 'nothing'}`);
+}
+
+/** A learner that has accepted `EPOCH`. Its current epoch is that of its last transaction. */
+export async function openLearner(simulation: Simulation, history: string): Promise<Learner> {
+  const { world, disk } = simulation.machine('learner');
+  const database = await openWithHistory(simulation, 'learner', history);
+  const epochs = Epochs.load(world, DATA_DIR, database.lastLoggedZxid);
+  epochs.setAccepted(EPOCH);
+  disk.faults.syncMs = SLOW_DISK_MS;
+  return withDisplayName({ database, epochs, world }, `a server with ${history || 'nothing'}`);
+}
+
+/** @throws {EpochFileError} (as a rejection) if the learner refuses to start */
+export async function recoverLearner(simulation: Simulation): Promise<Pick<Learner, 'database' | 'epochs'>> {
+  const { world } = simulation.machine('learner');
+  const database = await simulation.settle(openDatabase(world, SETTINGS));
+  return { database, epochs: Epochs.load(world, DATA_DIR, database.lastLoggedZxid) };
 }
 
 /** `1.1 1.2, in epoch 1` */
@@ -154,25 +159,3 @@ export const nodesOf = ({ tree }: Pick<TreeAndSessions, 'tree'>): string =>
 
 const withNames = (text: string): string =>
   text.replace(/0x([0-9a-f]+)/g, (_, digits: string) => nameOf(zxid(BigInt(`0x${digits}`)))).replace(/ create .*/, '');
-
-// ------------------------------------------------------------------------------------------------ the leader's packets
-
-/**
- * Sends a packet that is described as `DIFF`, `TRUNC 1.2`, `SNAP 1.3 with 1.1 1.2 1.3 2.1`, `PROPOSAL 2.1`, `COMMIT
- * 2.1`, `INFORM 2.1`, `NEWLEADER`, `UPTODATE` or `PING`.
- */
-export async function sendPacket(channel: QuorumChannel, description: string): Promise<void> {
-  const [type = '', name = '', , ...inTree] = description.split(' ');
-  const number = name === '' ? epochZxid(EPOCH) : at(name);
-  const bytes = ['PROPOSAL', 'INFORM'].includes(type) ? txn(name).bytes : null;
-  channel.send(encodeRawPacket(TYPES[type] as number, number, bytes));
-  if (type === 'SNAP') await sendSnapshot(channel, treeOf(inTree));
-}
-
-const TYPES = Object.fromEntries(Object.entries(PacketType).map(([name, type]) => [name.toUpperCase(), type]));
-
-function treeOf(names: readonly string[]): TreeAndSessions {
-  const data = { tree: DataTree.fresh({ extendedTypes: true, digest: true }), sessionTimeoutsMs: new Map() };
-  for (const name of names) applyTransaction(data, decodeTransaction(txn(name).bytes));
-  return data;
-}

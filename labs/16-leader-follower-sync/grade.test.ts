@@ -10,11 +10,14 @@ import {
 import { PacketType } from '#29-zab/quorum-packets.js';
 import { PendingTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
 import { createEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
-import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
 import { expectGuaranteesHold } from '../runner/checks/ensemble-checks.js';
-import { planFor, RecordingTarget, SYNC_COMPARISON } from './grade-calls.js';
-import { CASES, checkPowerLoss } from './grade-power-loss.js';
-import { at, formatLearner, nameOf, namesOf, SyncPair, sendPacket } from './grade-servers.js';
+import { COMPARISON_SITUATIONS, RecordingTarget, SYNC_COMPARISON } from './grade-calls.js';
+import { sendPacket } from './grade-packets.js';
+import { planFor } from './grade-plans.js';
+import { CASES, checkPowerLoss, POWER_LOSS_SITUATIONS } from './grade-power-loss.js';
+import { SEARCH_SITUATIONS, SYNC_SEARCH } from './grade-search.js';
+import { at, EPOCH, formatLearner, nameOf, namesOf, SyncPair } from './grade-servers.js';
 
 const CONTRACT = 'Each function meets the contract in its doc comment.';
 const ONE_HISTORY = 'All servers have the same transactions in the same order.';
@@ -43,7 +46,7 @@ unit(
     attempt.record('a learner connects with last zxid 1.2');
     attempt.function('syncFollower', syncFollower)(pair.leader, database, at('1.2'));
     await pair.simulation.runFor(10);
-    attempt.equal(pair.sent, ['DIFF 1.3', 'PROPOSAL 1.3', 'COMMIT 1.3'], 'the packets sent to the learner');
+    attempt.equal(pair.sentBy('leader'), ['DIFF 1.3', 'PROPOSAL 1.3', 'COMMIT 1.3'], 'the packets sent to the learner');
   },
 );
 
@@ -56,9 +59,8 @@ unit(
     const learner = await pair.openLearner('1.1 1.2 1.3');
     attempt.record('the leader sends TRUNC 1.2');
     await sendPacket(pair.leader, 'TRUNC 1.2');
-    const common = attempt.function('beginSync', beginSync);
-    const history = await pair.simulation.settle(common(pair.learner, learner));
-    attempt.equal(history && nameOf(history.lastZxid), '1.2', 'its last zxid');
+    const target = await pair.simulation.settle(attempt.function('beginSync', beginSync)(pair.learner, learner));
+    attempt.equal(target && nameOf(target.lastZxid), '1.2', 'its last zxid');
     attempt.equal(formatLearner(learner), '1.1 1.2, in epoch 1', 'its state');
   },
 );
@@ -69,16 +71,16 @@ unit(
   { gap: '16.4', name: 'commits are applied, and uncommitted proposals stay pending', invariant: COMMITTED },
   async (attempt) => {
     const pair = await SyncPair.create();
-    const history = new RecordingTarget();
-    const proposed = new PendingTxns(history.lastZxid);
-    for (const packets of ['PROPOSAL 1.4', 'COMMIT 1.4', 'PROPOSAL 1.5', 'NEWLEADER']) {
-      attempt.record(`the leader sends ${packets}`);
-      await sendPacket(pair.leader, packets);
+    const target = new RecordingTarget();
+    const pendingTxns = new PendingTxns(target.lastZxid);
+    for (const packet of ['PROPOSAL 1.4', 'COMMIT 1.4', 'PROPOSAL 1.5', 'NEWLEADER']) {
+      attempt.record(`the leader sends ${packet}`);
+      await sendPacket(pair.leader, packet);
     }
-    const follow = attempt.function('receiveTxnsUntil', receiveTxnsUntil);
-    await pair.simulation.settle(follow(pair.learner, PacketType.newLeader, proposed, history));
-    attempt.equal(history.added, ['1.4'], 'the applied transactions');
-    attempt.equal(namesOf(proposed.uncommitted), '1.5', 'the uncommitted proposals');
+    const receive = attempt.function('receiveTxnsUntil', receiveTxnsUntil);
+    await pair.simulation.settle(receive(pair.learner, PacketType.newLeader, pendingTxns, target));
+    attempt.equal(target.added, ['1.4'], 'the applied transactions');
+    attempt.equal(namesOf(pendingTxns.uncommitted), '1.5', 'the uncommitted proposals');
   },
 );
 
@@ -96,8 +98,8 @@ unit({ gap: '16.5', name: "a learner adopts the leader's history and epoch", inv
   );
   attempt.equal(proposed && namesOf(proposed.uncommitted), '', 'the uncommitted proposals');
   attempt.equal(formatLearner(learner), '1.1 1.2 2.1, in epoch 2', 'its state');
-  const answers = [await simulation.settle(leader.readPacket()), await simulation.settle(leader.readPacket())];
-  const texts = answers.map(({ type, zxid }) => (type === PacketType.ack ? `ACK ${nameOf(zxid)}` : `type ${type}`));
+  const replies = [await simulation.settle(leader.readPacket()), await simulation.settle(leader.readPacket())];
+  const texts = replies.map(({ type, zxid }) => (type === PacketType.ack ? `ACK ${nameOf(zxid)}` : `type ${type}`));
   attempt.equal(texts, ['ACK 2.0', 'ACK 2.0'], 'its replies');
 });
 
@@ -137,6 +139,7 @@ simulated(
     invariant: DURABLE,
     points: 4,
     seeds: CASES,
+    situations: Object.values(POWER_LOSS_SITUATIONS),
   },
   checkPowerLoss,
 );
@@ -149,4 +152,45 @@ simulated(
   },
 );
 
-compared({ gap: '16.5', name: 'any pair of histories', invariant: CONTRACT, points: 4 }, SYNC_COMPARISON);
+compared(
+  { gap: '16.5', name: 'any pair of histories', invariant: CONTRACT, points: 4, situations: COMPARISON_SITUATIONS },
+  SYNC_COMPARISON,
+);
+
+explored(
+  {
+    gap: '16.5',
+    name: 'no power loss or disk error, at any point, loses what the learner has claimed',
+    invariant: `${DURABLE} Its current epoch claims no more, and it can always restart.`,
+    points: 4,
+    situations: Object.values(SEARCH_SITUATIONS),
+  },
+  SYNC_SEARCH,
+);
+
+budget(
+  {
+    gap: '16.5',
+    name: 'a DIFF of 200 transactions is persisted as a batch',
+    invariant: 'The number of fsyncs does not grow with the number of transactions.',
+    unit: 'fsyncs',
+    reference: 6,
+    limit: 10,
+  },
+  async (attempt) => {
+    const pair = attempt.observe(await SyncPair.create());
+    const learner = await pair.openLearner('1.1');
+    let fsyncs = 0;
+    pair.simulation.onEvent(({ kind }) => {
+      if (kind === 'sync') fsyncs++;
+    });
+    const missing = Array.from({ length: 200 }, (_, index) => `2.${index + 1}`);
+    const history = missing.flatMap((name) => [`PROPOSAL ${name}`, `COMMIT ${name}`]);
+    for (const packet of ['DIFF 2.200', ...history, 'NEWLEADER', 'UPTODATE']) await sendPacket(pair.leader, packet);
+    await pair.simulation.settle(syncWithLeader(pair.learner, learner, EPOCH));
+    const used = fsyncs;
+    const { database } = await pair.restartAfterPowerLoss();
+    attempt.equal(nameOf(database.lastLoggedZxid), '2.200', 'the last zxid after a power loss');
+    return used;
+  },
+);

@@ -6,7 +6,7 @@ export default defineLab({
   file: 'synchronization.ts',
   effortMinutes: [90, 180],
   after: ['29'],
-  points: 21,
+  points: 26,
   gaps: [
     {
       id: '16.1',
@@ -16,6 +16,7 @@ export default defineLab({
         "The first element that `historyFrom` returns is the mark, and the rest are the transactions that the learner is missing. Is the mark the learner's last zxid, or an earlier one?",
         'A zxid with counter 0 marks the start of an epoch and belongs to no transaction, so it cannot be in the list. Does such a learner have anything to truncate?',
         "Before you choose TRUNC, look at the first missing transaction. Is it in a different epoch than the learner's last zxid?",
+        "Equal zxids need no history. Otherwise: no history means SNAP; a mark at the learner's zxid, or a counter of 0, means DIFF; and the rest is TRUNC to the mark, unless the epochs rule it out.",
       ],
     },
     {
@@ -53,6 +54,7 @@ export default defineLab({
         "What does the leader guarantee its clients once it has the ACK? What would the other servers conclude from the current epoch in this server's vote?",
         'A call that returns a promise has only started the work. `await` waits for it to finish.',
         'Call `epochs.prepareCurrent` before writing any transaction of the new epoch. Transactions after NEWLEADER go to the database, whichever target you used before.',
+        'In order: `prepareCurrent`, `beginSync`, receive until NEWLEADER, `persist`, `setCurrent`, ACK. Then receive until UPTODATE into a new `LogSyncTarget`, persist that too, and ACK.',
       ],
     },
   ],

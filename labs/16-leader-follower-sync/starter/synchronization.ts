@@ -45,13 +45,14 @@ export type SyncPlan =
   | { readonly kind: 'snap' };
 
 /**
- * Determines what a learner is missing, and the cheapest way to send it.
+ * Returns the cheapest plan that leaves a learner with exactly the leader's committed history: DIFF if possible, else
+ * TRUNC, else SNAP. `missing` lists, in order, the transactions after the last one that the learner keeps.
  *
- * Each leader assigns consecutive zxids and sends them in order, so a server that has a transaction also has all
- * earlier ones. If the leader has the learner's last transaction, the two histories are therefore identical up to that
- * point. Otherwise the learner must truncate its log after the leader's last transaction that precedes `learnerZxid`.
- * That is safe only if the leader's next transaction is from the same epoch as the learner's last one, or if there is no
- * next one. Across epochs the point of divergence is unknown, and only a snapshot is correct.
+ * Each leader assigns consecutive zxids and sends them in order, so two servers that have the same transaction agree on
+ * everything before it. A transaction that the leader does not have was never committed. One zxid does not reveal where
+ * two histories diverged across epochs, so TRUNC is ruled out if the first missing transaction would be from another
+ * epoch than the learner's last. A learner that is ahead of `leaderZxid` may be sent a snapshot if `historyFrom` returns
+ * null.
  * @param learnerZxid the last zxid in the learner's log. A zxid whose counter is 0 is not a transaction: it means that
  * the learner has everything from earlier epochs and nothing from this one
  * @param leaderZxid the last committed zxid
@@ -72,8 +73,9 @@ export function planSync(
  * to truncate after; or SNAP with the last committed zxid, followed by the snapshot (`sendSnapshot`). Each missing
  * transaction follows as it would in the broadcast, as a PROPOSAL and its COMMIT.
  *
- * When the call returns, everything that is committed has been sent or is queued ahead of any later packet. The caller
- * can therefore add the learner to the broadcast right away, and the learner gets every transaction exactly once.
+ * Proposals that the leader has logged but not committed are left to the caller. When the call returns, everything that
+ * is committed has been sent or is queued ahead of any later packet. The caller can therefore add the learner to the
+ * broadcast right away, and the learner gets every transaction exactly once.
  * @param learnerZxid the last zxid in the learner's log
  * @returns a description of what was sent, for the log; and a promise that resolves once the snapshot, if any, has been
  * sent
@@ -127,9 +129,16 @@ export function receiveTxnsUntil(
  * it. Then receives new transactions up to UPTODATE, and acknowledges that too. Both replies are an ACK of
  * `epochZxid(epoch)`.
  *
- * Power may fail at any moment, and this server will then vote with whatever it finds on disk. So neither an ACK nor
- * the current epoch may claim more than is durable. Also, a log that is ahead of the current epoch is rejected at
- * startup as another server's, unless `epochs.prepareCurrent` announced the epoch first.
+ * The power, the disk or the connection may fail at any moment, and this server will then vote with whatever it finds
+ * on disk. At every point:
+ *
+ * - If the current epoch is `epoch`, the history with which that epoch began is durable.
+ * - Once an ACK has been passed to `channel.send`, the current epoch is `epoch`, and every transaction that was
+ *   committed before the acknowledged packet is durable.
+ * - The server can restart. It refuses to if its disk has a transaction from a later epoch than its current one, unless
+ *   `epochs.prepareCurrent` has announced that epoch. A `SyncTarget` may write before `persist` is called.
+ *
+ * The leader waits for this server, so the number of fsyncs must not grow with the number of transactions.
  * @param epoch the leader's epoch, which this server has accepted
  * @returns the proposals that are not committed yet; null if this server cannot truncate its log as the leader demands,
  * and must ask for a snapshot instead
