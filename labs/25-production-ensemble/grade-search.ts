@@ -193,7 +193,7 @@ class Ensemble {
       if (rival === undefined && win.winner.lastLogged >= lastCommitted.version) continue;
       recordWin(win);
       if (rival === undefined) attempt.fail(`the committed ${nameOf(lastCommitted)}`, 'a log without it', 'its log');
-      recordWin(rival);
+      else recordWin(rival);
       attempt.fail('at most one leader', 'split brain, with two disjoint quorums', 'the elections');
     }
   }
