@@ -15,7 +15,7 @@ export interface NodeDependencies<Message, Entry> {
   readonly clock: Clock;
   /** Sends a message. It may be delayed, or lost without notice. Messages to the same node arrive in order. */
   send(to: string, message: Message): void;
-  /** Appends an entry to the node's log, and resolves once it is durable. */
+  /** Appends an entry to the node's log, and resolves once it is durable. Appends complete in order. */
   persist(entry: Entry): Promise<void>;
   /** The entries persisted before this start, oldest first. */
   readonly recoveredEntries: readonly Entry[];

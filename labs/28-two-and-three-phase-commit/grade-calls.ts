@@ -1,61 +1,81 @@
-/** The differential check of lab 28: a participant receives messages in random order, with a slow disk and crashes. */
-import type { Decision } from '#28-two-and-three-phase-commit/commit-messages.js';
-import type { Attempt } from '../runner/checks/attempt.js';
+/**
+ * The randomized check of lab 28: one participant receives messages in random order, with a slow disk and crashes. The
+ * contract leaves the order of replies and redundant writes open, so the monitor judges each step, and no result is
+ * compared.
+ */
+import type { CommitMessage } from '#28-two-and-three-phase-commit/commit-messages.js';
 import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
-import { MEMBERS, ParticipantHarness } from './grade-harness.js';
+import { MEMBERS } from './grade-harness.js';
+import { MonitoredParticipant } from './grade-monitor.js';
 
 type ParticipantModule = typeof import('#28-two-and-three-phase-commit/participant.js');
 
-const GAPS = {
-  decided: '28.1',
-  'the disk writes': '28.1',
-  'time passes': '28.2',
-  prepare: '28.3',
-  answer: '28.4',
-  crash: '28.5',
-} as const;
-const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
+type Action = 'prepare' | 'commit' | 'abort' | 'ask' | 'disk' | 'wait' | 'crash';
+
+const BASIC: readonly Action[] = ['prepare', 'prepare', 'prepare', 'commit', 'commit', 'commit', 'abort', 'disk'];
+
+/** A sequence uses the gaps up to its own, so the earliest gap with a failing sequence is the faulty one. */
+const ACTIONS = {
+  '28.1': BASIC,
+  '28.2': [...BASIC, 'wait', 'wait', 'wait'],
+  '28.3': [...BASIC, 'wait', 'wait'],
+  '28.4': [...BASIC, 'wait', 'ask', 'ask'],
+  '28.5': [...BASIC, 'prepare', 'commit', 'wait', 'wait', 'ask', 'crash', 'crash'],
+} satisfies Record<string, readonly Action[]>;
+type Gap = keyof typeof ACTIONS;
+
+/** The members of each transaction, the coordinator first. The names sort differently as text and as numbers. */
+const TRANSACTIONS: Readonly<Record<string, readonly string[]>> = {
+  'batch=9': MEMBERS,
+  'batch=10': ['w2', 'ledger', 'bank1'],
+  'batch=1': ['w1', 'bank1', 'bank3'],
+};
 
 interface Step {
-  readonly call: keyof typeof GAPS;
+  readonly gap: Gap;
+  readonly action: Action;
   readonly transaction: string;
-  readonly from: string;
+  readonly isFromCoordinator: boolean;
   readonly canCommit: boolean;
+  /** How many pending writes complete afterward. */
+  readonly writes: number;
+  readonly waitMs: number;
 }
 
-/** Each transaction has one fixed decision. */
-const DECISIONS: Readonly<Record<string, Decision>> = { 'batch=7': 'commit', 'batch=8': 'abort' };
-
-export const PARTICIPANT_COMPARISON: ComparisonSpec<ParticipantModule, ParticipantHarness, Step> = {
-  setup: ({ Participant }, attempt: Attempt) => new ParticipantHarness(attempt, Participant),
-  generate: (random) => ({
-    call: oneOf(random, CALLS),
-    transaction: oneOf(random, Object.keys(DECISIONS)),
-    from: oneOf(random, ['w1', 'bank2']),
+export const PARTICIPANT_COMPARISON: ComparisonSpec<ParticipantModule, MonitoredParticipant, Step, Gap> = {
+  configurations: [...(Object.keys(ACTIONS) as Gap[]), '28.5', '28.5'],
+  sequences: 700,
+  maxSteps: 30,
+  setup: ({ Participant }, attempt) => new MonitoredParticipant(attempt, 'bank1', Participant),
+  generate: (random, _index, gap) => ({
+    gap,
+    action: oneOf<Action>(random, ACTIONS[gap]),
+    transaction: oneOf(random, Object.keys(TRANSACTIONS)),
+    isFromCoordinator: random.integer(2) === 0,
     canCommit: random.integer(4) > 0,
+    writes: oneOf(random, [0, 0, 1, 3]),
+    waitMs: oneOf(random, [200, 500, 500, 1300]),
   }),
-  gapOf: ({ call }) => GAPS[call],
-  async apply(harness, { call, transaction, from, canCommit }) {
-    const participant = harness.participant;
-    const decision = DECISIONS[transaction] as Decision;
-    // A correct coordinator never commits a transaction that a participant voted against.
-    harness.canCommit = canCommit || decision === 'commit';
-    if (call === 'answer' && decision === 'commit' && !harness.hasPersisted(transaction)) return 'skipped';
-    if (call === 'decided') harness.track(participant.onDecision(from, transaction, decision));
-    else if (call === 'prepare') harness.track(participant.onPrepare(from, transaction, MEMBERS));
-    else if (call === 'answer') harness.track(participant.onDecisionRequest(from, transaction));
-    else if (call === 'the disk writes') await harness.flushDisk();
-    else if (call === 'time passes') harness.advanceTime(500);
-    else {
-      harness.crashAndRestart();
-      harness.advanceTime(500);
-    }
-    await harness.settle();
-    // Ignore log writes, whose number is up to the implementation, and the order of independent events.
-    return harness
-      .drainEvents()
-      .filter((event) => !event.startsWith('logs'))
-      .sort();
+  gapOf: ({ gap }) => gap,
+  async apply(participant, step) {
+    participant.setResource(step.canCommit);
+    await perform(participant, step);
+    await participant.completeWrites(step.writes);
   },
   simplify: (step) => (step.canCommit ? [] : [{ ...step, canCommit: true }]),
 };
+
+async function perform(participant: MonitoredParticipant, step: Step): Promise<void> {
+  const { gap, action, transaction } = step;
+  const members = TRANSACTIONS[transaction] as readonly string[];
+  if (action === 'disk') return participant.completeWrites();
+  if (action === 'wait') return participant.advanceTime(step.waitMs);
+  if (action === 'crash') return participant.crashAndRestart();
+  if (action === 'prepare' && gap < '28.3')
+    return participant.assumeYesVote(transaction, members, { isWaiting: gap === '28.2' });
+  const message: CommitMessage =
+    action === 'prepare' ? { kind: action, transaction, members } : { kind: action, transaction };
+  const [coordinator, peer] = members.filter((name) => name !== participant.harness.name) as [string, string];
+  const isFromCoordinator = action === 'prepare' || (action !== 'ask' && step.isFromCoordinator);
+  if (participant.canReceive(message)) await participant.deliver(isFromCoordinator ? coordinator : peer, message);
+}

@@ -6,7 +6,7 @@ export default defineLab({
   file: 'participant.ts',
   effortMinutes: [45, 90],
   after: [],
-  points: 20,
+  points: 25,
   gaps: [
     {
       id: '28.1',
@@ -30,7 +30,8 @@ export default defineLab({
       title: 'Voting',
       hints: [
         'A yes vote cannot be withdrawn. What happens if you crash after sending it but before it is on disk?',
-        'While you are persisting, an ASK from another participant may cause you to abort the transaction. Check the state again before you vote yes.',
+        'An ASK or an ABORT may have arrived just before the PREPARE, so that its `abort` entry is not durable yet. What is the state once your own write completes?',
+        'For an unknown transaction, ask the resource and persist a `promise` or an `abort`. Set the state only if it is still unknown afterward, and call `awaitDecision` if you promised. Then vote according to the state.',
       ],
     },
     {
@@ -40,6 +41,7 @@ export default defineLab({
         'There are four cases: committed, aborted, in doubt and unknown.',
         'Suppose that both of you are in doubt. Do the two of you together know enough to decide?',
         'If the transaction is unknown, you have not voted yes, so it cannot have committed. But its PREPARE may still be on its way to you.',
+        'For an unknown transaction, persist an `abort` and set the state before you reply.',
       ],
     },
     {

@@ -5,7 +5,8 @@
 
 import type { CommitMessage } from '#28-two-and-three-phase-commit/commit-messages.js';
 import { Coordinator } from '#28-two-and-three-phase-commit/coordinator.js';
-import { Participant, type Resource } from '#28-two-and-three-phase-commit/participant.js';
+import type { Resource } from '#28-two-and-three-phase-commit/participant.js';
+import { ParticipantHost } from '#28-two-and-three-phase-commit/participant-host.js';
 import type { ProtocolNode } from '#28-two-and-three-phase-commit/protocol-node.js';
 import { SimulatedNodes } from '#28-two-and-three-phase-commit/simulation/simulated-nodes.js';
 import { ThreePhaseCoordinator } from '#28-two-and-three-phase-commit/three-phase-coordinator.js';
@@ -43,10 +44,7 @@ export class CommitCluster {
       name,
       (deps: never) => {
         const work = this.createResource(name, (transaction) => canCommit(name, transaction));
-        if (!isTwoPhase) return new ThreePhaseParticipant(deps, work);
-        const participant = new Participant(deps, work);
-        participant.recover();
-        return participant;
+        return isTwoPhase ? new ParticipantHost(deps, work) : new ThreePhaseParticipant(deps, work);
       },
     ]);
     this.nodes = new SimulatedNodes<CommitMessage>({

@@ -9,6 +9,7 @@ export class Journal<Entry> {
   readonly entries: readonly Entry[];
   private readonly file: DiskFile;
   private sizeBytes: number;
+  private lastSync: Promise<unknown> = Promise.resolve();
 
   constructor(disk: Disk) {
     if (!disk.exists(PATH)) {
@@ -26,7 +27,9 @@ export class Journal<Entry> {
     const line = Buffer.from(`${JSON.stringify(entry)}\n`, 'latin1');
     this.file.writeNow(line, this.sizeBytes);
     this.sizeBytes += line.length;
-    await this.file.sync();
+    // Concurrent fsyncs can finish in any order, but appends must complete in the order of the log.
+    this.lastSync = Promise.all([this.lastSync, this.file.sync()]);
+    await this.lastSync;
     (this.entries as Entry[]).push(entry);
   }
 }

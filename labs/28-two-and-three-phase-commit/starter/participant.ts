@@ -7,6 +7,9 @@
  * A participant that has voted yes is in doubt (`promised`). It cannot commit, because another participant may have
  * voted no, and it cannot abort, because all the others may have committed. It blocks until it learns the decision,
  * however long that takes.
+ *
+ * Messages are handled concurrently, with one exception: while a transaction's `promise` is being persisted,
+ * `ParticipantHost` delivers no message about that transaction.
  */
 import type { CommitMessage, Decision, ParticipantEntry } from '#28-two-and-three-phase-commit/commit-messages.js';
 import type { NodeDependencies, ProtocolNode } from '#28-two-and-three-phase-commit/protocol-node.js';
@@ -47,9 +50,10 @@ export class Participant implements ProtocolNode<CommitMessage> {
   }
 
   /**
-   * Handles a decision. Persists it and only then, if it is a commit, applies the transaction. Then replies `done` to
-   * the sender. The same decision may arrive several times and from several senders, even while it is being persisted,
-   * but the transaction is applied only once.
+   * Handles a decision, and acknowledges it to the sender with `done`. By then the decision must be durable, and a
+   * commit applied. A transaction is applied only after its commit is durable, and only once, although the same
+   * decision may arrive several times and from several senders, even while it is being persisted. Each copy gets its
+   * own `done`. An abort may arrive for a transaction that is still unknown.
    *
    * @lab 28.1
    */
@@ -75,9 +79,10 @@ export class Participant implements ProtocolNode<CommitMessage> {
   }
 
   /**
-   * Handles a request to vote. If the resource can commit, persists a `promise`, votes `yes` as soon as that entry is
-   * durable, and waits for the decision (`awaitDecision`). Otherwise persists an `abort` and then votes `no`. For a
-   * transaction that it already knows, replies according to its state: `no` after an abort, and `yes` otherwise.
+   * Handles a request to vote, and replies `yes` or `no` to the sender. A new transaction gets `yes` if the resource
+   * can commit it. That vote must be backed by a durable `promise`, and leaves this participant waiting for the
+   * decision (`awaitDecision`). A `no` must be backed by a durable `abort`. Whatever the resource says, a transaction
+   * that is aborted by the time of the reply gets `no`, and one that is already promised or committed gets `yes`.
    * @param members the coordinator and all participants
    * @lab 28.3
    */
@@ -86,9 +91,10 @@ export class Participant implements ProtocolNode<CommitMessage> {
   }
 
   /**
-   * Handles an `ask` from a participant that is in doubt. If the decision is known, replies with it. If this
-   * participant is in doubt too, does not reply. If it has never been asked to vote, the transaction cannot have
-   * committed. To ensure that it never does, this participant persists an `abort` and then replies with that decision.
+   * Handles an `ask` from a participant that is in doubt. Replies with the decision, unless this participant is in
+   * doubt too, in which case it sends nothing. A transaction that it has not voted on cannot have committed, so the
+   * reply is `abort`. The sender acts on the reply, so nothing that this participant does later may contradict it, even
+   * after a crash.
    *
    * @lab 28.4
    */
@@ -97,9 +103,10 @@ export class Participant implements ProtocolNode<CommitMessage> {
   }
 
   /**
-   * Restores the state from `deps.recoveredEntries` after a crash. A decision is final, regardless of any later entries
-   * for that transaction. Committed transactions are applied again in log order, because the resource's state was in
-   * memory. For a `promise` without a decision, resumes waiting for the decision.
+   * Restores the state from `deps.recoveredEntries` after a crash, so that every earlier vote and reply still holds,
+   * and a transaction in doubt is still waiting for its decision. A decision is final, regardless of any later entries
+   * for that transaction. The resource's state was in memory, so each committed transaction is applied again, once, in
+   * the order of the `commit` entries.
    *
    * @lab 28.5
    */

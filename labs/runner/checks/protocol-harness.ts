@@ -1,99 +1,200 @@
 /**
- * Drives one participant of a small protocol in isolation. The check decides when disk writes complete, and the
- * participant's messages and writes are recorded.
+ * Drives one node of a small protocol in isolation. The check decides when messages arrive, when time passes and when
+ * each disk write completes, and the harness records the node's effects.
  */
-
+import type { Timer } from '#00-introduction/world.js';
 import type { NodeDependencies } from '#28-two-and-three-phase-commit/protocol-node.js';
 import { queueMacrotask } from '#simulator/world/macrotask.js';
 import { ManualClock } from '#testing/fixtures/processor-fixtures.js';
 import { withDisplayName } from '../report/format-value.js';
 import type { Attempt } from './attempt.js';
+import { fingerprintOf } from './search.js';
 
-export abstract class ProtocolHarness<Participant, Message, Entry extends { readonly kind: string }> {
-  protected readonly attempt: Attempt;
-  protected readonly persistedEntries: Entry[] = [];
-  private readonly name: string;
-  private readonly formatMessage: (message: Message) => string;
-  private readonly failures: unknown[] = [];
-  private clock = new ManualClock();
-  /** Events since the last `drainEvents`. */
-  private events: string[] = [];
-  private pendingWrites: { readonly entry: Entry; readonly onWritten: () => void }[] = [];
-  private current: Participant | null = null;
+/** Something that a node does and others can observe. A `log` effect occurs when the entry becomes durable. */
+export type Effect<Message, Entry> =
+  | { readonly kind: 'send'; readonly to: string; readonly message: Message; readonly atMs: number }
+  | { readonly kind: 'log'; readonly entry: Entry }
+  | { readonly kind: 'apply'; readonly transaction: string };
 
-  constructor(attempt: Attempt, name: string, formatMessage: (message: Message) => string) {
-    this.attempt = attempt;
-    this.name = name;
-    this.formatMessage = formatMessage;
+interface PendingWrite<Entry> {
+  readonly entry: Entry;
+  /** Stands in for the variables of the handler that is waiting, which a fingerprint cannot see. */
+  readonly context: string;
+  readonly onWritten: () => void;
+}
+
+/** A clock that reveals when its timers are due. */
+class InspectableClock extends ManualClock {
+  private readonly scheduled = new Set<{ readonly dueMs: number }>();
+
+  /** The time until each timer is due, shortest first. */
+  get delaysMs(): number[] {
+    return [...this.scheduled].map(({ dueMs }) => Math.max(0, dueMs - this.nowMs)).sort((a, b) => a - b);
   }
 
-  /** Creates the participant under test, at the start and after each crash. */
-  protected abstract createParticipant(dependencies: NodeDependencies<Message, Entry>): Participant;
+  override schedule(delayMs: number, run: () => void): Timer {
+    const entry = { dueMs: this.nowMs + delayMs };
+    this.scheduled.add(entry);
+    const timer = super.schedule(delayMs, () => {
+      this.scheduled.delete(entry);
+      run();
+    });
+    return {
+      cancel: () => {
+        this.scheduled.delete(entry);
+        timer.cancel();
+      },
+    };
+  }
+}
 
-  get participant(): Participant {
-    this.current ??= this.createParticipant(this.createDependencies());
+export abstract class ProtocolHarness<Node, Message, Entry extends { readonly kind: string }> {
+  readonly name: string;
+  readonly durableEntries: Entry[] = [];
+  protected readonly attempt: Attempt;
+  private readonly failures: unknown[] = [];
+  private clock = new InspectableClock();
+  private effects: Effect<Message, Entry>[] = [];
+  private pendingWrites: PendingWrite<Entry>[] = [];
+  private dependencies: NodeDependencies<Message, Entry> | null = null;
+  private current: Node | null = null;
+  private lastDelivery = '';
+
+  constructor(attempt: Attempt, name: string) {
+    this.attempt = attempt;
+    this.name = name;
+  }
+
+  abstract formatMessage(message: Message): string;
+
+  /** Creates the node under test, at the start and after each crash. */
+  protected abstract createNode(dependencies: NodeDependencies<Message, Entry>): Node;
+
+  /** Calls the handler directly where `receive` would discard its promise, and any error with it. */
+  protected abstract dispatch(from: string, message: Message): void | Promise<void>;
+
+  get node(): Node {
+    this.current ??= this.createNode(this.createDependencies());
     return this.current;
   }
 
-  /** Tracks an asynchronous operation. If it fails, the next step throws its error. */
-  track(task: Promise<void>): void {
-    task.catch((error: unknown) => this.failures.push(error));
+  get nowMs(): number {
+    return this.clock.nowMs;
   }
 
-  /** Runs everything that is not waiting for the disk. */
-  async settle(): Promise<void> {
-    await new Promise<void>(queueMacrotask);
-    if (this.failures.length > 0) throw this.failures[0];
+  /** The entries that the node is persisting, oldest first. */
+  get pendingEntries(): Entry[] {
+    return this.pendingWrites.map(({ entry }) => entry);
+  }
+
+  /** The time until the next timer is due; null if there is none. */
+  get nextTimerMs(): number | null {
+    return this.clock.delaysMs[0] ?? null;
+  }
+
+  /** Equal for states of the node and its machine that have the same future. */
+  fingerprint(): string {
+    const node = fingerprintOf(this.node, [this.dependencies]);
+    const pending = this.pendingWrites.map(({ entry, context }) => [entry, context]);
+    return node + JSON.stringify([this.summarizeLog(), pending, this.clock.delaysMs]);
+  }
+
+  async deliver(from: string, message: Message): Promise<void> {
+    this.lastDelivery = `${this.formatMessage(message)} from ${from}`;
+    this.attempt.record(`${this.name} receives ${this.lastDelivery}`);
+    await this.act(() => this.dispatch(from, message));
+  }
+
+  /** Completes the oldest pending write, if there is one. */
+  async completeWrite(): Promise<void> {
+    const write = this.pendingWrites.shift();
+    if (write === undefined) return;
+    this.attempt.record(`the disk of ${this.name} completes the write of the ${write.entry.kind} entry`);
+    this.durableEntries.push(write.entry);
+    this.effects.push({ kind: 'log', entry: write.entry });
+    await this.act(write.onWritten);
   }
 
   /** Completes all pending writes, and any that they trigger. */
   async flushDisk(): Promise<void> {
-    this.attempt.record(`the disk of ${this.name} completes its pending writes`);
-    for (let hasMore = true; hasMore; ) {
-      for (const { entry, onWritten } of this.pendingWrites.splice(0)) {
-        this.persistedEntries.push(entry);
-        this.record(`logs ${entry.kind}`);
-        onWritten();
-      }
+    while (this.pendingWrites.length > 0) await this.completeWrite();
+  }
+
+  async advanceTime(ms: number): Promise<void> {
+    this.attempt.record(`${ms} ms pass on ${this.name}`);
+    const untilMs = this.nowMs + ms;
+    // One timer at a time, because an asynchronous loop schedules its next timer only after it has resumed.
+    for (let next = this.nextTimerMs; next !== null && this.nowMs + next <= untilMs; next = this.nextTimerMs) {
+      this.clock.advance(next);
       await this.settle();
-      hasMore = this.pendingWrites.length > 0;
     }
+    this.clock.advance(untilMs - this.nowMs);
   }
 
-  advanceTime(ms: number): void {
-    this.attempt.record(`${ms} ms pass`);
-    this.clock.advance(ms);
-  }
-
-  /** Simulates a power loss, which discards the pending writes. */
-  crashAndRestart(): void {
+  /** Simulates a power loss, which discards the pending writes and the timers. */
+  async crashAndRestart(): Promise<void> {
     this.attempt.record(`${this.name} loses power and restarts`);
     this.pendingWrites = [];
-    this.current = this.createParticipant(this.createDependencies());
+    await this.act(() => {
+      this.current = this.createNode(this.createDependencies());
+      this.onRestart();
+    });
   }
 
-  /** @returns the events since the last call */
+  /** @returns the effects since the last drain */
+  drainEffects(): Effect<Message, Entry>[] {
+    return this.effects.splice(0);
+  }
+
+  /** @returns the effects since the last drain in words, sorted, and without the log writes */
   drainEvents(): string[] {
-    return this.events.splice(0);
+    return this.drainEffects()
+      .filter(({ kind }) => kind !== 'log')
+      .map((effect) => this.formatEffect(effect))
+      .sort();
   }
 
-  protected record(description: string): void {
-    this.events.push(description);
+  formatEffect(effect: Effect<Message, Entry>): string {
+    if (effect.kind === 'send') return `sends ${this.formatMessage(effect.message)} to ${effect.to}`;
+    return effect.kind === 'log' ? `logs ${effect.entry.kind}` : `applies ${effect.transaction}`;
+  }
+
+  /** Calls the node's code, and runs everything that is not waiting for the disk or a timer. */
+  protected async act(call: () => void | Promise<void>): Promise<void> {
+    Promise.resolve(call()).catch((error: unknown) => this.failures.push(error));
+    await this.settle();
+  }
+
+  protected onRestart(): void {}
+
+  /** The part of the durable log that can affect the node's future. */
+  protected summarizeLog(): unknown {
+    return this.durableEntries;
+  }
+
+  protected addEffect(effect: Effect<Message, Entry>): void {
+    this.effects.push(effect);
+  }
+
+  private async settle(): Promise<void> {
+    await new Promise<void>(queueMacrotask);
+    if (this.failures.length > 0) throw this.failures[0];
   }
 
   private createDependencies(): NodeDependencies<Message, Entry> {
-    // A new array, so that late events from before the crash are dropped.
-    const events: string[] = [];
-    const clock = new ManualClock();
-    this.events = events;
-    this.clock = clock;
+    this.clock = new InspectableClock();
     const dependencies: NodeDependencies<Message, Entry> = {
       name: this.name,
-      clock,
-      recoveredEntries: [...this.persistedEntries],
-      send: (to, message) => void events.push(`sends ${this.formatMessage(message)} to ${to}`),
-      persist: (entry) => new Promise((onWritten) => this.pendingWrites.push({ entry, onWritten })),
+      clock: this.clock,
+      recoveredEntries: [...this.durableEntries],
+      send: (to, message) => this.addEffect({ kind: 'send', to, message, atMs: this.nowMs }),
+      persist: (entry) =>
+        new Promise((onWritten) => {
+          const context = `${this.lastDelivery}, behind ${this.pendingWrites.length}`;
+          this.pendingWrites.push({ entry, context, onWritten });
+        }),
     };
-    return withDisplayName(dependencies, 'dependencies');
+    this.dependencies = withDisplayName(dependencies, 'dependencies');
+    return this.dependencies;
   }
 }
