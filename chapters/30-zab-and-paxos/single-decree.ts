@@ -78,9 +78,10 @@ export class SingleDecreePaxos implements ProtocolNode<PaxosMessage> {
   // ------------------------------------------------------------------------------------------- acceptor
 
   /**
-   * Phase 1, as an acceptor. If `ballot` is higher than every ballot promised so far, persists a promise and then
-   * replies `promise`, including the proposal that it accepted most recently. Otherwise replies `refuse`, including the
-   * ballot that it has promised.
+   * Phase 1, as an acceptor. Replies `promise` if `ballot` is higher than every ballot promised so far, and otherwise
+   * `refuse`, with the highest ballot promised. A promise reports the latest proposal that this server has accepted,
+   * and binds it never to accept a lower ballot. Both must hold for requests that arrive while the disk is busy, and
+   * after a crash. Log writes are expensive: a request needs at most one.
    *
    * @lab 30.1
    */
@@ -95,9 +96,9 @@ export class SingleDecreePaxos implements ProtocolNode<PaxosMessage> {
   }
 
   /**
-   * Phase 2, as an acceptor. If this server has promised a higher ballot, replies `refuse`, including that ballot.
-   * Otherwise persists the accepted value and then replies `accepted`. Accepting also counts as a promise: from then
-   * on, it refuses all ballots lower than this one.
+   * Phase 2, as an acceptor. If this server has promised a higher ballot, replies `refuse`, with the highest ballot
+   * promised. Otherwise accepts the proposal, which is the ballot together with the value, and replies `accepted`. That
+   * reply also counts as a promise of `ballot`, and no crash may undo it.
    *
    * @lab 30.2
    */
@@ -121,10 +122,12 @@ export class SingleDecreePaxos implements ProtocolNode<PaxosMessage> {
   }
 
   /**
-   * Starts a new attempt. Its ballot must be higher than every ballot that this server has seen, and unique to this
-   * server: the ballot's last two digits are the server's position in `servers`, counting from 1. Sends `prepare` to
-   * all servers, including itself, and schedules the next attempt (see `RETRY_DELAY_MS`). Once `chosen` is set, no
-   * attempt starts.
+   * Starts a new attempt, unless `chosen` is set, and sends `prepare` to all servers, including itself. The ballot can
+   * be any number that is higher than every ballot this server has started, promised or seen in a refusal, and whose
+   * last two digits are the server's position in `servers`, counting from 1.
+   *
+   * Nothing else restarts a stalled attempt. The next one must start by itself, `RETRY_DELAY_MS` plus a jitter from
+   * `random` after the latest one started, and no sooner.
    *
    * @lab 30.3
    */
@@ -141,10 +144,10 @@ export class SingleDecreePaxos implements ProtocolNode<PaxosMessage> {
   }
 
   /**
-   * Handles a promise. Once a majority of the servers has promised, selects the value to propose. If any of them has
-   * accepted a proposal, it may have been chosen, so the value is that of the proposal with the highest ballot.
-   * Otherwise it is this server's preferred value. Sends `accept` to all servers, once per attempt. Promises for an
-   * earlier attempt are ignored.
+   * Handles a promise. As soon as more than half of the servers have promised the current attempt's ballot, sends
+   * `accept` to all servers. Its value is that of the highest-ballot proposal that they have reported, or this server's
+   * preferred value if they have reported none. A ballot never has a second value, and sending `accept` again wastes
+   * messages.
    *
    * @lab 30.4
    */
@@ -163,8 +166,9 @@ export class SingleDecreePaxos implements ProtocolNode<PaxosMessage> {
   }
 
   /**
-   * Handles an `accepted` reply. Once a majority of the servers has accepted in the current attempt, the value is
-   * chosen, and this server announces it to all servers.
+   * Handles an `accepted` reply. As soon as more than half of the servers have replied to the current attempt's
+   * `accept`, the value is chosen, and this server sends `chosen` to all servers, including itself. It may repeat the
+   * announcement. A reply that arrives before that `accept` was sent dates from before a crash, and does not count.
    *
    * @lab 30.5
    */

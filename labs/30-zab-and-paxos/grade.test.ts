@@ -1,101 +1,98 @@
-/** The checks of lab 30, in the order of the lab text. Each unit check depends only on its own gap and earlier ones. */
+/**
+ * The checks of lab 30, in the order of the lab text. Each unit check depends only on its own gap and earlier ones.
+ * `MonitoredServer` asserts the contract after every step, so a unit check on it only has to supply the inputs.
+ */
 
 import { PaxosFaultRun } from '#30-zab-and-paxos/simulation/paxos-fault-run.js';
-import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
 import { PAXOS_COMPARISON } from './grade-calls.js';
-import { PaxosHarness } from './grade-harness.js';
+import { chooseOneValue } from './grade-costs.js';
+import { MonitoredServer } from './grade-monitor.js';
+import { MAX_RETRY_MS } from './grade-proposer-rules.js';
+import { ACCEPTOR_SEARCH, ENSEMBLE_SEARCH, PROPOSER_SEARCH } from './grade-search.js';
+import { ACCEPTOR_SITUATIONS, NETWORK_SITUATIONS, PROPOSER_SITUATIONS, RARE_SITUATIONS } from './grade-situations.js';
 
 const AGREEMENT = 'At most one value is ever chosen, regardless of who proposes and when.';
 const PERSIST_FIRST = 'An acceptor persists a promise or an accepted value before it replies.';
 const REFUSES_LOWER_BALLOTS = 'An acceptor refuses every ballot lower than the highest that it has promised.';
+const UNIQUE_BALLOTS = 'Each attempt has a new ballot that no other server can use.';
+const PROGRESS = 'A proposer retries until a value is chosen, and competing proposers do not retry in lockstep.';
+const ONE_VALUE_PER_BALLOT = 'A ballot has one value, which a majority of promises for that ballot determines.';
 const MATCHES_CONTRACT = 'Each method behaves as its doc comment specifies.';
 
 unit({ gap: '30.1', name: 'a promise is persisted before it is sent', invariant: PERSIST_FIRST }, async (attempt) => {
-  const harness = new PaxosHarness(attempt);
-  harness.track(harness.participant.onPrepare('zoo1', 201));
-  attempt.equal(harness.drainEvents(), [], 'what zoo2 sends before the write is durable');
-  await harness.flushDisk();
-  attempt.equal(
-    harness.drainEvents(),
-    ['logs promise', 'sends PROMISE 201 with nothing accepted to zoo1'],
-    'what zoo2 does after the write is durable',
-  );
+  const server = new MonitoredServer(attempt);
+  await server.deliver('zoo1', { kind: 'prepare', ballot: 201 });
+  await server.completeWrites();
 });
 
 unit(
   { gap: '30.1', name: 'a PREPARE with a lower ballot is refused', invariant: REFUSES_LOWER_BALLOTS },
   async (attempt) => {
-    const harness = new PaxosHarness(attempt);
-    harness.track(harness.participant.onPrepare('zoo1', 201));
-    await harness.flushDisk();
-    harness.drainEvents();
-    harness.track(harness.participant.onPrepare('zoo3', 103));
-    await harness.flushDisk();
-    attempt.equal(harness.drainEvents(), ['sends REFUSE 103 201 to zoo3'], 'what zoo2 does');
+    const server = new MonitoredServer(attempt);
+    await server.deliver('zoo1', { kind: 'prepare', ballot: 201 });
+    await server.completeWrites();
+    await server.deliver('zoo3', { kind: 'prepare', ballot: 103 });
+    await server.completeWrites();
   },
 );
 
 unit(
   { gap: '30.2', name: 'an ACCEPT in the promised ballot is accepted', invariant: REFUSES_LOWER_BALLOTS },
   async (attempt) => {
-    const harness = new PaxosHarness(attempt);
-    harness.track(harness.participant.onPrepare('zoo1', 201));
-    await harness.flushDisk();
-    harness.drainEvents();
-    harness.track(harness.participant.onAccept('zoo1', 201, 'w1 leads'));
-    await harness.flushDisk();
-    attempt.equal(harness.drainEvents(), ['logs accept', 'sends ACCEPTED 201 to zoo1'], 'what zoo2 does');
+    const server = new MonitoredServer(attempt);
+    await server.deliver('zoo1', { kind: 'prepare', ballot: 201 });
+    await server.completeWrites();
+    await server.deliver('zoo1', { kind: 'accept', ballot: 201, value: 'w1 leads' });
+    await server.completeWrites();
   },
 );
 
 unit(
-  {
-    gap: '30.3',
-    name: 'a proposer sends PREPARE with its own ballot to all servers',
-    invariant: REFUSES_LOWER_BALLOTS,
-  },
-  (attempt) => {
-    const harness = new PaxosHarness(attempt);
-    harness.participant.propose('w2 leads');
-    const expected = ['zoo1', 'zoo2', 'zoo3'].map((name) => `sends PREPARE 102 to ${name}`);
-    attempt.equal(harness.drainEvents(), expected, 'what zoo2 does');
-  },
+  { gap: '30.3', name: 'a proposer sends PREPARE with its own ballot to all servers', invariant: UNIQUE_BALLOTS },
+  (attempt) => new MonitoredServer(attempt).propose('w2 leads'),
 );
+
+unit({ gap: '30.3', name: 'a stalled proposer retries after a random delay', invariant: PROGRESS }, async (attempt) => {
+  const delaysMs = new Set<number>();
+  for (const randomFraction of [0, 0.3, 0.7, 1]) {
+    const server = new MonitoredServer(attempt);
+    server.harness.randomFraction = randomFraction;
+    await server.propose('w2 leads');
+    delaysMs.add(server.harness.nextTimerMs ?? 0);
+    await server.advanceTime(50 * MAX_RETRY_MS);
+  }
+  if (delaysMs.size > 1) return;
+  attempt.fail('it depends on this.random', `always ${[...delaysMs].join()} ms`, 'the delay before a retry');
+});
 
 unit(
   { gap: '30.4', name: 'a proposer uses its own value if no acceptor reports one', invariant: AGREEMENT },
-  (attempt) => {
-    const harness = new PaxosHarness(attempt);
-    const server = harness.participant;
-    server.propose('w2 leads');
-    harness.drainEvents();
-    server.onPromise('zoo1', 102, null);
-    attempt.equal(harness.drainEvents(), [], 'what zoo2 does after promises from one of three servers');
-    server.onPromise('zoo2', 102, null);
-    const expected = ['zoo1', 'zoo2', 'zoo3'].map((name) => `sends ACCEPT 102 w2 leads to ${name}`);
-    attempt.equal(harness.drainEvents(), expected, 'what zoo2 does after promises from two servers');
+  async (attempt) => {
+    const server = new MonitoredServer(attempt);
+    await server.propose('w2 leads');
+    const { ballot } = server;
+    for (const from of ['zoo1', 'zoo3']) await server.deliver(from, { kind: 'promise', ballot, accepted: null });
   },
 );
 
-unit({ gap: '30.5', name: 'a value is chosen once a majority has accepted it', invariant: AGREEMENT }, (attempt) => {
-  const harness = new PaxosHarness(attempt);
-  const server = harness.participant;
-  server.propose('w2 leads');
-  for (const name of ['zoo1', 'zoo2']) server.onPromise(name, 102, null);
-  harness.drainEvents();
-  for (let time = 0; time < 2; time++) server.onAccepted('zoo2', 102);
-  attempt.equal(harness.drainEvents(), [], 'what zoo2 does after one of three servers has accepted');
-  server.onAccepted('zoo3', 102);
-  const expected = ['zoo1', 'zoo2', 'zoo3'].map((name) => `sends CHOSEN w2 leads to ${name}`);
-  attempt.equal(harness.drainEvents(), expected, 'what zoo2 does after two servers have accepted');
-});
+unit(
+  { gap: '30.5', name: 'a value is chosen once a majority has accepted it', invariant: AGREEMENT },
+  async (attempt) => {
+    const server = new MonitoredServer(attempt);
+    await server.propose('w2 leads');
+    const { ballot } = server;
+    for (const from of ['zoo1', 'zoo3']) await server.deliver(from, { kind: 'promise', ballot, accepted: null });
+    for (const from of ['zoo1', 'zoo1', 'zoo3']) await server.deliver(from, { kind: 'accepted', ballot });
+  },
+);
 
 simulated(
   {
     gap: '30.4',
     name: 'competing proposers agree under random crashes and partitions',
     invariant: AGREEMENT,
-    points: 9,
+    points: 5,
     seeds: 60,
   },
   async (attempt) => {
@@ -110,9 +107,67 @@ simulated(
 compared(
   {
     gap: '30.5',
-    name: 'random sequences of messages and crashes match the reference',
+    name: 'random sequences of messages, disk delays, timeouts and crashes follow the contract',
     invariant: MATCHES_CONTRACT,
-    points: 5,
+    points: 4,
+    situations: Object.values({ ...ACCEPTOR_SITUATIONS, ...PROPOSER_SITUATIONS, ...RARE_SITUATIONS }),
   },
   PAXOS_COMPARISON,
+);
+
+explored(
+  {
+    gap: '30.4',
+    name: 'no schedule of two competing proposers chooses two values',
+    invariant: AGREEMENT,
+    points: 3,
+    situations: Object.values(NETWORK_SITUATIONS),
+  },
+  ENSEMBLE_SEARCH,
+);
+
+explored(
+  {
+    gap: '30.2',
+    name: 'an acceptor keeps its promises in every order of requests, writes and crashes',
+    invariant: REFUSES_LOWER_BALLOTS,
+    points: 2,
+    situations: Object.values(ACCEPTOR_SITUATIONS),
+  },
+  ACCEPTOR_SEARCH,
+);
+
+explored(
+  {
+    gap: '30.4',
+    name: 'a proposer follows its majority in every order of replies',
+    invariant: ONE_VALUE_PER_BALLOT,
+    points: 2,
+    situations: Object.values(PROPOSER_SITUATIONS),
+  },
+  PROPOSER_SEARCH,
+);
+
+budget(
+  {
+    gap: '30.4',
+    name: 'five servers choose a value with few messages',
+    invariant: 'An uncontested ballot takes one round trip for each phase.',
+    unit: 'messages',
+    reference: 35,
+    limit: 45,
+  },
+  async (attempt) => (await chooseOneValue(attempt)).messages,
+);
+
+budget(
+  {
+    gap: '30.2',
+    name: 'five servers choose a value with few log writes',
+    invariant: 'Every write costs an fsync, which delays the reply.',
+    unit: 'log writes',
+    reference: 10,
+    limit: 13,
+  },
+  async (attempt) => (await chooseOneValue(attempt)).writes,
 );
