@@ -1,6 +1,22 @@
-/** Generates random sequences of calls to an expiry queue. */
+/** The differential test of lab 11: random sequences of calls to an expiry queue. */
 import type { ExpiryQueue } from '#11-session-buckets/expiry-queue.js';
-import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
+import type { Attempt } from '../runner/checks/attempt.js';
+import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
+import { reach } from '../runner/checks/situations.js';
+import { CALLBACK_ACTIONS, type CallbackAction, type Element, expireDue } from './grade-expiry.js';
+
+export const QUEUE_SITUATIONS = {
+  onBoundary: 'a deadline exactly on a boundary',
+  beforeBoundary: 'a deadline a fraction of a millisecond before a boundary',
+  largeIndex: 'a time of more than 2^32 intervals',
+  sameBucket: 'an update that leaves the element in its bucket',
+  earlierBucket: 'an update to an earlier bucket',
+  overdue: 'an update of an element whose bucket is already due',
+  sharedBucket: 'a removal from a bucket that holds other elements',
+  behind: 'a poll with several buckets due',
+  longPause: 'more than a million buckets are due at once',
+  heldBack: 'a poll for a time before the latest update',
+} as const;
 
 const GAPS = {
   bucketAfter: '11.1',
@@ -10,84 +26,157 @@ const GAPS = {
   poll: '11.4',
   expireDue: '11.5',
 } as const;
-const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
+type Call = keyof typeof GAPS;
+/** Mostly updates, so that several buckets are occupied when one is due. */
+const CALLS: readonly Call[] = [...(Object.keys(GAPS) as Call[]), 'update', 'update', 'update', 'update', 'expireDue'];
 
-/**
- * What the expiry callback does. The order within a bucket is unspecified, so no outcome may depend on which element is
- * reported first.
- */
-const CALLBACK_ACTIONS = ['nothing', 'each re-adds itself', 'the first removes all', 'the first updates all'] as const;
+interface Config {
+  readonly intervalMs: number;
+  readonly startMs: number;
+  readonly elements: readonly Element[];
+}
+
+const NAMES = ['alice', 'bob', 'carol', 'dave', 'erin'];
+/** One is falsy, and two have the same text. */
+const NUMBERS = [0, 9, 10, '9', 100];
+
+/** Most start shortly before the time gains a digit or a bit. */
+const CONFIGURATIONS: readonly Config[] = [
+  { intervalMs: 1000, startMs: 0, elements: NAMES.slice(0, 3) },
+  { intervalMs: 1000, startMs: 7300, elements: NAMES },
+  { intervalMs: 2000, startMs: 96_000, elements: NUMBERS },
+  { intervalMs: 49, startMs: 0.25, elements: NAMES },
+  { intervalMs: 3000, startMs: 2 ** 31 - 5000, elements: NAMES },
+  { intervalMs: 500, startMs: 2 ** 32 - 1000.5, elements: NUMBERS },
+  { intervalMs: 1, startMs: 10 ** 10 - 3, elements: NAMES },
+];
+
+/** Durations, in whole intervals. */
+const CLOCK_ADVANCES = [0, 0, 0, 0, 0, 0, 0, 1, 1, 1, 2, 5, 25, 300];
+const LONG_PAUSE = 1_100_000;
+const TIMEOUTS = [0, 0, 0, 1, 1, 2, 2, 3, 10, 20, 280];
 
 interface Step {
-  readonly call: keyof typeof GAPS;
-  readonly name: string;
+  readonly call: Call;
+  readonly element: Element;
   readonly timeoutMs: number;
-  /** The time of the call, unless the clock is already past it. */
-  readonly atMs: number;
-  readonly callbackAction: (typeof CALLBACK_ACTIONS)[number];
+  /** The number of boundaries that the clock passes before the call. */
+  readonly intervals: number;
+  /** The time of the call within its interval, unless the clock is already past it. */
+  readonly offsetMs: number;
+  /** How far the time of a poll lags behind the clock. The session tracker holds buckets back in this way. */
+  readonly lagMs: number;
+  readonly callbackAction: CallbackAction;
 }
 
 interface Fixture {
-  readonly queue: ExpiryQueue<string>;
+  readonly attempt: Attempt;
+  readonly config: Config;
+  readonly queue: ExpiryQueue<Element>;
   nowMs: number;
-  /** The elements reported by the last `expireDue`, or only their count if the names depend on the order. */
-  reported: readonly string[] | number;
+  lastUpdateMs: number;
+  lastPollMs: number;
+  /** The due time of the first bucket that has not been polled. */
+  nextBucketMs: number;
 }
 
-const NAMES = ['alice', 'bob', 'carol'];
-const INTERVAL_MS = 1000;
-/** The approximate time between two steps. */
-const MEAN_STEP_MS = 250;
-const LATE_MS = 10_000;
-/** Times on an interval boundary, just before one, and in between. */
-const TIMES_MS = [0, 0.25, 300, 700, 999.75, 1000, 1500, 2000, 5000];
+type QueueModule = typeof import('#11-session-buckets/expiry-queue.js');
 
-export const QUEUE_COMPARISON: ComparisonSpec<typeof import('#11-session-buckets/expiry-queue.js'), Fixture, Step> = {
-  setup: ({ ExpiryQueue }, attempt) => {
-    return { queue: attempt.construct('queue', ExpiryQueue<string>, INTERVAL_MS, 0), nowMs: 0, reported: [] };
+export const QUEUE_COMPARISON: ComparisonSpec<QueueModule, Fixture, Step, Config> = {
+  configurations: CONFIGURATIONS,
+  setup: ({ ExpiryQueue }, attempt, config) => {
+    const { intervalMs, startMs } = config;
+    const queue = attempt.construct('queue', ExpiryQueue<Element>, intervalMs, startMs);
+    const nextBucketMs = endOfInterval(startMs, config);
+    return { attempt, config, queue, nowMs: startMs, lastUpdateMs: startMs, lastPollMs: startMs, nextBucketMs };
   },
-  generate: (random, index) => ({
-    call: oneOf(random, CALLS),
-    name: oneOf(random, NAMES),
-    timeoutMs: oneOf(random, TIMES_MS),
-    atMs: Math.floor((index * MEAN_STEP_MS) / INTERVAL_MS) * INTERVAL_MS + oneOf(random, TIMES_MS),
-    callbackAction: oneOf(random, CALLBACK_ACTIONS),
-  }),
+  generate: (random, index, { intervalMs, elements }) => {
+    // Binary fractions keep the arithmetic exact, however an answer arranges it.
+    const offsetsMs = [0, 0, 0.25, intervalMs / 2, intervalMs - 0.25, intervalMs - 2 ** -12];
+    const step: Step = {
+      // The constructor relies on `bucketAfter`, and a wrong result there can make a later call loop for minutes.
+      call: index === 0 ? 'bucketAfter' : oneOf(random, CALLS),
+      element: oneOf(random, elements),
+      timeoutMs: oneOf(random, TIMEOUTS) * intervalMs + oneOf(random, offsetsMs),
+      intervals: oneOf(random, CLOCK_ADVANCES),
+      offsetMs: oneOf(random, offsetsMs),
+      lagMs: oneOf(random, [0, 0, 0, 0, 0, 1, 3]) * intervalMs,
+      callbackAction: oneOf(random, CALLBACK_ACTIONS),
+    };
+    // Catching up takes a while, so this is rare.
+    return step.call === 'expireDue' && random.integer(700) === 0 ? { ...step, intervals: LONG_PAUSE } : step;
+  },
   gapOf: ({ call }) => GAPS[call],
   apply,
-  observe,
-  simplify: (step) => [
-    ...(step.callbackAction === 'nothing' ? [] : [{ ...step, callbackAction: 'nothing' } as const]),
-    // Jumping to a late time lets shrinking drop the steps that only advance the clock.
-    ...(step.atMs === LATE_MS ? [] : [{ ...step, atMs: LATE_MS }]),
-  ],
+  observe: ({ queue, nextBucketMs }) => ({
+    // An answer may keep an empty bucket until it is polled.
+    'the contents of the buckets': queue.entries().filter(([dueMs, { size }]) => size > 0 || dueMs < nextBucketMs),
+    'queue.size': queue.size,
+  }),
+  simplify: simplifyToward<Step>({ callbackAction: 'nothing', lagMs: 0, intervals: 0, offsetMs: 0, timeoutMs: 0 }),
+  sequences: 700,
+  maxSteps: 40,
 };
 
-function apply(fixture: Fixture, { call, name, timeoutMs, atMs, callbackAction }: Step): unknown {
-  const { queue } = fixture;
-  fixture.nowMs = Math.max(fixture.nowMs, atMs);
-  const { nowMs } = fixture;
-  if (call === 'bucketAfter') return queue.bucketAfter(nowMs);
-  if (call === 'update') return queue.update(name, timeoutMs, nowMs);
-  if (call === 'remove') return queue.remove(name);
-  if (call === 'waitMs') return queue.waitMs(nowMs);
-  if (call === 'poll') return queue.poll(nowMs).sort();
-  const reported: string[] = [];
-  queue.expireDue(nowMs, function expired(element) {
-    reported.push(element);
-    const others = NAMES.filter((other) => other !== element);
-    if (callbackAction === 'each re-adds itself') queue.update(element, timeoutMs, nowMs);
-    if (callbackAction === 'the first removes all' && reported.length === 1)
-      for (const other of others) queue.remove(other);
-    if (callbackAction === 'the first updates all' && reported.length === 1)
-      for (const other of others) queue.update(other, timeoutMs, nowMs);
-  });
-  fixture.reported = callbackAction === 'the first removes all' ? reported.length : reported.sort();
-  return undefined;
+function apply(fixture: Fixture, step: Step): unknown {
+  const { queue, config } = fixture;
+  const { call, element, timeoutMs, intervals, offsetMs } = step;
+  const intervalStartMs = endOfInterval(fixture.nowMs, config) + (intervals - 1) * config.intervalMs;
+  fixture.nowMs = Math.max(fixture.nowMs, intervalStartMs + offsetMs);
+  switch (call) {
+    case 'bucketAfter':
+      return queue.bucketAfter(fixture.nowMs + timeoutMs);
+    case 'update':
+      countUpdate(fixture, step);
+      fixture.lastUpdateMs = fixture.nowMs;
+      return queue.update(element, timeoutMs, fixture.nowMs);
+    case 'remove':
+      if ((findBucket(fixture, element)?.[1].size ?? 0) > 1) reach(QUEUE_SITUATIONS.sharedBucket);
+      return queue.remove(element);
+    case 'waitMs':
+      return queue.waitMs(fixture.nowMs);
+    case 'poll': {
+      const pollMs = startPoll(fixture, step);
+      if (pollMs >= fixture.nextBucketMs) fixture.nextBucketMs += config.intervalMs;
+      const polled = queue.poll(pollMs);
+      const distinct = new Set(polled);
+      fixture.attempt.equal(polled.length, distinct.size, 'the number of polled elements');
+      return distinct;
+    }
+    case 'expireDue': {
+      const pollMs = startPoll(fixture, step);
+      fixture.nextBucketMs = endOfInterval(pollMs, config);
+      expireDue({ ...fixture, elements: config.elements }, pollMs, step);
+      return queue.waitMs(fixture.nowMs);
+    }
+  }
 }
 
-function observe({ queue, reported }: Fixture): Record<string, unknown> {
-  // An answer may keep empty buckets.
-  const waiting = queue.entries().filter(([, names]) => names.size > 0);
-  return { 'the reported elements': reported, 'the contents of the buckets': waiting, 'queue.size': queue.size };
+/** @returns the time to pass to `poll` or `expireDue` */
+function startPoll(fixture: Fixture, { lagMs }: Step): number {
+  const pollMs = Math.max(fixture.lastPollMs, fixture.nowMs - lagMs);
+  fixture.lastPollMs = pollMs;
+  if (pollMs < fixture.lastUpdateMs) reach(QUEUE_SITUATIONS.heldBack);
+  if (pollMs >= fixture.nextBucketMs + fixture.config.intervalMs) reach(QUEUE_SITUATIONS.behind);
+  if (pollMs > fixture.nextBucketMs + 1e6 * fixture.config.intervalMs) reach(QUEUE_SITUATIONS.longPause);
+  return pollMs;
 }
+
+function countUpdate(fixture: Fixture, { element, timeoutMs }: Step): void {
+  const { nowMs, config } = fixture;
+  const deadlineMs = nowMs + timeoutMs;
+  const dueMs = endOfInterval(deadlineMs, config);
+  if (dueMs - deadlineMs === config.intervalMs) reach(QUEUE_SITUATIONS.onBoundary);
+  else if (dueMs - deadlineMs < 1) reach(QUEUE_SITUATIONS.beforeBoundary);
+  if (dueMs / config.intervalMs > 2 ** 32) reach(QUEUE_SITUATIONS.largeIndex);
+  const oldDueMs = findBucket(fixture, element)?.[0];
+  if (oldDueMs === undefined) return;
+  if (dueMs === oldDueMs) reach(QUEUE_SITUATIONS.sameBucket);
+  if (dueMs < oldDueMs) reach(QUEUE_SITUATIONS.earlierBucket);
+  if (oldDueMs <= nowMs) reach(QUEUE_SITUATIONS.overdue);
+}
+
+const findBucket = ({ attempt, queue }: Fixture, element: Element): [number, ReadonlySet<Element>] | undefined =>
+  attempt.withoutRecording(() => queue.entries()).find(([, bucket]) => bucket.has(element));
+
+const endOfInterval = (timeMs: number, { intervalMs }: Config): number => timeMs - (timeMs % intervalMs) + intervalMs;

@@ -2,7 +2,7 @@
 
 import { ExpiryQueue } from '#11-session-buckets/expiry-queue.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
-import { QUEUE_COMPARISON } from './grade-calls.js';
+import { QUEUE_COMPARISON, QUEUE_SITUATIONS } from './grade-calls.js';
 import {
   connectAndExpire,
   connectWithEphemeral,
@@ -11,6 +11,7 @@ import {
   expectExpiresOnTime,
   TICK_MS,
 } from './grade-clients.js';
+import { EXPIRY_SITUATIONS } from './grade-expiry.js';
 
 const MATCHES_CONTRACT = 'Each method behaves as its doc comment specifies.';
 const BUCKET_IS_LATER = "A bucket's due time is strictly later than every time that maps to it.";
@@ -19,7 +20,7 @@ const ONE_BUCKET = 'An element is in exactly one bucket.';
 const REMOVAL_IS_FINAL = 'A removed element never expires, and removing it does not affect other elements.';
 const ATOMIC_EXPIRY = 'A bucket expires atomically and exactly once, and leaves nothing in the queue.';
 
-// ------------------------------------------------------------------------------- 11.1 the bucket of a time
+// ------------------------------------------------------------------------- 11.1 mapping a time to a bucket
 
 unit(
   { gap: '11.1', name: 'a time maps to the bucket at the end of its interval', invariant: NEVER_EARLY },
@@ -181,6 +182,17 @@ unit(
     attempt.equal(queue.entries(), [[2000, new Set(['alice'])]]);
   },
 );
+
+unit({ gap: '11.5', name: 'a bucket of 20,000 elements expires in one call', invariant: ATOMIC_EXPIRY }, (attempt) => {
+  const count = 20_000;
+  const queue = new ExpiryQueue<number>(1000, 0);
+  attempt.record(`the numbers 1 to ${count} are added to the bucket for 1000`);
+  for (let element = 1; element <= count; element++) queue.update(element, 500, 0);
+  attempt.record('queue.expireDue(1000, …)');
+  let reportCount = 0;
+  queue.expireDue(1000, () => reportCount++);
+  attempt.equal(reportCount, count, 'the number of reported elements');
+});
 
 // --------------------------------------------------------------------------------------- simulated checks
 
@@ -344,6 +356,7 @@ compared(
     name: 'random call sequences give the same results as the reference',
     invariant: MATCHES_CONTRACT,
     points: 2,
+    situations: [...Object.values(QUEUE_SITUATIONS), ...Object.values(EXPIRY_SITUATIONS)],
   },
   QUEUE_COMPARISON,
 );

@@ -6,11 +6,11 @@ export default defineLab({
   file: 'expiry-queue.ts',
   effortMinutes: [45, 90],
   after: [],
-  points: 32,
+  points: 33,
   gaps: [
     {
       id: '11.1',
-      title: 'The bucket of a time',
+      title: 'Mapping a time to a bucket',
       hints: [
         'Draw a timeline with intervals of 1000 ms. Which interval contains 1500? Which contains 2000, given that an interval includes its start and excludes its end?',
         'Count the intervals that have completely elapsed at that time. The bucket is the end of the next interval.',

@@ -84,7 +84,7 @@ export class ExpiryQueue<E> {
    * Removes the next bucket if it is due. After a clock jump several buckets may be due: each call removes one, and
    * `waitMs` returns 0 until all of them have been removed.
    *
-   * @param nowMs monotonic milliseconds
+   * @param nowMs monotonic milliseconds; it may be earlier than the latest `update`, if the caller holds buckets back
    * @returns the bucket's elements, which are no longer in the queue
    * @apache server.ExpiryQueue#poll
    * @lab 11.4
@@ -101,8 +101,8 @@ export class ExpiryQueue<E> {
    * another element to be closed. An element that is removed before its turn is not reported. By the time `onExpired`
    * is called for an element, the queue no longer holds any record of it.
    *
-   * @param nowMs monotonic milliseconds
-   * @param onExpired called once for each expired element
+   * @param nowMs monotonic milliseconds, as for `poll`
+   * @param onExpired called once for each expired element; it may call `update` and `remove`
    * @lab 11.5
    */
   expireDue(nowMs: number, onExpired: (element: E) => void): void {
