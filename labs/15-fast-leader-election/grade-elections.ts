@@ -147,6 +147,9 @@ async function reportViolations(attempt: SimulatedAttempt, zoo: SimulatedElectio
   }
 }
 
+export const countNotifications = (zoo: SimulatedElection): number =>
+  zoo.transcript.entries.filter((entry) => entry.kind === 'message' && entry.vote !== null).length;
+
 /** The time limit for an election, including the time to detect a failed leader. */
 const SETTLED_WITHIN_MS = 40_000;
 

@@ -5,10 +5,11 @@ import type { Vote } from '#14-leader-election/vote.js';
 import { ElectionRound, shouldReply, totalOrderPredicate } from '#15-fast-leader-election/election-round.js';
 import { createElectionPlan, createFaultFreePlan } from '#simulator/cluster/election/election-plan.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
-import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
 import { ROUND_COMPARISON } from './grade-calls.js';
 import {
   candidate,
+  countNotifications,
   elect,
   ensemble,
   expectInvariantsHold,
@@ -21,6 +22,8 @@ import {
   voteFor,
   withoutWeight,
 } from './grade-elections.js';
+import { ELECTION_SEARCH, SEARCH_SITUATIONS } from './grade-search.js';
+import { SITUATIONS } from './grade-situations.js';
 
 const MATCHES_CONTRACT = 'Each function behaves as its doc comment specifies.';
 const LEADER_COMPLETENESS = 'The leader has every committed transaction.';
@@ -118,9 +121,10 @@ unit({ gap: '15.3', name: 'a better vote is adopted and broadcast', invariant: O
 
 unit({ gap: '15.3', name: 'a vote that is not better is only recorded', invariant: ONLY_BETTER }, (attempt) => {
   const round = roundOf(attempt, ElectionRound, 2, ensemble(3));
-  attempt.equal(round.onLookingNotification(sid(1), voteFor(candidate(1, 1, 10), 1)), false);
+  round.onLookingNotification(sid(1), voteFor(candidate(1, 1, 10), 1));
   expectVote(attempt, round.vote, voteFor(candidate(2, 1, 10), 1), 'this server’s vote');
   expectVote(attempt, round.votes.get(sid(1)), voteFor(candidate(1, 1, 10), 1), 'the vote of server 1');
+  attempt.equal(round.onLookingNotification(sid(1), voteFor(candidate(1, 1, 10), 1)), false);
 });
 
 unit({ gap: '15.3', name: 'a vote from an earlier round is ignored', invariant: ONE_ROUND }, (attempt) => {
@@ -299,7 +303,7 @@ simulated(
 simulated(
   {
     gap: '15.3',
-    name: 'five servers need few messages to elect a leader',
+    name: 'notifications stop once a leader is elected',
     invariant: TERMINATION,
     points: 2,
     seeds: 6,
@@ -307,14 +311,10 @@ simulated(
   async (attempt) => {
     const zoo = elect(attempt, { ...planOf(attempt, [{}, {}, {}, {}, {}]), network: 'ideal' });
     await expectSettled(attempt, zoo);
-    const notificationCount = zoo.transcript.entries.filter(
-      (entry) => entry.kind === 'message' && entry.vote !== null,
-    ).length;
-    attempt.assert(
-      notificationCount <= MAX_NOTIFICATIONS,
-      `at most ${MAX_NOTIFICATIONS} notifications`,
-      `${notificationCount} of them`,
-    );
+    await runFor(attempt, zoo, 1000);
+    const settledCount = countNotifications(zoo);
+    await runFor(attempt, zoo, 2000);
+    attempt.equal(countNotifications(zoo) - settledCount, 0, 'the number of notifications after the election');
   },
 );
 
@@ -458,9 +458,7 @@ simulated(
     const limit = isAhead ? 8 : 20;
     const zoo = elect(attempt, planOf(attempt, [{}, late, late], [{ pastRounds: isAhead ? 5 : 0 }]));
     await runFor(attempt, zoo, 7900);
-    const notificationCount = zoo.transcript.entries.filter(
-      (entry) => entry.kind === 'message' && entry.vote !== null,
-    ).length;
+    const notificationCount = countNotifications(zoo);
     attempt.assert(
       notificationCount <= limit,
       `at most ${limit} notifications in eight seconds`,
@@ -490,9 +488,54 @@ compared(
     name: 'random sequences of notifications match the reference',
     invariant: MATCHES_CONTRACT,
     points: 2,
+    situations: Object.values(SITUATIONS),
   },
   ROUND_COMPARISON,
 );
 
-/** The reference solution needs 70. */
-const MAX_NOTIFICATIONS = 100;
+explored(
+  {
+    gap: '15.5',
+    name: 'no schedule of three servers elects a leader without a quorum',
+    invariant: LEADER_COMPLETENESS,
+    points: 2,
+    situations: Object.values(SEARCH_SITUATIONS),
+  },
+  ELECTION_SEARCH,
+);
+
+// ---------------------------------------------------------------------------------------------------- budgets
+
+budget(
+  {
+    gap: '15.3',
+    name: 'five servers need few messages to elect a leader',
+    invariant: 'Every broadcast costs one notification for each other voter.',
+    unit: 'notifications per election',
+    reference: 70,
+    limit: 85,
+  },
+  async (attempt) => {
+    const zoo = elect(attempt, { ...planOf(attempt, [{}, {}, {}, {}, {}]), network: 'ideal' });
+    await expectSettled(attempt, zoo);
+    return countNotifications(zoo);
+  },
+);
+
+budget(
+  {
+    gap: '15.4',
+    name: 'worse candidates that start late do not delay the election',
+    invariant: 'The ensemble serves no client until its election ends.',
+    unit: 'simulated milliseconds per election',
+    reference: 211,
+    limit: 280,
+  },
+  async (attempt) => {
+    // Servers 4 to 7 are a quorum. The others start one by one during the finalize wait.
+    const late = [360, 240, 120].map((startMs) => ({ startMs }));
+    const zoo = elect(attempt, { ...planOf(attempt, [...late, {}, {}, {}, {}]), network: 'ideal' });
+    await expectSettled(attempt, zoo, [1, 2, 3]);
+    return Math.round(zoo.simulation.nowMs);
+  },
+);

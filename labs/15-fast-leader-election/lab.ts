@@ -6,7 +6,7 @@ export default defineLab({
   file: 'election-round.ts',
   effortMinutes: [90, 180],
   after: ['14'],
-  points: 48,
+  points: 52,
   gaps: [
     {
       id: '15.1',
@@ -32,7 +32,7 @@ export default defineLab({
         'List the three cases: an earlier round, a later round, and the same round. The first returns immediately, and the other two end in almost the same way.',
         'A later round resets everything: the round number, the votes, and your proposal, which returns to the initial vote. Only then compare it with the received vote.',
         '`updateProposal` changes your own vote and records it. Order matters: a vote recorded before `votes` is cleared is lost.',
-        "Record the sender's vote whether or not it was better. The other servers must be notified whenever your own candidate or round changes.",
+        "Record the sender's vote whether or not it was better. Return true if your own candidate or round has changed. Newcomers need no broadcast of their own: the caller resends votes that may have been missed.",
       ],
     },
     {
@@ -41,17 +41,17 @@ export default defineLab({
       hints: [
         'You have no timer. Use `finalizing` to remember which vote has a quorum, and since when.',
         'There are three cases: no quorum, a quorum for the vote that you are already waiting on, and a quorum for a different vote.',
-        'Compare votes with `sameVote`, so that the same candidate in another round is a different vote. A quorum that is lost and regained restarts the wait, so clear the state when it is lost.',
+        'Compare votes with `sameVote`, so that the same candidate in another round is a different vote. A quorum that is lost and regained restarts the wait, so clear the state when it is lost. Nothing else needs to restart it.',
       ],
     },
     {
       id: '15.5',
       title: 'Joining an established leader',
       hints: [
-        'There are two collections, and either can decide the election. The vote goes into the first only if it is from your round, and always into the second.',
+        'There are two collections, and either can decide the election. The vote goes into `votes` only if it is from your round, and always into `outOfElection`. Test each with `hasQuorum` and `checkLeader`.',
         'A quorum that says "we follow 3" may be right, or may not have noticed that 3 has failed. Whose vote do you need as well?',
         "In `checkLeader`, if the leader is another server, look up that server's latest vote. If the leader is this server, check instead that the vote is from the current round.",
-        'If the second collection decides the election, adopt the round of that vote.',
+        'If `outOfElection` decides the election, adopt the round of that vote.',
       ],
     },
     {

@@ -104,14 +104,15 @@ export class ElectionRound {
   /**
    * Handles a vote from a server that is also looking.
    *
-   * The vote is ignored unless both its sender and its candidate are voters. What happens next depends on its round:
-   * - An earlier round: the vote is ignored. The sender gets a reply elsewhere (`shouldReply`).
-   * - The same round: if the candidate is better than the current proposal, this server adopts it.
-   * - A later round: this server moves to that round and discards all votes of the old one. As in any round, it starts
-   *   from its initial vote, and adopts the received candidate only if that is better.
+   * A vote has no effect if its sender or its candidate is not a voter, or if it is from an earlier round. After any
+   * other vote:
+   * - This server is in the vote's round, and `votes` holds exactly the latest votes of that round.
+   * - Its proposal is its initial vote, or else the best of the better candidates (`isBetter`) that looking voters have
+   *   sent it in that round. A candidate from an earlier round may have failed since.
    *
-   * The sender's vote is recorded in `votes` if it belongs to the round that this server is in afterward.
-   * @returns true if this server's candidate or round changed, in which case its vote must be sent to all voters
+   * A *newcomer* is a looking sender whose vote is its first entry in `votes`.
+   * @returns whether to send this server's vote to all voters, which costs a message for each. It must be true if that
+   * vote has changed. Otherwise it must be false, except that a newcomer may be answered with a broadcast.
    * @apache quorum.FastLeaderElection#lookForLeader
    * @lab 15.3
    */
@@ -122,8 +123,10 @@ export class ElectionRound {
   /**
    * Decides when the election ends. A quorum for the current proposal is not final: a better vote may be in flight, and
    * a server that changes its vote withdraws its support. The proposal must therefore keep its quorum for
-   * `FINALIZE_WAIT_MS`, measured from when the quorum was first seen. A change of proposal, a change of round or the
-   * loss of the quorum cancels the wait, and the next wait starts from the beginning.
+   * `FINALIZE_WAIT_MS` without interruption, in one round, measured from when the quorum was first seen.
+   *
+   * A newcomer may also restart the wait, since more servers may be about to start, but the ensemble serves no client
+   * in the meantime. Nothing else may prolong it.
    *
    * Called after every notification, and when the previously returned time has elapsed.
    * @param nowMs monotonic time in milliseconds
@@ -138,14 +141,13 @@ export class ElectionRound {
   /**
    * Handles a vote from a server that is following or leading, which means that there is a leader or recently was one.
    *
-   * As for a looking server, the vote is ignored unless both its sender and its candidate are voters. If it is from
-   * this server's current round, it is recorded in `votes` and counted with the votes there. Whatever its round, it is
-   * also recorded in `outOfElection` and counted with the votes there, because the leader may have been elected in a
-   * round that this server never saw.
+   * A vote has no effect if its sender or its candidate is not a voter. Any other vote belongs in `outOfElection`,
+   * because the leader may have been elected in a round that this server never saw. A vote from this server's round
+   * also belongs in `votes`.
    *
-   * In either collection, the leader is accepted only if a quorum casts the same vote and `checkLeader` confirms it. If
-   * `outOfElection` decides the election, this server adopts the round of the received vote, even if that round is
-   * earlier than its own.
+   * The leader is accepted if one collection in which the vote belongs both has a quorum for it and satisfies
+   * `checkLeader`. This server is then in the round of the received vote, even if that is earlier than its own.
+   * Otherwise its round and its proposal do not change.
    * @returns the received vote if its leader is accepted; null if this server must keep looking
    * @apache quorum.FastLeaderElection#receivedFollowingNotification
    * @lab 15.5
@@ -180,14 +182,12 @@ export class ElectionRound {
 }
 
 /**
- * Whether this server must reply to a notification with its own vote. Only a looking sender gets a reply, and only if
- * it would not learn that vote otherwise:
- * - If this server is not looking, it replies to every looking sender. That is how a late joiner gets the same vote
- *   from a quorum.
- * - If this server is also looking, it replies to a sender in an earlier round. Within a round, voters broadcast every
- *   change to each other, but not to non-voters, so a non-voter in the same round also gets a reply.
- *
- * No other notification gets a reply. Two servers that replied to each other's replies would never stop.
+ * Whether this server must reply to a notification with its own vote. A sender gets a reply exactly if it can use that
+ * vote and cannot be assumed to have it. Two servers that replied to each other's replies would never stop.
+ * - Only a looking server can use a vote. It can use any vote from a server that is not looking, and a looking server's
+ *   vote unless that is from an earlier round than its own.
+ * - A looking server broadcasts its vote, but only to voters, and only those in its round can be assumed to have it. A
+ *   server that is not looking broadcasts nothing.
  * @param self this server's state and round
  * @param isVoter whether the sender is a voter
  * @apache quorum.FastLeaderElection.Messenger.WorkerReceiver
