@@ -1,180 +1,283 @@
 /**
- * The differential check of lab 08: random sequences of elections and roles that end in every possible way, with a stop
+ * The differential test of lab 08: random sequences of elections and roles that end in every possible way, with a stop
  * at any time.
  */
-import { DiskError, NetworkError } from '#00-introduction/world.js';
 import type { PeerState } from '#14-leader-election/vote.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
-import { ScriptedPeer, TICK_MS, voteFor } from './grade-script.js';
+import { reach } from '../runner/checks/situations.js';
+import { ERRORS, type ErrorKind, isFatal, ScriptedPeer, TICK_MS, TrackedPromise, voteFor } from './grade-script.js';
 
 type MachineModule = typeof import('#08-cluster-startup/peer-state-machine.js');
 
-const GAPS = { elected: '08.1', look: '08.2', act: '08.3', backoffMs: '08.4', live: '08.5', stop: '08.6' } as const;
-const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
-const ELECTION_OUTCOMES = ['returns', 'calls elected, then returns', 'is shut down', 'fails'] as const;
-const ROLE_OUTCOMES = ['ends', 'fails', 'cannot start', 'disk error'] as const;
+export const SITUATIONS = {
+  foreignState: 'a winning vote whose state is not this server’s new state',
+  designated: 'an election that calls elected as soon as it starts',
+  cannotStart: 'a role that fails while it is being created',
+  fatal: 'a role that fails with a fatal error',
+  shortTick: 'a short role, with a tick below 100 ms',
+  manyShortRoles: 'more than 32 consecutive short roles',
+  reconfigured: 'a role ends after the configured role has changed',
+  slowElection: 'a short role after a long election',
+  clockJump: 'the wall clock jumps during a role',
+  restart: 'the election is restarted between two short roles',
+  stopInBackoff: 'a stop during the backoff',
+  stopAfterFailure: 'a stop after the main loop has failed',
+} as const;
+
+const GAPS = {
+  elected: '08.1',
+  lookForLeader: '08.2',
+  runRole: '08.3',
+  backoffMs: '08.4',
+  runLoop: '08.5',
+  stop: '08.6',
+} as const;
+type Call = keyof typeof GAPS;
+const ALL_CALLS = Object.keys(GAPS) as Call[];
+/** Lets one main loop run through several roles. */
+const LOOP_CALLS: readonly Call[] = [...Array.from({ length: 14 }, (): Call => 'runLoop'), 'stop'];
+
+const ELECTION_OUTCOMES = ['returns', 'calls elected, then returns', 'is designated', 'is shut down', 'fails'] as const;
 const STATES: readonly PeerState[] = ['following', 'leading', 'observing'];
-const TIMES_MS = [0, 1, TICK_MS - 1, TICK_MS, 5 * TICK_MS];
+
+interface Config {
+  readonly calls: readonly Call[];
+  readonly tickTimeMs: number;
+  readonly observerElectionDelayMs: number;
+  /** What every random draw returns, so that the order of the draws does not matter. */
+  readonly draw: 'the largest value' | 'a third of the limit' | 'zero';
+}
+
+const TIMINGS: readonly Omit<Config, 'calls'>[] = [
+  { tickTimeMs: TICK_MS, observerElectionDelayMs: 50, draw: 'the largest value' },
+  { tickTimeMs: 2000, observerElectionDelayMs: 5000, draw: 'a third of the limit' },
+  { tickTimeMs: 50, observerElectionDelayMs: 200, draw: 'the largest value' },
+  { tickTimeMs: 60_000, observerElectionDelayMs: 0, draw: 'the largest value' },
+  { tickTimeMs: TICK_MS, observerElectionDelayMs: 200, draw: 'zero' },
+];
 
 interface Step {
-  readonly call: keyof typeof GAPS;
+  readonly call: Call;
   readonly leader: bigint;
+  /** Whether the winning vote came from a server that was already leading or following. */
+  readonly isEstablished: boolean;
   readonly isObserver: boolean;
   readonly electionOutcome: (typeof ELECTION_OUTCOMES)[number];
-  readonly roleOutcome: (typeof ROLE_OUTCOMES)[number];
-  readonly state: PeerState;
-  /** The durations of consecutive roles. */
-  readonly roleDurationsMs: readonly number[];
+  readonly roleError: ErrorKind | null;
+  readonly failsAtCreation: boolean;
+  /** The states and durations of consecutive roles. */
+  readonly roles: readonly (readonly [state: PeerState, durationMs: number])[];
   /** The time that passes before the next event in the main loop. */
   readonly ms: number;
+  readonly wallClockJumpMs: number;
+}
+
+interface MainLoop {
+  readonly script: ScriptedPeer;
+  readonly promise: TrackedPromise;
+  /** These only serve to count situations. */
+  wasElectionLong: boolean;
+  wasRoleShort: boolean;
+  wasRestarted: boolean;
 }
 
 interface Fixture {
+  readonly attempt: Attempt;
+  readonly config: Config;
   /** A machine whose methods are called one at a time; null until it is needed. */
   script: ScriptedPeer | null;
   /** A second machine that runs its own main loop; null until it starts. */
-  mainLoop: { readonly script: ScriptedPeer; readonly tracked: TrackedPromise } | null;
+  mainLoop: MainLoop | null;
   readonly createScript: () => ScriptedPeer;
 }
 
-export const PEER_COMPARISON: ComparisonSpec<MachineModule, Fixture, Step> = {
-  setup: ({ PeerStateMachine: Machine }, attempt: Attempt) => {
-    const createScript = (): ScriptedPeer => new ScriptedPeer(attempt, { observerElectionDelayMs: 50, Machine });
-    return { script: null, mainLoop: null, createScript };
+export const PEER_COMPARISON: ComparisonSpec<MachineModule, Fixture, Step, Config> = {
+  configurations: TIMINGS.flatMap((timing) => [ALL_CALLS, LOOP_CALLS].map((calls) => ({ ...timing, calls }))),
+  setup: ({ PeerStateMachine: Machine }, attempt, config) => {
+    const { draw } = config;
+    attempt.record(`every random draw returns ${draw}`);
+    const integer = (limit: number): number =>
+      ({ 'the largest value': limit - 1, 'a third of the limit': Math.floor(limit / 3), zero: 0 })[draw];
+    const createScript = (): ScriptedPeer => new ScriptedPeer(attempt, { ...config, random: { integer }, Machine });
+    return { attempt, config, script: null, mainLoop: null, createScript };
   },
-  generate: (random) => ({
-    call: oneOf(random, CALLS),
-    leader: oneOf(random, [1n, 3n]),
-    isObserver: random.integer(3) === 0,
-    electionOutcome: oneOf(random, ELECTION_OUTCOMES),
-    roleOutcome: oneOf(random, ROLE_OUTCOMES),
-    state: oneOf(random, STATES),
-    roleDurationsMs: Array.from({ length: 1 + random.integer(7) }, () => oneOf(random, TIMES_MS)),
-    ms: oneOf(random, TIMES_MS),
-  }),
+  generate: (random, _index, { calls, tickTimeMs }) => {
+    const call = oneOf(random, calls);
+    const shortMs = [0, 1, tickTimeMs - 0.25];
+    const timesMs = [...shortMs, tickTimeMs, 5 * tickTimeMs];
+    const isFailing = random.integer(6) === 0;
+    const roleCount = call === 'backoffMs' ? 1 + random.integer(isFailing ? 70 : 7) : 0;
+    // A fatal error ends the main loop, so it is rare there.
+    const mayBeFatal = call !== 'runLoop' || random.integer(4) === 0;
+    return {
+      call,
+      leader: oneOf(random, [1n, 1n, 0n, 3n, 10n]),
+      isEstablished: random.integer(2) === 0,
+      isObserver: random.integer(3) === 0,
+      electionOutcome: oneOf(random, mayBeFatal ? ELECTION_OUTCOMES : ELECTION_OUTCOMES.slice(0, -1)),
+      roleError: oneOf(random, [null, null, null, 'network', 'malformed', ...(mayBeFatal ? FATAL_ERRORS : [])]),
+      failsAtCreation: random.integer(3) === 0,
+      roles: Array.from({ length: roleCount }, () => [
+        oneOf(random, STATES),
+        oneOf(random, isFailing ? shortMs : timesMs),
+      ]),
+      ms: oneOf(random, timesMs),
+      wallClockJumpMs: oneOf(random, [0, 0, 0, 3_600_000, -3_600_000]),
+    };
+  },
   gapOf: ({ call }) => GAPS[call],
   apply: (fixture, step) => {
-    if (step.call === 'live') return live(fixture, step);
+    if (step.call === 'runLoop') return advanceMainLoop(fixture, step);
     if (step.call === 'stop') return stop(fixture, step);
     if (step.call === 'backoffMs') return backoffsMs(fixture, step);
     return callOne(fixture, step);
   },
   simplify: (step) => [
     ...simplifyToward<Step>({
+      isEstablished: false,
       isObserver: false,
       electionOutcome: 'returns',
-      roleOutcome: 'ends',
-      state: 'following',
+      roleError: null,
       ms: 0,
+      wallClockJumpMs: 0,
     })(step),
-    ...(step.roleDurationsMs.length > 1
-      ? step.roleDurationsMs.map((_, index) => ({ ...step, roleDurationsMs: step.roleDurationsMs.toSpliced(index, 1) }))
+    ...(step.roles.length > 1
+      ? step.roles.map((_, index) => ({ ...step, roles: step.roles.toSpliced(index, 1) }))
       : []),
   ],
-  sequences: 200,
+  sequences: 300,
 };
 
-/** The backoff after each of several roles in the same state. */
-function backoffsMs(fixture: Fixture, { state, roleDurationsMs }: Step): number[] {
+const FATAL_ERRORS: readonly ErrorKind[] = ['disk', 'invariant'];
+
+/** The backoff after each of several roles. */
+function backoffsMs(fixture: Fixture, step: Step): number[] {
+  const { tickTimeMs } = fixture.config;
   fixture.script ??= fixture.createScript();
   const { machine } = fixture.script;
-  return roleDurationsMs.map((ms) => machine.backoffMs(state, ms));
+  let shortCount = 0;
+  return step.roles.map(([state, durationMs]) => {
+    shortCount = durationMs < tickTimeMs ? shortCount + 1 : 0;
+    if (shortCount === 1 && tickTimeMs < 100) reach(SITUATIONS.shortTick);
+    if (shortCount > 32) reach(SITUATIONS.manyShortRoles);
+    return machine.backoffMs(state, durationMs);
+  });
 }
 
 async function callOne(fixture: Fixture, step: Step): Promise<unknown> {
-  const { call, leader } = step;
+  const { call } = step;
   // Only a looking server can be elected, and only an elected one can run a role.
-  if (call !== 'act' && !fixture.script?.description.startsWith('looking')) fixture.script = fixture.createScript();
+  if (call !== 'runRole' && fixture.script?.state !== 'looking') fixture.script = fixture.createScript();
   const { script } = fixture;
   if (script === null) return undefined;
-  const { machine } = script;
+  const { machine, vote, loggedCount } = script;
   prepare(script, step);
   if (call === 'elected') {
-    machine.elected(voteFor(leader));
-    return script.description;
+    machine.elected(voteFor(step.leader, senderStateOf(step)));
+    if (step.isEstablished && script.state !== senderStateOf(step)) reach(SITUATIONS.foreignState);
+    return describe(fixture, script);
   }
-  const vote = call === 'act' ? script.vote : null;
-  if (call === 'act' && vote === null) return undefined;
-  const tracked = track(vote === null ? machine.lookForLeader() : machine.runRole(voteFor(vote.leader, vote.state)));
-  const before = await script.runFor();
-  if (vote === null) endElection(script, step);
-  else endRole(script, step);
-  const events = [...before, ...(await script.runFor())];
-  if (outcomeOf(tracked) === DONE) return [...events, script.description];
-  // A failed server is not reused.
-  fixture.script = fixture.createScript();
-  return [...events, outcomeOf(tracked)];
+  if (call === 'runRole' && vote === null) return undefined;
+  if (vote === null && step.electionOutcome === 'is designated') script.designatedLeader = step.leader;
+  const promise = new TrackedPromise(
+    vote === null ? machine.lookForLeader() : machine.runRole(voteFor(vote.leader, vote.state)),
+  );
+  const events = await script.runFor();
+  if (vote !== null) endRole(fixture, script, step);
+  else if (script.isLooking) endElection(script, step);
+  else reach(SITUATIONS.designated);
+  events.push(...(await script.runFor()));
+  if (promise.outcome !== 'resolved') {
+    // A failed server is not reused.
+    fixture.script = fixture.createScript();
+    return [...events, promise.outcome];
+  }
+  if (vote !== null && step.roleError !== null)
+    fixture.attempt.assert(script.loggedCount > loggedCount, 'that the failure is logged', 'no warning in the log');
+  return [...events, describe(fixture, script)];
 }
 
 /** Advances time, then ends the election or role that the main loop is waiting for. */
-async function live(fixture: Fixture, step: Step): Promise<unknown> {
+async function advanceMainLoop(fixture: Fixture, step: Step): Promise<unknown> {
   if (fixture.mainLoop === null) {
     const script = fixture.createScript();
     prepare(script, step);
-    fixture.mainLoop = { script, tracked: track(script.machine.run()) };
+    const promise = new TrackedPromise(script.machine.run());
+    fixture.mainLoop = { script, promise, wasElectionLong: false, wasRoleShort: false, wasRestarted: false };
     return script.runFor();
   }
-  const { script, tracked } = fixture.mainLoop;
+  const { script, promise } = fixture.mainLoop;
   const before = await script.runFor(step.ms);
   prepare(script, step);
-  if (script.hasRole) endRole(script, step);
-  else if (script.isLooking) endElection(script, step);
-  return [...before, ...(await script.runFor()), outcomeOf(tracked)];
+  if (step.wallClockJumpMs !== 0) script.jumpWallClock(step.wallClockJumpMs);
+  countLoopStep(fixture.mainLoop, step, step.ms < fixture.config.tickTimeMs);
+  if (script.hasRole) {
+    if (step.electionOutcome === 'is designated') script.designatedLeader = step.leader;
+    endRole(fixture, script, step);
+  } else if (script.isLooking) endElection(script, step);
+  return [...before, ...(await script.runFor()), promise.outcome];
+}
+
+function countLoopStep(loop: MainLoop, step: Step, isShort: boolean): void {
+  const { script } = loop;
+  if (script.isLooking) {
+    loop.wasElectionLong = !isShort;
+    loop.wasRestarted ||= loop.wasRoleShort && step.electionOutcome === 'is shut down';
+  } else if (script.hasRole) {
+    if (script.state === (step.isObserver ? 'following' : 'observing')) reach(SITUATIONS.reconfigured);
+    if (step.wallClockJumpMs !== 0) reach(SITUATIONS.clockJump);
+    if (isShort && loop.wasElectionLong) reach(SITUATIONS.slowElection);
+    if (isShort && loop.wasRestarted) reach(SITUATIONS.restart);
+    loop.wasRoleShort = isShort;
+    loop.wasRestarted = false;
+  }
 }
 
 async function stop(fixture: Fixture, step: Step): Promise<unknown> {
-  const { script, tracked } = fixture.mainLoop ?? { script: fixture.createScript(), tracked: null };
+  const { script, promise } = fixture.mainLoop ?? { script: fixture.createScript(), promise: null };
   fixture.mainLoop = null;
+  if (promise !== null && !script.isLooking && !script.hasRole)
+    reach(promise.outcome === 'pending' ? SITUATIONS.stopInBackoff : SITUATIONS.stopAfterFailure);
   // Race the end of the election against `stop`.
   if (script.isLooking && step.electionOutcome === 'calls elected, then returns') endElection(script, step);
-  const stopped = track(script.machine.stop());
-  const immediately = [...(await script.runFor()), outcomeOf(stopped)];
-  const later = [...(await script.runFor(10 * TICK_MS)), outcomeOf(stopped)];
-  return { immediately, later, mainLoop: tracked && outcomeOf(tracked), openElections: script.openElections };
+  const stopped = new TrackedPromise(script.machine.stop());
+  const immediately = [...(await script.runFor()), stopped.outcome];
+  const later = [...(await script.runFor(10 * TICK_MS)), stopped.outcome];
+  return { immediately, later, mainLoop: promise?.outcome, openElections: script.openElections };
 }
 
-function prepare(script: ScriptedPeer, { isObserver, roleOutcome }: Step): void {
+/** Also checks that the vote keeps the fields that a description leaves out. */
+function describe({ attempt }: Fixture, { vote, description }: ScriptedPeer): string {
+  if (vote !== null) attempt.equal({ ...vote }, { ...voteFor(vote.leader, vote.state) }, 'the vote');
+  return description;
+}
+
+const senderStateOf = ({ isEstablished, leader }: Step): PeerState => {
+  if (!isEstablished) return 'looking';
+  return leader === 3n ? 'leading' : 'following';
+};
+
+function prepare(script: ScriptedPeer, { isObserver, roleError, failsAtCreation }: Step): void {
   script.configure(isObserver ? 'observer' : 'participant');
-  script.canStartRole = roleOutcome !== 'cannot start';
+  script.roleCreationError = failsAtCreation && roleError !== null ? ERRORS[roleError] : null;
 }
 
-function endElection(script: ScriptedPeer, { electionOutcome, leader }: Step): void {
-  if (electionOutcome === 'calls elected, then returns') script.machine.elected(voteFor(leader));
+function endElection(script: ScriptedPeer, step: Step): void {
+  const { electionOutcome, leader } = step;
+  if (electionOutcome === 'calls elected, then returns') script.machine.elected(voteFor(leader, senderStateOf(step)));
   if (electionOutcome === 'is shut down') script.shutDown();
-  else if (electionOutcome === 'fails')
-    script.failElection(new NetworkError('EADDRINUSE', 'the election port is in use'));
-  else script.elect(leader);
+  else if (electionOutcome === 'fails') script.failElection(ERRORS.network);
+  else script.elect(leader, senderStateOf(step));
 }
 
-function endRole(script: ScriptedPeer, { roleOutcome }: Step): void {
-  if (roleOutcome === 'fails')
-    script.failRole(new NetworkError('ECONNRESET', 'the connection to the leader was reset'));
-  else if (roleOutcome === 'disk error') script.failRole(new DiskError('EIO', '/data/version-2/log.1'));
-  else script.endRole();
-}
-
-interface TrackedPromise {
-  end: string | { readonly thrown: unknown };
-}
-const DONE = 'resolved';
-
-function track(promise: Promise<void>): TrackedPromise {
-  const tracked: TrackedPromise = { end: 'pending' };
-  promise.then(
-    () => {
-      tracked.end = DONE;
-    },
-    (thrown: unknown) => {
-      const isInjected = thrown instanceof NetworkError || thrown instanceof DiskError;
-      tracked.end = isInjected ? `rejected with ${thrown.name}` : { thrown };
-    },
-  );
-  return tracked;
-}
-
-/** @throws any error that the learner's own code threw */
-function outcomeOf({ end }: TrackedPromise): string {
-  if (typeof end === 'string') return end;
-  throw end.thrown;
+function endRole({ attempt }: Fixture, script: ScriptedPeer, { roleError }: Step): void {
+  if (roleError !== null && isFatal(roleError)) reach(SITUATIONS.fatal);
+  if (!script.hasRole) {
+    reach(SITUATIONS.cannotStart);
+    return;
+  }
+  attempt.equal({ ...script.roleVote }, { ...script.vote }, 'the vote that the role was created with');
+  if (roleError === null) script.endRole();
+  else script.failRole(ERRORS[roleError]);
 }

@@ -1,7 +1,8 @@
 /** A test harness for the state machine, whose elections and roles end when the check says so. */
 
-import { NetworkError, type Random } from '#00-introduction/world.js';
-import { NO_ZXID } from '#06-network-protocol/ids.js';
+import { InvariantViolation } from '#00-introduction/invariant.js';
+import { DiskError, NetworkError, type Random } from '#00-introduction/world.js';
+import { zxid } from '#06-network-protocol/ids.js';
 import { type PeerStateDependencies, PeerStateMachine } from '#08-cluster-startup/peer-state-machine.js';
 import type { Election, Role } from '#08-cluster-startup/role.js';
 import type { PeerRole } from '#14-leader-election/quorum-server.js';
@@ -9,22 +10,36 @@ import { serverId } from '#14-leader-election/server-id.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import type { Attempt } from '../runner/checks/attempt.js';
+import { withDisplayName } from '../runner/report/format-value.js';
 
 export const TICK_MS = 1000;
 
-export const voteFor = (leader: bigint, state: PeerState = 'looking'): Vote =>
-  withDisplayText(`a vote for server ${leader}, ${state}`, {
+export function voteFor(leader: bigint, state: PeerState = 'looking'): Vote {
+  const vote = {
     leader: serverId(leader),
-    zxid: NO_ZXID,
-    peerEpoch: 0n,
-    electionEpoch: 1n,
+    zxid: zxid(0x400000007n),
+    peerEpoch: 5n,
+    electionEpoch: 6n,
     state,
     version: 2,
-  });
+  };
+  return withDisplayName(vote, `a vote for server ${leader}, ${state}`);
+}
+
+/** The errors that the checks inject. They are shared, because creating a stack trace is slow. */
+export const ERRORS = {
+  network: new NetworkError('ECONNRESET', 'the connection was reset'),
+  malformed: new RangeError('the packet is too short'),
+  disk: new DiskError('EIO', '/data/version-2/log.1'),
+  invariant: new InvariantViolation('zxids-increase'),
+} as const;
+export type ErrorKind = keyof typeof ERRORS;
+
+export const isFatal = (kind: ErrorKind): boolean => kind === 'disk' || kind === 'invariant';
 
 export interface ScriptedPeerOptions {
-  /** The role of this server, which is always server 1. Default: participant. */
-  readonly role?: PeerRole;
+  /** Default: `TICK_MS`. */
+  readonly tickTimeMs?: number;
   readonly observerElectionDelayMs?: number;
   /** Default: always returns the largest possible value. */
   readonly random?: Random;
@@ -32,41 +47,52 @@ export interface ScriptedPeerOptions {
   readonly Machine?: typeof PeerStateMachine;
 }
 
+/** The server is always server 1, and starts as a participant. */
 export class ScriptedPeer {
   readonly machine: PeerStateMachine;
   /** The elections and roles that started and ended, in order. */
   readonly events: string[] = [];
   readonly simulation = new Simulation({ seed: 1 });
-  /** If false, creating the next role throws. */
-  canStartRole = true;
+  /** The error that creating a role throws; null if it succeeds. */
+  roleCreationError: Error | null = null;
+  /** If set, the next election calls `elected` for this server as soon as it starts, as after a reconfiguration. */
+  designatedLeader: bigint | null = null;
+  /** The number of failures that the machine has logged. */
+  loggedCount = 0;
+  /** The vote with which the running role was created; null if no role is running. */
+  roleVote: Vote | null = null;
+  isRoleStopping = false;
+  /** Called just before an election starts or a role is created. */
+  onStart: (what: 'an election' | 'a role') => void = () => {};
   private pendingElection: { resolve(vote: Vote | null): void; reject(error: unknown): void } | null = null;
   private pendingRole: { resolve(): void; reject(error: unknown): void } | null = null;
   private readonly elections: { isShutDown: boolean }[] = [];
   private failure: { readonly error: unknown } | null = null;
   private readonly attempt: Attempt;
   /** The role in the committed configuration. */
-  private role: PeerRole;
+  private role: PeerRole = 'participant';
 
   constructor(attempt: Attempt, options: ScriptedPeerOptions = {}) {
-    const { role = 'participant', observerElectionDelayMs = 0, random, Machine = PeerStateMachine } = options;
+    const { tickTimeMs = TICK_MS, observerElectionDelayMs = 0, random, Machine = PeerStateMachine } = options;
     this.attempt = attempt;
-    this.role = role;
-    const { clock, log } = this.simulation.machine('server').world;
-    const begin = (vote: Vote): Role => this.createRole(vote);
+    const { clock } = this.simulation.machine('server').world;
+    const countFailure = (): void => void this.loggedCount++;
+    const log = { info: (): void => {}, warn: countFailure, error: countFailure };
+    const factoryFor = (state: PeerState) => (vote: Vote) => this.createRole(state, vote);
     const deps: PeerStateDependencies = {
       world: { clock, log, random: random ?? { integer: (below) => below - 1 } },
       id: serverId(1n),
       role: () => this.role,
       createElection: () => this.createElection(),
-      roles: { leading: begin, following: begin, observing: begin },
-      tickTimeMs: TICK_MS,
+      roles: { leading: factoryFor('leading'), following: factoryFor('following'), observing: factoryFor('observing') },
+      tickTimeMs,
       observerElectionDelayMs,
     };
     const delay = observerElectionDelayMs === 0 ? '' : `, observers wait up to ${observerElectionDelayMs} ms`;
     this.machine = attempt.construct(
       'machine',
       Machine,
-      withDisplayText(`server 1, a tick is ${TICK_MS} ms${delay}`, deps),
+      withDisplayName(deps, `server 1, a tick is ${tickTimeMs} ms${delay}`),
     );
   }
 
@@ -96,10 +122,18 @@ export class ScriptedPeer {
     return this.events.splice(0);
   }
 
-  /** Ends the election with a winner. */
-  elect(leader: bigint): void {
+  jumpWallClock(byMs: number): void {
+    this.attempt.record(`the wall clock jumps by ${byMs} ms`);
+    this.simulation.machine('server').jumpWallClock(byMs);
+  }
+
+  /**
+   * Ends the election with a winner.
+   * @param state the state of the server that cast the winning vote
+   */
+  elect(leader: bigint, state: PeerState = 'looking'): void {
     this.attempt.record(`server ${leader} wins the election`);
-    this.pendingElection?.resolve(voteFor(leader));
+    this.pendingElection?.resolve(voteFor(leader, state));
     this.pendingElection = null;
   }
 
@@ -139,10 +173,13 @@ export class ScriptedPeer {
     return this.attempt.withoutRecording(() => this.machine.vote);
   }
 
+  get state(): PeerState {
+    return this.attempt.withoutRecording(() => this.machine.state);
+  }
+
   /** Describes the machine's state and vote. */
   get description(): string {
-    const { vote } = this;
-    const state = this.attempt.withoutRecording(() => this.machine.state);
+    const { vote, state } = this;
     return `${state}, ${vote ? `its vote is for server ${vote.leader}, ${vote.state}` : 'no vote'}`;
   }
 
@@ -160,39 +197,81 @@ export class ScriptedPeer {
     const election = { isShutDown: false };
     const number = this.elections.push(election);
     return {
-      lookForLeader: () =>
-        new Promise((resolve, reject) => {
-          this.recordEvent(`election ${number} starts`);
+      lookForLeader: () => {
+        this.onStart('an election');
+        this.recordEvent(`election ${number} starts`);
+        if (election.isShutDown) return Promise.resolve(null);
+        if (this.designatedLeader !== null) {
+          const vote = voteFor(this.designatedLeader);
+          this.designatedLeader = null;
+          this.machine.elected(vote);
+          return Promise.resolve(vote);
+        }
+        return new Promise((resolve, reject) => {
           this.pendingElection = { resolve, reject };
-          if (election.isShutDown) resolve(null);
-        }),
+        });
+      },
       shutdown: () => {
+        if (election.isShutDown) return;
         election.isShutDown = true;
         this.pendingElection?.resolve(null);
+        this.pendingElection = null;
       },
     };
   }
 
-  private createRole(vote: Vote): Role {
-    const { state, leader } = vote;
-    if (!this.canStartRole) throw new NetworkError('EADDRINUSE', 'the quorum port is in use');
+  private createRole(state: PeerState, vote: Vote): Role {
+    this.onStart('a role');
+    if (this.roleCreationError !== null) {
+      this.attempt.record(`creating the role fails: ${this.roleCreationError.name}`);
+      throw this.roleCreationError;
+    }
+    const name = `${state} under ${vote.leader}`;
+    let isRunning = false;
     return {
       run: () => {
-        this.recordEvent(`${state} under ${leader} starts`);
+        this.recordEvent(`${name} starts`);
+        isRunning = true;
+        this.roleVote = vote;
         return new Promise<void>((resolve, reject) => {
           this.pendingRole = { resolve, reject };
         }).finally(() => {
+          isRunning = false;
           this.pendingRole = null;
-          this.recordEvent(`${state} under ${leader} ends`);
+          this.roleVote = null;
+          this.isRoleStopping = false;
+          this.recordEvent(`${name} ends`);
         });
       },
-      // Stopping takes time, because connections must be closed.
-      stop: () => void this.simulation.schedule(TICK_MS / 10, () => this.pendingRole?.resolve()),
+      stop: () => {
+        if (!isRunning) return;
+        this.isRoleStopping = true;
+        // Stopping takes time, because connections must be closed.
+        this.simulation.schedule(TICK_MS / 10, () => isRunning && this.pendingRole?.resolve());
+      },
     };
   }
 }
 
-/** Gives a large value a short display name for reports. */
-function withDisplayText<T extends object>(text: string, value: T): T {
-  return Object.defineProperty(value, Symbol.for('nodejs.util.inspect.custom'), { value: () => text });
+/** The outcome of a promise, which a check can read without waiting for it. */
+export class TrackedPromise {
+  private result: string | { readonly thrown: unknown } = 'pending';
+
+  constructor(promise: Promise<void>) {
+    promise.then(
+      () => {
+        this.result = 'resolved';
+      },
+      (thrown: unknown) => {
+        const injected = Object.values(ERRORS).find((error) => error === thrown);
+        this.result = injected ? `rejected with ${injected.name}` : { thrown };
+      },
+    );
+  }
+
+  /** @throws any error that the learner's own code threw */
+  get outcome(): string {
+    if (typeof this.result === 'string') return this.result;
+    throw this.result.thrown;
+  }
 }

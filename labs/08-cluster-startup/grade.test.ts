@@ -3,10 +3,11 @@
 import { DiskError } from '#00-introduction/world.js';
 import { QUORUM_PORT, SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
-import { PEER_COMPARISON } from './grade-calls.js';
+import { PEER_COMPARISON, SITUATIONS } from './grade-calls.js';
 import { ScriptedPeer, TICK_MS, voteFor } from './grade-script.js';
+import { PEER_SEARCH, SEARCH_SITUATIONS } from './grade-search.js';
 
 const SYNCHRONOUS_TRANSITION = 'When an election ends, the state and the vote change synchronously.';
 const ONE_ROLE = 'A role ends before the next role or election starts.';
@@ -61,10 +62,12 @@ unit(
     const script = new ScriptedPeer(attempt);
     const looking = script.begin(script.machine.lookForLeader());
     await script.runFor();
-    script.machine.elected(voteFor(1n));
-    script.elect(1n);
+    script.machine.elected(voteFor(3n));
+    // A second call would now choose another state.
+    script.configure('observer');
+    script.elect(3n);
     await looking;
-    attempt.equal(script.machine.state, 'leading', 'the state');
+    attempt.equal(script.machine.state, 'following', 'the state');
   },
 );
 
@@ -351,6 +354,23 @@ simulated(
 );
 
 compared(
-  { gap: '08.6', name: 'random sequences of events match the reference', invariant: MATCHES_CONTRACT, points: 2 },
+  {
+    gap: '08.6',
+    name: 'random sequences of events match the reference',
+    invariant: MATCHES_CONTRACT,
+    points: 2,
+    situations: Object.values(SITUATIONS),
+  },
   PEER_COMPARISON,
+);
+
+explored(
+  {
+    gap: '08.6',
+    name: 'every order of events ends in a clean shutdown, one role at a time',
+    invariant: CLEAN_SHUTDOWN,
+    points: 2,
+    situations: Object.values(SEARCH_SITUATIONS),
+  },
+  PEER_SEARCH,
 );

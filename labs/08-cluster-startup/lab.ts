@@ -6,7 +6,7 @@ export default defineLab({
   file: 'peer-state-machine.ts',
   effortMinutes: [45, 90],
   after: [],
-  points: 25,
+  points: 27,
   gaps: [
     {
       id: '08.1',
@@ -40,7 +40,7 @@ export default defineLab({
       title: 'Backoff with jitter',
       hints: [
         'Count the consecutive short roles, including the one that just ended. A role of at least one tick resets the count.',
-        'The limit is 100 ms after the first short role, 200 ms after the second, and so on, up to one tick. The backoff is a random number below the limit.',
+        'The limit is 100 ms after the first short role, 200 ms after the second, and so on, up to one tick. The backoff is a random number below the limit. A server can fail thousands of times in a row, so beware of `<<`.',
         'An observer has an additional delay that does not depend on how long its role lasted. Add a second random number.',
       ],
     },
@@ -49,7 +49,7 @@ export default defineLab({
       title: 'The main loop',
       hints: [
         'Use one loop. `vote` tells you whether the server should look for a leader or run a role.',
-        'Measure the duration of a role with two readings of the monotonic clock.',
+        'Measure the duration of a role with two readings of the monotonic clock, pass it to `backoffMs`, and `sleep` for the result.',
         'The server can be stopped during any await. Check for that before you start anything new.',
       ],
     },

@@ -80,9 +80,11 @@ export class PeerStateMachine {
   // ------------------------------------------------------------------------------------- steps of `run`
 
   /**
-   * Looks for a leader once. Reuses the current election, or creates one first if there is none. An election that
-   * reports that it was shut down cannot be reused, so the next call creates a new one. Some elections call `elected`
-   * before they return the winning vote, and others only return it. Both kinds must work.
+   * Looks for a leader once. If the election finds one, this server is in its new state afterward. Some elections call
+   * `elected` before they return the winning vote, and others only return it. Both kinds must work.
+   *
+   * An election holds a port, so the same one (`election`) serves every call until it reports that it was shut down.
+   * This server is then still looking, and the next call needs a new election.
    * @throws any error from the election, because a server cannot run without one
    * @lab 08.2
    */
@@ -92,7 +94,8 @@ export class PeerStateMachine {
 
   /**
    * Starts the role for the vote's state, runs it until it ends, and only then returns to looking. If the role fails,
-   * the error is logged and the role counts as ended, unless the error is fatal (`isFatal`).
+   * the error is logged and the role counts as ended, unless the error is fatal (`isFatal`). That also holds while the
+   * peer is being stopped.
    * @param vote the current vote, whose state is never `looking`. Assert this with `invariant` to narrow the type.
    * @throws the fatal error
    * @lab 08.3
@@ -116,8 +119,8 @@ export class PeerStateMachine {
   }
 
   /**
-   * The main loop. Until the peer is stopped, it looks for a leader while it has none, runs its role while it has one,
-   * and backs off after each role (`sleep`).
+   * The main loop, which ends only when the peer is stopped or fails. Each election that finds a leader is followed by
+   * its role, and each role by its backoff and the next election. A role's duration does not include the election.
    * @throws any error from `lookForLeader` or `runRole`
    * @lab 08.5
    */
