@@ -119,6 +119,10 @@ describe('two servers with an oracle', () => {
     proves('EL-20');
   });
 
+  test('the oracle does not make a quorum of no voter', () => {
+    expect([ids(), ids(7)].map((each) => two(TWO, true).quorum.containsQuorum(each))).toEqual([false, false]);
+  });
+
   test('the oracle is not consulted if both agree, the other server follows, or there are three', () => {
     const { quorum, askCount } = two(TWO, true);
     expect(quorum.containsQuorum(ids(1, 2))).toBe(true);

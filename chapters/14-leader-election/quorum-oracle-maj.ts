@@ -38,6 +38,8 @@ export class QuorumOracleMaj extends QuorumMaj {
 
   override containsQuorum(ids: ReadonlySet<ServerId>): boolean {
     if (super.containsQuorum(ids)) return true;
-    return this.votingMembers.size <= MAX_VOTERS && this.needsOracle && this.askOracle();
+    // The oracle stands in for one voter. Without the other, a write would commit before it is on any disk.
+    const hasVoter = [...ids].some((id) => this.votingMembers.has(id));
+    return hasVoter && this.votingMembers.size <= MAX_VOTERS && this.needsOracle && this.askOracle();
   }
 }

@@ -155,7 +155,8 @@ export class EnsembleFaultRun {
     const servers = this.zoo.members.flatMap(({ id, peer }) => (peer ? [{ id, peer }] : []));
     if (!isDone) {
       const states = servers.map(
-        ({ id, peer }) => `server ${id} is ${peer.state} at zxid 0x${hex(peer.database.lastLoggedZxid)}`,
+        ({ id, peer }) =>
+          `server ${id} is ${peer.state} at zxid 0x${hex(peer.database.lastLoggedZxid)}${peer.report.isServing ? '' : ' and not serving'}`,
       );
       return { invariant: 'ensemble-recovers', details: states.join(', ') };
     }

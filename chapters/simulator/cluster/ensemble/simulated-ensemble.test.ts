@@ -228,6 +228,20 @@ test('with two servers, the oracle lets the leader commit a proposal that the lo
   proves('EL-20');
 });
 
+test('a leader that continues on the word of its oracle acknowledges a write only after its fsync', async () => {
+  const { configuration, simulation, verifier } = new SimulatedEnsemble({ seed: 3, participants: 2 });
+  const quorumOptions = { askOracle: () => true };
+  const quorum = parseQuorum(verifier.toText(), 'the list of two', quorumOptions);
+  const alone = new SimulatedMember(simulation, { ...configuration, quorum, quorumOptions, myId: serverId(1n) });
+  await simulation.settle(alone.start());
+  await simulation.runUntil(() => alone.peer?.report.isServing === true);
+  const client = await simulation.settle(connect(simulation.machine('alice').world, 'zoo1:2181'));
+  const stallEndMs = simulation.nowMs + 2 * TICK_MS;
+  alone.machine.stallDisk(2 * TICK_MS);
+  await simulation.settle(client.create('/payout'));
+  expect(simulation.nowMs).toBeGreaterThanOrEqual(stallEndMs);
+});
+
 test('across many runs with crashes and partitions, two leaders never both have a quorum', async () => {
   let elections = 0;
   for (let seed = 1; seed <= 15; seed++) {
