@@ -228,7 +228,7 @@ test('with two servers, the oracle lets the leader commit a proposal that the lo
   proves('EL-20');
 });
 
-test('a leader that continues on the word of its oracle acknowledges a write only after its fsync', async () => {
+test('a leader that continues on the word of its oracle commits a write only after its fsync', async () => {
   const { configuration, simulation, verifier } = new SimulatedEnsemble({ seed: 3, participants: 2 });
   const quorumOptions = { askOracle: () => true };
   const quorum = parseQuorum(verifier.toText(), 'the list of two', quorumOptions);
@@ -236,10 +236,12 @@ test('a leader that continues on the word of its oracle acknowledges a write onl
   await simulation.settle(alone.start());
   await simulation.runUntil(() => alone.peer?.report.isServing === true);
   const client = await simulation.settle(connect(simulation.machine('alice').world, 'zoo1:2181'));
-  const stallEndMs = simulation.nowMs + 2 * TICK_MS;
+  const reader = await simulation.settle(connect(simulation.machine('bob').world, 'zoo1:2181'));
   alone.machine.stallDisk(2 * TICK_MS);
-  await simulation.settle(client.create('/payout'));
-  expect(simulation.nowMs).toBeGreaterThanOrEqual(stallEndMs);
+  const created = client.create('/payout');
+  await simulation.runFor(TICK_MS);
+  expect(await simulation.settle(reader.exists('/payout'))).toBeNull();
+  expect(await simulation.settle(created)).toBe('/payout');
 });
 
 test('across many runs with crashes and partitions, two leaders never both have a quorum', async () => {
