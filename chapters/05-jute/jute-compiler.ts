@@ -41,7 +41,9 @@ const MAP_SYNTAX = 'The syntax of a map is: map<key type, value type>';
  * A recursive descent parser for modules, with one method per grammar rule. Each method starts at the first token of
  * its construct and returns after consuming the last.
  *
- * Every method throws a `JuteError` positioned at the first invalid token.
+ * Every method throws a `JuteError` positioned at the first invalid token. There is one exception: if a field with a
+ * duplicate name or a map key of an invalid type contains a second error, such as a missing semicolon, either error may
+ * be reported.
  */
 export class RecordParser {
   private readonly tokens: TokenReader;
