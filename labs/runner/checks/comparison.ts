@@ -71,6 +71,7 @@ export class Comparison<Module, State, Step, Config = undefined> {
   private readonly learnerModule: Module;
   private readonly referenceModule: Module;
   private readonly spec: ComparisonSpec<Module, State, Step, Config>;
+  private readonly publicSeeds: readonly number[];
   private readonly seeds: readonly number[];
   private readonly onSequence: () => void;
   /** The gap of the diverging step; null if there is none. */
@@ -87,18 +88,17 @@ export class Comparison<Module, State, Step, Config = undefined> {
     this.learnerModule = learnerModule;
     this.referenceModule = referenceModule;
     this.spec = spec;
-    this.seeds = extendSeeds(consecutiveSeeds(0, spec.sequences ?? DEFAULT_SEQUENCES));
+    this.publicSeeds = consecutiveSeeds(0, spec.sequences ?? DEFAULT_SEQUENCES);
+    this.seeds = extendSeeds(this.publicSeeds);
     this.onSequence = onSequence;
   }
 
   /** @throws {Mismatch} if the modules diverge; the attempt then holds the shrunk sequence */
   async run(attempt: Attempt): Promise<void> {
-    let failing = await this.search();
-    if (failing === null) return;
-    this.failedSeed = failing.seed;
-    // Later gaps call earlier ones, so blame the earliest gap that diverges.
-    for (let next: typeof failing | null = failing; next !== null; next = await this.search(this.gapOfLast(next.steps)))
-      failing = next;
+    const first = await this.search(this.seeds);
+    if (first === null) return;
+    this.failedSeed = first.seed;
+    const failing = await this.blameEarliestGap(first);
     const { config } = failing;
     const differs = async (part: readonly Step[]): Promise<boolean> =>
       (await this.stepsUntilDivergence(config, part)) !== null;
@@ -107,13 +107,19 @@ export class Comparison<Module, State, Step, Config = undefined> {
     await this.replay(attempt, config, steps);
   }
 
+  /** Later gaps call earlier ones. Only the public seeds are tried, so that a teacher sees what the student saw. */
+  private async blameEarliestGap(failing: Sequence<Step, Config>): Promise<Sequence<Step, Config>> {
+    const earlier = await this.search(this.publicSeeds, this.gapOfLast(failing.steps));
+    return earlier === null ? failing : this.blameEarliestGap(earlier);
+  }
+
   /**
    * @param before use only steps of gaps before this one
    * @returns a sequence whose last step diverges; null if none was found
    */
-  private async search(before?: string): Promise<Sequence<Step, Config> | null> {
+  private async search(seeds: readonly number[], before?: string): Promise<Sequence<Step, Config> | null> {
     const { generate, gapOf, configurations = [undefined as Config], maxSteps = DEFAULT_MAX_STEPS } = this.spec;
-    for (const [position, seed] of this.seeds.entries()) {
+    for (const [position, seed] of seeds.entries()) {
       const random = new SeededRandom(seed);
       const config = configurations[position % configurations.length] as Config;
       const length = 1 + random.integer(maxSteps);

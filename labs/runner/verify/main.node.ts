@@ -1,5 +1,6 @@
 /**
- * The entry point of `npm run labs:verify`, which verifies every lab in a copy of the project.
+ * The entry point of `npm run labs:verify`, which verifies every lab in a copy of the project: the files of the
+ * exported autograder.
  *
  *     npm run labs:verify -- 11              verify only that lab
  *     npm run labs:verify -- 11 --only right  verify only the answers whose name matches
@@ -9,8 +10,9 @@
 import { availableParallelism } from 'node:os';
 import { Command, CommanderError, InvalidArgumentError } from 'commander';
 import { GapError } from '../generate/gaps.js';
-import { copyWorkspace, findLab, type Lab, LabError, loadLabs } from '../project.node.js';
+import { findLab, type Lab, LabError, loadLabs } from '../project.node.js';
 import { VerifyCache } from './cache.node.js';
+import { SCRIPTED_LAB, unpackAutograder, verifyAutograderScript } from './exported-autograder.node.js';
 import { verifyMutants } from './mutants.node.js';
 import { type Verdict, verifyLab } from './verify-lab.node.js';
 
@@ -46,7 +48,8 @@ async function verify(
   selected: readonly Lab[],
   { cache: usesCache, mutants: withMutants, only = /^/ }: VerifyOptions,
 ): Promise<boolean> {
-  using workspace = copyWorkspace(labs);
+  const scriptedLab = findLab(labs, SCRIPTED_LAB);
+  using workspace = unpackAutograder(labs, scriptedLab);
   const cache = new VerifyCache(usesCache);
   const all: Verdict[] = [];
   const failures: string[] = [];
@@ -63,6 +66,9 @@ async function verify(
         cache.save();
       };
       await verifyLab(workspace, lab, cache, only, onVerdict);
+      // Gradescope runs the script on Linux.
+      if (lab === scriptedLab && process.platform !== 'win32' && only.test('autograder'))
+        onVerdict(await verifyAutograderScript(workspace, lab));
       if (withMutants && only.test('mutants')) onVerdict(await verifyMutants(workspace, lab, cache));
     }
   };

@@ -32,15 +32,16 @@ type Mutant = Awaited<ReturnType<Instrumenter['instrument']>>['mutants'][number]
 export async function verifyMutants(workspace: Workspace, lab: Lab, cache: VerifyCache): Promise<Verdict> {
   const startedMs = performance.now();
   const reference = readText(projectWorkspace.referenceFile(lab));
+  const explained = readExplainedMutants(lab);
   const key = `${lab.folder} mutants`;
-  let score = cache.get(key, reference) as MutationScore | undefined;
+  const input = [reference, ...explained].join('\n');
+  let score = cache.get(key, input) as MutationScore | undefined;
   const isFromCache = score !== undefined;
   if (score === undefined) {
-    const result = await mutate(workspace, lab, reference);
+    const result = await mutate(workspace, lab, reference, explained);
     score = result.score;
-    cache.set(key, reference, [...sourcesOf(workspace, lab, result.modules), `labs/${lab.folder}/lab.ts`], score);
+    cache.set(key, input, [...sourcesOf(workspace, lab, result.modules), `labs/${lab.folder}/lab.ts`], score);
   }
-  const explained = readExplainedMutants(lab);
   const unexplained = score.survivors.filter(({ change }) => !explained.has(change));
   const stale = [...explained].filter((change) => !score.survivors.some((survivor) => survivor.change === change));
   const problem =
@@ -66,6 +67,7 @@ async function mutate(
   workspace: Workspace,
   lab: Lab,
   reference: string,
+  explained: ReadonlySet<string>,
 ): Promise<{ score: MutationScore; modules: readonly string[] }> {
   const learnerFile = workspace.learnerFile(lab);
   const { text, mutants } = await instrument(learnerFile, reference);
@@ -96,8 +98,14 @@ async function mutate(
   };
 
   try {
-    // Only the mutants that survive the quick checks face the slow ones.
-    const surviving = await survivorsOf(await survivorsOf(mutants, []), null);
+    // The slow checks are only for mutants that survive the quick ones, and are not known to be undetectable.
+    const candidates = await survivorsOf(mutants, []);
+    const isExplained = (mutant: Mutant): boolean => explained.has(formatMutation(reference, mutant));
+    const others = await survivorsOf(
+      candidates.filter((mutant) => !isExplained(mutant)),
+      null,
+    );
+    const surviving = candidates.filter((mutant) => isExplained(mutant) || others.includes(mutant));
     const score = {
       caught: mutants.length - surviving.length,
       all: mutants.length,

@@ -135,7 +135,9 @@ function casesOf(lab: Lab): VerifyCase[] {
       ({ name, text }): VerifyCase => ({ name: `right ${name}`, text, expectation: fullMarks, teacherSeeds }),
     ),
     ...readWrongAnswers(projectWorkspace, lab).map(({ name, text, caughtBy: by, message, gap }): VerifyCase => {
-      return { name: `wrong ${name}`, text, expectation: { kind: 'caught', by, message, gap }, teacherSeeds };
+      const expectation = { kind: 'caught', by, message, gap } as const;
+      // Seeds do not affect a budget or a benchmark, and more of them would only double the checks before it.
+      return { name: `wrong ${name}`, text, expectation, ...(slowChecksFor(expectation) && { teacherSeeds }) };
     }),
   ];
 }
