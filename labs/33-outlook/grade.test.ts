@@ -36,7 +36,8 @@ function establish(model: Model, followers: readonly number[]): void {
 
 // -------------------------------------------------------------------------------------------------- 1: discovery
 
-const DISCOVERY = 'An epoch has at most one leader, whose history is at least as recent as that of a quorum.';
+const DISCOVERY =
+  'Discovery completes, and an epoch has at most one leader, whose history is at least as recent as that of a quorum.';
 
 completes('discovery', 'a leader and a follower agree on an epoch', DISCOVERY, SCENARIOS.fresh, [1, 2]);
 completes('discovery', 'the epoch is above all accepted ones', DISCOVERY, SCENARIOS.abandonedEpochs, [1, 2, 3]);
@@ -77,7 +78,7 @@ explored(
 
 // -------------------------------------------------------------------------------------------- 2: synchronization
 
-const SYNCHRONIZATION = "No server serves until a quorum has the leader's history and epoch on disk.";
+const SYNCHRONIZATION = "Servers start serving, but not before a quorum has the leader's history and epoch on disk.";
 
 completes('synchronization', 'a follower gets what it has missed', SYNCHRONIZATION, SCENARIOS.behind, [1, 2]);
 completes(
@@ -135,8 +136,7 @@ explored(
 
 // -------------------------------------------------------------------------------------------------- 3: broadcast
 
-const BROADCAST =
-  'All servers deliver the same transactions in the same order, and only those that a quorum has on disk.';
+const BROADCAST = 'All servers deliver every write in the same order, once a quorum has it on disk.';
 
 completes('broadcast', 'a write is delivered on all servers', BROADCAST, SCENARIOS.fresh, [1, 2, 3]);
 

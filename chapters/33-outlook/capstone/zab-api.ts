@@ -2,7 +2,7 @@
  * The interface between the capstone's Zab (`zab.ts`) and the server that hosts it.
  *
  * Zab is two state machines, a leader and a follower. The host calls a handler for each event, one at a time and never
- * from inside one of its own methods. Handlers are synchronous, and act only through the host. The host provides the
+ * from inside one of its own methods. Handlers are synchronous, and act only through the host, as the `create` functions may. The host provides the
  * election, connections, heartbeats, timeouts, sessions and the data tree. It creates a new state machine for each term as
  * leader and for each connection as follower, so only `Storage` outlives a role.
  *
@@ -40,7 +40,7 @@ export type LeaderMessage =
   | { readonly type: 'LEADERINFO'; readonly epoch: bigint }
   /** The follower keeps its whole history. */
   | { readonly type: 'DIFF' }
-  /** The follower discards the transactions after `zxid`, which must be in its history. */
+  /** The follower discards the transactions after `zxid`, which must be in its log or its snapshot, or be `NO_ZXID`. */
   | { readonly type: 'TRUNC'; readonly zxid: Zxid }
   /** The follower replaces its history with a snapshot from `LeaderHost.takeSnapshot`. */
   | { readonly type: 'SNAP'; readonly snapshot: Snapshot }
