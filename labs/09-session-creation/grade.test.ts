@@ -2,7 +2,7 @@
 import { Buffer } from 'node:buffer';
 import type { ConnectRequest } from '#05-jute/records/proto.js';
 import { SESSION_PASSWORD_BYTES } from '#06-network-protocol/handshake.js';
-import { NO_SESSION, zxid } from '#06-network-protocol/ids.js';
+import { NO_SESSION, type SessionId, sessionId, zxid } from '#06-network-protocol/ids.js';
 import {
   connectResponse,
   decideHandshake,
@@ -100,6 +100,16 @@ function expectAfter(attempt: Attempt, history: History): void {
   expectFirstId(attempt, firstSessionIdAfter, history, 0x1000, 1);
 }
 
+/** A large ensemble has more sessions than a function call can take as arguments. */
+function expectManyOpenSessions(attempt: Attempt): void {
+  const lowest = parseSessionId('01 0000000100 0000');
+  const sessionTimeoutsMs = new Map<SessionId, number>();
+  for (let count = 0n; count < 200_000n; count++) sessionTimeoutsMs.set(sessionId(lowest + count), 6000);
+  attempt.record('server 1 starts at 0x1000 ms; its history: 200,000 older sessions are open');
+  const first = firstSessionIdAfter({ sessionTimeoutsMs, lastSessions: new Map(), lastTimeMs: 0 }, 0x1000, 1);
+  attempt.equal(formatSessionId(first), '01 0000001000 0000', 'the first session ID');
+}
+
 unit(
   { gap: '09.2', name: 'the first ID is based on the start time if the history is older', invariant: UNIQUE_IDS },
   (attempt) => {
@@ -128,6 +138,7 @@ unit(
     const open = ['01 0000001000 0001', '01 0000001000 0007', '01 0000000fff 0009'].map(parseSessionId);
     expectAfter(attempt, { open });
     expectAfter(attempt, { open: open.reverse() });
+    expectManyOpenSessions(attempt);
   },
 );
 
