@@ -13,7 +13,8 @@
  * learner that connects later takes the same steps without waiting.
  *
  * Writing an epoch file blocks the server for two fsyncs, so a server avoids writes that change nothing. If a write
- * fails, the call that attempted it is rejected, and no caller or packet may act as if it had succeeded.
+ * fails, the call that attempted it is rejected, and no caller or packet may act as if it had succeeded. The other
+ * calls that need the write, including later ones, may wait, retry it or be rejected.
  *
  * Invariants: no epoch has two leaders, and every epoch starts with all writes that were acknowledged in earlier ones.
  *

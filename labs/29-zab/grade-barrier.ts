@@ -3,9 +3,10 @@ import { DiskError } from '#00-introduction/world.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { QuorumBarrier } from '#29-zab/new-epoch.js';
 import type { Attempt } from '../runner/checks/attempt.js';
+import { isQuorum, sid } from '../runner/checks/quorum-kinds.js';
 import { reach } from '../runner/checks/situations.js';
 import { diskFailure, runMicrotasks } from './grade-epochs.js';
-import { isQuorum, JOINT, sid } from './grade-quorums.js';
+import { JOINT } from './grade-joint-quorum.js';
 
 export const BARRIER_SITUATIONS = {
   half: 'an even ensemble, with exactly half',

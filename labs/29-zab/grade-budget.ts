@@ -1,8 +1,8 @@
 /** The workload of the budget: five servers establish an epoch, and then every follower reconnects twice. */
 import { acceptEpoch, NewEpoch } from '#29-zab/new-epoch.js';
 import type { Attempt } from '../runner/checks/attempt.js';
+import { majorityOf, sid } from '../runner/checks/quorum-kinds.js';
 import { EpochFiles, Inbox, peek, startLeading, stateOf, toRecord } from './grade-epochs.js';
-import { majorityOf, sid } from './grade-quorums.js';
 
 const STATE = stateOf(4, 7);
 const ROUNDS = 3;

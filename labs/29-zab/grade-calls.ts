@@ -7,6 +7,7 @@ import { ChannelError } from '#29-zab/quorum-channel.js';
 import { EPOCH_ALREADY_ACCEPTED, NO_PACKET_ZXID } from '#29-zab/quorum-packets.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
+import { HIERARCHICAL, majorityOf, sid, THREE_VOTERS, weighted } from '../runner/checks/quorum-kinds.js';
 import { reach } from '../runner/checks/situations.js';
 import { BARRIER_SITUATIONS, BarrierUnderTest } from './grade-barrier.js';
 import {
@@ -21,7 +22,7 @@ import {
   startLeading,
   stateOf,
 } from './grade-epochs.js';
-import { HIERARCHICAL, JOINT, majorityOf, sid, THREE_VOTERS, weighted } from './grade-quorums.js';
+import { JOINT } from './grade-joint-quorum.js';
 
 type EpochModule = typeof import('#29-zab/new-epoch.js');
 
@@ -35,6 +36,7 @@ export const SITUATIONS = {
   alreadyAccepted: 'a server that had already accepted the epoch, before the quorum',
   closed: 'a connection that closes during discovery',
   diskFailure: 'an epoch that cannot be persisted',
+  afterDiskFailure: "a call after the leader's write has failed",
 } as const;
 
 const GAPS = {
@@ -108,6 +110,7 @@ class Fixture {
   readonly leaderFiles: EpochFiles;
   readonly learnerFiles: EpochFiles;
   readonly calls: Call[] = [];
+  hasLeaderReportedFailure = false;
   private readonly module: EpochModule;
   private readonly attempt: Attempt;
   private readonly config: Config;
@@ -115,8 +118,6 @@ class Fixture {
   private readonly barrier: BarrierUnderTest;
   /** The learners that have not replied to LEADERINFO yet. */
   private readonly negotiations: { readonly peer: ScriptedPeer; readonly step: Step }[] = [];
-  /** A leader stops after a disk failure, so later calls are unspecified. */
-  private hasLeaderFailed = false;
   private unexpectedError: unknown = null;
 
   constructor(module: EpochModule, attempt: Attempt, config: Config) {
@@ -132,11 +133,16 @@ class Fixture {
 
   async apply(step: Step): Promise<void> {
     if (step.call === 'add') return this.barrier.add(step.id, step.isDiskBroken);
-    if (step.call !== 'acceptEpoch' && this.hasLeaderFailed) return;
     const files = step.call === 'acceptEpoch' ? this.learnerFiles : this.leaderFiles;
-    if (step.isDiskBroken) this.attempt.record('during the next step, writes to the disk fail');
-    files.isBroken = step.isDiskBroken;
+    // Whether the leader retries a failed write is unspecified, so its disk stays broken.
+    const hasLeaderFailed = files === this.leaderFiles && files.hasFailed;
+    // A leader that has failed need not announce an epoch that it has persisted earlier.
+    if (hasLeaderFailed && this.isEpochDecided && (step.call === 'connect' || step.call === 'negotiate')) return;
+    files.isBroken = step.isDiskBroken || hasLeaderFailed;
+    if (files.isBroken) this.attempt.record('during the next step, writes to the disk fail');
+    const callCount = this.calls.length;
     this[step.call](step);
+    if (hasLeaderFailed && this.calls.length > callCount) reach(SITUATIONS.afterDiskFailure);
     await runMicrotasks();
     files.isBroken = false;
     if (this.unexpectedError !== null) throw this.unexpectedError;
@@ -210,7 +216,7 @@ class Fixture {
     return BigInt(Math.max(this.config.accepted + offset, Number(this.historyOf(step).epoch)));
   }
 
-  /** Records the outcome of a call when it settles. */
+  /** Records the outcome of a call when it settles. Once the leader's write has failed, its calls may wait or fail. */
   private track(name: string, result: Promise<unknown>, peer?: ScriptedPeer): void {
     const call: Call = { name, peer, outcome: PENDING };
     this.calls.push(call);
@@ -220,8 +226,9 @@ class Fixture {
       },
       (error: unknown) => {
         if (error instanceof DiskError) reach(SITUATIONS.diskFailure);
-        if (error instanceof DiskError && name !== 'acceptEpoch') this.hasLeaderFailed = true;
-        if (error instanceof ChannelError || error instanceof DiskError) call.outcome = error.name;
+        const hasLeaderFailed = name !== 'acceptEpoch' && this.leaderFiles.hasFailed;
+        if (hasLeaderFailed) this.hasLeaderReportedFailure ||= error instanceof DiskError;
+        else if (error instanceof ChannelError || error instanceof DiskError) call.outcome = error.name;
         else this.unexpectedError = error;
       },
     );
@@ -250,8 +257,10 @@ function formatResult(result: unknown): string {
   return `epoch ${epoch}, lastZxid ${lastZxid}`;
 }
 
-const formatCall = ({ name, outcome, peer }: Call): string =>
-  `${name}: ${outcome}${peer ? `; the other side has received ${peer.received.join(', ') || 'nothing'}` : ''}`;
+function formatCall({ name, outcome, peer }: Call, hasLeaderFailed: boolean): string {
+  const result = outcome === PENDING && hasLeaderFailed && name !== 'acceptEpoch' ? 'pending or rejected' : outcome;
+  return `${name}: ${result}${peer ? `; the other side has received ${peer.received.join(', ') || 'nothing'}` : ''}`;
+}
 
 const RARE_VARIANTS = ['already accepted', 'already accepted', 'no history', 'wrong packet', 'closed'] as const;
 
@@ -272,10 +281,11 @@ export const EPOCH_COMPARISON: ComparisonSpec<EpochModule, Fixture, Step, Config
   maxSteps: 50,
   gapOf: ({ call }) => GAPS[call],
   apply: (fixture, step) => fixture.apply(step),
-  observe: ({ leaderFiles, learnerFiles, calls }) => ({
+  observe: ({ leaderFiles, learnerFiles, calls, hasLeaderReportedFailure }) => ({
     "the epochs on the leader's disk": leaderFiles.text,
     "the epochs on the learner's disk": learnerFiles.text,
-    'the results of the calls': calls.map(formatCall),
+    'the results of the calls': calls.map((call) => formatCall(call, leaderFiles.hasFailed)),
+    'whether a call on the leader is rejected with a DiskError': hasLeaderReportedFailure,
   }),
   simplify: simplifyToward<Step>({
     accepted: 0,

@@ -13,8 +13,8 @@ import { epochZxid, PacketType } from '#29-zab/quorum-packets.js';
 import { formatQuorumPacket } from '#simulator/cluster/ensemble/quorum-transcript.js';
 import { encodeInt, encodeRawPacket } from '#testing/fixtures/raw-packets.js';
 import type { Attempt } from '../runner/checks/attempt.js';
+import { describeEnsemble, THREE_VOTERS } from '../runner/checks/quorum-kinds.js';
 import { formatValue, withDisplayName } from '../runner/report/format-value.js';
-import { describeEnsemble, THREE_VOTERS } from './grade-quorums.js';
 
 type HandshakeChannel = Pick<QuorumChannel, 'readPacket' | 'send'>;
 
@@ -31,6 +31,8 @@ export class EpochFiles extends Epochs {
   writeCount = 0;
   /** While set, a write that would change an epoch fails. A redundant write is the budget's concern. */
   isBroken = false;
+  /** Whether a write has failed. */
+  hasFailed = false;
   private readonly values: { accepted: bigint; current: bigint };
 
   constructor(accepted: number | bigint, current: number | bigint) {
@@ -75,7 +77,10 @@ export class EpochFiles extends Epochs {
   }
 
   private write(name: 'accepted' | 'current', epoch: bigint): void {
-    if (this.isBroken && epoch !== this.values[name]) throw diskFailure();
+    if (this.isBroken && epoch !== this.values[name]) {
+      this.hasFailed = true;
+      throw diskFailure();
+    }
     this.writeCount++;
     this.values[name] = epoch;
   }

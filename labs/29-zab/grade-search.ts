@@ -10,20 +10,20 @@ import { acceptEpoch, NewEpoch, type StateSummary } from '#29-zab/new-epoch.js';
 import { ChannelError } from '#29-zab/quorum-channel.js';
 import { EPOCH_ALREADY_ACCEPTED } from '#29-zab/quorum-packets.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { fingerprintOf, type SearchSpec } from '../runner/checks/search.js';
-import { reach } from '../runner/checks/situations.js';
-import { EpochFiles, formatState, Inbox, runMicrotasks, stateOf, toRecord } from './grade-epochs.js';
 import {
   describeEnsemble,
   HIERARCHICAL,
   isQuorum,
-  JOINT,
   majorityOf,
   serversUpTo,
   sid,
   THREE_VOTERS,
   weighted,
-} from './grade-quorums.js';
+} from '../runner/checks/quorum-kinds.js';
+import { fingerprintOf, type SearchSpec } from '../runner/checks/search.js';
+import { reach } from '../runner/checks/situations.js';
+import { EpochFiles, formatState, Inbox, runMicrotasks, stateOf, toRecord } from './grade-epochs.js';
+import { JOINT } from './grade-joint-quorum.js';
 
 export const SEARCH_SITUATIONS = {
   sameEpoch: 'a learner is offered the same epoch by two leaders',

@@ -4,6 +4,7 @@ import { acceptEpoch, NewEpoch, QuorumBarrier } from '#29-zab/new-epoch.js';
 import { createEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
 import { expectGuaranteesHold } from '../runner/checks/ensemble-checks.js';
+import { sid, THREE_VOTERS } from '../runner/checks/quorum-kinds.js';
 import { countEpochWrites } from './grade-budget.js';
 import { EPOCH_COMPARISON, SITUATIONS } from './grade-calls.js';
 import {
@@ -17,7 +18,6 @@ import {
   startLeading,
   stateOf,
 } from './grade-epochs.js';
-import { sid, THREE_VOTERS } from './grade-quorums.js';
 import { DISCOVERY_SEARCH, SEARCH_SITUATIONS } from './grade-search.js';
 
 const CONTRACT = 'Each function meets the contract in its doc comment.';

@@ -1,9 +1,8 @@
-/** The ensembles that the checks use. In most of them, a quorum is not the same as a majority of the servers. */
+/** Ensembles for the labs that count votes. In most of them, a quorum is not the same as a majority of the servers. */
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
-import { Membership } from '#25-production-ensemble/membership.js';
-import { withDisplayName } from '../runner/report/format-value.js';
+import { withDisplayName } from '../report/format-value.js';
 
 export const sid = (id: number): ServerId => serverId(BigInt(id));
 
@@ -14,22 +13,24 @@ export const serversUpTo = (count: number): number[] => Array.from({ length: cou
 
 const DESCRIPTIONS = new WeakMap<QuorumVerifier, string>();
 
+/** A phrase that completes "an ensemble with". */
 export const describeEnsemble = (verifier: QuorumVerifier): string => DESCRIPTIONS.get(verifier) ?? '';
 
-function described(verifier: QuorumVerifier, description: string): QuorumVerifier {
+/** Gives a verifier the name that reports use for it. */
+export function described(verifier: QuorumVerifier, description: string): QuorumVerifier {
   DESCRIPTIONS.set(verifier, description);
   return withDisplayName(verifier, description);
 }
 
 /** Builds a configuration with these voters, and an observer with the next ID. */
-function configurationOf(voters: readonly number[], ...extraLines: string[]): QuorumVerifier {
+export function configurationOf(voters: readonly number[], ...extraLines: string[]): QuorumVerifier {
   const line = (id: number, role: string): string => `server.${id}=zoo${id}:2888:3888:${role}`;
   const servers = [...voters.map((id) => line(id, 'participant')), line(Math.max(...voters) + 1, 'observer')];
   return parseQuorum([...servers, ...extraLines].join('\n'), 'the check');
 }
 
 export const majorityOf = (voters: number): QuorumVerifier =>
-  described(configurationOf(serversUpTo(voters)), `${voters} voters and an observer`);
+  described(configurationOf(serversUpTo(voters)), `${voters} ${voters === 1 ? 'voter' : 'voters'} and an observer`);
 
 /** Servers 1, 2 and 3 vote, server 4 does not. */
 export const THREE_VOTERS = majorityOf(3);
@@ -45,13 +46,4 @@ export function weighted(...weights: number[]): QuorumVerifier {
 export const HIERARCHICAL = described(
   configurationOf(serversUpTo(5), 'group.1=1:2:3', 'group.2=4', 'group.3=5'),
   'the groups {1, 2, 3}, {4} and {5}',
-);
-
-/** An earlier leader has left a reconfiguration pending. */
-export const JOINT = described(
-  new Membership(configurationOf([1, 2, 3]), configurationOf([1, 4, 5], 'version=1'), {
-    saveProposed: () => {},
-    saveCommitted: () => {},
-  }),
-  'a joint quorum of {1, 2, 3} and {1, 4, 5}',
 );
