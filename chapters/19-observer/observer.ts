@@ -36,11 +36,13 @@ export const observerType: LearnerType = {
  * The servers that an observer may connect to, in order of preference.
  *
  * If `observerMasterPort` is set, every voting member except the leader serves observers at that port, on each of its
- * `quorum` hosts. They are tried without delay, and observers must spread across them without coordinating.
+ * `quorum` hosts. They are tried without delay, and observers must spread across them without coordinating, whatever
+ * their own IDs are.
  *
  * The leader (`leaderAddresses`) is the last resort, and two waits add up to its `delayMs`. If that port is set, the
  * followers get `syncLimitTicks` to accept the observer; with no followers, this wait is optional. And so that observers
  * do not all reach a new leader at once, each waits a uniformly random time below `observerReconnectDelayMs`, if set.
+ * All of the leader's addresses have the same delay.
  *
  * @lab 19.1
  */

@@ -9,7 +9,7 @@ import { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
 import { reach } from '../runner/checks/situations.js';
-import type { ObserverModule } from './grade-observer.js';
+import { type ObserverModule, SILENT_LOG } from './grade-observer.js';
 
 export const MASTER_SITUATIONS = {
   soleVoter: 'observerMasterPort with no followers',
@@ -47,6 +47,9 @@ export const THREE_VOTERS: Ensemble = {
 
 /** With this many calls, a uniform choice misses a follower or a third of the delays with a probability below 1e-12. */
 const CALLS = 120;
+/** Each third of the range then gets 200 uniform delays, and misses the tolerance with a probability below 1e-7. */
+const HISTOGRAM_CALLS = 600;
+const HISTOGRAM_TOLERANCE = 70;
 const JOINING_ID = 9;
 const QUORUM_PORT = 2888;
 
@@ -71,9 +74,28 @@ function createVerifier(ensemble: Ensemble): QuorumVerifier {
 }
 
 /** @returns the results of many calls, which draw from one random source */
+function callRepeatedly(module: ObserverModule, ensemble: Ensemble, count: number): MasterAddress[][] {
+  const { voters, leader, port, reconnectDelayMs, syncLimitTicks, tickTimeMs } = ensemble;
+  const verifier = createVerifier(ensemble);
+  const member = {
+    id: serverId(BigInt(voters + 1)),
+    quorumConfig: {
+      observerMasterPort: port,
+      observerReconnectDelayMs: reconnectDelayMs,
+      syncLimitTicks,
+      initLimitTicks: 17,
+    },
+    serverConfig: { tickTimeMs },
+    world: { random: new SeededRandom(1), log: SILENT_LOG },
+    verifier,
+    membership: verifier,
+  } as unknown as EnsembleMember;
+  return Array.from({ length: count }, () => module.observerMasterAddresses(member, serverId(BigInt(leader))));
+}
+
+/** Records the ensemble, and asserts that the results can be replayed. @returns the results of many calls */
 export function sampleMasters(attempt: Attempt, module: ObserverModule, ensemble: Ensemble): MasterAddress[][] {
   const { voters, observers, leader, port, reconnectDelayMs, syncLimitTicks, tickTimeMs } = ensemble;
-  const verifier = createVerifier(ensemble);
   attempt.record(
     `the ensemble has ${voters} voters and ${observers} observers; syncLimit is ${syncLimitTicks} ticks of ${tickTimeMs} ms`,
   );
@@ -81,22 +103,7 @@ export function sampleMasters(attempt: Attempt, module: ObserverModule, ensemble
   if (ensemble.variant === 'joining') attempt.record(`a pending reconfiguration adds server ${JOINING_ID}`);
   attempt.record(`observerMasterPort is ${port}, and observerReconnectDelayMs is ${reconnectDelayMs}`);
   attempt.record(`observerMasterAddresses(member, ${leader}), ${CALLS} times`);
-  const sample = (): MasterAddress[][] => {
-    const member = {
-      id: serverId(BigInt(voters + 1)),
-      quorumConfig: {
-        observerMasterPort: port,
-        observerReconnectDelayMs: reconnectDelayMs,
-        syncLimitTicks,
-        initLimitTicks: 17,
-      },
-      serverConfig: { tickTimeMs },
-      world: { random: new SeededRandom(1) },
-      verifier,
-      membership: verifier,
-    } as unknown as EnsembleMember;
-    return Array.from({ length: CALLS }, () => module.observerMasterAddresses(member, serverId(BigInt(leader))));
-  };
+  const sample = (): MasterAddress[][] => callRepeatedly(module, ensemble, CALLS);
   const samples = sample();
   const orders = (results: MasterAddress[][]): string => results.flat().map(formatMaster).join();
   if (orders(sample()) !== orders(samples))
@@ -140,6 +147,23 @@ export function expectDelays(attempt: Attempt, samples: MasterAddress[][], ensem
   attempt.fail(formatRange(startMs, endMs), formatRange(minMs, maxMs), 'the delay of the leader');
 }
 
+/** Asserts that an observer has one delay for the leader, and that each third of the range is equally likely. */
+function expectUniformDelay(attempt: Attempt, module: ObserverModule, ensemble: Ensemble): void {
+  const { leader, reconnectDelayMs } = ensemble;
+  attempt.record(`observerMasterAddresses(member, ${leader}), ${HISTOGRAM_CALLS} times`);
+  const delaysMs = callRepeatedly(module, ensemble, HISTOGRAM_CALLS).map((masters) => {
+    const distinct = new Set(masters.filter(({ id }) => id === BigInt(leader)).map(({ delayMs = 0 }) => delayMs));
+    if (distinct.size > 1) attempt.fail('one delay', `${[...distinct].join(' and ')} ms`, "the leader's addresses");
+    return [...distinct][0] ?? 0;
+  });
+  const startMs = Math.min(...delaysMs);
+  const counts = [0, 1, 2].map(
+    (third) => delaysMs.filter((delayMs) => Math.floor((3 * (delayMs - startMs)) / reconnectDelayMs) === third).length,
+  );
+  if (counts.every((count) => Math.abs(count - HISTOGRAM_CALLS / 3) <= HISTOGRAM_TOLERANCE)) return;
+  attempt.fail(`about ${HISTOGRAM_CALLS / 3} each`, counts.join(', '), 'the delays in each third of the range');
+}
+
 function expectContract(attempt: Attempt, module: ObserverModule, ensemble: Ensemble): void {
   const samples = sampleMasters(attempt, module, ensemble);
   const followers = followersOf(ensemble);
@@ -152,6 +176,7 @@ function expectContract(attempt: Attempt, module: ObserverModule, ensemble: Ense
   }
   expectAddresses(attempt, samples, ensemble);
   expectDelays(attempt, samples, ensemble);
+  if (ensemble.reconnectDelayMs > 1) expectUniformDelay(attempt, module, ensemble);
   const neverFirst = followers.filter((id) => !samples.some(([first]) => first?.id === BigInt(id)));
   attempt.equal(neverFirst, [], 'the followers that never come first');
 }

@@ -1,5 +1,6 @@
 /** Wraps the `Observer` under test, and records its input and effects as text. */
 import { Buffer } from 'node:buffer';
+import type { Log } from '#00-introduction/world.js';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import type { LearnerContext } from '#18-follower/learner-role.js';
 import type { Observer } from '#19-observer/observer.js';
@@ -18,6 +19,7 @@ const EPOCH_ZXID = 2n << 32n;
 /** The counter of the observer's last transaction at the start. */
 export const LAST_COUNTER = 5;
 export const MAX_BACKLOG_BYTES = 0x400_0000;
+export const SILENT_LOG: Log = { info: () => {}, warn: () => {}, error: () => {} };
 const ZEROS = Buffer.alloc(MAX_BACKLOG_BYTES);
 
 /** The first eight bytes of these two packets are the designated leader. */
@@ -47,6 +49,7 @@ export class ObserverUnderTest {
     this.pendingTxns = new PendingTxns(zxid(zxidAt(LAST_COUNTER) - (isNewEpoch ? 1n << 32n : 0n)));
     attempt.record(`the observer has applied transaction ${LAST_COUNTER}${isNewEpoch ? ' of the previous epoch' : ''}`);
     const context = {
+      member: { id: 4n, world: { log: SILENT_LOG } },
       chain: {
         commit: (txn: LoggedTxn) => this.recordEffect(`${formatZxid(txn.zxid)} is applied`),
         drainTouchedSessions: () => Buffer.from(this.touchedSessions.splice(0).join(' and ')),
@@ -61,6 +64,8 @@ export class ObserverUnderTest {
       },
       upstream: {
         channel: { send: (packet: Uint8Array) => this.recordEffect(`it sends ${formatPacket(packet)}`) },
+        masterId: 3n,
+        epoch: EPOCH_ZXID >> 32n,
         pendingTxns: this.pendingTxns,
         reconfig: {
           onInform: ({ designatedLeaderId }: Partial<InformAndActivatePacket>) => {
@@ -70,7 +75,7 @@ export class ObserverUnderTest {
         },
       },
     };
-    // Only the parts of the context that an observer uses.
+    // Only the parts of the context that an observer has a use for.
     this.observer = new Observer(context as unknown as LearnerContext);
   }
 

@@ -2,7 +2,6 @@ import * as observers from '#19-observer/observer.js';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { compared, simulated, unit } from '../runner/checks/checks.node.js';
 import { expectGuaranteesHoldInShortRun } from '../runner/checks/ensemble-checks.js';
-import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 import { OBSERVER_COMPARISON, SITUATIONS } from './grade-calls.js';
 import {
   expectAddresses,
@@ -146,30 +145,46 @@ simulated(
 );
 
 const OBSERVERS = 12;
+/** A random choice puts all observers on one follower once in 2,048 ensembles, so the check then tries other seeds. */
+const MAX_ENSEMBLES = 3;
+
+interface VoterLoad {
+  readonly name: string;
+  readonly isLeader: boolean;
+  /** How many observers it has synchronized. */
+  readonly count: number;
+}
+
+const createEnsemble = (seed: number): SimulatedEnsemble =>
+  new SimulatedEnsemble({ seed, observers: OBSERVERS, peer: { observerMasterPort: 2191 } });
 
 /** Starts three voters, and observers that may use the followers as masters. */
-async function observersOfFollowers(attempt: SimulatedAttempt): Promise<SimulatedEnsemble> {
-  const zoo = attempt.observe(
-    new SimulatedEnsemble({ seed: attempt.seed, observers: OBSERVERS, peer: { observerMasterPort: 2191 } }),
-  );
+async function countObservers(zoo: SimulatedEnsemble): Promise<VoterLoad[]> {
   await zoo.settle(zoo.startAll());
   await zoo.untilAgreed();
   await zoo.simulation.runUntil(() => zoo.members.every(({ peer }) => peer?.report.isServing));
-  return zoo;
+  return zoo.members.slice(0, 3).map(({ machine, state }) => ({
+    name: machine.name,
+    isLeader: state === 'leading',
+    count: machine.logEntries.filter(({ message }) => /^synchronizing observer/.test(message)).length,
+  }));
 }
+
+const unevenFollower = (voters: readonly VoterLoad[]): VoterLoad | undefined =>
+  voters.find(({ isLeader, count }) => !isLeader && (count === 0 || count >= OBSERVERS));
 
 simulated(
   { gap: '19.1', name: 'twelve observers spread over two followers', invariant: FOLLOWERS_FIRST, points: 2, seeds: 1 },
   async (attempt) => {
-    const zoo = await observersOfFollowers(attempt);
-    for (const { machine, state } of zoo.members.slice(0, 3)) {
-      const count = machine.logEntries.filter(({ message }) => /^synchronizing observer/.test(message)).length;
-      const [isRight, expected] =
-        state === 'leading'
-          ? [count === 0, 'none at the leader']
-          : [count > 0 && count < OBSERVERS, 'some, but not all'];
-      if (!isRight) attempt.fail(expected, `${count} of ${OBSERVERS}`, `the observers connected to ${machine.name}`);
-    }
+    const voters = await countObservers(attempt.observe(createEnsemble(attempt.seed)));
+    const fail = (expected: string, { name, count }: VoterLoad): never =>
+      attempt.fail(expected, `${count} of ${OBSERVERS}`, `the observers connected to ${name}`);
+    for (const voter of voters) if (voter.isLeader && voter.count > 0) fail('none at the leader', voter);
+    const uneven = unevenFollower(voters);
+    if (uneven === undefined) return;
+    for (let index = 1; index < MAX_ENSEMBLES; index++)
+      if (!unevenFollower(await countObservers(createEnsemble(attempt.seed + index)))) return;
+    fail('some, but not all', uneven);
   },
 );
 

@@ -14,7 +14,7 @@ export default defineLab({
       hints: [
         'Start with an ensemble that has no `observerMasterPort`: there is one address, possibly with a delay.',
         'The followers are `verifier.votingMembers` without the leader. For each of their addresses, keep the host and replace the port. Pass the list through `shuffled`.',
-        'The leader always comes last. Its `delayMs` is the random reconnect delay. If `observerMasterPort` is set, add `syncLimitTicks`, converted to milliseconds.',
+        'The leader always comes last. Its `delayMs` is the random reconnect delay, drawn once for all its addresses. If `observerMasterPort` is set, add `syncLimitTicks`, converted to milliseconds.',
       ],
     },
     {
