@@ -31,7 +31,10 @@ export interface ProposalSink<P> {
   sendToObservers(packet: Buffer): void;
   /** Starts writing it to this server's log. This server acknowledges it once it is durable, like any other server. */
   log(proposal: P): void;
-  /** Applies it on this server, and replies to the client if that is connected here. */
+  /**
+   * Applies it on this server, and replies to the client if that is connected here. The client's next requests may call
+   * `propose` and `readBarrier` before this returns.
+   */
   apply(proposal: P): void;
 }
 

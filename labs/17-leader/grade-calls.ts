@@ -6,9 +6,18 @@ import { epochOf } from '#29-zab/epochs.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
+import {
+  configurationOf,
+  described,
+  HIERARCHICAL,
+  isQuorum,
+  majorityOf,
+  sid,
+  weighted,
+} from '../runner/checks/quorum-kinds.js';
 import { reach } from '../runner/checks/situations.js';
 import { counterOf, LeaderUnderTest, type ProposalsModule } from './grade-leader.js';
-import { configurationOf, type Ensemble, HIERARCHICAL, majorityOf, toServerIds, weighted } from './grade-quorums.js';
+import { countNestedSituations, type NestedCalls, randomNestedCalls } from './grade-nested-calls.js';
 import { SyncModel } from './grade-sync-model.js';
 
 export const SITUATIONS = {
@@ -57,10 +66,12 @@ interface Step {
   readonly lag: number;
   /** How many proposals or syncs arrive at once. */
   readonly count: number;
+  /** What `sink.apply` calls, for each transaction that this step commits. */
+  readonly nestedCalls?: readonly NestedCalls[];
 }
 
 interface Config {
-  readonly ensemble: Ensemble;
+  readonly ensemble: QuorumVerifier;
   /** The servers that send ACKs: the voters, and one that has no vote. */
   readonly servers: number;
   /** The configuration that a `reconfigure` step proposes. */
@@ -97,16 +108,16 @@ class Fixture {
   private readonly pings: Zxid[] = [];
   private readonly nextPingIndexes = new Map<number, number>();
   private doesOracleAgree = false;
+  private nestedCalls: NestedCalls[] = [];
 
   constructor(module: ProposalsModule, attempt: Attempt, config: Config) {
     const { ensemble, hasOracle, epoch = 1n } = config;
-    const verifier = hasOracle
-      ? new QuorumOracleMaj(ensemble.verifier.allMembers.values(), 0n, () => this.doesOracleAgree)
-      : ensemble.verifier;
+    const withOracle = (): QuorumVerifier =>
+      new QuorumOracleMaj(ensemble.allMembers.values(), 0n, () => this.doesOracleAgree);
     this.attempt = attempt;
     this.config = config;
     this.leader = new LeaderUnderTest(attempt, module, {
-      ensemble: { ...ensemble, verifier },
+      ensemble: hasOracle ? described(withOracle(), 'two voters and an oracle') : ensemble,
       epoch,
       onBroadcast: ({ type, counter }) => {
         if (type === PacketType.commit) this.syncs.onCommit(counter);
@@ -118,6 +129,7 @@ class Fixture {
   }
 
   apply(step: Step): unknown {
+    this.nestedCalls = [...(step.nestedCalls ?? [])];
     const result = this.call(step);
     const { leader, syncs, attempt } = this;
     const pingZxid = syncs.pendingCount > 0 ? BigInt(syncs.lastHeartbeatId) : leader.zxidAt(this.lastProposed);
@@ -154,7 +166,10 @@ class Fixture {
       case 'removeLearner':
         return server === 1 ? undefined : this.removeLearner(server);
       case 'readBarrier':
-        for (let index = 0; index < count; index++) this.readBarrier();
+        for (let index = 0; index < count; index++) {
+          this.readBarrier();
+          syncs.expectNoneOverdue();
+        }
         return undefined;
       case 'sendPing':
         this.pings.push(leader.proposals.pingZxid);
@@ -201,6 +216,13 @@ class Fixture {
     this.syncs.onApply(counter);
     if (!this.serversWith(counter).includes(1)) reach(SITUATIONS.withoutLeader);
     if (this.doesOracleAgree) reach(SITUATIONS.oracle);
+    if (counter === this.leader.reconfigCounter) return;
+    for (const call of this.nestedCalls.shift() ?? []) {
+      this.attempt.record(`the next call comes from inside sink.apply(transaction ${counter})`);
+      countNestedSituations(call, counter < this.lastProposed, isQuorum(this.leader.membership, [1]));
+      if (call === 'propose') this.leader.propose(this.nextCounter());
+      else this.readBarrier();
+    }
   }
 
   private consultOracle(): void {
@@ -227,7 +249,6 @@ class Fixture {
     const name = syncs.add(this.lastProposed);
     this.pings.push(BigInt(syncs.lastHeartbeatId) as Zxid);
     leader.readBarrier(name, () => syncs.onComplete(name));
-    syncs.expectNoneOverdue();
   }
 
   private replyToPing(server: number, lag: number): void {
@@ -255,12 +276,12 @@ class Fixture {
 
   private countQuorumSituations(servers: readonly number[]): void {
     const { membership } = this.leader;
-    const ids = toServerIds(servers);
-    const margin = 2 * [...ids].filter((id) => membership.votingMembers.has(id)).length - membership.votingMembers.size;
-    const isQuorum = membership.containsQuorum(ids);
+    const { votingMembers } = membership;
+    const margin = 2 * servers.filter((server) => votingMembers.has(sid(server))).length - votingMembers.size;
+    const hasQuorum = isQuorum(membership, servers);
     if (margin === 0) reach(SITUATIONS.half);
-    if (margin <= 0 && isQuorum) reach(SITUATIONS.minorityIsQuorum);
-    if (margin > 0 && !isQuorum) reach(membership.proposed ? SITUATIONS.oldQuorumOnly : SITUATIONS.majorityIsNoQuorum);
+    if (margin <= 0 && hasQuorum) reach(SITUATIONS.minorityIsQuorum);
+    if (margin > 0 && !hasQuorum) reach(membership.proposed ? SITUATIONS.oldQuorumOnly : SITUATIONS.majorityIsNoQuorum);
   }
 }
 
@@ -281,4 +302,16 @@ export const PROPOSALS_COMPARISON: ComparisonSpec<ProposalsModule, Fixture, Step
   apply: (fixture, step) => fixture.apply(step),
   observe: ({ leader }) => ({ 'the effects': leader.drainEffects(), 'the outstanding proposals': leader.outstanding }),
   simplify: simplifyToward<Step>({ lag: 0, count: 1 }),
+};
+
+export const REENTRANCY_COMPARISON: typeof PROPOSALS_COMPARISON = {
+  ...PROPOSALS_COMPARISON,
+  generate: (random, index, config) => {
+    const step = PROPOSALS_COMPARISON.generate(random, index, config);
+    const isAck = step.call === 'processAck' || step.call === 'confirmingAck';
+    return isAck ? { ...step, nestedCalls: randomNestedCalls(random) } : step;
+  },
+  sequences: 500,
+  gapOf: ({ call, nestedCalls }) => GAPS[nestedCalls?.flat().includes('readBarrier') ? 'readBarrier' : call],
+  simplify: simplifyToward<Step>({ lag: 0, count: 1, nestedCalls: [] }),
 };

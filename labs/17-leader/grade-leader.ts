@@ -9,8 +9,8 @@ import { peekRecord } from '#29-zab/packet-codec.js';
 import { packetName } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import type { Attempt } from '../runner/checks/attempt.js';
+import { describeEnsemble, THREE_VOTERS } from '../runner/checks/quorum-kinds.js';
 import { fingerprintOf } from '../runner/checks/search.js';
-import { type Ensemble, majorityOf } from './grade-quorums.js';
 
 export type ProposalsModule = typeof import('#17-leader/proposals.js');
 
@@ -24,32 +24,31 @@ export interface SentPacket {
 }
 
 export interface LeaderOptions {
-  readonly ensemble?: Ensemble;
+  readonly ensemble?: QuorumVerifier;
   readonly epoch?: bigint;
   readonly onBroadcast?: (packet: SentPacket) => void;
   readonly onLog?: (counter: number) => void;
   readonly onApply?: (counter: number) => void;
 }
 
-const THREE_VOTERS = majorityOf(3);
 const NO_STORE = { saveProposed: () => {}, saveCommitted: () => {} };
 
 /** The leader is server 1. Transactions are identified by their counter: 1, 2, 3. */
 export class LeaderUnderTest {
   readonly proposals: Proposals<LoggedTxn>;
   readonly membership: Membership;
+  /** The counter of the reconfiguration, once it is proposed. */
+  reconfigCounter: number | null = null;
   private readonly attempt: Attempt;
   private readonly epochZxid: bigint;
   private readonly sink: ProposalSink<LoggedTxn>;
-  /** The counter of the outstanding reconfiguration. */
-  private reconfigCounter: number | null = null;
   private effects: string[] = [];
 
   constructor(attempt: Attempt, { Proposals }: ProposalsModule, options: LeaderOptions = {}) {
     const { ensemble = THREE_VOTERS, epoch = 1n, onBroadcast, onLog, onApply } = options;
     this.attempt = attempt;
     this.epochZxid = epoch << 32n;
-    this.membership = new Membership(ensemble.verifier, null, NO_STORE);
+    this.membership = new Membership(ensemble, null, NO_STORE);
     this.sink = {
       sendToFollowers: (packet) => {
         this.recordEffect(`followers are sent ${this.formatPacket(packet)}`);
@@ -67,7 +66,9 @@ export class LeaderUnderTest {
         if (counter === this.reconfigCounter) this.membership.activate(this.membership.latest);
       },
     };
-    attempt.record(`server 1 leads ${ensemble.description}${epoch === 1n ? '' : `, in epoch ${epoch}`}`);
+    attempt.record(
+      `server 1 leads an ensemble with ${describeEnsemble(ensemble)}${epoch === 1n ? '' : `, in epoch ${epoch}`}`,
+    );
     this.proposals = new Proposals<LoggedTxn>({ id: serverId(1n), verifier: this.membership }, epoch, this.sink);
   }
 

@@ -6,18 +6,17 @@ import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import * as proposalsModule from '#17-leader/proposals.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
 import type { Attempt } from '../runner/checks/attempt.js';
+import {
+  configurationOf,
+  HIERARCHICAL,
+  isQuorum,
+  majorityOf,
+  serversUpTo,
+  weighted,
+} from '../runner/checks/quorum-kinds.js';
 import type { SearchSpec } from '../runner/checks/search.js';
 import { reach } from '../runner/checks/situations.js';
 import { LeaderUnderTest, type SentPacket } from './grade-leader.js';
-import {
-  configurationOf,
-  type Ensemble,
-  HIERARCHICAL,
-  majorityOf,
-  serversUpTo,
-  toServerIds,
-  weighted,
-} from './grade-quorums.js';
 
 export const SEARCH_SITUATIONS = {
   lostCopy: 'a follower loses its copy of an outstanding proposal',
@@ -28,7 +27,7 @@ export const SEARCH_SITUATIONS = {
 
 /** An ensemble, and how often each event may happen in it. */
 interface Config {
-  readonly ensemble: Ensemble;
+  readonly ensemble: QuorumVerifier;
   readonly servers: number;
   readonly writes?: number;
   readonly syncs?: number;
@@ -246,7 +245,10 @@ class Broadcast {
   }
 
   private isQuorum(servers: readonly Server[]): boolean {
-    return this.leader.membership.containsQuorum(toServerIds(servers.map(({ id }) => id)));
+    return isQuorum(
+      this.leader.membership,
+      servers.map(({ id }) => id),
+    );
   }
 
   private server(id: number): Server {

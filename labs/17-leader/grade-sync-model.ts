@@ -4,7 +4,7 @@
  */
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { toServerIds } from './grade-quorums.js';
+import { isQuorum } from '../runner/checks/quorum-kinds.js';
 
 export interface ModelSync {
   readonly name: string;
@@ -103,7 +103,7 @@ export class SyncModel {
   }
 
   private isQuorum(servers: ReadonlySet<number>): boolean {
-    return this.verifier.containsQuorum(toServerIds(servers));
+    return isQuorum(this.verifier, servers);
   }
 }
 

@@ -5,9 +5,10 @@ import type { EnsembleFault } from '#simulator/cluster/ensemble/ensemble-plan.js
 import type { Attempt } from '../runner/checks/attempt.js';
 import { compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
 import { expectGuaranteesHoldInShortRun } from '../runner/checks/ensemble-checks.js';
-import { PROPOSALS_COMPARISON, SITUATIONS } from './grade-calls.js';
+import { configurationOf, majorityOf } from '../runner/checks/quorum-kinds.js';
+import { PROPOSALS_COMPARISON, REENTRANCY_COMPARISON, SITUATIONS } from './grade-calls.js';
 import { committed, LeaderUnderTest, MAX_COUNTER } from './grade-leader.js';
-import { majorityOf } from './grade-quorums.js';
+import { NESTED_SITUATIONS } from './grade-nested-calls.js';
 import { BROADCAST_SEARCH, SEARCH_SITUATIONS } from './grade-search.js';
 
 const CONTRACT = 'Each method meets the contract in its doc comment.';
@@ -58,6 +59,7 @@ unit(
 
 unit({ gap: '17.2', name: 'an ACK also covers all earlier transactions', invariant: DURABLE }, (attempt) => {
   const leader = leaderOf(attempt);
+  for (const counter of [1, 2, 3, 4, 5]) leader.propose(counter);
   leader.recordAck(2, 5);
   attempt.equal(leader.hasQuorumAck(1), false);
   leader.recordAck(3, 3);
@@ -69,16 +71,21 @@ unit(
   { gap: '17.2', name: "a late ACK does not lower a follower's acknowledged zxid", invariant: DURABLE },
   (attempt) => {
     const leader = leaderOf(attempt);
+    for (const counter of [1, 2, 3, 4, 5]) leader.propose(counter);
     for (const counter of [5, 3]) leader.recordAck(2, counter);
     leader.recordAck(1, 5);
     attempt.equal(leader.hasQuorumAck(5), true);
   },
 );
 
-unit({ gap: '17.2', name: 'only the ACKs of voters count', invariant: DURABLE }, (attempt) => {
+unit({ gap: '17.2', name: 'an ACK counts only while its sender has a vote', invariant: DURABLE }, (attempt) => {
   const leader = leaderOf(attempt);
+  leader.propose(1);
   for (const server of [1, 4, 5]) leader.recordAck(server, 1);
   attempt.equal(leader.hasQuorumAck(1), false);
+  leader.proposeReconfig(2, configurationOf([1, 4, 5], 'version=1'));
+  leader.recordAck(2, 1);
+  attempt.equal(leader.hasQuorumAck(1), true);
 });
 
 // ------------------------------------------------------------------------------------------------ 17.3 commit
@@ -244,6 +251,16 @@ compared(
     situations: Object.values(SITUATIONS),
   },
   PROPOSALS_COMPARISON,
+);
+
+compared(
+  {
+    gap: '17.5',
+    name: 'writes and syncs that arrive while a transaction is applied',
+    invariant: CONTRACT,
+    situations: Object.values(NESTED_SITUATIONS),
+  },
+  REENTRANCY_COMPARISON,
 );
 
 explored(

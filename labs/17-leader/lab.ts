@@ -6,7 +6,7 @@ export default defineLab({
   file: 'proposals.ts',
   effortMinutes: [60, 120],
   after: ['14'],
-  points: 32,
+  points: 33,
   gaps: [
     {
       id: '17.1',
@@ -33,6 +33,7 @@ export default defineLab({
         'One ACK can complete the quorum of several proposals. It can also be for a proposal that must wait for an earlier one.',
         'Use a loop: if a quorum has acknowledged the oldest outstanding proposal, commit it and check the next one. Do not stop at the zxid of the ACK: applying a reconfiguration can give later proposals their quorum.',
         'For each one: update `lastCommittedZxid`, send COMMIT to the followers and INFORM to the observers, and `apply`. Call `releasePendingSyncs` before the first commit and after each.',
+        '`sink.apply` can add proposals and syncs. Read `outstanding` again after each commit, instead of working on a copy.',
       ],
     },
     {
