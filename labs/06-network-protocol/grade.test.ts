@@ -250,35 +250,37 @@ explored(
   SPLIT_SEARCH,
 );
 
-const LARGE_FRAME_BYTES = 4_000_000;
+/** Large enough to expose a buffer that grows in fixed steps of up to 1 MiB. */
+const LARGE_FRAME_BYTES = 32_000_000;
+const CHUNK_BYTES = 256 * 1024;
 /** Admits any growth factor of at least 1.1, because the contract does not prescribe one. */
-const MAX_ALLOCATION_RATIO = 12;
+const MAX_ALLOCATION_RATIO = 13;
 
 budget(
   {
     gap: '06.2',
-    name: 'a large frame in small chunks needs few reallocations',
+    name: 'a large frame in many chunks needs few reallocations',
     invariant: 'The memory allocated for a frame is proportional to its size.',
     unit: 'bytes allocated per byte received',
-    reference: 2.1,
+    reference: 2.08,
     limit: MAX_ALLOCATION_RATIO,
   },
   (attempt) => {
-    attempt.record('a frame of 4 MB arrives in chunks of 1 KiB');
+    attempt.record('a frame of 32 MB arrives in chunks of 256 KiB');
     const payload = Buffer.alloc(LARGE_FRAME_BYTES, 'large');
     const frame = Buffer.concat([fromHex(int(payload.length)), payload]);
     const parser = new FrameParser(payload.length);
     let previous: Buffer = frame;
     let allocatedBytes = 0;
     let frames = 0;
-    for (let offset = 0; offset < frame.length; offset += 1024) {
-      parser.push(frame.subarray(offset, offset + 1024));
+    for (let offset = 0; offset < frame.length; offset += CHUNK_BYTES) {
+      parser.push(frame.subarray(offset, offset + CHUNK_BYTES));
       const { buffer } = parser;
       if (buffer.buffer !== previous.buffer || buffer.byteOffset !== previous.byteOffset)
         allocatedBytes += buffer.length;
       previous = buffer;
       // A quadratic answer would take gigabytes to finish.
-      if (allocatedBytes > 10 * MAX_ALLOCATION_RATIO * frame.length) return allocatedBytes / frame.length;
+      if (allocatedBytes > 2 * MAX_ALLOCATION_RATIO * frame.length) return allocatedBytes / frame.length;
       if (parser.next() && payload.equals(parser.buffer.subarray(parser.start, parser.end))) frames++;
       parser.saveRemainder();
     }
