@@ -29,7 +29,7 @@ function createHistory(): Transaction[] {
   });
 }
 
-/** Presents the corrupt snapshots as empty files, and counts how often a snapshot is opened. */
+/** Presents the corrupt files as empty, which for a log means unwritten, and counts how often a snapshot is opened. */
 class FaultyDisk extends DryRunDisk {
   snapshotsOpened = 0;
   private readonly corrupt: readonly string[];

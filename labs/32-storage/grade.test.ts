@@ -72,6 +72,7 @@ unit(
       message,
     );
     expectRecoveryError(attempt, () => check(at(6), at(0x2_0000_0008), 'log.200000008'));
+    expectRecoveryError(attempt, () => check(at(6), at(0x1_0000_0000), 'log.100000000'));
   },
 );
 
@@ -120,13 +121,21 @@ unit(
 // ------------------------------------------------------------------------------------------ 32.6 full recovery
 
 unit(
-  { gap: '32.6', name: 'recover rebuilds the tree from a snapshot and the logs', invariant: EXACT_STATE },
+  { gap: '32.6', name: 'recover rebuilds the tree, and logs need a snapshot', invariant: EXACT_STATE },
   async (attempt) => {
     const dataDir = await StoredDataDir.get();
     attempt.record(`recover(disk, log, settings) with the files ${dataDir.names.join(', ')}`);
     const result = dataDir.recover(recover, []);
     attempt.equal(result.data, formatData(fuzzyData(10, 0)), 'the data after transactions 1 to 10');
     attempt.equal(result.replayed, 2, 'the number of transactions replayed onto the snapshot at zxid 0x8');
+
+    const deleted = dataDir.names.filter((name) => name !== 'log.1');
+    const recoverFromUnwrittenLog = (trustEmptySnapshot: boolean): Readonly<Record<string, unknown>> => {
+      attempt.record(`recover(disk, log, { trustEmptySnapshot: ${trustEmptySnapshot} }) with only an unwritten log.1`);
+      return dataDir.recover(recover, deleted, ['log.1'], { trustEmptySnapshot });
+    };
+    expectRecoveryError(attempt, () => recoverFromUnwrittenLog(false));
+    attempt.equal(recoverFromUnwrittenLog(true).isNew, false, 'isNew');
   },
 );
 

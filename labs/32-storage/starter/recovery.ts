@@ -49,7 +49,8 @@ const MAX_ZXID = zxid(2n ** 63n - 1n);
 /**
  * Recovers a server's data as of the last logged transaction, or as of `settings.upTo`. Without a snapshot, the history
  * starts from a fresh tree without sessions. The result's digest counts are those of one `DigestVerifier` that has seen
- * the whole replay, including its end (`finish`), and that warns through `log`.
+ * the whole replay, including its end (`finish`), and that warns through `log`. Every log that exists when
+ * recovery starts counts for `isNew` and `noSnapshotError`, even one that was never written.
  * @throws {RecoveryError} `noSnapshotError` if there are logs but no snapshot, unless `trustEmptySnapshot` is set. Also
  * thrown if there are snapshots but none is usable, or if a gap or a skipped snapshot shows that data is missing
  * @throws {TxnLogError} if a log is corrupt
@@ -86,7 +87,8 @@ export function loadNewestSnapshot(
 /**
  * Checks that no transaction is missing between `last` and `next`. Within an epoch (the high 32 bits of a zxid), zxids
  * are consecutive, and a zxid that was already covered may appear again. A later epoch, not necessarily the next one,
- * starts with a counter (the low 32 bits) of 1.
+ * starts with a counter (the low 32 bits) of 1. A counter of 0 follows without a gap only when the previous zxid's
+ * counter overflows, which happens on a standalone server.
  * @param last the last zxid in the data; null if it is unknown because there never was a snapshot
  * @param next the next zxid in the logs
  * @param path the log that contains `next`
