@@ -39,7 +39,7 @@ export interface Term {
   readonly history: Zxid[];
   /** The accepted epoch of each server that the leader has heard from, including itself. */
   readonly acceptedEpochs: Map<number, bigint>;
-  /** Who has promised the epoch to this leader, and whether that server's history is more recent. */
+  /** The servers that have promised the epoch to this leader, and how their histories compare with its own. */
   readonly promises: Map<number, 'behind' | 'ahead'>;
   readonly newLeaderAcks: Set<number>;
   /** The connections on which the leader has received FOLLOWERINFO. */

@@ -20,6 +20,7 @@ import type { LeaderHost, LeaderStorage, ServerId, Zab, ZabLeader, Zxid } from '
 
 /** Enough for a forwarded request, or a PING reply with a million sessions. */
 const MAX_PACKET_BYTES = 0x100_0000;
+const MAX_CONNECTIONS = 100;
 
 export class LeaderRole implements Role {
   private readonly member: EnsembleMember;
@@ -171,7 +172,7 @@ export class LeaderRole implements Role {
     const channel = new QuorumChannel(this.member.world.clock);
     channel.attach(connection);
     this.channels.add(channel);
-    if (this.hasEnded) channel.close();
+    if (this.hasEnded || this.channels.size > MAX_CONNECTIONS) channel.close();
     this.readFrom(connection, channel).catch((error) => {
       this.channels.delete(channel);
       channel.close();

@@ -47,6 +47,9 @@ test.each([
   ['06', 'a server'],
   ['21', 'a client'],
 ])("lab %s runs the learner's file in %s, and reports its failure", async (number) => {
-  const failing = benchWith(number, (reference) => `${reference}\nthrow new Error('from my file');\n`);
+  const failing = benchWith(
+    number,
+    (reference) => `${reference}\nif (process.pid > 0) throw new Error('from my file');\n`,
+  );
   await expect(failing).rejects.toThrow(/The benchmark failed \(yours, [\s\S]*from my file/);
 });
