@@ -21,6 +21,8 @@ const FAULTS = {
   lostReply: 'the connection breaks after the write is applied',
   sameMark: 'the write is lost, and another client writes the same mark',
   rejection: 'the server rejects the write',
+  readRejection: 'the server rejects the read',
+  createRejection: 'the server refuses to create the node',
   expiry: 'the session has expired',
   corruption: 'the node holds other data',
 } as const;
@@ -45,14 +47,19 @@ const GAPS = {
   completeRefills: '22.4',
   failRefills: '22.4',
   abortCaller: '22.4',
+  callAborted: '22.4',
+  waitForRefill: '22.4',
 } as const;
 const ACTIONS = [
   ...(['reserve', 'reserve', 'reserve', 'reserveElsewhere'] as const),
   ...(['allocate', 'allocate', 'allocate', 'allocate', 'isLow', 'isLow'] as const),
   ...(['callNext', 'callNext', 'completeRefills', 'completeRefills', 'failRefills', 'abortCaller'] as const),
+  ...(['callAborted', 'waitForRefill'] as const),
 ];
 /** By the `count` of a step. The longest run exceeds any limit on retries that an answer is likely to choose. */
 const CONFLICTS_IN_A_ROW = [2, 3, 5, 12, 120];
+/** Far more than a reservation needs even then. */
+const MAX_REQUESTS = 2000;
 
 type Fault = keyof typeof FAULTS;
 
@@ -70,14 +77,22 @@ interface Step {
   readonly count: number;
 }
 
+interface PendingReservation {
+  fault: Fault | null;
+  /** How often the fault still occurs. */
+  times: number;
+  requests: number;
+  onEndlessRetries: () => void;
+}
+
 interface Fixture {
   readonly attempt: Attempt;
   readonly config: Config;
   readonly node: FakeZnode;
   readonly allocator: IdBlockAllocator;
   readonly harness: PrefetcherHarness;
-  /** The fault of the current reservation, and how often it still occurs. */
-  readonly pending: { fault: Fault | null; times: number };
+  readonly pending: PendingReservation;
+  hasCalledReserve: boolean;
   lastId: number;
   /** The highest `min` for which `allocate` has returned null since the last reservation. */
   passedMin: number;
@@ -93,12 +108,17 @@ export const ALLOCATOR_COMPARISON: ComparisonSpec<AllocatorModule, Fixture, Step
   ],
   setup: (module, attempt, config) => {
     const node = new FakeZnode(config.mark);
-    const pending: Fixture['pending'] = { fault: null, times: 0 };
-    const client = node.connect((request) => executeWithFault(node, pending, request));
+    const pending: PendingReservation = { fault: null, times: 0, requests: 0, onEndlessRetries: () => {} };
+    const client = node.connect((request) => {
+      if (++pending.requests <= MAX_REQUESTS) return executeWithFault(node, pending, request);
+      pending.onEndlessRetries();
+      // An error would only be retried too.
+      return new Promise(() => {});
+    });
     attempt.record(config.mark === null ? 'the node does not exist' : `the high-water mark is ${config.mark}`);
     const allocator = attempt.construct('allocator', module.IdBlockAllocator, client, PATH, config.blockSize);
     const harness = new PrefetcherHarness(attempt, module, config);
-    return { attempt, config, node, allocator, harness, pending, lastId: 0, passedMin: 0 };
+    return { attempt, config, node, allocator, harness, pending, hasCalledReserve: false, lastId: 0, passedMin: 0 };
   },
   generate: (random, _index, { blockSize, mark }) => ({
     action: oneOf(random, ACTIONS),
@@ -113,6 +133,7 @@ export const ALLOCATOR_COMPARISON: ComparisonSpec<AllocatorModule, Fixture, Step
     if (step.action === 'reserve') return reserve(fixture, step);
     if (step.action === 'allocate') return allocate(fixture, step);
     if (step.action === 'isLow') return isLow(fixture, step);
+    if (step.action === 'callAborted' || step.action === 'waitForRefill') return harness[step.action]();
     if (step.action !== 'reserveElsewhere') return harness[step.action](step.count);
     node.reserveElsewhere(1 + step.count);
     return attempt.record(`another client advances the high-water mark to ${node.mark}`);
@@ -122,9 +143,10 @@ export const ALLOCATOR_COMPARISON: ComparisonSpec<AllocatorModule, Fixture, Step
     'the high-water mark': node.mark ?? 0,
     'the results of next()': harness.drainResults(),
     'the number of refills started': harness.refills,
+    'the number of waitForRefill() calls that are still waiting': harness.refillWaiters,
   }),
   simplify: simplifyToward<Step>({ min: 1, span: null, fault: null, count: 1 }),
-  sequences: 600,
+  sequences: 700,
 };
 
 const rangeOf = ({ min, span }: Step): [min: number, max?: number] => (span === null ? [min] : [min, min + span]);
@@ -133,17 +155,26 @@ async function reserve(fixture: Fixture, step: Step): Promise<unknown> {
   const { attempt, config, node, allocator, pending } = fixture;
   const [, max = Number.POSITIVE_INFINITY] = rangeOf(step);
   const fitsAtFirst = (node.mark ?? 0) < max;
-  // An answer may know without a request that the block cannot fit, and would not notice these two.
-  const isHidden = (step.fault === 'expiry' || step.fault === 'corruption') && (!fitsAtFirst || node.mark === null);
+  // An answer may know without a request that the block cannot fit, and would not notice these faults.
+  const needsRead = step.fault === 'expiry' || step.fault === 'corruption' || step.fault === 'readRejection';
+  // After a failed reservation, the node may be missing or empty. The outcome must not depend on which.
+  const isHidden = needsRead
+    ? !fitsAtFirst || !node.mark
+    : step.fault === 'createRejection' && fixture.hasCalledReserve;
+  fixture.hasCalledReserve = true;
   const fault = isHidden ? null : step.fault;
   if (fault !== null) attempt.record(`during the next call, ${FAULTS[fault]}`);
-  Object.assign(pending, { fault, times: fault === 'manyConflicts' ? CONFLICTS_IN_A_ROW[step.count] : 1 });
+  const times = fault === 'manyConflicts' ? CONFLICTS_IN_A_ROW[step.count] : 1;
+  const endlessRetries = new Promise<null>((resolve) => {
+    Object.assign(pending, { fault, times, requests: 0, onEndlessRetries: () => resolve(null) });
+  });
   if (fault === 'corruption') {
     node.isCorrupt = true;
     node.version++;
   }
   try {
-    const isReserved = await allocator.reserve(...rangeOf(step));
+    const isReserved = await Promise.race([allocator.reserve(...rangeOf(step)), endlessRetries]);
+    if (isReserved === null) return 'it retries forever';
     if (isReserved && (node.mark ?? 0) - config.blockSize + 1 === max) reach(ALLOCATOR_SITUATIONS.startsAtMax);
     if (!isReserved && fitsAtFirst) reach(ALLOCATOR_SITUATIONS.refusedAfterFault);
     if (isReserved) fixture.passedMin = 0;
@@ -181,16 +212,25 @@ function isLow({ attempt, allocator }: Fixture, { min }: Step): boolean {
 }
 
 /** A fault that changes the outcome hits the write of the mark, so that other requests make no difference. */
-function executeWithFault(node: FakeZnode, pending: Fixture['pending'], request: FakeRequest): unknown {
+function executeWithFault(node: FakeZnode, pending: PendingReservation, request: FakeRequest): unknown {
   const { fault } = pending;
   const { operation, mark, version, execute } = request;
   const isCreate = operation === 'ensurePath' || operation === 'create';
   const isValidWrite = mark !== null && (isCreate ? node.mark === null : version === -1 || version === node.version);
-  const hitsAnyRequest = fault === 'lostRead' || fault === 'expiry' || fault === 'corruption';
-  if (fault === null || !(hitsAnyRequest || (fault === 'lostCreate' ? isCreate : isValidWrite))) return execute();
+  const isHit: Partial<Record<Fault, boolean>> = {
+    lostRead: true,
+    expiry: true,
+    corruption: true,
+    lostCreate: isCreate,
+    createRejection: isCreate && node.mark === null,
+    // The ACL forbids writing too, because an answer that remembers the version need not read.
+    readRejection: operation === 'getData' || operation === 'setData',
+  };
+  if (fault === null || !(isHit[fault] ?? isValidWrite)) return execute();
   reach(FAULTS[fault]);
   if (fault === 'expiry') throw operationError(ErrorCode.SessionExpired, operation);
-  if (fault === 'rejection') throw operationError(ErrorCode.NoAuth, operation);
+  if (fault === 'rejection' || fault === 'readRejection' || fault === 'createRejection')
+    throw operationError(ErrorCode.NoAuth, operation);
   if (--pending.times === 0) pending.fault = null;
   if (fault === 'conflict' || fault === 'manyConflicts') node.reserveElsewhere(fault === 'conflict' ? 5 : 1);
   if (fault === 'conflict' || fault === 'manyConflicts' || fault === 'corruption') return execute();

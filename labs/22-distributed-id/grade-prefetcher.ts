@@ -13,6 +13,8 @@ export const PREFETCH_SITUATIONS = {
   backgroundFailure: 'a refill fails while no caller waits',
   abortAmongWaiters: 'one of several waiting callers aborts',
   emptyButNotLow: 'an empty source that does not report that it is low',
+  alreadyAborted: 'a caller whose signal is already aborted finds no value',
+  waitForRefill: 'waitForRefill() is called while a refill is in flight',
   falsyValue: 'a waiting caller gets the value 0',
 } as const;
 
@@ -32,6 +34,8 @@ export interface Results {
 export class PrefetcherHarness {
   /** The number of refills started. */
   refills = 0;
+  /** The number of calls to `waitForRefill` that have not resolved. */
+  refillWaiters = 0;
   private remaining = 0;
   private nextValue: number;
   private callerCount = 0;
@@ -63,12 +67,13 @@ export class PrefetcherHarness {
   }
 
   /** Makes `count` concurrent calls to `next`. */
-  async callNext(count: number): Promise<void> {
+  async callNext(count: number, isAborted = false): Promise<void> {
     for (let index = 0; index < count; index++) {
       const name = `caller ${++this.callerCount}`;
       const controller = new AbortController();
       this.waitingCallers.set(name, controller);
-      this.attempt.record(`${name} calls next()`);
+      if (isAborted) controller.abort();
+      this.attempt.record(`${name} calls next()${isAborted ? ' with a signal that is already aborted' : ''}`);
       if (this.remaining === 0 && !this.source.isLow()) reach(PREFETCH_SITUATIONS.emptyButNotLow);
       this.prefetcher
         .next({ signal: controller.signal })
@@ -82,6 +87,22 @@ export class PrefetcherHarness {
         )
         .finally(() => this.waitingCallers.delete(name));
     }
+    await this.settle();
+  }
+
+  /** Calls `next` with a signal that is already aborted. */
+  async callAborted(): Promise<void> {
+    // The contract does not say whether this caller starts a refill of a source that is empty but not low.
+    if (this.remaining === 0 && !this.source.isLow()) return;
+    if (this.remaining === 0) reach(PREFETCH_SITUATIONS.alreadyAborted);
+    await this.callNext(1, true);
+  }
+
+  async waitForRefill(): Promise<void> {
+    this.attempt.record('waitForRefill() is called');
+    if (this.pendingRefills.length > 0) reach(PREFETCH_SITUATIONS.waitForRefill);
+    this.refillWaiters++;
+    void this.prefetcher.waitForRefill().then(() => this.refillWaiters--);
     await this.settle();
   }
 

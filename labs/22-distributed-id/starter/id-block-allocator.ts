@@ -139,7 +139,7 @@ export class Prefetcher<T> {
 
   /**
    * Ensures that exactly one refill is in flight, which all waiting callers share. `waitForRefill` reads it from
-   * `pendingRefill`.
+   * `pendingRefill`. A refill starts only on behalf of a caller, never just because the previous one has settled.
    * @returns the refill in flight
    * @lab 22.4
    */
