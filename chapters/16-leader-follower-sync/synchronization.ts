@@ -4,7 +4,7 @@
  *
  *     learner  1 2 3          leader  1 2 3 4 5      DIFF   send 4 and 5
  *     learner  1 2 3 4 5 6    leader  1 2 3 4 5      TRUNC  6 was never committed: truncate the log after 5
- *     learner  1 2 3 4'       leader  1 2 3 5        TRUNC  truncate the log after 3, then send 5
+ *     learner  1 2 3 4'       leader  1 2 3 5        SNAP   5 is from a later epoch, so the shared prefix is unknown
  *     learner  1              leader    … 8 9        SNAP   the leader's log starts too late: send a snapshot
  *
  * The exchange:

@@ -153,6 +153,10 @@ const OPERATIONS: Record<Call, (module: SyncModule, attempt: Attempt, step: Step
     const receiveTxnsUntil = attempt.function('receiveTxnsUntil', module.receiveTxnsUntil);
     await pair.simulation.settle(receiveTxnsUntil(pair.learner, untilType, pendingTxns, target));
     const next = await pair.simulation.settle(pair.learner.readPacket());
+    // The caller continues with `pendingTxns`, which must know where the history ends.
+    const lastAdded = `2.${step.committed}`;
+    if (target.added.includes(lastAdded) && pendingTxns.propose(txn(lastAdded)))
+      attempt.fail(`it has seen ${lastAdded}`, 'it takes that transaction for a new one', 'pendingTxns');
     return { added: target.added, pending: namesOf(pendingTxns.uncommitted), 'the next packet': packetName(next.type) };
   },
 

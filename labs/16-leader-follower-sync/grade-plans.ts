@@ -13,6 +13,7 @@ type Planner = Pick<typeof import('#16-leader-follower-sync/synchronization.js')
 
 export const PLAN_SITUATIONS = {
   equalWithoutHistory: 'the zxids are equal, and the history is unavailable',
+  bothEmpty: 'neither server has any transaction',
   aheadWithoutHistory: 'the learner is ahead, and the history is unavailable',
   epochStart: 'the learner is at the start of an epoch',
   laterEpoch: 'the learner is in a later epoch than the leader',
@@ -63,6 +64,10 @@ export function comparablePlan(
   planner: Planner,
   { learner, leader, isHistoryPurged }: { learner: string; leader: string; isHistoryPurged: boolean },
 ): string | null {
+  if (isHistoryPurged && learner === '0.0') {
+    reach(PLAN_SITUATIONS.bothEmpty);
+    attempt.equal(planFor(attempt, planner, learner, learner, true), 'DIFF');
+  }
   const plan = planFor(attempt, planner, learner, leader, isHistoryPurged);
   const names = leader.split(' ');
   const last = names.at(-1) as string;

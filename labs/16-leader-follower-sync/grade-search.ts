@@ -234,5 +234,5 @@ export const SYNC_SEARCH: SearchSpec<Synchronization, Step, Scenario> = {
   apply: (system, step) => system.apply(step),
   fingerprint: (system) => system.fingerprint,
   maxSteps: 30,
-  maxStates: 200,
+  maxStates: 400,
 };

@@ -13,6 +13,7 @@ import { createEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js
 import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
 import { expectGuaranteesHold } from '../runner/checks/ensemble-checks.js';
 import { COMPARISON_SITUATIONS, RecordingTarget, SYNC_COMPARISON } from './grade-calls.js';
+import { checkDiskError, DISK_ERROR_SITUATIONS, MAX_FSYNCS } from './grade-disk-errors.js';
 import { sendPacket } from './grade-packets.js';
 import { planFor } from './grade-plans.js';
 import { CASES, checkPowerLoss, POWER_LOSS_SITUATIONS } from './grade-power-loss.js';
@@ -137,7 +138,7 @@ simulated(
     gap: '16.5',
     name: 'after any power loss, the epoch matches the history on disk',
     invariant: DURABLE,
-    points: 4,
+    points: 3,
     seeds: CASES,
     situations: Object.values(POWER_LOSS_SITUATIONS),
   },
@@ -150,6 +151,18 @@ simulated(
     const faults = ['interrupted start', 'crash', 'power loss'] as const;
     await expectGuaranteesHold(attempt, createEnsemblePlan(attempt.seed, { participants: 3, faults }));
   },
+);
+
+simulated(
+  {
+    gap: '16.5',
+    name: 'any failed fsync ends the synchronization',
+    invariant: DURABLE,
+    points: 1,
+    seeds: MAX_FSYNCS,
+    situations: Object.values(DISK_ERROR_SITUATIONS),
+  },
+  checkDiskError,
 );
 
 compared(
