@@ -19,6 +19,7 @@ const OPERATIONS = { reads: exists, writes: setData, syncs: sync, 'closes its se
 const TIMEOUT_MS = 4000;
 /** Sessions that were created on the leader have IDs from here on. */
 const REMOTE_SESSION = sessionId(0x300_0000_0000_0000n);
+const OBSERVER_SESSION = sessionId(0x400_0000_0000_0000n);
 
 export interface Client {
   readonly name: string;
@@ -81,12 +82,13 @@ export class ScriptedEnsemble {
   }
 
   /** Submits a request with the client's next xid. */
-  submit(name: string, action: ClientAction): void {
-    const [client, requester] = [this.clients.get(name), this.connectionOf(name)];
+  submit(name: string, action: ClientAction, requester = this.connectionOf(name)): void {
+    const client = this.clients.get(name);
     if (client === undefined || requester === null) throw new Error(`${name} is not connected`);
     const xid = ++client.lastXid;
     this.attempt.record(`${name} ${action} (request ${xid}, to server ${requester.follower.id})`);
     requester.sent.push({ xid, action, leaderVersion: this.leader.version });
+    requester.inProcess.add(xid);
     const record = action === 'writes' ? setDataRequest(PATH, '') : { path: PATH, watch: false };
     const request = newRequest(requester.session, OPERATIONS[action], record, { requester, xid });
     requester.follower.processor.submit({ ...request, awaitsCommit: action !== 'reads' });
@@ -117,6 +119,13 @@ export class ScriptedEnsemble {
     if (connection === null) return;
     this.attempt.record(`server ${connection.follower.id}: touch(the session of ${name})`);
     connection.follower.processor.touch(connection.session);
+  }
+
+  /** An observer reports an active client to the follower that serves it. */
+  touchForObserver(timeoutMs: number): void {
+    const { id, processor } = this.first;
+    this.attempt.record(`server ${id}: touch(the session of ${this.nameOf(OBSERVER_SESSION)}, with ${timeoutMs} ms)`);
+    processor.touch({ id: OBSERVER_SESSION, timeoutMs, isClosing: false, owner: BigInt(id) });
   }
 
   private connect(name: string, follower: Follower, session: Session): Connection {
@@ -204,6 +213,7 @@ export class ScriptedEnsemble {
   }
 
   private nameOf(id: SessionId): string {
+    if (id === OBSERVER_SESSION) return 'a client of an observer';
     return [...this.clients.values()].find((client) => client.id === id)?.name ?? 'a client of the leader';
   }
 

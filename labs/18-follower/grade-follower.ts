@@ -8,6 +8,7 @@ import { ErrorCode, errorCodeName } from '#06-network-protocol/error-codes.js';
 import { NO_SESSION, type SessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
+import type { Request } from '#12-request-processors/request.js';
 import { serverId } from '#14-leader-election/server-id.js';
 import type { LearnerCommitProcessor } from '#18-follower/learner-commit-processor.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
@@ -40,6 +41,10 @@ export class Follower {
     this.link = link;
     const state = newState(0);
     state.tree.createNode(PATH, null, null, newStat(zxid(0n), 0, NO_SESSION), -1);
+    state.inProcess.onFinished = (finished) => {
+      const { requester, xid, awaitsCommit } = finished as Request;
+      if (requester instanceof Connection) requester.onFinished(xid, awaitsCommit);
+    };
     // Only the parts of a member that the processor uses.
     const member = {
       id: serverId(BigInt(id)),
@@ -86,12 +91,14 @@ export interface ReceivedReply {
   readonly version: number | null;
 }
 
-/** A client's connection. It reports what the client observes, which is nothing once it is closed. */
+/** A client's connection. It reports what the client observes or, once it is closed, which forwarded requests end. */
 export class Connection extends TestRequester {
   readonly follower: Follower;
   readonly session: Session;
   readonly sent: SentRequest[] = [];
   readonly received: ReceivedReply[] = [];
+  /** The xids of the requests that the server still counts as in process. */
+  readonly inProcess = new Set<number>();
   /** Whether the handshake has completed. */
   isEstablished = false;
   /** Closed, but with replies that an immediate close would still discard. */
@@ -103,6 +110,11 @@ export class Connection extends TestRequester {
     this.follower = follower;
     this.session = session;
     this.report = report;
+  }
+
+  onFinished(xid: number, wasForwarded: boolean): void {
+    this.inProcess.delete(xid);
+    if (this.isClosed && wasForwarded) this.report(`has request ${xid} completed on a closed connection`);
   }
 
   override endReply(last: Zxid, error: ErrorCode): void {

@@ -11,9 +11,10 @@ export const SEARCH_SITUATIONS = {
   staleSync: 'a sync is sent to a follower that is behind',
   movesInFlight: 'a client reconnects with a write in flight',
   expiresInFlight: 'a session expires with a write in flight',
+  lateRead: 'a read is submitted after its connection was lost',
 } as const;
 
-type Action = ClientAction | 'moves to server 1' | 'moves to server 2' | 'expires';
+type Action = ClientAction | 'moves to server 1' | 'moves to server 2' | 'expires' | 'has a throttled read admitted';
 
 interface Program {
   readonly name: string;
@@ -38,6 +39,7 @@ const SCENARIOS: readonly (readonly Program[])[] = [
     { name: 'alice', actions: ['expires'] },
     { name: 'alice', actions: ['writes', 'moves to server 1'] },
   ],
+  [{ name: 'alice', actions: ['syncs', 'reads', 'moves to server 1', 'has a throttled read admitted'] }],
 ];
 
 /** `index` selects a program for `act`, and a follower otherwise. */
@@ -89,12 +91,13 @@ class System {
     const isIdle = ensemble.followers.every(({ link }) => link.toLeader.length + link.toFollower.length === 0);
     for (const client of ensemble.clients.values()) {
       this.checkReplies(client);
+      this.checkCompletedWrites(client);
       if (isIdle) this.checkNothingWaits(client);
     }
   }
 
   private canAct(name: string, action: Action): boolean {
-    if (action === 'expires') return true;
+    if (action === 'expires' || action === 'has a throttled read admitted') return true;
     const target = this.targetOf(action);
     if (target === undefined) return this.ensemble.connectionOf(name) !== null;
     // A server refuses a client that has seen a later state than its own.
@@ -116,6 +119,10 @@ class System {
     if (action === 'expires') {
       if (isWaiting) reach(SEARCH_SITUATIONS.expiresInFlight);
       ensemble.expire(name);
+    } else if (action === 'has a throttled read admitted') {
+      reach(SEARCH_SITUATIONS.lateRead);
+      this.attempt.record(`the throttler admits a request from the connection that ${name} has lost`);
+      ensemble.submit(name, 'reads', ensemble.clients.get(name)?.connections[0]);
     } else if (target !== undefined) {
       if (isWaiting) reach(SEARCH_SITUATIONS.movesInFlight);
       ensemble.resume(name, 4000, target);
@@ -149,11 +156,30 @@ class System {
     }
   }
 
-  /** With no packet in flight, every request has been answered, and no closed session has a connection. */
+  /** A write on a closed connection gets no reply that would reveal a wrong match. */
+  private checkCompletedWrites({ id, name, connections }: Client): void {
+    for (const { follower, sent, inProcess } of connections) {
+      const applied = this.ensemble.leader.history.slice(0, follower.applied);
+      for (const { xid, action } of sent) {
+        if (action !== 'writes' || inProcess.has(xid)) continue;
+        if (!applied.some(({ header }) => header.clientId === id && header.cxid === xid))
+          this.attempt.fail('it waits for its own transaction', 'it is completed', `request ${xid} of ${name}`);
+      }
+    }
+  }
+
+  /** With no packet in flight, every request has been completed, and no closed session has a connection. */
   private checkNothingWaits({ id, name, connections }: Client): void {
     const { isClosed, isEstablished, sent, received } = connections.at(-1) as Connection;
-    if (isClosed) return;
     const subject = `${name}, with no packet in flight`;
+    const [leaked] = connections.flatMap((each) => (each.isClosed ? [...each.inProcess] : []));
+    if (leaked !== undefined)
+      this.attempt.fail(
+        `request ${leaked} is completed, although its connection is closed`,
+        'it is still in process',
+        subject,
+      );
+    if (isClosed) return;
     if (!isEstablished) this.attempt.fail('a reply to its handshake', 'none', subject);
     if (this.ensemble.leader.closedSessions.has(id))
       this.attempt.fail('no connection, because its session is closed', 'an open connection', subject);
@@ -162,9 +188,10 @@ class System {
   }
 }
 
-const summarize = ({ sent, received, isClosed, isEstablished }: Connection): unknown => [
+const summarize = ({ sent, received, inProcess, isClosed, isEstablished }: Connection): unknown => [
   sent.map(({ action, leaderVersion }) => (action === 'syncs' ? leaderVersion : 0)),
   received,
+  inProcess,
   isClosed,
   isEstablished,
 ];
@@ -176,5 +203,5 @@ export const FOLLOWER_SEARCH: SearchSpec<System, Step, readonly Program[]> = {
   apply: (system, step) => system.apply(step),
   fingerprint: (system) => system.fingerprint,
   maxSteps: 14,
-  maxStates: 2000,
+  maxStates: 3000,
 };

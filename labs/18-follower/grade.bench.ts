@@ -18,7 +18,12 @@ export default [
       const ensemble = new ScriptedEnsemble(new SilentAttempt(), learners);
       ensemble.addClient('alice');
       for (let i = 0; i < size; i++) ensemble.submit('alice', 'writes');
-      for (let i = 0; i < size; i++) ensemble.roundTrip();
+      for (let i = 0; i < size; i++) {
+        // A transaction that matches no write must be cheap too.
+        ensemble.writeOnLeader(i);
+        ensemble.deliver();
+        ensemble.roundTrip();
+      }
     },
   }),
 ];

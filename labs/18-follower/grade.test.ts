@@ -127,6 +127,8 @@ unit({ gap: '18.4', name: 'an active session is reported to the leader once', in
   ensemble.touch('bob');
   attempt.equal(ensemble.drainTouchedSessions(), [['bob', 4000]]);
   attempt.equal(ensemble.drainTouchedSessions(), []);
+  for (const timeoutMs of [6000, 2000]) ensemble.touchForObserver(timeoutMs);
+  attempt.equal(ensemble.drainTouchedSessions(), [['a client of an observer', 2000]]);
 });
 
 // ----------------------------------------------------------------------------------- simulated ensembles
@@ -182,7 +184,7 @@ explored(
   {
     gap: '18.2',
     name: 'every schedule gives each client its own replies, in order',
-    invariant: `${IN_ORDER} ${MATCHING_REPLY} Every request on an open connection is answered.`,
+    invariant: `${IN_ORDER} ${MATCHING_REPLY} Every request is completed, even on a closed connection.`,
     points: 3,
     situations: Object.values(SEARCH_SITUATIONS),
   },

@@ -118,7 +118,8 @@ export class LearnerCommitProcessor implements RequestChain {
    *
    * Each connection gets its replies in the order of its requests, and a read sees the writes that preceded it there. A
    * read waits no longer than that requires. `finalProcessor` expects every request that is not answered yet to be in
-   * `requester.order`.
+   * `requester.order`. Every request must eventually reach `finalProcessor`, even if its connection or session has been
+   * closed, because the server counts it as in process until then.
    * @throws {Error} if the request has no requester, since a learner submits no requests of its own
    * @lab 18.1
    */
@@ -166,7 +167,8 @@ export class LearnerCommitProcessor implements RequestChain {
    * Handles a client that reconnects to this server with an existing session, and possibly with a different timeout.
    * Only the leader knows whether the session is still open, and it must learn of every reconnection and its timeout,
    * through one REVALIDATE each. `callback` gets the leader's reply. If the session is open, then by the time of that
-   * call `session` has the new timeout and is in `knownSessions`. A closed one is never added.
+   * call `session` has the new timeout (or that of a later reconnection) and is in `knownSessions`. A closed one is
+   * never added.
    *
    * @lab 18.3
    */
@@ -185,7 +187,9 @@ export class LearnerCommitProcessor implements RequestChain {
   }
 
   /**
-   * Records that a session's client is active. The server calls this for every request, in addition to `submit`.
+   * Records that a session's client is active. The server calls this for every request, in addition to `submit`. A
+   * follower also calls it for the clients of the observers that it serves, with a new `Session` object each time.
+   * Those sessions need not be in `knownSessions`.
    *
    * @lab 18.4
    */
