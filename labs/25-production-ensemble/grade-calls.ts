@@ -23,6 +23,7 @@ const SITUATIONS = {
   leaderWithoutWeight: 'the leader remains a member without weight',
   leaderMoves: "the leader's quorum addresses change",
   tie: 'successors have acknowledged the same zxid',
+  largeZxids: 'a successor is chosen by zxids that a `number` cannot tell apart',
   noSuccessor: 'no follower can succeed the leader',
   otherAddressChanges: 'the addresses differ only in order, election port or client port',
 } as const;
@@ -43,6 +44,8 @@ const CALLS = [...Object.keys(GAPS), 'propose', 'designatedLeader'] as (keyof ty
 const SERVERS = [1, 2, 3, 4, 9, 10];
 /** In ascending order, which is not that of their counters or their digits. */
 const ZXIDS = [inEpoch(1, 9), inEpoch(1, 10), inEpoch(2, 0), inEpoch(2, 1), inEpoch(3, 2), inEpoch(10, 1)];
+/** Moves a zxid to an epoch in which a conversion to `number` rounds its counter. */
+const LARGE_EPOCH_OFFSET = 1_000_000_000n << 32n;
 const LAYOUTS: readonly Layout[] = [
   { voters: [1, 2, 3] },
   { voters: [3, 9, 10] },
@@ -79,6 +82,7 @@ interface Step {
   readonly otherLayout: Layout;
   /** The servers passed to the call, each with its last zxid. */
   readonly servers: readonly (readonly [id: number, last: number])[];
+  readonly hasLargeZxids: boolean;
   /** Selects one of the committed configuration's voters. */
   readonly leaderIndex: number;
   readonly expectedVersion: number | 'committed';
@@ -87,7 +91,7 @@ interface Step {
   readonly listChange: ListChange | null;
 }
 
-function generate(random: SeededRandom): Step {
+function generate(random: SeededRandom, index: number): Step {
   const call = oneOf(random, CALLS);
   const randomLayout = (): Layout => ({ ...oneOf(random, LAYOUTS), line: oneOf(random, LINES) });
   const zxids = [oneOf(random, ZXIDS), oneOf(random, ZXIDS)];
@@ -98,6 +102,7 @@ function generate(random: SeededRandom): Step {
     layout: randomLayout(),
     otherLayout: randomLayout(),
     servers: random.integer(2) === 0 ? servers : servers.reverse(),
+    hasLargeZxids: index % 2 === 1,
     leaderIndex: random.integer(SERVERS.length),
     expectedVersion: oneOf<Step['expectedVersion']>(random, [
       -1,
@@ -174,11 +179,13 @@ class Fixture {
     return this.server.validateReconfig(expected, synced, isInvalid ? null : requested);
   }
 
-  designatedLeader({ leaderIndex, servers }: Step): number {
+  designatedLeader({ leaderIndex, servers, hasLargeZxids }: Step): number {
     const { committed, proposed } = this.server.membership;
     const voters = [...committed.votingMembers.keys()].filter((id) => committed.weightOf(id) > 0);
     const leader = Number(voters[leaderIndex % voters.length]);
-    const followers = servers.filter(([id]) => id !== leader);
+    const followers = servers
+      .filter(([id]) => id !== leader)
+      .map(([id, last]) => [id, BigInt(last) + (hasLargeZxids ? LARGE_EPOCH_OFFSET : 0n)] as const);
     const designated = this.server.designatedLeader(leader, followers);
     if (proposed === null) return designated;
     const hasWeight = (id: number): boolean => proposed.weightOf(sid(id)) > 0;
@@ -187,6 +194,8 @@ class Fixture {
     if (hasWeight(leader) !== (designated === leader))
       reach(hasWeight(leader) ? SITUATIONS.leaderMoves : SITUATIONS.noSuccessor);
     if (followers.filter(([id, last]) => hasWeight(id) && last === winningZxid).length > 1) reach(SITUATIONS.tie);
+    if (followers.some(([id, last]) => hasWeight(id) && last !== winningZxid && Number(last) === Number(winningZxid)))
+      reach(SITUATIONS.largeZxids);
     return designated;
   }
 
@@ -224,5 +233,10 @@ export const MEMBERSHIP_COMPARISON: ComparisonSpec<MembershipModule, Fixture, St
     'the state that a restart would find': server.store.state,
     'the calls of onChange': server.drainNotifications(),
   }),
-  simplify: simplifyToward<Step>({ isDiskFull: false, isInvalid: false, layout: { voters: [1, 2, 3] } }),
+  simplify: simplifyToward<Step>({
+    isDiskFull: false,
+    isInvalid: false,
+    hasLargeZxids: false,
+    layout: { voters: [1, 2, 3] },
+  }),
 };

@@ -12,8 +12,8 @@ export const ids = (...numbers: readonly number[]): Set<ServerId> => new Set(num
 export const inEpoch = (epoch: number, counter: number): number => epoch * 2 ** 32 + counter;
 
 /** Writes `2.3` for the third zxid of epoch 2. */
-export const formatZxid = (value: number): string =>
-  value < 2 ** 32 ? String(value) : `${Math.floor(value / 2 ** 32)}.${value % 2 ** 32}`;
+export const formatZxid = (value: number | bigint): string =>
+  value < 2 ** 32 ? String(value) : `${BigInt(value) >> 32n}.${BigInt(value) & 0xffff_ffffn}`;
 
 /** Parses an abbreviated `server.N` line, such as `zoo1:2888:3888|inner1:2888:3888;zoo1:2181`. */
 export function server(id: number, line = `zoo${id}`, role: QuorumServer['role'] = 'participant'): QuorumServer {

@@ -127,7 +127,7 @@ export class MembershipUnderTest {
   }
 
   /** @param acknowledged each follower with its last zxid, in the order of their acknowledgments */
-  designatedLeader(leader: number, acknowledged: readonly (readonly [id: number, last: number])[]): number {
+  designatedLeader(leader: number, acknowledged: readonly (readonly [id: number, last: number | bigint])[]): number {
     const entries = acknowledged.map(([id, last]) => `${id}: ${formatZxid(last)}`);
     this.attempt.record(`designatedLeader(${leader}, {${entries.join(', ')}})`);
     const zxids = acknowledged.map(([id, last]): [ServerId, Zxid] => [sid(id), zxid(BigInt(last))]);

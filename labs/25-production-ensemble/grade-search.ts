@@ -212,5 +212,5 @@ export const RECONFIGURATION_SEARCH: SearchSpec<Ensemble, Step, Scenario> = {
   apply: (ensemble, step) => ensemble.apply(step),
   fingerprint: (ensemble) => ensemble.fingerprint,
   maxSteps: 20,
-  maxStates: 3000,
+  maxStates: 5000,
 };
