@@ -122,9 +122,9 @@ export class SingleDecreePaxos implements ProtocolNode<PaxosMessage> {
   }
 
   /**
-   * Starts a new attempt, unless `chosen` is set, and sends `prepare` to all servers, including itself. The ballot can
-   * be any number that is higher than every ballot this server has started, promised or seen in a refusal, and whose
-   * last two digits are the server's position in `servers`, counting from 1.
+   * Starts a new attempt, unless `chosen` is set, and immediately sends `prepare` to all servers, including itself. The
+   * ballot's last two digits are the server's position in `servers`, counting from 1. It can be any such number above
+   * every ballot that this server has promised, and every one that it has started or seen in a refusal since it booted.
    *
    * Nothing else restarts a stalled attempt. The next one must start by itself, `RETRY_DELAY_MS` plus a jitter from
    * `random` after the latest one started, and no sooner.

@@ -65,9 +65,14 @@ export class AcceptorRules {
     this.open.push({ from, request, promised: this.promised });
   }
 
-  onDurable(entry: PaxosEntry): void {
+  /** @returns what was expected instead of this entry, or null if it is allowed */
+  onDurable(entry: PaxosEntry): string | null {
+    // A restart restores the last `accept` entry, so writing one amounts to accepting it.
+    if (entry.kind === 'accept' && entry.ballot < this.promised && entry.ballot !== this.accepted?.ballot)
+      return `no accept entry for ballot ${entry.ballot}, because it has promised ${this.promised}`;
     const accepted = entry.kind === 'accept' ? { ballot: entry.ballot, value: entry.value } : this.durable.accepted;
     this.durable = { promised: Math.max(this.durable.promised, entry.ballot), accepted };
+    return null;
   }
 
   /** @returns what was expected instead of this reply, or null if it is allowed */

@@ -7,6 +7,7 @@ import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
 import { serverNames } from './grade-harness.js';
 import { MonitoredServer } from './grade-monitor.js';
+import { BALLOT_STRIDE } from './grade-proposer-rules.js';
 
 type PaxosModule = typeof import('#30-zab-and-paxos/single-decree.js');
 
@@ -23,7 +24,7 @@ type Action =
   | 'promise'
   | 'accepted';
 
-const times = (count: number, action: Action): Action[] => Array.from({ length: count }, () => action);
+const times = <const T>(count: number, item: T): T[] => Array.from({ length: count }, () => item);
 
 const OTHER_EVENTS: readonly Action[] = ['prepare', 'accept', 'own request', 'crash', 'propose', 'refuse', 'chosen'];
 
@@ -61,7 +62,11 @@ const CONFIGURATIONS: readonly Config[] = [
 /** Rounds 9 and 10 sort differently as text. */
 const ROUNDS = [1, 1, 2, 2, 9, 10];
 const VALUES = ['w1 leads', 'w1 leads', 'w2 leads', 'w2 leads', ''];
-const OWN_VALUES = ['w3 leads', 'w4 leads', 'w1 leads'];
+const OWN_VALUES = ['w3 leads', 'w4 leads', 'w1 leads', ''];
+
+/** The attempt that a reply is for. A crash resets `highestBallot`, so a late reply can have a higher ballot. */
+type Target = 'previous' | 'before a crash' | 'current';
+const TARGETS: readonly Target[] = ['previous', 'previous', 'before a crash', ...times(11, 'current')];
 
 interface Step {
   readonly gap: Gap;
@@ -71,8 +76,7 @@ interface Step {
   readonly ballot: number;
   readonly value: string;
   readonly hasAccepted: boolean;
-  /** Whether a reply is for the attempt before the current one. */
-  readonly isStale: boolean;
+  readonly target: Target;
   /** How many pending writes complete afterward. */
   readonly writes: number;
   readonly waitMs: number;
@@ -117,10 +121,10 @@ function generate(random: SeededRandom, index: number, { gap, name, servers }: C
     gap,
     action: isRequest && others.length === 0 ? 'own request' : action,
     from: isRequest ? owner : oneOf(random, servers),
-    ballot: 100 * round + servers.indexOf(owner) + 1,
+    ballot: BALLOT_STRIDE * round + servers.indexOf(owner) + 1,
     value: oneOf(random, action === 'propose' ? OWN_VALUES : VALUES),
     hasAccepted: others.length > 0 && random.integer(4) > 0,
-    isStale: random.integer(6) === 0,
+    target: oneOf(random, TARGETS),
     writes: action === 'disk' ? 3 : oneOf(random, [0, 0, 1, 3]),
     waitMs: oneOf(random, [30, 49, 100]),
     randomFraction: oneOf(random, [0, 0.5, 1]),
@@ -128,7 +132,7 @@ function generate(random: SeededRandom, index: number, { gap, name, servers }: C
 }
 
 async function perform({ server, values, reports }: State, step: Step): Promise<void> {
-  const { action, from, ballot, hasAccepted, isStale } = step;
+  const { action, from, ballot, hasAccepted, target } = step;
   const value = values.get(ballot) ?? step.value;
   if (action === 'accept' || action === 'promise') values.set(ballot, value);
   const { proposer, harness } = server;
@@ -140,7 +144,11 @@ async function perform({ server, values, reports }: State, step: Step): Promise<
   if (action === 'wait') return server.advanceTime(step.waitMs);
   if (action === 'chosen') return server.deliver(from, { kind: 'chosen', value: proposer.chosen ?? value });
   if (action === 'disk' || server.ballot === 0) return;
-  const replyTo = (isStale ? proposer.previousBallot : null) ?? server.ballot;
+  const replyTo = {
+    previous: proposer.previousBallot ?? server.ballot,
+    'before a crash': server.ballot + BALLOT_STRIDE,
+    current: server.ballot,
+  }[target];
   if (action === 'accepted') return server.deliver(from, { kind: 'accepted', ballot: replyTo });
   if (action === 'refuse' && from !== harness.name && ballot > replyTo)
     return server.deliver(from, { kind: 'refuse', ballot: replyTo, promised: ballot });

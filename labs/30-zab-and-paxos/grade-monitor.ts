@@ -60,7 +60,8 @@ export class MonitoredServer {
     await step;
     const { harness, acceptor, proposer } = this;
     for (const effect of harness.drainEffects()) {
-      if (effect.kind === 'log') acceptor.onDurable(effect.entry);
+      const expectedEntry = effect.kind === 'log' ? acceptor.onDurable(effect.entry) : null;
+      if (expectedEntry !== null) this.fail(expectedEntry, `it ${harness.formatEffect(effect)}`);
       if (effect.kind !== 'send') continue;
       const { to, message, atMs } = effect;
       const isReply = message.kind === 'promise' || message.kind === 'accepted' || message.kind === 'refuse';

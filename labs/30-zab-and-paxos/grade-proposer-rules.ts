@@ -3,7 +3,7 @@ import type { AcceptedProposal, PaxosMessage } from '#30-zab-and-paxos/paxos-mes
 import { reach } from '../runner/checks/situations.js';
 import { RARE_SITUATIONS, PROPOSER_SITUATIONS as SITUATIONS } from './grade-situations.js';
 
-const BALLOT_STRIDE = 100;
+export const BALLOT_STRIDE = 100;
 export const MIN_RETRY_MS = 50;
 export const MAX_RETRY_MS = 100;
 
@@ -54,7 +54,8 @@ export class ProposerRules {
     if (message.kind === 'chosen') this.chosen = message.value;
     const { round } = this;
     if ((message.kind !== 'promise' && message.kind !== 'accepted') || round === null || this.hasLearned) return;
-    if (message.ballot !== round.ballot) reach(SITUATIONS.staleReply);
+    if (message.ballot > round.ballot) reach(RARE_SITUATIONS.higherReply);
+    else if (message.ballot < round.ballot) reach(SITUATIONS.staleReply);
     else if (message.kind === 'promise') this.onPromise(round, from, message.accepted);
     else this.onAccepted(round, from);
   }

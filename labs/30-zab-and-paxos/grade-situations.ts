@@ -23,6 +23,7 @@ export const PROPOSER_SITUATIONS = {
 export const RARE_SITUATIONS = {
   outnumbered: 'most promises report a value other than that of the highest ballot',
   emptyValue: 'the empty string as the reported value',
+  higherReply: 'a reply to a higher ballot from before a crash',
   afterRefusal: 'a new ballot after a refusal',
   afterChosen: 'a proposal after the value is known',
 } as const;

@@ -4,11 +4,12 @@
  */
 
 import { PaxosFaultRun } from '#30-zab-and-paxos/simulation/paxos-fault-run.js';
+import type { Attempt } from '../runner/checks/attempt.js';
 import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
 import { PAXOS_COMPARISON } from './grade-calls.js';
 import { chooseOneValue } from './grade-costs.js';
 import { MonitoredServer } from './grade-monitor.js';
-import { MAX_RETRY_MS } from './grade-proposer-rules.js';
+import { MIN_RETRY_MS } from './grade-proposer-rules.js';
 import { ACCEPTOR_SEARCH, ENSEMBLE_SEARCH, PROPOSER_SEARCH } from './grade-search.js';
 import { ACCEPTOR_SITUATIONS, NETWORK_SITUATIONS, PROPOSER_SITUATIONS, RARE_SITUATIONS } from './grade-situations.js';
 
@@ -19,6 +20,8 @@ const UNIQUE_BALLOTS = 'Each attempt has a new ballot that no other server can u
 const PROGRESS = 'A proposer retries until a value is chosen, and competing proposers do not retry in lockstep.';
 const ONE_VALUE_PER_BALLOT = 'A ballot has one value, which a majority of promises for that ballot determines.';
 const MATCHES_CONTRACT = 'Each method behaves as its doc comment specifies.';
+
+const RETRIES = 50;
 
 unit({ gap: '30.1', name: 'a promise is persisted before it is sent', invariant: PERSIST_FIRST }, async (attempt) => {
   const server = new MonitoredServer(attempt);
@@ -53,17 +56,30 @@ unit(
   (attempt) => new MonitoredServer(attempt).propose('w2 leads'),
 );
 
-unit({ gap: '30.3', name: 'a stalled proposer retries after a random delay', invariant: PROGRESS }, async (attempt) => {
-  const delaysMs = new Set<number>();
-  for (const randomFraction of [0, 0.3, 0.7, 1]) {
-    const server = new MonitoredServer(attempt);
-    server.harness.randomFraction = randomFraction;
-    await server.propose('w2 leads');
-    delaysMs.add(server.harness.nextTimerMs ?? 0);
-    await server.advanceTime(50 * MAX_RETRY_MS);
+/** @returns the delay before each retry of a proposer that gets no replies */
+async function retryDelaysMs(attempt: Attempt, randomFraction: number): Promise<number[]> {
+  const server = new MonitoredServer(attempt);
+  server.harness.randomFraction = randomFraction;
+  await server.propose('w2 leads');
+  const startedMs = (): number => server.proposer.round?.startedMs ?? 0;
+  const delaysMs: number[] = [];
+  while (delaysMs.length < RETRIES) {
+    const previousMs = startedMs();
+    await server.advanceTime(MIN_RETRY_MS);
+    if (startedMs() > previousMs) delaysMs.push(startedMs() - previousMs);
   }
-  if (delaysMs.size > 1) return;
-  attempt.fail('it depends on this.random', `always ${[...delaysMs].join()} ms`, 'the delay before a retry');
+  return delaysMs;
+}
+
+unit({ gap: '30.3', name: 'a stalled proposer retries after a random delay', invariant: PROGRESS }, async (attempt) => {
+  const runs: number[][] = [];
+  for (const randomFraction of [0, 0, 0.3, 0.7, 1]) runs.push(await retryDelaysMs(attempt, randomFraction));
+  for (let retry = 0; retry < RETRIES; retry++) {
+    const [first, repeated, ...others] = runs.map((delaysMs) => delaysMs[retry]);
+    const subject = `the delay before retry ${retry + 1}`;
+    if (repeated !== first) attempt.fail('it depends only on this.random', `${first} or ${repeated} ms`, subject);
+    if (others.every((ms) => ms === first)) attempt.fail('it depends on this.random', `always ${first} ms`, subject);
+  }
 });
 
 unit(
