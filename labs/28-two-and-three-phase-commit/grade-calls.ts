@@ -24,11 +24,32 @@ const ACTIONS = {
 } satisfies Record<string, readonly Action[]>;
 type Gap = keyof typeof ACTIONS;
 
+interface Config {
+  readonly gap: Gap;
+  readonly actions: readonly Action[];
+  /** The choices for `Step.writes`. */
+  readonly writes: (action: Action) => readonly number[];
+}
+
+const CONFIGURATIONS: readonly Config[] = [
+  ...[...(Object.keys(ACTIONS) as Gap[]), '28.5' as const, '28.5' as const].map((gap) => ({
+    gap,
+    actions: ACTIONS[gap],
+    writes: () => [0, 0, 1, 3],
+  })),
+  // Commits pile up at the disk, so that the entries of different transactions interleave.
+  {
+    gap: '28.5',
+    actions: ['prepare', 'prepare', 'prepare', 'commit', 'commit', 'commit', 'commit', 'commit', 'crash'],
+    writes: (action) => (action === 'commit' ? [0, 0, 0, 3] : [3]),
+  },
+];
+
 /** The members of each transaction, the coordinator first. The names sort differently as text and as numbers. */
 const TRANSACTIONS: Readonly<Record<string, readonly string[]>> = {
   'batch=9': MEMBERS,
   'batch=10': ['w2', 'ledger', 'bank1'],
-  'batch=1': ['w1', 'bank1', 'bank3'],
+  'batch=1': ['w1', 'bank10', 'bank3', 'bank1', 'bank4', 'audit'],
 };
 
 interface Step {
@@ -36,26 +57,32 @@ interface Step {
   readonly action: Action;
   readonly transaction: string;
   readonly isFromCoordinator: boolean;
+  /** Selects the sender, if that is another participant. */
+  readonly peer: number;
   readonly canCommit: boolean;
   /** How many pending writes complete afterward. */
   readonly writes: number;
   readonly waitMs: number;
 }
 
-export const PARTICIPANT_COMPARISON: ComparisonSpec<ParticipantModule, MonitoredParticipant, Step, Gap> = {
-  configurations: [...(Object.keys(ACTIONS) as Gap[]), '28.5', '28.5'],
-  sequences: 700,
+export const PARTICIPANT_COMPARISON: ComparisonSpec<ParticipantModule, MonitoredParticipant, Step, Config> = {
+  configurations: CONFIGURATIONS,
+  sequences: 800,
   maxSteps: 30,
   setup: ({ Participant }, attempt) => new MonitoredParticipant(attempt, 'bank1', Participant),
-  generate: (random, _index, gap) => ({
-    gap,
-    action: oneOf<Action>(random, ACTIONS[gap]),
-    transaction: oneOf(random, Object.keys(TRANSACTIONS)),
-    isFromCoordinator: random.integer(2) === 0,
-    canCommit: random.integer(4) > 0,
-    writes: oneOf(random, [0, 0, 1, 3]),
-    waitMs: oneOf(random, [200, 500, 500, 1300]),
-  }),
+  generate(random, _index, { gap, actions, writes }) {
+    const action = oneOf(random, actions);
+    return {
+      gap,
+      action,
+      transaction: oneOf(random, Object.keys(TRANSACTIONS)),
+      isFromCoordinator: random.integer(2) === 0,
+      peer: random.integer(4),
+      canCommit: random.integer(4) > 0,
+      writes: oneOf(random, writes(action)),
+      waitMs: oneOf(random, [200, 500, 500, 1300]),
+    };
+  },
   gapOf: ({ gap }) => gap,
   async apply(participant, step) {
     participant.setResource(step.canCommit);
@@ -75,7 +102,8 @@ async function perform(participant: MonitoredParticipant, step: Step): Promise<v
     return participant.assumeYesVote(transaction, members, { isWaiting: gap === '28.2' });
   const message: CommitMessage =
     action === 'prepare' ? { kind: action, transaction, members } : { kind: action, transaction };
-  const [coordinator, peer] = members.filter((name) => name !== participant.harness.name) as [string, string];
+  const [coordinator, ...peers] = members.filter((name) => name !== participant.harness.name) as [string, ...string[]];
+  const peer = peers[step.peer % peers.length] as string;
   const isFromCoordinator = action === 'prepare' || (action !== 'ask' && step.isFromCoordinator);
   if (participant.canReceive(message)) await participant.deliver(isFromCoordinator ? coordinator : peer, message);
 }

@@ -35,8 +35,13 @@ export class MonitoredParticipant {
   async deliver(from: string, message: CommitMessage): Promise<void> {
     const { pendingEntries, canCommit } = this.harness;
     const isWriting = pendingEntries.some(({ transaction }) => transaction === message.transaction);
-    this.rulesOf(message.transaction).onReceive(from, message, isWriting, canCommit);
-    await this.check(this.harness.deliver(from, message));
+    const rules = this.rulesOf(message.transaction);
+    const mustBeSilent = message.kind === 'ask' && rules.state === 'promised';
+    rules.onReceive(from, message, isWriting, canCommit);
+    const reply = (await this.check(this.harness.deliver(from, message))).find(({ kind }) => kind === 'send');
+    if (!mustBeSilent || reply === undefined) return;
+    const got = `it ${this.harness.formatEffect(reply)}`;
+    this.attempt.fail('no reply while it is in doubt', got, `what ${this.harness.name} does`);
   }
 
   setResource(canCommit: boolean): void {
@@ -112,7 +117,9 @@ export class MonitoredParticipant {
   private countRecoverySituations(committed: readonly string[]): void {
     const { durableEntries: log, pendingEntries } = this.harness;
     if (pendingEntries.length > 0) reach(SITUATIONS.crashDuringWrite);
-    if (log.filter(({ kind }) => kind === 'commit').length > committed.length) reach(SITUATIONS.recoverDuplicateCommit);
+    const commits = log.filter(({ kind }) => kind === 'commit');
+    if (commits.length > committed.length) reach(SITUATIONS.recoverDuplicateCommit);
+    if (commits.at(-1)?.transaction !== committed.at(-1)) reach(MULTIPLE_TRANSACTION_SITUATIONS.recoverInterleaved);
     const promised = this.transactionsWith('promise');
     if (promised.some((name) => log.find(({ transaction }) => transaction === name)?.kind === 'abort'))
       reach(SITUATIONS.recoverPromiseAfterAbort);

@@ -86,6 +86,8 @@ export class TransactionRules {
       if (!this.mayPromise) return 'a promise only if the resource can commit';
       this.state = 'promised';
       this.waitingSinceMs = nowMs;
+      // An ASK that was queued behind the PREPARE finds the participant in doubt.
+      this.owedReplies = this.owedReplies.filter((reply) => !reply.startsWith('the decision'));
       return null;
     }
     if (kind !== this.decision && this.state === 'promised') return 'no decision of its own after a promise';

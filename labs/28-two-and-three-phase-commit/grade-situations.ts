@@ -19,6 +19,7 @@ export const SITUATIONS = {
 
 export const MULTIPLE_TRANSACTION_SITUATIONS = {
   recoverSeveralInDoubt: 'recovery with several transactions in doubt',
+  recoverInterleaved: 'recovery with a commit logged again after that of another transaction',
   recoverReordered: 'recovery with commits in a different order than their promises',
 } as const;
 

@@ -23,13 +23,20 @@ interface PendingWrite<Entry> {
   readonly onWritten: () => void;
 }
 
-/** A clock that reveals when its timers are due. */
+const WALL_CLOCK_JUMP_MS = 3_600_000;
+
+/** A clock that reveals when its timers are due. Its wall time jumps back whenever one fires. */
 class InspectableClock extends ManualClock {
   private readonly scheduled = new Set<{ readonly dueMs: number }>();
+  private wallOffsetMs = 0;
 
   /** The time until each timer is due, shortest first. */
   get delaysMs(): number[] {
     return [...this.scheduled].map(({ dueMs }) => Math.max(0, dueMs - this.nowMs)).sort((a, b) => a - b);
+  }
+
+  override wallMs(): number {
+    return super.wallMs() + this.wallOffsetMs;
   }
 
   override schedule(delayMs: number, run: () => void): Timer {
@@ -37,6 +44,7 @@ class InspectableClock extends ManualClock {
     this.scheduled.add(entry);
     const timer = super.schedule(delayMs, () => {
       this.scheduled.delete(entry);
+      this.wallOffsetMs -= WALL_CLOCK_JUMP_MS;
       run();
     });
     return {
@@ -177,7 +185,8 @@ export abstract class ProtocolHarness<Node, Message, Entry extends { readonly ki
   }
 
   private async settle(): Promise<void> {
-    await new Promise<void>(queueMacrotask);
+    do await new Promise<void>(queueMacrotask);
+    while (this.clock.endTurn() > 0);
     if (this.failures.length > 0) throw this.failures[0];
   }
 
