@@ -47,9 +47,11 @@ export const QUORUM_COMPARISON: ComparisonSpec<QuorumsModule, State, Step> = {
     const config = toGroupConfig(step.servers);
     const agreed = agreedOf(step.servers);
     const result = invoke(state, step, config, agreed);
-    // The server keeps using both after the call.
+    // The server keeps using the arguments after the call.
     state.attempt.equal(agreed, agreedOf(step.servers), 'the set of IDs after the call');
-    state.attempt.equal(config.groups, toGroupConfig(step.servers).groups, 'the groups after the call');
+    const original = toGroupConfig(step.servers);
+    for (const part of ['roles', 'groups', 'weights'] as const)
+      state.attempt.equal(config[part], original[part], `the ${part} after the call`);
     return result;
   },
   simplify: (step) =>
