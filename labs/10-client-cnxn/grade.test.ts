@@ -43,6 +43,13 @@ unit({ gap: '10.1', name: 'requests stay queued while the socket is congested', 
   attempt.equal(harness.requests.hasUnsent, true, 'hasUnsent');
   harness.send();
   harness.expectSent('a', 'b');
+  const backlog = 30_000;
+  attempt.record(`the application makes ${backlog} more calls`);
+  attempt.withoutRecording(() => {
+    for (let index = 0; index < backlog; index++) harness.call(`call ${index}`);
+  });
+  harness.send();
+  attempt.equal(harness.drainSent().length, backlog, 'the number of requests sent');
 });
 
 unit({ gap: '10.1', name: 'a canceled request is not sent', invariant: IN_ORDER }, (attempt) => {
