@@ -17,6 +17,7 @@ export const SITUATIONS = {
   cooldownEnds: 'a pick at the exact end of a cooldown',
   earlyProbe: 'a probe during the cooldown',
   abortedProbe: 'a probe is aborted',
+  runThrows: 'run throws instead of returning a promise',
   lateSuccess: 'a call that began before a failure succeeds',
   repeatedFailure: 'a failure during the cooldown',
   unlistedFailure: 'a member fails while the list is empty',
@@ -59,6 +60,8 @@ interface Step {
   readonly id: string;
   readonly key: string | undefined;
   readonly ending: Ending;
+  /** Whether `run` throws at once, if `ending` is an error. */
+  readonly isSynchronous: boolean;
   /** Selects the call to end. */
   readonly callIndex: number;
 }
@@ -93,15 +96,25 @@ export const POOL_COMPARISON: ComparisonSpec<PoolModule, State, Step, Config> = 
     key: oneOf(random, [undefined, '', 'seller 17']),
     ending: oneOf(random, ENDINGS),
     callIndex: random.integer(6),
+    isSynchronous: random.integer(6) === 0,
   }),
   gapOf: ({ action }) => GAPS[action],
   apply: (state, step) => (state.mayDiverge ? undefined : applyStep(state, step)),
   observe: ({ harness, mayDiverge }) =>
     mayDiverge ? {} : { members: harness.states, 'the members when run is called': harness.statesDuringRun },
-  simplify: simplifyToward<Step>({ list: ['listed'], ms: 1, id: 'w1', key: undefined, ending: 'fails', callIndex: 0 }),
+  simplify: simplifyToward<Step>({
+    list: ['listed'],
+    ms: 1,
+    id: 'w1',
+    key: undefined,
+    ending: 'fails',
+    isSynchronous: false,
+    callIndex: 0,
+  }),
 };
 
-async function applyStep(state: State, { action, list, ms, id, key, ending, callIndex }: Step): Promise<unknown> {
+async function applyStep(state: State, step: Step): Promise<unknown> {
+  const { action, list, ms, id, key, ending, isSynchronous, callIndex } = step;
   const { harness } = state;
   const members = harness.pool.all;
   const isInCooldown = ({ downUntilMs }: PoolMember): boolean => downUntilMs > harness.nowMs;
@@ -119,7 +132,9 @@ async function applyStep(state: State, { action, list, ms, id, key, ending, call
       return harness.candidates(key);
     case 'startCall':
       if (areAllInCooldown) reach(SITUATIONS.earlyProbe);
-      return harness.startCall(id);
+      if (!isSynchronous || ending === 'succeeds') return harness.startCall(id);
+      if (members.length > 0) reach(SITUATIONS.runThrows);
+      return harness.callThrowing(id, ending);
     case 'endCall':
       return harness.calls.length > 0 ? endCall(state, ending, callIndex % harness.calls.length) : undefined;
   }

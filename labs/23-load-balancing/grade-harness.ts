@@ -8,7 +8,8 @@ export type PoolModule = typeof import('#23-load-balancing/instance-pool.js');
 export const COOLDOWN_MS = 1000;
 
 /** How a call ends. */
-export type Ending = 'succeeds' | 'fails' | 'is aborted';
+export type Ending = 'succeeds' | ErrorEnding;
+type ErrorEnding = 'fails' | 'is aborted';
 
 export interface Call {
   readonly member: PoolMember;
@@ -92,15 +93,11 @@ export class PoolHarness {
   }
 
   /**
-   * Starts a call to `id` if `next` may pick it, and otherwise to another member. It does not call `next`, so that a bug
-   * there is not attributed to `call`.
+   * Starts a call to the member that `pick` returns.
    * @returns the ID that was called, or null if the pool is empty
    */
   async startCall(id: string): Promise<string | null> {
-    const all = sortedById(this.pool.all);
-    const available = all.filter(({ downUntilMs }) => downUntilMs <= this.nowMs);
-    const eligible = available.length > 0 ? available : all;
-    const member = eligible.find(({ instance }) => instance.id === id) ?? eligible[0];
+    const member = this.pick(id);
     if (!member) return null;
     const calledId = member.instance.id;
     this.attempt.record(`call(${calledId}, …)`);
@@ -111,8 +108,7 @@ export class PoolHarness {
           resolve(`the reply from ${calledId}`);
           return `the reply from ${calledId}`;
         }
-        const error =
-          ending === 'fails' ? new Error(`${calledId} timed out`) : new CallerAbortError('the caller aborted');
+        const error = errorOf(ending, calledId);
         reject(error);
         return error;
       };
@@ -131,6 +127,23 @@ export class PoolHarness {
   }
 
   /**
+   * Makes a call whose `run` throws instead of returning a promise.
+   * @returns the caller's error message, or null if the pool is empty
+   */
+  async callThrowing(id: string, ending: ErrorEnding): Promise<string | null> {
+    const member = this.pick(id);
+    if (!member) return null;
+    const calledId = member.instance.id;
+    this.attempt.record(`call(${calledId}, …), whose run throws synchronously: the call ${ending}`);
+    if (ending === 'fails') this.failures.set(member, this.failuresOf(member) + 1);
+    const error = errorOf(ending, calledId);
+    const ended = this.pool.call<string>(member, () => {
+      throw error;
+    });
+    return resultOf(ended, error);
+  }
+
+  /**
    * Ends a call that is in flight.
    * @param callIndex the index of the call, oldest first
    * @returns the caller's result or error message, or null if there is no such call
@@ -141,12 +154,7 @@ export class PoolHarness {
     const { member } = call;
     this.attempt.record(`the call to ${member.instance.id} ${ending}`);
     if (ending === 'fails') this.failures.set(member, this.failuresOf(member) + 1);
-    const outcome = call.end(ending);
-    return call.ended.catch((error: Error) => {
-      // Any other error comes from the learner's code.
-      if (error !== outcome) throw error;
-      return error.message;
-    });
+    return resultOf(call.ended, call.end(ending));
   }
 
   failuresOf(member: PoolMember): number {
@@ -172,6 +180,17 @@ export class PoolHarness {
     return this.pool.all.map(({ instance }) => instance.id).sort();
   }
 
+  /**
+   * Returns the member `id` if `next` may pick it, and otherwise another member. It does not call `next`, so that a bug
+   * there is not attributed to `call`.
+   */
+  private pick(id: string): PoolMember | undefined {
+    const all = sortedById(this.pool.all);
+    const available = all.filter(({ downUntilMs }) => downUntilMs <= this.nowMs);
+    const eligible = available.length > 0 ? available : all;
+    return eligible.find(({ instance }) => instance.id === id) ?? eligible[0];
+  }
+
   /** A strategy may keep state, as round robin does, so each pick must consult it exactly once. */
   private next(key?: string): PoolMember {
     this.chosen = [];
@@ -181,6 +200,17 @@ export class PoolHarness {
     return member;
   }
 }
+
+const errorOf = (ending: ErrorEnding, id: string): Error =>
+  ending === 'fails' ? new Error(`${id} timed out`) : new CallerAbortError('the caller aborted');
+
+/** @param outcome the reply or the error that `run` produced */
+const resultOf = (ended: Promise<string>, outcome: unknown): Promise<string> =>
+  ended.catch((error: Error) => {
+    // Any other error comes from the learner's code.
+    if (error !== outcome) throw error;
+    return error.message;
+  });
 
 const sortedById = <T extends { readonly instance: ServiceInstance }>(members: readonly T[]): T[] =>
   [...members].sort((one, other) => (one.instance.id < other.instance.id ? -1 : 1));

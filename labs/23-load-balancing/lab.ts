@@ -30,7 +30,7 @@ export default defineLab({
       id: '23.3',
       title: 'Tracking calls and failures',
       hints: [
-        '`underWay` must be restored whether `run` resolves or rejects. Use `try`, `catch` and `finally`.',
+        '`underWay` must be restored whether `run` resolves, rejects or throws. Use `try`, `catch` and `finally`.',
         'Decide whether a call is a probe when it starts. By the time it ends, the state of the member may have changed.',
         'Two events start a cooldown: a failure, and the start of a probe. One event ends it early: a successful probe.',
         'By the time a call fails, its member may have been replaced by a new one with the same ID. Compare the objects before you delete from `members`.',
