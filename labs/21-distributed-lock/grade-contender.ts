@@ -6,9 +6,11 @@ import { hasErrorCode } from '#13-curator/retry-loop.js';
 import { acquireLock, LockNode, type LockSpec, makePath } from '#21-distributed-lock/lock-internals.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { FakeCnxn } from './grade-fake-cnxn.js';
-import { childrenOf, type FakeNode, type FakeServer, nameOf } from './grade-fake-server.js';
+import { childrenOf, type FakeNode, type FakeServer, nameOf, needsQuorum } from './grade-fake-server.js';
 
 type State = 'waiting' | 'holding' | 'releasing' | 'done';
+
+const SEQUENCE_DIGITS = 10;
 
 export class Contender {
   readonly name: string;
@@ -119,6 +121,12 @@ export class Contender {
     return this.cnxn.client.status !== 'suspended' && this.cnxn.requests.length === 0 && !this.cnxn.hasTimers;
   }
 
+  /** Whether it has requests in flight that its server can execute. */
+  get isBusy(): boolean {
+    const { keeperState, requests } = this.cnxn;
+    return requests.length > 0 && keeperState !== 'Disconnected' && (this.isConnected || !requests.some(needsQuorum));
+  }
+
   fingerprint(): string {
     const isWaiting = this.state === 'waiting';
     const flags = [this.isAborted, this.isEntitled, this.isEntitled && this.mayHaveLostLock, this.hasLostNode];
@@ -135,6 +143,9 @@ export class Contender {
     if (!this.isConnected || paths.length === 0) this.mayHaveLostLock = true;
     checkResult?.();
     if (paths.length > 1) this.fail('at most one node in the queue', `${paths.length} nodes`);
+    const { name: lockName } = this.lockSpec;
+    if (paths[0]?.slice(0, -SEQUENCE_DIGITS).endsWith(lockName) === false)
+      this.fail(`a node whose name ends in ${lockName} and a sequence number`, withoutIds(nameOf(paths[0])));
     if (this.state === 'waiting') this.checkWaiter();
     else if (this.state === 'holding') this.checkHolder();
     else if (this.state === 'releasing') this.checkReleaser();
@@ -188,6 +199,7 @@ export class Contender {
     const isAllowed =
       (this.isAborted && (error === ABORT_REASON || error instanceof AbortError)) ||
       (this.isExpired && hasErrorCode(error, ErrorCode.SessionExpired)) ||
+      (this.server.unreadable.size > 0 && hasErrorCode(error, ErrorCode.NoAuth)) ||
       (this.hasLostDirectory && hasErrorCode(error, ErrorCode.NoNode));
     if (!isAllowed || this.state !== 'waiting') throw error;
     this.attempt.record(`the call of ${this.name} throws ${withoutIds(String(error))}`);

@@ -40,6 +40,10 @@ const NO_OPS: readonly OpCode[] = [OpCode.sync, OpCode.addWatch, OpCode.removeWa
 
 export const isWrite = ({ type }: ClientRequest<unknown>): boolean => type === OpCode.delete || CREATES.includes(type);
 
+/** Whether a read-only server refuses the request. */
+export const needsQuorum = (request: ClientRequest<unknown>): boolean =>
+  isWrite(request) || request.type === OpCode.sync;
+
 export const childrenOf = (tree: Tree, directory: string): string[] =>
   [...tree.keys()].filter((path) => path !== '/' && parentOf(path) === directory);
 
@@ -53,6 +57,8 @@ export class FakeServer {
   readonly tree = new Map<string, FakeNode>();
   /** Called with each watch event. */
   readonly listeners: ((type: EventTypeName, path: string) => void)[] = [];
+  /** The paths whose ACL forbids `getData` and `getChildren`. */
+  readonly unreadable = new Set<string>();
   /** In a late epoch, so that a zxid does not fit in a `number`. */
   private lastZxid = 0x7000_0000_0000_0100n;
   private wallMs = 1_800_000_000_000;
@@ -98,7 +104,7 @@ export class FakeServer {
 
   /** @param snapshot the tree of the read-only server that the client is connected to, if it is */
   execute(owner: string, request: ClientRequest<unknown>, snapshot: Tree | null): Reply {
-    const isRefused = snapshot !== null && (isWrite(request) || request.type === OpCode.sync);
+    const isRefused = snapshot !== null && needsQuorum(request);
     archive.reset();
     const code = isRefused ? ErrorCode.NotReadOnly : this.writeReply(owner, request, snapshot ?? this.tree);
     return { code, body: new BinaryInputArchive(archive.bytes()) };
@@ -114,6 +120,7 @@ export class FakeServer {
       GetEphemeralsResponse.write(archive, { ephemerals: this.ephemeralsOf(owner).filter((p) => p.startsWith(path)) });
     else if (!node) return ErrorCode.NoNode;
     else if (type === OpCode.exists) ExistsResponse.write(archive, node);
+    else if (this.unreadable.has(path)) return ErrorCode.NoAuth;
     else if (type === OpCode.getData) GetDataResponse.write(archive, node);
     else if (type === OpCode.getChildren2)
       GetChildren2Response.write(archive, { children: childrenOf(tree, path).map(nameOf).reverse(), stat: node.stat });

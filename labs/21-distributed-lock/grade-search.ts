@@ -38,6 +38,10 @@ interface Config {
   /** The contenders that run the learner's code. */
   readonly workers: readonly string[];
   readonly faults: number;
+  /** Whether the caller's signal is aborted before the call. */
+  readonly isAborted?: boolean;
+  /** What an ACL forbids the workers to read. */
+  readonly unreadable?: 'the directory' | 'the nodes of other programs';
 }
 
 type Action = 'answer' | 'release' | 'reconnect' | 'fireTimers' | 'leave';
@@ -65,10 +69,14 @@ interface System {
   readonly server: FakeServer;
   readonly contenders: readonly Contender[];
   faultsLeft: number;
+  /** The states that the contenders have been in since the last step that was not a round trip. */
+  readonly recentStates: Set<string>;
 }
 
 const DIRECTORY = '/payout/lock';
 const OTHER_PROGRAM = 'other';
+/** More than any change can justify. */
+const MAX_ROUND_TRIPS = 10;
 const MUTEX: Config = { kind: 'mutex', directory: DIRECTORY, ahead: [], workers: ['w1'], faults: 2 };
 const ACTIONS: readonly string[] = ['answer', 'release', 'reconnect', 'fireTimers', 'leave'] satisfies Action[];
 
@@ -79,6 +87,8 @@ export const WAIT_SEARCH = createSearch(
     { ...MUTEX, ahead: ['lock-', 'lock-'], faults: 1 },
     { ...MUTEX, kind: 'read lock', ahead: ['__WRIT__', '__READ__'], faults: 0 },
     { ...MUTEX, kind: 'semaphore with two leases', directory: '/', ahead: ['lease-', 'lease-'], faults: 1 },
+    { ...MUTEX, ahead: ['lock-'], faults: 0, isAborted: true },
+    { ...MUTEX, ahead: ['lock-'], faults: 0, unreadable: 'the nodes of other programs' },
   ],
 );
 
@@ -88,6 +98,8 @@ export const ACQUIRE_SEARCH = createSearch(
     MUTEX,
     { ...MUTEX, kind: 'read lock', directory: '/', ahead: ['__WRIT__'], faults: 1 },
     { ...MUTEX, workers: ['w1', 'w2'], faults: 0 },
+    { ...MUTEX, ahead: ['lock-'], faults: 0, isAborted: true },
+    { ...MUTEX, ahead: ['lock-'], faults: 0, unreadable: 'the directory' },
   ],
 );
 
@@ -97,9 +109,13 @@ function createSearch(start: (contender: Contender) => void, configs: Config[]):
     setup: async (attempt, config) => {
       const server = createQueue(attempt, config);
       const contenders = config.workers.map((name) => new Contender(attempt, server, createLockSpec(config), name));
-      for (const contender of contenders) start(contender);
+      if (config.isAborted) attempt.record('the signal is already aborted');
+      for (const contender of contenders) {
+        if (config.isAborted) contender.abort();
+        start(contender);
+      }
       await runClients(contenders.map(({ cnxn }) => cnxn));
-      return { attempt, config, server, contenders, faultsLeft: config.faults };
+      return { attempt, config, server, contenders, faultsLeft: config.faults, recentStates: new Set() };
     },
     enabledSteps,
     apply,
@@ -112,7 +128,7 @@ function createSearch(start: (contender: Contender) => void, configs: Config[]):
   };
 }
 
-function createQueue(attempt: Attempt, { kind, directory, ahead }: Config): FakeServer {
+function createQueue(attempt: Attempt, { kind, directory, ahead, unreadable }: Config): FakeServer {
   const server = new FakeServer();
   attempt.record(`the lock is a ${kind} in ${directory}`);
   if (ahead.length > 0 && directory === DIRECTORY)
@@ -121,6 +137,10 @@ function createQueue(attempt: Attempt, { kind, directory, ahead }: Config): Fake
     const path = server.create(OTHER_PROGRAM, makePath(directory, name), CreateMode.ephemeralSequential);
     attempt.record(`another program joins the queue as ${nameOf(path as string)}`);
   }
+  if (!unreadable) return server;
+  attempt.record(`an ACL forbids reading ${unreadable}`);
+  for (const path of unreadable === 'the directory' ? [directory] : childrenOf(server.tree, directory))
+    server.unreadable.add(path);
   return server;
 }
 
@@ -188,11 +208,31 @@ async function apply(system: System, { action, worker, path = '' }: Step): Promi
   const isUnaffected = action === 'leave' && contender.isIdle && contender.blocker !== nameOf(path);
   if (ACTIONS.includes(action)) applyAction(system, contender, action as Action, path);
   else applyFault(system, contender, action as Fault);
-  await runClients(contenders.map(({ cnxn }) => cnxn));
-  for (const each of contenders) each.check();
+  await runAndCheck(system);
+  if (action === 'answer') await checkNoBusyWaiting(system, contender);
+  else system.recentStates.clear();
   if (!isUnaffected || config.kind === 'semaphore with two leases') return;
   reach(WAIT_SITUATIONS.otherLeaves);
   if (!contender.isIdle) attempt.fail('only its blocker wakes it', 'it wakes up', `the contender ${contender.name}`);
+}
+
+async function runAndCheck({ contenders }: System): Promise<void> {
+  await runClients(contenders.map(({ cnxn }) => cnxn));
+  for (const contender of contenders) contender.check();
+}
+
+/** The search does not continue from a state that it has seen, so a loop of requests has to be followed here. */
+async function checkNoBusyWaiting(system: System, contender: Contender): Promise<void> {
+  if (!contender.isBusy) return;
+  const { attempt, recentStates } = system;
+  const state = `${contender.name} ${contender.fingerprint()}`;
+  for (let trip = 0; recentStates.has(state) && contender.isBusy; trip++) {
+    if (trip === MAX_ROUND_TRIPS)
+      attempt.fail('no requests while nothing changes', 'it keeps sending requests', `the contender ${contender.name}`);
+    contender.answerRequests();
+    await runAndCheck(system);
+  }
+  recentStates.add(state);
 }
 
 function applyAction({ attempt, server }: System, contender: Contender, action: Action, path: string): void {

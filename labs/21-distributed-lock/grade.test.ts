@@ -179,6 +179,17 @@ unit(
   },
 );
 
+unit(
+  { gap: '21.4', name: 'a waiter whose node is deleted rejoins at the back', invariant: MUTUAL_EXCLUSION },
+  async (attempt) => {
+    const harness = await createHarness(attempt, 'w1', 'w2', 'w3');
+    for (const name of ['w1', 'w2', 'w3']) await harness.acquire(name);
+    await harness.deleteNode('w2');
+    harness.expectStates({ w1: 'holds the lock', w2: 'waits', w3: 'waits' });
+    attempt.equal(harness.contenders(), ['w1', 'w3', 'w2'], `the owners of the nodes in ${DIRECTORY}`);
+  },
+);
+
 // -------------------------------------------------------------------------------------------- simulated checks
 
 simulated(

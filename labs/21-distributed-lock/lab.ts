@@ -6,7 +6,7 @@ export default defineLab({
   file: 'lock-internals.ts',
   effortMinutes: [60, 120],
   after: [],
-  points: 38,
+  points: 39,
   isClientSide: true,
   gaps: [
     {

@@ -114,7 +114,8 @@ export class LockNode {
    *   `lockSpec.watchesAllChildren` is set, it is not notified of any other contender than its blocker.
    * @returns true once the lock is held, or false as soon as another client has deleted this contender's node
    * @throws the reason of `signal` or an `AbortError`, as soon as it is aborted, even while the client is disconnected
-   * @throws {OperationError} SessionExpired; or NoNode, as an alternative to false, if the directory is gone too
+   * @throws {OperationError} SessionExpired; NoAuth if the server refuses a read; or NoNode, as an alternative to false,
+   * if the directory is gone too
    * @lab 21.2
    */
   async waitUntilAcquired(signal: AbortSignal): Promise<boolean> {
