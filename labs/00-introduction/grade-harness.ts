@@ -65,13 +65,16 @@ export class PayoutHarness {
       const client = await zoo.settle(zoo.connect(name, { sessionTimeoutMs: SESSION_TIMEOUT_MS }));
       harness.clients.set(name, withDisplayName(client, 'zoo'));
     }
-    await zoo.settle(harness.client('w1').create('/payout'));
+    await zoo.settle(harness.client(names[0] as string).create('/payout'));
     return harness;
   }
 
-  /** Creates a worker whose methods a check calls directly. */
-  worker(name: string): PayoutWorker {
-    return this.attempt.construct(name, PayoutWorker, name, this.client(name));
+  /**
+   * Creates a worker whose methods a check calls directly.
+   * @param clientName the client whose session it uses
+   */
+  worker(name: string, clientName = name): PayoutWorker {
+    return this.attempt.construct(name, PayoutWorker, name, this.client(clientName));
   }
 
   settle<T>(promise: Promise<T>): Promise<T> {
@@ -111,6 +114,12 @@ export class PayoutHarness {
     this.zoo.simulation.network.breakConnections(name, 'server');
   }
 
+  /** Breaks a worker's connection after the server has created the leader znode, and before the reply arrives. */
+  async loseCreateReply(name: string): Promise<void> {
+    await this.runUntil(QUIESCE_MS, () => this.leaderName() !== null);
+    this.breakConnection(name);
+  }
+
   /** Calls `waitForLeadership`, and adds the worker to `leaders` if the call resolves. */
   startWaiting(name: string): void {
     this.worker(name)
@@ -124,22 +133,40 @@ export class PayoutHarness {
       );
   }
 
-  /** Runs a worker that closes its session during its first payment. @returns how many payments it starts */
-  async payAndClose(name: string): Promise<number> {
+  /** Runs a worker whose session expires during its first payment. @returns how many payments it starts */
+  async payUntilExpired(name: string): Promise<number> {
     const client = this.client(name);
     let count = 0;
     const pay = (): Promise<void> => {
       this.attempt.record(`${name} pays, while its status is '${client.status}'`);
-      return ++count === 1 ? this.closeClient(name) : new Promise(() => {});
+      count++;
+      // The payment ends at the worst moment: the status is `lost`, but `isLeader` has not been updated yet.
+      return new Promise((resolve) => {
+        client.onStatus((status) => {
+          if (status === 'lost') resolve();
+        });
+      });
     };
     new PayoutWorker(name, client).run(pay).catch((error: unknown) => this.onWorkerError(error));
     await this.quiesce();
+    await this.expireSession(name);
     return count;
+  }
+
+  /** Partitions a worker until its session has expired, and then lets it find that out. */
+  async expireSession(name: string): Promise<void> {
+    this.partition(name);
+    await this.quiesce(FAILOVER_TIMEOUT_MS);
+    this.attempt.record('the partition heals');
+    this.zoo.simulation.network.heal();
+    await this.runUntil(FAILOVER_TIMEOUT_MS, () => this.client(name).status === 'lost');
+    await this.quiesce();
   }
 
   /** Closes a worker's session gracefully. */
   async closeSession(name: string): Promise<void> {
-    await this.zoo.settle(this.closeClient(name));
+    this.attempt.record(`${name} closes its session`);
+    await this.zoo.settle(this.client(name).close());
   }
 
   /** Deletes a znode from a separate client, as an operator would from the shell. */
@@ -150,8 +177,8 @@ export class PayoutHarness {
   }
 
   /** Runs until pending notifications have been delivered. @throws the first failure in a worker */
-  async quiesce(): Promise<void> {
-    await this.runUntil(QUIESCE_MS, () => false);
+  async quiesce(durationMs = QUIESCE_MS): Promise<void> {
+    await this.runUntil(durationMs, () => false);
   }
 
   // ------------------------------------------------------------------------------------------- observations
@@ -189,11 +216,6 @@ export class PayoutHarness {
       .length;
   }
 
-  private closeClient(name: string): Promise<void> {
-    this.attempt.record(`${name} closes its session`);
-    return this.client(name).close();
-  }
-
   private onWorkerError(error: unknown): void {
     this.throwFailure ??= () => {
       throw error;
@@ -227,5 +249,5 @@ function simplifyEntry(entry: TranscriptEntry): TranscriptEntry[] {
   const match = /^create .*leader.*|(?<=^reply #\d+ create )(ok(?= \/payout\/leader)|NodeExists)/.exec(entry.text);
   if (match !== null) return [{ ...entry, text: match[0] }];
   const isExpiration = entry.text.includes('expired');
-  return isExpiration ? [{ ...entry, text: "expires the leader's session after 10 s and deletes its znode" }] : [];
+  return isExpiration ? [{ ...entry, text: "expires the worker's session after 10 s and deletes its znodes" }] : [];
 }

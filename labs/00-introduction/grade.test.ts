@@ -1,7 +1,7 @@
 /**
  * The checks for lab 0, in the order of the lab's text. Each unit check depends only on its own gap and earlier ones.
  */
-import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { ErrorCode, errorCodeName } from '#06-network-protocol/error-codes.js';
 import { hasErrorCode } from '#13-curator/retry-loop.js';
 import { simulated, unit } from '../runner/checks/checks.node.js';
 import { PayoutHarness } from './grade-harness.js';
@@ -12,6 +12,15 @@ const MUTUAL_EXCLUSION = 'Two workers never pay at the same time, even after a c
 
 /** Many round trips, but short enough that a worker that never stops sending requests is reported quickly. */
 const QUIET_MS = 50;
+const HANDOFF_MS = 200;
+const RECONNECT_MS = 5000;
+
+/** Turns the expected error into text that a check can compare. */
+const outcomeOf = (call: Promise<boolean>, code: ErrorCode): Promise<boolean | string> =>
+  call.catch((error: unknown) => {
+    if (!hasErrorCode(error, code)) throw error;
+    return `it throws ${errorCodeName(code)}`;
+  });
 
 // ---------------------------------------------------------------------------------------- 00.1 become the leader
 
@@ -30,6 +39,8 @@ unit(
     const harness = await PayoutHarness.create(attempt, ['w1', 'w2']);
     await harness.settle(harness.worker('w1').tryToLead());
     attempt.equal(await harness.settle(harness.worker('w2').tryToLead()), false);
+    attempt.record('w1 restarts with a new session, and the znode of its old session still exists');
+    attempt.equal(await harness.settle(harness.worker('w1', 'w2').tryToLead()), false);
   },
 );
 
@@ -49,16 +60,11 @@ unit(
   async (attempt) => {
     const harness = await PayoutHarness.create(attempt, ['w1']);
     await harness.deleteNode('/payout');
-    const outcome = await harness.settle(
-      harness
-        .worker('w1')
-        .tryToLead()
-        .catch((error: unknown) => {
-          if (!hasErrorCode(error, ErrorCode.NoNode)) throw error;
-          return 'it throws NoNode';
-        }),
-    );
-    attempt.equal(outcome, 'it throws NoNode');
+    const worker = harness.worker('w1');
+    attempt.equal(await harness.settle(outcomeOf(worker.tryToLead(), ErrorCode.NoNode)), 'it throws NoNode');
+    await harness.closeSession('w1');
+    const outcome = await harness.settle(outcomeOf(worker.tryToLead(), ErrorCode.SessionExpired));
+    attempt.equal(outcome, 'it throws SessionExpired');
   },
 );
 
@@ -154,13 +160,7 @@ simulated(
   { gap: '00.1', name: 'a connection loss during the attempt is rethrown', invariant: PAYMENTS_CONTINUE, seeds: 1 },
   async (attempt) => {
     const harness = await PayoutHarness.simulate(attempt, ['w1']);
-    const outcome = harness
-      .worker('w1')
-      .tryToLead()
-      .catch((error: unknown) => {
-        if (!hasErrorCode(error, ErrorCode.ConnectionLoss)) throw error;
-        return 'it throws ConnectionLoss';
-      });
+    const outcome = outcomeOf(harness.worker('w1').tryToLead(), ErrorCode.ConnectionLoss);
     harness.breakConnection('w1');
     attempt.equal(await harness.settle(outcome), 'it throws ConnectionLoss', 'the result of tryToLead()');
   },
@@ -173,12 +173,17 @@ simulated(
     const harness = await PayoutHarness.simulate(attempt, names);
     for (const name of names) harness.startWaiting(name);
     await harness.quiesce();
-    // This worker is not the leader, and now it never will be.
-    await harness.closeSession(harness.leaderName() === 'w1' ? 'w2' : 'w1');
-    for (let term = 1; term < names.length; term++) {
-      await harness.quiesce();
-      const leader = harness.leaderName() ?? attempt.fail('one worker', 'none', 'the leader');
-      attempt.equal(harness.leaders.splice(0), [leader], 'the workers whose waitForLeadership() has resolved');
+    // These two workers are not the leader, and now they never will be.
+    const [closed, expired, ...waiters] = names.filter((name) => name !== harness.leaderName());
+    await harness.closeSession(closed as string);
+    await harness.expireSession(expired as string);
+    for (let term = 0; term <= waiters.length; term++) {
+      await harness.quiesce(HANDOFF_MS);
+      const leader = harness.leaderName();
+      const expected = leader === null ? [] : [leader];
+      attempt.equal(harness.leaders.splice(0), expected, 'the workers whose waitForLeadership() has resolved');
+      if (leader === null) return attempt.fail('one worker', 'none', 'the leader');
+      attempt.equal(await harness.countRequests(QUIET_MS), 0, 'the number of requests that the waiting workers send');
       await harness.closeSession(leader);
     }
   },
@@ -188,6 +193,24 @@ simulated(
   { gap: '00.3', name: 'a leader stops paying as soon as its session ends', invariant: MUTUAL_EXCLUSION, seeds: 1 },
   async (attempt) => {
     const harness = await PayoutHarness.simulate(attempt, ['w1']);
-    attempt.equal(await harness.payAndClose('w1'), 1, 'the number of payments by w1');
+    attempt.equal(await harness.payUntilExpired('w1'), 1, 'the number of payments by w1');
+  },
+);
+
+simulated(
+  { gap: '00.2', name: 'a worker never waits for its own znode', invariant: PAYMENTS_CONTINUE, seeds: 2 },
+  async (attempt) => {
+    const harness = await PayoutHarness.simulate(attempt, ['w1']);
+    let isWaiting = true;
+    harness
+      .worker('w1')
+      .waitForLeadership()
+      .catch(() => {})
+      .finally(() => {
+        isWaiting = false;
+      });
+    await harness.loseCreateReply('w1');
+    await harness.quiesce(RECONNECT_MS);
+    attempt.equal(isWaiting, false, 'whether w1 is still waiting, although no other worker is the leader');
   },
 );

@@ -6,7 +6,7 @@ export default defineLab({
   file: 'payout-worker.ts',
   effortMinutes: [10, 15],
   after: [],
-  points: 19,
+  points: 20,
   isClientSide: true,
   gaps: [
     {

@@ -52,7 +52,7 @@ export class PayoutWorker {
 
   /**
    * Resolves once this worker is the leader. It tries to become the leader, and each time it finds that another worker
-   * is the leader, it awaits `this.waitUntilNoLeader()` and tries again.
+   * is the leader, it awaits `this.waitUntilNoLeader()` and tries again. It does not need to catch any errors.
    *
    * @lab 00.2
    */
