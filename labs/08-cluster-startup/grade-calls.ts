@@ -171,7 +171,7 @@ async function callOne(fixture: Fixture, step: Step): Promise<unknown> {
   if (call !== 'runRole' && fixture.script?.state !== 'looking') fixture.script = fixture.createScript();
   const { script } = fixture;
   if (script === null) return undefined;
-  const { machine, vote, loggedCount } = script;
+  const { machine, vote } = script;
   prepare(script, step);
   if (call === 'elected') {
     machine.elected(voteFor(step.leader, senderStateOf(step)));
@@ -193,8 +193,7 @@ async function callOne(fixture: Fixture, step: Step): Promise<unknown> {
     fixture.script = fixture.createScript();
     return [...events, promise.outcome];
   }
-  if (vote !== null && step.roleError !== null)
-    fixture.attempt.assert(script.loggedCount > loggedCount, 'that the failure is logged', 'no warning in the log');
+  if (vote !== null && step.roleError !== null && !isFatal(step.roleError)) script.expectLogged(ERRORS[step.roleError]);
   return [...events, describe(fixture, script)];
 }
 

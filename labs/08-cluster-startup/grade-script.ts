@@ -1,5 +1,6 @@
 /** A test harness for the state machine, whose elections and roles end when the check says so. */
 
+import { format } from 'node:util';
 import { InvariantViolation } from '#00-introduction/invariant.js';
 import { DiskError, NetworkError, type Random } from '#00-introduction/world.js';
 import { zxid } from '#06-network-protocol/ids.js';
@@ -57,8 +58,6 @@ export class ScriptedPeer {
   roleCreationError: Error | null = null;
   /** If set, the next election calls `elected` for this server as soon as it starts, as after a reconfiguration. */
   designatedLeader: bigint | null = null;
-  /** The number of failures that the machine has logged. */
-  loggedCount = 0;
   /** The vote with which the running role was created; null if no role is running. */
   roleVote: Vote | null = null;
   isRoleStopping = false;
@@ -67,6 +66,8 @@ export class ScriptedPeer {
   private pendingElection: { resolve(vote: Vote | null): void; reject(error: unknown): void } | null = null;
   private pendingRole: { resolve(): void; reject(error: unknown): void } | null = null;
   private readonly elections: { isShutDown: boolean }[] = [];
+  /** The arguments of each warning since the last `expectLogged`. */
+  private readonly warnings: unknown[][] = [];
   private failure: { readonly error: unknown } | null = null;
   private readonly attempt: Attempt;
   /** The role in the committed configuration. */
@@ -76,8 +77,8 @@ export class ScriptedPeer {
     const { tickTimeMs = TICK_MS, observerElectionDelayMs = 0, random, Machine = PeerStateMachine } = options;
     this.attempt = attempt;
     const { clock } = this.simulation.machine('server').world;
-    const countFailure = (): void => void this.loggedCount++;
-    const log = { info: (): void => {}, warn: countFailure, error: countFailure };
+    const warn = (...parts: unknown[]): void => void this.warnings.push(parts);
+    const log = { info: (): void => {}, warn, error: warn };
     const factoryFor = (state: PeerState) => (vote: Vote) => this.createRole(state, vote);
     const deps: PeerStateDependencies = {
       world: { clock, log, random: random ?? { integer: (below) => below - 1 } },
@@ -158,6 +159,14 @@ export class ScriptedPeer {
   failRole(error: Error): void {
     this.attempt.record(`the role fails: ${error.name}`);
     this.pendingRole?.reject(error);
+  }
+
+  /** Asserts that the machine has logged the error, either as a cause or as part of a message. */
+  expectLogged(error: Error): void {
+    const parts = this.warnings.splice(0).flat();
+    const isLogged = parts.includes(error) || format(...parts).includes(error.message);
+    const got = parts.length === 0 ? 'no warning in the log' : 'a warning without the error';
+    this.attempt.assert(isLogged, 'that the failure is logged', got);
   }
 
   get isLooking(): boolean {

@@ -13,6 +13,8 @@ export const SEARCH_SITUATIONS = {
   racesRole: 'a stop just as a role ends',
   inBackoff: 'a stop during the backoff',
   fatalWhileStopping: 'a fatal error in a role that is being stopped',
+  failsWhileStopping: 'a nonfatal error in a role that is being stopped',
+  secondStop: 'a second stop while the role is still ending',
   restartInRole: 'the election is restarted during a role',
 } as const;
 
@@ -27,7 +29,7 @@ interface Step {
 }
 
 /** Covers every `await` between an event and the next thing that the main loop waits for. */
-const STOP_DELAYS = [0, 1, 2, 3, 4, 5];
+const STOP_DELAYS = [0, 1, 2, 3, 4, 5, 6, 7, 8];
 /** Longer than any backoff. */
 const LONG_MS = 2 * TICK_MS;
 
@@ -35,7 +37,8 @@ interface System {
   readonly attempt: Attempt;
   readonly script: ScriptedPeer;
   mainLoop: TrackedPromise | null;
-  stopping: TrackedPromise | null;
+  /** The promise of each call to `stop`. */
+  readonly stops: TrackedPromise[];
   /** The error that must end the main loop. */
   fatalError: Error | null;
   isRoleLong: boolean;
@@ -47,15 +50,15 @@ export const PEER_SEARCH: SearchSpec<System, Step> = {
   setup,
   enabledSteps,
   apply,
-  fingerprint: ({ script, mainLoop, stopping, fatalError, isRoleLong }) => {
+  fingerprint: ({ script, mainLoop, stops, fatalError, isRoleLong }) => {
     const { machine, isLooking, hasRole, openElections } = script;
     // Leaves out the dependencies and the timer, through which the whole simulation is reachable.
     const fields = Object.values(machine).map((field) => (typeof field === 'object' ? field !== null : field));
-    const promises = [mainLoop?.outcome, stopping?.outcome, fatalError?.name];
+    const promises = [mainLoop?.outcome, stops.map(({ outcome }) => outcome), fatalError?.name];
     return fingerprintOf([fields, promises, script.description, isLooking, hasRole, openElections, isRoleLong]);
   },
   maxSteps: 9,
-  maxStates: 400,
+  maxStates: 600,
 };
 
 function setup(attempt: Attempt): System {
@@ -64,7 +67,7 @@ function setup(attempt: Attempt): System {
     attempt,
     script,
     mainLoop: null,
-    stopping: null,
+    stops: [],
     fatalError: null,
     isRoleLong: false,
     violation: null,
@@ -72,20 +75,21 @@ function setup(attempt: Attempt): System {
   script.onStart = (what) => {
     const expected = 'that a role or election ends before the next one starts';
     if (script.hasRole || script.isLooking) system.violation ??= { expected, got: `${what} starts before that` };
-    if (what === 'a role' && system.stopping !== null)
+    if (what === 'a role' && system.stops.length > 0)
       system.violation ??= { expected: 'that no role starts after stop is called', got: 'a role starts' };
   };
   return system;
 }
 
-function enabledSteps({ script, mainLoop, stopping }: System): Step[] {
+function enabledSteps({ script, mainLoop, stops }: System): Step[] {
   const events: Event[] = [];
   if (mainLoop === null) events.push('run');
   else if (mainLoop.outcome === 'pending') events.push('restartElection', 'time passes');
   if (script.isLooking) events.push(...ELECTION_EVENTS);
   if (script.hasRole) events.push(...ROLE_EVENTS);
   const steps: Step[] = events.map((event) => ({ event }));
-  if (stopping !== null) return steps;
+  if (stops.length === 1 && script.hasRole) steps.push({ event: 'stop' });
+  if (stops.length > 0) return steps;
   const races = events.filter((event) => event !== 'time passes');
   return [
     ...steps,
@@ -119,7 +123,7 @@ function trigger(system: System, event: Exclude<Event, 'time passes'>): void {
   const { machine } = script;
   switch (event) {
     case 'run':
-      if (system.stopping !== null) reach(SEARCH_SITUATIONS.beforeRun);
+      if (system.stops.length > 0) reach(SEARCH_SITUATIONS.beforeRun);
       system.mainLoop = new TrackedPromise(machine.run());
       break;
     case 'returns a vote':
@@ -143,14 +147,16 @@ function trigger(system: System, event: Exclude<Event, 'time passes'>): void {
       script.endRole();
       break;
     case 'role fails':
+      if (system.stops.length > 0) reach(SEARCH_SITUATIONS.failsWhileStopping);
       script.failRole(ERRORS.network);
       break;
     case 'disk fails':
-      if (system.stopping !== null) reach(SEARCH_SITUATIONS.fatalWhileStopping);
+      if (system.stops.length > 0) reach(SEARCH_SITUATIONS.fatalWhileStopping);
       system.fatalError = ERRORS.disk;
       script.failRole(ERRORS.disk);
       break;
     case 'stop':
+      if (system.stops.length > 0) reach(SEARCH_SITUATIONS.secondStop);
       if (system.mainLoop?.outcome === 'pending' && !script.isLooking && !script.hasRole)
         reach(SEARCH_SITUATIONS.inBackoff);
       stop(system);
@@ -158,19 +164,21 @@ function trigger(system: System, event: Exclude<Event, 'time passes'>): void {
 }
 
 function stop(system: System): void {
-  system.stopping = new TrackedPromise(system.script.machine.stop());
+  system.stops.push(new TrackedPromise(system.script.machine.stop()));
 }
 
-function checkInvariants({ attempt, script, mainLoop, stopping, fatalError, violation }: System, event: Event): void {
+function checkInvariants({ attempt, script, mainLoop, stops, fatalError, violation }: System, event: Event): void {
   if (violation !== null) attempt.fail(violation.expected, violation.got);
   const { hasRole, isLooking, openElections, description } = script;
   if (hasRole) attempt.equal(description, 'following, its vote is for server 3, following', 'the state during a role');
   if (isLooking) attempt.equal(description, 'looking, no vote', 'the state during an election');
   attempt.assert(openElections <= 1, 'at most one open election', `${openElections} of them`);
 
-  const hasEnded = stopping !== null && !hasRole;
-  if (stopping !== null) {
-    attempt.equal(stopping.outcome, hasEnded ? 'resolved' : 'pending', 'the promise of stop');
+  if (event === 'role fails') script.expectLogged(ERRORS.network);
+
+  const hasEnded = stops.length > 0 && !hasRole;
+  for (const { outcome } of stops) {
+    attempt.equal(outcome, hasEnded ? 'resolved' : 'pending', 'the promise of stop');
     if (hasEnded) attempt.equal(openElections, 0, 'the number of open elections after stop');
     else attempt.assert(script.isRoleStopping, 'that stop asks the role to end', 'it is still running');
   }

@@ -51,8 +51,10 @@ unit(
     script.elect(3n);
     await looking;
     attempt.equal(script.machine.state, 'following', 'the state');
-    void script.begin(script.machine.lookForLeader());
-    attempt.equal(await script.runFor(), ['election 1 starts'], 'the events of the second call');
+    // Only gap 08.3 returns the server to looking, so an answer may refuse this call, but not open a new election.
+    script.machine.lookForLeader().catch(() => {});
+    const events = await script.runFor();
+    if (events.length > 0) attempt.equal(events, ['election 1 starts'], 'the events of the second call');
   },
 );
 
@@ -310,8 +312,8 @@ simulated(
         .filter(({ peer }) => peer?.role === role)
         .map(
           ({ machine: { name } }) =>
-            (loggedMs(zoo, name, /looking for a leader/)[1] ?? 0) -
-            (loggedMs(zoo, name, /stopped (following|observing)/)[0] ?? 0),
+            (loggedMs(zoo, name, /looking for a leader, round \d+: voting/)[1] ?? 0) -
+            (loggedMs(zoo, name, /stopped (following|observing): /)[0] ?? 0),
         );
     attempt.equal(waitsMs('participant'), [0, 0], 'how long the followers waited');
     const observers = waitsMs('observer');
@@ -343,7 +345,7 @@ simulated(
     }
     await expectAgreement(attempt, zoo);
     for (const { machine } of zoo.members) {
-      const bindFailures = loggedMs(zoo, machine.name, /port is in use|trying again/).length;
+      const bindFailures = loggedMs(zoo, machine.name, /cannot bind the election port|cannot listen on/).length;
       attempt.assert(
         bindFailures === 0,
         `that the ports of ${machine.name} are free when it starts`,

@@ -68,8 +68,8 @@ export class PeerStateMachine {
 
   /**
    * Handles the result of an election: sets the current state, and sets the current vote to `vote` with that state in
-   * it. Must be called only while this server is looking. The winner leads, other participants follow, and observers
-   * observe.
+   * it. Must be called only while this server is looking. The winner leads, whatever its configured role. Among the
+   * other servers, participants follow and observers observe.
    *
    * @lab 08.1
    */
