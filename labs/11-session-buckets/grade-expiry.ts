@@ -84,8 +84,13 @@ export function expireDue(fixture: Fixture, pollMs: number, callback: Callback):
     }
     expiringMs = earliestMs;
     unreported.delete(element);
-    const isQueued = entries().some(([, bucket]) => bucket.has(element));
+    const queued = new Set(entries().flatMap(([, bucket]) => [...bucket]));
+    const isQueued = queued.has(element);
     attempt.assert(!isQueued, `that ${formatValue(element)} is in no bucket when it is reported`, 'it is still in one');
+    // The rest of the expiring bucket may still be counted.
+    const maxSize = new Set([...queued, ...unreported.keys()]).size;
+    const size = attempt.withoutRecording(() => queue.size);
+    if (size > maxSize) attempt.fail(`at most ${maxSize}`, String(size), 'queue.size during the callback');
 
     if (callbackAction === 'adds its element again') update(element);
     if (callbackAction === 'removes its element') remove(element);

@@ -6,11 +6,15 @@ import { slope } from '../runner/checks/bench-checks.js';
 const INTERVAL_MS = 2000;
 const TIMEOUT_MS = 30_000;
 
-/** Creates a queue with `count` sessions spread over ten buckets. */
+/**
+ * Creates a queue with `count` active sessions spread over ten buckets. A tenth as many idle sessions have a bucket
+ * each, so that the number of buckets grows too.
+ */
 function queueOf(count: number): { queue: ExpiryQueue<object>; sessions: object[] } {
   const queue = new ExpiryQueue<object>(INTERVAL_MS, 0);
   const sessions = Array.from({ length: count }, () => ({}));
-  for (const [index, session] of sessions.entries()) queue.update(session, TIMEOUT_MS, (index % 10) * INTERVAL_MS);
+  for (const [index, session] of sessions.entries()) queue.update(session, TIMEOUT_MS + (index % 10) * INTERVAL_MS, 0);
+  for (let index = 0; index < count / 10; index++) queue.update({}, 10 * TIMEOUT_MS + index * INTERVAL_MS, 0);
   return { queue, sessions };
 }
 
@@ -29,8 +33,9 @@ export default [
     limit: 1.5,
     prepare: (size) => {
       const { queue, sessions } = queueOf(size);
+      let nowMs = 10 * INTERVAL_MS;
       return () => {
-        for (let round = 0; round < 3; round++) touchAll(queue, sessions, 20_000 + round * INTERVAL_MS);
+        for (let round = 0; round < 3; round++, nowMs += INTERVAL_MS) touchAll(queue, sessions, nowMs);
       };
     },
   }),

@@ -55,7 +55,7 @@ unit(
   (attempt) => {
     const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
     queue.update('alice', 4000, 300);
-    queue.update('bob', 4600, 0);
+    queue.update('bob', 4300, 300);
     attempt.equal(queue.update('alice', 4000, 700), true);
     attempt.equal(queue.entries(), [[5000, new Set(['alice', 'bob'])]]);
     attempt.equal(queue.size, 2);
