@@ -218,6 +218,12 @@ unit({ gap: '15.5', name: 'looking votes of the same round count too', invariant
   const third = roundOf(attempt, ElectionRound, 1, ensemble(5));
   attempt.equal(third.onEstablishedNotification(sid(2), follows), null);
   expectVote(attempt, third.outOfElection.get(sid(2)), follows, 'the entry for server 2 in outOfElection');
+  // Here `votes` has a quorum for server 5, which a vote from another round must not use.
+  const fourth = roundOf(attempt, ElectionRound, 1, ensemble(5));
+  for (const id of [2, 3, 4]) fourth.onEstablishedNotification(sid(id), voteFor(candidate(5, 1, 10), 1, 'following'));
+  fourth.onEstablishedNotification(sid(5), voteFor(candidate(5, 2, 10), 1, 'leading'));
+  for (const id of [3, 4]) fourth.onEstablishedNotification(sid(id), voteFor(candidate(2, 3, 10), 2, 'following'));
+  attempt.equal(fourth.onEstablishedNotification(sid(2), voteFor(candidate(5, 1, 10), 2, 'following')), null);
 });
 
 unit(
