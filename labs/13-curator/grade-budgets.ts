@@ -1,14 +1,18 @@
-/** The budgets of lab 13: the requests and round trips that a cache of five workers with four orders each takes. */
+/** The budgets of lab 13: the requests and round trips that a cache of workers and their orders takes. */
 import * as submission from '#13-curator/cached-tree.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { FakeServer, flushMicrotasks, ROOT } from './grade-fake-server.js';
+import { FakeServer, ROOT } from './grade-fake-server.js';
 
-const WORKERS = ['w1', 'w2', 'w3', 'w4', 'w5'].map((name) => `${ROOT}/${name}`);
-const ORDERS = ['order-1', 'order-2', 'order-3', 'order-4'];
+const childPaths = (prefix: string, count: number): string[] =>
+  Array.from({ length: count }, (_, index) => `${prefix}${index + 1}`);
+
+const WORKERS = childPaths(`${ROOT}/w`, 5);
+/** So many that reading them in batches of a fixed size misses the budget. */
+const MANY_WORKERS = childPaths(`${ROOT}/w`, 500);
 
 /** Loads the tree, follows bursts of writes to its inner nodes, and reloads it after a reconnect. */
 export async function measureRequests(attempt: Attempt): Promise<number> {
-  const server = createServer(attempt);
+  const server = createServer(attempt, WORKERS, 4);
   await connectAndRefresh(server);
   for (let burst = 0; burst < 20; burst++) {
     for (let write = 0; write < 3; write++) {
@@ -23,17 +27,20 @@ export async function measureRequests(attempt: Attempt): Promise<number> {
 }
 
 export async function measureRoundTrips(attempt: Attempt): Promise<number> {
-  const server = createServer(attempt);
+  const server = createServer(attempt, MANY_WORKERS, 1);
   const loading = await connectAndRefresh(server);
   server.disconnect();
-  server.set(`${ROOT}/w5/order-4`, 'paid');
+  server.set(`${ROOT}/w5/order-1`, 'paid');
   return loading + (await connectAndRefresh(server));
 }
 
-function createServer(attempt: Attempt): FakeServer {
+function createServer(attempt: Attempt, workers: readonly string[], ordersPerWorker: number): FakeServer {
   const server = new FakeServer(attempt, submission, { holdsReplies: true });
-  const orders = WORKERS.flatMap((worker) => ORDERS.map((order) => `${worker}/${order}`));
-  for (const path of [ROOT, ...WORKERS, ...orders]) server.create(path);
+  const orders = workers.flatMap((worker) => childPaths(`${worker}/order-`, ordersPerWorker));
+  attempt.record(`${ROOT} has ${workers.length} children and ${orders.length} grandchildren`);
+  attempt.withoutRecording(() => {
+    for (const path of [ROOT, ...workers, ...orders]) server.create(path);
+  });
   return server;
 }
 
@@ -42,17 +49,9 @@ function connectAndRefresh(server: FakeServer): Promise<number> {
   return refresh(server);
 }
 
-/** @returns the number of round trips, each of which answers all the requests in flight */
+/** @returns the number of round trips */
 async function refresh(server: FakeServer): Promise<number> {
-  const refreshed = server.tree.refresh();
-  let roundTrips = 0;
-  await Promise.race([refreshed, flushMicrotasks()]);
-  while (server.inFlight.length > 0) {
-    roundTrips++;
-    for (const { finish } of server.inFlight.splice(0)) finish(true);
-    await flushMicrotasks();
-  }
-  await refreshed;
+  const roundTrips = await server.replyUntilDone(server.tree.refresh());
   server.expectUpToDate();
   return roundTrips;
 }

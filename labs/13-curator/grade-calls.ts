@@ -106,10 +106,10 @@ export const TREE_COMPARISON: ComparisonSpec<TreeModule, FakeServer, Step, Confi
   apply: async (server, step) => {
     await applyStep(server, step);
     server.expectConsistent();
-    // Changes in different branches may be emitted in either order.
-    return server.drainEmitted().sort();
   },
   observe: (server) => ({
+    // Changes in different branches may be emitted in either order.
+    'the emitted changes': server.drainEmitted().sort(),
     'the cache contents': server.copy(),
     'the paths that childrenOf returns': [...server.tree.nodes.keys()]
       .flatMap((path) => [...server.tree.childrenOf(path)])

@@ -24,6 +24,7 @@ export interface FakeServerOptions {
   readonly isOld?: boolean;
   /** Whether requests wait in `inFlight` until the check replies to them. */
   readonly holdsReplies?: boolean;
+  readonly epoch?: bigint;
 }
 
 export interface Request {
@@ -41,18 +42,21 @@ export class FakeServer implements TreeSource {
   readonly inFlight: (Request & { readonly finish: (isAnswered: boolean) => void })[] = [];
   /** The one-shot watches of an old server. */
   readonly watches = { data: new Set<string>(), child: new Set<string>() };
+  /** The paths that the client is not allowed to read. Their parents still list them. */
+  readonly unreadable = new Set<string>();
   requestCount = 0;
   /** Whether the server answers reads and delivers events. */
   isConnected = false;
   /** Selects the requests that get no reply although the client is connected. */
   timesOut: (request: Request) => boolean = () => false;
   private readonly options: Required<FakeServerOptions>;
-  private lastZxid = 0n;
+  private lastZxid: bigint;
 
   constructor(attempt: Attempt, { CachedTree }: TreeModule, options: FakeServerOptions = {}) {
     this.attempt = attempt;
-    this.options = { root: ROOT, isOld: false, holdsReplies: false, ...options };
-    const { root, isOld } = this.options;
+    this.options = { root: ROOT, isOld: false, holdsReplies: false, epoch: 0n, ...options };
+    const { root, isOld, epoch } = this.options;
+    this.lastZxid = epoch << 32n;
     if (isOld) attempt.record('the server is older than 3.6');
     if (root === '/') this.store(root, Buffer.alloc(0), STAT);
     this.subscriber = new Subscriber(root, { allowsReadding: isOld });
@@ -167,6 +171,19 @@ export class FakeServer implements TreeSource {
     });
   }
 
+  /** @returns the number of round trips that a refresh takes, each of which answers all the requests in flight */
+  async replyUntilDone(refreshed: Promise<void>): Promise<number> {
+    let roundTrips = 0;
+    await Promise.race([refreshed, flushMicrotasks()]);
+    while (this.inFlight.length > 0) {
+      roundTrips++;
+      for (const { finish } of this.inFlight.splice(0)) finish(true);
+      await flushMicrotasks();
+    }
+    await refreshed;
+    return roundTrips;
+  }
+
   /** Passes the current state of a path to the tree's `put`. */
   put(path: string): void {
     const node = this.read(path);
@@ -176,7 +193,7 @@ export class FakeServer implements TreeSource {
   /** Every reply is a new object, as it is with a real server. */
   private read(path: string): CachedNode | null {
     const node = this.nodes.get(path);
-    if (!node) return null;
+    if (!node || this.unreadable.has(path)) return null;
     const { data, stat } = node;
     const displayName = `<node with data "${data}", czxid ${stat.czxid}, mzxid ${stat.mzxid}>`;
     return withDisplayName({ data: data && Buffer.from(data), stat: { ...stat } }, displayName);

@@ -5,7 +5,7 @@ import { budget, compared, explored, simulated, unit } from '../runner/checks/ch
 import { measureRequests, measureRoundTrips } from './grade-budgets.js';
 import { SITUATIONS, TREE_COMPARISON } from './grade-calls.js';
 import { checkCacheConverges } from './grade-clients.js';
-import { FakeServer } from './grade-fake-server.js';
+import { FakeServer, flushMicrotasks } from './grade-fake-server.js';
 import { SEARCH_SITUATIONS, TREE_SEARCH } from './grade-search.js';
 
 const EMITTED_ONCE = 'Each change is emitted once, and applying the changes in order reproduces the cache.';
@@ -33,15 +33,18 @@ unit({ gap: '13.1', name: 'a new node is added only if its parent is cached', in
 unit(
   { gap: '13.1', name: 'a write emits a change, and rereading an unchanged node does not', invariant: EMITTED_ONCE },
   (attempt) => {
-    const server = createServer(attempt);
-    server.create('/payout', '7');
-    server.put('/payout');
-    server.put('/payout');
-    server.expectEmitted('added /payout');
-    server.set('/payout', '8');
-    server.put('/payout');
-    server.expectEmitted('changed /payout');
-    server.expectCopy('/payout=8');
+    // The zxids of the second epoch need more than the 53 bits of a number.
+    for (const epoch of [0n, 1n << 28n]) {
+      const server = new FakeServer(attempt, submission, { epoch });
+      server.create('/payout', '7');
+      server.put('/payout');
+      server.put('/payout');
+      server.expectEmitted('added /payout');
+      server.set('/payout', '8');
+      server.put('/payout');
+      server.expectEmitted('changed /payout');
+      server.expectCopy('/payout=8');
+    }
   },
 );
 
@@ -49,7 +52,7 @@ unit(
 
 unit({ gap: '13.2', name: 'descendants are removed before their parent', invariant: EMITTED_ONCE }, (attempt) => {
   const server = createServer(attempt);
-  for (const path of ['/payout', '/payout/w1', '/payout/w1/order-17']) {
+  for (const path of ['/payout', '/payout/w1', '/payout/w1/order-17', '/payout/w10']) {
     server.create(path);
     server.put(path);
   }
@@ -58,7 +61,7 @@ unit({ gap: '13.2', name: 'descendants are removed before their parent', invaria
   server.expectEmitted();
   server.tree.remove('/payout/w1');
   server.expectEmitted('removed /payout/w1/order-17', 'removed /payout/w1');
-  server.expectCopy('/payout=');
+  server.expectCopy('/payout/w10=', '/payout=');
 });
 
 // -------------------------------------------------------------------------------- 13.3 handling watch events
@@ -72,6 +75,22 @@ unit({ gap: '13.3', name: 'a new connection or a watch event marks a path dirty'
   another.isConnected = true;
   another.create('/payout');
   attempt.equal(another.tree.hasDirtyPaths, true, 'hasDirtyPaths');
+  for (const type of ['DataWatchRemoved', 'ChildWatchRemoved', 'PersistentWatchRemoved'] as const) {
+    const loaded = createServer(attempt);
+    loaded.create('/payout');
+    loaded.put('/payout');
+    loaded.isConnected = true;
+    loaded.notify(type, '/payout');
+    attempt.equal(loaded.tree.hasDirtyPaths, true, 'hasDirtyPaths');
+  }
+  const partial = createServer(attempt);
+  partial.create('/payout');
+  partial.create('/payout/w1');
+  partial.put('/payout');
+  partial.isConnected = true;
+  attempt.record('/payout/w1 is not cached, because it has been unreadable until now');
+  partial.set('/payout/w1', '17');
+  attempt.equal(partial.tree.hasDirtyPaths, true, 'hasDirtyPaths');
 });
 
 unit({ gap: '13.3', name: 'a NodeDeleted event removes the node immediately', invariant: CONVERGES }, (attempt) => {
@@ -107,6 +126,19 @@ unit({ gap: '13.4', name: 'parents are read before their children', invariant: E
   server.set('/payout', '8');
   await server.tree.refresh();
   attempt.equal(server.readPaths.slice(0, 2), ['/payout', '/payout/w1'], 'the first two reads');
+  const paths = ['/', '/w1', '/w1/order-17'];
+  const wholeTree = new FakeServer(attempt, submission, { root: '/' });
+  for (const path of paths) {
+    wholeTree.create(path);
+    wholeTree.put(path);
+  }
+  wholeTree.isConnected = true;
+  for (const dirtyPaths of [paths, ['/', '/w1/order-17']]) {
+    for (const path of [...dirtyPaths].reverse()) wholeTree.set(path, '8');
+    await wholeTree.tree.refresh();
+    const reads = new Set(wholeTree.readPaths.splice(0).filter((path) => dirtyPaths.includes(path)));
+    attempt.equal([...reads], dirtyPaths, 'the order of the reads');
+  }
 });
 
 unit(
@@ -122,6 +154,68 @@ unit(
     await server.tree.refresh();
     server.expectCopy('/payout=');
     attempt.equal(server.tree.hasDirtyPaths, true, 'hasDirtyPaths');
+  },
+);
+
+unit({ gap: '13.4', name: 'an unreadable node is treated as missing', invariant: CONVERGES }, async (attempt) => {
+  const server = createServer(attempt);
+  for (const path of ['/payout', '/payout/w1', '/payout/w1/order-17', '/payout/w2']) server.create(path);
+  attempt.record('the client is not allowed to read /payout/w2');
+  server.unreadable.add('/payout/w2');
+  server.connect();
+  await server.tree.refresh();
+  server.expectCopy('/payout/w1/order-17=', '/payout/w1=', '/payout=');
+  server.set('/payout/w1', '17');
+  attempt.record('the client loses its permission to read /payout/w1');
+  server.unreadable.add('/payout/w1');
+  await server.tree.refresh();
+  server.expectCopy('/payout=');
+  attempt.equal(server.tree.hasDirtyPaths, false, 'hasDirtyPaths');
+  attempt.record('the client is given permission to read /payout/w2');
+  server.unreadable.delete('/payout/w2');
+  server.set('/payout/w2', '18');
+  await server.tree.refresh();
+  server.expectCopy('/payout/w2=18', '/payout=');
+});
+
+unit({ gap: '13.4', name: 'refresh resolves despite continuous writes', invariant: FEW_REQUESTS }, async (attempt) => {
+  const server = new FakeServer(attempt, submission, { holdsReplies: true });
+  server.create('/payout');
+  server.connect();
+  const refreshed = server.tree.refresh();
+  await Promise.race([refreshed, flushMicrotasks()]);
+  for (let round = 0; round < 4 && server.inFlight.length > 0; round++) {
+    server.set('/payout', `${round}`);
+    attempt.record('the server replies');
+    for (const { finish } of server.inFlight.splice(0)) finish(true);
+    await flushMicrotasks();
+  }
+  if (server.inFlight.length > 0)
+    attempt.fail('it leaves later events for the next call', 'it keeps reading', 'refresh()');
+  await refreshed;
+});
+
+unit(
+  { gap: '13.4', name: 'a reconnect during a refresh attaches no node to a stale parent', invariant: EMITTED_ONCE },
+  async (attempt) => {
+    const server = new FakeServer(attempt, submission, { holdsReplies: true });
+    const paths = ['/payout', '/payout/w1', '/payout/w1/order-17'];
+    for (const path of paths) {
+      server.create(path);
+      server.put(path);
+    }
+    server.drainEmitted();
+    server.connect();
+    const interrupted = server.tree.refresh();
+    await Promise.race([interrupted, flushMicrotasks()]);
+    server.disconnect();
+    await flushMicrotasks();
+    server.recreate('/payout');
+    server.connect();
+    await server.replyUntilDone(interrupted);
+    await server.replyUntilDone(server.tree.refresh());
+    const added = server.drainEmitted().filter((change) => change.startsWith('added'));
+    attempt.assert(added.length <= paths.length, 'each new node is added once', added.join(', '));
   },
 );
 
@@ -201,7 +295,7 @@ budget(
     points: 2,
     unit: 'round trips',
     reference: 7,
-    limit: 10,
+    limit: 12,
   },
   measureRoundTrips,
 );

@@ -6,7 +6,7 @@ export default defineLab({
   file: 'cached-tree.ts',
   effortMinutes: [45, 90],
   after: [],
-  points: 31,
+  points: 34,
   isClientSide: true,
   gaps: [
     {
@@ -43,6 +43,7 @@ export default defineLab({
         'An event can arrive while reads are in flight. If you clear `dirty` after the replies arrive, you lose that mark, and with it the change.',
         '`undefined` and `null` differ: the first means that there was no reply, the second that the node does not exist.',
         'Sorting paths lexicographically puts every parent before its children. Start all the reads before you await any of them.',
+        'If you hold some reads back until others have finished, a reconnect can come in between. Their ancestors may then be stale again.',
         'List a node only if it is in `needsListing`, and read only the children that are not cached. They may have children of their own, so `refreshPath` can call itself.',
         'If a read or a listing gets no reply, put the path back in `dirty`. After a failed listing, it must also still be in `needsListing`.',
       ],
