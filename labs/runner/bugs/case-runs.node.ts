@@ -36,9 +36,9 @@ export async function invariantsOfCase({
   const infos = await loadCheckInfos(lab);
   const invariantsOf = (predicate: (check: Check['text']) => boolean): string[] =>
     infos.filter(predicate).map(({ invariant }) => invariant);
-  // The differential test's invariant is too general to be an answer.
+  // The invariants of a differential test or a search are too general to be an answer, and a budget is not about a bug.
   const general = invariantsOf(({ layer }) => layer === 'comparison');
-  const all = new Set(invariantsOf(({ layer }) => layer !== 'comparison'));
+  const all = new Set(invariantsOf(({ layer }) => layer === 'unit' || layer === 'simulation'));
   return {
     all: [...all].filter((text) => !general.includes(text)),
     violated: [...invariantsOf(({ id }) => id === answer.caughtBy), ...(bug.alsoViolated ?? [])],

@@ -3,7 +3,8 @@
  * proves that the runs reproduce them, and walkthrough.node.test.ts solves case 1.
  */
 import { expect, test } from 'vitest';
-import { loadLabs, projectWorkspace, readText } from '../project.node.js';
+import { loadLabs, projectWorkspace } from '../project.node.js';
+import { invariantsOfCase } from './case-runs.node.js';
 import { loadCase } from './case-state.node.js';
 import { CASES } from './cases.js';
 import { changedLines, gradeLineGuess } from './wrong-lines.js';
@@ -29,10 +30,10 @@ test.each(cases)('case $number, $bug.title: no comment or unused name reveals th
 
 test.each(cases)(
   'case $number, $bug.title: a simulated check catches it, and its lab has the listed invariants',
-  (loadedCase) => {
+  async (loadedCase) => {
     expect(loadedCase.answer.caughtBy).toMatch(/^s\d+$/);
-    const checks = readText(projectWorkspace.labFile(loadedCase.lab, 'grade.test.ts'));
-    for (const invariant of loadedCase.bug.alsoViolated ?? []) expect(checks).toContain(invariant);
+    const { all, violated } = await invariantsOfCase(loadedCase);
+    expect(all).toEqual(expect.arrayContaining([...violated]));
   },
 );
 
