@@ -30,7 +30,8 @@ export default [
     points: 2,
     unit: 'sessions',
     sizes: [500, 2000, 8000],
-    limit: 1.5,
+    // Larger tables miss the CPU cache, so correct code takes about 25 times as long. A scan takes over 200 times.
+    limit: 1.65,
     prepare: (size) => {
       const { queue, sessions } = queueOf(size);
       let nowMs = 10 * INTERVAL_MS;
