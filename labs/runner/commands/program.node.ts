@@ -7,10 +7,8 @@ import { findLab, type Lab, LabError, namesOf, projectRoot, projectWorkspace } f
 import { terminalTheme } from '../report/terminal.node.js';
 import { requirePackages } from '../workspace/packages.node.js';
 import { autograder } from './autograder.node.js';
-import { gradeClass } from './class.node.js';
 import { doctor } from './doctor.node.js';
 import { diff, reset, solution, update } from './file-commands.node.js';
-import { gradescope } from './gradescope.node.js';
 import { hint } from './hint.node.js';
 import { list } from './list.node.js';
 import { picture } from './picture.node.js';
@@ -180,7 +178,11 @@ export function createProgram(labs: readonly Lab[]): Command {
     .option('--lab <lab>', 'the lab, if the file names do not identify it', parseLab)
     .option('--seeds <file>', 'secret seeds, separated by spaces or newlines; they add runs to the public ones')
     .option('--out <folder>', 'where to write grades.csv and grades.json; default: the submissions directory')
-    .action((folder, options) => gradeClass(labs, folder, options));
+    .action(async (folder, options) => {
+      // Imported lazily: comparing answers needs the compiler, which takes a second to load.
+      const { gradeClass } = await import('./class.node.js');
+      await gradeClass(labs, folder, options);
+    });
   addCommand('autograder', 'for teachers: generate a Gradescope zip and a GitHub Classroom workflow')
     .argument('<lab>', 'the lab number', parseLab)
     .option('--seeds <file>', 'secret seeds, which add runs to the public ones')
@@ -192,7 +194,10 @@ export function createProgram(labs: readonly Lab[]): Command {
     .argument('<folder>')
     .argument('<results.json>')
     .option('--seeds <file>')
-    .action(gradescope);
+    .action(async (lab, folder, resultsFile, options) => {
+      const { gradescope } = await import('./gradescope.node.js');
+      await gradescope(lab, folder, resultsFile, options);
+    });
   return program;
 }
 
