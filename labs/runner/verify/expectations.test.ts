@@ -111,10 +111,13 @@ test('a file that does not compile never meets an expectation', () => {
 
 test.each<[Partial<CheckResult>, string | null]>([
   [{ reached: { 'a tie': 3 }, cost: { unit: 'fsyncs', used: 2, reference: 2, limit: 3 } }, null],
-  [{ reached: { 'a tie': 3, 'a clock jump': 0 } }, 's1 never reaches: a clock jump'],
-  [{ layer: 'comparison' }, 's1 lists no situations'],
-  [{ cost: { unit: 'fsyncs', used: 1, reference: 2, limit: 3 } }, 's1 says that the reference costs 2, not 1'],
-  [{ isTruncated: true }, 's1 reaches maxStates before maxSteps'],
+  [{ reached: { 'a tie': 3, 'a clock jump': 0 } }, 's1 never reaches: a clock jump. Make its generator produce them'],
+  [{ layer: 'comparison' }, 's1 lists no situations. List them in its options, and count them with reach()'],
+  [
+    { cost: { unit: 'fsyncs', used: 1, reference: 2, limit: 3 } },
+    's1 says that the reference costs 2, not 1. Update `reference` in grade.test.ts',
+  ],
+  [{ isTruncated: true }, 's1 reaches maxStates before maxSteps. Raise maxStates, or search a smaller system'],
 ])('the checks must describe the reference correctly: %j', (change, problem) => {
   const passed = result('passed', [{ ...check('s1', '11.1', 'passed'), ...change }], 2, 2);
   expect(checkExpectation({ kind: 'reference' }, passed)).toBe(problem);
@@ -123,6 +126,6 @@ test.each<[Partial<CheckResult>, string | null]>([
 test('a wrong answer must be caught with the public seeds', () => {
   const failed = result('failed', [{ ...check('s1', '11.1', 'failed', 'lost'), isSecretSeed: true }]);
   expect(checkExpectation({ kind: 'caught', by: 's1', message: 'lost', gap: '11.1' }, failed)).toBe(
-    "s1 catches it only with a teacher's seeds",
+    "s1 catches it only with a teacher's seeds. Make the public runs reach the bug",
   );
 });

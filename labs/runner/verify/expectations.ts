@@ -75,11 +75,14 @@ function checkFullMarks(result: GradeResult): string | null {
 
 function checkReferenceFigures({ id, layer, cost, reached, isTruncated }: CheckResult): string | null {
   if (cost && cost.used !== cost.reference)
-    return `${id} says that the reference costs ${cost.reference}, not ${cost.used}`;
-  if (isTruncated) return `${id} reaches maxStates before maxSteps`;
-  if (layer === 'comparison' && reached === undefined) return `${id} lists no situations`;
+    return `${id} says that the reference costs ${cost.reference}, not ${cost.used}. Update \`reference\` in grade.test.ts`;
+  if (isTruncated) return `${id} reaches maxStates before maxSteps. Raise maxStates, or search a smaller system`;
+  if (layer === 'comparison' && reached === undefined)
+    return `${id} lists no situations. List them in its options, and count them with reach()`;
   const missed = Object.entries(reached ?? {}).filter(([, count]) => count === 0);
-  return missed.length === 0 ? null : `${id} never reaches: ${missed.map(([situation]) => situation).join('; ')}`;
+  return missed.length === 0
+    ? null
+    : `${id} never reaches: ${missed.map(([situation]) => situation).join('; ')}. Make its generator produce them`;
 }
 
 function checkCaught({ by, message, gap }: Expectation & { kind: 'caught' }, result: GradeResult): string | null {
@@ -87,7 +90,7 @@ function checkCaught({ by, message, gap }: Expectation & { kind: 'caught' }, res
   const failed = (by.startsWith('e') ? failedCheckOf('search', result) : null) ?? firstFailure(result);
   if (failed?.failure == null) return `${by} does not catch it`;
   if (failed.id !== by) return `caught by ${failed.id} (${failed.failure.summary}) instead of ${by}`;
-  if (failed.isSecretSeed) return `${by} catches it only with a teacher's seeds`;
+  if (failed.isSecretSeed) return `${by} catches it only with a teacher's seeds. Make the public runs reach the bug`;
   if (!failed.failure.summary.includes(message))
     return `${by} catches it, but with "${failed.failure.summary}" instead of "${message}"`;
   const suspect = suspectedGap(result);

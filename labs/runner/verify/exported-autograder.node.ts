@@ -49,7 +49,10 @@ export async function verifyAutograderScript(workspace: Workspace, lab: Lab): Pr
   const isCorrect = right === lab.manifest.points && partial > 0 && partial < right;
   return {
     name: 'the exported autograder',
-    problem: isCorrect ? null : `it gives the reference ${right} points, and ${SCRIPTED_WRONG_ANSWER} ${partial}`,
+    problem: isCorrect
+      ? null
+      : `the reference gets ${right} of ${lab.manifest.points} points, and ${SCRIPTED_WRONG_ANSWER} ${partial}; expected full and partial marks. ` +
+        'Check the script and the files that autograder.node.ts exports',
     isFromCache: false,
     seconds: (performance.now() - startedMs) / 1000,
   };
