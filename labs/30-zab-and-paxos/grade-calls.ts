@@ -2,7 +2,7 @@
  * The randomized check of lab 30: one server receives messages in random order, with a slow disk, timers and crashes.
  * The contract leaves rounds and delays open, so the monitor judges each step, and no result is compared.
  */
-import type { AcceptedProposal } from '#30-zab-and-paxos/paxos-messages.js';
+import type { AcceptedProposal, PaxosEntry } from '#30-zab-and-paxos/paxos-messages.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
 import { serverNames } from './grade-harness.js';
@@ -61,6 +61,7 @@ const CONFIGURATIONS: readonly Config[] = [
 
 /** Rounds 9 and 10 sort differently as text. */
 const ROUNDS = [1, 1, 2, 2, 9, 10];
+const MAX_ROUND = Math.max(...ROUNDS);
 const VALUES = ['w1 leads', 'w1 leads', 'w2 leads', 'w2 leads', ''];
 const OWN_VALUES = ['w3 leads', 'w4 leads', 'w1 leads', ''];
 
@@ -96,9 +97,7 @@ export const PAXOS_COMPARISON: ComparisonSpec<PaxosModule, State, Step, Config> 
   sequences: 960,
   maxSteps: 30,
   setup: ({ SingleDecreePaxos: type }, attempt, { gap, name, servers }) => {
-    // Without `onAccept`, only the log can give `onPrepare` a proposal to report.
-    const log = gap === '30.1' && name !== 'zoo1' ? [{ kind: 'accept', ballot: 101, value: 'w1 leads' } as const] : [];
-    const server = new MonitoredServer(attempt, { name, servers, type, log });
+    const server = new MonitoredServer(attempt, { name, servers, type, log: initialLog(gap, name) });
     return { server, values: new Map(), reports: new Map() };
   },
   generate,
@@ -110,13 +109,22 @@ export const PAXOS_COMPARISON: ComparisonSpec<PaxosModule, State, Step, Config> 
   },
 };
 
+function initialLog(gap: Gap, name: string): PaxosEntry[] {
+  // A promise can report only a ballot below the proposer's, so the proposer starts above all of `ROUNDS`.
+  if (gap >= '30.4') return [{ kind: 'promise', ballot: BALLOT_STRIDE * (MAX_ROUND + 1) + 1 }];
+  // Without `onAccept`, only the log can give `onPrepare` a proposal to report.
+  return gap === '30.1' && name !== 'zoo1' ? [{ kind: 'accept', ballot: 101, value: 'w1 leads' }] : [];
+}
+
 function generate(random: SeededRandom, index: number, { gap, name, servers }: Config): Step {
   const action = index === 0 && gap >= '30.3' ? 'propose' : oneOf<Action>(random, ACTIONS[gap]);
   const others = servers.filter((server) => server !== name);
   const owner = oneOf(random, others.length > 0 ? others : servers);
   const isRequest = action === 'prepare' || action === 'accept';
   // Acceptors refuse ever more of the ballots, so later steps use higher rounds.
-  const round = oneOf(random, ROUNDS) + (isRequest ? 10 * Math.floor(index / 8) : 0);
+  const offset =
+    (isRequest ? 10 * Math.floor(index / 8) : 0) + (gap >= '30.4' && action !== 'promise' ? MAX_ROUND + 1 : 0);
+  const round = oneOf(random, ROUNDS) + offset;
   return {
     gap,
     action: isRequest && others.length === 0 ? 'own request' : action,
@@ -154,7 +162,7 @@ async function perform({ server, values, reports }: State, step: Step): Promise<
     return server.deliver(from, { kind: 'refuse', ballot: replyTo, promised: ballot });
   if (action !== 'promise') return;
   const key = `${from} ${replyTo}`;
-  if (!reports.has(key)) reports.set(key, hasAccepted ? { ballot, value } : null);
+  if (!reports.has(key)) reports.set(key, hasAccepted && ballot < replyTo ? { ballot, value } : null);
   return server.deliver(from, { kind: 'promise', ballot: replyTo, accepted: reports.get(key) ?? null });
 }
 
