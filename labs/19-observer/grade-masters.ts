@@ -1,4 +1,5 @@
 /** Checks `observerMasterAddresses`. Its result is random, so the checks assert properties of many calls. */
+
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { serverId } from '#14-leader-election/server-id.js';
@@ -8,6 +9,7 @@ import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
+import { serversUpTo } from '../runner/checks/quorum-kinds.js';
 import { reach } from '../runner/checks/situations.js';
 import { type ObserverModule, SILENT_LOG } from './grade-observer.js';
 
@@ -53,7 +55,6 @@ const HISTOGRAM_TOLERANCE = 70;
 const JOINING_ID = 9;
 const QUORUM_PORT = 2888;
 
-const serversUpTo = (count: number): number[] => Array.from({ length: count }, (_, index) => index + 1);
 const hostsOf = (id: number, { addresses }: Ensemble): string[] => [`zoo${id}`, `zoo${id}-b`].slice(0, addresses);
 const followersOf = ({ voters, leader, port }: Ensemble): number[] =>
   port > 0 ? serversUpTo(voters).filter((id) => id !== leader) : [];

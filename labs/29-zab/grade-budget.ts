@@ -2,6 +2,7 @@
 import { acceptEpoch, NewEpoch } from '#29-zab/new-epoch.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { majorityOf, sid } from '../runner/checks/quorum-kinds.js';
+import { withDisplayName } from '../runner/report/format-value.js';
 import { EpochFiles, Inbox, peek, startLeading, stateOf, toRecord } from './grade-epochs.js';
 
 const STATE = stateOf(4, 7);
@@ -29,7 +30,8 @@ export async function countEpochWrites(attempt: Attempt): Promise<number> {
   return [leader, ...followers].reduce((sum, { writeCount }) => sum + writeCount, 0);
 }
 
-const channelOf = (incoming: Inbox, outgoing: Inbox): Parameters<typeof acceptEpoch>[0] => ({
-  readPacket: incoming.readPacket,
-  send: (bytes) => outgoing.deliver(toRecord(bytes)),
-});
+const channelOf = (incoming: Inbox, outgoing: Inbox): Parameters<typeof acceptEpoch>[0] =>
+  withDisplayName(
+    { readPacket: incoming.readPacket, send: (bytes: Uint8Array) => outgoing.deliver(toRecord(bytes)) },
+    'a connection',
+  );

@@ -1,5 +1,4 @@
 /** What the model's leaders and followers share: the servers, the quorums, and the ground truth of what is committed. */
-import { serverId } from '#14-leader-election/server-id.js';
 import { epochOf, type Storage, type Zxid } from '#33-outlook/capstone/zab-api.js';
 import { type Attempt, SilentAttempt } from '../runner/checks/attempt.js';
 import {
@@ -159,6 +158,11 @@ export class Ensemble {
     };
   }
 
+  stepDown(server: Server, reason: string): void {
+    this.record(() => `  steps down: ${reason}`);
+    this.endRole(server);
+  }
+
   /** Closes the role's connections, and leaves the history durable and delivered, as the real host does. */
   endRole(server: Server): void {
     const { role, history } = server;
@@ -175,5 +179,3 @@ export class Ensemble {
     if (epochOf(lastOf(history)) > server.currentEpoch) server.currentEpoch = epochOf(lastOf(history));
   }
 }
-
-export const toServerId = (id: number): ReturnType<typeof serverId> => serverId(BigInt(id));

@@ -1,4 +1,5 @@
 /** The model's `FollowerHost`. It checks each call against the invariants at the moment that the follower makes it. */
+
 import {
   epochZxid,
   type FollowerHost,
@@ -8,8 +9,9 @@ import {
   NO_ZXID,
   type Zxid,
 } from '#33-outlook/capstone/zab-api.js';
+import { sid } from '../runner/checks/quorum-kinds.js';
 import { reach } from '../runner/checks/situations.js';
-import { type Ensemble, toServerId } from './grade-ensemble.js';
+import type { Ensemble } from './grade-ensemble.js';
 import { SITUATIONS } from './grade-scenarios.js';
 import {
   type Connection,
@@ -69,7 +71,7 @@ export class ModelFollowerHost implements FollowerHost {
     this.role = role;
     this.connection = role.connection;
     this.server = role.connection.follower;
-    this.id = toServerId(this.server.id);
+    this.id = sid(this.server.id);
     const epochs = ensemble.createStorage(this.server, (effect) => this.unlessEnded(effect), {
       accepted: (epoch) => this.checkAccepted(epoch),
       current: () => this.checkHistoryIsDurable('setCurrentEpoch'),
@@ -121,11 +123,7 @@ export class ModelFollowerHost implements FollowerHost {
       ensemble.requireDeliveredIsCommitted(server);
     });
 
-  readonly stepDown = (reason: string): void =>
-    this.unlessEnded(() => {
-      this.ensemble.record(() => `  steps down: ${reason}`);
-      this.ensemble.endRole(this.server);
-    });
+  readonly stepDown = (reason: string): void => this.unlessEnded(() => this.ensemble.stepDown(this.server, reason));
 
   private unlessEnded(effect: () => void): void {
     if (this.server.role === this.role) effect();

@@ -1,4 +1,5 @@
 /** The model's `LeaderHost`. It checks each call against the invariants at the moment that the leader makes it. */
+
 import { Buffer } from 'node:buffer';
 import {
   epochZxid,
@@ -10,8 +11,9 @@ import {
   type Txn,
   type Zxid,
 } from '#33-outlook/capstone/zab-api.js';
+import { sid } from '../runner/checks/quorum-kinds.js';
 import { reach } from '../runner/checks/situations.js';
-import { type Ensemble, toServerId } from './grade-ensemble.js';
+import type { Ensemble } from './grade-ensemble.js';
 import { SITUATIONS } from './grade-scenarios.js';
 import {
   CLOSE,
@@ -79,7 +81,7 @@ export class ModelLeaderHost implements LeaderHost {
     this.ensemble = ensemble;
     this.term = term;
     this.server = server;
-    this.id = toServerId(server.id);
+    this.id = sid(server.id);
     const epochs = ensemble.createStorage(server, (effect) => this.unlessEnded(effect), {
       accepted: (epoch) => this.chooseEpoch(epoch),
       current: (epoch) => this.completeDiscovery(epoch),
@@ -139,11 +141,7 @@ export class ModelLeaderHost implements LeaderHost {
       ensemble.commit([...server.history]);
     });
 
-  readonly stepDown = (reason: string): void =>
-    this.unlessEnded(() => {
-      this.ensemble.record(() => `  steps down: ${reason}`);
-      this.ensemble.endRole(this.server);
-    });
+  readonly stepDown = (reason: string): void => this.unlessEnded(() => this.ensemble.stepDown(this.server, reason));
 
   private unlessEnded(effect: () => void): void {
     if (this.server.role === this.term) effect();

@@ -2,11 +2,13 @@
  * A model of an ensemble that runs the student's Zab on every server. Each message, disk write and fault is a step of its
  * own, and the check chooses the next one. The election is arbitrary: any server may lead, and any other may follow it.
  */
+
 import { epochOf, epochZxid, type Zab, zxid } from '#33-outlook/capstone/zab-api.js';
 import type { Attempt } from '../runner/checks/attempt.js';
+import { sid } from '../runner/checks/quorum-kinds.js';
 import { fingerprintOf } from '../runner/checks/search.js';
 import { parseUnwritten } from '../runner/grading/unwritten.js';
-import { Ensemble, toServerId } from './grade-ensemble.js';
+import { Ensemble } from './grade-ensemble.js';
 import { createConnection, ModelFollowerHost, observeAtFollower } from './grade-follower-host.js';
 import { createTerm, ModelLeaderHost, observeAtLeader, toTxn } from './grade-leader-host.js';
 import {
@@ -165,7 +167,7 @@ export class Model {
   private receiveAtLeader(connection: Connection): void {
     const { term, follower } = connection;
     const message = connection.toLeader.shift();
-    const from = toServerId(follower.id);
+    const from = sid(follower.id);
     if (message === undefined || message.type === 'CLOSE') {
       this.connections = this.connections.filter((each) => each !== connection);
       if (term.connections.get(follower.id) !== connection) return;
@@ -209,7 +211,7 @@ export class Model {
   private callLeader(term: Term, handler: () => void): void {
     this.call(handler);
     for (let id = term.disconnected.shift(); id !== undefined; id = term.disconnected.shift()) {
-      const followerId = toServerId(id);
+      const followerId = sid(id);
       if (term.server.role === term) this.call(() => term.machine?.onDisconnect(followerId));
     }
   }

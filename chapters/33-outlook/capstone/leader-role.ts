@@ -9,10 +9,11 @@ import { acceptClaim } from '#15-fast-leader-election/connections/peer-identity.
 import { LeaderZooKeeperServer, type LearnerSet } from '#17-leader/leader-zookeeper-server.js';
 import { listenForLearners } from '#17-leader/learner-cnx-acceptor.js';
 import { PING_ROUNDS_PER_TICK } from '#17-leader/ping-rounds.js';
+import { epochOf } from '#29-zab/epochs.js';
 import type { EnsembleMember, Role } from '#29-zab/member/ensemble-member.js';
 import { decodePacket, decodeSessions, encodeRevalidateResult, unexpectedPacket } from '#29-zab/packet-codec.js';
 import { ChannelError, QuorumChannel } from '#29-zab/quorum-channel.js';
-import { type LearnerPacket, PacketType } from '#29-zab/quorum-packets.js';
+import { epochZxid, type LearnerPacket, PacketType } from '#29-zab/quorum-packets.js';
 import { EventQueue } from '#33-outlook/capstone/event-queue.js';
 import { FollowerConnection } from '#33-outlook/capstone/follower-connection.js';
 import { HostedProposals } from '#33-outlook/capstone/hosted-proposals.js';
@@ -33,8 +34,6 @@ export class LeaderRole implements Role {
   /** Null until the state machine calls `serve`. */
   private server: LeaderZooKeeperServer | null = null;
   private proposals: HostedProposals | null = null;
-  /** The zxid of the next `deliver`. */
-  private nextZxid = 0n;
   private timer: Timer | null = null;
   private hasEnded = false;
   private resolveEnded!: () => void;
@@ -132,9 +131,11 @@ export class LeaderRole implements Role {
   }
 
   private deliver(zxid: Zxid): void {
-    if (this.proposals === null || zxid !== this.nextZxid || zxid > this.member.database.lastLoggedZxid)
+    const { database, epochs } = this.member;
+    const { lastProcessedZxid } = database.tree;
+    const previousZxid = epochOf(lastProcessedZxid) === epochs.current ? lastProcessedZxid : epochZxid(epochs.current);
+    if (this.proposals === null || zxid !== previousZxid + 1n || zxid > database.lastLoggedZxid)
       throw new Error(`deliver(0x${hex(zxid)}): that is not the oldest undelivered transaction`);
-    this.nextZxid++;
     this.proposals.deliver(zxid);
   }
 
@@ -142,7 +143,6 @@ export class LeaderRole implements Role {
     const { member, events } = this;
     const epoch = member.epochs.current;
     if (this.server !== null) throw new Error('serve() was called twice');
-    this.nextZxid = (epoch << 32n) + 1n;
     const server = new LeaderZooKeeperServer({
       member,
       epoch,

@@ -85,12 +85,14 @@ const readGradedAnswer = (workspace: Workspace, lab: Lab | null, { checks }: Gra
   lab === null || checks.length === 0 ? null : { lab, fingerprint: fingerprintFile(lab, workspace.learnerFile(lab)) };
 
 function withSimilarities(graded: readonly GradedSubmission[]): GradeRow[] {
+  const labs = new Set(graded.flatMap(({ answer }) => answer?.lab ?? []));
+  const references = new Map([...labs].map((lab) => [lab, fingerprintFile(lab, projectWorkspace.referenceFile(lab))]));
   return graded.map(({ row, answer }) => {
     if (answer === null) return row;
     const classmates = graded.flatMap((other) =>
       other.row !== row && other.answer?.lab === answer.lab ? [{ student: other.row.student, ...other.answer }] : [],
     );
-    const reference = fingerprintFile(answer.lab, projectWorkspace.referenceFile(answer.lab));
+    const reference = references.get(answer.lab) as Fingerprint;
     return { ...row, ...compareAnswer(answer.fingerprint, reference, classmates) };
   });
 }
