@@ -166,10 +166,12 @@ export class LearnerCommitProcessor implements RequestChain {
    *
    * @lab 18.2
    */
-  private matchForwardedWrite({ header }: Transaction): Request | null {
+  private matchForwardedWrite({ header, body }: Transaction): Request | null {
     // Transactions come back in the order of their requests, so only the oldest can match.
     const oldest = this.forwardedWrites.peek();
     if (oldest?.session.id !== header.clientId || oldest.xid !== header.cxid) return null;
+    // An expiry has cxid 0, which some clients also use for their first request.
+    if (body.type === OpCode.closeSession && oldest.operation.opcode !== OpCode.closeSession) return null;
     this.forwardedWrites.shift();
     return oldest;
   }

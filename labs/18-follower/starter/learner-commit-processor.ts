@@ -147,7 +147,7 @@ export class LearnerCommitProcessor implements RequestChain {
    *
    * @lab 18.2
    */
-  private matchForwardedWrite({ header }: Transaction): Request | null {
+  private matchForwardedWrite({ header, body }: Transaction): Request | null {
     throw new Error('lab 18.2 is not written yet: LearnerCommitProcessor.matchForwardedWrite');
   }
 
