@@ -44,6 +44,14 @@ const SCENARIOS: readonly Scenario[] = [
   { history: '1.1', common: '1.1', before: ['DIFF 2.1', 'INFORM 1.2', 'INFORM 2.1'], isLarge: true },
   { history: '1.1', common: '1.1', before: ['DIFF 2.1', 'INFORM 1.2', 'INFORM 2.1'] },
   { history: '1.1 1.2 2.1', common: '1.1 1.2 2.1', before: ['DIFF 2.2', 'INFORM 2.2'] },
+  {
+    history: '1.1 1.2',
+    common: '1.1 1.2',
+    before: ['DIFF 1.2'],
+    after: ['PROPOSAL 2.1', 'PROPOSAL 2.2', 'COMMIT 2.1'],
+  },
+  // This learner is two epochs behind, so even the initial history is ahead of its current epoch.
+  { history: '', common: '', before: ['DIFF 1.2', 'INFORM 1.1', 'INFORM 1.2'] },
   { history: '1.1', common: '1.1', before: ['SNAP 1.2 with 1.1 1.2'], after: ['INFORM 2.1'] },
   { history: '1.1 1.2 1.3', common: '1.1 1.2', before: ['SNAP 1.2 with 1.1 1.2 2.1', 'INFORM 2.1'] },
 ];
@@ -80,7 +88,9 @@ class Synchronization {
     const simulation = new Simulation({ seed: 1 });
     const learner = await openLearner(simulation, scenario.history);
     if (scenario.isLarge) Object.defineProperty(learner.database, 'pendingBytes', { value: 2 ** 30 });
-    attempt.record(`a learner with ${scenario.history} joins epoch ${EPOCH}, which began with ${INITIAL_HISTORY}`);
+    attempt.record(
+      `a learner with ${scenario.history || 'nothing'} joins epoch ${EPOCH}, which began with ${INITIAL_HISTORY}`,
+    );
     if (scenario.isLarge) attempt.record('the transactions are too large to be buffered until NEWLEADER');
     return new Synchronization(attempt, scenario, simulation, learner);
   }

@@ -122,10 +122,10 @@ export class ScriptedEnsemble {
   }
 
   /** An observer reports an active client to the follower that serves it. */
-  touchForObserver(timeoutMs: number): void {
+  touchForObserver(timeoutMs: number, sessionId = OBSERVER_SESSION): void {
     const { id, processor } = this.first;
-    this.attempt.record(`server ${id}: touch(the session of ${this.nameOf(OBSERVER_SESSION)}, with ${timeoutMs} ms)`);
-    processor.touch({ id: OBSERVER_SESSION, timeoutMs, isClosing: false, owner: BigInt(id) });
+    this.attempt.record(`server ${id}: touch(the session of ${this.nameOf(sessionId)}, with ${timeoutMs} ms)`);
+    processor.touch({ id: sessionId, timeoutMs, isClosing: false, owner: BigInt(id) });
   }
 
   private connect(name: string, follower: Follower, session: Session): Connection {

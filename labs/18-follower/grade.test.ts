@@ -129,6 +129,9 @@ unit({ gap: '18.4', name: 'an active session is reported to the leader once', in
   attempt.equal(ensemble.drainTouchedSessions(), []);
   for (const timeoutMs of [6000, 2000]) ensemble.touchForObserver(timeoutMs);
   attempt.equal(ensemble.drainTouchedSessions(), [['a client of an observer', 2000]]);
+  attempt.record('alice moves to an observer, with another timeout');
+  ensemble.touchForObserver(6000, ensemble.clients.get('alice')?.id);
+  attempt.equal(ensemble.drainTouchedSessions(), [['alice', 6000]]);
 });
 
 // ----------------------------------------------------------------------------------- simulated ensembles
