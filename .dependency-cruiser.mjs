@@ -44,7 +44,7 @@ const TESTS = ['\\.test\\.ts$', '^chapters/testing/'];
 const COMPOSITION_ROOTS = [
   '^chapters/(commands|simulator/cluster|simulator/player)/',
   '^chapters/[0-9][^/]+/(scenarios|simulation)/',
-  '^chapters/(index|zoowalk)\\.node\\.ts$',
+  '^chapters/(index|client|zoowalk)\\.node\\.ts$',
   // The book's first program uses the client, as a reader's program would.
   '^chapters/00-[^/]+/payout-worker\\.ts$',
   // The capstone lab assembles a server around the student's Zab.

@@ -17,7 +17,7 @@ export default function sources(): Plugin {
     name: 'zoowalk-sources',
     async contentLoaded({ actions: { addRoute, createData } }) {
       if (repositoryUrl !== null) return;
-      const files = ['chapters/index.node.ts', ...codeFolders.flatMap(sourcesOf)];
+      const files = ['chapters/index.node.ts', 'chapters/client.node.ts', ...codeFolders.flatMap(sourcesOf)];
       for (const path of files) {
         const text = readFileSync(join(project, path), 'utf8').replaceAll('\r\n', '\n');
         const source: SourceData = { path, text };

@@ -1,0 +1,104 @@
+/**
+ * The entry point `zoowalk/client`: the client and the recipes, without the server.
+ *
+ *     import { connect, Mutex } from 'zoowalk/client';
+ *
+ * Every export of the client and the recipes is listed here, and only here. index.node.ts re-exports all of them.
+ */
+
+// The client. The API page lists the exports in this order.
+
+export { connect, type NodeConnectOptions } from '#10-client-cnxn/connect.node.js';
+export { ANY_VERSION, ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+
+// Recipes built on the client.
+
+export { protectedCreate } from '#13-curator/protected-create.js';
+export { retry } from '#13-curator/retry.js';
+export { openCache, type TreeCache } from '#13-curator/tree-cache.js';
+export { Barrier } from '#21-distributed-lock/barrier.js';
+export { Counter } from '#21-distributed-lock/counter.js';
+export { DoubleBarrier } from '#21-distributed-lock/double-barrier.js';
+export { LeaderElection } from '#21-distributed-lock/leader-election.js';
+export { Mutex } from '#21-distributed-lock/mutex.js';
+export { Queue } from '#21-distributed-lock/queue.js';
+export { ReadWriteLock } from '#21-distributed-lock/read-write-lock.js';
+export { Semaphore } from '#21-distributed-lock/semaphore.js';
+export { Sequence } from '#22-distributed-id/sequence.js';
+export { formatSnowflake, parseSnowflake } from '#22-distributed-id/snowflake.js';
+export { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
+export { Balancer } from '#23-load-balancing/balancer.js';
+export { NoInstanceError } from '#23-load-balancing/instance-pool.js';
+export { openDiscovery, type ServiceDiscovery } from '#23-load-balancing/service-discovery.js';
+
+// Parameter, result and error types.
+
+export { type Log, NetworkError } from '#00-introduction/world.js';
+export type { ACL, ClientInfo, Id, Stat } from '#05-jute/records/data.js';
+export { ErrorCode, errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
+export type { EventTypeName, KeeperStateName } from '#06-network-protocol/event-types.js';
+export {
+  ANYONE_ID_UNSAFE,
+  AUTH_IDS,
+  CREATOR_ALL_ACL,
+  OPEN_ACL_UNSAFE,
+  Perms,
+  READ_ACL_UNSAFE,
+} from '#06-network-protocol/znode/acls.js';
+export { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+export {
+  AbortError,
+  ConnectError,
+  type FailedOperation,
+  InvalidArgumentError,
+  MultiException,
+  OperationError,
+  type Outcome,
+  ProtocolError,
+  type StepError,
+} from '#10-client-cnxn/client-errors.js';
+export type { ConnectOptions } from '#10-client-cnxn/connect.js';
+export type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+export type { Step, StepResult, StepResults } from '#10-client-cnxn/requests/multi-steps.js';
+export type {
+  AddWatchOptions,
+  CreateOptions,
+  Data,
+  Reconfiguration,
+  WatchOptions,
+} from '#10-client-cnxn/requests/request-arguments.js';
+export type { AuthInfo, SessionCredentials } from '#10-client-cnxn/session/client-cnxn-options.js';
+export type { SessionStatus } from '#10-client-cnxn/session/session-status.js';
+export type { ChangesOptions } from '#10-client-cnxn/watches/watch-changes.js';
+export type { RemoveWatchesOptions } from '#10-client-cnxn/watches/watch-requests.js';
+export type { WatchedEvent, Watcher } from '#10-client-cnxn/watches/watched-event.js';
+export type { CacheChange, CachedNode } from '#13-curator/cache-changes.js';
+export type { CreatedNode, ProtectedCreateOptions } from '#13-curator/protected-create.js';
+export type { RetryOptions } from '#13-curator/retry.js';
+export type { CacheOptions } from '#13-curator/tree-cache.js';
+export type { CounterFormat, CounterOptions } from '#21-distributed-lock/counter.js';
+export type { Participation } from '#21-distributed-lock/double-barrier.js';
+export type { HeldLock } from '#21-distributed-lock/held-lock.js';
+export type { AcquireOptions } from '#21-distributed-lock/mutex.js';
+export type { PutOptions, QueueItem, QueueOptions } from '#21-distributed-lock/queue.js';
+export type { SequenceOptions } from '#22-distributed-id/sequence.js';
+export type { SnowflakeParts } from '#22-distributed-id/snowflake.js';
+export type { BalancedCallOptions, BalancerOptions } from '#23-load-balancing/balancer.js';
+export type { InstanceChanges, Registration } from '#23-load-balancing/registration.js';
+export type { Connect } from '#23-load-balancing/renewing-session.js';
+export type { NewInstance } from '#23-load-balancing/service-discovery.js';
+export type { ServiceInstance } from '#23-load-balancing/service-instance.js';
+export type { Candidate, Strategy, StrategyName } from '#23-load-balancing/strategies.js';
+
+// Deprecated aliases.
+
+export type {
+  /** @deprecated Use `SessionCredentials`. */
+  SessionCredentials as SessionHandover,
+} from '#10-client-cnxn/session/client-cnxn-options.js';
+export {
+  /** @deprecated Use `formatSnowflake`. */
+  formatSnowflake as snowflakeText,
+  /** @deprecated Use `parseSnowflake`. */
+  parseSnowflake as snowflakeParts,
+} from '#22-distributed-id/snowflake.js';
