@@ -160,6 +160,7 @@ export class ClientCnxn {
     return new Promise((resolve, reject) => {
       const packet = new Packet(request, resolve, reject) as Packet;
       if (request.watch) packet.onWatchSettled = this.watches.trackPending(request.watch.path);
+      packet.serverWatches = this.watches.server;
       if (isTerminal(this.state)) this.rejectPacket(packet, TERMINAL_STATES[this.state.kind].errorCode);
       else if (this.closing) this.rejectPacket(packet, ErrorCode.SessionExpired);
       else this.admit(packet, limits);
@@ -332,6 +333,7 @@ export class ClientCnxn {
   /** Sends the client's credentials and restores its watches. */
   private primeConnection(socket: ClientCnxnSocket): void {
     for (const info of this.authInfos) socket.send(authFrame(info));
+    this.watches.resetServerWatches();
     this.requests.restoreWatches(socket);
   }
 
@@ -409,7 +411,7 @@ export class ClientCnxn {
     if (type === undefined || type === 'None' || event.path === null) {
       throw new ProtocolError(`received an invalid watch event of type ${event.type}`);
     }
-    this.notifyWatchers(type, event.path, this.watches.materialize(type, event.path));
+    for (const notification of this.watches.dispatch(type, event.path)) this.notifyWatchers(...notification);
   }
 
   private notifyWatchers(type: EventTypeName, path: string, watchers: ReadonlySet<Watcher>): void {

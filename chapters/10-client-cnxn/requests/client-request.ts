@@ -14,6 +14,7 @@ import type { OpCode } from '#06-network-protocol/opcodes.js';
 import { type FailedOperation, OperationError } from '#10-client-cnxn/client-errors.js';
 import type { CancelableCall } from '#10-client-cnxn/requests/call-limits.js';
 import type { ClientWatchRegistry, WatchKind } from '#10-client-cnxn/watches/client-watch-registry.js';
+import type { ServerWatch, ServerWatches } from '#10-client-cnxn/watches/server-watches.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 
 /** Describes an operation: how to serialize it and how to deserialize its reply. */
@@ -23,8 +24,13 @@ export interface ClientRequest<T> {
   readonly operation: string;
   /** The client-side path, for error messages. */
   readonly path?: string | undefined;
-  /** Serializes the request body. Omitted if the request has no body. */
-  readonly writeBody?: (archive: BinaryOutputArchive) => void;
+  /**
+   * Serializes the request body. Omitted if the request has no body.
+   * @param isWatchCovered whether a persistent watch on the server already reports what a read's `watch` would
+   */
+  readonly writeBody?: (archive: BinaryOutputArchive, isWatchCovered?: boolean) => void;
+  /** Called when the server replies with an error, before any later reply is read. */
+  readonly onRefused?: (code: ErrorCode) => void;
   /** Deserializes the body of a successful reply. */
   readonly readReply: (archive: BinaryInputArchive) => T;
   /** If present, a NoNode reply resolves to this value instead of failing. */
@@ -43,7 +49,10 @@ export class Packet<T = unknown> implements CancelableCall {
   cleanup: (() => void) | null = null;
   /** Tells the watch registry that this request's watch is no longer pending: it is registered, or never will be. */
   onWatchSettled: (() => void) | null = null;
+  /** The connection's persistent watches, one of which may cover this request's watch. */
+  serverWatches: ServerWatches | null = null;
   readonly request: ClientRequest<T>;
+  private coveringWatch: ServerWatch | undefined;
   private readonly resolve: (value: T) => void;
   private readonly reject: (error: unknown) => void;
   private result: T | undefined;
@@ -68,7 +77,11 @@ export class Packet<T = unknown> implements CancelableCall {
     const start = archive.position;
     archive.writeInt(this.xid);
     archive.writeInt(this.request.type);
-    this.request.writeBody?.(archive);
+    const { watch } = this.request;
+    if (watch?.kind === 'data' || watch?.kind === 'child') {
+      this.coveringWatch = this.serverWatches?.covering(watch.path, watch.kind === 'child');
+    }
+    this.request.writeBody?.(archive, this.coveringWatch !== undefined);
     this.frameBytes = archive.position - start;
   }
 
@@ -83,6 +96,9 @@ export class Packet<T = unknown> implements CancelableCall {
     if (err === Code.OK) this.result = request.readReply(archive);
     else if (isAbsent) this.result = request.whenNoNode as T;
     else this.error = new OperationError(err as ErrorCode, { ...this.status, outcome: 'notDone' });
+    if (this.error) request.onRefused?.(err as ErrorCode);
+    const refusal = this.coveringWatch?.refusal;
+    if (refusal) this.error ??= new OperationError(refusal, { ...this.status, outcome: 'notDone' });
     if (this.error || this.isCanceled || !request.watch) return;
     const { kind, path, watcher } = request.watch;
     watches.register(isAbsent ? 'exist' : kind, path, watcher);

@@ -33,7 +33,8 @@ export function existsRequest(chroot: Chroot, path: string, watcher: Watcher | u
     operation: 'exists',
     path,
     watch: watcher && { kind: 'data', path: serverPath, watcher },
-    writeBody: (archive) => ExistsRequest.write(archive, { path: serverPath, watch: !!watcher }),
+    writeBody: (archive, isCovered) =>
+      ExistsRequest.write(archive, { path: serverPath, watch: !!watcher && !isCovered }),
     readReply: (archive) => ExistsResponse.read(archive).stat,
     whenNoNode: null,
   };
@@ -62,7 +63,8 @@ function buildGetDataRequest(
     operation,
     path,
     watch: watcher && { kind: 'data', path: serverPath, watcher },
-    writeBody: (archive) => GetDataRequest.write(archive, { path: serverPath, watch: !!watcher }),
+    writeBody: (archive, isCovered) =>
+      GetDataRequest.write(archive, { path: serverPath, watch: !!watcher && !isCovered }),
     readReply: GetDataResponse.read,
   };
 }
@@ -78,7 +80,8 @@ export function getChildrenRequest(
     operation: 'getChildren',
     path,
     watch: watcher && { kind: 'child', path: serverPath, watcher },
-    writeBody: (archive) => GetChildren2Request.write(archive, { path: serverPath, watch: !!watcher }),
+    writeBody: (archive, isCovered) =>
+      GetChildren2Request.write(archive, { path: serverPath, watch: !!watcher && !isCovered }),
     readReply: readChildren,
   };
 }

@@ -10,11 +10,17 @@
  * @apache ZKWatchManager
  */
 import type { EventTypeName } from '#06-network-protocol/event-types.js';
+import { ServerWatches } from '#10-client-cnxn/watches/server-watches.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 
 /** An `exist` watch is set on a node that does not exist yet. The two persistent kinds stay registered after firing. */
 export const watchKinds = ['data', 'exist', 'child', 'persistent', 'persistentRecursive'] as const;
 export type WatchKind = (typeof watchKinds)[number];
+
+export const persistentKinds = ['persistent', 'persistentRecursive'] as const;
+
+/** An event, and the watchers that receive it. */
+export type Notification = readonly [type: EventTypeName, path: string, watchers: ReadonlySet<Watcher>];
 
 type WatchTable = Map<string, Set<Watcher>>;
 
@@ -23,6 +29,11 @@ export class ClientWatchRegistry {
   defaultWatcher: Watcher | null;
   /** These receive only session events. */
   readonly sessionWatchers = new Set<Watcher>();
+  readonly server = new ServerWatches();
+  /** Called when a path has lost its last watcher while the server still holds a persistent watch on it. */
+  onUnused: (path: string) => void = () => {};
+  /** The parent for which the previous event implied a NodeChildrenChanged. */
+  private impliedParent: string | null = null;
   private readonly tables: Readonly<Record<WatchKind, WatchTable>> = {
     data: new Map(),
     exist: new Map(),
@@ -46,12 +57,15 @@ export class ClientWatchRegistry {
     const settled = (): void => {
       const pending = pendingRegistrations.get(path);
       if (pending?.delete(settled) && pending.size === 0) pendingRegistrations.delete(path);
+      this.reportIfUnused(path);
     };
     pendingRegistrations.set(path, (pendingRegistrations.get(path) ?? new Set()).add(settled));
     return settled;
   }
 
   register(kind: WatchKind, path: string, watcher: Watcher): void {
+    // A reply has arrived, so the next event belongs to a later change.
+    this.impliedParent = null;
     const table = this.tables[kind];
     const watchers = table.get(path);
     if (watchers) watchers.add(watcher);
@@ -61,6 +75,15 @@ export class ClientWatchRegistry {
   /** The watched paths, for restoring the watches after a reconnect. */
   paths(kind: WatchKind): Iterable<string> {
     return this.tables[kind].keys();
+  }
+
+  /** Records that a new connection gets exactly the registered watches. */
+  resetServerWatches(): void {
+    this.server.clear();
+    this.impliedParent = null;
+    for (const kind of persistentKinds) {
+      for (const path of this.paths(kind)) this.server.add(path, kind === 'persistentRecursive');
+    }
   }
 
   get hasSessionWatcher(): boolean {
@@ -77,13 +100,26 @@ export class ClientWatchRegistry {
     return result;
   }
 
+  /**
+   * Turns an event from the server into notifications. Before 3.9, a recursive watch suppresses NodeChildrenChanged for
+   * the other watches on its path, so the client derives that event from the child's. If the server sends it too, it
+   * comes next, and persistent watchers must not receive it twice.
+   */
+  dispatch(type: EventTypeName, path: string): Notification[] {
+    const isRepeat = type === 'NodeChildrenChanged' && path === this.impliedParent;
+    this.impliedParent = null;
+    if (isRepeat) return [[type, path, this.takeOneShot(type, path)]];
+    const notifications: Notification[] = [[type, path, this.materialize(type, path)]];
+    if (type !== 'NodeCreated' && type !== 'NodeDeleted') return notifications;
+    const parent = parentOf(path);
+    if (!this.server.isRecursive(parent) || !this.has(['child', 'persistent'], parent)) return notifications;
+    this.impliedParent = parent;
+    return [...notifications, ['NodeChildrenChanged', parent, this.materialize('NodeChildrenChanged', parent)]];
+  }
+
   /** Returns the watchers that an event triggers, and removes the one-shot watches among them. */
   materialize(type: EventTypeName, path: string): Set<Watcher> {
-    const result = new Set<Watcher>();
-    for (const kind of KINDS_TRIGGERED_BY[type] ?? []) {
-      addAll(this.tables[kind].get(path), result);
-      this.tables[kind].delete(path);
-    }
+    const result = this.takeOneShot(type, path);
     addAll(this.tables.persistent.get(path), result);
     // Recursive watches never get NodeChildrenChanged, so such an event is meant for some other watch.
     if (type !== 'NodeChildrenChanged') this.addRecursive(path, result);
@@ -98,9 +134,18 @@ export class ClientWatchRegistry {
     });
   }
 
+  /** Whether a request that sets a watch on the path is awaiting its reply. */
+  hasPending(path: string): boolean {
+    return this.pendingRegistrations.has(path);
+  }
+
+  isUnused(path: string): boolean {
+    return !this.hasPending(path) && !this.has(watchKinds, path);
+  }
+
   /** Whether another watcher has such a watch, or may have one by the time the server processes the next request. */
   hasOther(kinds: readonly WatchKind[], path: string, watcher: Watcher): boolean {
-    if (this.pendingRegistrations.has(path)) return true;
+    if (this.hasPending(path)) return true;
     return kinds.some((kind) => [...(this.tables[kind].get(path) ?? [])].some((other) => other !== watcher));
   }
 
@@ -118,10 +163,24 @@ export class ClientWatchRegistry {
     return removed;
   }
 
+  private takeOneShot(type: EventTypeName, path: string): Set<Watcher> {
+    const result = new Set<Watcher>();
+    for (const kind of KINDS_TRIGGERED_BY[type] ?? []) {
+      addAll(this.tables[kind].get(path), result);
+      this.tables[kind].delete(path);
+    }
+    this.reportIfUnused(path);
+    return result;
+  }
+
+  private reportIfUnused(path: string): void {
+    if (this.server.has(path) && this.isUnused(path)) this.onUnused(path);
+  }
+
   private addRecursive(path: string, result: Set<Watcher>): void {
     const table = this.tables.persistentRecursive;
     if (table.size === 0) return;
-    for (let ancestor = path; ; ancestor = ancestor.slice(0, Math.max(1, ancestor.lastIndexOf('/')))) {
+    for (let ancestor = path; ; ancestor = parentOf(ancestor)) {
       addAll(table.get(ancestor), result);
       if (ancestor.length <= 1) return;
     }
@@ -144,6 +203,8 @@ const REMOVAL_EVENTS: Readonly<Record<WatchKind, EventTypeName>> = {
   persistent: 'PersistentWatchRemoved',
   persistentRecursive: 'PersistentWatchRemoved',
 };
+
+const parentOf = (path: string): string => path.slice(0, Math.max(1, path.lastIndexOf('/')));
 
 function addAll(from: ReadonlySet<Watcher> | undefined, to: Set<Watcher>): void {
   if (from) for (const watcher of from) to.add(watcher);

@@ -28,6 +28,7 @@ export interface SetWatchesBatch {
 export function* setWatchesBatches(watches: ClientWatchRegistry, relativeZxid: Zxid): Iterable<SetWatchesBatch> {
   let batch = emptyBatch();
   let sizeBytes = BATCH_OVERHEAD_BYTES;
+  // The widest kind comes last, because a server before 3.9 keeps only the last mode of each path.
   for (const kind of watchKinds) {
     for (const path of watches.paths(kind)) {
       const pathBytes = juteStringByteLength(path) + STRING_OVERHEAD_BYTES;

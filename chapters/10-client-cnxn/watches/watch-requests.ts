@@ -1,11 +1,19 @@
 /**
  * The requests that add persistent watches and remove watches. The server keeps one watch per connection, path and
  * kind, which several client-side watchers can share. While other watchers remain, removing one sends only checkWatches
- * and updates the local registry.
+ * and updates the local registry. A persistent watch stays on the server until its path has no watcher of any kind,
+ * because the other watchers may rely on it (see server-watches.ts).
  */
 
-import { AddWatchRequest, CheckWatchesRequest, ErrorResponse, RemoveWatchesRequest } from '#05-jute/records/proto.js';
+import {
+  AddWatchRequest,
+  CheckWatchesRequest,
+  ErrorResponse,
+  RemoveWatchesRequest,
+  SetWatches2,
+} from '#05-jute/records/proto.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { NO_ZXID } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { ClientCnxn } from '#10-client-cnxn/client-cnxn.js';
 import { OperationError } from '#10-client-cnxn/client-errors.js';
@@ -17,7 +25,7 @@ import {
   checkedPath,
   checkOptions,
 } from '#10-client-cnxn/requests/request-arguments.js';
-import { type WatchKind, watchKinds } from '#10-client-cnxn/watches/client-watch-registry.js';
+import { persistentKinds, type WatchKind, watchKinds } from '#10-client-cnxn/watches/client-watch-registry.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import { aBoolean, aFunction, type OptionSchema, type OptionValidator } from '#runtime/option-validation.js';
 
@@ -34,7 +42,7 @@ const WATCH_TYPES = {
 export interface RemoveWatchesOptions extends CallOptions {
   /** The watcher to remove. Default: all watchers on the path. */
   readonly watch?: Watcher;
-  /** The type of watch to remove. `persistent` and `persistentRecursive` need a 3.9 server. Default: `any`. */
+  /** The type of watch to remove. Default: `any`. */
   readonly type?: keyof typeof WATCH_TYPES;
   /** Whether to remove the watches on the client even if no server is reachable. Default: false. */
   readonly local?: boolean;
@@ -55,13 +63,29 @@ export function addWatchRequest(cnxn: ClientCnxn, path: string, options: AddWatc
   checkOptions('addWatch options', options, ADD_WATCH_OPTIONS);
   const { watch: watcher, recursive = false } = options;
   const serverPath = cnxn.chroot.toServer(checkedPath(path));
+  const { watches } = cnxn;
+  watches.onUnused = (unusedPath) => void releaseServerWatch(cnxn, unusedPath);
+  // addWatch would narrow a recursive watch before 3.9. SetWatches2 sets both modes in one step, the wider one last.
+  const needsBothModes = (): boolean => !recursive && watches.server.isRecursive(serverPath);
+  let setsBothModes = false;
   return {
-    type: OpCode.addWatch,
+    // A getter, because the answer depends on the requests that are sent before this one.
+    get type() {
+      return needsBothModes() ? OpCode.setWatches2 : OpCode.addWatch;
+    },
     operation: 'addWatch',
     path,
     watch: { kind: recursive ? 'persistentRecursive' : 'persistent', path: serverPath, watcher },
-    writeBody: (archive) => AddWatchRequest.write(archive, { path: serverPath, mode: recursive ? 1 : 0 }),
-    readReply: (archive) => void ErrorResponse.read(archive),
+    writeBody: (archive) => {
+      setsBothModes = needsBothModes();
+      if (setsBothModes) SetWatches2.write(archive, bothModes(serverPath));
+      else AddWatchRequest.write(archive, { path: serverPath, mode: recursive ? 1 : 0 });
+      watches.server.add(serverPath, recursive);
+    },
+    readReply: (archive) => void (setsBothModes || ErrorResponse.read(archive)),
+    onRefused: (code) => {
+      if (!watches.has(persistentKinds, serverPath)) watches.server.delete(serverPath, code);
+    },
   };
 }
 
@@ -69,27 +93,68 @@ export function addWatchRequest(cnxn: ClientCnxn, path: string, options: AddWatc
 export async function removeWatches(cnxn: ClientCnxn, path: string, options: RemoveWatchesOptions): Promise<void> {
   checkOptions('removeWatches options', options, REMOVE_WATCHES_OPTIONS);
   const { watch: watcher, type = 'any', local = false } = options;
-  const { code, kinds } = WATCH_TYPES[type];
+  const { kinds } = WATCH_TYPES[type];
   const serverPath = cnxn.chroot.toServer(checkedPath(path));
   const failed = { operation: 'removeWatches', path, isSent: false, outcome: 'notDone' } as const;
   if (!cnxn.watches.has(kinds, serverPath, watcher)) throw new OperationError(ErrorCode.NoWatcher, failed);
-  const request = { path: serverPath, type: code };
-  const isLastWatcher = !watcher || !cnxn.watches.hasOther(kinds, serverPath, watcher);
   const removeLocally = (): void => cnxn.removeLocalWatches(kinds, serverPath, watcher);
+  const { code, isShared } = planRemoval(cnxn, serverPath, type, watcher);
+  // Remove the watch when the reply is read, not when the call settles: the next reply may register it again.
+  const readReply = (): void => {
+    removeLocally();
+    // The watchers that shared the server's watch may have been removed in the meantime.
+    if (isShared) void releaseServerWatch(cnxn, serverPath);
+  };
   try {
-    await cnxn.submit(
-      {
-        type: isLastWatcher ? OpCode.removeWatches : OpCode.checkWatches,
-        operation: failed.operation,
-        path,
-        writeBody: (archive) => (isLastWatcher ? RemoveWatchesRequest : CheckWatchesRequest).write(archive, request),
-        // Remove the watch when the reply is read, not when the call settles: the next reply may register it again.
-        readReply: removeLocally,
-      },
-      options,
-    );
+    await cnxn.submit({ ...removalRequest(cnxn, serverPath, code, isShared), path, readReply }, options);
   } catch (error) {
     if (!local || !(error instanceof OperationError) || error.code !== ErrorCode.ConnectionLoss) throw error;
     removeLocally();
   }
+}
+
+/** @returns the watch type to send, and whether the server's watch must stay because other watchers need it */
+function planRemoval(
+  { watches }: ClientCnxn,
+  path: string,
+  type: keyof typeof WATCH_TYPES,
+  watcher: Watcher | undefined,
+): { code: number; isShared: boolean } {
+  const { code, kinds }: { code: number; kinds: readonly WatchKind[] } = WATCH_TYPES[type];
+  const hasOtherWatcher = watcher !== undefined && watches.hasOther(kinds, path, watcher);
+  if (type === 'any' || !(watches.server.has(path) || watches.hasPending(path))) {
+    return { code, isShared: hasOtherWatcher };
+  }
+  // Before 3.9, removing one type also removes a persistent watch, and the two persistent types are unknown.
+  const otherKinds = watchKinds.filter((kind) => !kinds.includes(kind));
+  const isShared = hasOtherWatcher || watches.hasPending(path) || watches.has(otherKinds, path);
+  return { code: WATCH_TYPES.any.code, isShared };
+}
+
+function removalRequest({ watches }: ClientCnxn, path: string, type: number, isShared: boolean): ClientRequest<void> {
+  return {
+    type: isShared ? OpCode.checkWatches : OpCode.removeWatches,
+    operation: 'removeWatches',
+    writeBody: (archive) => {
+      (isShared ? CheckWatchesRequest : RemoveWatchesRequest).write(archive, { path, type });
+      if (!isShared) watches.server.delete(path);
+    },
+    readReply: () => {},
+    onRefused: () => {
+      if (watches.has(persistentKinds, path)) watches.server.add(path, watches.has(['persistentRecursive'], path));
+    },
+  };
+}
+
+/** Removes the server's watches on a path if it has no watchers. A lost connection removes them too. */
+async function releaseServerWatch(cnxn: ClientCnxn, path: string): Promise<void> {
+  // The caller is in the middle of processing a reply or an event.
+  await Promise.resolve();
+  if (cnxn.keeperState === 'Disconnected' || !cnxn.watches.isUnused(path)) return;
+  await cnxn.submit(removalRequest(cnxn, path, WATCH_TYPES.any.code, false)).catch(() => {});
+}
+
+function bothModes(path: string): SetWatches2 {
+  const oneShot = { relativeZxid: NO_ZXID, dataWatches: [], existWatches: [], childWatches: [] };
+  return { ...oneShot, persistentWatches: [path], persistentRecursiveWatches: [path] };
 }
