@@ -9,6 +9,7 @@
 // The client. The API page lists the exports in this order.
 
 export { connect, type NodeConnectOptions } from '#10-client-cnxn/connect.node.js';
+export { withSessionRenewal } from '#10-client-cnxn/session/session-renewal.js';
 export { ANY_VERSION, ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 
 // Recipes built on the client.
@@ -62,12 +63,14 @@ export type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 export type { Step, StepResult, StepResults } from '#10-client-cnxn/requests/multi-steps.js';
 export type {
   AddWatchOptions,
+  CreateNodeOptions,
   CreateOptions,
   Data,
   Reconfiguration,
   WatchOptions,
 } from '#10-client-cnxn/requests/request-arguments.js';
 export type { AuthInfo, SessionCredentials } from '#10-client-cnxn/session/client-cnxn-options.js';
+export type { ClientEvents } from '#10-client-cnxn/session/client-events.js';
 export type { SessionStatus } from '#10-client-cnxn/session/session-status.js';
 export type { ChangesOptions } from '#10-client-cnxn/watches/watch-changes.js';
 export type { RemoveWatchesOptions } from '#10-client-cnxn/watches/watch-requests.js';

@@ -11,6 +11,16 @@ test('the API table lists every public method and property of the client', async
   const { zk } = await new ClientFixture().connectedPair();
   const instanceFields = new Set(Object.keys(zk));
   const members = Object.getOwnPropertyNames(ZooKeeper.prototype).filter((name) => !instanceFields.has(name));
-  const helpers = ['constructor', 'world', 'submit', 'submitWithin', 'watcherOf'];
+  const helpers = [
+    'constructor',
+    'world',
+    'willRenew',
+    'untilRenewed',
+    'onListenersChanged',
+    'cnxn',
+    'submit',
+    'submitWithin',
+    'watcherOf',
+  ];
   expect([...new Set(documented)].sort()).toEqual(members.filter((name) => !helpers.includes(name)).sort());
 });

@@ -16,6 +16,7 @@
 import { Buffer } from 'node:buffer';
 import { type Address, NetworkError, type Timer, type World } from '#00-introduction/world.js';
 import type { BinaryInputArchive } from '#04-serialization/binary-archive.js';
+import type { ACL } from '#05-jute/records/data.js';
 import {
   AuthPacket,
   ConnectRequest,
@@ -28,7 +29,7 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { type EventTypeName, eventTypeName, type KeeperStateName } from '#06-network-protocol/event-types.js';
 import { FrameLengthError } from '#06-network-protocol/framing.js';
 import { readConnectResponse, SESSION_PASSWORD_BYTES } from '#06-network-protocol/handshake.js';
-import { hex, NO_SESSION, type SessionId } from '#06-network-protocol/ids.js';
+import { hex, NO_SESSION, NO_ZXID, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Xid } from '#06-network-protocol/xids.js';
 import { ClientCnxnSocket, type FrameWriter } from '#10-client-cnxn/client-cnxn-socket.js';
@@ -95,6 +96,10 @@ export class ClientCnxn {
   readonly watches: ClientWatchRegistry;
   readonly failures: ConnectionFailures;
   readonly world: World;
+  readonly defaultAcl: readonly ACL[] | undefined;
+  hasConnected = false;
+  /** Called synchronously when the session has expired. */
+  onExpired: (() => void) | null = null;
   private readonly options: ClientCnxnOptions;
   private readonly hosts: HostProvider;
   private readonly deliveries: DeliveryQueue;
@@ -105,22 +110,29 @@ export class ClientCnxn {
   private session: SessionCredentials;
   /** Whether the ensemble knows the session. A session created by a read-only server does not count. */
   private hasSession: boolean;
-  private hasReachedServer = false;
-  private reportedState: KeeperStateName = 'Disconnected';
+  private hasReachedServer: boolean;
+  private reportedState: KeeperStateName;
+  /** The zxid up to which all watches are current, from which the next session restores them. */
+  private watchesZxid: Zxid;
   /** Whether the client will switch servers as soon as all in-flight requests have their replies. */
   private isSwitchingServer = false;
   /** Whether the session may own ephemeral nodes. */
   private hasEphemerals: boolean;
   private closing: PendingClose | null = null;
 
-  constructor(world: World, options: ClientCnxnOptions) {
+  /** @param expired the previous session of a client with `renewSession`; see `createSuccessor` */
+  constructor(world: World, options: ClientCnxnOptions, expired?: ClientCnxn) {
     this.world = world;
     this.options = options;
     this.chroot = new Chroot(options.chroot);
-    this.watches = new ClientWatchRegistry(options.defaultWatcher);
+    this.defaultAcl = options.defaultAcl;
+    this.watches = new ClientWatchRegistry(options.defaultWatcher, expired?.watches);
+    this.watchesZxid = expired?.watchesZxid ?? NO_ZXID;
+    this.reportedState = expired ? 'Expired' : 'Disconnected';
+    this.hasReachedServer = expired !== undefined;
     this.failures = new ConnectionFailures(world.log);
     this.hosts = new HostProvider(options.addresses, world.random);
-    this.deliveries = new DeliveryQueue(world.clock, world.log);
+    this.deliveries = expired?.deliveries ?? new DeliveryQueue(world.clock, world.log);
     this.requests = new OutstandingRequests(this.watches, this.deliveries);
     this.authInfos = [...options.authInfos];
     this.session = options.session ?? { id: NO_SESSION, password: Buffer.alloc(SESSION_PASSWORD_BYTES) };
@@ -149,6 +161,10 @@ export class ClientCnxn {
   get keeperState(): KeeperStateName {
     // After a long process pause, application code can run before the heartbeat timer fires.
     return this.state.kind === 'connected' && this.state.timer.isOverdue ? 'Disconnected' : this.reportedState;
+  }
+
+  get isClosing(): boolean {
+    return this.closing !== null;
   }
 
   /**
@@ -213,6 +229,16 @@ export class ClientCnxn {
     if (!isTerminal(this.state)) this.terminate('closed');
   }
 
+  /**
+   * Starts to open a new session with this one's servers, credentials and kept watchers. Until it succeeds, the
+   * successor reports the state `Expired` and treats requests as a disconnected client does.
+   */
+  createSuccessor(): ClientCnxn {
+    const { hosts, authInfos, watches } = this;
+    const inherited = { addresses: hosts.all, authInfos, defaultWatcher: watches.defaultWatcher };
+    return new ClientCnxn(this.world, { ...this.options, ...inherited, session: null }, this);
+  }
+
   // ---------------------------------------------------------------------------------------------- connecting
 
   private tryNextServer(): State {
@@ -225,7 +251,7 @@ export class ClientCnxn {
     const open = () => {
       this.state = this.open(address);
     };
-    if (delayMs === 0) return this.open(address);
+    if (delayMs === 0 && !this.closing) return this.open(address);
     return { kind: 'waiting', address, timer: this.world.clock.schedule(delayMs, open, true) };
   }
 
@@ -318,6 +344,7 @@ export class ClientCnxn {
   private onConnected(socket: ClientCnxnSocket, readOnly: boolean): void {
     const { timeoutMs: timeOut } = this.expiry;
     this.expiry.stop();
+    this.hasConnected = true;
     this.hosts.onConnected();
     this.failures.reset();
     const search = readOnly && !this.closing ? this.startWritableServerSearch() : null;
@@ -334,6 +361,8 @@ export class ClientCnxn {
   private primeConnection(socket: ClientCnxnSocket): void {
     for (const info of this.authInfos) socket.send(authFrame(info));
     this.watches.resetServerWatches();
+    // A new session gets this zxid only after its handshake, which an ensemble that lost its data would refuse.
+    if (this.requests.lastZxidSeen === NO_ZXID) this.requests.lastZxidSeen = this.watchesZxid;
     this.requests.restoreWatches(socket);
   }
 
@@ -400,6 +429,9 @@ export class ClientCnxn {
         return;
       default: {
         const { request } = this.requests.receive(header, archive);
+        // The reply to one SetWatches request says nothing about the watches in the next.
+        if (request.type !== OpCode.setWatches && request.type !== OpCode.setWatches2)
+          this.watchesZxid = this.requests.lastZxidSeen;
         if (request.type === OpCode.closeSession) this.terminate('closed');
         else if (this.isSwitchingServer) this.switchServer();
       }
@@ -459,11 +491,12 @@ export class ClientCnxn {
     if (this.state.kind === 'connected') this.expiry.lastHeardMs = this.state.socket.lastHeardMs;
     this.armExpiryTimer();
     this.state = this.tryNextServer();
-    if (!this.closing) this.changeState('Disconnected');
+    if (!this.closing && this.hasConnected) this.changeState('Disconnected');
   }
 
   private armExpiryTimer(): void {
     if (this.hasSession) this.expiry.start(!this.keepsProcessAlive);
+    else if (this.reportedState === 'Expired') this.expiry.hold(!this.requests.hasUnsent && !this.mayReachServer);
   }
 
   /**
@@ -474,14 +507,17 @@ export class ClientCnxn {
     if (this.closing) return false;
     // Queued requests and session watchers also observe an expiry, so they count even if every server is gone for good.
     if (this.requests.hasUnsent || this.watches.hasSessionWatcher) return true;
-    return (
-      (this.hasEphemerals || this.watches.all().size > 0) && !this.hosts.all.every(this.options.isPermanentlyClosed)
-    );
+    return (this.hasEphemerals || this.watches.all().size > 0) && this.mayReachServer;
+  }
+
+  private get mayReachServer(): boolean {
+    return !this.hosts.all.every(this.options.isPermanentlyClosed);
   }
 
   private expire(reason: string): void {
     if (!this.closing) this.world.log.warn(`${this.sessionName} has expired: ${reason}`);
     this.terminate(this.closing ? 'closed' : 'expired');
+    if (!this.closing) this.onExpired?.();
   }
 
   private terminate(kind: TerminalState): void {
@@ -504,8 +540,9 @@ export class ClientCnxn {
 
   private changeState(state: KeeperStateName): void {
     if (this.reportedState === state) return;
+    const watchers = this.watches.forSessionEvent(state, this.reportedState);
     this.reportedState = state;
-    this.deliveries.queueEvent({ type: 'None', state, path: null }, this.watches.all());
+    this.deliveries.queueEvent({ type: 'None', state, path: null }, watchers);
     this.options.onStateChange?.(state);
   }
 

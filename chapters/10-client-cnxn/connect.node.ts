@@ -22,7 +22,7 @@ export interface NodeConnectOptions extends ConnectOptions {
  * Connects to a Zoowalk or Apache ZooKeeper ensemble and resolves once a session is established.
  *
  * If the connection is lost later, the client reconnects and resumes its session automatically. An expired session
- * cannot be resumed: call `connect` again for a new client.
+ * cannot be resumed: set `renewSession` to have the client open a new one, or call `connect` again.
  * @param connectString a comma-separated list of `host:port` pairs, optionally followed by a chroot path that is
  * prepended to every path, such as `zk1:2181,zk2:2181/app`. The default port is 2181.
  * @param options timeouts, the default watcher, credentials and TLS settings

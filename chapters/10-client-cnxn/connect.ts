@@ -2,6 +2,7 @@
 
 import type { Address, Log, World } from '#00-introduction/world.js';
 import { DEFAULT_MAX_BUFFER_BYTES } from '#04-serialization/binary-archive.js';
+import type { ACL } from '#05-jute/records/data.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import type { KeeperStateName } from '#06-network-protocol/event-types.js';
 import { ClientCnxn } from '#10-client-cnxn/client-cnxn.js';
@@ -9,12 +10,14 @@ import { AbortError, ConnectError, type FailedOperation } from '#10-client-cnxn/
 import { CALL_OPTIONS, milliseconds } from '#10-client-cnxn/requests/call-limits.js';
 import {
   checkAuthInfo,
+  checkedAcl,
   checkOptions,
   checkSession,
   NULLABLE_WATCHER_OPTION,
 } from '#10-client-cnxn/requests/request-arguments.js';
 import type { AuthInfo, ClientCnxnOptions, SessionCredentials } from '#10-client-cnxn/session/client-cnxn-options.js';
 import { parseConnectString } from '#10-client-cnxn/session/connect-string.js';
+import { SessionSource } from '#10-client-cnxn/session/session-source.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { withCallerStack } from '#runtime/caller-stack.js';
@@ -56,6 +59,17 @@ export interface ConnectOptions {
   readonly canBeReadOnly?: boolean;
   /** Resumes an existing session instead of creating one. Pass another client's `sessionId` and `sessionPassword`. */
   readonly session?: SessionCredentials;
+  /**
+   * Opens a new session whenever the current one expires, until the client is closed or fails to authenticate. The
+   * client keeps its credentials, servers, listeners and watches. Ephemeral nodes and locks end with their session.
+   * Default: false.
+   */
+  readonly renewSession?: boolean;
+  /**
+   * The ACL of every node that the client or a recipe creates without an explicit one. Default: `OPEN_ACL_UNSAFE`,
+   * which grants every permission to everyone.
+   */
+  readonly defaultAcl?: readonly ACL[];
   /** Credentials to send on every connection, as with `addAuthInfo`. */
   readonly auth?: readonly AuthInfo[];
   /** Authenticates with SASL on every connection, before any request is sent. */
@@ -85,6 +99,11 @@ const CONNECT_OPTIONS: OptionSchema<ConnectOptions> = {
   watcher: NULLABLE_WATCHER_OPTION,
   canBeReadOnly: aBoolean,
   session: anything,
+  renewSession: aBoolean,
+  defaultAcl: {
+    expected: 'a nonempty array of ACL entries',
+    matches: (value) => Array.isArray(value) && value.length > 0,
+  },
   auth: { expected: 'an array of { scheme, auth } objects', matches: Array.isArray },
   sasl: anything,
   log: { expected: 'an object with info, warn and error methods', matches: isLog },
@@ -133,13 +152,15 @@ export async function connect(
     defaultWatcher: options.watcher ?? null,
     session: options.session ?? null,
     authInfos: options.auth ?? [],
+    defaultAcl: options.defaultAcl && checkedAcl(options.defaultAcl),
     sasl: options.sasl,
     canBeReadOnly: options.canBeReadOnly ?? false,
     isPermanentlyClosed,
   };
   const clientWorld = { ...world, log: options.log ?? world.log };
   const limits = { signal: options.signal, limitMs: connectTimeoutMs, connectString };
-  return new ZooKeeper(await withCallerStack(() => openConnection(clientWorld, cnxnOptions, limits)));
+  const cnxn = await withCallerStack(() => openConnection(clientWorld, cnxnOptions, limits));
+  return new ZooKeeper(new SessionSource(cnxn, options.renewSession ?? false));
 }
 
 interface ConnectLimits {

@@ -37,6 +37,12 @@ export class SessionExpiry {
     this.timer = this.clock.schedule(this.remainingMs, this.onExpire, isBackground);
   }
 
+  /** For a client that is between two sessions: nothing can expire, but a pending timer keeps the process alive. */
+  hold(isBackground: boolean): void {
+    this.stop();
+    if (!isBackground) this.timer = this.clock.schedule(this.timeoutMs, () => this.hold(false));
+  }
+
   stop(): void {
     this.timer?.cancel();
   }

@@ -8,8 +8,10 @@ import { ClientCnxn } from '#10-client-cnxn/client-cnxn.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import type { ClientRequest } from '#10-client-cnxn/requests/client-request.js';
+import { submitCreate } from '#10-client-cnxn/requests/create-parents.js';
 import { type Step, type StepResults, toStepResults } from '#10-client-cnxn/requests/multi-steps.js';
 import {
+  CONFIG_PATH,
   existsRequest,
   getAclRequest,
   getAllChildrenNumberRequest,
@@ -24,6 +26,7 @@ import { deleteRecursive, ensurePath } from '#10-client-cnxn/requests/recursive-
 import {
   type AddWatchOptions,
   CREATE_CALL_OPTIONS,
+  type CreateNodeOptions,
   type CreateOptions,
   checkArgument,
   checkAuthInfo,
@@ -43,20 +46,25 @@ import {
   setAclRequest,
   setDataRequest,
 } from '#10-client-cnxn/requests/write-requests.js';
+import { type ClientEvents, emitClientEvents } from '#10-client-cnxn/session/client-events.js';
 import { parseServerList } from '#10-client-cnxn/session/connect-string.js';
 import { trackEnsemble } from '#10-client-cnxn/session/ensemble-tracker.js';
+import { SessionSource } from '#10-client-cnxn/session/session-source.js';
 import {
   createLostSignal,
   onStatus,
   type SessionStatus,
   STATUS_OPTION,
   statusOf,
+  waitForState,
   waitForStatus,
 } from '#10-client-cnxn/session/session-status.js';
+import { noteWatchRequest } from '#10-client-cnxn/watches/rearming.js';
 import { type ChangesOptions, watchChanges } from '#10-client-cnxn/watches/watch-changes.js';
 import { addWatchRequest, type RemoveWatchesOptions, removeWatches } from '#10-client-cnxn/watches/watch-requests.js';
 import type { WatchedEvent, Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import { withCallerStack } from '#runtime/caller-stack.js';
+import { Emitter } from '#runtime/emitter.js';
 import { aFunction, anArray } from '#runtime/option-validation.js';
 
 /** Pass this as `version` to skip the version check. */
@@ -72,19 +80,25 @@ export const ANY_VERSION = -1;
  * the connection was lost, and its `outcome` says whether the operation may still have taken effect. The client never
  * resends a failed request; see `retry`. Invalid arguments cause an `InvalidArgumentError`, and nothing is sent.
  *
- * The last argument of each operation accepts a `signal` and a `timeoutMs`; see `CallOptions`.
+ * The last argument of each operation accepts a `signal` and a `timeoutMs`; see `CallOptions`. `ClientEvents` lists the
+ * events of `on`.
  *
  * @apache ZooKeeper
  */
-export class ZooKeeper {
-  private readonly cnxn: ClientCnxn;
+export class ZooKeeper extends Emitter<ClientEvents> {
+  private readonly source: SessionSource;
   private lostSignal: AbortSignal | null = null;
+  /** The most recent result of `currentSession`. */
+  private session: ZooKeeper | null = null;
+  private stopEvents: (() => void) | null = null;
 
-  constructor(cnxn: ClientCnxn) {
-    if (!(cnxn instanceof ClientCnxn)) {
+  constructor(cnxn: ClientCnxn | SessionSource) {
+    const source = cnxn instanceof ClientCnxn ? new SessionSource(cnxn, false) : cnxn;
+    if (!(source instanceof SessionSource)) {
       throw new InvalidArgumentError('cannot construct a ZooKeeper directly; use await connect("host:2181")');
     }
-    this.cnxn = cnxn;
+    super(source.cnxn.world.log);
+    this.source = source;
   }
 
   /**
@@ -93,6 +107,26 @@ export class ZooKeeper {
    */
   get world(): World {
     return this.cnxn.world;
+  }
+
+  /**
+   * Whether the client has `renewSession` and has neither been closed nor failed to authenticate.
+   * @internal
+   */
+  get willRenew(): boolean {
+    return this.source.willRenew;
+  }
+
+  /**
+   * A client that is bound to the current session and never renews it. Use it for a series of operations that must not
+   * continue in another session; see `withSessionRenewal`. Between two sessions, it is bound to the expired one.
+   * Closing it while its session is alive closes this client too. Without `renewSession`, it is this client itself.
+   */
+  get currentSession(): ZooKeeper {
+    const { renews, established } = this.source;
+    if (!renews) return this;
+    if (this.session?.cnxn !== established) this.session = new ZooKeeper(established);
+    return this.session;
   }
 
   /**
@@ -110,7 +144,7 @@ export class ZooKeeper {
 
   /**
    * A signal that is aborted when the session is lost or closed. Use it to cancel work that must not outlive the
-   * session.
+   * session. With `renewSession`, each session has its own signal.
    *
    * The server may delete the session's ephemeral nodes before this signal fires. For work that needs mutual exclusion,
    * use the `signal` of a lock instead.
@@ -121,33 +155,34 @@ export class ZooKeeper {
    * ```
    */
   get lost(): AbortSignal {
-    this.lostSignal ??= createLostSignal(this.cnxn);
+    if (this.source.renews) return this.currentSession.lost;
+    this.lostSignal ??= createLostSignal(this.source);
     return this.lostSignal;
   }
 
   /** The session ID that the server assigned. It is the `ephemeralOwner` of this session's ephemeral nodes. */
   get sessionId(): SessionId {
-    return this.cnxn.sessionId;
+    return this.source.established.sessionId;
   }
 
   /**
    * The session password. With `sessionId`, it lets another client resume the session; see `ConnectOptions.session`.
    */
   get sessionPassword(): Buffer {
-    return this.cnxn.sessionPassword;
+    return this.source.established.sessionPassword;
   }
 
   /** The session timeout negotiated with the server, which may differ from the requested one. */
   get sessionTimeoutMs(): number {
-    return this.cnxn.sessionTimeoutMs;
+    return this.source.established.sessionTimeoutMs;
   }
 
   // -------------------------------------------------------------------------------------------------- writes
 
   /**
-   * Creates a node. Its parent must exist; see `ensurePath`.
+   * Creates a node. Its parent must exist, unless `createParents` is set.
    * @param data the node's data; empty by default
-   * @param options the create mode (persistent by default) and the ACL (open to everyone by default)
+   * @param options the create mode (persistent by default) and the ACL (the client's `defaultAcl` by default)
    * @returns the path of the new node, including the sequence number of a sequential node
    * @example
    * ```ts
@@ -158,17 +193,23 @@ export class ZooKeeper {
    * @throws {OperationError} NodeExists; NoNode if the parent does not exist; NoChildrenForEphemerals if the parent is
    * ephemeral
    */
-  create(path: string, data?: Data, options: CreateOptions & CallOptions = {}): Promise<string> {
-    return this.submit(options, () => createRequest(this.cnxn.chroot, path, data, options));
+  create(path: string, data?: Data, options: CreateNodeOptions & CallOptions = {}): Promise<string> {
+    const { cnxn } = this;
+    return withCallerStack(() =>
+      submitCreate(cnxn, createRequest(cnxn.chroot, path, data, options, cnxn.defaultAcl), options),
+    );
   }
 
   /** Like `create`, but returns the new node's `Stat` along with its path. */
   createWithStat(
     path: string,
     data?: Data,
-    options: CreateOptions & CallOptions = {},
+    options: CreateNodeOptions & CallOptions = {},
   ): Promise<{ path: string; stat: Stat }> {
-    return this.submit(options, () => createWithStatRequest(this.cnxn.chroot, path, data, options));
+    const { cnxn } = this;
+    return withCallerStack(() =>
+      submitCreate(cnxn, createWithStatRequest(cnxn.chroot, path, data, options, cnxn.defaultAcl), options),
+    );
   }
 
   /**
@@ -181,8 +222,8 @@ export class ZooKeeper {
   }
 
   /**
-   * Creates a node and any missing ancestors, like `mkdir -p`. New nodes have empty data, and existing nodes are left
-   * unchanged. The operation is not atomic.
+   * Creates a node and any missing ancestors, including the chroot, like `mkdir -p`. New nodes have empty data, and
+   * existing nodes are left unchanged. The operation is not atomic.
    * @param options applied to every node that is created, for example the ACL
    * @throws {OperationError} NoAuth, NoChildrenForEphemerals
    */
@@ -251,8 +292,8 @@ export class ZooKeeper {
   async multi<const S extends readonly Step[]>(steps: S, limits?: CallOptions): Promise<StepResults<S>> {
     checkArgument('multi steps', steps, anArray);
     if (steps.length === 0) return [] as unknown as StepResults<S>;
-    const { chroot } = this.cnxn;
-    const results = await this.submitWithin(limits, () => multiRequest(chroot, steps));
+    const { chroot, defaultAcl } = this.cnxn;
+    const results = await this.submitWithin(limits, () => multiRequest(chroot, steps, defaultAcl));
     return toStepResults(steps, results, chroot) as StepResults<S>;
   }
 
@@ -279,7 +320,7 @@ export class ZooKeeper {
    * @returns the node's `Stat`, or null if the node does not exist
    */
   exists(path: string, options?: WatchOptions): Promise<Stat | null> {
-    return this.submit(options, () => existsRequest(this.cnxn.chroot, path, this.watcherOf(options)));
+    return this.submit(options, () => existsRequest(this.cnxn.chroot, path, this.watcherOf(path, options)));
   }
 
   /**
@@ -294,7 +335,7 @@ export class ZooKeeper {
    * @throws {OperationError} NoNode
    */
   getData(path: string, options?: WatchOptions): Promise<{ data: Buffer | null; stat: Stat }> {
-    return this.submit(options, () => getDataRequest(this.cnxn.chroot, path, this.watcherOf(options)));
+    return this.submit(options, () => getDataRequest(this.cnxn.chroot, path, this.watcherOf(path, options)));
   }
 
   /**
@@ -305,7 +346,7 @@ export class ZooKeeper {
    * @throws {OperationError} NoNode
    */
   getChildren(path: string, options?: WatchOptions): Promise<{ children: string[]; stat: Stat }> {
-    return this.submit(options, () => getChildrenRequest(this.cnxn.chroot, path, this.watcherOf(options)));
+    return this.submit(options, () => getChildrenRequest(this.cnxn.chroot, path, this.watcherOf(path, options)));
   }
 
   /**
@@ -330,7 +371,7 @@ export class ZooKeeper {
    * @param options `watch` sets a one-shot watch that fires on the next reconfiguration
    */
   getConfig(options?: WatchOptions): Promise<{ data: Buffer | null; stat: Stat }> {
-    return this.submit(options, () => getConfigRequest(this.watcherOf(options)));
+    return this.submit(options, () => getConfigRequest(this.watcherOf(CONFIG_PATH, options)));
   }
 
   /**
@@ -371,7 +412,11 @@ export class ZooKeeper {
    * @param options the watcher, and whether to watch all descendants too
    */
   addWatch(path: string, options: AddWatchOptions): Promise<void> {
-    return this.submit(options, () => addWatchRequest(this.cnxn, path, options));
+    return this.submit(options, () => {
+      const request = addWatchRequest(this.cnxn, path, options);
+      this.source.keep(options.watch);
+      return request;
+    });
   }
 
   /**
@@ -388,10 +433,10 @@ export class ZooKeeper {
    *   if (stat) apply((await client.getData('/config')).data);
    * }
    * ```
-   * @throws {OperationError} (from the loop) SessionExpired or AuthFailed
+   * @throws {OperationError} (from the loop) AuthFailed; SessionExpired, unless the client has `renewSession`
    */
   changes(path: string, options: ChangesOptions = {}): AsyncGenerator<WatchedEvent, void, void> {
-    return watchChanges(this.cnxn, path, options);
+    return watchChanges(this.source, path, options);
   }
 
   /**
@@ -444,7 +489,7 @@ export class ZooKeeper {
    * @returns a function that stops following the configuration
    */
   followServerList(): () => void {
-    return trackEnsemble(this.cnxn);
+    return trackEnsemble(this.source);
   }
 
   /**
@@ -461,7 +506,7 @@ export class ZooKeeper {
    */
   onStatus(listener: (status: SessionStatus) => void): () => void {
     checkArgument('the listener', listener, aFunction);
-    return onStatus(this.cnxn, listener);
+    return onStatus(this.source, listener);
   }
 
   /**
@@ -470,15 +515,24 @@ export class ZooKeeper {
    * ```ts
    * await client.until('connected', { timeoutMs: 5000 });
    * ```
-   * @throws {OperationError} SessionExpired or AuthFailed if the session is lost before it reaches the status;
-   * RequestTimeout if `timeoutMs` elapses
+   * @throws {OperationError} SessionExpired or AuthFailed if the session is lost before it reaches the status and
+   * will not be renewed; RequestTimeout if `timeoutMs` elapses
    */
   until(status: SessionStatus, limits: CallOptions = {}): Promise<void> {
     return withCallerStack(() => {
       checkArgument('status', status, STATUS_OPTION);
       checkOptions('until options', limits, CALL_OPTIONS);
-      return waitForStatus(this.cnxn, status, limits);
+      return waitForStatus(this.source, status, limits);
     });
+  }
+
+  /**
+   * Waits until `currentSession` is a later session than the given one, and rejects like `until`.
+   * @internal
+   */
+  untilRenewed(session: ZooKeeper, limits: CallOptions = {}): Promise<void> {
+    const isRenewed = (): boolean => this.currentSession !== session && this.status !== 'lost';
+    return waitForState(this.source, 'renewed', isRenewed, limits);
   }
 
   /**
@@ -500,6 +554,22 @@ export class ZooKeeper {
   // ------------------------------------------------------------------------------------------------- helpers
 
   /**
+   * A session watcher keeps the process alive, so the client has one only while it has listeners.
+   * @hidden
+   */
+  protected override onListenersChanged(): void {
+    if (this.eventNames().length > 0) this.stopEvents ??= emitClientEvents(this.source, this);
+    else {
+      this.stopEvents?.();
+      this.stopEvents = null;
+    }
+  }
+
+  private get cnxn(): ClientCnxn {
+    return this.source.cnxn;
+  }
+
+  /**
    * Builds and submits a request.
    * @param options the call's options, which `buildRequest` validates
    * @param buildRequest may throw; the error becomes a rejection like any other failure
@@ -518,15 +588,21 @@ export class ZooKeeper {
   }
 
   /** Resolves the `watch` option to a watcher. `true` selects the default watcher. */
-  private watcherOf(options: WatchOptions | undefined): Watcher | undefined {
+  private watcherOf(path: string, options: WatchOptions | undefined): Watcher | undefined {
     if (options === undefined) return undefined;
     checkOptions('read options', options, WATCH_OPTIONS);
     const { watch = false } = options;
     if (watch === false) return undefined;
     const watcher = watch === true ? this.cnxn.watches.defaultWatcher : watch;
-    if (watcher) return watcher;
-    throw new InvalidArgumentError(
-      'watch: true requires a default watcher; pass a watcher to connect, or pass a function as watch',
-    );
+    if (!watcher) {
+      throw new InvalidArgumentError(
+        'watch: true requires a default watcher; pass a watcher to connect, or pass a function as watch',
+      );
+    }
+    const { calledOnce } = this.cnxn.watches;
+    if (options.once) calledOnce.add(watcher);
+    else calledOnce.delete(watcher);
+    noteWatchRequest(path, watcher);
+    return this.source.keep(watcher);
   }
 }

@@ -1,6 +1,6 @@
 /** Timeouts and cancellation for individual operations. */
 
-import type { Clock } from '#00-introduction/world.js';
+import type { Clock, World } from '#00-introduction/world.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { AbortError, type FailedOperation, OperationError } from '#10-client-cnxn/client-errors.js';
 import { integerInRange, type OptionSchema, type OptionValidator } from '#runtime/option-validation.js';
@@ -63,4 +63,43 @@ export function applyCallLimits(call: CancelableCall, { signal, timeoutMs }: Cal
     timer?.cancel();
     signal?.removeEventListener('abort', abort);
   };
+}
+
+/**
+ * Applies one timeout and one signal to a call that consists of several steps.
+ * @param run receives a signal to pass to each step, or undefined if the call has no limits. If `run` is still pending
+ * at the end of the turn in which that signal is aborted, the call rejects without it, with the outcome `unknown`.
+ */
+export function withinLimits<T>(
+  { clock }: World,
+  { operation, path }: Pick<FailedOperation, 'operation' | 'path'>,
+  { signal, timeoutMs }: CallOptions,
+  run: (signal: AbortSignal | undefined) => Promise<T>,
+): Promise<T> {
+  if (!signal && timeoutMs === undefined) return run(undefined);
+  if (signal?.aborted) {
+    return Promise.reject(new AbortError({ operation, path, isSent: false, outcome: 'notDone' }, signal.reason));
+  }
+  return new Promise((resolve, reject) => {
+    const controller = new AbortController();
+    let timeout: OperationError | null = null;
+    const fail = (error: unknown): void => {
+      // The step that was interrupted knows the outcome.
+      if (timeout && error instanceof AbortError) {
+        reject(new OperationError(ErrorCode.RequestTimeout, error, `not completed within ${timeoutMs} ms`));
+      } else reject(error);
+    };
+    const call: CancelableCall = {
+      status: { operation, path, isSent: true, outcome: 'unknown' },
+      cleanup: null,
+      cancel: (error) => {
+        call.cleanup?.();
+        if (error instanceof OperationError) timeout = error;
+        controller.abort(timeout ?? signal?.reason);
+        clock.atEndOfTurn(() => reject(error));
+      },
+    };
+    applyCallLimits(call, { signal, timeoutMs }, clock);
+    new Promise<T>((settle) => settle(run(controller.signal))).finally(call.cleanup).then(resolve, fail);
+  });
 }

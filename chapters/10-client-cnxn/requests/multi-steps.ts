@@ -14,7 +14,7 @@
  * @apache Op, OpResult
  */
 import type { Buffer } from 'node:buffer';
-import type { Stat } from '#05-jute/records/data.js';
+import type { ACL, Stat } from '#05-jute/records/data.js';
 import { ErrorCode as Code, type ErrorCode } from '#06-network-protocol/error-codes.js';
 import type { MultiResult, MultiStep } from '#06-network-protocol/multi.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
@@ -90,7 +90,7 @@ export function createsEphemeral(steps: readonly Step[]): boolean {
 }
 
 /** @throws {InvalidArgumentError} if a step is invalid; the message gives its index */
-export function toMultiSteps(steps: readonly Step[], chroot: Chroot): MultiStep[] {
+export function toMultiSteps(steps: readonly Step[], chroot: Chroot, defaultAcl?: readonly ACL[]): MultiStep[] {
   steps.forEach(checkStep);
   if (steps.some(isRead) && !steps.every(isRead)) {
     throw new InvalidArgumentError(
@@ -99,7 +99,7 @@ export function toMultiSteps(steps: readonly Step[], chroot: Chroot): MultiStep[
   }
   return steps.map((step, index) => {
     try {
-      return toMultiStep(step, chroot);
+      return step.op === 'create' ? toCreateStep(step, chroot, defaultAcl) : toMultiStep(step, chroot);
     } catch (error) {
       if (!(error instanceof InvalidArgumentError)) throw error;
       throw new InvalidArgumentError(`multi step ${index}: ${error.message}`);
@@ -126,8 +126,7 @@ function checkStep(step: Step, index: number): void {
   checkOptions(context, step, STEP_SCHEMAS[step.op]);
 }
 
-function toMultiStep(step: Step, chroot: Chroot): MultiStep {
-  if (step.op === 'create') return toCreateStep(step, chroot);
+function toMultiStep(step: Exclude<Step, CreateStep>, chroot: Chroot): MultiStep {
   const path = chroot.toServer(checkedPath(step.path));
   switch (step.op) {
     case 'delete':
@@ -146,12 +145,12 @@ function toMultiStep(step: Step, chroot: Chroot): MultiStep {
   }
 }
 
-function toCreateStep(step: CreateStep, chroot: Chroot): MultiStep {
+function toCreateStep(step: CreateStep, chroot: Chroot, defaultAcl: readonly ACL[] | undefined): MultiStep {
   const mode = checkCreate(step.path, step);
   const path = chroot.toServerForCreate(step.path, mode);
-  if (isTtl(mode)) return { type: OpCode.createTTL, record: createTtlRecord(path, step.data, step) };
+  if (isTtl(mode)) return { type: OpCode.createTTL, record: createTtlRecord(path, step.data, step, defaultAcl) };
   const type = isContainer(mode) ? OpCode.createContainer : OpCode.create;
-  return { type, record: createRecord(path, step.data, step) };
+  return { type, record: createRecord(path, step.data, step, defaultAcl) };
 }
 
 function throwFirstError(steps: readonly Step[], results: readonly MultiResult[]): void {

@@ -24,7 +24,7 @@ import { checkedPath } from '#10-client-cnxn/requests/request-arguments.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 
 /** The ensemble's configuration node. The chroot does not apply to it. */
-const CONFIG_PATH = '/zookeeper/config';
+export const CONFIG_PATH = '/zookeeper/config';
 
 export function existsRequest(chroot: Chroot, path: string, watcher: Watcher | undefined): ClientRequest<Stat | null> {
   const serverPath = chroot.toServer(checkedPath(path));

@@ -9,6 +9,7 @@ import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js'
 import type { ClientCnxn } from '#10-client-cnxn/client-cnxn.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import { createAncestor } from '#10-client-cnxn/requests/create-parents.js';
 import { existsRequest, getChildrenRequest } from '#10-client-cnxn/requests/read-requests.js';
 import { type CreateOptions, checkedPath } from '#10-client-cnxn/requests/request-arguments.js';
 import { createRequest, deleteRequest } from '#10-client-cnxn/requests/write-requests.js';
@@ -18,11 +19,16 @@ const BATCH_SIZE = 1000;
 
 export async function ensurePath(cnxn: ClientCnxn, path: string, options: CreateOptions & CallOptions): Promise<void> {
   if (await cnxn.submit(existsRequest(cnxn.chroot, path, undefined), options)) return;
+  const { chroot, defaultAcl } = cnxn;
+  if (chroot.prefix !== '' && !(await cnxn.submit(existsRequest(chroot, '/', undefined), options))) {
+    const { ttlMs: _, ...chrootOptions } = options;
+    await createAncestor(cnxn, chroot.prefix, chrootOptions);
+  }
   const names = path.split('/').slice(1);
   const prefixes = names.map((_, last) => `/${names.slice(0, last + 1).join('/')}`);
   // The creates can be pipelined, because the server executes them in order.
   const results = await Promise.allSettled(
-    prefixes.map((prefix) => cnxn.submit(createRequest(cnxn.chroot, prefix, undefined, options), options)),
+    prefixes.map((prefix) => cnxn.submit(createRequest(chroot, prefix, undefined, options, defaultAcl), options)),
   );
   const errors = results.map((result) => (result.status === 'rejected' ? result.reason : null));
   const pathExists = errors.at(-1) === null || hasErrorCode(errors.at(-1), ErrorCode.NodeExists);

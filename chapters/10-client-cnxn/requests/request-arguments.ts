@@ -37,7 +37,7 @@ export type Data = Uint8Array | string | null;
 export interface CreateOptions {
   /** The kind of node: persistent, ephemeral, sequential, container or TTL. Default: `CreateMode.persistent`. */
   readonly mode?: CreateMode;
-  /** The node's access control list. Default: `OPEN_ACL_UNSAFE`, which grants every permission to everyone. */
+  /** The node's access control list. Default: the `defaultAcl` option of `connect`. */
   readonly acl?: readonly ACL[];
   /**
    * The time to live in milliseconds. The server may delete the node once it has no children and has not been modified
@@ -46,13 +46,28 @@ export interface CreateOptions {
   readonly ttlMs?: number;
 }
 
+/** Options for `create` and `createWithStat`. */
+export interface CreateNodeOptions extends CreateOptions {
+  /**
+   * Creates the missing ancestors too, including the chroot, with empty data and the client's default ACL. With
+   * `'container'`, those below the chroot are containers, which the server deletes once their last child is gone.
+   * Default: false.
+   */
+  readonly createParents?: boolean | 'container';
+}
+
 /** Options for reads that can set a watch. */
 export interface WatchOptions extends CallOptions {
   /**
-   * Sets a one-shot watch that fires on the next change. Pass a watcher, or `true` to use the default watcher. Watchers
-   * also receive session events, whose type is `None`.
+   * Sets a one-shot watch that fires on the next change. Pass a watcher, or `true` to use the default watcher. Until
+   * then, the watcher also receives every session event, whose type is `None`, unless `once` is set.
    */
   readonly watch?: Watcher | boolean;
+  /**
+   * Calls the watcher exactly once: for the change, or with a session event if the watch ends without one because the
+   * session is lost. Default: false.
+   */
+  readonly once?: boolean;
 }
 
 /** Options for `addWatch`. */
@@ -94,11 +109,19 @@ export const NULLABLE_WATCHER_OPTION: OptionValidator = {
 };
 export const CREATE_OPTIONS: OptionSchema<CreateOptions> = { mode: anything, acl: anything, ttlMs: anything };
 export const CREATE_CALL_OPTIONS: OptionSchema<CreateOptions & CallOptions> = { ...CREATE_OPTIONS, ...CALL_OPTIONS };
+export const CREATE_NODE_OPTIONS: OptionSchema<CreateNodeOptions & CallOptions> = {
+  ...CREATE_CALL_OPTIONS,
+  createParents: {
+    expected: 'true, false or "container"',
+    matches: (value) => aBoolean.matches(value) || value === 'container',
+  },
+};
 export const WATCH_OPTIONS: OptionSchema<WatchOptions> = {
   watch: {
     expected: 'a function, true or false',
     matches: (value) => aFunction.matches(value) || aBoolean.matches(value),
   },
+  once: aBoolean,
   ...CALL_OPTIONS,
 };
 export const ADD_WATCH_OPTIONS: OptionSchema<AddWatchOptions> = {
@@ -163,8 +186,13 @@ export function checkCreate(path: string, { mode = CreateMode.persistent, ttlMs 
   return mode;
 }
 
-export function createRecord(path: string, data: Data | undefined, options: CreateOptions): CreateRequest {
-  const { mode = CreateMode.persistent, acl = OPEN_ACL_UNSAFE } = options;
+export function createRecord(
+  path: string,
+  data: Data | undefined,
+  options: CreateOptions,
+  defaultAcl: readonly ACL[] = OPEN_ACL_UNSAFE,
+): CreateRequest {
+  const { mode = CreateMode.persistent, acl = defaultAcl } = options;
   return { path, data: toDataBuffer(data), acl: checkedAcl(acl), flags: mode };
 }
 
@@ -178,8 +206,13 @@ export function checkedAcl(acl: readonly ACL[]): ACL[] {
   return [...acl];
 }
 
-export function createTtlRecord(path: string, data: Data | undefined, options: CreateOptions): CreateTTLRequest {
-  return { ...createRecord(path, data, options), ttl: options.ttlMs ?? 0 };
+export function createTtlRecord(
+  path: string,
+  data: Data | undefined,
+  options: CreateOptions,
+  defaultAcl?: readonly ACL[],
+): CreateTTLRequest {
+  return { ...createRecord(path, data, options, defaultAcl), ttl: options.ttlMs ?? 0 };
 }
 
 /** Does not copy the bytes, so the caller must not modify them until the call has completed. */

@@ -21,7 +21,7 @@ import type { Chroot } from '#10-client-cnxn/requests/chroot.js';
 import type { ClientRequest } from '#10-client-cnxn/requests/client-request.js';
 import { createsEphemeral, isMultiRead, type Step, toMultiSteps } from '#10-client-cnxn/requests/multi-steps.js';
 import {
-  CREATE_CALL_OPTIONS,
+  CREATE_NODE_OPTIONS,
   type CreateOptions,
   checkArgument,
   checkCreate,
@@ -37,18 +37,34 @@ import {
   VERSION_OPTION,
 } from '#10-client-cnxn/requests/request-arguments.js';
 
-export function createRequest(chroot: Chroot, path: string, data: Data | undefined, options: CreateOptions) {
+export function createRequest(
+  chroot: Chroot,
+  path: string,
+  data: Data | undefined,
+  options: CreateOptions,
+  defaultAcl?: readonly ACL[],
+): ClientRequest<string> {
   // This also reads container and TTL replies, in which a Stat follows the path.
   const readReply = (archive: BinaryInputArchive): string => chroot.toClient(CreateResponse.read(archive).path ?? '');
-  return buildCreateRequest(chroot, path, data, options, { type: OpCode.create, operation: 'create', readReply });
+  return buildCreateRequest(chroot, path, data, options, defaultAcl, {
+    type: OpCode.create,
+    operation: 'create',
+    readReply,
+  });
 }
 
-export function createWithStatRequest(chroot: Chroot, path: string, data: Data | undefined, options: CreateOptions) {
+export function createWithStatRequest(
+  chroot: Chroot,
+  path: string,
+  data: Data | undefined,
+  options: CreateOptions,
+  defaultAcl?: readonly ACL[],
+): ClientRequest<{ path: string; stat: Stat }> {
   const readReply = (archive: BinaryInputArchive): { path: string; stat: Stat } => {
     const { path, stat } = Create2Response.read(archive);
     return { path: chroot.toClient(path ?? ''), stat };
   };
-  return buildCreateRequest(chroot, path, data, options, {
+  return buildCreateRequest(chroot, path, data, options, defaultAcl, {
     type: OpCode.create2,
     operation: 'createWithStat',
     readReply,
@@ -60,16 +76,17 @@ function buildCreateRequest<T>(
   path: string,
   data: Data | undefined,
   options: CreateOptions,
+  defaultAcl: readonly ACL[] | undefined,
   base: ClientRequest<T>,
 ): ClientRequest<T> {
-  checkOptions('create options', options, CREATE_CALL_OPTIONS);
+  checkOptions('create options', options, CREATE_NODE_OPTIONS);
   const mode = checkCreate(path, options);
   const serverPath = chroot.toServerForCreate(path, mode);
   if (isTtl(mode)) {
-    const record = createTtlRecord(serverPath, data, options);
+    const record = createTtlRecord(serverPath, data, options, defaultAcl);
     return { ...base, type: OpCode.createTTL, path, writeBody: (archive) => CreateTTLRequest.write(archive, record) };
   }
-  const record = createRecord(serverPath, data, options);
+  const record = createRecord(serverPath, data, options, defaultAcl);
   return {
     type: isContainer(mode) ? OpCode.createContainer : base.type,
     operation: base.operation,
@@ -115,8 +132,12 @@ export function setAclRequest(chroot: Chroot, path: string, acl: readonly ACL[],
   };
 }
 
-export function multiRequest(chroot: Chroot, steps: readonly Step[]): ClientRequest<MultiResult[]> {
-  const records = toMultiSteps(steps, chroot);
+export function multiRequest(
+  chroot: Chroot,
+  steps: readonly Step[],
+  defaultAcl?: readonly ACL[],
+): ClientRequest<MultiResult[]> {
+  const records = toMultiSteps(steps, chroot, defaultAcl);
   return {
     type: isMultiRead(steps) ? OpCode.multiRead : OpCode.multi,
     operation: 'multi',

@@ -1,6 +1,7 @@
 /** The options of a `ClientCnxn`. */
 import type { Buffer } from 'node:buffer';
 import type { Address } from '#00-introduction/world.js';
+import type { ACL } from '#05-jute/records/data.js';
 import type { KeeperStateName } from '#06-network-protocol/event-types.js';
 import type { SessionId } from '#06-network-protocol/ids.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
@@ -35,6 +36,8 @@ export interface ClientCnxnOptions {
   readonly defaultWatcher: Watcher | null;
   readonly session: SessionCredentials | null;
   readonly authInfos: readonly AuthInfo[];
+  /** The ACL of nodes that are created without one. Default: `OPEN_ACL_UNSAFE`. */
+  readonly defaultAcl?: readonly ACL[] | undefined;
   /** The SASL credentials. Default: no SASL authentication. */
   readonly sasl?: Credentials | undefined;
   /** The timeout for operations that do not set their own. Default: no timeout. */

@@ -6,16 +6,16 @@
 
 import type { Address } from '#00-introduction/world.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import type { ClientCnxn } from '#10-client-cnxn/client-cnxn.js';
 import { OperationError } from '#10-client-cnxn/client-errors.js';
 import { getConfigRequest } from '#10-client-cnxn/requests/read-requests.js';
 import { parseConnectString } from '#10-client-cnxn/session/connect-string.js';
+import type { SessionSource } from '#10-client-cnxn/session/session-source.js';
 import { waitForStatus } from '#10-client-cnxn/session/session-status.js';
 import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import { isWildcard } from '#runtime/network-error.js';
 
-/** @returns a function that stops tracking; tracking also stops when the session ends */
-export function trackEnsemble(cnxn: ClientCnxn): () => void {
+/** @returns a function that stops tracking; tracking also stops when the client ends */
+export function trackEnsemble(source: SessionSource): () => void {
   let isStopped = false;
   const onConfigChange = ({ type }: WatchedEvent): void => {
     if (type !== 'None') void refresh();
@@ -23,15 +23,16 @@ export function trackEnsemble(cnxn: ClientCnxn): () => void {
   const refresh = async (): Promise<void> => {
     while (!isStopped) {
       try {
-        const { data } = await cnxn.submit(getConfigRequest(onConfigChange));
+        const { data } = await source.cnxn.submit(getConfigRequest(source.keep(onConfigChange)));
         const servers = parseClientAddresses(String(data ?? ''));
-        if (!isStopped && servers.length > 0) cnxn.updateServers(servers);
+        if (!isStopped && servers.length > 0) source.cnxn.updateServers(servers);
         return;
       } catch (error) {
         const code = error instanceof OperationError ? error.code : null;
-        isStopped ||= code !== ErrorCode.ConnectionLoss && code !== ErrorCode.RequestTimeout;
+        const isRenewed = code === ErrorCode.SessionExpired && source.willRenew;
+        isStopped ||= !isRenewed && code !== ErrorCode.ConnectionLoss && code !== ErrorCode.RequestTimeout;
         // This rejects if the session has ended. The next request then fails too and ends the loop.
-        await waitForStatus(cnxn, 'connected', {}).catch(() => {});
+        await waitForStatus(source, 'connected', {}).catch(() => {});
       }
     }
   };

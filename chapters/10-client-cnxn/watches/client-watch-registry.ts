@@ -9,7 +9,8 @@
  *
  * @apache ZKWatchManager
  */
-import type { EventTypeName } from '#06-network-protocol/event-types.js';
+import type { EventTypeName, KeeperStateName } from '#06-network-protocol/event-types.js';
+import { removePredecessors } from '#10-client-cnxn/watches/rearming.js';
 import { ServerWatches } from '#10-client-cnxn/watches/server-watches.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 
@@ -21,6 +22,8 @@ export const persistentKinds = ['persistent', 'persistentRecursive'] as const;
 
 /** An event, and the watchers that receive it. */
 export type Notification = readonly [type: EventTypeName, path: string, watchers: ReadonlySet<Watcher>];
+
+const ONE_SHOT_KINDS: readonly WatchKind[] = ['data', 'exist', 'child'];
 
 type WatchTable = Map<string, Set<Watcher>>;
 
@@ -34,6 +37,10 @@ export class ClientWatchRegistry {
   onUnused: (path: string) => void = () => {};
   /** The parent for which the previous event implied a NodeChildrenChanged. */
   private impliedParent: string | null = null;
+  /** The watchers that move to the next session of a client with `renewSession`. */
+  readonly kept: WeakSet<Watcher>;
+  /** The watchers whose one-shot watches were set with `once`. */
+  readonly calledOnce: WeakSet<Watcher>;
   private readonly tables: Readonly<Record<WatchKind, WatchTable>> = {
     data: new Map(),
     exist: new Map(),
@@ -44,8 +51,12 @@ export class ClientWatchRegistry {
   /** The watch requests that are still awaiting a reply, by path. */
   private readonly pendingRegistrations = new Map<string, Set<unknown>>();
 
-  constructor(defaultWatcher: Watcher | null) {
+  /** @param expired the registry of the previous session, whose kept watchers this one takes over */
+  constructor(defaultWatcher: Watcher | null, expired?: ClientWatchRegistry) {
     this.defaultWatcher = defaultWatcher;
+    this.kept = expired?.kept ?? new WeakSet();
+    this.calledOnce = expired?.calledOnce ?? new WeakSet();
+    if (expired) this.takeOver(expired);
   }
 
   /**
@@ -68,6 +79,7 @@ export class ClientWatchRegistry {
     this.impliedParent = null;
     const table = this.tables[kind];
     const watchers = table.get(path);
+    if (watchers && ONE_SHOT_KINDS.includes(kind)) removePredecessors(watchers, watcher);
     if (watchers) watchers.add(watcher);
     else table.set(path, new Set([watcher]));
   }
@@ -90,14 +102,24 @@ export class ClientWatchRegistry {
     return this.defaultWatcher !== null || this.sessionWatchers.size > 0;
   }
 
-  /** All watchers. Every one of them receives session events. */
-  all(): Set<Watcher> {
+  /** All watchers, except for the one-shot watches of those that `isSkipped` selects. */
+  all(isSkipped?: (watcher: Watcher) => boolean): Set<Watcher> {
     const result = new Set<Watcher>(this.defaultWatcher ? [this.defaultWatcher] : []);
     addAll(this.sessionWatchers, result);
     for (const kind of watchKinds) {
-      for (const watchers of this.tables[kind].values()) addAll(watchers, result);
+      const skips = ONE_SHOT_KINDS.includes(kind) ? isSkipped : undefined;
+      for (const watchers of this.tables[kind].values()) {
+        for (const watcher of watchers) if (!skips?.(watcher)) result.add(watcher);
+      }
     }
     return result;
+  }
+
+  /** The watchers that receive a session event. A `once` watcher receives only the event that ends its watch. */
+  forSessionEvent(state: KeeperStateName, previous: KeeperStateName): Set<Watcher> {
+    const endsAll = state === 'AuthFailed' || (state === 'Closed' && previous !== 'AuthFailed');
+    const ends = (watcher: Watcher): boolean => endsAll || (state === 'Expired' && !this.kept.has(watcher));
+    return this.all((watcher) => this.calledOnce.has(watcher) && !ends(watcher));
   }
 
   /**
@@ -175,6 +197,15 @@ export class ClientWatchRegistry {
 
   private reportIfUnused(path: string): void {
     if (this.server.has(path) && this.isUnused(path)) this.onUnused(path);
+  }
+
+  private takeOver(expired: ClientWatchRegistry): void {
+    for (const watcher of expired.sessionWatchers) if (this.kept.has(watcher)) this.sessionWatchers.add(watcher);
+    for (const kind of watchKinds) {
+      for (const [path, watchers] of expired.tables[kind]) {
+        for (const watcher of watchers) if (this.kept.has(watcher)) this.register(kind, path, watcher);
+      }
+    }
   }
 
   private addRecursive(path: string, result: Set<Watcher>): void {

@@ -9,11 +9,11 @@
  */
 
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import type { ClientCnxn } from '#10-client-cnxn/client-cnxn.js';
 import { AbortError, type FailedOperation, OperationError } from '#10-client-cnxn/client-errors.js';
 import { CALL_OPTIONS } from '#10-client-cnxn/requests/call-limits.js';
 import { checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
-import { statusOf, terminalErrorCode, waitForStatus } from '#10-client-cnxn/session/session-status.js';
+import type { SessionSource } from '#10-client-cnxn/session/session-source.js';
+import { terminalErrorCode, waitForStatus } from '#10-client-cnxn/session/session-status.js';
 import { addWatchRequest, removeWatches } from '#10-client-cnxn/watches/watch-requests.js';
 import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import { aBoolean, type OptionSchema } from '#runtime/option-validation.js';
@@ -34,13 +34,13 @@ const MAX_BUFFERED_EVENTS = 1000;
 const RESYNC_EVENT: WatchedEvent = { type: 'None', state: 'SyncConnected', path: null };
 
 export async function* watchChanges(
-  cnxn: ClientCnxn,
+  source: SessionSource,
   path: string,
   options: ChangesOptions,
 ): AsyncGenerator<WatchedEvent, void, void> {
   checkOptions('changes options', options, CHANGES_OPTIONS);
   const { recursive = false, signal } = options;
-  const events = new EventBuffer(cnxn, {
+  const events = new EventBuffer(source, {
     operation: 'changes',
     path: checkedPath(path),
     isSent: false,
@@ -48,7 +48,7 @@ export async function* watchChanges(
   });
   signal?.addEventListener('abort', events.wake);
   try {
-    await addWatchWithRetry(cnxn, path, { recursive, watch: events.onEvent }, signal);
+    if (!(await addWatchWithRetry(source, path, { recursive, watch: source.keep(events.onEvent) }, signal))) return;
     yield RESYNC_EVENT;
     for (;;) {
       const event = await events.next(signal);
@@ -57,41 +57,46 @@ export async function* watchChanges(
     }
   } finally {
     signal?.removeEventListener('abort', events.wake);
+    source.cnxn.watches.kept.delete(events.onEvent);
     // Not awaited: a failure means that the session has ended, which removes the watch anyway.
-    removeWatches(cnxn, path, { watch: events.onEvent, local: true }).catch(() => {});
+    removeWatches(source.cnxn, path, { watch: events.onEvent, local: true }).catch(() => {});
   }
 }
 
-/** Retries for as long as the session lives. This is safe because addWatch is idempotent. */
+/**
+ * Retries for as long as the client lives. This is safe because addWatch is idempotent.
+ * @returns false if the client was closed first
+ */
 async function addWatchWithRetry(
-  cnxn: ClientCnxn,
+  source: SessionSource,
   path: string,
   options: Parameters<typeof addWatchRequest>[2],
   signal: AbortSignal | undefined,
-): Promise<void> {
-  for (;;) {
+): Promise<boolean> {
+  for (let mustWait = false; ; ) {
     try {
-      await cnxn.submit(addWatchRequest(cnxn, path, options), { signal });
-      return;
+      if (mustWait) await waitForStatus(source, 'connected', { signal });
+      await source.cnxn.submit(addWatchRequest(source.cnxn, path, options), { signal });
+      return true;
     } catch (error) {
       const code = error instanceof OperationError ? error.code : null;
+      if (code !== null && source.cnxn.isClosing) return false;
+      mustWait = code === ErrorCode.ConnectionLoss || (code === ErrorCode.SessionExpired && source.willRenew);
       // `requestTimeoutMs` limits one request, not the loop.
-      if (code === ErrorCode.RequestTimeout) continue;
-      if (code !== ErrorCode.ConnectionLoss) throw error;
-      await waitForStatus(cnxn, 'connected', { signal });
+      if (!mustWait && code !== ErrorCode.RequestTimeout) throw error;
     }
   }
 }
 
 /** The events that the loop has not consumed yet. */
 class EventBuffer {
-  private readonly cnxn: ClientCnxn;
+  private readonly source: SessionSource;
   private readonly failedOperation: FailedOperation;
   private buffered: WatchedEvent[] = [];
   private resolve: (() => void) | null = null;
 
-  constructor(cnxn: ClientCnxn, failedOperation: FailedOperation) {
-    this.cnxn = cnxn;
+  constructor(source: SessionSource, failedOperation: FailedOperation) {
+    this.source = source;
     this.failedOperation = failedOperation;
   }
 
@@ -109,16 +114,17 @@ class EventBuffer {
 
   /**
    * @returns null if the client was closed
-   * @throws {OperationError | AbortError} (as a rejection) if the session is lost or the signal is aborted
+   * @throws {OperationError | AbortError} (as a rejection) if the last session is lost or the signal is aborted
    */
   async next(signal: AbortSignal | undefined): Promise<WatchedEvent | null> {
     for (;;) {
       if (signal?.aborted) throw new AbortError(this.failedOperation, signal.reason);
       const event = this.buffered.shift();
       if (event) return event;
-      const state = this.cnxn.keeperState;
-      if (state === 'Closed') return null;
-      if (statusOf(state) === 'lost') throw new OperationError(terminalErrorCode(this.cnxn), this.failedOperation);
+      const { cnxn } = this.source;
+      if (cnxn.keeperState === 'Closed') return null;
+      if (this.source.isFinal(cnxn.keeperState))
+        throw new OperationError(terminalErrorCode(cnxn), this.failedOperation);
       await new Promise<void>((resolve) => {
         this.resolve = resolve;
       });

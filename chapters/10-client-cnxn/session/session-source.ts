@@ -1,0 +1,54 @@
+/**
+ * The sessions behind one `ZooKeeper` object. A `ClientCnxn` serves a single session. A client with `renewSession`
+ * replaces it at the moment it expires, so there is always one that can queue requests.
+ *
+ * Invariants:
+ * - A request is submitted to one session and never moves to the next.
+ * - Only the watchers that were passed to `keep` move to the next session.
+ *
+ * @apache curator.ConnectionState
+ */
+import type { KeeperStateName } from '#06-network-protocol/event-types.js';
+import type { ClientCnxn } from '#10-client-cnxn/client-cnxn.js';
+import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
+
+export class SessionSource {
+  /** Takes new requests. Between two sessions it is still connecting, and reports the state `Expired`. */
+  cnxn: ClientCnxn;
+  readonly renews: boolean;
+  private previous: ClientCnxn;
+
+  constructor(cnxn: ClientCnxn, renews: boolean) {
+    this.cnxn = cnxn;
+    this.previous = cnxn;
+    this.renews = renews;
+    if (renews) cnxn.onExpired = this.renew;
+  }
+
+  /** The latest session that a server has granted. Between two sessions, this is the expired one. */
+  get established(): ClientCnxn {
+    return this.cnxn.hasConnected ? this.cnxn : this.previous;
+  }
+
+  /** Whether an expiry would be followed by a new session. */
+  get willRenew(): boolean {
+    return this.renews && !this.cnxn.isClosing && !this.isFinal(this.cnxn.keeperState);
+  }
+
+  /** Whether the client can never be connected again after this state. */
+  isFinal(state: KeeperStateName): boolean {
+    return state === 'Closed' || state === 'AuthFailed' || (state === 'Expired' && !this.renews);
+  }
+
+  /** Makes a watcher's watches outlive the session, if the client renews it. */
+  keep(watcher: Watcher): Watcher {
+    if (this.renews) this.cnxn.watches.kept.add(watcher);
+    return watcher;
+  }
+
+  private readonly renew = (): void => {
+    this.previous = this.established;
+    this.cnxn = this.cnxn.createSuccessor();
+    this.cnxn.onExpired = this.renew;
+  };
+}
