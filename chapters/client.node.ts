@@ -3,7 +3,7 @@
  *
  *     import { connect, Mutex } from 'zoowalk/client';
  *
- * Every export of the client and the recipes is listed here, and only here. index.node.ts re-exports all of them.
+ * Every export of the client and the recipes is listed here. index.node.ts re-exports all of them.
  */
 
 // The client. The API page lists the exports in this order.
@@ -14,6 +14,8 @@ export { ANY_VERSION, ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 
 // Recipes built on the client.
 
+export { type GroupMember, joinGroup } from '#13-curator/nodes/group-member.js';
+export { openPersistentNode, type PersistentNode } from '#13-curator/nodes/persistent-node.js';
 export { protectedCreate } from '#13-curator/protected-create.js';
 export { retry } from '#13-curator/retry.js';
 export { openCache, type TreeCache } from '#13-curator/tree-cache.js';
@@ -36,7 +38,7 @@ export { openDiscovery, type ServiceDiscovery } from '#23-load-balancing/service
 
 export { type Log, NetworkError } from '#00-introduction/world.js';
 export type { ACL, ClientInfo, Id, Stat } from '#05-jute/records/data.js';
-export { ErrorCode, errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
+export { ErrorCode, type ErrorCodeName, errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
 export type { EventTypeName, KeeperStateName } from '#06-network-protocol/event-types.js';
 export {
   ANYONE_ID_UNSAFE,
@@ -60,7 +62,7 @@ export {
 } from '#10-client-cnxn/client-errors.js';
 export type { ConnectOptions } from '#10-client-cnxn/connect.js';
 export type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
-export type { Step, StepResult, StepResults } from '#10-client-cnxn/requests/multi-steps.js';
+export type { Op, OpResult, OpResults, Step, StepResult, StepResults } from '#10-client-cnxn/requests/multi-steps.js';
 export type {
   AddWatchOptions,
   CreateNodeOptions,
@@ -75,20 +77,34 @@ export type { SessionStatus } from '#10-client-cnxn/session/session-status.js';
 export type { ChangesOptions } from '#10-client-cnxn/watches/watch-changes.js';
 export type { RemoveWatchesOptions } from '#10-client-cnxn/watches/watch-requests.js';
 export type { WatchedEvent, Watcher } from '#10-client-cnxn/watches/watched-event.js';
-export type { CacheChange, CachedNode } from '#13-curator/cache-changes.js';
+export type { CacheChange, CachedNode, CacheEvents } from '#13-curator/cache-changes.js';
+export type { CachedList, ListEvents } from '#13-curator/nodes/cached-list.js';
+export type { GroupOptions, Member } from '#13-curator/nodes/group-member.js';
+export type { NodeOptions, PersistentNodeEvents, PersistentNodeOptions } from '#13-curator/nodes/persistent-node.js';
 export type { CreatedNode, ProtectedCreateOptions } from '#13-curator/protected-create.js';
 export type { RetryOptions } from '#13-curator/retry.js';
 export type { CacheOptions } from '#13-curator/tree-cache.js';
 export type { CounterFormat, CounterOptions } from '#21-distributed-lock/counter.js';
-export type { Participation } from '#21-distributed-lock/double-barrier.js';
+export type { DoubleBarrierOptions, Participation } from '#21-distributed-lock/double-barrier.js';
 export type { HeldLock } from '#21-distributed-lock/held-lock.js';
+export type { ElectionOptions } from '#21-distributed-lock/leader-election.js';
 export type { AcquireOptions } from '#21-distributed-lock/mutex.js';
 export type { PutOptions, QueueItem, QueueOptions } from '#21-distributed-lock/queue.js';
+export type { LockOptions, RecipeOptions } from '#21-distributed-lock/support/recipe-options.js';
 export type { SequenceOptions } from '#22-distributed-id/sequence.js';
 export type { SnowflakeParts } from '#22-distributed-id/snowflake.js';
-export type { BalancedCallOptions, BalancerOptions } from '#23-load-balancing/balancer.js';
+export type { SnowflakeOptions } from '#22-distributed-id/snowflake-ids.js';
+export type {
+  BalancedCall,
+  BalancedCallOptions,
+  BalancerEvents,
+  BalancerOptions,
+  CustomStrategy,
+  LoadedCandidate,
+} from '#23-load-balancing/balancer.js';
 export type { InstanceChanges, Registration } from '#23-load-balancing/registration.js';
 export type { Connect } from '#23-load-balancing/renewing-session.js';
+export type { ServiceCache } from '#23-load-balancing/service-cache.js';
 export type { NewInstance } from '#23-load-balancing/service-discovery.js';
 export type { ServiceInstance } from '#23-load-balancing/service-instance.js';
 export type { Candidate, Strategy, StrategyName } from '#23-load-balancing/strategies.js';

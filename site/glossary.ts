@@ -337,6 +337,11 @@ export const glossary: readonly GlossaryEntry[] = [
     chapter: '30-zab-and-paxos',
   },
   {
+    term: 'persistent ephemeral node',
+    meaning: 'An ephemeral znode that its owner creates again after it is deleted or the session expires.',
+    chapter: '23-load-balancing',
+  },
+  {
     term: 'pipelining',
     meaning: 'Sending further requests or proposals without waiting for the replies to earlier ones.',
     chapter: '06-network-protocol',

@@ -22,6 +22,21 @@ export type CacheChange =
   /** Sent once per subscriber, after an `added` for every node that was cached when it subscribed. */
   | { readonly type: 'initialized' };
 
+/** The events of `TreeCache.on`, with the arguments of their listeners. They report only changes after `openCache`. */
+export interface CacheEvents {
+  /** A node was added, changed or removed. The cache already reflects the change. */
+  change: [change: Exclude<CacheChange, { type: 'initialized' }>];
+  added: [change: Extract<CacheChange, { type: 'added' }>];
+  changed: [change: Extract<CacheChange, { type: 'changed' }>];
+  removed: [change: Extract<CacheChange, { type: 'removed' }>];
+  /** The cache has applied a batch of changes. Use it to recompute state that depends on many nodes. */
+  refreshed: [];
+  /** The cache has stopped because of an error. `close` follows. */
+  error: [error: Error];
+  /** The cache has stopped updating. */
+  close: [];
+}
+
 /** The buffer can always hold this many changes. Beyond that, it stays proportional to the number of changed nodes. */
 const MIN_COMPACTION_THRESHOLD = 1000;
 

@@ -1,23 +1,42 @@
 /** An in-memory cache of a subtree that stays in sync with the server, with a Map view and a stream of changes. */
 
+import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
+import {
+  applyCallLimits,
+  CALL_OPTIONS,
+  type CallOptions,
+  type CancelableCall,
+  withinLimits,
+} from '#10-client-cnxn/requests/call-limits.js';
 import { checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
+import { runInSessions, type SessionProvider } from '#10-client-cnxn/session/session-renewal.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { type CacheChange, CacheChangeBuffer, type CachedNode } from '#13-curator/cache-changes.js';
-import { CachedTree } from '#13-curator/cached-tree.js';
+import { type CacheChange, CacheChangeBuffer, type CachedNode, type CacheEvents } from '#13-curator/cache-changes.js';
+import { CachedTree, type TreeSource } from '#13-curator/cached-tree.js';
 import { sleep } from '#13-curator/retry.js';
-import { TreeReader } from '#13-curator/tree-reader.js';
-import { aBoolean, type OptionSchema } from '#runtime/option-validation.js';
+import { type Subtree, TreeReader } from '#13-curator/tree-reader.js';
+import { Emitter } from '#runtime/emitter.js';
+import { aBoolean, integerInRange, type OptionSchema } from '#runtime/option-validation.js';
 
-/** Options for `openCache`. */
-export interface CacheOptions {
-  /** Whether to cache all descendants too. Default: true. */
+/** Options for `openCache`. `signal` and `timeoutMs` limit only the initial load. */
+export interface CacheOptions extends CallOptions {
+  /** Whether to cache descendants too. `false` is the same as a `maxDepth` of 0. Default: true. */
   readonly recursive?: boolean;
+  /** How many levels of descendants to cache: 0 for the node alone, 1 to add its children. Default: no limit. */
+  readonly maxDepth?: number;
 }
 
 /** Iterator types are derived from this alias, because their names differ between TypeScript versions. */
 type Nodes = ReadonlyMap<string, CachedNode>;
 
-const CACHE_OPTIONS: OptionSchema<CacheOptions> = { recursive: aBoolean };
+const CACHE_OPTIONS: OptionSchema<CacheOptions> = {
+  recursive: aBoolean,
+  maxDepth: {
+    expected: 'an integer, at least 0',
+    matches: (value) => value === Number.POSITIVE_INFINITY || integerInRange(0, Number.MAX_SAFE_INTEGER).matches(value),
+  },
+  ...CALL_OPTIONS,
+};
 
 /** The maximum jittered backoff before failed reads are retried. */
 const MAX_BACKOFF_MS = 100;
@@ -31,50 +50,72 @@ const MAX_BACKOFF_MS = 100;
  * const address = services.get('/services/billing')?.data?.toString();
  * ```
  * @throws {InvalidArgumentError} (as a rejection) if the path or an option is invalid
- * @throws {OperationError} SessionExpired or AuthFailed; ConnectionLoss if a reply exceeds the client's `maxFrameBytes`
+ * @throws {OperationError} SessionExpired, AuthFailed or RequestTimeout; ConnectionLoss if a reply exceeds the client's
+ * `maxFrameBytes`
  */
 export async function openCache(client: ZooKeeper, path: string, options: CacheOptions = {}): Promise<TreeCache> {
   checkOptions('openCache options', options, CACHE_OPTIONS);
-  const cache = new TreeCache(client, checkedPath(path), options.recursive ?? true);
-  await cache.filled;
-  return cache;
+  const { recursive = true, maxDepth = recursive ? Number.POSITIVE_INFINITY : 0, ...limits } = options;
+  if (!recursive && maxDepth > 0) throw new InvalidArgumentError('openCache options: maxDepth requires recursive');
+  return new TreeCache(client, { root: checkedPath(path), maxDepth }).load('openCache', limits);
 }
 
 /**
  * A read-only Map from paths to nodes that mirrors a subtree on the server. Use `openCache` to create one.
  *
  * The cache is eventually consistent: it can lag behind the server, even for this client's own writes, and it catches
- * up after a reconnect. When the session ends, it keeps its last contents. Nodes that the client is not allowed to read
- * are omitted, along with their descendants.
+ * up after a reconnect. With `renewSession`, it does the same in each new session. When the last session ends, it keeps
+ * its last contents. Nodes that the client is not allowed to read are omitted, along with their descendants.
+ *
+ * `CacheEvents` lists the events of `on`.
  *
  * @apache CuratorCache
  */
-export class TreeCache implements Nodes {
-  /** @internal */
-  readonly filled: Promise<void>;
-  private readonly client: ZooKeeper;
-  private readonly reader: TreeReader;
+export class TreeCache extends Emitter<CacheEvents> implements Nodes {
+  private readonly sessions: SessionProvider;
+  private readonly subtree: Subtree;
   private readonly tree: CachedTree;
   private readonly subscribers = new Set<CacheChangeBuffer>();
+  /** The reader of the current session. */
+  private reader: TreeReader | null = null;
+  private readonly stopController = new AbortController();
+  /** The error that stopped the cache, or null if it is running or was closed. */
+  private failure: unknown = null;
+  private hasChanged = false;
   private wake = (): void => {};
-  private termination: { readonly error: unknown } | null = null;
 
   /** @internal */
-  constructor(client: ZooKeeper, root: string, isRecursive: boolean) {
-    this.client = client;
-    this.reader = new TreeReader(client, root, isRecursive, (event) => {
-      this.tree.onEvent(event);
-      this.wake();
-    });
-    this.tree = new CachedTree(root, this.reader, (change) => {
-      for (const subscriber of this.subscribers) subscriber.push(change);
-    });
-    this.filled = new Promise((resolve, reject) => {
-      this.runRefreshLoop(resolve).catch((error: unknown) => {
-        this.terminate(error);
-        reject(error);
+  constructor(sessions: SessionProvider, subtree: Subtree) {
+    super(sessions.world.log);
+    this.sessions = sessions;
+    this.subtree = subtree;
+    const source: TreeSource = {
+      readNode: (path) => (this.reader as TreeReader).readNode(path),
+      readChildren: (path, node) => (this.reader as TreeReader).readChildren(path, node),
+    };
+    this.tree = new CachedTree(subtree.root, source, (change) => this.publish(change));
+  }
+
+  /**
+   * Starts the cache and waits for its initial contents. A failure closes it.
+   * @internal
+   */
+  async load(operation: string, limits: CallOptions): Promise<this> {
+    const { sessions } = this;
+    const { signal } = this.stopController;
+    const start = (): Promise<void> =>
+      new Promise((resolve, reject) => {
+        signal.addEventListener('abort', () => reject(signal.reason));
+        const inSession = (session: ZooKeeper): Promise<never> => this.runRefreshLoop(session, resolve);
+        runInSessions(sessions, inSession, signal).catch((error: unknown) => this.terminate(error));
       });
-    });
+    try {
+      await withinLimits(sessions.world, { operation, path: this.subtree.root }, limits, start);
+      return this;
+    } catch (error) {
+      this.close();
+      throw error;
+    }
   }
 
   // --------------------------------------------------------------------------------------------- ReadonlyMap
@@ -130,23 +171,26 @@ export class TreeCache implements Nodes {
    *   else if (change.type !== 'initialized') apply(change.path, change.node.data);
    * }
    * ```
+   * @param limits end the loop with an `AbortError` or RequestTimeout; the cache stays open
    * @throws {OperationError} (from the loop) the error that stopped the cache: SessionExpired, AuthFailed, or
    * ConnectionLoss for a reply that exceeds the client's `maxFrameBytes`
    */
-  async *changes(): AsyncGenerator<CacheChange, void, void> {
+  async *changes(limits: CallOptions = {}): AsyncGenerator<CacheChange, void, void> {
+    checkOptions('changes options', limits, CALL_OPTIONS);
     const subscriber = new CacheChangeBuffer(this.tree.nodes);
-    this.subscribers.add(subscriber);
+    const call = this.subscribe(subscriber, limits);
     try {
       for (;;) {
         const changes = subscriber.drain();
-        yield* changes;
+        for (const change of changes) if (!call.error) yield change;
+        if (call.error) throw call.error;
         if (changes.length > 0) continue;
-        if (this.termination?.error && this.client.state !== 'Closed') throw this.termination.error;
-        if (this.termination) return;
+        if (this.failure) throw this.failure;
+        if (this.stopController.signal.aborted) return;
         await subscriber.waitForWake();
       }
     } finally {
-      this.subscribers.delete(subscriber);
+      call.unsubscribe();
     }
   }
 
@@ -159,32 +203,85 @@ export class TreeCache implements Nodes {
     this.close();
   }
 
-  private terminate(error: unknown): void {
-    if (this.termination) return;
-    this.termination = { error };
-    // An application that only does lookups would not notice otherwise. The client itself reports a lost session.
-    if (error && this.client.status !== 'lost')
-      this.client.world.log.warn('a cache stopped updating after an error', error);
-    this.reader.close();
-    this.wake();
-    for (const subscriber of this.subscribers) subscriber.wake();
+  /** @returns the subscription, whose `error` is set once `limits` have ended it */
+  private subscribe(subscriber: CacheChangeBuffer, limits: CallOptions): { error?: Error; unsubscribe(): void } {
+    const call: CancelableCall & { error?: Error; unsubscribe(): void } = {
+      status: { operation: 'changes', path: this.subtree.root, isSent: false, outcome: 'notDone' },
+      cleanup: null,
+      cancel: (error) => {
+        call.error = error;
+        call.unsubscribe();
+        subscriber.wake();
+      },
+      unsubscribe: () => {
+        call.cleanup?.();
+        this.subscribers.delete(subscriber);
+      },
+    };
+    this.subscribers.add(subscriber);
+    applyCallLimits(call, limits, this.sessions.world.clock);
+    return call;
   }
 
-  /** @param onInitialized called once the initial contents have been read */
-  private async runRefreshLoop(onInitialized: () => void): Promise<void> {
-    const { client, reader, tree } = this;
+  private publish(change: CacheChange): void {
+    for (const subscriber of this.subscribers) subscriber.push(change);
+    if (change.type === 'initialized' || this.stopController.signal.aborted) return;
+    this.hasChanged = true;
+    this.emit('change', change);
+    this.emit(change.type, change as never);
+  }
+
+  private terminate(error: unknown): void {
+    const { sessions, stopController } = this;
+    if (stopController.signal.aborted) return;
+    stopController.abort(error ?? undefined);
+    this.failure = sessions.state === 'Closed' ? null : error;
+    // An application that only does lookups would not notice otherwise. The client itself reports a lost session.
+    if (error && sessions.status !== 'lost') sessions.world.log.warn('a cache stopped updating after an error', error);
+    this.reader?.close();
+    this.wake();
+    for (const subscriber of this.subscribers) subscriber.wake();
+    if (this.failure) this.emit('error', this.failure as Error);
+    this.emit('close');
+  }
+
+  /**
+   * Keeps the copy current for the duration of one session.
+   * @param onInitialized called once the initial contents have been read
+   * @throws the error that ends the session or the cache
+   */
+  private async runRefreshLoop(session: ZooKeeper, onInitialized: () => void): Promise<never> {
+    const { tree } = this;
+    const { signal } = this.stopController;
+    signal.throwIfAborted();
+    const isRenewal = this.reader !== null;
+    this.reader?.close();
+    const reader = new TreeReader(session, this.subtree, tree.nodes, (event) => {
+      tree.onEvent(event);
+      this.wake();
+    });
+    this.reader = reader;
+    if (isRenewal) await reader.catchUp();
     await reader.setWatch();
-    while (!this.termination) {
+    for (;;) {
+      signal.throwIfAborted();
       reader.hasFailedReads = false;
       await tree.refresh();
-      for (const subscriber of this.subscribers) subscriber.compact();
-      if (reader.hasFailedReads) await sleep(client.world, client.world.random.integer(MAX_BACKOFF_MS + 1));
+      this.endBatch();
+      if (reader.hasFailedReads) await sleep(session.world, session.world.random.integer(MAX_BACKOFF_MS + 1), signal);
       // Do not wait for the dirty set to be empty: under continuous writes it never is.
       else onInitialized();
-      if (tree.hasDirtyPaths) continue;
+      if (tree.hasDirtyPaths || this.hasChanged || signal.aborted) continue;
       await new Promise<void>((resolve) => {
         this.wake = resolve;
       });
     }
+  }
+
+  private endBatch(): void {
+    for (const subscriber of this.subscribers) subscriber.compact();
+    const { hasChanged } = this;
+    this.hasChanged = false;
+    if (hasChanged && !this.stopController.signal.aborted) this.emit('refreshed');
   }
 }

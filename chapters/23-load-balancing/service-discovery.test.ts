@@ -1,4 +1,6 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { CREATOR_ALL_ACL } from '#06-network-protocol/znode/acls.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import type { Balancer } from '#23-load-balancing/balancer.js';
@@ -183,4 +185,148 @@ test('invalid arguments are rejected', async () => {
     'strategy must be a function, or one of random, roundRobin, leastLoaded, twoChoices, consistentHash, weightedRandom, weightedRoundRobin',
   );
   await expect(openDiscovery(null as never, '/services')).rejects.toThrow('connect must be a function');
+});
+
+describe.each(['a function', 'a renewing client', 'a function that creates a renewing client'])('with %s', (form) => {
+  async function setUp(options: Parameters<typeof openDiscovery>[2] = {}) {
+    const services = await Services.start();
+    const { zoo } = services;
+    const auth = [{ scheme: 'digest', auth: 'w1:secret' }];
+    const renewSession = form !== 'a function';
+    const connect = () => zoo.connect('w1', { sessionTimeoutMs: SESSION_TIMEOUT_MS, renewSession, auth });
+    const client = form === 'a renewing client' ? await zoo.settle(connect()) : null;
+    const discovery = await zoo.settle(openDiscovery(client ?? connect, '/services', options));
+    const registration = await zoo.settle(discovery.register({ name: 'payout', address: 'w1', port: 8080 }));
+    return { services, zoo, client, discovery, registration };
+  }
+
+  test('listeners receive exactly the differences, across an expiry', async () => {
+    const { services, zoo, discovery, registration } = await setUp();
+    const w2 = await services.registerWorker('w2');
+    const service = await zoo.settle(discovery.watch('payout'));
+    const balancer = await zoo.settle(discovery.find('payout'));
+    const events: string[] = [];
+    for (const name of ['added', 'changed', 'removed'] as const) {
+      service.on(name, ({ address }) => address !== 'w1' && events.push(`${name} ${address}`));
+    }
+    let listed = -1;
+    balancer.on('change', ({ length }) => {
+      listed = length;
+    });
+    zoo.simulation.machine('w1').freeze(2 * SESSION_TIMEOUT_MS);
+    const w3 = await services.registerWorker('w3');
+    await zoo.simulation.runFor(4 * SESSION_TIMEOUT_MS);
+    expect(addresses(balancer)).toBe('w1 w2 w3');
+    for (const step of [
+      () => w2.update({ enabled: false }),
+      () => w2.close(),
+      () => w3.close(),
+      () => registration.close(),
+    ]) {
+      await zoo.settle(step());
+      await zoo.simulation.runFor(100);
+    }
+    expect(events).toEqual(['added w3', 'changed w2', 'removed w2', 'removed w3']);
+    expect([service.instances, listed]).toEqual([[], 0]);
+  });
+
+  test.each([100, 3 * SESSION_TIMEOUT_MS])(
+    '%i ms into an outage, limits and close end every wait',
+    async (outageMs) => {
+      const { zoo, discovery, registration } = await setUp();
+      zoo.kill();
+      await zoo.simulation.runFor(outageMs);
+      const startCalls = (limits: { timeoutMs?: number; signal?: AbortSignal }): Promise<unknown[]> =>
+        Promise.all(
+          [
+            registration.update({ payload: 'x' }, limits),
+            discovery.register({ name: 'other', address: 'w1' }, limits),
+            discovery.find('payout', limits),
+            discovery.watch('payout', limits),
+          ].map((call) =>
+            call.then(
+              () => 'resolved',
+              ({ code, name }) => (name === 'AbortError' ? name : code),
+            ),
+          ),
+        );
+      expect(await zoo.settle(startCalls({ timeoutMs: 100 }))).toEqual(Array(4).fill(ErrorCode.RequestTimeout));
+      const controller = new AbortController();
+      zoo.simulation.schedule(100, () => controller.abort());
+      expect(await zoo.settle(startCalls({ signal: controller.signal }))).toEqual(Array(4).fill('AbortError'));
+      const pending = startCalls({});
+      await zoo.settle(discovery.close());
+      expect(await zoo.settle(pending)).not.toContain('resolved');
+      await zoo.settle(zoo.restart());
+      await zoo.simulation.runFor(3 * SESSION_TIMEOUT_MS);
+      expect(zoo.nodes().filter(({ path }) => path.endsWith('8080') || path.endsWith('w1'))).toEqual([]);
+    },
+  );
+
+  test('close deregisters, and leaves a client that was passed in open', async () => {
+    const { zoo, client, discovery, registration } = await setUp();
+    const balancer = await zoo.settle(discovery.find('payout'));
+    let closeCount = 0;
+    balancer.on('close', () => closeCount++);
+    await zoo.settle(discovery.close());
+    expect(zoo.nodes().map(({ path }) => path)).not.toContain(registration.path);
+    await zoo.simulation.runFor(100);
+    expect([closeCount, client?.status ?? 'connected']).toEqual([1, 'connected']);
+  });
+
+  test('acl protects the instances and their parents', async () => {
+    const { zoo, registration } = await setUp({ acl: CREATOR_ALL_ACL });
+    const anonymous = await zoo.settle(zoo.connect('anonymous'));
+    for (const path of ['/services', '/services/payout', registration.path]) {
+      await expect(zoo.settle(anonymous.setData(path, 'x'))).rejects.toMatchObject({ code: ErrorCode.NoAuth });
+    }
+  });
+});
+
+test('an instance whose node is replaced atomically never leaves the list', async () => {
+  const services = await Services.start();
+  await services.registerWorker('w1');
+  const service = await services.zoo.settle((await services.open('alice')).watch('payout'));
+  const events: string[] = [];
+  for (const name of ['added', 'changed', 'removed'] as const) service.on(name, () => events.push(name));
+  await services.registerWorker('w1');
+  await services.zoo.simulation.runFor(100);
+  expect(events).toEqual(['changed']);
+});
+
+test('a balanced call ends at its timeout or signal, and only the timeout counts against the instance', async () => {
+  const services = await Services.start();
+  const { zoo } = services;
+  for (const name of ['w1', 'w2']) await services.registerWorker(name);
+  const loads: number[][] = [];
+  const payout = await zoo.settle(
+    (await services.open('alice')).find('payout', {
+      cooldownMs: 60_000,
+      strategy: (candidates) => {
+        loads.push(candidates.map(({ inFlight }) => inFlight));
+        return candidates[0] as (typeof candidates)[number];
+      },
+    }),
+  );
+  const signals: (AbortSignal | undefined)[] = [];
+  const hang = (_: unknown, signal?: AbortSignal): Promise<never> => new Promise(() => signals.push(signal));
+  const controller = new AbortController();
+  zoo.simulation.schedule(100, () => controller.abort(new Error('no longer needed')));
+  const aborted = payout.call(hang, { signal: controller.signal, maxAttempts: 3 }).catch(({ name }) => name);
+  const timedOut = payout.call(hang, { timeoutMs: 300, maxAttempts: 3 }).catch(({ code }) => code);
+  const pick = (): Promise<string> => payout.call(async ({ address }) => address);
+  expect([await zoo.settle(aborted), await pick()]).toEqual(['AbortError', 'w1']);
+  expect([await zoo.settle(timedOut), await pick()]).toEqual([ErrorCode.RequestTimeout, 'w2']);
+  expect(signals.map((signal) => signal?.aborted)).toEqual([true, true]);
+  expect(loads).toEqual([[0, 0], [1, 0], [1, 0], [0]]);
+});
+
+test('a client that arrives after openDiscovery was aborted is closed', async () => {
+  const { zoo } = await Services.start();
+  const client = await zoo.settle(zoo.connect('w1'));
+  const controller = new AbortController();
+  const opening = openDiscovery(async () => client, '/services', { signal: controller.signal });
+  controller.abort();
+  await expect(opening).rejects.toMatchObject({ name: 'AbortError' });
+  await zoo.settle(client.until('lost'));
 });

@@ -10,14 +10,20 @@
  * @apache curator.ServiceDiscovery
  */
 
-import { checkArgument, checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
-import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import type { CachedNode } from '#13-curator/cache-changes.js';
-import { openCache, type TreeCache } from '#13-curator/tree-cache.js';
-import { Balancer, type BalancerOptions } from '#23-load-balancing/balancer.js';
+import type { ACL } from '#05-jute/records/data.js';
+import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { OperationError } from '#10-client-cnxn/client-errors.js';
+import { CALL_OPTIONS, type CallOptions, withinLimits } from '#10-client-cnxn/requests/call-limits.js';
+import { checkArgument, checkedAcl, checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
+import type { SessionProvider } from '#10-client-cnxn/session/session-renewal.js';
+import { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { NAME_OPTION, NODE_OPTIONS, type NodeOptions, PersistentNode } from '#13-curator/nodes/persistent-node.js';
+import { TreeCache } from '#13-curator/tree-cache.js';
+import { BALANCER_OPTIONS, Balancer, type BalancerOptions } from '#23-load-balancing/balancer.js';
 import { INSTANCE_CHANGES, type InstanceChanges, Registration } from '#23-load-balancing/registration.js';
 import { type Connect, RenewingSession } from '#23-load-balancing/renewing-session.js';
-import { deserializeInstance, endpointOf, type ServiceInstance } from '#23-load-balancing/service-instance.js';
+import { ServiceCache } from '#23-load-balancing/service-cache.js';
+import { serializeInstance } from '#23-load-balancing/service-instance.js';
 import { aFunction, aString, integerInRange, type OptionSchema, required } from '#runtime/option-validation.js';
 
 /** Describes the instance to register. */
@@ -36,11 +42,12 @@ export interface NewInstance extends InstanceChanges {
   readonly id?: string;
 }
 
+interface Resource {
+  close(): unknown;
+  once(name: 'close', listener: () => void): unknown;
+}
+
 const PORT_OPTION = integerInRange(1, 0xffff);
-const NAME_OPTION = {
-  expected: 'a non-empty string without a slash',
-  matches: (value: unknown) => typeof value === 'string' && /^[^/]+$/.test(value),
-};
 const NEW_INSTANCE_FIELDS: OptionSchema<NewInstance> = {
   name: required(NAME_OPTION),
   address: required(aString),
@@ -49,15 +56,21 @@ const NEW_INSTANCE_FIELDS: OptionSchema<NewInstance> = {
   id: NAME_OPTION,
   ...INSTANCE_CHANGES,
 };
+const CLIENT_OPTION = {
+  expected: 'a function that creates a client, or a client',
+  matches: (value: unknown) => value instanceof ZooKeeper || aFunction.matches(value),
+};
 
 /**
  * Opens a service registry, with which a process can register instances and find services.
- * @param connect creates a client. It is called again whenever the session is lost, so that registrations and watches
- * are restored.
+ * @param connect a client, which should have `renewSession` so that registrations and watches survive an expiry; or a
+ * function that creates one, which is called again whenever the session is lost
  * @param path the parent of all service nodes
+ * @param options the ACL of the instances' nodes and their missing parents, and limits for the first call to `connect`
  * @example
  * ```ts
- * await using discovery = await openDiscovery(() => connect('zk1,zk2,zk3'), '/services');
+ * await using client = await connect('zk1,zk2,zk3', { renewSession: true });
+ * await using discovery = await openDiscovery(client, '/services');
  * await discovery.register({ name: 'payout', address: '10.0.0.7', port: 8080 });
  * // in other processes:
  * const payout = await discovery.find('payout');
@@ -66,115 +79,131 @@ const NEW_INSTANCE_FIELDS: OptionSchema<NewInstance> = {
  * @throws any error from the first call to `connect`
  * @throws {InvalidArgumentError} (as a rejection) if an argument is invalid
  */
-export async function openDiscovery(connect: Connect, path: string): Promise<ServiceDiscovery> {
-  checkArgument('connect', connect, aFunction);
+export async function openDiscovery(
+  connect: ZooKeeper | Connect,
+  path: string,
+  options: NodeOptions = {},
+): Promise<ServiceDiscovery> {
+  checkArgument('connect', connect, CLIENT_OPTION);
   checkedPath(path);
-  return new ServiceDiscovery(await RenewingSession.open(connect), path);
+  checkOptions('openDiscovery options', options, NODE_OPTIONS);
+  const acl = options.acl && checkedAcl(options.acl);
+  const sessions = connect instanceof ZooKeeper ? connect : await RenewingSession.open(connect, options);
+  return new ServiceDiscovery(sessions, path, acl);
 }
 
 /**
- * A connection to the service registry, returned by `openDiscovery`. It owns its client and renews the session as
- * needed.
+ * A connection to the service registry, returned by `openDiscovery`. While ZooKeeper is unreachable, its methods wait
+ * until their `timeoutMs` or `signal` ends them, or until `close`.
  */
 export class ServiceDiscovery implements AsyncDisposable {
-  private readonly session: RenewingSession;
+  private readonly sessions: SessionProvider;
   private readonly path: string;
+  private readonly acl: readonly ACL[] | undefined;
+  /** The registrations and caches that are open or opening. */
+  private readonly resources = new Set<Resource>();
+  private closing: Promise<void> | null = null;
 
   /** @internal */
-  constructor(session: RenewingSession, path: string) {
-    this.session = session;
+  constructor(sessions: SessionProvider, path: string, acl: readonly ACL[] | undefined) {
+    this.sessions = sessions;
     this.path = path === '/' ? '' : path;
+    this.acl = acl;
   }
 
   /**
    * Registers an instance of a service. It stays registered until the registration is closed or the process dies, and
-   * is registered again automatically after a session loss.
+   * is registered again in each new session.
+   * @param limits if they end the call, the instance does not stay registered
    * @returns the registration, once the instance's node exists
    * @throws {InvalidArgumentError} if a field is invalid
    * @throws {OperationError} NoAuth if an ACL forbids creating the node
    */
-  async register(instance: NewInstance): Promise<Registration> {
+  async register(instance: NewInstance, limits: CallOptions = {}): Promise<Registration> {
     checkOptions('the instance', instance, NEW_INSTANCE_FIELDS);
+    checkOptions('register options', limits, CALL_OPTIONS);
     const { name, address, port = null, sslPort = null, payload = null, enabled = true } = instance;
     const { id = [address, port ?? sslPort ?? []].flat().join(':') } = instance;
-    const registeredMs = this.session.world.clock.wallMs();
+    const registeredMs = this.sessions.world.clock.wallMs();
     const serviceInstance = { name, id, address, port, sslPort, payload, registeredMs, enabled };
-    const registration = new Registration(this.session, `${this.path}/${name}`, serviceInstance);
-    await registration.begin();
-    return registration;
+    const path = checkedPath(`${this.path}/${name}/${id}`);
+    const node = new PersistentNode(this.sessions, path, serializeInstance(serviceInstance), this.acl);
+    await this.track('register', node, () => node.start('register', limits));
+    return new Registration(node, serviceInstance);
   }
 
   /**
-   * Loads the instances of a service and keeps watching them. Call it once per service and reuse the result, which
-   * stays up to date.
+   * Loads the instances of a service and keeps watching them.
+   * @param limits apply to the initial load
+   * @returns the list of instances, which emits an event for each change
+   * @example
+   * ```ts
+   * await using payout = await discovery.watch('payout');
+   * payout.on('removed', ({ address }) => pools.get(address)?.drain());
+   * ```
+   * @throws {InvalidArgumentError} if `name` is invalid
+   */
+  async watch(name: string, limits: CallOptions = {}): Promise<ServiceCache> {
+    checkArgument('the service name', name, NAME_OPTION);
+    checkOptions('watch options', limits, CALL_OPTIONS);
+    const root = checkedPath(`${this.path}/${name}`);
+    const cache = new TreeCache(this.sessions, { root, maxDepth: 1 });
+    await this.track('watch', cache, () => cache.load('watch', limits));
+    return new ServiceCache(cache, root, this.sessions.world.log);
+  }
+
+  /**
+   * Loads the instances of a service and balances calls among them. Call it once per service and reuse the result,
+   * which stays up to date.
+   * @param options how to balance, and limits for the initial load
    * @returns a load balancer over the instances. While ZooKeeper is unreachable, it uses the last known list.
    * @throws {InvalidArgumentError} if `name` or an option is invalid
    */
-  async find(name: string, options: BalancerOptions = {}): Promise<Balancer> {
-    checkArgument('the service name', name, NAME_OPTION);
-    const { session } = this;
-    const balancer = new Balancer(session.world, options);
-    await new Promise<void>((resolve, reject) => {
-      session
-        .runWithRetry((client) => watchInstances(client, `${this.path}/${name}`, balancer, resolve))
-        .catch((error: unknown) => {
-          if (!session.isClosed) session.world.log.error(`stopped watching the instances of ${name}`, error);
-          reject(error);
-        });
-    });
-    return balancer;
+  async find(name: string, options: BalancerOptions & CallOptions = {}): Promise<Balancer> {
+    checkOptions('find options', options, { ...BALANCER_OPTIONS, ...CALL_OPTIONS });
+    const { signal, timeoutMs, ...balancerOptions } = options;
+    const balancer = new Balancer(this.sessions.world, balancerOptions);
+    const service = await this.watch(name, { signal, timeoutMs });
+    balancer.update(service.instances);
+    service.on('change', (instances) => balancer.update(instances)).once('close', () => balancer.close());
+    return balancer.once('close', () => service.close());
   }
 
   /**
-   * Closes the session, which deregisters all of its instances. Balancers keep their last list but get no more updates.
+   * Deregisters all instances, stops all watches, and settles the pending calls. Balancers keep their last list. A
+   * client that a function created is closed too, but one that was passed to `openDiscovery` stays open.
+   *
+   * It does not wait for an unreachable ensemble. The nodes are then deleted after a reconnect, or with the session.
    */
-  close(): Promise<void> {
-    return this.session.close();
+  async close(limits: CallOptions = {}): Promise<void> {
+    checkOptions('close options', limits, CALL_OPTIONS);
+    const { sessions } = this;
+    this.closing ??= sessions instanceof RenewingSession ? sessions.close() : this.closeResources();
+    const { closing } = this;
+    await withinLimits(sessions.world, { operation: 'close', path: this.path || '/' }, limits, () => closing);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
-}
 
-/** Keeps `balancer` up to date until the client is closed. */
-async function watchInstances(
-  client: ZooKeeper,
-  directory: string,
-  balancer: Balancer,
-  onInitialized: () => void,
-): Promise<void> {
-  const cache = await openCache(client, directory);
-  let isInitialized = false;
-  for await (const { type } of cache.changes()) {
-    // The initial nodes arrive as one event each. Wait for all of them and update once.
-    isInitialized ||= type === 'initialized';
-    if (!isInitialized) continue;
-    balancer.update(listInstances(cache, directory));
-    onInitialized();
+  private async closeResources(): Promise<void> {
+    const { currentSession } = this.sessions;
+    const isClosed = new AbortController();
+    const isUnreachable = currentSession.until('suspended', { signal: isClosed.signal }).catch(() => {});
+    const closed = Promise.all(Array.from(this.resources, (resource) => resource.close()));
+    await Promise.race([closed, isUnreachable]).finally(() => isClosed.abort());
   }
-}
 
-/** Sorted by ID, so that all callers have the same list. */
-function listInstances(cache: TreeCache, directory: string): ServiceInstance[] {
-  const nodes = cache.children(directory).flatMap((name) => cache.get(`${directory}/${name}`) ?? []);
-  const byEndpoint = new Map<string, ServiceInstance>();
-  // If two instances share an endpoint, the later registration is the one listening there.
-  for (const node of nodes.sort((a, b) => (a.stat.czxid < b.stat.czxid ? -1 : 1))) {
-    const instance = cachedInstanceOf(node);
-    if (instance) byEndpoint.set(endpointOf(instance), instance);
+  /** Opens a resource, and remembers it for `close`. */
+  private async track(operation: string, resource: Resource, open: () => Promise<unknown>): Promise<void> {
+    const throwIfClosed = (isSent: boolean): void => {
+      const call = { operation, path: this.path || '/', isSent, outcome: 'notDone' } as const;
+      if (this.closing) throw new OperationError(ErrorCode.SessionExpired, call, 'the service discovery is closed');
+    };
+    throwIfClosed(false);
+    this.resources.add(resource);
+    resource.once('close', () => this.resources.delete(resource));
+    await open().finally(() => throwIfClosed(true));
   }
-  return [...byEndpoint.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
-}
-
-/** Avoids parsing every instance again on each change. */
-const parsedInstances = new WeakMap<CachedNode, ServiceInstance | null>();
-
-function cachedInstanceOf(node: CachedNode): ServiceInstance | null {
-  let instance = parsedInstances.get(node);
-  if (instance === undefined) {
-    instance = deserializeInstance(node.data);
-    parsedInstances.set(node, instance);
-  }
-  return instance;
 }

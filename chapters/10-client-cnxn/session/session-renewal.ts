@@ -31,17 +31,41 @@ export async function withSessionRenewal<T>(
   const call = { operation: 'withSessionRenewal', path: undefined };
   return withinLimits(client.world, call, { signal, timeoutMs }, async (limit) => {
     if (!client.willRenew) return run(client, limit);
-    for (;;) {
-      while (client.status === 'lost') await client.untilRenewed(client.currentSession, { signal: limit });
-      const session = client.currentSession;
-      try {
-        return await run(session, limit);
-      } catch (error) {
-        if (!client.willRenew || !isCausedByExpiry(error, session)) throw error;
-      }
-      await client.untilRenewed(session, { signal: limit });
-    }
+    return runInSessions(client, (session) => run(session, limit), limit);
   });
+}
+
+/**
+ * A series of sessions: those of a `ZooKeeper`, or of the clients that a function creates.
+ * @internal
+ */
+export type SessionProvider = Pick<
+  ZooKeeper,
+  'world' | 'state' | 'status' | 'willRenew' | 'currentSession' | 'untilRenewed'
+>;
+
+/**
+ * The loop of `withSessionRenewal`.
+ * @param signal ends the wait for a new session
+ * @internal
+ */
+export async function runInSessions<T>(
+  provider: SessionProvider,
+  run: (session: ZooKeeper) => Promise<T>,
+  signal?: AbortSignal,
+): Promise<T> {
+  for (;;) {
+    while (provider.willRenew && provider.status === 'lost') {
+      await provider.untilRenewed(provider.currentSession, { signal });
+    }
+    const session = provider.currentSession;
+    try {
+      return await run(session);
+    } catch (error) {
+      if (!provider.willRenew || !isCausedByExpiry(error, session)) throw error;
+    }
+    await provider.untilRenewed(session, { signal });
+  }
 }
 
 /** Whether an error, or the error that caused it, reports that this session has expired. */

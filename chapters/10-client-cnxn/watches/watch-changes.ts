@@ -47,12 +47,16 @@ export async function* watchChanges(
     outcome: 'notDone',
   });
   signal?.addEventListener('abort', events.wake);
+  const addWatch = (): Promise<boolean> => {
+    events.isWatchRemoved = false;
+    return addWatchWithRetry(source, path, { recursive, watch: source.keep(events.onEvent) }, signal);
+  };
   try {
-    if (!(await addWatchWithRetry(source, path, { recursive, watch: source.keep(events.onEvent) }, signal))) return;
+    if (!(await addWatch())) return;
     yield RESYNC_EVENT;
     for (;;) {
       const event = await events.next(signal);
-      if (event === null) return;
+      if (event === null || (events.isWatchRemoved && !(await addWatch()))) return;
       yield event;
     }
   } finally {
@@ -90,6 +94,8 @@ async function addWatchWithRetry(
 
 /** The events that the loop has not consumed yet. */
 class EventBuffer {
+  /** Set when the application has removed all watches on the path, including the loop's. */
+  isWatchRemoved = false;
   private readonly source: SessionSource;
   private readonly failedOperation: FailedOperation;
   private buffered: WatchedEvent[] = [];
@@ -101,6 +107,7 @@ class EventBuffer {
   }
 
   readonly onEvent = (event: WatchedEvent): void => {
+    if (event.type === 'PersistentWatchRemoved') this.isWatchRemoved = true;
     if (event.type !== 'None') this.buffered.push(event);
     else if (event.state === 'SyncConnected' || event.state === 'ConnectedReadOnly') this.buffered = [RESYNC_EVENT];
     if (this.buffered.length > MAX_BUFFERED_EVENTS) this.buffered = [RESYNC_EVENT];

@@ -64,7 +64,7 @@ export function addWatchRequest(cnxn: ClientCnxn, path: string, options: AddWatc
   const { watch: watcher, recursive = false } = options;
   const serverPath = cnxn.chroot.toServer(checkedPath(path));
   const { watches } = cnxn;
-  watches.onUnused = (unusedPath) => void releaseServerWatch(cnxn, unusedPath);
+  releaseUnusedWatches(cnxn);
   // addWatch would narrow a recursive watch before 3.9. SetWatches2 sets both modes in one step, the wider one last.
   const needsBothModes = (): boolean => !recursive && watches.server.isRecursive(serverPath);
   let setsBothModes = false;
@@ -97,6 +97,7 @@ export async function removeWatches(cnxn: ClientCnxn, path: string, options: Rem
   const serverPath = cnxn.chroot.toServer(checkedPath(path));
   const failed = { operation: 'removeWatches', path, isSent: false, outcome: 'notDone' } as const;
   if (!cnxn.watches.has(kinds, serverPath, watcher)) throw new OperationError(ErrorCode.NoWatcher, failed);
+  releaseUnusedWatches(cnxn);
   const removeLocally = (): void => cnxn.removeLocalWatches(kinds, serverPath, watcher);
   const { code, isShared } = planRemoval(cnxn, serverPath, type, watcher);
   // Remove the watch when the reply is read, not when the call settles: the next reply may register it again.
@@ -144,6 +145,10 @@ function removalRequest({ watches }: ClientCnxn, path: string, type: number, isS
       if (watches.has(persistentKinds, path)) watches.server.add(path, watches.has(['persistentRecursive'], path));
     },
   };
+}
+
+function releaseUnusedWatches(cnxn: ClientCnxn): void {
+  cnxn.watches.onUnused = (path) => void releaseServerWatch(cnxn, path);
 }
 
 /** Removes the server's watches on a path if it has no watchers. A lost connection removes them too. */

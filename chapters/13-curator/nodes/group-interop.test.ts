@@ -1,0 +1,53 @@
+/** Interoperability test: Curator's `GroupMember` and Zoowalk's share a group, on Apache's server and on ours. */
+import { expect, test } from 'vitest';
+import { connect } from '#10-client-cnxn/connect.node.js';
+import { joinGroup } from '#13-curator/nodes/group-member.js';
+import { expireSession } from '#commands/server/expire-session.node.js';
+import { describeServers, describeWithPeers, useSharedServer } from '#testing/harness/describe-servers.js';
+import { proves } from '#testing/harness/proves.js';
+import { spawnCurator } from '#testing/peers/curator.node.js';
+import { peers } from '#testing/peers/peers.node.js';
+import { HANG_TIMEOUT_MS } from '#testing/processes/child-process.node.js';
+
+/** For each line on stdin, waits until the members are the ones that it lists. Leaves the group on `leave`. */
+const curatorProgram = `
+    var group = new org.apache.curator.framework.recipes.nodes.GroupMember(client, "/workers", "java", "j".getBytes());
+    group.start();
+    for (String line; !(line = in.readLine()).equals("leave"); ) {
+      for (;; Thread.sleep(10)) {
+        var members = group.getCurrentMembers().entrySet().stream().map(m -> m.getKey() + "=" + new String(m.getValue()));
+        if (String.join(" ", members.sorted().toList()).equals(line)) break;
+      }
+      System.out.println("saw " + line + ";");
+    }
+    group.close();
+    in.readLine();
+`;
+
+describeWithPeers([peers.curator], 'a group shared with Curator', () => {
+  describeServers('on', (server) => {
+    const running = useSharedServer(server);
+
+    test('both members see each other, also after an expiry', async () => {
+      const servers = `127.0.0.1:${running.port}`;
+      await using client = await connect(servers, { renewSession: true, retryDelayMs: 10 });
+      await using group = await joinGroup(client, '/workers', 'node', { data: '1' });
+      await using curator = spawnCurator(running.port, curatorProgram);
+      const members = (): string => Array.from(group.members, (entry) => entry.join('=')).join(' ');
+      const expectBoth = async (expected: string): Promise<void> => {
+        curator.sendLine(expected);
+        await curator.waitFor(new RegExp(`saw ${expected};`));
+        await expect.poll(members, { timeout: HANG_TIMEOUT_MS }).toBe(expected);
+      };
+      await expectBoth('java=j node=1');
+      const { sessionId } = client;
+      await expireSession(servers, client);
+      await group.setData('2');
+      expect(client.sessionId).not.toBe(sessionId);
+      await expectBoth('java=j node=2');
+      curator.sendLine('leave');
+      await expect.poll(members, { timeout: HANG_TIMEOUT_MS }).toBe('node=2');
+      proves('RE-23');
+    });
+  });
+});

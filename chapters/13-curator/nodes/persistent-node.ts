@@ -1,0 +1,259 @@
+/**
+ * An ephemeral node that is created again whenever it disappears, so that it exists for as long as its process does.
+ *
+ * Invariant: while the process is alive and can reach ZooKeeper, the node exists and the latest data has been written
+ * to it. When a session is lost, its node is either deleted or lingers for a while. In both cases the next session
+ * creates its own.
+ *
+ * @apache curator.PersistentNode
+ */
+import { Buffer } from 'node:buffer';
+import type { ACL } from '#05-jute/records/data.js';
+import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import { OperationError } from '#10-client-cnxn/client-errors.js';
+import { CALL_OPTIONS, type CallOptions, withinLimits } from '#10-client-cnxn/requests/call-limits.js';
+import {
+  checkCreate,
+  checkedAcl,
+  checkOptions,
+  type Data,
+  toDataBuffer,
+  toRequiredDataBuffer,
+} from '#10-client-cnxn/requests/request-arguments.js';
+import { runInSessions, type SessionProvider } from '#10-client-cnxn/session/session-renewal.js';
+import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { NodeWriter } from '#13-curator/nodes/node-writer.js';
+import { hasErrorCode, withRetry } from '#13-curator/retry-loop.js';
+import { Emitter } from '#runtime/emitter.js';
+import type { OptionSchema, OptionValidator } from '#runtime/option-validation.js';
+
+/** Options for the recipes that keep a node in place. `signal` and `timeoutMs` limit only the call that opens one. */
+export interface NodeOptions extends CallOptions {
+  /** The ACL of every node that the recipe creates, including missing parents. Default: the client's `defaultAcl`. */
+  readonly acl?: readonly ACL[];
+}
+
+/** Options for `openPersistentNode`. */
+export interface PersistentNodeOptions extends NodeOptions {
+  /**
+   * `CreateMode.ephemeral` (the default) or `CreateMode.ephemeralSequential`. A sequential node is named as by
+   * `protectedCreate`, and keeps its name when it is created again.
+   */
+  readonly mode?: typeof CreateMode.ephemeral | typeof CreateMode.ephemeralSequential;
+}
+
+/** The events of `PersistentNode.on`, with the arguments of their listeners. */
+export interface PersistentNodeEvents {
+  /** The node has been created again. */
+  created: [path: string];
+  /** The node could not be created again. If the last session has ended, `close` follows. */
+  error: [error: Error];
+  /** The node is no longer maintained. */
+  close: [];
+}
+
+export const NODE_OPTIONS: OptionSchema<NodeOptions> = {
+  acl: { expected: 'a non-empty array', matches: (value) => Array.isArray(value) && value.length > 0 },
+  ...CALL_OPTIONS,
+};
+export const NAME_OPTION: OptionValidator = {
+  expected: 'a non-empty string without a slash',
+  matches: (value) => typeof value === 'string' && /^[^/]+$/.test(value),
+};
+const PERSISTENT_NODE_OPTIONS: OptionSchema<PersistentNodeOptions> = {
+  mode: {
+    expected: 'CreateMode.ephemeral or CreateMode.ephemeralSequential',
+    matches: (value) => value === CreateMode.ephemeral || value === CreateMode.ephemeralSequential,
+  },
+  ...NODE_OPTIONS,
+};
+
+/**
+ * Creates an ephemeral node, and creates it again whenever it is deleted. With `renewSession`, it does so in each new
+ * session too. Missing parents are created as containers, and an existing node at the path is replaced.
+ * @returns the node, once it exists. If the call fails, the node does not stay.
+ * @example
+ * ```ts
+ * await using node = await openPersistentNode(client, '/workers/w1', 'idle');
+ * await node.setData('busy');
+ * ```
+ * @throws {InvalidArgumentError} (as a rejection) if an argument is invalid
+ * @throws {OperationError} NoAuth, SessionExpired, AuthFailed or RequestTimeout
+ */
+export async function openPersistentNode(
+  client: ZooKeeper,
+  path: string,
+  data?: Data,
+  options: PersistentNodeOptions = {},
+): Promise<PersistentNode> {
+  checkOptions('openPersistentNode options', options, PERSISTENT_NODE_OPTIONS);
+  const { mode = CreateMode.ephemeral, acl } = options;
+  checkCreate(path, { mode });
+  const node = new PersistentNode(client, path, data, acl, mode === CreateMode.ephemeralSequential);
+  await node.start('openPersistentNode', options);
+  return node;
+}
+
+/** An ephemeral node that is kept in place until it is closed. Use `openPersistentNode` to create one. */
+export class PersistentNode extends Emitter<PersistentNodeEvents> implements AsyncDisposable {
+  private readonly sessions: SessionProvider;
+  private readonly writer: NodeWriter;
+  private readonly stopController = new AbortController();
+  /** The data to fall back to if the server refuses newer data. */
+  private acceptedData: Buffer | null;
+  private lastPublish: Promise<void> = Promise.resolve();
+  /** A publish that has not started yet, which further changes can share. */
+  private queuedPublish: Promise<void> | null = null;
+  private closing: { readonly deleted: Promise<void>; readonly wasConnected: boolean } | null = null;
+
+  /** @internal */
+  constructor(
+    sessions: SessionProvider,
+    path: string,
+    data: Data | undefined,
+    acl: readonly ACL[] | undefined,
+    isSequential = false,
+  ) {
+    super(sessions.world.log);
+    this.sessions = sessions;
+    this.acceptedData = copyOf(toDataBuffer(data));
+    const { signal } = this.stopController;
+    this.writer = new NodeWriter({ path, data: this.acceptedData, acl: acl && checkedAcl(acl), isSequential, signal });
+  }
+
+  /** The node's actual path, which never changes. */
+  get path(): string {
+    return this.writer.path;
+  }
+
+  /** The data that the node is created with, including a `setData` that is still being written. */
+  get data(): Buffer | null {
+    return this.writer.data;
+  }
+
+  /**
+   * Creates the node and starts to maintain it. A failure closes it.
+   * @internal
+   */
+  async start(operation: string, limits: CallOptions): Promise<void> {
+    try {
+      await withinLimits(this.sessions.world, { operation, path: this.path }, limits, () => this.publish());
+    } catch (error) {
+      this.closeInBackground();
+      throw error;
+    }
+    this.maintainNode().then(
+      () => this.stop(null),
+      (error: unknown) => this.stop(error),
+    );
+  }
+
+  /**
+   * Replaces the node's data, now and whenever the node is created again. Does nothing after `close`.
+   * @param limits end only the wait: the data is still written once a server is reachable
+   * @throws {OperationError} (as a rejection) if the server refuses the data, in which case the earlier data stays
+   * @throws {AbortError} if `close` is called while no server is reachable
+   */
+  async setData(data: Data, limits: CallOptions = {}): Promise<void> {
+    checkOptions('setData options', limits, CALL_OPTIONS);
+    const buffer = copyOf(toRequiredDataBuffer(data));
+    if (this.closing) return;
+    const call = { operation: 'setData', path: this.path, isSent: false, outcome: 'notDone' } as const;
+    if (this.stopController.signal.aborted) throw new OperationError(ErrorCode.SessionExpired, call);
+    await withinLimits(this.sessions.world, call, limits, () => {
+      this.writer.data = buffer;
+      // The deletion supersedes a write that it overtakes.
+      return this.publish().catch((error: unknown) => {
+        if (!this.closing?.wasConnected) throw error;
+      });
+    });
+  }
+
+  /**
+   * Stops maintaining the node and deletes it. Resolves once the node is gone or the session is lost. Idempotent.
+   * @param limits end only the wait: the node is still deleted
+   */
+  async close(limits: CallOptions = {}): Promise<void> {
+    checkOptions('close options', limits, CALL_OPTIONS);
+    const deleted = this.beginClose();
+    await withinLimits(this.sessions.world, { operation: 'close', path: this.path }, limits, () => deleted);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  /** @internal */
+  closeInBackground(): void {
+    this.beginClose().catch((error: unknown) => this.sessions.world.log.warn(`cannot delete ${this.path}`, error));
+  }
+
+  private beginClose(): Promise<void> {
+    if (this.closing) return this.closing.deleted;
+    const deleted = this.lastPublish.catch(() => {}).then(() => this.writer.deleteNode());
+    // A caller whose signal is already aborted never sees the result.
+    deleted.catch(() => {});
+    this.closing = { deleted, wasConnected: this.sessions.status === 'connected' };
+    this.stop(null);
+    return deleted;
+  }
+
+  private stop(error: unknown): void {
+    if (this.stopController.signal.aborted) return;
+    this.stopController.abort();
+    if (error && this.sessions.state !== 'Closed') this.report(`stopped maintaining ${this.path}`, error);
+    this.emit('close');
+  }
+
+  private report(message: string, error: unknown): void {
+    if (!this.emit('error', error as Error)) this.sessions.world.log.error(message, error);
+  }
+
+  /** Checks the node whenever it changes, after each reconnect, and in each new session. */
+  private maintainNode(): Promise<void> {
+    const { signal } = this.stopController;
+    const inSession = async (session: ZooKeeper): Promise<void> => {
+      for await (const _ of session.changes(this.path, { signal })) {
+        await this.publish().catch((error: unknown) => {
+          // The loop itself reports the end of the session. After any other error, the next event is another chance.
+          const isEnding = signal.aborted || session.status === 'lost' || hasErrorCode(error, ErrorCode.SessionExpired);
+          if (!isEnding) this.report(`cannot restore ${this.path}`, error);
+        });
+      }
+    };
+    return runInSessions(this.sessions, inSession, signal);
+  }
+
+  /** Publishes are serialized because each reads the node before it writes. */
+  private publish(): Promise<void> {
+    this.queuedPublish ??= this.lastPublish.catch(() => {}).then(() => this.write());
+    this.lastPublish = this.queuedPublish;
+    return this.queuedPublish;
+  }
+
+  private async write(): Promise<void> {
+    const { writer } = this;
+    const { signal } = this.stopController;
+    this.queuedPublish = null;
+    let { data } = writer;
+    const inSession = (session: ZooKeeper): Promise<boolean> => {
+      const attempt = (): Promise<boolean> => {
+        data = writer.data;
+        return writer.writeNode(session, data);
+      };
+      return withRetry(session, attempt, signal);
+    };
+    try {
+      const isCreated = await runInSessions(this.sessions, inSession, signal);
+      this.acceptedData = data;
+      if (isCreated) this.emit('created', this.path);
+    } catch (error) {
+      if (writer.data === data) writer.data = this.acceptedData;
+      throw error;
+    }
+  }
+}
+
+/** The caller may reuse its buffer, but the data is needed for as long as the node is maintained. */
+const copyOf = (data: Buffer | null): Buffer | null => data && Buffer.from(data);
