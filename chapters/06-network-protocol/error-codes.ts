@@ -40,6 +40,9 @@ export const ErrorCode = {
 
 export type ErrorCode = (typeof ErrorCode)[keyof typeof ErrorCode];
 
+/** The name of an error code, such as `NoNode`. */
+export type ErrorCodeName = keyof typeof ErrorCode;
+
 const names = new Map<number, string>(Object.entries(ErrorCode).map(([name, code]) => [code, name]));
 
 /** The display name of an error code. An unknown code is shown as its number. */
@@ -52,6 +55,8 @@ export const errorCodeName = (code: number): string => names.get(code) ?? `error
 export class KeeperException extends Error {
   override readonly name = 'KeeperException';
   readonly code: ErrorCode;
+  /** The name of `code`, such as `NoNode`. `Unknown` if the server sent a code that `ErrorCode` does not list. */
+  readonly codeName: ErrorCodeName | 'Unknown';
   /** The path that the error concerns, if known. */
   readonly path: string | undefined;
 
@@ -60,6 +65,7 @@ export class KeeperException extends Error {
     const summary = path === undefined ? errorCodeName(code) : `${errorCodeName(code)} for ${path}`;
     super(reason === undefined ? summary : `${summary}: ${reason}`);
     this.code = code;
+    this.codeName = (names.get(code) as ErrorCodeName | undefined) ?? 'Unknown';
     this.path = path;
   }
 

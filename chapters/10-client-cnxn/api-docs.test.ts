@@ -16,6 +16,7 @@ test('the API table lists every public method and property of the client', async
     'world',
     'willRenew',
     'untilRenewed',
+    'onEnd',
     'onListenersChanged',
     'cnxn',
     'submit',

@@ -41,6 +41,8 @@ export class ClientCnxnSocket {
   /** When data was last sent and last received, on the monotonic clock. */
   lastSendMs: number;
   lastHeardMs: number;
+  /** The longest time between two sends or two receives. Later traffic does not erase the evidence of a pause. */
+  private longestGapMs = 0;
   private readonly world: World;
   private readonly handler: SocketHandler;
   private readonly connection: Connection;
@@ -61,6 +63,8 @@ export class ClientCnxnSocket {
     this.input = new BinaryInputArchive(NO_BYTES, 0, 0, maxFrameBytes);
     this.connection = world.network.connect(address, {
       opened: () => {
+        this.lastSendMs = world.clock.monotonicMs();
+        this.lastHeardMs = this.lastSendMs;
         if (!this.isClosed) handler.onOpen();
       },
       data: (chunk) => this.receive(chunk),
@@ -69,6 +73,11 @@ export class ClientCnxnSocket {
       },
       closed: (error) => this.fail(error ?? new Error('the server closed the connection')),
     });
+  }
+
+  /** The longest time for which nothing was sent or nothing was received on this connection, up to now. */
+  get longestSilenceMs(): number {
+    return Math.max(this.longestGapMs, this.world.clock.monotonicMs() - Math.min(this.lastSendMs, this.lastHeardMs));
   }
 
   get isCongested(): boolean {
@@ -90,7 +99,7 @@ export class ClientCnxnSocket {
       throw error;
     }
     output.patchInt(start, output.position - start - 4);
-    this.lastSendMs = this.world.clock.monotonicMs();
+    this.lastSendMs = this.endGap(this.lastSendMs);
     if (output.position >= BATCH_BYTES) this.flush();
     else this.scheduleFlush();
   }
@@ -112,7 +121,7 @@ export class ClientCnxnSocket {
   private receive(chunk: Buffer): void {
     if (this.isClosed) return;
     const { parser, input } = this;
-    this.lastHeardMs = this.world.clock.monotonicMs();
+    this.lastHeardMs = this.endGap(this.lastHeardMs);
     try {
       parser.push(chunk);
       while (!this.isClosed && parser.next()) {
@@ -124,6 +133,13 @@ export class ClientCnxnSocket {
       if (!isPeerProtocolError(error)) throw error;
       this.fail(error);
     }
+  }
+
+  /** @returns the current time */
+  private endGap(startMs: number): number {
+    const nowMs = this.world.clock.monotonicMs();
+    this.longestGapMs = Math.max(this.longestGapMs, nowMs - startMs);
+    return nowMs;
   }
 
   private scheduleFlush(): void {

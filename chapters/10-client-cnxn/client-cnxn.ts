@@ -163,6 +163,14 @@ export class ClientCnxn {
     return this.state.kind === 'connected' && this.state.timer.isOverdue ? 'Disconnected' : this.reportedState;
   }
 
+  get servers(): readonly Address[] {
+    return this.hosts.all;
+  }
+
+  get usesTls(): boolean {
+    return this.options.usesTls ?? false;
+  }
+
   get isClosing(): boolean {
     return this.closing !== null;
   }
@@ -173,7 +181,7 @@ export class ClientCnxn {
    * @throws {AbortError} (as a rejection) if the signal is aborted
    */
   submit<T>(request: ClientRequest<T>, limits?: CallOptions): Promise<T> {
-    return new Promise((resolve, reject) => {
+    const result = new Promise<T>((resolve, reject) => {
       const packet = new Packet(request, resolve, reject) as Packet;
       if (request.watch) packet.onWatchSettled = this.watches.trackPending(request.watch.path);
       packet.serverWatches = this.watches.server;
@@ -181,6 +189,7 @@ export class ClientCnxn {
       else if (this.closing) this.rejectPacket(packet, ErrorCode.SessionExpired);
       else this.admit(packet, limits);
     });
+    return this.traced(request, result);
   }
 
   /**
@@ -379,8 +388,16 @@ export class ClientCnxn {
   private admit(packet: Packet, { signal, timeoutMs = this.options.requestTimeoutMs }: CallOptions = {}): void {
     if (signal || timeoutMs !== undefined) applyCallLimits(packet, { signal, timeoutMs }, this.world.clock);
     if (packet.isCanceled) return;
+    if (this.chroot.prefix !== '') packet.chroot = this.chroot;
     if (packet.request.createsEphemeral) this.hasEphemerals = true;
     this.enqueue(packet);
+  }
+
+  private traced<T>({ operation, path }: ClientRequest<T>, result: Promise<T>): Promise<T> {
+    const { diagnostics } = this.options;
+    return diagnostics?.isTracing
+      ? diagnostics.traceRequest({ operation, path, sessionId: this.sessionId }, result)
+      : result;
   }
 
   private rejectPacket(packet: Packet, code: ErrorCode): void {
@@ -544,6 +561,7 @@ export class ClientCnxn {
     this.reportedState = state;
     this.deliveries.queueEvent({ type: 'None', state, path: null }, watchers);
     this.options.onStateChange?.(state);
+    this.options.diagnostics?.publishState({ state, sessionId: this.sessionId });
   }
 
   private stopTimer(): void {

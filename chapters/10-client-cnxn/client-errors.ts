@@ -47,13 +47,20 @@ export class OperationError extends KeeperException implements FailedOperation {
    * retry such an operation: it would close the next connection too.
    */
   readonly isTooLong: boolean;
+  /** The size of the request if it was sent but no reply arrived; otherwise 0. */
+  readonly requestBytes: number;
 
-  constructor(code: ErrorCode, failed: FailedOperation & { readonly isTooLong?: boolean }, detail?: string) {
+  constructor(
+    code: ErrorCode,
+    failed: FailedOperation & { readonly isTooLong?: boolean; readonly requestBytes?: number },
+    detail?: string,
+  ) {
     super(code, failed.path, detail);
     this.operation = failed.operation;
     this.isSent = failed.isSent;
     this.outcome = failed.outcome;
     this.isTooLong = failed.isTooLong ?? false;
+    this.requestBytes = failed.requestBytes ?? 0;
   }
 }
 
@@ -83,16 +90,20 @@ export class AbortError extends Error implements FailedOperation {
 /** An argument or option is invalid, regardless of the state of the ensemble. No request was sent. */
 export class InvalidArgumentError extends Error {
   override readonly name = 'InvalidArgumentError';
+  /** The code that Node.js uses for its own invalid arguments. */
+  readonly code = 'ERR_INVALID_ARG_VALUE';
 }
 
 /** `connect` could not establish a session within its timeout. The message includes the last connection error. */
 export class ConnectError extends Error {
   override readonly name = 'ConnectError';
+  readonly code = 'ERR_ZOOKEEPER_CONNECT';
 }
 
 /** The server violated the wire protocol, so the connection must be closed. */
 export class ProtocolError extends Error {
   override readonly name = 'ProtocolError';
+  readonly code = 'ERR_ZOOKEEPER_PROTOCOL';
 }
 
 /**
@@ -110,8 +121,14 @@ export class MultiException extends OperationError {
   readonly results: readonly StepError[];
   /** The zero-based index of the first step that failed. */
   readonly failedStep: number;
-  constructor(code: ErrorCode, path: string | undefined, failedStep: number, results: readonly StepError[]) {
-    super(code, { operation: 'multi', path, isSent: true, outcome: 'notDone' });
+  constructor(
+    code: ErrorCode,
+    path: string | undefined,
+    failedStep: number,
+    results: readonly StepError[],
+    detail?: string,
+  ) {
+    super(code, { operation: 'multi', path, isSent: true, outcome: 'notDone' }, detail);
     this.failedStep = failedStep;
     this.results = results;
   }

@@ -219,3 +219,11 @@ describe('close', () => {
     expect(fixture.observed).toEqual(['SyncConnected', 'Disconnected', 'Closed']);
   });
 });
+
+test('close stops waiting for a silent server at its timeout', async () => {
+  const fixture = new ClientFixture();
+  const { zk } = await fixture.connectedPair();
+  const startMs = fixture.simulation.nowMs;
+  await fixture.simulation.settle(zk.close({ timeoutMs: 500 }));
+  expect([zk.state, Math.round(fixture.simulation.nowMs - startMs)]).toEqual(['Closed', 500]);
+});

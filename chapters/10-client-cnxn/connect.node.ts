@@ -3,6 +3,7 @@ import tls from 'node:tls';
 import type { Log, Network } from '#00-introduction/world.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import { type ConnectOptions, connect as connectIn } from '#10-client-cnxn/connect.js';
+import { NODE_DIAGNOSTICS } from '#10-client-cnxn/session/diagnostics.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { isClosed } from '#runtime/node/closed-servers.node.js';
 import { RealLog } from '#runtime/node/real-log.node.js';
@@ -41,10 +42,11 @@ export interface NodeConnectOptions extends ConnectOptions {
  */
 export async function connect(connectString: string, options: NodeConnectOptions = {}): Promise<ZooKeeper> {
   const world = realWorld({ log: new RealLog({ level: 'warn' }) });
-  if (options?.tls === undefined) return connectIn(world, connectString, options, isClosed);
+  const platform = { isPermanentlyClosed: isClosed, diagnostics: NODE_DIAGNOSTICS };
+  if (options?.tls === undefined) return connectIn(world, connectString, options, platform);
   const { tls: secure, ...connectOptions } = options;
   const network = secure === false ? world.network : createTlsNetwork(world.log, secure);
-  return connectIn({ ...world, network }, connectString, connectOptions, isClosed);
+  return connectIn({ ...world, network }, connectString, connectOptions, { ...platform, usesTls: secure !== false });
 }
 
 /** @throws {InvalidArgumentError} if a key or certificate cannot be loaded */

@@ -1,6 +1,6 @@
 /** The platform-independent `connect`: validates the options and resolves to a client once it has a session. */
 
-import type { Address, Log, World } from '#00-introduction/world.js';
+import type { Log, World } from '#00-introduction/world.js';
 import { DEFAULT_MAX_BUFFER_BYTES } from '#04-serialization/binary-archive.js';
 import type { ACL } from '#05-jute/records/data.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
@@ -15,7 +15,13 @@ import {
   checkSession,
   NULLABLE_WATCHER_OPTION,
 } from '#10-client-cnxn/requests/request-arguments.js';
-import type { AuthInfo, ClientCnxnOptions, SessionCredentials } from '#10-client-cnxn/session/client-cnxn-options.js';
+import type {
+  AuthInfo,
+  ClientCnxnOptions,
+  ClientPlatform,
+  SessionCredentials,
+} from '#10-client-cnxn/session/client-cnxn-options.js';
+import { scopedSignal } from '#10-client-cnxn/session/connect-scope.js';
 import { parseConnectString } from '#10-client-cnxn/session/connect-string.js';
 import { SessionSource } from '#10-client-cnxn/session/session-source.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
@@ -124,7 +130,6 @@ const DEFAULT_RETRY_DELAY_MS = 1000;
 /**
  * Connects to an ensemble.
  * @param connectString `host:port,host:port/chroot`
- * @param isPermanentlyClosed whether the server at an address has shut down and will never restart
  * @returns the client, once it has a session
  * @throws {InvalidArgumentError} (as a rejection) if the connect string or an option is invalid
  * @throws {ConnectError} if no session is established in time; the message includes the last connection error
@@ -136,7 +141,7 @@ export async function connect(
   world: World,
   connectString: string,
   options: ConnectOptions = {},
-  isPermanentlyClosed: (address: Address) => boolean = () => false,
+  platform: ClientPlatform = { isPermanentlyClosed: () => false },
 ): Promise<ZooKeeper> {
   checkOptions('connect options', options, CONNECT_OPTIONS);
   const { sessionTimeoutMs = DEFAULT_SESSION_TIMEOUT_MS, connectTimeoutMs = sessionTimeoutMs } = options;
@@ -155,10 +160,10 @@ export async function connect(
     defaultAcl: options.defaultAcl && checkedAcl(options.defaultAcl),
     sasl: options.sasl,
     canBeReadOnly: options.canBeReadOnly ?? false,
-    isPermanentlyClosed,
+    ...platform,
   };
   const clientWorld = { ...world, log: options.log ?? world.log };
-  const limits = { signal: options.signal, limitMs: connectTimeoutMs, connectString };
+  const limits = { signal: scopedSignal(options.signal), limitMs: connectTimeoutMs, connectString };
   const cnxn = await withCallerStack(() => openConnection(clientWorld, cnxnOptions, limits));
   return new ZooKeeper(new SessionSource(cnxn, options.renewSession ?? false));
 }

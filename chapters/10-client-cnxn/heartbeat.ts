@@ -35,9 +35,12 @@ export class Heartbeat implements Timer {
     this.timer = this.scheduleNext();
   }
 
-  /** Whether the session may have expired. After a process pause, this is true before `onTick` has run. */
+  /**
+   * Whether the session may have expired. After a process pause, this is true before `onTick` has run, and it stays
+   * true if the process first reads data that arrived during the pause.
+   */
   get isOverdue(): boolean {
-    return this.clock.monotonicMs() - this.socket.lastHeardMs >= this.timeoutMs;
+    return this.socket.longestSilenceMs >= this.timeoutMs;
   }
 
   cancel(): void {
@@ -63,7 +66,7 @@ export class Heartbeat implements Timer {
       this.timer = this.scheduleAt(Math.min(nowMs + this.pingIntervalMs, this.socket.lastHeardMs + this.timeoutMs));
       return;
     }
-    const idleMs = nowMs - this.socket.lastHeardMs;
+    const idleMs = this.isOverdue ? this.socket.longestSilenceMs : nowMs - this.socket.lastHeardMs;
     if (idleMs >= this.readTimeoutMs) {
       this.socket.fail(new Error(`read timeout: no data from the server for ${Math.floor(idleMs)} ms`));
       return;

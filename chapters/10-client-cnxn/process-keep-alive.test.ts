@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
@@ -88,4 +89,34 @@ test.each([
   expect(restarted.port).toBe(server.port);
   child.kill();
   expect(await exited).toEqual([null, 'SIGTERM']);
+});
+
+test('a renewing client waits for its servers to return, and lets the process exit after close', async () => {
+  const options = { config: { tickTime: 100 }, quiet: true };
+  await using server = await startServer(options);
+  const program = writeProgram(
+    'renewing.mjs',
+    `import { retry } from '${library}';
+    const client = await connect('${server.connectString}', { sessionTimeoutMs: 1000, renewSession: true, retryDelayMs: 50 });
+    console.log('ready');
+    await client.until('lost');
+    console.log('lost');
+    await client.until('connected');
+    console.log('renewed');
+    await client.until('lost');
+    const backingOff = retry(client, () => client.sync(), { baseDelayMs: 2 ** 30, maxDelayMs: 2 ** 30 });
+    await client.sync().catch(() => {});
+    await client.close();
+    await backingOff.catch(() => {});`,
+  );
+  const child = spawnManaged(process.execPath, ['--import', tsx, program], { stdio: ['ignore', 'pipe', 'ignore'] });
+  const exited = once(child, 'exit');
+  const lines = createInterface(child.stdout as Readable)[Symbol.asyncIterator]();
+  expect((await lines.next()).value).toBe('ready');
+  await server.close();
+  expect((await lines.next()).value).toBe('lost');
+  await using restarted = await startServer({ ...options, port: server.port });
+  expect((await lines.next()).value).toBe('renewed');
+  await restarted.close();
+  expect(await exited).toEqual([0, null]);
 });

@@ -6,10 +6,10 @@ import type { KeeperStateName } from '#06-network-protocol/event-types.js';
 import type { SessionId } from '#06-network-protocol/ids.js';
 import { ClientCnxn } from '#10-client-cnxn/client-cnxn.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
-import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import { CALL_OPTIONS, type CallOptions, withinLimits } from '#10-client-cnxn/requests/call-limits.js';
 import type { ClientRequest } from '#10-client-cnxn/requests/client-request.js';
 import { submitCreate } from '#10-client-cnxn/requests/create-parents.js';
-import { type Step, type StepResults, toStepResults } from '#10-client-cnxn/requests/multi-steps.js';
+import { type Op, type OpResults, toStepResults } from '#10-client-cnxn/requests/multi-steps.js';
 import {
   CONFIG_PATH,
   existsRequest,
@@ -52,6 +52,7 @@ import { trackEnsemble } from '#10-client-cnxn/session/ensemble-tracker.js';
 import { SessionSource } from '#10-client-cnxn/session/session-source.js';
 import {
   createLostSignal,
+  onState,
   onStatus,
   type SessionStatus,
   STATUS_OPTION,
@@ -289,12 +290,12 @@ export class ZooKeeper extends Emitter<ClientEvents> {
    * ```
    * @throws {MultiException} (as a rejection) if a write step fails; `failedStep` is its index
    */
-  async multi<const S extends readonly Step[]>(steps: S, limits?: CallOptions): Promise<StepResults<S>> {
+  async multi<const S extends readonly Op[]>(steps: S, limits?: CallOptions): Promise<OpResults<S>> {
     checkArgument('multi steps', steps, anArray);
-    if (steps.length === 0) return [] as unknown as StepResults<S>;
+    if (steps.length === 0) return [] as unknown as OpResults<S>;
     const { chroot, defaultAcl } = this.cnxn;
     const results = await this.submitWithin(limits, () => multiRequest(chroot, steps, defaultAcl));
-    return toStepResults(steps, results, chroot) as StepResults<S>;
+    return toStepResults(steps, results, chroot) as OpResults<S>;
   }
 
   /**
@@ -486,6 +487,9 @@ export class ZooKeeper extends Emitter<ClientEvents> {
   /**
    * Keeps the list of servers in sync with the ensemble's configuration, now and after every reconfiguration. The list
    * is left unchanged if any server in the configuration has no client address.
+   *
+   * The configuration lists only plaintext ports. A TLS client therefore keeps its port and follows the host names. If
+   * its servers have different ports, or none of their names is in the configuration, it keeps its list and warns.
    * @returns a function that stops following the configuration
    */
   followServerList(): () => void {
@@ -536,14 +540,35 @@ export class ZooKeeper extends Emitter<ClientEvents> {
   }
 
   /**
+   * Calls `listener` when the client is closed or has lost its last session.
+   * @returns a function that removes the listener
+   * @internal
+   */
+  onEnd(listener: () => void): () => void {
+    return onState(this.source, (state) => {
+      if (this.source.isFinal(state)) listener();
+    });
+  }
+
+  /**
    * Closes the session, which deletes its ephemeral nodes. Requests made earlier are sent first, and later ones fail
-   * with SessionExpired. Safe to call more than once, and never rejects.
+   * with SessionExpired. Safe to call more than once, and rejects only for invalid `limits`.
    *
    * If no server is reachable, it resolves after one attempt per server, and the ephemeral nodes can remain until the
    * session expires.
+   * @param limits make the client stop waiting for a server, drop its connection and resolve
    */
-  close(): Promise<void> {
-    return this.cnxn.close();
+  close(limits?: CallOptions): Promise<void> {
+    const { cnxn } = this;
+    // Other fields are ignored, because `close` is often passed as a callback.
+    const { signal, timeoutMs } = limits ?? {};
+    if (signal === undefined && timeoutMs === undefined) return cnxn.close();
+    return withCallerStack(() => {
+      checkOptions('close options', { signal, timeoutMs }, CALL_OPTIONS);
+      const closed = cnxn.close();
+      const call = { operation: 'close', path: undefined };
+      return withinLimits(cnxn.world, call, { signal, timeoutMs }, () => closed).catch(() => cnxn.abandon());
+    });
   }
 
   /** Calls `close`, so that the client can be declared with `await using`. */

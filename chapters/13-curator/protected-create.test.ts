@@ -161,3 +161,14 @@ describe('a protected create', () => {
     expect((await zoo.settle(client.exists(a?.path ?? '')))?.czxid).toBe(a?.stat.czxid);
   });
 });
+
+test('timeoutMs limits all attempts together, and the node is deleted afterward', async () => {
+  const { zoo, client, children } = await jobs();
+  zoo.simulation.network.partitionOneWay('server', 'alice');
+  const creating = protectedCreate(client, '/jobs/job-', 'x', { ...OPTIONS, timeoutMs: 1000 });
+  await expect(zoo.settle(creating)).rejects.toMatchObject({ codeName: 'RequestTimeout', outcome: 'unknown' });
+  expect(await children()).toHaveLength(1);
+  zoo.simulation.network.heal();
+  await zoo.simulation.runFor(30_000);
+  expect(await children()).toEqual([]);
+});

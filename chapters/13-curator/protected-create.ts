@@ -11,16 +11,26 @@
 
 import type { Random } from '#00-introduction/world.js';
 import type { Stat } from '#05-jute/records/data.js';
+import { NO_SESSION } from '#06-network-protocol/ids.js';
 import { AbortError, OperationError } from '#10-client-cnxn/client-errors.js';
-import { type CreateOptions, checkArgument, type Data } from '#10-client-cnxn/requests/request-arguments.js';
-import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { guaranteedDelete, withRetry } from '#13-curator/retry-loop.js';
+import { withinLimits } from '#10-client-cnxn/requests/call-limits.js';
+import {
+  CREATE_NODE_OPTIONS,
+  type CreateNodeOptions,
+  checkArgument,
+  checkOptions,
+  type Data,
+} from '#10-client-cnxn/requests/request-arguments.js';
+import { ANY_VERSION, type ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { guaranteedDelete, ignoreNoNode, withRetry } from '#13-curator/retry-loop.js';
 import { aString } from '#runtime/option-validation.js';
 
 /** Options for `protectedCreate`. */
-export interface ProtectedCreateOptions extends CreateOptions {
+export interface ProtectedCreateOptions extends CreateNodeOptions {
   /** Cancels the create with an `AbortError`. If the node was created anyway, it is deleted in the background. */
   readonly signal?: AbortSignal | undefined;
+  /** Like `signal`, but fails with `RequestTimeout` after this time, including all retries. Default: no timeout. */
+  readonly timeoutMs?: number | undefined;
 }
 
 /** The node that `protectedCreate` created. */
@@ -39,8 +49,8 @@ export interface CreatedNode {
  * const { path } = await protectedCreate(client, '/queue/job-', 'resize 17', { mode: CreateMode.persistentSequential });
  * // '/queue/_c_5f0c1b8e-9d0a-4c57-8f43-2f6c1c6a0b11-job-0000000000'
  * ```
- * @throws the non-transient errors of `create`. A non-ephemeral node can be left behind only if the session is lost or
- * the client is closed.
+ * @throws the non-transient errors of `create`. A non-ephemeral node can be left behind only if the client is closed or
+ * has lost its last session.
  */
 export async function protectedCreate(
   client: ZooKeeper,
@@ -49,6 +59,19 @@ export async function protectedCreate(
   options: ProtectedCreateOptions = {},
 ): Promise<CreatedNode> {
   checkArgument('path', path, aString);
+  checkOptions('protectedCreate options', options, CREATE_NODE_OPTIONS);
+  if (options.timeoutMs === undefined) return createOnce(client, path, data, options);
+  return withinLimits(client.world, { operation: 'protectedCreate', path }, options, (signal) =>
+    createOnce(client, path, data, { ...options, signal }),
+  );
+}
+
+async function createOnce(
+  client: ZooKeeper,
+  path: string,
+  data: Data | undefined,
+  options: ProtectedCreateOptions,
+): Promise<CreatedNode> {
   const id = `_c_${randomUuid(client.world.random)}-`;
   const parent = path.slice(0, path.lastIndexOf('/'));
   const protectedPath = `${parent}/${id}${path.slice(parent.length + 1)}`;
@@ -95,12 +118,17 @@ async function findProtectedNode(
   const directory = parent || '/';
   // The new server may not yet have applied a create that was sent to the previous one.
   await client.sync(directory, { signal });
-  const { children } = await client.getChildren(directory, { signal });
-  const name = children.find((child) => child.startsWith(id));
+  const listing = await client.getChildren(directory, { signal }).catch(ignoreNoNode);
+  const name = listing?.children.find((child) => child.startsWith(id));
   if (name === undefined) return null;
   const path = `${parent}/${name}`;
   const stat = await client.exists(path, { signal });
-  return stat && { path, stat };
+  if (!stat) return null;
+  if (!client.willRenew || stat.ephemeralOwner === NO_SESSION || stat.ephemeralOwner === client.sessionId)
+    return { path, stat };
+  // The node belongs to the client's previous session, which the server is about to expire.
+  await client.delete(path, ANY_VERSION, { signal }).catch(ignoreNoNode);
+  return null;
 }
 
 const hasUnknownOutcome = (error: unknown): boolean =>

@@ -6,7 +6,7 @@
  */
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { retry } from '#13-curator/retry.js';
+import { retryLoop } from '#13-curator/retry.js';
 
 /** Short, because other clients may be waiting for a lock. Not 0, to avoid a thundering herd on the next server. */
 const MAX_BACKOFF_MS = 100;
@@ -17,7 +17,7 @@ const MAX_BACKOFF_MS = 100;
  * @throws the first non-transient error of `run`, or an `AbortError` if `signal` is aborted
  */
 export const withRetry = <T>(client: ZooKeeper, run: () => Promise<T>, signal?: AbortSignal): Promise<T> =>
-  retry(client, run, { isRepeatable: true, maxPauseMs: MAX_BACKOFF_MS, signal });
+  retryLoop(client, () => run(), { isIdempotent: true, maxDelayMs: MAX_BACKOFF_MS, signal });
 
 /**
  * Deletes a node, retrying across connection losses. Succeeds if the node is already gone.

@@ -11,8 +11,8 @@ import type { ReceivedRequest, ScriptedConnection } from '#testing/fixtures/scri
 const { delete: deleteOp, sync } = OpCode;
 const { NoNode, OK, SessionMoved, ThrottledOp } = ErrorCode;
 
-/** `lost` drops the connection instead of replying. */
-type ScriptedResponse = ErrorCode | 'lost';
+/** `lost` drops the connection instead of replying, and `silent` keeps it open. */
+type ScriptedResponse = ErrorCode | 'lost' | 'silent';
 
 /** A scripted server that gives these responses in order, and then repeats the last one. */
 class RetryFixture {
@@ -38,6 +38,7 @@ class RetryFixture {
     const answer = this.answers[this.requestTypes.length] ?? (this.answers.at(-1) as ScriptedResponse);
     this.requestTypes.push(type);
     this.requestTimesMs.push(this.fixture.simulation.nowMs);
+    if (answer === 'silent') return;
     if (answer === 'lost') connection.connection.destroy();
     else if (answer === OK && type === sync) connection.reply(xid, 5, OK, SyncResponse, { path: '/' });
     else connection.reply(xid, 5, answer);
@@ -63,9 +64,9 @@ describe('when the reply is lost', () => {
     expect(run.requestTypes).toEqual([deleteOp]);
   });
 
-  test('a write with isRepeatable is retried', async () => {
+  test.each(['isIdempotent', 'isRepeatable'])('a write with %s is retried', async (option) => {
     const run = new RetryFixture('lost', OK);
-    expect(await run.settle(write, { isRepeatable: true })).toBe('deleted');
+    expect(await run.settle(write, { [option]: true })).toBe('deleted');
     expect(run.requestTypes).toEqual([deleteOp, deleteOp]);
   });
 
@@ -88,7 +89,7 @@ describe('when the reply is lost', () => {
 
   test("the write's error is reported even if the check failed last", async () => {
     const run = new RetryFixture('lost');
-    const done = run.settle(write, { find: () => null, times: 2 });
+    const done = run.settle(write, { find: () => null, maxRetries: 2 });
     await expect(done).rejects.toMatchObject({ operation: 'delete', outcome: 'unknown' });
     expect(run.requestTypes).toEqual([deleteOp, sync, sync]);
   });
@@ -103,15 +104,15 @@ test('a server error is retried only if it is transient', async () => {
 });
 
 describe('retrying stops', () => {
-  test('after the given number of retries', async () => {
+  test.each(['maxRetries', 'times'])('after %s retries', async (option) => {
     const run = new RetryFixture(ThrottledOp);
-    await expect(run.settle(write, { times: 3 })).rejects.toMatchObject({ code: ThrottledOp });
+    await expect(run.settle(write, { [option]: 3 })).rejects.toMatchObject({ code: ThrottledOp });
     expect(run.requestTypes).toHaveLength(4);
   });
 
   test('at the withinMs deadline', async () => {
     const run = new RetryFixture(ThrottledOp);
-    await expect(run.settle(write, { withinMs: 5000, maxPauseMs: 500 })).rejects.toMatchObject({ code: ThrottledOp });
+    await expect(run.settle(write, { withinMs: 5000, maxDelayMs: 500 })).rejects.toMatchObject({ code: ThrottledOp });
     const elapsedMs = (run.requestTimesMs.at(-1) ?? 0) - (run.requestTimesMs[0] ?? 0);
     expect(elapsedMs).toBeGreaterThan(4000);
     expect(elapsedMs).toBeLessThanOrEqual(5010);
@@ -126,6 +127,20 @@ describe('retrying stops', () => {
     expect(run.requestTimesMs.at(-1)).toBeGreaterThan(50_000);
   });
 
+  test('at its timeout, even if the attempt ignores the signal', async () => {
+    const done = new RetryFixture('silent').settle(write, { timeoutMs: 1000 });
+    await expect(done).rejects.toMatchObject({ code: ErrorCode.RequestTimeout, outcome: 'unknown' });
+  });
+
+  test("at its timeout during the sync before find, and reports the write's outcome", async () => {
+    const done = new RetryFixture('lost', 'silent').settle(write, { timeoutMs: 10_000, find: () => null });
+    await expect(done).rejects.toMatchObject({
+      code: ErrorCode.RequestTimeout,
+      operation: 'delete',
+      outcome: 'unknown',
+    });
+  });
+
   test('when aborted, and reports the outcome of the write', async () => {
     const run = new RetryFixture('lost');
     const controller = new AbortController();
@@ -136,9 +151,12 @@ describe('retrying stops', () => {
   });
 });
 
-test('backoff delays are jittered and grow up to maxPauseMs', async () => {
+test.each([
+  { maxRetries: 200, baseDelayMs: 100, maxDelayMs: 1000 },
+  { times: 200, pauseMs: 100, maxPauseMs: 1000 },
+])('backoff delays are jittered and grow up to the maximum with %o', async (options) => {
   const run = new RetryFixture(ThrottledOp);
-  await run.settle(write, { times: 200, pauseMs: 100, maxPauseMs: 1000 }).catch(() => {});
+  await run.settle(write, options).catch(() => {});
   const delays = run.requestTimesMs.slice(1).map((atMs, index) => atMs - (run.requestTimesMs[index] as number));
   expect(delays[0]).toBeLessThan(110);
   expect(delays[1]).toBeLessThan(210);

@@ -60,6 +60,7 @@ export class FakeZnode {
       status: 'connected',
       world: INSTANT_WORLD,
       until: async () => {},
+      onEnd: () => () => {},
       sync: () => send('sync', () => {}),
       exists: (path: string) => send('exists', () => (path === PATH && this.mark === null ? null : this.stat)),
       getData: (path: string) => send('getData', () => this.read(path)),

@@ -71,7 +71,7 @@ export function applyCallLimits(call: CancelableCall, { signal, timeoutMs }: Cal
  * at the end of the turn in which that signal is aborted, the call rejects without it, with the outcome `unknown`.
  */
 export function withinLimits<T>(
-  { clock }: World,
+  { clock }: Pick<World, 'clock'>,
   { operation, path }: Pick<FailedOperation, 'operation' | 'path'>,
   { signal, timeoutMs }: CallOptions,
   run: (signal: AbortSignal | undefined) => Promise<T>,

@@ -6,6 +6,8 @@ import { type CreateMode, isSequential } from '#06-network-protocol/znode/create
 
 export class Chroot {
   readonly prefix: string;
+  /** Whether a reply has shown that the chroot node exists. */
+  isConfirmed = false;
 
   /** @param prefix the chroot path, or '' for none */
   constructor(prefix: string) {
@@ -20,6 +22,15 @@ export class Chroot {
   /** Like `toServer`, but a sequential create of `/` keeps its slash, because the sequence number follows it. */
   toServerForCreate(path: string, mode: CreateMode): string {
     return isSequential(mode) ? this.prefix + path : this.toServer(path);
+  }
+
+  /** A server reports a missing chroot as NoNode for the requested path, which hides the cause. */
+  explainNoNode(operation: string, path: string): string | undefined {
+    if (this.prefix === '') return undefined;
+    const needsOnlyChroot = operation.startsWith('create') ? path.lastIndexOf('/') === 0 : path === '/';
+    const remedy = "ensurePath('/') creates it";
+    if (needsOnlyChroot) return `the chroot ${this.prefix} does not exist; ${remedy}`;
+    return this.isConfirmed ? undefined : `check that the chroot ${this.prefix} exists; ${remedy}`;
   }
 
   /** Paths outside the chroot are returned unchanged: any client can receive events for `/zookeeper/config`. */

@@ -13,6 +13,7 @@ import { ErrorCode as Code, type ErrorCode } from '#06-network-protocol/error-co
 import type { OpCode } from '#06-network-protocol/opcodes.js';
 import { type FailedOperation, OperationError } from '#10-client-cnxn/client-errors.js';
 import type { CancelableCall } from '#10-client-cnxn/requests/call-limits.js';
+import type { Chroot } from '#10-client-cnxn/requests/chroot.js';
 import type { ClientWatchRegistry, WatchKind } from '#10-client-cnxn/watches/client-watch-registry.js';
 import type { ServerWatch, ServerWatches } from '#10-client-cnxn/watches/server-watches.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
@@ -41,6 +42,9 @@ export interface ClientRequest<T> {
   readonly watch?: { readonly kind: WatchKind; readonly path: string; readonly watcher: Watcher } | undefined;
 }
 
+/** The operations that can succeed although nothing exists at or above their path. */
+const NEEDS_NO_NODE: ReadonlySet<string> = new Set(['sync', 'addWatch', 'removeWatches', 'getEphemerals', 'getConfig']);
+
 export class Packet<T = unknown> implements CancelableCall {
   /** The request ID, which the reply echoes. 0 until the request is sent. */
   xid = 0;
@@ -51,6 +55,8 @@ export class Packet<T = unknown> implements CancelableCall {
   onWatchSettled: (() => void) | null = null;
   /** The connection's persistent watches, one of which may cover this request's watch. */
   serverWatches: ServerWatches | null = null;
+  /** The client's chroot, if it has one. */
+  chroot: Chroot | null = null;
   readonly request: ClientRequest<T>;
   private coveringWatch: ServerWatch | undefined;
   private readonly resolve: (value: T) => void;
@@ -95,7 +101,9 @@ export class Packet<T = unknown> implements CancelableCall {
     const isAbsent = err === Code.NoNode && 'whenNoNode' in request;
     if (err === Code.OK) this.result = request.readReply(archive);
     else if (isAbsent) this.result = request.whenNoNode as T;
-    else this.error = new OperationError(err as ErrorCode, { ...this.status, outcome: 'notDone' });
+    else this.error = new OperationError(err as ErrorCode, { ...this.status, outcome: 'notDone' }, this.explain(err));
+    if (this.chroot && err === Code.OK && request.path !== undefined)
+      this.chroot.isConfirmed ||= !NEEDS_NO_NODE.has(request.operation);
     if (this.error) request.onRefused?.(err as ErrorCode);
     const refusal = this.coveringWatch?.refusal;
     if (refusal) this.error ??= new OperationError(refusal, { ...this.status, outcome: 'notDone' });
@@ -109,7 +117,7 @@ export class Packet<T = unknown> implements CancelableCall {
    * @param detail the explanation if the reply is known to be too large; it also sets the error's `isTooLong`
    */
   fail(code: ErrorCode, detail = this.describeOversizedRequest(code)): void {
-    const failed = { ...this.status, isTooLong: detail !== undefined };
+    const failed = { ...this.status, isTooLong: detail !== undefined, requestBytes: this.frameBytes };
     this.error = new OperationError(code, failed, detail ?? this.describeMissingReply(code));
   }
 
@@ -132,6 +140,11 @@ export class Packet<T = unknown> implements CancelableCall {
     this.cleanup?.();
     this.onWatchSettled?.();
     this.reject(error);
+  }
+
+  private explain(err: number): string | undefined {
+    const { operation, path } = this.request;
+    return err === Code.NoNode && path !== undefined ? this.chroot?.explainNoNode(operation, path) : undefined;
   }
 
   /** A server closes the connection on an oversized request without replying, so the client has to infer the cause. */

@@ -21,6 +21,7 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import { isContainer, isEphemeral, isTtl } from '#06-network-protocol/znode/create-mode.js';
 import { InvalidArgumentError, MultiException, type StepError } from '#10-client-cnxn/client-errors.js';
 import type { Chroot } from '#10-client-cnxn/requests/chroot.js';
+import { jsonStat } from '#10-client-cnxn/requests/json-stat.js';
 import {
   CREATE_OPTIONS,
   type CreateOptions,
@@ -52,7 +53,7 @@ export type GetDataStep = { readonly op: 'getData'; readonly path: string };
 export type GetChildrenStep = { readonly op: 'getChildren'; readonly path: string };
 
 /** One operation of a `multi`. */
-export type Step = CreateStep | DeleteStep | SetDataStep | CheckStep | GetDataStep | GetChildrenStep;
+export type Op = CreateStep | DeleteStep | SetDataStep | CheckStep | GetDataStep | GetChildrenStep;
 
 interface ResultOfOp {
   /** The server returns a `stat` only for container and TTL nodes. */
@@ -65,7 +66,7 @@ interface ResultOfOp {
 }
 
 /** The fields that each kind of step accepts. Paths and data are validated when the request is built. */
-const STEP_SCHEMAS: { readonly [Op in Step['op']]: OptionSchema<Extract<Step, { op: Op }>> } = {
+const STEP_SCHEMAS: { readonly [Name in Op['op']]: OptionSchema<Extract<Op, { op: Name }>> } = {
   create: { op: anything, path: anything, data: anything, ...CREATE_OPTIONS },
   delete: { op: anything, path: anything, version: VERSION_OPTION },
   setData: { op: anything, path: anything, data: anything, version: VERSION_OPTION },
@@ -75,22 +76,29 @@ const STEP_SCHEMAS: { readonly [Op in Step['op']]: OptionSchema<Extract<Step, { 
 };
 
 /** The result of one `multi` step. Its `op` is that of the step, or `error` for a failed read. */
-export type StepResult = ResultOfOp[Step['op']];
+export type OpResult = ResultOfOp[Op['op']];
 /** The results of a `multi`: a tuple with the matching result type for each step. */
-export type StepResults<S extends readonly Step[]> = { -readonly [I in keyof S]: ResultOfOp[S[I]['op']] };
+export type OpResults<S extends readonly Op[]> = { -readonly [I in keyof S]: ResultOfOp[S[I]['op']] };
+
+/** @deprecated Use `Op`. */
+export type Step = Op;
+/** @deprecated Use `OpResult`. */
+export type StepResult = OpResult;
+/** @deprecated Use `OpResults`. */
+export type StepResults<S extends readonly Op[]> = OpResults<S>;
 
 /** Whether all steps are reads, which are sent with the multiRead opcode. */
-export function isMultiRead(steps: readonly Step[]): boolean {
+export function isMultiRead(steps: readonly Op[]): boolean {
   return steps.length > 0 && steps.every(isRead);
 }
 
 /** Whether any step creates an ephemeral node. */
-export function createsEphemeral(steps: readonly Step[]): boolean {
+export function createsEphemeral(steps: readonly Op[]): boolean {
   return steps.some((step) => step.op === 'create' && step.mode !== undefined && isEphemeral(step.mode));
 }
 
 /** @throws {InvalidArgumentError} if a step is invalid; the message gives its index */
-export function toMultiSteps(steps: readonly Step[], chroot: Chroot, defaultAcl?: readonly ACL[]): MultiStep[] {
+export function toMultiSteps(steps: readonly Op[], chroot: Chroot, defaultAcl?: readonly ACL[]): MultiStep[] {
   steps.forEach(checkStep);
   if (steps.some(isRead) && !steps.every(isRead)) {
     throw new InvalidArgumentError(
@@ -111,14 +119,14 @@ export function toMultiSteps(steps: readonly Step[], chroot: Chroot, defaultAcl?
  * @param results one per step
  * @throws {MultiException} if a write step failed and the transaction was rolled back
  */
-export function toStepResults(steps: readonly Step[], results: readonly MultiResult[], chroot: Chroot): StepResult[] {
-  if (!isMultiRead(steps)) throwFirstError(steps, results);
-  return results.map((result) => toStepResult(result, chroot)) as StepResult[];
+export function toStepResults(steps: readonly Op[], results: readonly MultiResult[], chroot: Chroot): OpResult[] {
+  if (!isMultiRead(steps)) throwFirstError(steps, results, chroot);
+  return results.map((result) => toStepResult(result, chroot)) as OpResult[];
 }
 
-const isRead = (step: Step): boolean => step.op === 'getData' || step.op === 'getChildren';
+const isRead = (step: Op): boolean => step.op === 'getData' || step.op === 'getChildren';
 
-function checkStep(step: Step, index: number): void {
+function checkStep(step: Op, index: number): void {
   const context = `multi step ${index}`;
   if (!Object.hasOwn(STEP_SCHEMAS, step?.op)) {
     throw new InvalidArgumentError(`${context}: op must be one of ${Object.keys(STEP_SCHEMAS).join(', ')}`);
@@ -126,7 +134,7 @@ function checkStep(step: Step, index: number): void {
   checkOptions(context, step, STEP_SCHEMAS[step.op]);
 }
 
-function toMultiStep(step: Exclude<Step, CreateStep>, chroot: Chroot): MultiStep {
+function toMultiStep(step: Exclude<Op, CreateStep>, chroot: Chroot): MultiStep {
   const path = chroot.toServer(checkedPath(step.path));
   switch (step.op) {
     case 'delete':
@@ -153,32 +161,35 @@ function toCreateStep(step: CreateStep, chroot: Chroot, defaultAcl: readonly ACL
   return { type, record: createRecord(path, step.data, step, defaultAcl) };
 }
 
-function throwFirstError(steps: readonly Step[], results: readonly MultiResult[]): void {
+function throwFirstError(steps: readonly Op[], results: readonly MultiResult[], chroot: Chroot): void {
   const failedStep = results.findIndex((result) => errorCodeOf(result) !== Code.OK);
   const failed = results[failedStep];
   if (!failed) return;
   const errors = results.map((result): StepError => ({ op: 'error', code: errorCodeOf(result) }));
-  throw new MultiException(errorCodeOf(failed), steps[failedStep]?.path, failedStep, errors);
+  const code = errorCodeOf(failed);
+  const step = steps[failedStep];
+  const detail = step && code === Code.NoNode ? chroot.explainNoNode(step.op, step.path) : undefined;
+  throw new MultiException(code, step?.path, failedStep, errors, detail);
 }
 
 function errorCodeOf(result: MultiResult): ErrorCode {
   return result.type === OpCode.error ? (result.error as ErrorCode) : Code.OK;
 }
 
-function toStepResult(result: MultiResult, chroot: Chroot): StepResult | StepError {
+function toStepResult(result: MultiResult, chroot: Chroot): OpResult | StepError {
   switch (result.type) {
     case OpCode.create:
       return { op: 'create', path: chroot.toClient(result.path) };
     case OpCode.create2:
-      return { op: 'create', path: chroot.toClient(result.path), stat: result.stat };
+      return { op: 'create', path: chroot.toClient(result.path), stat: jsonStat(result.stat) };
     case OpCode.delete:
       return { op: 'delete' };
     case OpCode.check:
       return { op: 'check' };
     case OpCode.setData:
-      return { op: 'setData', stat: result.stat };
+      return { op: 'setData', stat: jsonStat(result.stat) };
     case OpCode.getData:
-      return { op: 'getData', data: result.data, stat: result.stat };
+      return { op: 'getData', data: result.data, stat: jsonStat(result.stat) };
     case OpCode.getChildren:
       return { op: 'getChildren', children: result.children };
     case OpCode.error:

@@ -20,6 +20,7 @@ import {
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Chroot } from '#10-client-cnxn/requests/chroot.js';
 import type { ClientRequest } from '#10-client-cnxn/requests/client-request.js';
+import { jsonStat, withJsonStat } from '#10-client-cnxn/requests/json-stat.js';
 import { checkedPath } from '#10-client-cnxn/requests/request-arguments.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 
@@ -35,7 +36,7 @@ export function existsRequest(chroot: Chroot, path: string, watcher: Watcher | u
     watch: watcher && { kind: 'data', path: serverPath, watcher },
     writeBody: (archive, isCovered) =>
       ExistsRequest.write(archive, { path: serverPath, watch: !!watcher && !isCovered }),
-    readReply: (archive) => ExistsResponse.read(archive).stat,
+    readReply: (archive) => jsonStat(ExistsResponse.read(archive).stat),
     whenNoNode: null,
   };
 }
@@ -65,7 +66,7 @@ function buildGetDataRequest(
     watch: watcher && { kind: 'data', path: serverPath, watcher },
     writeBody: (archive, isCovered) =>
       GetDataRequest.write(archive, { path: serverPath, watch: !!watcher && !isCovered }),
-    readReply: GetDataResponse.read,
+    readReply: (archive) => withJsonStat(GetDataResponse.read(archive)),
   };
 }
 
@@ -137,10 +138,10 @@ export function whoAmIRequest(): ClientRequest<ClientInfo[]> {
 
 function readChildren(archive: BinaryInputArchive): { children: string[]; stat: Stat } {
   const { children, stat } = GetChildren2Response.read(archive);
-  return { children: (children ?? []) as string[], stat };
+  return { children: (children ?? []) as string[], stat: jsonStat(stat) };
 }
 
 function readAcl(archive: BinaryInputArchive): { acl: ACL[]; stat: Stat } {
   const { acl, stat } = GetACLResponse.read(archive);
-  return { acl: acl ?? [], stat };
+  return { acl: acl ?? [], stat: jsonStat(stat) };
 }

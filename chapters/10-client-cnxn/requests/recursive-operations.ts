@@ -20,10 +20,6 @@ const BATCH_SIZE = 1000;
 export async function ensurePath(cnxn: ClientCnxn, path: string, options: CreateOptions & CallOptions): Promise<void> {
   if (await cnxn.submit(existsRequest(cnxn.chroot, path, undefined), options)) return;
   const { chroot, defaultAcl } = cnxn;
-  if (chroot.prefix !== '' && !(await cnxn.submit(existsRequest(chroot, '/', undefined), options))) {
-    const { ttlMs: _, ...chrootOptions } = options;
-    await createAncestor(cnxn, chroot.prefix, chrootOptions);
-  }
   const names = path.split('/').slice(1);
   const prefixes = names.map((_, last) => `/${names.slice(0, last + 1).join('/')}`);
   // The creates can be pipelined, because the server executes them in order.
@@ -31,6 +27,11 @@ export async function ensurePath(cnxn: ClientCnxn, path: string, options: Create
     prefixes.map((prefix) => cnxn.submit(createRequest(chroot, prefix, undefined, options, defaultAcl), options)),
   );
   const errors = results.map((result) => (result.status === 'rejected' ? result.reason : null));
+  if (chroot.prefix !== '' && hasErrorCode(errors[0], ErrorCode.NoNode)) {
+    const { ttlMs: _, ...chrootOptions } = options;
+    await createAncestor(cnxn, chroot.prefix, chrootOptions);
+    return ensurePath(cnxn, path, options);
+  }
   const pathExists = errors.at(-1) === null || hasErrorCode(errors.at(-1), ErrorCode.NodeExists);
   // The first error is the cause of the later ones.
   if (!pathExists) throw errors.find((error) => error !== null && !hasErrorCode(error, ErrorCode.NodeExists));

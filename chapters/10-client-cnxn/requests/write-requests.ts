@@ -19,7 +19,8 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import { isContainer, isEphemeral, isTtl } from '#06-network-protocol/znode/create-mode.js';
 import type { Chroot } from '#10-client-cnxn/requests/chroot.js';
 import type { ClientRequest } from '#10-client-cnxn/requests/client-request.js';
-import { createsEphemeral, isMultiRead, type Step, toMultiSteps } from '#10-client-cnxn/requests/multi-steps.js';
+import { jsonStat, withJsonStat } from '#10-client-cnxn/requests/json-stat.js';
+import { createsEphemeral, isMultiRead, type Op, toMultiSteps } from '#10-client-cnxn/requests/multi-steps.js';
 import {
   CREATE_NODE_OPTIONS,
   type CreateOptions,
@@ -62,7 +63,7 @@ export function createWithStatRequest(
 ): ClientRequest<{ path: string; stat: Stat }> {
   const readReply = (archive: BinaryInputArchive): { path: string; stat: Stat } => {
     const { path, stat } = Create2Response.read(archive);
-    return { path: chroot.toClient(path ?? ''), stat };
+    return { path: chroot.toClient(path ?? ''), stat: jsonStat(stat) };
   };
   return buildCreateRequest(chroot, path, data, options, defaultAcl, {
     type: OpCode.create2,
@@ -116,7 +117,7 @@ export function setDataRequest(chroot: Chroot, path: string, data: Data, version
     operation: 'setData',
     path: checkedPath(path),
     writeBody: (archive) => SetDataRequest.write(archive, { path: chroot.toServer(path), data: bytes, version }),
-    readReply: (archive) => SetDataResponse.read(archive).stat,
+    readReply: (archive) => jsonStat(SetDataResponse.read(archive).stat),
   };
 }
 
@@ -128,13 +129,13 @@ export function setAclRequest(chroot: Chroot, path: string, acl: readonly ACL[],
     operation: 'setACL',
     path: checkedPath(path),
     writeBody: (archive) => SetACLRequest.write(archive, { path: chroot.toServer(path), acl: entries, version }),
-    readReply: (archive) => SetACLResponse.read(archive).stat,
+    readReply: (archive) => jsonStat(SetACLResponse.read(archive).stat),
   };
 }
 
 export function multiRequest(
   chroot: Chroot,
-  steps: readonly Step[],
+  steps: readonly Op[],
   defaultAcl?: readonly ACL[],
 ): ClientRequest<MultiResult[]> {
   const records = toMultiSteps(steps, chroot, defaultAcl);
@@ -160,7 +161,7 @@ export function reconfigureRequest(change: Reconfiguration): ClientRequest<GetDa
     type: OpCode.reconfig,
     operation: 'reconfigure',
     writeBody: (archive) => ReconfigRequest.write(archive, record),
-    readReply: GetDataResponse.read,
+    readReply: (archive) => withJsonStat(GetDataResponse.read(archive)),
   };
 }
 

@@ -23,7 +23,28 @@ export interface AuthInfo {
   readonly auth: Uint8Array | string;
 }
 
-export interface ClientCnxnOptions {
+/** Where a client reports its activity for tracing and metrics. */
+export interface ClientDiagnostics {
+  /** Checked before each request, so that no context is built without a subscriber. */
+  readonly isTracing: boolean;
+  /** @returns `result` */
+  traceRequest<T>(
+    context: { operation: string; path: string | undefined; sessionId: SessionId },
+    result: Promise<T>,
+  ): Promise<T>;
+  publishState(message: { state: KeeperStateName; sessionId: SessionId }): void;
+}
+
+/** What the platform contributes to a client, besides its `World`. */
+export interface ClientPlatform {
+  /** Whether the server at an address has shut down and will never restart. */
+  readonly isPermanentlyClosed: (address: Address) => boolean;
+  /** Whether the network connects with TLS. Default: false. */
+  readonly usesTls?: boolean;
+  readonly diagnostics?: ClientDiagnostics;
+}
+
+export interface ClientCnxnOptions extends ClientPlatform {
   readonly addresses: readonly Address[];
   /** The chroot path, or '' for none. */
   readonly chroot: string;
@@ -44,8 +65,6 @@ export interface ClientCnxnOptions {
   readonly requestTimeoutMs?: number | undefined;
   /** Whether to accept a read-only server, which is one that is partitioned from the quorum. */
   readonly canBeReadOnly: boolean;
-  /** Whether the server at an address has shut down and will never restart. */
-  readonly isPermanentlyClosed: (address: Address) => boolean;
   /** Called synchronously on a state change. Watchers are notified later, through the delivery queue. */
   readonly onStateChange?: (state: KeeperStateName) => void;
 }

@@ -1,6 +1,7 @@
 /** Tests of the session status API: `status`, `onStatus`, `until` and `lost`. */
 import { describe, expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { connect } from '#10-client-cnxn/connect.js';
 import { ClientFixture, replyWithData } from '#testing/fixtures/client-fixture.js';
 import { proves } from '#testing/harness/proves.js';
 
@@ -55,6 +56,25 @@ describe('status', () => {
     expect(server.connections).toHaveLength(1);
     await fixture.until(() => server.connections.length === 2);
     expect(fixture.observed).toEqual(['SyncConnected', 'Disconnected']);
+  });
+
+  test('stays suspended if a reply from before a long pause is read before any timer fires', async () => {
+    const fixture = new ClientFixture();
+    let pausedMs = 0;
+    await fixture.server({
+      onRequest: (connection, { xid }) => {
+        replyWithData(connection, xid, '');
+        pausedMs = 35_000;
+      },
+    });
+    const { world } = fixture;
+    const clock = Object.assign(Object.create(world.clock), {
+      monotonicMs: () => world.clock.monotonicMs() + pausedMs,
+    });
+    const zk = await fixture.simulation.settle(connect({ ...world, clock }, 'server', { watcher: fixture.watcher }));
+    expect(await fixture.simulation.settle(zk.getData('/a').then(() => zk.status))).toBe('suspended');
+    await fixture.until(() => fixture.observed.length === 3);
+    expect(fixture.observed).toEqual(['SyncConnected', 'Disconnected', 'SyncConnected']);
   });
 });
 

@@ -21,7 +21,7 @@ export const lostReply: EnsembleScenario = {
     network.partitionOneWay('zoo1', 'w1');
     const creation =
       choice('w1') === 'retries blindly'
-        ? retry(w1, () => w1.create(ORDER_PREFIX, '', OPTIONS), { isRepeatable: true })
+        ? retry(w1, () => w1.create(ORDER_PREFIX, '', OPTIONS), { isIdempotent: true })
         : protectedCreate(w1, ORDER_PREFIX, '', OPTIONS).then(({ path }) => path);
     await w1.until('suspended');
     narrate('w1', 'has received nothing for 4 s and reconnects');

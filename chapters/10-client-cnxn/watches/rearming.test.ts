@@ -1,0 +1,90 @@
+/** Tests of one-shot watchers that set their next watch, across reconnects. */
+import { expect, test } from 'vitest';
+import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
+import { retry } from '#13-curator/retry.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
+
+async function setUp(renewSession = false) {
+  const zoo = new SimulatedServer({ seed: 1 });
+  await zoo.settle(zoo.start());
+  const client = await zoo.settle(zoo.connect('alice', { renewSession }));
+  const writer = await zoo.settle(zoo.connect('bob'));
+  await zoo.settle(writer.create('/config'));
+  const change = async (): Promise<void> => {
+    await zoo.settle(writer.setData('/config', 'x'));
+    await zoo.simulation.runFor(100);
+  };
+  const reconnect = async (whileDisconnected?: () => Promise<unknown>): Promise<void> => {
+    await zoo.simulation.runFor(100);
+    zoo.simulation.network.breakConnections('alice', 'server');
+    await zoo.settle(client.until('suspended'));
+    await whileDisconnected?.();
+    await zoo.settle(client.until('connected'));
+    await zoo.simulation.runFor(100);
+  };
+  const expire = async (): Promise<void> => {
+    zoo.simulation.network.partition('alice', 'server');
+    await zoo.settle(client.until('lost'));
+    zoo.simulation.network.heal();
+    await zoo.simulation.runFor(60_000);
+  };
+  return { zoo, client, change, reconnect, expire };
+}
+
+test('a watcher that sets a new closure on every event is called once per change', async () => {
+  const { client, change, reconnect, expire } = await setUp(true);
+  const types: string[] = [];
+  const read = (): void => {
+    const watch = ({ type }: WatchedEvent): void => {
+      types.push(type);
+      read();
+    };
+    client.getData('/config', { watch }).catch(() => {});
+  };
+  read();
+  for (let i = 0; i < 5; i++) await reconnect(i % 2 === 1 ? change : undefined);
+  await expire();
+  expect(types.splice(0)).toContain('None');
+  await change();
+  expect(types).toEqual(['NodeDataChanged']);
+});
+
+test('separate watchers with the same code, and a watcher that another one sets, are all kept', async () => {
+  const { client, change, reconnect } = await setUp();
+  const calls: string[] = [];
+  const read = (name: string): void => {
+    void client.getData('/config', { watch: ({ type }) => (type === 'None' ? read(name) : calls.push(name)) });
+  };
+  read('first');
+  read('second');
+  const outer = ({ type, state }: WatchedEvent): void => {
+    if (type !== 'None') calls.push('outer');
+    else if (state === 'SyncConnected') void client.getData('/config', { watch: () => calls.push('inner') });
+  };
+  void client.getData('/config', { watch: outer });
+  await reconnect();
+  await change();
+  expect(calls.sort()).toEqual(['first', 'inner', 'outer', 'second']);
+});
+
+test('a once watcher is called only for the change, even across sessions', async () => {
+  const { zoo, client, change, reconnect, expire } = await setUp(true);
+  const events: string[] = [];
+  const watch = ({ type, state }: WatchedEvent): void => void events.push(type === 'None' ? state : type);
+  await zoo.settle(retry(client, () => client.getData('/config', { watch, once: true })));
+  await reconnect();
+  await expire();
+  await change();
+  await change();
+  expect(events).toEqual(['NodeDataChanged']);
+});
+
+test.each(['Expired', 'Closed'])('a once watcher learns that its watch has ended in the state %s', async (end) => {
+  const { zoo, client, expire } = await setUp();
+  const states: string[] = [];
+  await zoo.settle(client.exists('/missing', { watch: ({ state }) => states.push(state), once: true }));
+  if (end === 'Expired') await expire();
+  await zoo.settle(client.close());
+  await zoo.simulation.runFor(100);
+  expect(states).toEqual([end]);
+});
