@@ -11,6 +11,10 @@
 
 export * from '#client.node.js';
 
+// The API page lists named exports before those of `export *`. These two are repeated so that it starts with them.
+
+export { connect, ZooKeeper } from '#client.node.js';
+
 // Servers and ensembles.
 
 export {
@@ -30,4 +34,5 @@ export {
 export { DiskError } from '#00-introduction/world.js';
 export type { AuthClient, AuthIds, AuthScheme } from '#03-acl/auth-scheme.js';
 export { ConfigError } from '#07-standalone-startup/config/config-entry.js';
-export type { SessionOwner } from '#10-client-cnxn/session/expire-session.node.js';
+export type { SessionOwner } from '#commands/server/expire-session.node.js';
+export type { EnsembleMemberStatus, EnsembleStatus, MemberState, ServerStatus } from '#commands/server/status.js';

@@ -7,6 +7,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { executableVersion } from '#commands/build-info.node.js';
 import * as program from '#commands/main.node.js';
 import { hasSourceNewerThan } from '#runtime/node/stale-bundle.node.js';
 
@@ -14,20 +15,21 @@ const self = fileURLToPath(import.meta.url);
 const isBundle = basename(self) === 'zoowalk.js';
 const project = fileURLToPath(new URL('..', import.meta.url));
 const chapters = join(project, 'chapters');
+const mainSource = join(chapters, 'commands/main.node.ts');
 
 // Keep running if the reader closes the pipe, as in `zoowalk … | head`.
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {});
 
-const { main } = await programToRun();
-await main(process.argv.slice(2), versionOfPackage());
+// The bundle must also be valid CommonJS, which has no top-level await.
+void programToRun().then(({ main }) => main(process.argv.slice(2), executableVersion ?? versionOfPackage()));
 
 async function programToRun(): Promise<typeof program> {
-  if (!isBundle || !existsSync(chapters) || !(isForLab() || hasSourceNewerThan(chapters, statSync(self).mtimeMs))) {
+  if (!isBundle || !existsSync(mainSource) || !(isForLab() || hasSourceNewerThan(chapters, statSync(self).mtimeMs))) {
     return program;
   }
   const { register } = await import('tsx/esm/api');
   register();
-  return import(pathToFileURL(join(chapters, 'commands/main.node.ts')).href);
+  return import(pathToFileURL(mainSource).href);
 }
 
 /** Whether Node was started with an import condition such as `lab-15`, which substitutes the learner's file. */

@@ -7,6 +7,9 @@ packages=(
   zookeeper               # Apache's server and its shell, zkCli (with Java)
   zookeeper-bin           # the C client
   python3-kazoo           # the Python client
+  python3-pytest          # to run the site's pytest example
+  junit5                  # to run the site's JUnit example
+  libjackson2-databind-java # the JSON parser in that example
   libcurator-recipes-java # Curator, the fluent Java client
   libcurator-discovery-java # its service discovery
   default-jdk-headless    # to compile the tests' Curator programs

@@ -195,6 +195,17 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     this.chain.touch(session);
   }
 
+  /** Expires a session as if it had timed out, for tests. In an ensemble, only the leader expires a global session. */
+  expireSession(id: SessionId): void {
+    this.chain.expireSession?.(id);
+  }
+
+  /** The global sessions whose end this server has not applied yet, and its own local sessions. */
+  get sessionIds(): SessionId[] {
+    const tracked = this.sessions.buckets().flatMap(([, sessions]) => [...sessions].map(({ id }) => id));
+    return [...new Set([...this.database.sessionTimeoutsMs.keys(), ...tracked])];
+  }
+
   closeSessionConnection(id: SessionId): void {
     this.cnxns.closeSession(id);
   }

@@ -119,6 +119,14 @@ export class SessionTracker {
     this.queue.remove(session);
   }
 
+  /** Expires a session ahead of its timeout, for tests. Does nothing if it is unknown or already closing. */
+  expireNow(id: SessionId): void {
+    const session = this.sessions.get(id);
+    if (!session || session.isClosing) return;
+    this.setClosing(id);
+    this.onExpired(session);
+  }
+
   remove(id: SessionId): void {
     const session = this.sessions.get(id);
     if (!session) return;

@@ -171,6 +171,10 @@ export class PrimaryChain implements RequestChain {
     this.sessions.touch(session);
   }
 
+  expireSession(id: SessionId): void {
+    this.sessions.expireNow(id);
+  }
+
   onBatchDone(): void {
     this.expiredSessions.closeBatch();
   }

@@ -45,6 +45,8 @@ export interface RequestChain {
   resume(session: Session, timeoutMs: number, callback: (isOpen: boolean) => void): void;
   /** Restarts the session's timeout. */
   touch(session: Session): void;
+  /** Expires a session ahead of its timeout, if this server is the one that tracks that timeout. */
+  expireSession?(id: SessionId): void;
   /** Called after each batch completes, so that deferred work can continue. */
   onBatchDone(): void;
 }

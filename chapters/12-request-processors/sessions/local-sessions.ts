@@ -159,6 +159,11 @@ export class LocalSessions implements RequestChain {
     else this.chain.touch(session);
   }
 
+  expireSession(id: SessionId): void {
+    this.localSessions.expireNow(id);
+    this.chain.expireSession?.(id);
+  }
+
   private expire(session: Session): void {
     const { log, owner } = this.dependencies;
     log.info(`local session 0x${hex(session.id)} expired: timeout of ${session.timeoutMs} ms exceeded`);

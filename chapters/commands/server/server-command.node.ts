@@ -7,10 +7,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { Command, Option } from 'commander';
 import { type Address, DiskError, type Log, NetworkError, type World } from '#00-introduction/world.js';
 import { loadAuthSchemes } from '#07-standalone-startup/config/auth-scheme-loader.node.js';
-import { type ConfigFile, decodeConfigFile } from '#07-standalone-startup/config/config-entries.js';
+import { type ConfigFile, decodeConfigFile, readConfigEntries } from '#07-standalone-startup/config/config-entries.js';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import { NO_PORT } from '#07-standalone-startup/config/server-config.js';
 import { formatSettingsHelp } from '#07-standalone-startup/config/settings-help.js';
@@ -21,6 +21,7 @@ import { peerSettings } from '#08-cluster-startup/config/peer-config.js';
 import { createClientNetworks } from '#08-cluster-startup/network/secure-networks.node.js';
 import { createSecuredPeer } from '#08-cluster-startup/network/secured-peer.node.js';
 import type { QuorumPeer } from '#08-cluster-startup/quorum-peer.js';
+import { isQuorumKey } from '#14-leader-election/quorum-config.js';
 import { startAdminServer } from '#26-monitoring/admin/admin-server.node.js';
 import { createFourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
 import { monitorMemory } from '#26-monitoring/memory/memory-monitor.node.js';
@@ -30,7 +31,10 @@ import { ExitCode } from '#commands/exit-code.js';
 import { startWithDataDirLock } from '#commands/server/data-dir-lock.node.js';
 import { createMemberRoles } from '#commands/server/ensemble/member-roles.js';
 import { waitForNpmExit } from '#commands/server/npm-parent.node.js';
+import { type Properties, propertyOption } from '#commands/server/property-option.node.js';
 import { waitForShutdownSignal } from '#commands/server/shutdown-signal.node.js';
+import { launchServer } from '#commands/server/start-server.node.js';
+import { formatTestModeHelp, runTestMode, TEST_OPTION_HELP } from '#commands/server/test-mode/test-mode.node.js';
 import { formatAddress, isWildcard } from '#runtime/network-error.js';
 import { absolutePath } from '#runtime/node/real-disk.node.js';
 import { LOG_FORMATS, type LogFormat, RealLog } from '#runtime/node/real-log.node.js';
@@ -45,11 +49,18 @@ const DEFAULT_DATA_DIR = 'zoowalk-data';
  */
 const V8_INLINING_FLAGS = ['--max-inlined-bytecode-size=1000', '--max-inlined-bytecode-size-cumulative=4000'];
 
-type Properties = Record<string, string>;
+const TEST_COMMANDS_HELP = `\
+  drop               close all client connections
+  kill               stop the server and keep its data
+  start              start the server unless it is running
+  restart            stop the server and start it again
+  partition          close all client connections, and every new one
+  heal               end the partition`;
 
 interface ServerOptions {
   readonly D?: Properties;
   readonly listKeys?: true;
+  readonly test?: true;
   readonly logFormat: LogFormat;
 }
 
@@ -61,30 +72,45 @@ export function serverCommand(exit: (code: number) => void): Command {
       `Runs a server until it receives SIGINT or SIGTERM.\n\nWithout a zoo.cfg, it listens on port ${DEFAULT_PORT} and stores its data in ./${DEFAULT_DATA_DIR}.`,
     )
     .argument('[zoo.cfg]', 'configuration file, in Apache ZooKeeper format')
-    .option('-D <key=value>', 'set a configuration key (repeatable)', addProperty)
+    .addOption(propertyOption('set a configuration key (repeatable)'))
     .addOption(
       new Option('--log-format <format>', 'plain text, or one JSON object per line')
         .choices(LOG_FORMATS)
         .default('text'),
     )
     .option('--list-keys', 'print every configuration key with its default, and exit')
+    .option('--test', TEST_OPTION_HELP)
+    .addHelpText('after', formatTestModeHelp(TEST_COMMANDS_HELP))
     .action(async (path: string | undefined, options: ServerOptions) => {
       if (options.listKeys) {
         process.stdout.write(formatSettingsHelp([...allTlsSettings(), ...peerSettings()]));
         exit(ExitCode.success);
       } else {
-        exit(await runServer(path, options));
+        exit(await (options.test ? runTestServer : runServer)(path, options));
       }
     });
 }
 
-/** @throws {InvalidArgumentError} if the key is empty */
-function addProperty(text: string, previous: Properties = {}): Properties {
-  const equals = text.indexOf('=');
-  // As in Java, a property without a value is the empty string.
-  const [key, value] = equals < 0 ? [text, ''] : [text.slice(0, equals), text.slice(equals + 1)];
-  if (key === '') throw new InvalidArgumentError('Expected -Dkey=value.');
-  return { ...previous, [key]: value };
+/**
+ * Runs `zoowalk server --test`, with the defaults of `startServer`.
+ * @returns the exit code
+ */
+async function runTestServer(
+  path: string | undefined,
+  { D: properties = {}, logFormat: format }: ServerOptions,
+): Promise<number> {
+  const log = new RealLog({ format });
+  try {
+    const file = path === undefined ? {} : { file: readConfigFile(realWorld({ log }), path) };
+    const entries = readConfigEntries({ ...file, properties }).all;
+    const member = [...entries.values()].find(({ key }) => isQuorumKey(key) || key === 'dynamicConfigFile');
+    if (member) throw new ConfigError(`${member.label} describes an ensemble; use zoowalk ensemble --test`);
+    const values = [...entries].map(([key, { value }]) => [key, value]);
+    const config = { '4lw.commands.whitelist': '*', ...Object.fromEntries(values) };
+    return await runTestMode(() => launchServer({ config, log }, (key) => entries.get(key)?.label ?? key), log);
+  } catch (error) {
+    return reportStartupFailure(error, log, createStartupReporter(log, format).printError);
+  }
 }
 
 /** Runs the server until it stops, and returns the exit code. */

@@ -75,6 +75,16 @@ test('dropClients disconnects clients, and expireSession expires a session', asy
   expect(await other.exists('/mine')).toBeNull();
 });
 
+test('status lists a local session, and expireSession expires it by its ID', async () => {
+  await using zoo = await startEnsemble(2, { config: { localSessionsEnabled: true } });
+  await using client = await connect(zoo.connectString, { retryDelayMs: 20 });
+  expect(await zoo.status()).toMatchObject({ leader: (await zoo.leader()).id, sessionIds: [client.sessionId] });
+  await zoo.expireSession(client.sessionId);
+  await client.until('lost');
+  await zoo.close();
+  await expect(zoo.members[0]?.restart()).rejects.toThrow('cannot start member 1: the ensemble is closed');
+});
+
 test('leader() rejects when there is no quorum', async () => {
   await using zoo = await startEnsemble(3, QUIET);
   await zoo.members[0]?.kill();

@@ -9,13 +9,15 @@
  */
 
 import { type ConfigValue, checkOptions, toConfigProperties } from '#07-standalone-startup/config/embedded-config.js';
-import { expireSession, type SessionOwner } from '#10-client-cnxn/session/expire-session.node.js';
-import { createEnsembleLayout, HOST, type MemberPorts } from '#commands/server/ensemble/ensemble-layout.node.js';
+import type { MemberCommand } from '#08-cluster-startup/member-status.js';
+import { allocatePorts, createEnsembleLayout, HOST } from '#commands/server/ensemble/ensemble-layout.node.js';
+import { memberState } from '#commands/server/ensemble/ensemble-table.js';
 import { LocalEnsemble } from '#commands/server/ensemble/local-ensemble.node.js';
 import type { LocalMember } from '#commands/server/ensemble/local-member.node.js';
+import { expireSession, type SessionOwner } from '#commands/server/expire-session.node.js';
+import type { EnsembleStatus } from '#commands/server/status.js';
 import { withCallerStack } from '#runtime/caller-stack.js';
 import { markServerClosed, markServerStarted } from '#runtime/node/closed-servers.node.js';
-import { freePort } from '#runtime/node/free-port.node.js';
 import { absolutePath } from '#runtime/node/real-disk.node.js';
 import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
 import { anything, integerInRange, type OptionSchema, type OptionValidator } from '#runtime/option-validation.js';
@@ -55,9 +57,12 @@ export interface RunningEnsemble {
   /**
    * Expires a client's session as if it had timed out. Its ephemeral nodes are deleted, and the client learns of the
    * expiry when it reconnects.
-   * @param client a client from `connect`, or the session ID and password of another library's client
+   * @param client a client from `connect`, or the session ID of another library's client
+   * @throws {Error} (as a rejection) if the running, unpartitioned members are too few for a quorum
    */
-  expireSession(client: SessionOwner): Promise<void>;
+  expireSession(client: SessionOwner | bigint): Promise<void>;
+  /** Reports the current state of every member. It does not wait for a leader. */
+  status(): Promise<EnsembleStatus>;
   /** Stops all members, and removes the data directory if it is temporary. */
   close(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
@@ -97,14 +102,27 @@ export interface RunningMember {
 export async function startEnsemble(count = 3, options: StartEnsembleOptions = {}): Promise<RunningEnsemble> {
   checkOptions('startEnsemble', { count }, { count: COUNT });
   checkOptions('startEnsemble', options, OPTIONS);
+  return launchEnsemble(count, options, 0);
+}
+
+/**
+ * `startEnsemble` with the additional settings of `zoowalk ensemble --test`.
+ * @param firstPort the first member's client port, or 0 for any free ports
+ */
+export async function launchEnsemble(
+  count: number,
+  options: StartEnsembleOptions,
+  firstPort: number,
+  onLog?: (memberId: number, line: string) => void,
+): Promise<RunningEnsemble> {
   const config = toConfigProperties(options.config ?? {});
   const isTemporary = options.dataDir === undefined;
   const dataDir = options.dataDir === undefined ? createTempDirectory() : absolutePath(options.dataDir);
-  const layouts = createEnsembleLayout(dataDir, await allocatePorts(count), {
+  const layouts = createEnsembleLayout(dataDir, await allocatePorts(count, firstPort, false), {
     ...(isTemporary ? { forceSync: 'no' } : {}),
     ...config,
   });
-  const ensemble = new LocalEnsemble(layouts);
+  const ensemble = new LocalEnsemble(layouts, onLog);
   const members = ensemble.members.map(toRunningMember);
   const leader = async (): Promise<RunningMember> => members[(await ensemble.leader()).layout.id - 1] as RunningMember;
   const addresses = layouts.map(({ clientPort }) => ({ host: HOST, port: clientPort }));
@@ -126,22 +144,31 @@ export async function startEnsemble(count = 3, options: StartEnsembleOptions = {
     connectString,
     dataDir,
     leader,
-    expireSession: (client) => withCallerStack(() => expireSession(connectString, client)),
+    expireSession: (client) => withCallerStack(() => expireSession(client, (id) => ensemble.requestExpiry(id))),
+    status: () => readStatus(ensemble),
     close,
     [Symbol.asyncDispose]: close,
   };
 }
 
-async function allocatePorts(count: number): Promise<MemberPorts[]> {
-  const ports: MemberPorts[] = [];
-  for (let i = 0; i < count; i++) {
-    ports.push({ client: await freePort(), quorum: await freePort(), election: await freePort() });
-  }
-  return ports;
+async function readStatus({ members }: LocalEnsemble): Promise<EnsembleStatus> {
+  const reports = await Promise.all(members.map((member) => member.sendCommand('report')));
+  // A partitioned member may still list sessions that have ended.
+  const sessionIds = reports.flatMap((report) => (report?.isPartitioned ? [] : (report?.sessionIds ?? [])));
+  const statuses = members.map(({ layout: { id }, pid, status }) => ({
+    id,
+    state: memberState({ pid, status }),
+    isPartitioned: status?.isPartitioned ?? false,
+    connections: status?.connections ?? 0,
+    pid,
+  }));
+  const leader = statuses.find(({ state, isPartitioned }) => state === 'leader' && !isPartitioned)?.id ?? null;
+  return { leader, members: statuses, sessionIds: [...new Set(sessionIds)] };
 }
 
 function toRunningMember(member: LocalMember): RunningMember {
   const { id, clientPort } = member.layout;
+  const send = async (command: MemberCommand): Promise<void> => void (await member.sendCommand(command));
   return {
     id,
     connectString: `${HOST}:${clientPort}`,
@@ -150,9 +177,9 @@ function toRunningMember(member: LocalMember): RunningMember {
     },
     kill: () => member.kill(),
     restart: () => member.start(),
-    isolate: () => member.sendCommand('partition'),
-    cutOff: () => member.sendCommand('partition'),
-    heal: () => member.sendCommand('heal'),
-    dropClients: () => member.sendCommand('drop clients'),
+    isolate: () => send('partition'),
+    cutOff: () => send('partition'),
+    heal: () => send('heal'),
+    dropClients: () => send('drop clients'),
   };
 }

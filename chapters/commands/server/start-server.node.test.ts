@@ -8,6 +8,7 @@ import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { type StartServerOptions, startServer } from '#commands/server/start-server.node.js';
+import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { diskPath, isWindows, temporaryDirectory } from '#testing/harness/platform.node.js';
 import { spawnManaged } from '#testing/processes/child-process.node.js';
 
@@ -115,6 +116,28 @@ describe('fault injection', () => {
     expect(client.state).toBe('Expired');
     await server.expireSession(client);
     await expect(server.expireSession({ id: 5 } as never)).rejects.toThrow('session: id must be the sessionId');
+  });
+
+  test('isolate keeps clients out until heal, and a session can be expired by its ID meanwhile', async () => {
+    await using server = await startServer({ quiet: true });
+    await using expired = await connect(server.connectString, { retryDelayMs: 20 });
+    await using kept = await connect(server.connectString, { retryDelayMs: 20 });
+    await server.isolate();
+    await Promise.all([expired.until('suspended'), kept.until('suspended')]);
+    await expect(sendFourLetterWord(server.port, 'srvr').catch(() => '')).resolves.toBe('');
+    await server.expireSession(expired.sessionId);
+    const status = { state: 'standalone', isPartitioned: true, connections: 0, sessionIds: [kept.sessionId] };
+    expect(await server.status()).toEqual(status);
+    await server.heal();
+    await Promise.all([expired.until('lost'), kept.until('connected')]);
+  });
+
+  test('a stopped server reports that it is down', async () => {
+    await using server = await startServer({ quiet: true });
+    await server.stop();
+    expect(await server.status()).toEqual({ state: 'down', isPartitioned: false, connections: 0, sessionIds: [] });
+    await expect(server.isolate()).rejects.toThrow('cannot partition the server: it is down');
+    await expect(server.expireSession(1n)).rejects.toThrow('cannot expire a session: the server is down');
   });
 });
 

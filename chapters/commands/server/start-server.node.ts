@@ -5,7 +5,7 @@
  *     const client = await connect(server.connectString);
  */
 
-import type { Address, Log, World } from '#00-introduction/world.js';
+import type { Log } from '#00-introduction/world.js';
 import type { AuthScheme } from '#03-acl/auth-scheme.js';
 import { loadAuthSchemes } from '#07-standalone-startup/config/auth-scheme-loader.node.js';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
@@ -15,20 +15,12 @@ import {
   configValueOption,
   toConfigProperties,
 } from '#07-standalone-startup/config/embedded-config.js';
-import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
-import type { ClientNetworks } from '#07-standalone-startup/server-cnxn-factory.js';
-import { StandaloneServer } from '#07-standalone-startup/standalone-server.js';
-import { readConfiguration, type StandaloneConfiguration } from '#08-cluster-startup/config/configuration.js';
-import { createClientNetworks } from '#08-cluster-startup/network/secure-networks.node.js';
-import { expireSession, type SessionOwner } from '#10-client-cnxn/session/expire-session.node.js';
-import { startAdminServer } from '#26-monitoring/admin/admin-server.node.js';
-import { createFourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
-import { processView } from '#26-monitoring/process-view.node.js';
-import { startMetricsServer } from '#26-monitoring/prometheus/metrics-server.node.js';
-import { startWithDataDirLock } from '#commands/server/data-dir-lock.node.js';
+import { readConfiguration } from '#08-cluster-startup/config/configuration.js';
+import { EmbeddedServer } from '#commands/server/embedded-server.node.js';
+import { expireSession, type SessionOwner } from '#commands/server/expire-session.node.js';
+import type { ServerStatus } from '#commands/server/status.js';
 import { withCallerStack } from '#runtime/caller-stack.js';
-import { formatAddress, isWildcard } from '#runtime/network-error.js';
-import { markServerClosed, markServerStarted } from '#runtime/node/closed-servers.node.js';
+import { formatAddress } from '#runtime/network-error.js';
 import { absolutePath } from '#runtime/node/real-disk.node.js';
 import { RealLog } from '#runtime/node/real-log.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
@@ -41,7 +33,6 @@ import {
   type OptionSchema,
   type OptionValidator,
 } from '#runtime/option-validation.js';
-import type { TlsConfig } from '#security/tls/tls-config.js';
 
 /** The options of `startServer`. */
 export interface StartServerOptions {
@@ -103,11 +94,22 @@ export interface RunningServer {
   /** Closes all client connections. The clients may reconnect immediately. */
   dropClients(): void;
   /**
+   * Partitions the server from its clients until `heal` or `restart`: it closes their connections and every new one. The
+   * server keeps running, so sessions time out.
+   * @throws {Error} (as a rejection) if the server is stopped
+   */
+  isolate(): Promise<void>;
+  /** Undoes `isolate`. */
+  heal(): Promise<void>;
+  /** Reports the server's state and its sessions. */
+  status(): Promise<ServerStatus>;
+  /**
    * Expires a client's session as if it had timed out. Its ephemeral nodes are deleted, and the client learns of the
    * expiry when it reconnects.
-   * @param client a client from `connect`, or the session ID and password of another library's client
+   * @param client a client from `connect`, or the session ID of another library's client
+   * @throws {Error} (as a rejection) if the server is stopped
    */
-  expireSession(client: SessionOwner): Promise<void>;
+  expireSession(client: SessionOwner | bigint): Promise<void>;
   /** Closes all connections and files, and removes the data directory if it is temporary. */
   close(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
@@ -131,6 +133,17 @@ export interface RunningServer {
  */
 export async function startServer(options: StartServerOptions = {}): Promise<RunningServer> {
   checkOptions('startServer', options, OPTIONS);
+  return launchServer(options, (key) => `config.${key}`);
+}
+
+/**
+ * `startServer` for `zoowalk server --test`, whose configuration has other sources.
+ * @param propertyLabel formats a key of `options.config` for error messages
+ */
+export async function launchServer(
+  options: StartServerOptions,
+  propertyLabel: (key: string) => string,
+): Promise<RunningServer> {
   const config = toConfigProperties(options.config ?? {});
   const configuredDataDir = options.dataDir ?? config.dataDir;
   const dataDir = configuredDataDir === undefined ? createTempDirectory() : absolutePath(configuredDataDir);
@@ -139,7 +152,7 @@ export async function startServer(options: StartServerOptions = {}): Promise<Run
     const world = realWorld({ log });
     const sources = {
       properties: toProperties(options, config, dataDir, configuredDataDir === undefined),
-      propertyLabel: (key: string) => `config.${key}`,
+      propertyLabel,
     };
     const authProviders = await loadAuthSchemes(sources, world, options.authSchemes);
     const configuration = readConfiguration(sources, { disk: world.disk, absolutePath, authProviders });
@@ -162,101 +175,16 @@ export async function startServer(options: StartServerOptions = {}): Promise<Run
       restart: () => withCallerStack(() => server.restart()),
       stop: () => server.stop(),
       dropClients: () => server.dropClients(),
-      expireSession: (client) => withCallerStack(() => expireSession(connectString, client)),
+      isolate: () => withCallerStack(() => server.isolate()),
+      heal: () => server.heal(),
+      status: () => server.status(),
+      expireSession: (client) => withCallerStack(() => expireSession(client, (id) => server.requestExpiry(id))),
       close,
       [Symbol.asyncDispose]: close,
     };
   } catch (error) {
     removeTempDirectory(dataDir);
     throw error;
-  }
-}
-
-/** Implements `RunningServer`. Each restart creates a new `StandaloneServer` on the same data. */
-class EmbeddedServer {
-  /** The address for local clients. Null before the first start. */
-  address: Address | null = null;
-  readonly failed: Promise<Error>;
-  private readonly world: World;
-  private readonly config: ServerConfig;
-  private readonly clientNetworks: ClientNetworks;
-  private readonly adminTls: TlsConfig | null;
-  /** The configured port until the first start, and the bound port afterward. */
-  securePort: number;
-  private reportFailure!: (error: Error) => void;
-  private running: {
-    readonly server: StandaloneServer;
-    readonly unlock: () => void;
-    /** The admin server and the metrics endpoint, each null if it is not running. */
-    readonly httpServers: readonly ({ close(): Promise<void> } | null)[];
-  } | null = null;
-  /** Serializes stops and restarts. */
-  private lastTransition: Promise<void> = Promise.resolve();
-  private closing: Promise<void> | null = null;
-
-  constructor(world: World, configuration: StandaloneConfiguration) {
-    this.world = world;
-    this.config = configuration.server;
-    this.clientNetworks = createClientNetworks(world, configuration);
-    this.adminTls = configuration.adminTls ?? null;
-    this.securePort = this.config.secureClientPort;
-    this.failed = new Promise((resolve) => {
-      this.reportFailure = resolve;
-    });
-  }
-
-  async start(): Promise<Address> {
-    const { world } = this;
-    // A restart reuses the ports of the first start.
-    const { clientNetworks, adminTls, securePort: secureClientPort } = this;
-    const config = { ...this.config, clientPort: this.address?.port ?? this.config.clientPort, secureClientPort };
-    const server = new StandaloneServer(world, config, { words: createFourLetterWords(processView), clientNetworks });
-    const { address, unlock } = await startWithDataDirLock(server, world, config);
-    const httpServers = [
-      await startAdminServer(world, { server: config, adminTls }, server),
-      await startMetricsServer(world, config, server),
-    ];
-    this.running = { server, unlock, httpServers };
-    this.securePort = server.securePort;
-    void server.failed.then(this.reportFailure);
-    this.address = { ...address, host: isWildcard(address.host) ? '127.0.0.1' : address.host };
-    markServerStarted(this.address);
-    return this.address;
-  }
-
-  restart(): Promise<void> {
-    if (this.closing) return Promise.reject(new Error('cannot restart: the server is closed'));
-    return this.enqueueTransition(async () => {
-      await this.shutdown();
-      await this.start();
-    });
-  }
-
-  stop(): Promise<void> {
-    return this.enqueueTransition(() => this.shutdown());
-  }
-
-  dropClients(): void {
-    for (const cnxn of this.running?.server.server?.connections ?? []) cnxn.close();
-  }
-
-  close(): Promise<void> {
-    if (this.address) markServerClosed(this.address);
-    this.closing ??= this.stop().finally(() => removeTempDirectory(this.config.dataDir));
-    return this.closing;
-  }
-
-  private async shutdown(): Promise<void> {
-    const { running } = this;
-    this.running = null;
-    for (const httpServer of running?.httpServers ?? []) await httpServer?.close();
-    await running?.server.stop().finally(running.unlock);
-  }
-
-  private enqueueTransition(step: () => Promise<void>): Promise<void> {
-    const done = this.lastTransition.then(step);
-    this.lastTransition = done.catch(() => {});
-    return done;
   }
 }
 

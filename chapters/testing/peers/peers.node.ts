@@ -22,6 +22,8 @@ export const cClientBinary = '/usr/lib/zookeeper/bin/cli_mt';
 export const systemPython = '/usr/bin/python3';
 export const curatorRecipesJar = '/usr/share/java/curator-recipes.jar';
 export const curatorDiscoveryJar = '/usr/share/java/curator-x-discovery.jar';
+export const junitConsoleJar = '/usr/share/java/junit-platform-console-standalone.jar';
+export const jacksonJar = '/usr/share/java/jackson-databind.jar';
 export const chromiumBinary = '/usr/bin/chromium';
 
 export const collectdBinary = '/usr/sbin/collectd';
@@ -57,6 +59,21 @@ export const peers = {
     title: 'kazoo, the Python client',
     debianPackage: 'python3-kazoo',
     isInstalled: () => existsSync(systemPython) && existsSync('/usr/lib/python3/dist-packages/kazoo'),
+  },
+  pytest: {
+    title: 'pytest',
+    debianPackage: 'python3-pytest',
+    isInstalled: () => existsSync(systemPython) && existsSync('/usr/lib/python3/dist-packages/pytest'),
+  },
+  junit: {
+    title: 'JUnit 5',
+    debianPackage: 'junit5',
+    isInstalled: () => existsSync(junitConsoleJar),
+  },
+  jackson: {
+    title: 'Jackson, a JSON parser for Java',
+    debianPackage: 'libjackson2-databind-java',
+    isInstalled: () => existsSync(jacksonJar),
   },
   jdk: {
     title: 'the Java compiler',

@@ -2,20 +2,38 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
+import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import { ExitCode } from '#commands/exit-code.js';
 import { runEnsembleConsole } from '#commands/server/ensemble/ensemble-console.node.js';
-import { createEnsembleLayout, HOST } from '#commands/server/ensemble/ensemble-layout.node.js';
+import { allocatePorts, createEnsembleLayout, HOST } from '#commands/server/ensemble/ensemble-layout.node.js';
 import { LocalEnsemble } from '#commands/server/ensemble/local-ensemble.node.js';
 import { waitForNpmExit } from '#commands/server/npm-parent.node.js';
+import { type Properties, propertyOption } from '#commands/server/property-option.node.js';
 import { waitForShutdownSignal } from '#commands/server/shutdown-signal.node.js';
+import { launchEnsemble } from '#commands/server/start-ensemble.node.js';
+import { formatTestModeHelp, runTestMode, TEST_OPTION_HELP } from '#commands/server/test-mode/test-mode.node.js';
 import { absolutePath } from '#runtime/node/real-disk.node.js';
+import { RealLog } from '#runtime/node/real-log.node.js';
 
 const DEFAULT_PORT = 2181;
 const DEFAULT_DATA_DIR = 'zoowalk-ensemble';
-/** Offsets from the client port that give the conventional 2181, 2888 and 3888, and 4888 for the admin server. */
-const QUORUM_PORT_OFFSET = 707;
-const ELECTION_PORT_OFFSET = 1707;
-const ADMIN_PORT_OFFSET = 2707;
+
+const TEST_COMMANDS_HELP = `\
+  leader             wait until the members agree on a leader, and report its ID
+  drop [MEMBER]      close the member's client connections
+  kill MEMBER        kill the member's process and keep its data
+  start [MEMBER]     start the member unless it is running
+  restart MEMBER     kill the member and start it again
+  partition MEMBER   partition the member from the other members
+  heal [MEMBER]      end the partition
+MEMBER is a server ID, leader, follower or all. [MEMBER] defaults to all.`;
+
+interface EnsembleOptions {
+  readonly port: number;
+  readonly data: string;
+  readonly D?: Properties;
+  readonly test?: true;
+}
 
 /** @param exit called with the exit code when all servers have stopped or one has failed to start */
 export function ensembleCommand(exit: (code: number) => void): Command {
@@ -28,13 +46,17 @@ export function ensembleCommand(exit: (code: number) => void): Command {
     .argument('[count]', 'number of servers', integerInRange(2, 9), 3)
     .option(
       '-p, --port <number>',
-      'client port of the first server; the others use the following ports',
-      integerInRange(1, 60_000),
+      'client port of the first server; the others use the following ports; 0 picks free ports',
+      integerInRange(0, 60_000),
       DEFAULT_PORT,
     )
     .option('-d, --data <directory>', "directory for the servers' data", DEFAULT_DATA_DIR)
-    .action(async (count: number, options: { port: number; data: string }) => {
-      exit(await runEnsemble(count, options.port, absolutePath(options.data)));
+    .addOption(propertyOption('set a configuration key on all servers (repeatable)'))
+    .option('--test', TEST_OPTION_HELP)
+    .addHelpText('after', formatTestModeHelp(TEST_COMMANDS_HELP))
+    .action(async (count: number, options: EnsembleOptions, command: Command) => {
+      const isGiven = (name: keyof EnsembleOptions): boolean => command.getOptionValueSource(name) === 'cli';
+      exit(await (options.test ? runTestEnsemble(count, options, isGiven) : runEnsemble(count, options)));
     });
 }
 
@@ -47,21 +69,14 @@ function integerInRange(min: number, max: number): (text: string) => number {
 }
 
 /** @returns the exit code */
-async function runEnsemble(count: number, firstPort: number, dir: string): Promise<number> {
+async function runEnsemble(count: number, { port, data, D: config = {} }: EnsembleOptions): Promise<number> {
+  const dir = absolutePath(data);
   const stopSignal = waitForShutdownSignal();
   const isNew = !existsSync(dir);
-  const ports = Array.from({ length: count }, (_, index) => {
-    const client = firstPort + index;
-    return {
-      client,
-      quorum: client + QUORUM_PORT_OFFSET,
-      election: client + ELECTION_PORT_OFFSET,
-      admin: client + ADMIN_PORT_OFFSET,
-    };
-  });
+  const ports = await allocatePorts(count, port, true);
   let ensemble: LocalEnsemble;
   try {
-    ensemble = new LocalEnsemble(createEnsembleLayout(dir, ports, {}));
+    ensemble = new LocalEnsemble(createEnsembleLayout(dir, ports, config));
     // The directory is created in the working directory, which may be a git repository.
     if (isNew) writeFileSync(join(dir, '.gitignore'), '*\n');
   } catch (error) {
@@ -71,7 +86,7 @@ async function runEnsemble(count: number, firstPort: number, dir: string): Promi
   try {
     await ensemble.start();
     const servers = ports.map(({ client }) => `${HOST}:${client}`).join(',');
-    const adminUrl = `http://${HOST}:${firstPort + ADMIN_PORT_OFFSET}/`;
+    const adminUrl = `http://${HOST}:${config['admin.serverPort'] ?? ports[0]?.admin}/`;
     process.stdout.write(`Data: ${dir}\nPage: ${adminUrl}\nTry:  npx zoowalk cli -server ${servers}\n`);
     await Promise.race([stopSignal, waitForNpmExit(), runEnsembleConsole(ensemble)]);
     return ExitCode.success;
@@ -82,5 +97,24 @@ async function runEnsemble(count: number, firstPort: number, dir: string): Promi
     return ExitCode.unexpectedError;
   } finally {
     await ensemble.stop('SIGTERM');
+  }
+}
+
+/**
+ * Runs `zoowalk ensemble --test`, where an option that is not given has the default of `startEnsemble`.
+ * @returns the exit code
+ */
+async function runTestEnsemble(
+  count: number,
+  { port, data, D: config = {} }: EnsembleOptions,
+  isGiven: (name: keyof EnsembleOptions) => boolean,
+): Promise<number> {
+  const options = { config, ...(isGiven('data') && { dataDir: data }) };
+  const onLog = (id: number, line: string): void => void process.stderr.write(`[${id}] ${line}\n`);
+  try {
+    return await runTestMode(() => launchEnsemble(count, options, isGiven('port') ? port : 0, onLog), new RealLog());
+  } catch (error) {
+    process.stderr.write(`${(error as Error).message}\n`);
+    return error instanceof ConfigError ? ExitCode.invalidInvocation : ExitCode.unexpectedError;
   }
 }

@@ -7,7 +7,7 @@ import { formatEnsembleTable, formatMemberState, type MemberRow } from '#command
 import type { LocalEnsemble } from '#commands/server/ensemble/local-ensemble.node.js';
 import type { LocalMember } from '#commands/server/ensemble/local-member.node.js';
 
-const ACTIONS: Readonly<Record<string, (member: LocalMember) => Promise<void>>> = {
+const ACTIONS: Readonly<Record<string, (member: LocalMember) => Promise<unknown>>> = {
   kill: (member) => member.kill(),
   start: (member) => member.start(),
   cut: (member) => member.sendCommand('partition'),

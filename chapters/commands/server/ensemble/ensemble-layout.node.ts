@@ -10,6 +10,7 @@ import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import { formatProperties } from '#07-standalone-startup/config/properties-writer.js';
+import { freePort } from '#runtime/node/free-port.node.js';
 
 export const HOST = '127.0.0.1';
 
@@ -33,6 +34,25 @@ export interface MemberLayout {
 const TIMING_DEFAULTS = { tickTime: '1000', initLimit: '20', syncLimit: '10', maxSessionTimeout: '40000' };
 
 const DEFAULT_METRICS_PORT = '7000';
+
+/** Offsets from the client port that give the conventional 2181, 2888 and 3888, and 4888 for the admin server. */
+const PORT_OFFSETS = { client: 0, quorum: 707, election: 1707, admin: 2707 };
+
+/** @param firstPort the first member's client port, from which all other ports follow; 0 for any free ports */
+export async function allocatePorts(count: number, firstPort: number, hasAdmin: boolean): Promise<MemberPorts[]> {
+  const ports: MemberPorts[] = [];
+  for (let index = 0; index < count; index++) {
+    const next = async (kind: keyof MemberPorts): Promise<number> =>
+      firstPort === 0 ? freePort() : firstPort + index + PORT_OFFSETS[kind];
+    ports.push({
+      client: await next('client'),
+      quorum: await next('quorum'),
+      election: await next('election'),
+      ...(hasAdmin && { admin: await next('admin') }),
+    });
+  }
+  return ports;
+}
 
 /**
  * Creates or reuses the members' directories, and writes their configuration.

@@ -1,6 +1,7 @@
 /** Formats the status table of a local ensemble, with one row per server. */
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
 import type { MemberStatus } from '#08-cluster-startup/member-status.js';
+import type { MemberState } from '#commands/server/status.js';
 
 export interface MemberRow {
   readonly id: number;
@@ -14,12 +15,14 @@ export interface MemberRow {
 const HEADERS = ['server', 'state', 'epoch', 'last zxid', 'lag', 'clients', 'port', 'pid'];
 const ROLES = { looking: 'looking', leading: 'leader', following: 'follower', observing: 'observer' } as const;
 
-export function formatMemberState({ pid, status }: MemberRow): string {
+export function memberState({ pid, status }: Pick<MemberRow, 'pid' | 'status'>): MemberState {
   if (pid === null) return 'down';
   if (status === null) return 'starting';
-  const role = status.state === 'looking' || status.isServing ? ROLES[status.state] : 'syncing';
-  return status.isPartitioned ? `${role}, partitioned` : role;
+  return status.state === 'looking' || status.isServing ? ROLES[status.state] : 'syncing';
 }
+
+export const formatMemberState = (row: MemberRow): string =>
+  row.status?.isPartitioned ? `${memberState(row)}, partitioned` : memberState(row);
 
 /** @param selectedId the server that key commands apply to */
 export function formatEnsembleTable(rows: readonly MemberRow[], selectedId: number): string {

@@ -1,13 +1,14 @@
 /** Manages the member processes of a local ensemble and tracks its leader. */
+import type { SessionId } from '#06-network-protocol/ids.js';
 import type { MemberLayout } from '#commands/server/ensemble/ensemble-layout.node.js';
-import { LocalMember } from '#commands/server/ensemble/local-member.node.js';
+import { LocalMember, type LogListener } from '#commands/server/ensemble/local-member.node.js';
 
 export class LocalEnsemble {
   readonly members: readonly LocalMember[];
   private readonly listeners = new Set<() => void>();
 
-  constructor(layouts: readonly MemberLayout[]) {
-    this.members = layouts.map((layout) => new LocalMember(layout, () => this.notify()));
+  constructor(layouts: readonly MemberLayout[], onLog?: LogListener) {
+    this.members = layouts.map((layout) => new LocalMember(layout, () => this.notify(), onLog));
   }
 
   /** @throws {Error} (as a rejection) if a member fails to start */
@@ -16,7 +17,7 @@ export class LocalEnsemble {
   }
 
   async stop(signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
-    await Promise.all(this.members.map((member) => member.kill(signal)));
+    await Promise.all(this.members.map((member) => member.close(signal)));
   }
 
   /** Calls `notify` on every status change. Returns an unsubscribe function. */
@@ -42,6 +43,17 @@ export class LocalEnsemble {
       const unwatch = this.watch(check);
       check();
     });
+  }
+
+  /**
+   * Asks the members to expire a session.
+   * @returns whether all running, unpartitioned members have applied its end
+   * @throws {Error} (as a rejection) if those members are too few for a quorum
+   */
+  async requestExpiry(id: SessionId): Promise<boolean> {
+    await this.leader();
+    const replies = await Promise.all(this.reachableMembers.map((member) => member.sendCommand({ expire: id })));
+    return replies.every((status) => status?.isServing && !status.sessionIds?.includes(id));
   }
 
   private quorumError(): Error | null {

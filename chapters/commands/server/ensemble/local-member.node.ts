@@ -1,14 +1,21 @@
 /** The parent's handle on a member of a local ensemble: a child process that can be killed and restarted. */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
+import { appendFileSync, closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import type { MemberCommand, MemberStatus } from '#08-cluster-startup/member-status.js';
+import { executableVersion } from '#commands/build-info.node.js';
 import type { MemberLayout } from '#commands/server/ensemble/ensemble-layout.node.js';
+
+/** Receives a line of a member's log. */
+export type LogListener = (memberId: number, line: string) => void;
 
 export class LocalMember {
   readonly layout: MemberLayout;
   private readonly onChange: () => void;
+  private readonly onLog: LogListener | undefined;
+  private isClosed = false;
   private child: ChildProcess | null = null;
   private lastStatus: MemberStatus | null = null;
   /** The number of commands sent to the current process. */
@@ -17,9 +24,10 @@ export class LocalMember {
   private exited: Promise<void> = Promise.resolve();
 
   /** @param onChange called when the member reports a new status or exits */
-  constructor(layout: MemberLayout, onChange: () => void) {
+  constructor(layout: MemberLayout, onChange: () => void, onLog?: LogListener) {
     this.layout = layout;
     this.onChange = onChange;
+    this.onLog = onLog;
   }
 
   /** Null if the process is not running. */
@@ -37,18 +45,14 @@ export class LocalMember {
    * @throws {Error} (as a rejection) with the last error from its log, if it exits first
    */
   async start(): Promise<void> {
+    if (this.isClosed) throw new Error(`cannot start member ${this.layout.id}: the ensemble is closed`);
     if (this.child !== null) return;
-    const { configFile, logFile } = this.layout;
-    const log = openSync(logFile, 'a');
-    const child = spawn(process.execPath, [...conditionFlags(), findExecutable(), 'member', configFile], {
-      stdio: ['ignore', log, log, 'ipc'],
-      serialization: 'advanced',
-    });
-    closeSync(log);
+    const child = this.spawn();
     this.child = child;
     this.commandCount = 0;
     this.exited = new Promise((resolve) => {
-      child.once('exit', () => {
+      // Unlike `exit`, `close` waits until the log has been read to its end.
+      child.once('close', () => {
         this.child = null;
         this.lastStatus = null;
         this.onChange();
@@ -64,7 +68,32 @@ export class LocalMember {
     });
     await Promise.race([firstStatus, this.exited]);
     if (this.lastStatus === null)
-      throw new Error(`member ${this.layout.id} failed to start: ${readLastError(logFile)}`);
+      throw new Error(`member ${this.layout.id} failed to start: ${readLastError(this.layout.logFile)}`);
+  }
+
+  private spawn(): ChildProcess {
+    const { id, configFile, logFile } = this.layout;
+    const { onLog } = this;
+    const args = [...conditionFlags(), findExecutable(), 'member', configFile];
+    const log = openSync(logFile, 'a');
+    const child = spawn(process.execPath, args, {
+      stdio: ['ignore', log, onLog ? 'pipe' : log, 'ipc'],
+      serialization: 'advanced',
+    });
+    closeSync(log);
+    if (onLog && child.stderr) {
+      createInterface({ input: child.stderr }).on('line', (line) => {
+        appendFileSync(logFile, `${line}\n`);
+        onLog(id, line);
+      });
+    }
+    return child;
+  }
+
+  /** Stops the member permanently, so that a concurrent restart cannot leave a process behind. */
+  close(signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
+    this.isClosed = true;
+    return this.kill(signal);
   }
 
   /** Sends a signal and waits for the process to exit. */
@@ -73,27 +102,30 @@ export class LocalMember {
     await this.exited;
   }
 
-  /** Resolves when the member has executed the command or is not running. */
-  async sendCommand(command: MemberCommand): Promise<void> {
+  /** @returns the member's status after it has executed the command, or null if it is not running */
+  async sendCommand(command: MemberCommand): Promise<MemberStatus | null> {
     const { child } = this;
-    if (child === null) return;
+    if (child === null) return null;
     const expectedCount = ++this.commandCount;
-    const acknowledged = new Promise<void>((resolve) => {
-      const onMessage = ({ commandCount }: MemberStatus): void => {
-        if (commandCount < expectedCount) return;
+    const acknowledged = new Promise<MemberStatus>((resolve) => {
+      const onMessage = (status: MemberStatus): void => {
+        if (status.commandCount < expectedCount) return;
         child.off('message', onMessage);
-        resolve();
+        resolve(status);
       };
       child.on('message', onMessage);
     });
-    child.send(command);
-    await Promise.race([acknowledged, this.exited]);
+    // Sending fails if the process is exiting, which ends the wait as well.
+    child.send(command, () => {});
+    return (await Promise.race([acknowledged, this.exited])) ?? null;
   }
 }
 
-/** Finds the `zoowalk` executable, next to the bundled library or in a checkout's dist/. */
+/** Finds the `zoowalk` executable: this file under any name, next to the bundled library, or in a checkout's dist/. */
 function findExecutable(): string {
-  const moduleDir = dirname(fileURLToPath(import.meta.url));
+  const self = fileURLToPath(import.meta.url);
+  if (executableVersion !== null) return self;
+  const moduleDir = dirname(self);
   const candidates = [join(moduleDir, 'zoowalk.js'), join(moduleDir, '../../../../dist/zoowalk.js')];
   const executable = candidates.find((path) => existsSync(path));
   if (executable === undefined)

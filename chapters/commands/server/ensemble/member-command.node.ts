@@ -5,6 +5,7 @@
 
 import { Command } from 'commander';
 import { DiskError, NetworkError } from '#00-introduction/world.js';
+import type { SessionId } from '#06-network-protocol/ids.js';
 import { loadAuthSchemes } from '#07-standalone-startup/config/auth-scheme-loader.node.js';
 import { type ConfigFile, decodeConfigFile, parseConfigFile } from '#07-standalone-startup/config/config-entries.js';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
@@ -52,6 +53,8 @@ async function runMember(path: string): Promise<void> {
     for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => resolve(null));
   });
   process.once('disconnect', () => process.exit());
+  // The parent may have exited while this process was loading.
+  if (process.connected === false) return;
   const world = realWorld();
   const file = { name: path, text: decodeConfigFile(world.disk.readFile(absolutePath(path))) };
   const sources = { file, properties: systemPropertiesOf(file) };
@@ -72,13 +75,15 @@ async function runMember(path: string): Promise<void> {
   await startMetricsServer(world, configuration.server, peer);
 
   let commandCount = 0;
-  const report = startStatusReports(() => ({ ...peer.report, isPartitioned: network.isPartitioned, commandCount }));
+  const status = (): MemberStatus => ({ ...peer.report, isPartitioned: network.isPartitioned, commandCount });
+  const report = startStatusReports(status);
   process.on('message', (command: MemberCommand) => {
     if (command === 'heal') network.heal();
     else if (command === 'partition') network.partition();
-    else peer.dropClients();
+    else if (command === 'drop clients') peer.dropClients();
+    else if (command !== 'report') peer.server?.expireSession(command.expire);
     commandCount++;
-    report();
+    report(peer.server?.sessionIds ?? []);
   });
   const failure = await Promise.race([stopSignal, peer.failed]);
   if (failure !== null) throw failure;
@@ -97,16 +102,16 @@ function systemPropertiesOf(file: ConfigFile): Record<string, string> {
 /**
  * Reports status changes to the parent. Returns a function that sends a report immediately, even if nothing changed.
  */
-function startStatusReports(status: () => MemberStatus): () => void {
+function startStatusReports(status: () => MemberStatus): (sessionIds: readonly SessionId[]) => void {
   let last = '';
-  const report = (force: boolean): void => {
+  const report = (sessionIds?: readonly SessionId[]): void => {
     const current = status();
     const text = Object.values(current).join();
-    if (text === last && !force) return;
+    if (text === last && !sessionIds) return;
     last = text;
-    process.send?.(current);
+    process.send?.({ ...current, ...(sessionIds && { sessionIds }) });
   };
-  setInterval(report, REPORT_INTERVAL_MS, false).unref();
-  report(true);
-  return () => report(true);
+  setInterval(report, REPORT_INTERVAL_MS).unref();
+  report();
+  return report;
 }
