@@ -1,59 +1,93 @@
 /**
  * `npm run build`: builds the files that the package ships.
  *
- *     dist/zoowalk.js   the executable, bundled into one file for fast startup
- *     dist/index.cjs    the library, in one file
+ *     dist/zoowalk.js   the executable, bundled into one file that starts fast and needs no other
+ *     dist/index.cjs    the library's entry point `zoowalk`, with the server
+ *     dist/client.cjs   the entry point `zoowalk/client`
+ *     dist/shared.cjs   the client and the recipes, which both entry points load, so that they export the same classes
  *     dist/types/       the library's type declarations
  *
  * The library is CommonJS, which every loader supports: `import` detects its named exports, and Jest and older
  * TypeScript support nothing else. A second copy as an ES module would have separate classes, which would break
  * `instanceof`.
  *
+ * The executable is valid both as CommonJS and as an ES module, because Node.js loads a copy of it according to whichever
+ * package.json is nearest.
+ *
  * Dependencies are bundled, so installing zoowalk installs nothing else. NOTICE must list each of them.
  */
 import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { build, type OutputOptions } from 'rolldown';
+import { build, type InputOptions, type OutputOptions } from 'rolldown';
 import ts from 'typescript';
 
 const project = fileURLToPath(new URL('..', import.meta.url));
 const out = resolve(process.argv[2] ?? join(project, 'dist'));
+const source = (entry: string): string => join(project, 'chapters', `${entry}.node.ts`);
+
+const LIBRARY_ENTRIES = ['index', 'client'];
+
+/** Replaces `import.meta.url`, which is a syntax error in CommonJS. A call site has the file's name in both formats. */
+const EXECUTABLE_URL = `const executableUrl = (() => {
+  const { prepareStackTrace, stackTraceLimit } = Error;
+  Object.assign(Error, { prepareStackTrace: (_, [site]) => site.getFileName(), stackTraceLimit: 1 });
+  const name = new Error().stack;
+  Object.assign(Error, { prepareStackTrace, stackTraceLimit });
+  return name.startsWith('file:') ? name : process.getBuiltinModule('node:url').pathToFileURL(name).href;
+})();`;
 
 rmSync(out, { recursive: true, force: true });
 await Promise.all([bundleCommand(), bundleLibrary()]);
 writeTypes();
 
 async function bundleCommand(): Promise<void> {
-  // tsx is needed only in a checkout, where it runs the sources when the bundle is stale.
   const file = join(out, 'zoowalk.js');
-  await bundle('zoowalk.node.ts', ['tsx/esm/api'], { file, format: 'esm', banner: '#!/usr/bin/env node' });
+  const { version } = JSON.parse(readFileSync(join(project, 'package.json'), 'utf8')) as { version: string };
+  const input: InputOptions = {
+    input: source('zoowalk'),
+    // tsx is needed only in a checkout, where it runs the sources when the bundle is stale.
+    external: ['tsx/esm/api'],
+    transform: { define: { EXECUTABLE_VERSION: JSON.stringify(version), 'import.meta.url': 'executableUrl' } },
+  };
+  await bundle(input, { file, banner: '#!/usr/bin/env node', intro: EXECUTABLE_URL, strict: true });
   chmodSync(file, 0o755);
 }
 
 async function bundleLibrary(): Promise<void> {
-  // `require` would break when a user's bundler converts the library to an ES module.
-  const withoutRequire = (code: string) => ({
-    code: code.replace(/\brequire\((?="node:)/g, 'process.getBuiltinModule('),
-    map: null,
-  });
-  await bundle('index.node.ts', [], {
-    file: join(out, 'index.cjs'),
-    format: 'cjs',
-    plugins: [{ name: 'without-require', renderChunk: withoutRequire }],
-  });
+  await bundle(
+    { input: Object.fromEntries(LIBRARY_ENTRIES.map((name) => [name, source(name)])) },
+    {
+      dir: out,
+      entryFileNames: '[name].cjs',
+      // Rolldown also names a chunk for its runtime helpers, before it merges them into the shared one.
+      chunkFileNames: ({ name }) => (name.startsWith('client') ? 'shared.cjs' : '[name].cjs'),
+    },
+  );
 }
 
-async function bundle(entry: string, external: string[], output: OutputOptions): Promise<void> {
-  const { output: chunks } = await build({
-    input: join(project, 'chapters', entry),
+async function bundle(input: InputOptions, output: OutputOptions): Promise<void> {
+  // An ES module has no `require`. The executable may be loaded as one, and a user's bundler may convert the library.
+  const withoutRequire = (code: string) => ({
+    code: code.replace(/\brequire\((?="node:)/g, 'globalThis.process.getBuiltinModule('),
+    map: null,
+  });
+  const { output: files } = await build({
+    ...input,
     cwd: project,
     platform: 'node',
-    external,
-    transform: { target: 'node20' },
-    output: { ...output, sourcemap: true },
+    transform: { ...input.transform, target: 'node20' },
+    output: {
+      ...output,
+      format: 'cjs',
+      plugins: [{ name: 'without-require', renderChunk: withoutRequire }],
+      // Editors show the doc comments of the declarations, and a stack trace needs only the positions in the sources.
+      comments: { jsdoc: false },
+      sourcemap: true,
+      sourcemapExcludeSources: true,
+    },
   });
-  checkNotice(chunks[0].moduleIds);
+  checkNotice(files.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : [])));
 }
 
 /** @throws {Error} if the bundle contains a package that NOTICE does not list */
@@ -67,13 +101,13 @@ function checkNotice(paths: readonly string[]): void {
 }
 
 /**
- * Writes the declarations that are reachable from the library's entry point, as CommonJS declarations. Imports become
+ * Writes the declarations that are reachable from the library's entry points, as CommonJS declarations. Imports become
  * relative paths, because `#` imports resolve only inside this project.
  */
 function writeTypes(): void {
   const chapters = join(project, 'chapters').replaceAll('\\', '/');
   const declarations = emitDeclarations(chapters);
-  const reachable = ['index.node.d.ts'];
+  const reachable = LIBRARY_ENTRIES.map((name) => `${name}.node.d.ts`);
   for (const path of reachable) {
     const text = declarations.get(path);
     if (text === undefined) throw new Error(`no type declarations were emitted for chapters/${path}`);
@@ -92,7 +126,7 @@ function writeTypes(): void {
 function emitDeclarations(chapters: string): ReadonlyMap<string, string> {
   const { config } = ts.readConfigFile(join(project, 'tsconfig.json'), ts.sys.readFile);
   const { options } = ts.parseJsonConfigFileContent(config, ts.sys, project);
-  const program = ts.createProgram([join(chapters, 'index.node.ts')], {
+  const program = ts.createProgram(LIBRARY_ENTRIES.map(source), {
     ...options,
     noEmit: false,
     declaration: true,

@@ -6,9 +6,11 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import * as clientSources from '#client.node.js';
 import * as sources from '#index.node.js';
 import { describeServers } from '#testing/harness/describe-servers.js';
 import { installPacked, type PackedPackage, project, runOrThrow } from '#testing/harness/packed-package.node.js';
+import { siteExample } from '#testing/harness/site-example.node.js';
 import { peersAreRequired } from '#testing/peers/peers.node.js';
 import { HANG_TIMEOUT_MS, runProgram } from '#testing/processes/child-process.node.js';
 
@@ -33,10 +35,15 @@ function createCaseDir(files: Readonly<Record<string, string>>): string {
   return dir;
 }
 
-const IMPORT = "import { connect, DiskError, KeeperException, startServer } from 'zoowalk';\n";
-const REQUIRE = "const { connect, DiskError, KeeperException, startServer } = require('zoowalk');\n";
+const IMPORT = `import { DiskError, KeeperException, startServer } from 'zoowalk';
+import { connect } from 'zoowalk/client';
+`;
+const REQUIRE = `const { DiskError, KeeperException, startServer } = require('zoowalk');
+const { connect } = require('zoowalk/client');
+`;
 /**
- * The body of each test program. It uses the server and the client, and checks that errors have the exported classes.
+ * The body of each test program. It uses the server and the client, and checks that errors have the exported classes,
+ * even across entry points.
  */
 const USE = `
 async function use() {
@@ -51,14 +58,6 @@ async function use() {
   await server.close();
 }
 `;
-
-/** Extracts an example from the page "Use it in your tests". */
-function siteExample(file: string): string {
-  const page = readFileSync(join(project, 'site/use-it-in-your-tests.md'), 'utf8');
-  const [, text] = page.split(` title="${file}"\n`)[1]?.match(/^([\s\S]*?)```/) ?? [];
-  if (text === undefined) throw new Error(`the page has no example named ${file}`);
-  return text;
-}
 
 describe('the package loads in', () => {
   test.each([
@@ -178,9 +177,31 @@ test('import and require expose the same objects for every export', async () => 
   expect(stdout.trim().split(',').sort()).toEqual(Object.keys(sources).sort());
 });
 
+test('zoowalk/client exports the same objects as zoowalk, by import and by require', async () => {
+  const program = `
+    import { createRequire } from 'node:module';
+    import * as main from 'zoowalk';
+    import * as imported from 'zoowalk/client';
+    const required = createRequire(import.meta.url)('zoowalk/client');
+    const isShared = (name) => required[name] === imported[name] && required[name] === main[name];
+    console.log(Object.keys(required).filter(isShared).join());`;
+  const { stdout } = await runOrThrow(process.execPath, ['a.mjs'], createCaseDir({ 'a.mjs': program }));
+  expect(stdout.trim().split(',').sort()).toEqual(Object.keys(clientSources).sort());
+});
+
+test('zoowalk/client loads none of the server', async () => {
+  const program = "require('zoowalk/client'); console.log(JSON.stringify(Object.keys(require.cache)));";
+  const { stdout } = await runOrThrow(process.execPath, ['--eval', program], packed.consumer);
+  const code = (JSON.parse(stdout) as string[]).map((path) => readFileSync(path, 'utf8')).join('');
+  expect(code).toMatch(/\bMutex = class|class Mutex\b/);
+  expect(code.match(/\b(?:DataTree|ZooKeeperServer)\b(?= = class| \{)/g)).toBeNull();
+  expect(code.length).toBeLessThan(500_000);
+});
+
 /** A typical consumer of the type declarations. */
 const PROGRAM = `
-import { type ConnectOptions, connect, CreateMode, ErrorCode, KeeperException, type RunningServer, startServer, type ZooKeeper } from 'zoowalk';
+import { CreateMode, ErrorCode, KeeperException, type RunningServer, startServer, type ZooKeeper } from 'zoowalk';
+import { type ConnectOptions, connect } from 'zoowalk/client';
 
 async function main() {
   await using server: RunningServer = await startServer({ config: { tickTime: '200' }, quiet: true });

@@ -20,7 +20,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { installPacked, type PackedPackage, project, runOrThrow } from '#testing/harness/packed-package.node.js';
-import { runProgram, spawnManaged } from '#testing/processes/child-process.node.js';
+import { type RunResult, runProgram, spawnManaged } from '#testing/processes/child-process.node.js';
+import { spawnTestMode } from '#testing/processes/test-mode-process.node.js';
 
 const scratch = mkdtempSync(join(tmpdir(), 'zoowalk-packaging-'));
 let packed: PackedPackage;
@@ -36,14 +37,17 @@ const manifest = JSON.parse(readFileSync(join(project, 'package.json'), 'utf8'))
   scripts: Record<string, string>;
 };
 
-test('ships only the two bundles, their types, the README and the license files', () => {
+test('ships only the bundles, their types, the README and the license files', () => {
   const others = packed.files.filter((path) => !path.startsWith('dist/types/'));
   expect(others.sort()).toEqual([
     'LICENSE',
     'NOTICE',
     'README.md',
+    'dist/client.cjs',
     'dist/index.cjs',
     'dist/index.cjs.map',
+    'dist/shared.cjs',
+    'dist/shared.cjs.map',
     'dist/zoowalk.js',
     'dist/zoowalk.js.map',
     'package.json',
@@ -51,6 +55,17 @@ test('ships only the two bundles, their types, the README and the license files'
   const types = packed.files.filter((path) => path.startsWith('dist/types/'));
   expect(types).toContain('dist/types/index.node.d.cts');
   expect(types.filter((path) => !path.endsWith('.d.cts'))).toEqual([]);
+});
+
+test('takes less than 5 MB when installed', () => {
+  const sizes = packed.files.map((path) => statSync(join(packed.installed, path)).size);
+  expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(5_000_000);
+});
+
+test('with source maps enabled, stack traces point into the sources', async () => {
+  const program = "require('zoowalk').startServer({ port: {} }).catch((error) => console.log(error.stack))";
+  const { stdout } = await runOrThrow(process.execPath, ['--enable-source-maps', '--eval', program], packed.consumer);
+  expect(stdout).toMatch(/start-server\.node\.ts:\d+/);
 });
 
 test('installs no dependencies', () => {
@@ -81,6 +96,33 @@ test('the executable runs by path from any directory', async () => {
   const bundle = join(packed.installed, 'dist/zoowalk.js');
   expect(statSync(bundle).mode & 0o111).toBe(0o111);
   expect((await runOrThrow(bundle, ['--version'], tmpdir())).stdout).toBe(`${manifest.version}\n`);
+});
+
+test.each([
+  ['in an empty directory', 'zoowalk.js', null],
+  ['in a CommonJS package', 'zoowalk.js', '{ "version": "9.9.9", "type": "commonjs" }'],
+  ['in a package without a type', 'zoowalk.js', '{ "version": "9.9.9" }'],
+  ['under another name in an ES module package', 'zoowalk-1.js', '{ "version": "9.9.9", "type": "module" }'],
+])('a copy of the executable runs every subcommand %s', async (_, name, packageJson) => {
+  const root = mkdtempSync(join(scratch, 'Jürgen #1 '));
+  const cwd = join(root, 'tools');
+  cpSync(join(packed.installed, 'dist/zoowalk.js'), join(cwd, name));
+  if (packageJson !== null) {
+    writeFileSync(join(root, 'package.json'), packageJson);
+    // An unrelated project may have a directory with the name of our sources.
+    mkdirSync(join(root, 'chapters'));
+    writeFileSync(join(root, 'chapters/one.ts'), '');
+  }
+  const run = (...args: string[]): Promise<RunResult> => runOrThrow(process.execPath, [name, ...args], cwd);
+
+  expect(await run('--version')).toMatchObject({ stdout: `${manifest.version}\n`, stderr: '' });
+  {
+    await using server = await spawnTestMode(['server', '-DdataDir=data'], { program: [name], cwd });
+    await run('cli', '-server', server.ready.connectString, 'create', '/copied');
+  }
+  expect((await run('files', 'log', 'data/version-2/log.1')).stdout).toContain('/copied');
+  await run('purge', 'data');
+  expect(JSON.parse((await run('ensemble', '2', '--test')).stdout).members).toHaveLength(2);
 });
 
 test('npx zoowalk server accepts connections, and stops when npx is terminated', async () => {
