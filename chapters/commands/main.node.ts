@@ -26,9 +26,9 @@ export async function main(args: readonly string[], version: string): Promise<vo
   const commands = [
     serverCommand(process.exit),
     ensembleCommand(process.exit),
-    cliCommand(process.exit, FULL_VERSION),
+    cliCommand(exitAfterFlush, FULL_VERSION),
     filesCommand(process.exit),
-    purgeCommand(process.exit),
+    purgeCommand(exitAfterFlush),
   ];
   const hidden = memberCommand(process.exit);
   for (const command of [...commands, hidden]) {
@@ -42,4 +42,9 @@ export async function main(args: readonly string[], version: string): Promise<vo
     // Commander has already printed the error or the requested help.
     process.exitCode = error.exitCode === 0 ? ExitCode.success : ExitCode.invalidInvocation;
   }
+}
+
+/** Writes to a pipe are asynchronous once it is full, so exiting at once would truncate a long output. */
+function exitAfterFlush(code: number): void {
+  process.stdout.write('', () => process.stderr.write('', () => process.exit(code)));
 }

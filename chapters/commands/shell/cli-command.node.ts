@@ -9,7 +9,11 @@ import { pipeline } from 'node:stream/promises';
 import { styleText } from 'node:util';
 import { Command } from 'commander';
 import { connect } from '#10-client-cnxn/connect.node.js';
-import { readClientConfiguration } from '#commands/shell/client-configuration.node.js';
+import {
+  isPropertyOption,
+  parsePropertyOptions,
+  readClientConfiguration,
+} from '#commands/shell/client-configuration.node.js';
 import { CommandLineError, parseArgs } from '#commands/shell/command-line.js';
 import { formatShellError } from '#commands/shell/error-format.js';
 import { Shell, ShellExitCode } from '#commands/shell/shell.js';
@@ -33,6 +37,9 @@ Options (as in zkCli.sh):
                        zookeeper.client.secure=true and
                        zookeeper.ssl.trustStore.location
   -D<key>=<value>      set one property, overriding that file
+  -Djute.maxbuffer=<bytes>
+                       the largest reply to accept; also read from that file,
+                       JVMFLAGS and CLIENT_JVMFLAGS (default: 1048575)
   -Djava.security.auth.login.config=<file>
                        authenticate with SASL, using the Client section of
                        this JAAS file
@@ -115,14 +122,9 @@ const OPTIONS_WITH_VALUE = ['-server', '-timeout', '-client-configuration'];
 function parseCliOptions(args: readonly string[]): CliOptions {
   let end = 0;
   while (args[end]?.startsWith('-')) end += OPTIONS_WITH_VALUE.includes(args[end] as string) ? 2 : 1;
-  const isProperty = (arg: string): boolean => /^-D./.test(arg);
   const options = args.slice(0, end);
-  const properties = options.filter(isProperty).map((arg): [string, string] => {
-    const [, key = '', value = ''] = /^-D([^=]*)=?(.*)$/s.exec(arg) ?? [];
-    return [key, value];
-  });
   const { flags } = parseArgs(
-    options.filter((arg) => !isProperty(arg)),
+    options.filter((arg) => !isPropertyOption(arg)),
     'server: timeout: client-configuration: r waitforconnection json',
   );
   const timeout = flags.get('timeout') ?? DEFAULT_TIMEOUT_MS;
@@ -132,7 +134,11 @@ function parseCliOptions(args: readonly string[]): CliOptions {
     server: flags.get('server') ?? DEFAULT_SERVER,
     timeoutMs: Number(timeout),
     isReadOnly: flags.has('r'),
-    connection: readClientConfiguration(flags.get('client-configuration') ?? null, new Map(properties)),
+    connection: readClientConfiguration(
+      flags.get('client-configuration') ?? null,
+      parsePropertyOptions(options),
+      process.env,
+    ),
     json: flags.has('json'),
     command: args.slice(end),
   };

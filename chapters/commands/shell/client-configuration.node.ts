@@ -1,6 +1,6 @@
 /**
- * Reads the shell's TLS and SASL settings from the same sources as `zkCli.sh`: `-Dkey=value` options and the Java
- * properties file given with `-client-configuration`.
+ * Reads the shell's TLS and SASL settings and `jute.maxbuffer` from `-Dkey=value` options and from the Java properties
+ * file given with `-client-configuration`. `jute.maxbuffer` may also come from the JVM flags that `zkCli.sh` uses.
  *
  * @apache client.ZKClientConfig
  */
@@ -8,6 +8,7 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
 import { Properties } from 'properties-file/parser';
+import { javaInteger } from '#07-standalone-startup/config/value-types.js';
 import type { NodeConnectOptions } from '#10-client-cnxn/connect.node.js';
 import { CommandLineError } from '#commands/shell/command-line.js';
 import type { Credentials } from '#security/sasl/digest-md5.js';
@@ -18,21 +19,58 @@ import { TlsKeys } from '#security/tls/tls-keys.node.js';
 
 const SILENT_LOG = { info() {}, warn() {}, error() {} };
 
+const MAX_BUFFER_KEY = 'jute.maxbuffer';
+/** In order of precedence: `zkCli.sh` passes JVMFLAGS last, and Java uses the last value. */
+const JVM_FLAG_VARIABLES = ['JVMFLAGS', 'CLIENT_JVMFLAGS'];
+
 type PropertyMap = ReadonlyMap<string, string>;
+type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
  * @param path the properties file, or null if there is none
  * @param overrides take precedence over the file
  * @returns options for `connect`
- * @throws {CommandLineError} if the file, or a file that it refers to, cannot be read
+ * @throws {CommandLineError} if the file, or a file that it refers to, cannot be read, or if a value is invalid
  */
 export function readClientConfiguration(
   path: string | null,
   overrides: PropertyMap,
-): Required<Pick<NodeConnectOptions, 'tls'>> & Pick<NodeConnectOptions, 'sasl'> {
-  const values = new Map([...(path === null ? [] : readProperties(path)), ...overrides]);
+  environment: Environment = {},
+): Required<Pick<NodeConnectOptions, 'tls'>> & Pick<NodeConnectOptions, 'sasl' | 'maxFrameBytes'> {
+  const file = path === null ? new Map<string, string>() : readProperties(path);
+  const values = new Map([...file, ...overrides]);
+  const maxFrameBytes = readMaxBuffer([
+    ['the command line', overrides],
+    [`${path}`, file],
+    ...JVM_FLAG_VARIABLES.map((name) => [name, parsePropertyOptions(environment[name]?.split(/\s+/) ?? [])] as const),
+  ]);
   const sasl = readCredentials(values);
-  return { tls: readTls(values), ...(sasl && { sasl }) };
+  return { tls: readTls(values), ...(sasl && { sasl }), ...(maxFrameBytes !== null && { maxFrameBytes }) };
+}
+
+export const isPropertyOption = (arg: string): boolean => /^-D./.test(arg);
+
+/** Collects the `-Dkey=value` arguments, and ignores all others. */
+export function parsePropertyOptions(args: readonly string[]): PropertyMap {
+  return new Map(
+    args.filter(isPropertyOption).map((arg) => {
+      const [, key = '', value = ''] = /^-D([^=]*)=?(.*)$/s.exec(arg) ?? [];
+      return [key, value];
+    }),
+  );
+}
+
+/** @returns the value from the first source that has one, or null if none does */
+function readMaxBuffer(sources: readonly (readonly [name: string, properties: PropertyMap])[]): number | null {
+  const type = javaInteger(1);
+  for (const [name, properties] of sources) {
+    const text = properties.get(MAX_BUFFER_KEY);
+    if (text === undefined) continue;
+    const bytes = type.parse(text.trim());
+    if (bytes !== undefined) return bytes;
+    throw new CommandLineError(`${MAX_BUFFER_KEY} from ${name} is "${text}", but must be ${type.allowed}.`);
+  }
+  return null;
 }
 
 /** @returns null if SASL is not configured or is disabled */

@@ -1,5 +1,6 @@
 /** Formats errors for the shell. Uses Apache's wording where there is one, because scripts match on it. */
 import { ErrorCode, errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
+import { INT_MAX } from '#07-standalone-startup/config/value-types.js';
 
 /** @apache cli.CliWrapperException */
 const MESSAGE_PREFIXES = new Map<ErrorCode, string>([
@@ -32,7 +33,18 @@ export function formatShellError(error: unknown): string {
   const prefix = error.path === undefined ? undefined : MESSAGE_PREFIXES.get(error.code);
   if (prefix !== undefined) return `${prefix} ${error.path}`;
   const name = errorCodeName(error.code);
-  return `KeeperErrorCode = ${error.message.replace(name, APACHE_CODE_MESSAGES.get(error.code) ?? name)}`;
+  const message = error.message.replace(name, APACHE_CODE_MESSAGES.get(error.code) ?? name);
+  return `KeeperErrorCode = ${message.replace(OVERSIZED_REPLY, adviseOnOversizedReply)}`;
+}
+
+/** The client's message, which ends with the name of a `connect` option that a user of the shell cannot set. */
+const OVERSIZED_REPLY = /(the reply is (\d+) bytes, but the client accepts at most \d+) \(maxFrameBytes\)$/;
+const MEBIBYTE = 1024 * 1024;
+
+/** Suggests a limit with headroom, because a directory that is too large is often still growing. */
+function adviseOnOversizedReply(_: string, problem: string, replyBytes: string): string {
+  const limit = Math.min(Math.ceil((2 * Number(replyBytes)) / MEBIBYTE) * MEBIBYTE, INT_MAX);
+  return `${problem}; start the shell with -Djute.maxbuffer=${limit} before the command`;
 }
 
 /** The JSON form of an error, with the name of its error code if it has one. */
