@@ -4,11 +4,13 @@
  *
  * @apache curator.DistributedBarrier
  */
-import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
-import { checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
-import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { guaranteedDelete, withRetry } from '#13-curator/retry-loop.js';
-import { runWithLimits } from '#21-distributed-lock/support/run-with-limits.js';
+import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
+import { ANY_VERSION, type ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { ignoreNoNode, withRetry } from '#13-curator/retry-loop.js';
+import { Recipe } from '#21-distributed-lock/support/recipe.js';
+import { RECIPE_OPTIONS, type RecipeOptions } from '#21-distributed-lock/support/recipe-options.js';
+import { trackWrite } from '#21-distributed-lock/support/run-with-limits.js';
 
 /**
  * A distributed barrier. While it is set, `Barrier.wait` blocks in every process that uses the same path.
@@ -21,29 +23,36 @@ import { runWithLimits } from '#21-distributed-lock/support/run-with-limits.js';
  * ```
  */
 export class Barrier {
-  private readonly client: ZooKeeper;
-  private readonly path: string;
+  private readonly recipe: Recipe;
 
   /**
    * @param path the znode whose existence represents the barrier
-   * @throws {InvalidArgumentError} if `path` is not a valid znode path
+   * @throws {InvalidArgumentError} if `path` or an option is invalid
    */
-  constructor(client: ZooKeeper, path: string) {
-    this.client = client;
-    this.path = checkedPath(path);
+  constructor(client: ZooKeeper, path: string, options: RecipeOptions = {}) {
+    checkOptions('the options of Barrier', options, RECIPE_OPTIONS);
+    this.recipe = new Recipe(client, path, options);
   }
 
   /**
    * Sets the barrier, creating missing parents. The node is persistent, so it outlives this client's session.
    * Idempotent.
+   * @throws {OperationError} RequestTimeout or SessionExpired
+   * @throws {AbortError} if `signal` is aborted
    */
-  async set(): Promise<void> {
-    await withRetry(this.client, () => this.client.ensurePath(this.path));
+  set(limits: CallOptions = {}): Promise<void> {
+    return this.write('set', limits, (session, signal) => session.ensurePath(this.recipe.path, { signal }));
   }
 
-  /** Removes the barrier, which unblocks all waiters. Does nothing if the barrier is not set. */
-  async remove(): Promise<void> {
-    await guaranteedDelete(this.client, this.path);
+  /**
+   * Removes the barrier, which unblocks all waiters. Does nothing if the barrier is not set.
+   * @throws {OperationError} RequestTimeout or SessionExpired
+   * @throws {AbortError} if `signal` is aborted
+   */
+  remove(limits: CallOptions = {}): Promise<void> {
+    return this.write('remove', limits, (session, signal) =>
+      session.delete(this.recipe.path, ANY_VERSION, { signal }).catch(ignoreNoNode),
+    );
   }
 
   /**
@@ -53,16 +62,27 @@ export class Barrier {
    * is closed
    * @throws {AbortError} if `signal` is aborted
    */
-  async wait(limits: CallOptions = {}): Promise<void> {
-    checkOptions('the options of wait', limits, CALL_OPTIONS);
-    const { client, path } = this;
-    await runWithLimits(client, { operation: 'wait', path }, limits, async (signal) => {
-      const barrierExists = () => withRetry(client, () => client.exists(path, { signal }), signal);
-      for await (const { type } of client.changes(path, { signal })) {
-        if (type === 'NodeDeleted' || !(await barrierExists())) return;
-      }
-      // The stream ended because the client was closed. This call throws the matching error.
-      await barrierExists();
-    });
+  wait(limits: CallOptions = {}): Promise<void> {
+    return this.recipe.run('wait', limits, (session, signal) => waitForDeletion(session, this.recipe.path, signal));
   }
+
+  private write(
+    operation: string,
+    limits: CallOptions,
+    request: (session: ZooKeeper, signal: AbortSignal) => Promise<unknown>,
+  ): Promise<void> {
+    return this.recipe.run(operation, limits, (session, signal, status) =>
+      withRetry(session, () => trackWrite([status], () => request(session, signal)), signal),
+    );
+  }
+}
+
+/** Waits until the node is deleted, or resolves at once if it does not exist. */
+export async function waitForDeletion(session: ZooKeeper, path: string, signal: AbortSignal): Promise<void> {
+  const nodeExists = () => withRetry(session, () => session.exists(path, { signal }), signal);
+  for await (const { type } of session.changes(path, { signal })) {
+    if (type === 'NodeDeleted' || !(await nodeExists())) return;
+  }
+  // The stream ended because the client was closed. This call throws the matching error.
+  await nodeExists();
 }

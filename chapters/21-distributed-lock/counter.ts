@@ -8,16 +8,18 @@ import { Buffer } from 'node:buffer';
 import type { Stat } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
-import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
-import { checkArgument, checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
+import { checkArgument, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { hasErrorCode, withRetry } from '#13-curator/retry-loop.js';
-import { abortable, runWithLimits } from '#21-distributed-lock/support/run-with-limits.js';
+import { Recipe } from '#21-distributed-lock/support/recipe.js';
+import { RECIPE_OPTIONS, type RecipeOptions } from '#21-distributed-lock/support/recipe-options.js';
+import { abortable } from '#21-distributed-lock/support/run-with-limits.js';
 import { writeOnce } from '#21-distributed-lock/support/write-once.js';
 import { integerInRange, type OptionSchema, type OptionValidator } from '#runtime/option-validation.js';
 
-export interface CounterOptions {
+export interface CounterOptions extends RecipeOptions {
   /**
    * How the value is encoded in the znode. All clients of a counter must use the same format. Default: `int64`.
    *
@@ -68,10 +70,10 @@ const FORMAT_OPTION: OptionValidator = {
   expected: 'int64, int32 or text',
   matches: (value) => typeof value === 'string' && Object.hasOwn(CODECS, value),
 };
-const COUNTER_OPTIONS: OptionSchema<CounterOptions> = { format: FORMAT_OPTION };
+const COUNTER_OPTIONS: OptionSchema<CounterOptions> = { format: FORMAT_OPTION, ...RECIPE_OPTIONS };
 
-/** Errors that mean another client changed the node between our read and our write. */
-const CONFLICT_CODES = [ErrorCode.BadVersion, ErrorCode.NodeExists, ErrorCode.NoNode];
+/** Errors that mean another client changed the node between our read and our write. `Recipe` handles NoNode. */
+const CONFLICT_CODES = [ErrorCode.BadVersion, ErrorCode.NodeExists];
 
 interface CounterState {
   readonly value: number;
@@ -81,7 +83,7 @@ interface CounterState {
 
 /**
  * A distributed atomic counter. Each update is applied exactly once, even if the connection is lost before the reply
- * arrives.
+ * arrives, or a renewing client replaces its session.
  * @example
  * ```ts
  * const orders = new Counter(client, '/orders/count');
@@ -89,8 +91,7 @@ interface CounterState {
  * ```
  */
 export class Counter {
-  private readonly client: ZooKeeper;
-  private readonly path: string;
+  private readonly recipe: Recipe;
   private readonly format: CounterCodec;
   private readonly formatName: CounterFormat;
   /** Resolves when all updates started so far have finished or been aborted. */
@@ -103,8 +104,7 @@ export class Counter {
    */
   constructor(client: ZooKeeper, path: string, options: CounterOptions = {}) {
     checkOptions('the options of Counter', options, COUNTER_OPTIONS);
-    this.client = client;
-    this.path = checkedPath(path);
+    this.recipe = new Recipe(client, path, options);
     this.formatName = options.format ?? 'int64';
     this.format = CODECS[this.formatName];
   }
@@ -116,10 +116,7 @@ export class Counter {
    * @throws {InvalidArgumentError} (as a rejection) if the node's data is not in the configured format
    */
   async value(limits: CallOptions = {}): Promise<number> {
-    checkOptions('the options of value', limits, CALL_OPTIONS);
-    return runWithLimits(this.client, { operation: 'value', path: this.path }, limits, async (signal) => {
-      return (await this.read(signal)).value;
-    });
+    return (await this.recipe.run('value', limits, (session, signal) => this.read(session, signal))).value;
   }
 
   /**
@@ -168,18 +165,16 @@ export class Counter {
     limits: CallOptions,
     computeNext: (value: number) => number | null,
   ): Promise<number | null> {
-    checkOptions(`the options of ${operation}`, limits, CALL_OPTIONS);
-    const { client, path } = this;
-    return runWithLimits(client, { operation, path }, limits, async (signal, attempt) => {
+    return this.recipe.run(operation, limits, async (session, signal, writeStatus) => {
       const unlock = await this.acquireLocalLock(signal);
       try {
         for (;;) {
-          const current = await this.read(signal);
+          const current = await this.read(session, signal);
           const value = computeNext(current.value);
           if (value === null) return null;
-          const steps = [await this.buildWriteStep(current, value, signal)];
+          const steps = [await this.buildWriteStep(session, current, value, signal)];
           try {
-            await writeOnce(client, path, steps, attempt, signal);
+            await writeOnce(this.recipe, steps, [writeStatus], signal);
             return value;
           } catch (error) {
             if (!CONFLICT_CODES.some((code) => hasErrorCode(error, code))) throw error;
@@ -211,10 +206,11 @@ export class Counter {
     return unlock;
   }
 
-  private async read(signal: AbortSignal): Promise<CounterState> {
-    const { client, path, format } = this;
+  private async read(session: ZooKeeper, signal: AbortSignal): Promise<CounterState> {
+    const { format } = this;
+    const { path } = this.recipe;
     try {
-      const { data, stat } = await withRetry(client, () => client.getData(path, { signal }), signal);
+      const { data, stat } = await withRetry(session, () => session.getData(path, { signal }), signal);
       const value = data?.length ? format.read(data) : 0;
       if (Number.isSafeInteger(value)) return { value, stat };
       const expected = `${this.formatName} up to ${format.max}`;
@@ -225,15 +221,21 @@ export class Counter {
     }
   }
 
-  private async buildWriteStep({ stat }: CounterState, value: number, signal: AbortSignal): Promise<Step> {
-    const { client, path, format } = this;
+  private async buildWriteStep(
+    session: ZooKeeper,
+    { stat }: CounterState,
+    value: number,
+    signal: AbortSignal,
+  ): Promise<Step> {
+    const { format } = this;
+    const { path } = this.recipe;
     if (Math.abs(value) > format.max) {
       throw new InvalidArgumentError(`cannot set ${path} to ${value}: out of range for ${this.formatName}`);
     }
     const data = format.write(value);
     if (stat) return { op: 'setData', path, data, version: stat.version };
     const parent = path.slice(0, path.lastIndexOf('/')) || '/';
-    await withRetry(client, () => client.ensurePath(parent, { signal }), signal);
+    await withRetry(session, () => session.ensurePath(parent, { signal }), signal);
     return { op: 'create', path, data };
   }
 }

@@ -12,15 +12,28 @@
  * @apache curator.DistributedDoubleBarrier
  */
 
-import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
-import { checkArgument, checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
+import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
+import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import { checkArgument } from '#10-client-cnxn/requests/request-arguments.js';
+import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import { ANY_VERSION, type ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { randomUuid } from '#13-curator/protected-create.js';
 import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retry-loop.js';
-import { Barrier } from '#21-distributed-lock/barrier.js';
+import { waitForDeletion } from '#21-distributed-lock/barrier.js';
 import { createContenderNode, LockNode, type LockSpec, makePath } from '#21-distributed-lock/lock-internals.js';
-import { abortable, runWithLimits } from '#21-distributed-lock/support/run-with-limits.js';
-import { aString, integerInRange } from '#runtime/option-validation.js';
+import { listChildren, withoutStrayWatches } from '#21-distributed-lock/support/contenders.js';
+import { Recipe } from '#21-distributed-lock/support/recipe.js';
+import { parseOptions, RECIPE_OPTIONS, type RecipeOptions } from '#21-distributed-lock/support/recipe-options.js';
+import { abortable } from '#21-distributed-lock/support/run-with-limits.js';
+import { aString, integerInRange, type OptionSchema } from '#runtime/option-validation.js';
+
+/** Options for `DoubleBarrier`. */
+export interface DoubleBarrierOptions extends RecipeOptions {
+  /** Stored in this member's node, for diagnostics. Default: an empty string. */
+  readonly name?: string;
+}
+
+const DOUBLE_BARRIER_OPTIONS: OptionSchema<DoubleBarrierOptions> = { name: aString, ...RECIPE_OPTIONS };
 
 const READY_NODE = 'ready';
 
@@ -38,23 +51,22 @@ const READY_NODE = 'ready';
  * ```
  */
 export class DoubleBarrier {
-  private readonly client: ZooKeeper;
+  private readonly recipe: Recipe;
   private readonly count: number;
-  private readonly lockSpec: LockSpec;
+  private readonly name: string;
 
   /**
    * @param path the parent of the member nodes, created on demand
    * @param count the number of members to wait for. All members must use the same value.
-   * @param name stored in this member's node, for diagnostics
+   * @param options a string stands for `{ name }`
    * @throws {InvalidArgumentError} if an argument is invalid
    */
-  constructor(client: ZooKeeper, path: string, count: number, name = '') {
+  constructor(client: ZooKeeper, path: string, count: number, options: DoubleBarrierOptions | string = {}) {
     checkArgument('count', count, integerInRange(1, Number.MAX_SAFE_INTEGER));
-    checkArgument('name', name, aString);
-    this.client = client;
+    const parsed = parseOptions('DoubleBarrier', options, 'name', DOUBLE_BARRIER_OPTIONS);
+    this.recipe = new Recipe(client, path, parsed);
     this.count = count;
-    // Member nodes are lock contenders that never block each other.
-    this.lockSpec = { directory: checkedPath(path), name: 'member-', data: name, blocker: () => null };
+    this.name = parsed.name ?? '';
   }
 
   /**
@@ -65,60 +77,65 @@ export class DoubleBarrier {
    * @throws {AbortError} if `signal` is aborted
    */
   async enter(limits: CallOptions = {}): Promise<Participation> {
-    checkOptions('the options of enter', limits, CALL_OPTIONS);
-    const { client, lockSpec } = this;
-    return runWithLimits(client, { operation: 'enter', path: lockSpec.directory }, limits, async (signal) => {
-      for (;;) {
-        const lockNode = new LockNode(client, lockSpec, await createContenderNode(client, lockSpec, signal));
-        try {
-          await this.waitUntilReady(lockNode, signal);
-          if (await lockNode.waitUntilAcquired(signal)) return new Participation(client, lockSpec.directory, lockNode);
-          // Another client deleted our node, so enter again.
-          await lockNode.release();
-        } catch (error) {
-          lockNode.releaseInBackground();
-          throw error;
-        }
+    const { recipe } = this;
+    // The ID identifies this member's nodes in all attempts. Members are lock contenders that never block each other.
+    const name = `${randomUuid(recipe.client.world.random)}-member-`;
+    const lockSpec: LockSpec = { directory: recipe.path, name, data: this.name, blocker: () => null };
+    let isRepeated = false;
+    let enteredZxid: bigint | undefined;
+    return recipe.run('enter', limits, async (session, signal) => {
+      if (isRepeated) await deleteEarlierNodes(session, lockSpec, signal);
+      isRepeated = true;
+      const node = await createContenderNode(session, lockSpec, signal);
+      enteredZxid ??= node.stat.czxid;
+      const lockNode = new LockNode(withoutStrayWatches(session), lockSpec, node);
+      const deleted = deletionSignal(session, node.path);
+      try {
+        await this.waitUntilReady(session, enteredZxid, AbortSignal.any([signal, deleted]));
+        if (await lockNode.waitUntilAcquired(signal)) return new Participation(recipe, lockNode);
+        throw nodeDeletedError(node.path);
+      } catch (error) {
+        lockNode.releaseInBackground();
+        // NoNode makes the member enter again.
+        throw deleted.aborted ? deleted.reason : error;
       }
     });
   }
 
-  private async waitUntilReady({ token }: LockNode, signal: AbortSignal): Promise<void> {
-    const { client, lockSpec, count } = this;
-    const path = makePath(lockSpec.directory, READY_NODE);
-    for await (const { type } of client.changes(path, { signal })) {
+  private async waitUntilReady(session: ZooKeeper, enteredZxid: bigint, signal: AbortSignal): Promise<void> {
+    const directory = this.recipe.path;
+    const path = makePath(directory, READY_NODE);
+    for await (const { type } of session.changes(path, { signal })) {
       if (type === 'NodeCreated') return;
       const [ready, { children }] = await withRetry(
-        client,
-        () => Promise.all([client.exists(path, { signal }), client.getChildren(lockSpec.directory, { signal })]),
+        session,
+        () => Promise.all([session.exists(path, { signal }), session.getChildren(directory, { signal })]),
         signal,
       );
       // A `ready` node older than ours is left over from members that terminated without leaving.
-      if (ready && ready.mzxid > token) return;
-      if (children.filter((name) => name !== READY_NODE).length < count) continue;
-      await withRetry(client, () => this.signalReady(path, signal), signal);
+      if (ready && ready.mzxid > enteredZxid) return;
+      if (children.filter((name) => name !== READY_NODE).length < this.count) continue;
+      await withRetry(session, () => this.signalReady(session, path, signal), signal);
       return;
     }
     // The stream ended because the client was closed. This call throws the matching error.
-    await client.exists(path, { signal });
+    await session.exists(path, { signal });
   }
 
   /** Creates `ready`, or writes to it if it already exists. Either way, the watches of all waiters fire. */
-  private async signalReady(path: string, signal: AbortSignal): Promise<void> {
-    const { client } = this;
+  private async signalReady(session: ZooKeeper, path: string, signal: AbortSignal): Promise<void> {
     try {
-      await client.create(path, '', { signal });
+      await session.create(path, '', { signal });
     } catch (error) {
       if (!hasErrorCode(error, ErrorCode.NodeExists)) throw error;
-      await client.setData(path, '', ANY_VERSION, { signal }).catch(ignoreNoNode);
+      await session.setData(path, '', ANY_VERSION, { signal }).catch(ignoreNoNode);
     }
   }
 }
 
 /** A member's participation in one round of a `DoubleBarrier`, from `enter()` to `leave()`. */
 export class Participation {
-  private readonly client: ZooKeeper;
-  private readonly directory: string;
+  private readonly recipe: Recipe;
   private readonly lockNode: LockNode;
   /**
    * The other members of this round, fixed by the first listing in `leave()`. Later arrivals belong to the next round.
@@ -126,9 +143,9 @@ export class Participation {
   private otherMembers: readonly string[] | null = null;
   private removal: Promise<void> | null = null;
 
-  constructor(client: ZooKeeper, directory: string, lockNode: LockNode) {
-    this.client = client;
-    this.directory = directory;
+  /** @internal */
+  constructor(recipe: Recipe, lockNode: LockNode) {
+    this.recipe = recipe;
     this.lockNode = lockNode;
   }
 
@@ -143,30 +160,19 @@ export class Participation {
    * @throws {OperationError} RequestTimeout or SessionExpired
    * @throws {AbortError} if `signal` is aborted
    */
-  async leave(limits: CallOptions = {}): Promise<void> {
-    checkOptions('the options of leave', limits, CALL_OPTIONS);
-    const { client, directory, lockNode } = this;
-    const ownName = lockNode.path.slice(directory.length).replace('/', '');
-    const waitForDeletion = (name: string, signal: AbortSignal) =>
-      new Barrier(client, makePath(directory, name)).wait({ signal });
-    await runWithLimits(client, { operation: 'leave', path: directory }, limits, async (signal) => {
+  leave(limits: CallOptions = {}): Promise<void> {
+    const { recipe, lockNode } = this;
+    const ownName = lockNode.path.slice(lockNode.path.lastIndexOf('/') + 1);
+    return recipe.run('leave', limits, async (session, signal) => {
       for (;;) {
-        const otherMembers = await this.listRemainingMembers(ownName, signal);
+        const otherMembers = this.remainingMembers(await listChildren(session, recipe.path, signal), ownName);
         const [first, last] = [otherMembers[0], otherMembers.at(-1)];
         if (first === undefined || last === undefined) break;
-        if (ownName < first) {
-          await waitForDeletion(last, signal);
-        } else {
-          await abortable(this.removeOwnNode(), signal);
-          await waitForDeletion(first, signal);
-        }
+        if (ownName > first) await abortable(this.removeOwnNode(), signal);
+        await waitForDeletion(session, makePath(recipe.path, ownName < first ? last : first), signal);
       }
       await abortable(this.removeOwnNode(), signal);
-      await withRetry(
-        client,
-        () => client.delete(makePath(directory, READY_NODE), ANY_VERSION, { signal }),
-        signal,
-      ).catch(ignoreNoNode);
+      await deleteNode(session, makePath(recipe.path, READY_NODE), signal);
     });
   }
 
@@ -176,12 +182,41 @@ export class Participation {
   }
 
   /** @returns the sorted node names of the other members of this round that have not left yet */
-  private async listRemainingMembers(ownName: string, signal: AbortSignal): Promise<string[]> {
-    const { client, directory } = this;
-    const listChildren = () => withRetry(client, () => client.getChildren(directory, { signal }), signal);
-    // The parent is a container node, so the server may have deleted it once it became empty.
-    const children = (await listChildren().catch(ignoreNoNode))?.children ?? [];
+  private remainingMembers(children: readonly string[], ownName: string): string[] {
     this.otherMembers ??= children.filter((name) => name !== READY_NODE && name !== ownName);
     return this.otherMembers.filter((name) => children.includes(name)).sort();
   }
 }
+
+/** A node from the client's previous session can outlast it on the server, and would count as a second member. */
+async function deleteEarlierNodes(
+  session: ZooKeeper,
+  { directory, name }: LockSpec,
+  signal: AbortSignal,
+): Promise<void> {
+  await withRetry(session, () => session.sync(directory, { signal }), signal);
+  for (const child of await listChildren(session, directory, signal))
+    if (child.includes(name)) await deleteNode(session, makePath(directory, child), signal);
+}
+
+const deleteNode = (session: ZooKeeper, path: string, signal: AbortSignal): Promise<unknown> =>
+  withRetry(session, () => session.delete(path, ANY_VERSION, { signal }), signal).catch(ignoreNoNode);
+
+/** Returns a signal that is aborted when a member's node is deleted. That deletion also consumes the watch. */
+function deletionSignal(session: ZooKeeper, path: string): AbortSignal {
+  const controller = new AbortController();
+  const setWatch = (): void => {
+    withRetry(session, () => session.getData(path, { watch })).catch((error: unknown) => {
+      if (hasErrorCode(error, ErrorCode.NoNode)) controller.abort(error);
+    });
+  };
+  const watch: Watcher = ({ type }) => {
+    if (type === 'NodeDeleted') controller.abort(nodeDeletedError(path));
+    if (type === 'NodeDataChanged') setWatch();
+  };
+  setWatch();
+  return controller.signal;
+}
+
+const nodeDeletedError = (path: string): KeeperException =>
+  new KeeperException(ErrorCode.NoNode, path, "the member's node was deleted");

@@ -1,35 +1,80 @@
 /** The handle that represents a held lock, shared by all lock recipes and leader election. */
 
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
-import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { acquireLock, type LockNode, type LockSpec } from '#21-distributed-lock/lock-internals.js';
-import { runWithLimits } from '#21-distributed-lock/support/run-with-limits.js';
+import type { LockNode } from '#21-distributed-lock/lock-internals.js';
+import { type ContenderSpec, contend } from '#21-distributed-lock/support/contenders.js';
+import type { Recipe } from '#21-distributed-lock/support/recipe.js';
+import { runWithLimits, waitForCleanup } from '#21-distributed-lock/support/run-with-limits.js';
+
+export type LockKind = 'mutex' | 'read lock' | 'write lock' | 'lease' | 'leadership' | 'queue item';
+
+/** One acquisition of a lock, shared by all of its reentrant handles. */
+export class Grant {
+  readonly recipe: Recipe;
+  readonly kind: LockKind;
+  readonly lockNode: LockNode;
+  readonly token: bigint;
+  readonly session: ZooKeeper;
+  holdCount = 0;
+
+  constructor(recipe: Recipe, kind: LockKind, lockNode: LockNode, token: bigint = lockNode.token) {
+    this.recipe = recipe;
+    this.kind = kind;
+    this.lockNode = lockNode;
+    this.token = token;
+    this.session = recipe.client.currentSession;
+  }
+}
 
 /**
  * Joins the lock's queue and waits until the lock is acquired.
  * @param operation the operation name to report in errors
  */
-export async function acquireHeldLock(
-  client: ZooKeeper,
-  lockSpec: LockSpec,
+export function acquireHeldLock(
+  recipe: Recipe,
+  kind: LockKind,
+  spec: ContenderSpec,
   operation: string,
   limits: CallOptions,
 ): Promise<HeldLock> {
-  const call = { operation, path: lockSpec.directory };
-  return new HeldLock(await runWithLimits(client, call, limits, (signal) => acquireLock(client, lockSpec, signal)));
+  return recipe.acquire(operation, limits, async (session, signal, mayWait) => {
+    const lockNode = await contend(session, spec, signal, mayWait);
+    return lockNode && new HeldLock(new Grant(recipe, kind, lockNode));
+  });
 }
 
 /**
  * Validates the `within` option of a reentrant acquisition.
  * @returns `within`, or null if it is undefined or already released
- * @throws {InvalidArgumentError} if `within` is not a lock on `path`
+ * @throws {InvalidArgumentError} unless `within` is a lock of one of these kinds, with the recipe's path and client
  */
-export function resolveOuterLock(path: string, within: HeldLock | undefined): HeldLock | null {
+export function resolveOuterLock(
+  { client, path }: Recipe,
+  kinds: readonly LockKind[],
+  within: HeldLock | undefined,
+): HeldLock | null {
   if (within === undefined) return null;
-  if (!within?.path?.startsWith(`${path}/`))
-    throw new InvalidArgumentError(`the within option must be a lock held on ${path}`);
+  const invalid = (problem: string): InvalidArgumentError =>
+    new InvalidArgumentError(`the within option must be a lock held on ${path}, but ${problem}`);
+  if (!(within instanceof HeldLock)) throw invalid('it is not a lock handle');
+  const { recipe, kind, session } = within.grant;
+  if (recipe.path !== path) throw invalid(`it belongs to ${recipe.path}`);
+  if (!kinds.includes(kind)) throw invalid(`its kind is ${kind}, not ${kinds.join(' or ')}`);
+  // The same path can name another node for another client, which may have another chroot or ensemble.
+  if (recipe.client !== client && session !== client.currentSession) throw invalid('it belongs to another client');
   return within.isReleased ? null : within;
+}
+
+/** Acquires `outer` again without waiting. Like any other acquisition, this fails if `signal` is already aborted. */
+export function reenterLock(outer: HeldLock, operation: string, { signal }: CallOptions): Promise<HeldLock> {
+  const { client, path } = outer.grant.recipe;
+  return runWithLimits(client, { operation, path }, { signal }, async (aborted) => {
+    aborted.throwIfAborted();
+    return outer.reenter();
+  });
 }
 
 /**
@@ -41,20 +86,19 @@ export function resolveOuterLock(path: string, within: HeldLock | undefined): He
  * resource reject any token lower than the highest it has seen.
  */
 export class HeldLock implements AsyncDisposable {
-  private readonly lockNode: LockNode;
-  private readonly holdCount: { count: number };
+  /** @internal */
+  readonly grant: Grant;
   private wasReleased = false;
 
-  /** @param outer for a reentrant acquisition, the handle that already holds `lockNode` */
-  constructor(lockNode: LockNode, outer?: HeldLock) {
-    this.lockNode = lockNode;
-    this.holdCount = outer?.holdCount ?? { count: 0 };
-    this.holdCount.count++;
+  /** @internal */
+  constructor(grant: Grant) {
+    this.grant = grant;
+    grant.holdCount++;
   }
 
   /** The fencing token: every later holder of the lock gets a higher one. It is the zxid that created the lock node. */
   get token(): bigint {
-    return this.lockNode.token;
+    return this.grant.token;
   }
 
   /**
@@ -65,12 +109,12 @@ export class HeldLock implements AsyncDisposable {
    * pause.
    */
   get signal(): AbortSignal {
-    return this.lockNode.signal;
+    return this.grant.lockNode.signal;
   }
 
   /** The path of the ephemeral node that represents this lock. */
   get path(): string {
-    return this.lockNode.path;
+    return this.grant.lockNode.path;
   }
 
   /** Whether `release()` has been called on this handle. */
@@ -82,19 +126,29 @@ export class HeldLock implements AsyncDisposable {
    * Acquires the same lock reentrantly. The lock is held until every handle has been released.
    * @throws {KeeperException} the reason of `signal`, if the lock may have been lost
    */
-  again(): HeldLock {
+  reenter(): HeldLock {
     this.signal.throwIfAborted();
-    return new HeldLock(this.lockNode, this);
+    return new HeldLock(this.grant);
+  }
+
+  /** @deprecated Use `reenter`. */
+  again(): HeldLock {
+    return this.reenter();
   }
 
   /**
    * Releases this handle. Releasing the last handle deletes the lock node, retrying across connection loss, and
-   * resolves once the node is gone. Idempotent.
+   * resolves once the node is gone. Later calls do nothing.
+   * @param limits limit only the wait. The handle is released in any case, and the deletion continues in the background.
+   * @throws {OperationError} RequestTimeout
+   * @throws {AbortError} if `signal` is aborted
    */
-  async release(): Promise<void> {
+  async release(limits: CallOptions = {}): Promise<void> {
+    checkOptions('the options of release', limits, CALL_OPTIONS);
     if (this.wasReleased) return;
     this.wasReleased = true;
-    if (--this.holdCount.count === 0) await this.lockNode.release();
+    const { grant } = this;
+    if (--grant.holdCount === 0) await waitForCleanup(grant.recipe, 'release', limits, grant.lockNode.release());
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -1,26 +1,45 @@
 /**
  * The leader election recipe: a lock that the leader holds for as long as it can. When the leader resigns or fails, the
- * next candidate takes over. Interoperates with Curator's LeaderLatch.
+ * next candidate takes over. Interoperates with Curator's LeaderLatch, or with kazoo's Election if `format` is `kazoo`.
  *
  * @apache curator.LeaderLatch
  */
 
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
-import { checkArgument, checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
+import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { hasErrorCode } from '#13-curator/retry-loop.js';
 import { acquireHeldLock, type HeldLock } from '#21-distributed-lock/held-lock.js';
+import { sortBySequence } from '#21-distributed-lock/lock-internals.js';
 import {
-  findPredecessor,
-  type LockSpec,
-  makePath,
-  sequenceNumberOf,
-  sortBySequence,
-} from '#21-distributed-lock/lock-internals.js';
-import { aString } from '#runtime/option-validation.js';
+  type ContenderSpec,
+  fifoSpec,
+  KAZOO_LOCK_NAME,
+  listChildren,
+  readContenders,
+  readHolders,
+} from '#21-distributed-lock/support/contenders.js';
+import { nullOnTimeout, Recipe } from '#21-distributed-lock/support/recipe.js';
+import {
+  FORMAT_OPTION,
+  type LockOptions,
+  parseOptions,
+  RECIPE_OPTIONS,
+} from '#21-distributed-lock/support/recipe-options.js';
+import { aString, type OptionSchema } from '#runtime/option-validation.js';
+
+/** Options for `LeaderElection`. */
+export interface ElectionOptions extends Omit<LockOptions, 'holder'> {
+  /** Identifies this candidate in `leader`, `observe` and `candidates`. Default: an empty string. */
+  readonly name?: string;
+}
+
+const ELECTION_OPTIONS: OptionSchema<ElectionOptions> = { name: aString, format: FORMAT_OPTION, ...RECIPE_OPTIONS };
 
 const LOCK_NAME = 'latch-';
+/** Candidates in either format are recognized. */
+const LOCK_NAMES = [LOCK_NAME, KAZOO_LOCK_NAME];
 
 /**
  * Elects one leader among the processes that use the same path. Candidates become leader in the order in which they
@@ -35,23 +54,21 @@ const LOCK_NAME = 'latch-';
  * ```
  */
 export class LeaderElection {
-  private readonly client: ZooKeeper;
-  private readonly lockSpec: LockSpec;
+  private readonly recipe: Recipe;
+  private readonly spec: ContenderSpec;
 
   /**
    * @param path the parent of the candidate nodes, created on demand
-   * @param name identifies this candidate in `LeaderElection.candidates`
+   * @param options a string stands for `{ name }`
    * @throws {InvalidArgumentError} if an argument is invalid
    */
-  constructor(client: ZooKeeper, path: string, name = '') {
-    checkArgument('name', name, aString);
-    this.client = client;
-    this.lockSpec = {
-      directory: checkedPath(path),
-      name: LOCK_NAME,
-      data: name,
-      blocker: (names, ownName) => findPredecessor(sequenceNumberOf(ownName, LOCK_NAME), names, [LOCK_NAME]),
-    };
+  constructor(client: ZooKeeper, path: string, options: ElectionOptions | string = {}) {
+    const { name = '', ...rest } = parseOptions('LeaderElection', options, 'name', ELECTION_OPTIONS);
+    this.recipe = new Recipe(client, path, rest);
+    this.spec = fifoSpec(path, rest.format === 'kazoo' ? KAZOO_LOCK_NAME : LOCK_NAME, LOCK_NAMES, {
+      ...rest,
+      holder: name,
+    });
   }
 
   /**
@@ -60,27 +77,64 @@ export class LeaderElection {
    * @throws {OperationError} RequestTimeout or SessionExpired
    * @throws {AbortError} if `signal` is aborted
    */
-  async lead(limits: CallOptions = {}): Promise<HeldLock> {
-    checkOptions('the options of lead', limits, CALL_OPTIONS);
-    return acquireHeldLock(this.client, this.lockSpec, 'lead', limits);
+  lead(limits: CallOptions = {}): Promise<HeldLock> {
+    return acquireHeldLock(this.recipe, 'leadership', this.spec, 'lead', limits);
+  }
+
+  /** Like `lead`, but returns null unless it is elected within `timeoutMs` (default: 0). See `Mutex.tryAcquire`. */
+  tryLead(limits: CallOptions = {}): Promise<HeldLock | null> {
+    return nullOnTimeout(limits, (limited) => this.lead(limited));
   }
 
   /** Returns the names of all candidates in order of succession. The first is the leader, or is about to become it. */
-  async candidates(limits?: CallOptions): Promise<string[]> {
-    const { client, lockSpec } = this;
-    const { children } = await client.getChildren(lockSpec.directory, limits).catch(defaultIfNoNode({ children: [] }));
-    const reads = sortBySequence(children, [LOCK_NAME]).map((child) =>
-      client.getData(makePath(lockSpec.directory, child), limits).catch(defaultIfNoNode(null)),
+  candidates(limits: CallOptions = {}): Promise<string[]> {
+    const { recipe } = this;
+    return recipe.run('candidates', limits, (session, signal) =>
+      readContenders(session, recipe.path, LOCK_NAMES, signal),
     );
-    // Skip candidates that left after the listing.
-    return (await Promise.all(reads)).flatMap((read) => (read ? [String(read.data ?? '')] : []));
+  }
+
+  /** Returns the name of the leader, or null if there is no candidate. The caller does not join the election. */
+  async leader(limits: CallOptions = {}): Promise<string | null> {
+    return (await this.readLeader('leader', limits))?.name ?? null;
+  }
+
+  /**
+   * Yields the name of the leader, or null if there is none: first at once, and then whenever the leader changes. A
+   * term that ends before the loop has read it is skipped. The caller does not join the election. The loop ends
+   * normally when the client is closed.
+   * @example
+   * ```ts
+   * for await (const leader of new LeaderElection(client, '/scheduler').observe({ signal })) routeTo(leader);
+   * ```
+   * @throws {AbortError} (from the loop) if `signal` is aborted
+   * @throws {OperationError} (from the loop) SessionExpired, unless the client renews its session
+   */
+  async *observe(options: Pick<CallOptions, 'signal'> = {}): AsyncGenerator<string | null, void, void> {
+    checkOptions('the options of observe', options, { signal: CALL_OPTIONS.signal });
+    const { client, path } = this.recipe;
+    let lastNode: string | null | undefined;
+    for await (const _ of client.changes(path, options.signal && { signal: options.signal })) {
+      try {
+        const { node = null, name = null } = (await this.readLeader('observe', options)) ?? {};
+        if (node !== lastNode) yield name;
+        lastNode = node;
+      } catch (error) {
+        // The stream ends normally if the client was closed, and throws if the session expired.
+        if (!hasErrorCode(error, ErrorCode.SessionExpired)) throw error;
+      }
+    }
+  }
+
+  private readLeader(operation: string, limits: CallOptions): Promise<{ node: string; name: string } | null> {
+    const { path } = this.recipe;
+    return this.recipe.run(operation, limits, async (session, signal) => {
+      for (;;) {
+        const [node] = sortBySequence(await listChildren(session, path, signal), LOCK_NAMES);
+        if (node === undefined) return null;
+        const [name] = await readHolders(session, path, [node], signal);
+        if (name !== undefined) return { node, name };
+      }
+    });
   }
 }
-
-/** Returns a rejection handler that turns NoNode into `fallback`. */
-const defaultIfNoNode =
-  <T>(fallback: T) =>
-  (error: unknown): T => {
-    if (hasErrorCode(error, ErrorCode.NoNode)) return fallback;
-    throw error;
-  };

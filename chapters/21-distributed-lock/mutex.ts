@@ -1,30 +1,36 @@
 /**
- * The exclusive lock recipe. It uses the same node names as Curator's lock, so the two exclude each other. So does
- * kazoo's lock when it is created as `Lock(path, extra_lock_patterns=['-lock-'])`.
+ * The exclusive lock recipe. It uses the same node names as Curator's lock, so the two exclude each other. With
+ * `format: 'kazoo'`, it uses kazoo's instead.
  *
  * @apache curator.InterProcessMutex
  */
 
-import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
-import { checkArgument, checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
+import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { acquireHeldLock, type HeldLock, resolveOuterLock } from '#21-distributed-lock/held-lock.js';
-import { findPredecessor, type LockSpec, sequenceNumberOf } from '#21-distributed-lock/lock-internals.js';
-import { anything, aString, type OptionSchema } from '#runtime/option-validation.js';
+import { acquireHeldLock, type HeldLock, reenterLock, resolveOuterLock } from '#21-distributed-lock/held-lock.js';
+import {
+  type ContenderSpec,
+  fifoSpec,
+  KAZOO_LOCK_NAME,
+  KAZOO_READ_LOCK_NAME,
+  readContenders,
+} from '#21-distributed-lock/support/contenders.js';
+import { nullOnTimeout, Recipe, WAIT_OPTIONS } from '#21-distributed-lock/support/recipe.js';
+import { LOCK_OPTIONS, type LockOptions, parseOptions } from '#21-distributed-lock/support/recipe-options.js';
+import { anything, type OptionSchema } from '#runtime/option-validation.js';
 
 export interface AcquireOptions extends CallOptions {
   /**
-   * A handle that the caller may already hold on this lock. Unless it has been released, the lock is acquired
-   * reentrantly, without waiting.
+   * A handle that the caller may already hold on this lock, acquired through the same client. Unless it has been
+   * released, the lock is acquired reentrantly, without waiting.
    */
   readonly within?: HeldLock | undefined;
 }
 
-export const ACQUIRE_OPTIONS: OptionSchema<AcquireOptions> = { within: anything, ...CALL_OPTIONS };
+export const ACQUIRE_OPTIONS: OptionSchema<AcquireOptions> = { within: anything, ...WAIT_OPTIONS };
 
 const LOCK_NAME = 'lock-';
-/** The lock names used by Zoowalk and Curator, and by kazoo. */
-const CONTENDER_LOCK_NAMES = [LOCK_NAME, '__lock__'];
 
 /**
  * A fair distributed lock: among all processes that use the same path, one holds it at a time, in the order of their
@@ -39,31 +45,30 @@ const CONTENDER_LOCK_NAMES = [LOCK_NAME, '__lock__'];
  */
 export class Mutex {
   readonly path: string;
-  private readonly client: ZooKeeper;
-  private readonly lockSpec: LockSpec;
+  private readonly recipe: Recipe;
+  private readonly spec: ContenderSpec;
+  private readonly lockNames: readonly string[];
 
   /**
    * @param path the parent of the contender nodes, created on demand
-   * @param holder stored in this contender's node, for diagnostics
+   * @param options a string stands for `{ holder }`
    * @throws {InvalidArgumentError} if an argument is invalid
    */
-  constructor(client: ZooKeeper, path: string, holder = '') {
-    checkArgument('holder', holder, aString);
-    this.client = client;
-    this.path = checkedPath(path);
-    this.lockSpec = {
-      directory: path,
-      name: LOCK_NAME,
-      data: holder,
-      blocker: (names, ownName) => findPredecessor(sequenceNumberOf(ownName, LOCK_NAME), names, CONTENDER_LOCK_NAMES),
-    };
+  constructor(client: ZooKeeper, path: string, options: LockOptions | string = {}) {
+    const parsed = parseOptions('Mutex', options, 'holder', LOCK_OPTIONS);
+    const isKazoo = parsed.format === 'kazoo';
+    this.recipe = new Recipe(client, path, parsed);
+    this.path = path;
+    // kazoo's readers take a node with its lock name for a writer's, so such a node has to wait for them too.
+    this.lockNames = [LOCK_NAME, KAZOO_LOCK_NAME, ...(isKazoo ? [KAZOO_READ_LOCK_NAME] : [])];
+    this.spec = fifoSpec(path, isKazoo ? KAZOO_LOCK_NAME : LOCK_NAME, this.lockNames, parsed);
   }
 
   /**
    * Waits until the lock is acquired. A waiter keeps its position across a connection loss, and leaves the queue if the
-   * call fails.
-   * @param options `timeoutMs` and `signal` limit the wait. With `within`, a function can acquire the lock whether or
-   * not its caller already holds it.
+   * call fails. It joins the queue again if its node is deleted or a renewing client replaces its session.
+   * @param options `timeoutMs` and `signal` limit the wait, and `timeoutMs: 0` does not wait at all. With `within`, a
+   * function can acquire the lock whether or not its caller already holds it.
    * @example
    * ```ts
    * async function pay(order: Order, outer?: HeldLock) {
@@ -74,11 +79,29 @@ export class Mutex {
    * @throws {OperationError} RequestTimeout if `timeoutMs` elapses; SessionExpired, in which case all of the client's
    * locks are lost
    * @throws {AbortError} if `signal` is aborted
+   * @throws {InvalidArgumentError} (as a rejection) if `within` is a handle of another lock or another client
+   * @throws {KeeperException} the reason of `within.signal`, if that lock may have been lost
    */
   async acquire(options: AcquireOptions = {}): Promise<HeldLock> {
     checkOptions('the options of acquire', options, ACQUIRE_OPTIONS);
     const { within, ...limits } = options;
-    const outer = resolveOuterLock(this.path, within);
-    return outer ? outer.again() : acquireHeldLock(this.client, this.lockSpec, 'acquire', limits);
+    const outer = resolveOuterLock(this.recipe, ['mutex'], within);
+    if (outer) return reenterLock(outer, 'acquire', limits);
+    return acquireHeldLock(this.recipe, 'mutex', this.spec, 'acquire', limits);
+  }
+
+  /**
+   * Acquires the lock if it is free, or becomes free within `timeoutMs` (default: 0).
+   * @returns null if the lock was not acquired
+   * @throws {OperationError} ConnectionLoss if the timeout is 0 and the client is disconnected; otherwise see `acquire`
+   */
+  tryAcquire(options: AcquireOptions = {}): Promise<HeldLock | null> {
+    return nullOnTimeout(options, (limited) => this.acquire(limited));
+  }
+
+  /** Returns the `holder` of each contender, in queue order. The first holds the lock, or is about to acquire it. */
+  contenders(limits: CallOptions = {}): Promise<string[]> {
+    const { recipe, path, lockNames } = this;
+    return recipe.run('contenders', limits, (session, signal) => readContenders(session, path, lockNames, signal));
   }
 }

@@ -1,35 +1,47 @@
 /**
  * The read-write lock recipe. A reader waits for all earlier writers, and a writer waits for all earlier contenders.
- * Interoperates with Curator.
+ * Interoperates with Curator, or with kazoo if `format` is `kazoo`.
  *
  * @apache curator.InterProcessReadWriteLock
  */
 
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
-import { zxid } from '#06-network-protocol/ids.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
-import { checkArgument, checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
+import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { protectedCreate } from '#13-curator/protected-create.js';
-import { acquireHeldLock, HeldLock, resolveOuterLock } from '#21-distributed-lock/held-lock.js';
 import {
-  findPredecessor,
-  LockNode,
-  type LockSpec,
-  makePath,
-  sequenceNumberOf,
-} from '#21-distributed-lock/lock-internals.js';
+  acquireHeldLock,
+  Grant,
+  HeldLock,
+  type LockKind,
+  reenterLock,
+  resolveOuterLock,
+} from '#21-distributed-lock/held-lock.js';
+import { LockNode, makePath, sortBySequence } from '#21-distributed-lock/lock-internals.js';
 import { ACQUIRE_OPTIONS, type AcquireOptions } from '#21-distributed-lock/mutex.js';
+import {
+  type ContenderSpec,
+  fifoSpec,
+  KAZOO_LOCK_NAME,
+  KAZOO_READ_LOCK_NAME,
+  listChildren,
+  readContenders,
+  readHolders,
+  withoutStrayWatches,
+} from '#21-distributed-lock/support/contenders.js';
+import { nullOnTimeout, Recipe } from '#21-distributed-lock/support/recipe.js';
+import { LOCK_OPTIONS, type LockOptions, parseOptions } from '#21-distributed-lock/support/recipe-options.js';
 import { runWithLimits } from '#21-distributed-lock/support/run-with-limits.js';
-import { aString } from '#runtime/option-validation.js';
 
 const READ_LOCK_NAME = '__READ__';
 const WRITE_LOCK_NAME = '__WRIT__';
-/** The lock names used by Curator and Zoowalk, and by kazoo. */
-const WRITER_LOCK_NAMES = [WRITE_LOCK_NAME, '__lock__'];
-const ALL_LOCK_NAMES = [...WRITER_LOCK_NAMES, READ_LOCK_NAME, '__rlock__'];
+/** Contenders in either format are recognized. */
+const WRITER_LOCK_NAMES = [WRITE_LOCK_NAME, KAZOO_LOCK_NAME];
+const ALL_LOCK_NAMES = [...WRITER_LOCK_NAMES, READ_LOCK_NAME, KAZOO_READ_LOCK_NAME];
+const LOCK_KINDS: readonly LockKind[] = ['read lock', 'write lock'];
 
 /**
  * A fair distributed read-write lock, held by any number of readers or by one writer. Requests are granted in FIFO
@@ -46,20 +58,21 @@ const ALL_LOCK_NAMES = [...WRITER_LOCK_NAMES, READ_LOCK_NAME, '__rlock__'];
  * ```
  */
 export class ReadWriteLock {
-  private readonly client: ZooKeeper;
-  private readonly path: string;
-  private readonly holder: string;
+  private readonly recipe: Recipe;
+  private readonly reader: ContenderSpec;
+  private readonly writer: ContenderSpec;
 
   /**
    * @param path the parent of the contender nodes, created on demand
-   * @param holder stored in this contender's nodes, for diagnostics
+   * @param options a string stands for `{ holder }`
    * @throws {InvalidArgumentError} if an argument is invalid
    */
-  constructor(client: ZooKeeper, path: string, holder = '') {
-    checkArgument('holder', holder, aString);
-    this.client = client;
-    this.path = checkedPath(path);
-    this.holder = holder;
+  constructor(client: ZooKeeper, path: string, options: LockOptions | string = {}) {
+    const parsed = parseOptions('ReadWriteLock', options, 'holder', LOCK_OPTIONS);
+    const isKazoo = parsed.format === 'kazoo';
+    this.recipe = new Recipe(client, path, parsed);
+    this.reader = fifoSpec(path, isKazoo ? KAZOO_READ_LOCK_NAME : READ_LOCK_NAME, WRITER_LOCK_NAMES, parsed);
+    this.writer = fifoSpec(path, isKazoo ? KAZOO_LOCK_NAME : WRITE_LOCK_NAME, ALL_LOCK_NAMES, parsed);
   }
 
   /**
@@ -80,10 +93,10 @@ export class ReadWriteLock {
   async read(options: AcquireOptions = {}): Promise<HeldLock> {
     checkOptions('the options of read', options, ACQUIRE_OPTIONS);
     const { within, ...limits } = options;
-    const outer = resolveOuterLock(this.path, within);
-    if (outer === null)
-      return acquireHeldLock(this.client, this.lockSpec(READ_LOCK_NAME, WRITER_LOCK_NAMES), 'read', limits);
-    return isWriteLock(outer) ? this.acquireReadUnderWriteLock(outer, limits) : outer.again();
+    const outer = resolveOuterLock(this.recipe, LOCK_KINDS, within);
+    if (outer === null) return acquireHeldLock(this.recipe, 'read lock', this.reader, 'read', limits);
+    if (outer.grant.kind === 'read lock') return reenterLock(outer, 'read', limits);
+    return this.acquireReadUnderWriteLock(outer, limits);
   }
 
   /**
@@ -98,58 +111,83 @@ export class ReadWriteLock {
   async write(options: AcquireOptions = {}): Promise<HeldLock> {
     checkOptions('the options of write', options, ACQUIRE_OPTIONS);
     const { within, ...limits } = options;
-    const outer = resolveOuterLock(this.path, within);
-    if (outer === null)
-      return acquireHeldLock(this.client, this.lockSpec(WRITE_LOCK_NAME, ALL_LOCK_NAMES), 'write', limits);
-    if (!isWriteLock(outer))
+    const outer = resolveOuterLock(this.recipe, LOCK_KINDS, within);
+    if (outer === null) return acquireHeldLock(this.recipe, 'write lock', this.writer, 'write', limits);
+    if (outer.grant.kind === 'read lock')
       throw new InvalidArgumentError('cannot upgrade a read lock: release it before acquiring the write lock');
-    return outer.again();
+    return reenterLock(outer, 'write', limits);
+  }
+
+  /** Like `read`, but returns null if the lock is not acquired within `timeoutMs` (default: 0). See `Mutex.tryAcquire`. */
+  tryRead(options: AcquireOptions = {}): Promise<HeldLock | null> {
+    return nullOnTimeout(options, (limited) => this.read(limited));
+  }
+
+  /** Like `write`, but returns null if the lock is not acquired within `timeoutMs` (default: 0). See `Mutex.tryAcquire`. */
+  tryWrite(options: AcquireOptions = {}): Promise<HeldLock | null> {
+    return nullOnTimeout(options, (limited) => this.write(limited));
+  }
+
+  /** Returns the `holder` of each reader and writer in queue order, whether it holds the lock or waits. */
+  contenders(limits: CallOptions = {}): Promise<string[]> {
+    const { recipe } = this;
+    return recipe.run('contenders', limits, (session, signal) =>
+      readContenders(session, recipe.path, ALL_LOCK_NAMES, signal),
+    );
+  }
+
+  /** Returns the `holder` of the writer or of each reader that holds the lock, or is about to acquire it. */
+  holders(limits: CallOptions = {}): Promise<string[]> {
+    const { recipe } = this;
+    return recipe.run('holders', limits, async (session, signal) => {
+      const names = sortBySequence(await listChildren(session, recipe.path, signal), ALL_LOCK_NAMES);
+      const [firstWriter] = sortBySequence(names, WRITER_LOCK_NAMES);
+      const count = firstWriter === undefined ? names.length : Math.max(names.indexOf(firstWriter), 1);
+      return readHolders(session, recipe.path, names.slice(0, count), signal);
+    });
+  }
+
+  private async acquireReadUnderWriteLock(writeLock: HeldLock, { signal, timeoutMs }: CallOptions): Promise<HeldLock> {
+    const { client, path } = this.recipe;
+    // Keep the write lock until the read node exists.
+    const held = writeLock.reenter();
+    try {
+      // No other client can block this acquisition, so a timeout of 0 does not limit it.
+      const limits = { signal, timeoutMs: timeoutMs || undefined };
+      return await runWithLimits(client, { operation: 'read', path }, limits, (limit) =>
+        this.createReadNode(held, AbortSignal.any([limit, held.signal])),
+      );
+    } catch (error) {
+      held.signal.throwIfAborted();
+      throw error;
+    } finally {
+      held
+        .release()
+        .catch((error: unknown) => client.world.log.warn(`cannot delete the lock node ${held.path}`, error));
+    }
   }
 
   /**
    * The read node reuses the write node's sequence number, so it stays ahead of all waiters after the write lock is
    * released.
    */
-  private async acquireReadUnderWriteLock(writeLock: HeldLock, limits: CallOptions): Promise<HeldLock> {
-    const { client, path, holder } = this;
-    const lockSpec = this.lockSpec(READ_LOCK_NAME, WRITER_LOCK_NAMES);
-    const name =
-      READ_LOCK_NAME + writeLock.path.slice(writeLock.path.lastIndexOf(WRITE_LOCK_NAME) + WRITE_LOCK_NAME.length);
-    // Keep the write lock until the read node exists.
-    const held = writeLock.again();
+  private async createReadNode(writeLock: HeldLock, signal: AbortSignal): Promise<HeldLock> {
+    const { recipe, reader } = this;
+    const session = withoutStrayWatches(recipe.withAcl(writeLock.grant.session));
+    // In both formats, the lock name ends with two underscores.
+    const sequenceNumber = writeLock.path.slice(writeLock.path.lastIndexOf('__') + 2);
+    const path = makePath(recipe.path, reader.name + sequenceNumber);
+    const node = await protectedCreate(session, path, reader.data, { mode: CreateMode.ephemeral, signal });
+    const lockNode = new LockNode(session, reader, node);
     try {
-      return await runWithLimits(client, { operation: 'read', path }, limits, async (signal) => {
-        const node = await protectedCreate(client, makePath(path, name), holder, {
-          mode: CreateMode.ephemeral,
-          signal,
-        });
-        // Reuse the writer's token too. The new node's own czxid would be higher than the tokens of all waiters.
-        const lockNode = new LockNode(client, lockSpec, { ...node, stat: { ...node.stat, czxid: zxid(held.token) } });
-        try {
-          if (!(await lockNode.waitUntilAcquired(signal))) {
-            throw new KeeperException(ErrorCode.NoNode, node.path, 'the lock node was deleted');
-          }
-          held.signal.throwIfAborted();
-          return new HeldLock(lockNode);
-        } catch (error) {
-          lockNode.releaseInBackground();
-          throw error;
-        }
-      });
-    } finally {
-      await held.release();
+      if (!(await lockNode.waitUntilAcquired(signal)))
+        throw new KeeperException(ErrorCode.NoNode, node.path, 'the lock node was deleted');
+      writeLock.signal.throwIfAborted();
+      // Reuse the writer's token too. The new node's own token would be higher than the tokens of all waiters.
+      return new HeldLock(new Grant(recipe, 'read lock', lockNode, writeLock.token));
+    } catch (error) {
+      lockNode.releaseInBackground();
+      throw error;
     }
   }
-
-  /** @param blockers the lock names of the contenders that can block this one */
-  private lockSpec(name: string, blockers: readonly string[]): LockSpec {
-    return {
-      directory: this.path,
-      name,
-      data: this.holder,
-      blocker: (names, ownName) => findPredecessor(sequenceNumberOf(ownName, name), names, blockers),
-    };
-  }
 }
-
-const isWriteLock = ({ path }: HeldLock): boolean => sequenceNumberOf(path, WRITE_LOCK_NAME) !== null;

@@ -6,6 +6,7 @@ import { expect, test } from 'vitest';
 import { OperationError } from '#10-client-cnxn/client-errors.js';
 import { Counter } from '#21-distributed-lock/counter.js';
 import { DoubleBarrier } from '#21-distributed-lock/double-barrier.js';
+import { Mutex } from '#21-distributed-lock/mutex.js';
 import { Queue } from '#21-distributed-lock/queue.js';
 import { runUnderFaults } from '#testing/workloads/run-under-faults.js';
 
@@ -85,6 +86,37 @@ test('a counter applies each acknowledged addition exactly once', async () => {
     unknown += unconfirmed;
   }
   expect(unknown).toBeGreaterThan(0);
+});
+
+test('renewing clients apply each put and addition once, and hold a lock one at a time', async () => {
+  let renewals = 0;
+  for (const seed of SEEDS) {
+    const [jobs, sums, tokens]: [string[], number[], bigint[]] = [[], [], []];
+    const sessions = new Set<bigint>();
+    let count = 0;
+    const zoo = await runUnderFaults(seed, {
+      names,
+      sessionTimeoutMs: 2000,
+      renewSession: true,
+      work: async (client) => {
+        const job = String(count++);
+        await new Queue(client, '/jobs', { maxItems: 10_000 }).put(job);
+        jobs.push(job);
+        sums.push(await new Counter(client, '/count').add(1));
+        await using lock = await new Mutex(client, '/lock').acquire();
+        if (!lock.signal.aborted) tokens.push(lock.token);
+        sessions.add(client.sessionId);
+      },
+    });
+    const dave = await zoo.settle(zoo.connect('dave'));
+    const { children } = await zoo.settle(dave.getChildren('/jobs/entries'));
+    const entries = await zoo.settle(Promise.all(children.map((name) => dave.getData(`/jobs/entries/${name}`))));
+    expect([entries.map(({ data }) => String(data)).sort(), jobs.length]).toEqual([jobs.sort(), count]);
+    expect(sums.sort((a, b) => a - b)).toEqual(jobs.map((_, index) => index + 1));
+    expect(tokens).toEqual(tokens.toSorted((a, b) => Number(a - b)));
+    renewals += sessions.size - names.length;
+  }
+  expect(renewals).toBeGreaterThan(0);
 });
 
 test('no member passes a double barrier before all have entered, or exits before all are leaving', async () => {

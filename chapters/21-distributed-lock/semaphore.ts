@@ -6,23 +6,33 @@
  *
  * The mutex ensures that only one client watches the leases, so returning a lease causes no herd effect.
  *
+ * With `format: 'kazoo'`, the mutex is `/printers-__lock__` and the leases are the children of `/printers`. A kazoo
+ * client counts them and then creates its own, which has no sequence number.
+ *
  * @apache curator.InterProcessSemaphoreV2
  */
 
-import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
-import { checkArgument, checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
+import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
+import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import { checkArgument } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { HeldLock } from '#21-distributed-lock/held-lock.js';
+import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retry-loop.js';
+import { Grant, HeldLock } from '#21-distributed-lock/held-lock.js';
+import { type LockNode, makePath, sequenceNumberOf, sortBySequence } from '#21-distributed-lock/lock-internals.js';
 import {
-  acquireLock,
-  findPredecessor,
-  type LockSpec,
-  makePath,
-  sequenceNumberOf,
-  sortBySequence,
-} from '#21-distributed-lock/lock-internals.js';
-import { runWithLimits } from '#21-distributed-lock/support/run-with-limits.js';
-import { aString, integerInRange } from '#runtime/option-validation.js';
+  type ContenderSpec,
+  contend,
+  fifoSpec,
+  KAZOO_LOCK_NAME,
+  listChildren,
+  readContenders,
+  readHolders,
+} from '#21-distributed-lock/support/contenders.js';
+import { nullOnTimeout, Recipe } from '#21-distributed-lock/support/recipe.js';
+import { LOCK_OPTIONS, type LockOptions, parseOptions } from '#21-distributed-lock/support/recipe-options.js';
+import { abortable } from '#21-distributed-lock/support/run-with-limits.js';
+import { integerInRange } from '#runtime/option-validation.js';
 
 const LOCK_NAME = 'lock-';
 const LEASE_NAME = 'lease-';
@@ -37,35 +47,34 @@ const LEASE_NAME = 'lease-';
  * ```
  */
 export class Semaphore {
-  private readonly client: ZooKeeper;
-  private readonly path: string;
-  private readonly mutexSpec: LockSpec;
-  private readonly leases: LockSpec;
+  private readonly recipe: Recipe;
+  private readonly count: number;
+  private readonly isKazoo: boolean;
+  private readonly mutex: ContenderSpec;
+  private readonly leases: ContenderSpec;
 
   /**
    * @param path the root of the semaphore's nodes, created on demand
    * @param count the number of leases. All clients must use the same value.
-   * @param holder stored in this contender's nodes, for diagnostics
+   * @param options a string stands for `{ holder }`. All clients must use the same `format`.
    * @throws {InvalidArgumentError} if an argument is invalid
    */
-  constructor(client: ZooKeeper, path: string, count: number, holder = '') {
+  constructor(client: ZooKeeper, path: string, count: number, options: LockOptions | string = {}) {
     checkArgument('count', count, integerInRange(1, Number.MAX_SAFE_INTEGER));
-    checkArgument('holder', holder, aString);
-    this.client = client;
-    this.path = checkedPath(path);
-    this.mutexSpec = {
-      directory: makePath(path, 'locks'),
-      name: LOCK_NAME,
-      data: holder,
-      blocker: (names, ownName) => findPredecessor(sequenceNumberOf(ownName, LOCK_NAME), names, [LOCK_NAME]),
-    };
+    const parsed = parseOptions('Semaphore', options, 'holder', LOCK_OPTIONS);
+    this.recipe = new Recipe(client, path, parsed);
+    this.count = count;
+    this.isKazoo = parsed.format === 'kazoo';
+    this.mutex = this.isKazoo
+      ? fifoSpec(`${path}-${KAZOO_LOCK_NAME}`, KAZOO_LOCK_NAME, [KAZOO_LOCK_NAME], parsed)
+      : fifoSpec(makePath(path, 'locks'), LOCK_NAME, [LOCK_NAME], parsed);
     this.leases = {
-      directory: makePath(path, 'leases'),
+      ...this.mutex,
+      directory: this.isKazoo ? path : makePath(path, 'leases'),
       name: LEASE_NAME,
-      data: holder,
       watchesAllChildren: true,
       blocker: (names, ownName) => {
-        const leases = sortBySequence(names, [LEASE_NAME]);
+        const leases = this.sortLeases(names);
         return leases[leases.indexOf(ownName) - count] ?? null;
       },
     };
@@ -73,18 +82,106 @@ export class Semaphore {
 
   /**
    * Waits for a free lease and acquires it. Leases are granted in FIFO order.
+   * @param limits `timeoutMs: 0` does not wait at all
    * @throws {OperationError} RequestTimeout or SessionExpired
    * @throws {AbortError} if `signal` is aborted
+   * @throws {InvalidArgumentError} (as a rejection) if the format is `kazoo` and the node records another count
    */
-  async acquire(limits: CallOptions = {}): Promise<HeldLock> {
-    checkOptions('the options of acquire', limits, CALL_OPTIONS);
-    return runWithLimits(this.client, { operation: 'acquire', path: this.path }, limits, async (signal) => {
-      const mutexNode = await acquireLock(this.client, this.mutexSpec, signal);
-      try {
-        return new HeldLock(await acquireLock(this.client, this.leases, signal));
-      } finally {
-        mutexNode.releaseInBackground();
-      }
+  acquire(limits: CallOptions = {}): Promise<HeldLock> {
+    return this.recipe.acquire('acquire', limits, async (session, signal, mayWait) => {
+      if (this.isKazoo) await withRetry(session, () => this.recordCount(session, signal), signal);
+      const lease = await (mayWait ? this.waitForLease(session, signal) : this.takeFreeLease(session, signal));
+      return lease && new HeldLock(new Grant(this.recipe, 'lease', lease));
     });
+  }
+
+  /** Like `acquire`, but returns null if no lease is free within `timeoutMs` (default: 0). See `Mutex.tryAcquire`. */
+  tryAcquire(limits: CallOptions = {}): Promise<HeldLock | null> {
+    return nullOnTimeout(limits, (limited) => this.acquire(limited));
+  }
+
+  /** Returns the `holder` of each lease. */
+  holders(limits: CallOptions = {}): Promise<string[]> {
+    return this.recipe.run('holders', limits, (session, signal) => this.readLeases(session, signal));
+  }
+
+  /** Returns the `holder` of each lease, followed by that of each waiter in queue order. */
+  contenders(limits: CallOptions = {}): Promise<string[]> {
+    const { directory, name } = this.mutex;
+    return this.recipe.run('contenders', limits, async (session, signal) => {
+      const lists = [this.readLeases(session, signal), readContenders(session, directory, [name], signal)];
+      return (await Promise.all(lists)).flat();
+    });
+  }
+
+  private async waitForLease(session: ZooKeeper, signal: AbortSignal): Promise<LockNode | null> {
+    const mutexNode = await contend(session, this.mutex, signal, true);
+    try {
+      if (this.isKazoo) await this.waitForVacancy(session, signal);
+      return await contend(session, this.leases, signal, true);
+    } finally {
+      mutexNode?.releaseInBackground();
+    }
+  }
+
+  /** Skips the mutex, which can be busy while leases are free. The sequence numbers alone decide who gets a lease. */
+  private async takeFreeLease(session: ZooKeeper, signal: AbortSignal): Promise<LockNode | null> {
+    const lease = await contend(session, this.leases, signal, false);
+    if (!lease || !this.isKazoo) return lease;
+    try {
+      if (await this.isConfirmed(lease, session, signal)) return lease;
+    } catch (error) {
+      lease.releaseInBackground();
+      throw error;
+    }
+    await abortable(lease.release(), signal);
+    return null;
+  }
+
+  /** A kazoo client may have counted the leases before ours existed. It holds the mutex until it has created its own. */
+  private async isConfirmed(lease: LockNode, session: ZooKeeper, signal: AbortSignal): Promise<boolean> {
+    const { mutex, leases } = this;
+    const waiters = await listChildren(session, mutex.directory, signal);
+    if (waiters.some((name) => !name.startsWith('_c_'))) return false;
+    const ownName = lease.path.slice(lease.path.lastIndexOf('/') + 1);
+    return leases.blocker(await listChildren(session, leases.directory, signal), ownName) === null;
+  }
+
+  /** kazoo reports every child as a lease holder, so a waiter must not create its node early. */
+  private async waitForVacancy(session: ZooKeeper, signal: AbortSignal): Promise<void> {
+    const { directory } = this.leases;
+    const hasVacancy = async () => (await listChildren(session, directory, signal)).length < this.count;
+    if (await hasVacancy()) return;
+    for await (const _ of session.changes(directory, { signal })) if (await hasVacancy()) return;
+  }
+
+  /** kazoo stores the number of leases in their parent, and refuses to run with another number. */
+  private async recordCount(session: ZooKeeper, signal: AbortSignal): Promise<void> {
+    const { path } = this.recipe;
+    const node = await session.getData(path, { signal }).catch(ignoreNoNode);
+    if (node) {
+      const recorded = String(node.data);
+      if (!/^\d+$/.test(recorded) || Number(recorded) === this.count) return;
+      throw new InvalidArgumentError(`the semaphore ${path} has ${recorded} leases, not ${this.count}`);
+    }
+    await session.ensurePath(path.slice(0, path.lastIndexOf('/')) || '/', { signal });
+    try {
+      await session.create(path, String(this.count), { signal });
+    } catch (error) {
+      if (!hasErrorCode(error, ErrorCode.NodeExists)) throw error;
+      await this.recordCount(session, signal);
+    }
+  }
+
+  private async readLeases(session: ZooKeeper, signal: AbortSignal): Promise<string[]> {
+    const { directory } = this.leases;
+    const names = this.sortLeases(await listChildren(session, directory, signal));
+    return readHolders(session, directory, names.slice(0, this.count), signal);
+  }
+
+  /** kazoo's leases come first, because kazoo creates only those that it holds. */
+  private sortLeases(names: readonly string[]): string[] {
+    const kazooLeases = this.isKazoo ? names.filter((name) => sequenceNumberOf(name, LEASE_NAME) === null) : [];
+    return [...kazooLeases, ...sortBySequence(names, [LEASE_NAME])];
   }
 }

@@ -66,8 +66,8 @@ test('a paused worker and the successor that reuses its worker ID', async () => 
   const rows: string[][] = [];
   const seconds = (ms: number): string => `${Math.round(ms / 1000)} s`;
   const recordRow = (label: string, id: bigint): void => {
-    const { madeAt, worker } = parseSnowflake(id);
-    rows.push([seconds(simulation.nowMs - startMs), label, seconds(madeAt.getTime() - startWallMs), `${worker}`]);
+    const { timestamp, worker } = parseSnowflake(id);
+    rows.push([seconds(simulation.nowMs - startMs), label, seconds(timestamp.getTime() - startWallMs), `${worker}`]);
   };
   const connect = (name: string) => zoo.settle(zoo.connect(name, { sessionTimeoutMs: 6000 }));
   const [w1, w2] = [await connect('w1'), await connect('w2')];
@@ -122,6 +122,6 @@ test('how many IDs are wasted by restarts', async () => {
 
 test('what an ID reveals to an outsider', () => {
   const [id = '', parts] = TEXT.fenceAfter('anyone can decode one');
-  const { madeAt, worker, count } = parseSnowflake(BigInt(id));
-  expect(parts).toBe(`${madeAt.toISOString()}, worker ${worker}, ${count}`);
+  const { timestamp, worker, count } = parseSnowflake(BigInt(id));
+  expect(parts).toBe(`${timestamp.toISOString()}, worker ${worker}, ${count}`);
 });

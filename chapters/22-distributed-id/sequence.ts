@@ -6,19 +6,24 @@
  */
 
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
-import { checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
+import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { Recipe } from '#21-distributed-lock/support/recipe.js';
+import { RECIPE_OPTIONS, type RecipeOptions } from '#21-distributed-lock/support/recipe-options.js';
 import { IdBlockAllocator, Prefetcher } from '#22-distributed-id/id-block-allocator.js';
 import { integerInRange, type OptionSchema } from '#runtime/option-validation.js';
 
-export interface SequenceOptions {
+export interface SequenceOptions extends RecipeOptions {
   /**
    * How many numbers to reserve at a time. With 1, almost none are wasted, but each costs two requests. Default: 100.
    */
   readonly blockSize?: number;
 }
 
-const SEQUENCE_OPTIONS: OptionSchema<SequenceOptions> = { blockSize: integerInRange(1, 2 ** 31 - 1) };
+const SEQUENCE_OPTIONS: OptionSchema<SequenceOptions> = {
+  blockSize: integerInRange(1, 2 ** 31 - 1),
+  ...RECIPE_OPTIONS,
+};
 
 /**
  * Generates integers, starting at 1, that are unique across all processes using the same path. Each process allocates
@@ -40,11 +45,13 @@ export class Sequence {
   constructor(client: ZooKeeper, path: string, options: SequenceOptions = {}) {
     checkOptions('the options of a sequence', options, SEQUENCE_OPTIONS);
     const { blockSize = 100 } = options;
-    const allocator = new IdBlockAllocator(client, checkedPath(path), blockSize);
+    const recipe = new Recipe(client, path, options);
+    // Reserved blocks do not depend on the session, so one allocator serves all sessions of a renewing client.
+    const allocator = new IdBlockAllocator(recipe.withAcl(client), path, blockSize);
     this.prefetcher = new Prefetcher(client, path, {
       tryNext: () => allocator.allocate(1),
       isLow: () => allocator.isLow(1),
-      refill: () => allocator.reserve(1),
+      refill: () => recipe.repeat(() => allocator.reserve(1)),
     });
   }
 

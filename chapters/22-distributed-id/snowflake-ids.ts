@@ -10,15 +10,25 @@
  * reserved.
  */
 
-import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
-import { checkArgument, checkedPath } from '#10-client-cnxn/requests/request-arguments.js';
+import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { guaranteedDelete } from '#13-curator/retry-loop.js';
 import { makePath } from '#21-distributed-lock/lock-internals.js';
+import { Recipe } from '#21-distributed-lock/support/recipe.js';
+import { parseOptions, RECIPE_OPTIONS, type RecipeOptions } from '#21-distributed-lock/support/recipe-options.js';
+import { waitForCleanup } from '#21-distributed-lock/support/run-with-limits.js';
 import { IdBlockAllocator, Prefetcher } from '#22-distributed-id/id-block-allocator.js';
 import { composeSnowflake, IDS_PER_MS, MAX_WORKERS, tickAt } from '#22-distributed-id/snowflake.js';
-import { acquireWorkerId, type WorkerIdLease } from '#22-distributed-id/worker-id.js';
-import { aString } from '#runtime/option-validation.js';
+import { acquireWorkerId, releaseWorkerId, type WorkerIdLease } from '#22-distributed-id/worker-id.js';
+import { aString, type OptionSchema } from '#runtime/option-validation.js';
+
+/** Options for `SnowflakeIds`. */
+export interface SnowflakeOptions extends RecipeOptions {
+  /** Stored in the worker ID's node, for diagnostics. Default: an empty string. */
+  readonly holder?: string;
+}
+
+const SNOWFLAKE_OPTIONS: OptionSchema<SnowflakeOptions> = { holder: aString, ...RECIPE_OPTIONS };
 
 /** The span of timestamps reserved at a time. A busy worker can keep going for at least half of it without a server. */
 const BLOCK_MS = 30_000;
@@ -28,6 +38,10 @@ const MAX_AHEAD_MS = 2 * BLOCK_MS;
 /** A worker ID and the timestamps reserved for it. */
 interface Worker extends WorkerIdLease {
   readonly ticks: IdBlockAllocator;
+  /** The session that owns the worker ID. */
+  readonly session: ZooKeeper;
+  /** The lowest tick that sorts after the IDs generated in the client's earlier sessions. */
+  readonly firstTick: number;
 }
 
 /**
@@ -41,35 +55,34 @@ interface Worker extends WorkerIdLease {
  * ```
  */
 export class SnowflakeIds implements AsyncDisposable {
-  private readonly client: ZooKeeper;
-  private readonly path: string;
+  private readonly recipe: Recipe;
   private readonly holder: string;
   private readonly prefetcher: Prefetcher<bigint>;
   private worker: Worker | null = null;
+  private lastTick = 0;
   /** Worker IDs whose high-water mark was too far ahead of the clock. */
   private readonly avoidedWorkerIds = new Set<number>();
 
   /**
    * @param path the root of the generator's nodes, created on demand. Never delete it: that allows duplicate IDs.
-   * @param holder stored in the worker ID's node, for diagnostics
+   * @param options a string stands for `{ holder }`
    * @throws {InvalidArgumentError} if an argument is invalid
    */
-  constructor(client: ZooKeeper, path: string, holder = '') {
-    checkArgument('holder', holder, aString);
-    this.client = client;
-    this.path = checkedPath(path);
-    this.holder = holder;
+  constructor(client: ZooKeeper, path: string, options: SnowflakeOptions | string = {}) {
+    const parsed = parseOptions('SnowflakeIds', options, 'holder', SNOWFLAKE_OPTIONS);
+    this.recipe = new Recipe(client, path, parsed);
+    this.holder = parsed.holder ?? '';
     this.prefetcher = new Prefetcher(client, path, {
       tryNext: () => this.tryNext(),
-      isLow: () => this.worker?.ticks.isLow(this.tickRange(this.worker)[0]) === true,
-      refill: () => this.refill(),
+      isLow: () => this.needsRefill(),
+      refill: () => this.recipe.repeat((session) => this.refill(session)),
     });
   }
 
   /**
    * Returns a new ID. It is higher than every ID that this object has returned since the last `release`, unless the
    * clock was set back by more than a minute. Waits for the server only on the first call, after an idle period, or
-   * during a long outage.
+   * during a long outage. A renewing client leases a worker ID in its new session in the background.
    * @throws {OperationError} RequestTimeout; SessionExpired, but only after the reserved timestamps have run out
    * @throws {AbortError} if `signal` is aborted
    */
@@ -77,10 +90,16 @@ export class SnowflakeIds implements AsyncDisposable {
     return this.prefetcher.next(limits);
   }
 
-  /** Releases the worker ID for other processes to use. A later call to `next` acquires a new one. */
-  async release(): Promise<void> {
-    await this.prefetcher.waitForRefill();
-    await this.releaseWorkerId();
+  /**
+   * Releases the worker ID for other processes to use. A later call to `next` acquires a new one.
+   * @param limits limit only the wait. The release continues in the background.
+   * @throws {OperationError} RequestTimeout
+   * @throws {AbortError} if `signal` is aborted
+   */
+  async release(limits: CallOptions = {}): Promise<void> {
+    checkOptions('the options of release', limits, CALL_OPTIONS);
+    const released = this.prefetcher.waitForRefill().then(() => this.releaseWorker());
+    await waitForCleanup(this.recipe, 'release', limits, released);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -90,47 +109,58 @@ export class SnowflakeIds implements AsyncDisposable {
   private tryNext(): bigint | null {
     const { worker } = this;
     const tick = worker?.ticks.allocate(...this.tickRange(worker)) ?? null;
-    return worker && tick !== null ? composeSnowflake(tick, worker.number) : null;
+    if (!worker || tick === null) return null;
+    this.lastTick = tick;
+    return composeSnowflake(tick, worker.number);
   }
 
-  private async refill(): Promise<void> {
+  private needsRefill(): boolean {
+    const { worker, recipe } = this;
+    if (!worker) return false;
+    return worker.session.sessionId !== recipe.client.sessionId || worker.ticks.isLow(this.tickRange(worker)[0]);
+  }
+
+  private async refill(session: ZooKeeper): Promise<void> {
     for (;;) {
-      const worker = this.worker ?? (await this.acquireWorker());
-      this.worker = worker;
+      const worker =
+        this.worker?.session.sessionId === session.sessionId ? this.worker : await this.leaseWorker(session);
       if (await worker.ticks.reserve(...this.tickRange(worker))) return;
-      this.client.world.log.warn(
+      session.world.log.warn(
         `${worker.path} has reserved timestamps too far ahead of the clock; switching to another worker ID`,
       );
       this.avoidedWorkerIds.add(worker.number);
-      await this.releaseWorkerId();
+      await this.releaseWorker();
     }
   }
 
-  private async releaseWorkerId(): Promise<void> {
-    const { client, worker } = this;
+  private async releaseWorker(): Promise<void> {
+    const { worker } = this;
     this.worker = null;
-    try {
-      if (worker) await guaranteedDelete(client, worker.path);
-    } catch (error) {
-      if (client.status !== 'lost') throw error;
-    }
+    if (worker) await releaseWorkerId(worker.session, worker);
   }
 
-  private async acquireWorker(): Promise<Worker> {
-    const { client, path, holder, avoidedWorkerIds } = this;
-    const number = await acquireWorkerId(client, makePath(path, 'workers'), MAX_WORKERS, holder, avoidedWorkerIds);
-    const highWaterMarkPath = makePath(makePath(path, 'times'), String(number.number));
-    return { ...number, ticks: new IdBlockAllocator(client, highWaterMarkPath, BLOCK_MS * IDS_PER_MS) };
+  private async leaseWorker(session: ZooKeeper): Promise<Worker> {
+    const { recipe, holder, avoidedWorkerIds } = this;
+    const lease = await acquireWorkerId(
+      session,
+      makePath(recipe.path, 'workers'),
+      MAX_WORKERS,
+      holder,
+      avoidedWorkerIds,
+    );
+    const highWaterMarkPath = makePath(makePath(recipe.path, 'times'), String(lease.number));
+    const ticks = new IdBlockAllocator(session, highWaterMarkPath, BLOCK_MS * IDS_PER_MS);
+    // A worker that is still set belongs to a lost session. The new ID may be lower, so start in a later millisecond.
+    const firstTick = this.worker ? (Math.floor(this.lastTick / IDS_PER_MS) + 1) * IDS_PER_MS : 0;
+    this.worker = { ...lease, ticks, session, firstTick };
+    return this.worker;
   }
 
   /** The lowest and highest tick that a new ID may have at the current time. */
-  private tickRange({ number }: Worker): [number, number] {
-    const { clock } = this.client.world;
-    const minTick = tickAt(clock.wallMs());
+  private tickRange({ number, firstTick }: Worker): [number, number] {
+    const nowTick = tickAt(this.recipe.client.world.clock.wallMs());
     // An avoided worker ID is used only if no other is free. An inaccurate timestamp is then better than no ID.
-    return [
-      minTick,
-      this.avoidedWorkerIds.has(number) ? Number.POSITIVE_INFINITY : minTick + MAX_AHEAD_MS * IDS_PER_MS,
-    ];
+    const maxTick = this.avoidedWorkerIds.has(number) ? Number.POSITIVE_INFINITY : nowTick + MAX_AHEAD_MS * IDS_PER_MS;
+    return [Math.max(nowTick, firstTick), maxTick];
   }
 }

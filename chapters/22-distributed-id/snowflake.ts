@@ -18,6 +18,8 @@ export const IDS_PER_MS = 2 ** 12;
 
 export interface SnowflakeParts {
   /** The ID's timestamp, taken from the clock of the worker that generated it. */
+  readonly timestamp: Date;
+  /** @deprecated Use `timestamp`. */
   readonly madeAt: Date;
   /** The worker ID that the generator held at the time. */
   readonly worker: number;
@@ -46,15 +48,17 @@ export function composeSnowflake(tick: number, worker: number): bigint {
  * Decodes a Snowflake ID. These fields are visible to anyone who has the ID.
  * @example
  * ```ts
- * parseSnowflake(261787484160069632n); // { madeAt: 2026-12-24T09:30:00.000Z, worker: 17, count: 0 }
+ * parseSnowflake(261787484160069632n); // { timestamp: 2026-12-24T09:30:00.000Z, worker: 17, count: 0 }
  * ```
  * @throws {InvalidArgumentError} if `id` is not a bigint from 0 to 2^63 - 1
  */
 export function parseSnowflake(id: bigint): SnowflakeParts {
   checkArgument('id', id, SNOWFLAKE_ARGUMENT);
   const timeAndWorker = Number(id / BigInt(IDS_PER_MS));
+  const timestamp = new Date(EPOCH_MS + Math.floor(timeAndWorker / MAX_WORKERS));
   return {
-    madeAt: new Date(EPOCH_MS + Math.floor(timeAndWorker / MAX_WORKERS)),
+    timestamp,
+    madeAt: timestamp,
     worker: timeAndWorker % MAX_WORKERS,
     count: Number(id % BigInt(IDS_PER_MS)),
   };

@@ -9,9 +9,9 @@ import type { Random } from '#00-introduction/world.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { retry } from '#13-curator/retry.js';
 import { hasErrorCode, withRetry } from '#13-curator/retry-loop.js';
 import { makePath } from '#21-distributed-lock/lock-internals.js';
+import { deleteOwnNode } from '#21-distributed-lock/support/delete-own-node.js';
 
 export interface WorkerIdLease {
   readonly number: number;
@@ -58,20 +58,31 @@ export async function acquireWorkerId(
   }
 }
 
+/** Frees a worker ID, unless it has already passed to another session. The end of the session is not an error. */
+export async function releaseWorkerId(client: ZooKeeper, { path }: WorkerIdLease): Promise<void> {
+  try {
+    await withRetry(client, () => deleteOwnNode(client, path, (stat) => stat.ephemeralOwner === client.sessionId));
+  } catch (error) {
+    if (client.status !== 'lost') throw error;
+  }
+}
+
 const pickRandom = (numbers: readonly number[], random: Random): number | null =>
   numbers.length > 0 ? (numbers[random.integer(numbers.length)] as number) : null;
 
 /** @returns false if another session owns the node */
 async function tryCreateEphemeral(client: ZooKeeper, path: string, holder: string): Promise<boolean> {
-  const find = async () => {
-    const stat = await client.exists(path);
-    return stat?.ephemeralOwner === client.sessionId ? { result: path } : null;
+  let attempts = 0;
+  const create = (): Promise<string> => {
+    attempts++;
+    return client.create(path, holder, { mode: CreateMode.ephemeral });
   };
   try {
-    await retry(client, () => client.create(path, holder, { mode: CreateMode.ephemeral }), { find });
+    await withRetry(client, create);
     return true;
   } catch (error) {
-    if (hasErrorCode(error, ErrorCode.NodeExists)) return false;
-    throw error;
+    if (!hasErrorCode(error, ErrorCode.NodeExists)) throw error;
+    // An earlier attempt may have succeeded although its reply was lost.
+    return attempts > 1 && (await withRetry(client, () => client.exists(path)))?.ephemeralOwner === client.sessionId;
   }
 }

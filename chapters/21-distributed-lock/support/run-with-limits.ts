@@ -1,6 +1,6 @@
 /** Applies a caller's timeout and abort signal to an operation that consists of many requests. */
 
-import { type FailedOperation, OperationError, type Outcome } from '#10-client-cnxn/client-errors.js';
+import { AbortError, type FailedOperation, OperationError, type Outcome } from '#10-client-cnxn/client-errors.js';
 import type { CallOptions, CancelableCall } from '#10-client-cnxn/requests/call-limits.js';
 import { applyCallLimits } from '#10-client-cnxn/requests/call-limits.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
@@ -36,6 +36,41 @@ export async function runWithLimits<T>(
   } finally {
     call.cleanup?.();
   }
+}
+
+/**
+ * Sends a write and records what is known about its outcome. It counts as unknown from now on, unless the write fails
+ * without effect and so did all earlier ones.
+ */
+export async function trackWrite(statuses: readonly WriteStatus[], send: () => Promise<unknown>): Promise<void> {
+  const undecided = statuses.filter(({ outcome }) => outcome === 'notDone');
+  for (const status of undecided) Object.assign(status, { isSent: true, outcome: 'unknown' });
+  try {
+    await send();
+  } catch (error) {
+    const isUnknown = (error instanceof OperationError || error instanceof AbortError) && error.outcome === 'unknown';
+    if (!isUnknown) for (const status of undecided) status.outcome = 'notDone';
+    throw error;
+  }
+}
+
+/** Waits within the caller's limits for cleanup that has been started and that continues after a timeout or an abort. */
+export function waitForCleanup(
+  { client, path }: { readonly client: ZooKeeper; readonly path: string },
+  operation: string,
+  limits: CallOptions,
+  cleanup: Promise<void>,
+): Promise<void> {
+  const call = { operation, path, isSent: true, outcome: 'unknown' } as const;
+  return new Promise((resolve, reject) => {
+    const settle = (complete: () => void): void => {
+      cancelable.cleanup?.();
+      complete();
+    };
+    const cancelable: CancelableCall = { status: call, cleanup: null, cancel: (error) => settle(() => reject(error)) };
+    applyCallLimits(cancelable, limits, client.world.clock);
+    cleanup.then(() => settle(resolve), cancelable.cancel);
+  });
 }
 
 /**

@@ -61,6 +61,6 @@ class NaiveSnowflakeIds {
 }
 
 function describeId(id: bigint): string {
-  const { madeAt, worker, count } = parseSnowflake(id);
-  return `${madeAt.toISOString().slice(11, 23)}, worker ${worker}, ${count}`;
+  const { timestamp, worker, count } = parseSnowflake(id);
+  return `${timestamp.toISOString().slice(11, 23)}, worker ${worker}, ${count}`;
 }

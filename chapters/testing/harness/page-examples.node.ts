@@ -9,16 +9,16 @@ export interface PageExample {
 }
 
 /**
- * Returns the `ts` code blocks of a page, in order.
+ * Returns the code blocks of a page that are in one language, in order.
  * @param page relative to the repository, such as `site/the-client.md`
  */
-export function pageExamples(page: string): PageExample[] {
+export function pageExamples(page: string, wanted = 'ts'): PageExample[] {
   const text = readFileSync(new URL(`../../../${page}`, import.meta.url), 'utf8');
   const examples: PageExample[] = [];
   let heading = '';
   for (const [, title, language, code = ''] of text.matchAll(/^#+ ([^\n]*)$|^```(\w*)[^\n]*\n(.*?)^```$/gms)) {
     if (title !== undefined) heading = title;
-    else if (language === 'ts') examples.push({ heading, code });
+    else if (language === wanted) examples.push({ heading, code });
   }
   return examples;
 }

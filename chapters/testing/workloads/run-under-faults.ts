@@ -17,6 +17,8 @@ const SLOW_DISK_RECOVERY_MS = 60_000;
 export interface ClientWorkload {
   readonly names: readonly string[];
   readonly sessionTimeoutMs: number;
+  /** Whether each client replaces a lost session itself. Default: false. */
+  readonly renewSession?: boolean;
   /** Called repeatedly. When the session is lost, the calls continue with a new client. */
   readonly work: (client: ZooKeeper, name: string) => Promise<void>;
 }
@@ -24,7 +26,7 @@ export interface ClientWorkload {
 /** @returns the ensemble, after all clients have finished */
 export async function runUnderFaults(
   seed: number,
-  { names, sessionTimeoutMs, work }: ClientWorkload,
+  { names, sessionTimeoutMs, renewSession = false, work }: ClientWorkload,
 ): Promise<SimulatedEnsemble> {
   const server = { tickTimeMs: TICK_MS, maxSessionTimeoutMs: sessionTimeoutMs };
   const zoo = new SimulatedEnsemble({ seed, server });
@@ -43,10 +45,11 @@ export async function runUnderFaults(
   const clients = new Set<ZooKeeper>();
   const run = async (name: string): Promise<void> => {
     while (!isStopped) {
-      const client = await zoo.connect(name, { sessionTimeoutMs }).catch(ignoreConnectionErrors);
+      const client = await zoo.connect(name, { sessionTimeoutMs, renewSession }).catch(ignoreConnectionErrors);
       if (!client) continue;
       clients.add(client);
-      while (!isStopped && client.status !== 'lost') await work(client, name).catch(ignoreConnectionErrors);
+      while (!isStopped && (renewSession || client.status !== 'lost'))
+        await work(client, name).catch(ignoreConnectionErrors);
       await client.close();
     }
   };

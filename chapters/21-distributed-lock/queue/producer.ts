@@ -1,0 +1,152 @@
+/**
+ * Adds items to a queue without exceeding its capacity. Concurrent puts through one producer are written in call order,
+ * in batches, with one batch in flight at a time.
+ *
+ * Invariant: with `maxItems`, every batch increments the version of `entries` and is conditional on the version that
+ * was read together with the item count. No other batch can then have been added since the count was read.
+ */
+import type { Stat } from '#05-jute/records/data.js';
+import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
+import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { sleep } from '#13-curator/retry.js';
+import { hasErrorCode, withRetry } from '#13-curator/retry-loop.js';
+import { claimsPath, entriesPath, type NewEntry } from '#21-distributed-lock/queue/layout.js';
+import type { Recipe } from '#21-distributed-lock/support/recipe.js';
+import { abortable, type WriteStatus } from '#21-distributed-lock/support/run-with-limits.js';
+import { writeOnce } from '#21-distributed-lock/support/write-once.js';
+
+const DEFAULT_MAX_ITEMS = 10_000;
+const MAX_BATCH_ITEMS = 100;
+/** Far below the limit on a request's size, so that an item that is too large fails alone. */
+const MAX_BATCH_BYTES = 64 * 1024;
+const MAX_CONFLICT_BACKOFF_MS = 250;
+
+interface PendingPut {
+  readonly entry: NewEntry;
+  readonly writeStatus: WriteStatus;
+  readonly resolve: () => void;
+  readonly reject: (error: unknown) => void;
+}
+
+export class QueueProducer {
+  private readonly recipe: Recipe;
+  private readonly entries: string;
+  private readonly maxItems: number | undefined;
+  /** The puts whose callers are still waiting, in call order. */
+  private readonly pending = new Set<PendingPut>();
+  /** The puts that are being written; empty while the producer waits for capacity. */
+  private batch: readonly PendingPut[] = [];
+  /** Stops the work on the next batch. Null while the producer is idle. */
+  private controller: AbortController | null = null;
+
+  constructor(recipe: Recipe, maxItems: number | undefined) {
+    this.recipe = recipe;
+    this.entries = entriesPath(recipe.path);
+    this.maxItems = maxItems;
+  }
+
+  async put(entry: NewEntry, writeStatus: WriteStatus, signal: AbortSignal): Promise<void> {
+    signal.throwIfAborted();
+    const promise = new Promise<void>((resolve, reject) => {
+      const put = { entry, writeStatus, resolve, reject };
+      this.pending.add(put);
+      // Withdraw the put at the moment of the abort, because that is when its caller is told the outcome.
+      signal.addEventListener('abort', () => {
+        if (this.pending.delete(put) && this.pending.size === 0) this.controller?.abort();
+      });
+    });
+    if (this.controller === null) void this.drain();
+    await abortable(promise, signal);
+  }
+
+  private async drain(): Promise<void> {
+    while (this.pending.size > 0) {
+      this.controller = new AbortController();
+      const { signal } = this.controller;
+      try {
+        await this.recipe.repeat((session) => this.writeBatch(session, signal), signal);
+        for (const put of this.batch) if (this.pending.delete(put)) put.resolve();
+      } catch (error) {
+        // After an abort, all pending puts are new ones.
+        if (signal.aborted) continue;
+        for (const put of this.batch.length > 0 ? this.batch : this.pending)
+          if (this.pending.delete(put)) put.reject(error);
+      }
+    }
+    this.batch = [];
+    this.controller = null;
+  }
+
+  private async writeBatch(session: ZooKeeper, signal: AbortSignal): Promise<void> {
+    const { world } = session;
+    for (let conflicts = 1; ; conflicts++) {
+      this.batch = [];
+      const stat = await this.waitForCapacity(session, signal);
+      signal.throwIfAborted();
+      this.batch = this.nextBatch(this.capacityOf(stat));
+      const steps: Step[] = this.batch.map(({ entry }) => ({
+        op: 'create',
+        ...entry,
+        mode: CreateMode.persistentSequential,
+      }));
+      if (this.maxItems !== undefined)
+        steps.unshift({ op: 'setData', path: this.entries, data: '', version: stat.version });
+      try {
+        return await writeOnce(
+          this.recipe,
+          steps,
+          this.batch.map(({ writeStatus }) => writeStatus),
+          signal,
+        );
+      } catch (error) {
+        if (!hasErrorCode(error, ErrorCode.BadVersion)) throw error;
+      }
+      // Without jitter, the same producers would conflict again.
+      await sleep(world, world.random.integer(Math.min(2 ** conflicts, MAX_CONFLICT_BACKOFF_MS)), signal);
+    }
+  }
+
+  private nextBatch(capacity: number): PendingPut[] {
+    const batch: PendingPut[] = [];
+    let sizeBytes = 0;
+    for (const put of this.pending) {
+      sizeBytes += put.entry.path.length + (put.entry.data?.length ?? 0);
+      if (batch.length > 0 && sizeBytes > MAX_BATCH_BYTES) break;
+      if (batch.push(put) === Math.min(capacity, MAX_BATCH_ITEMS)) break;
+    }
+    return batch;
+  }
+
+  private capacityOf({ numChildren }: Stat): number {
+    return (this.maxItems ?? DEFAULT_MAX_ITEMS) - numChildren;
+  }
+
+  /** @returns the `Stat` of `entries` once there is room for an item */
+  private async waitForCapacity(session: ZooKeeper, signal: AbortSignal): Promise<Stat> {
+    for (;;) {
+      const first = await this.readEntriesStat(session, signal);
+      if (this.capacityOf(first) > 0) return first;
+      for await (const _ of session.changes(this.entries, { signal })) {
+        const stat = await this.readEntriesStat(session, signal);
+        if (this.capacityOf(stat) > 0) return stat;
+      }
+      // The stream ended because the client was closed. The next request throws the matching error.
+    }
+  }
+
+  /** Creates the queue's directories if `entries` is missing. */
+  private async readEntriesStat(session: ZooKeeper, signal: AbortSignal): Promise<Stat> {
+    const directories = [this.entries, claimsPath(this.recipe.path)];
+    for (;;) {
+      const stat = await withRetry(session, () => session.exists(this.entries, { signal }), signal);
+      if (stat) return stat;
+      await withRetry(
+        session,
+        () => Promise.all(directories.map((path) => session.ensurePath(path, { signal }))),
+        signal,
+      );
+    }
+  }
+}

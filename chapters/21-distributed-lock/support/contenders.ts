@@ -1,0 +1,144 @@
+/** What the lock recipes add to the queue of contenders: acquiring without waiting, and listing the contenders. */
+import type { WatchOptions } from '#10-client-cnxn/requests/request-arguments.js';
+import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
+import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { ignoreNoNode, withRetry } from '#13-curator/retry-loop.js';
+import {
+  acquireLock,
+  findPredecessor,
+  type LockNode,
+  type LockSpec,
+  makePath,
+  sequenceNumberOf,
+  sortBySequence,
+} from '#21-distributed-lock/lock-internals.js';
+import { clientView } from '#21-distributed-lock/support/client-view.js';
+import type { LockOptions } from '#21-distributed-lock/support/recipe-options.js';
+import { abortable } from '#21-distributed-lock/support/run-with-limits.js';
+
+/** The lock names of kazoo's `Lock` and `WriteLock`, and of its `ReadLock`. */
+export const KAZOO_LOCK_NAME = '__lock__';
+export const KAZOO_READ_LOCK_NAME = '__rlock__';
+
+export interface ContenderSpec extends LockSpec {
+  /** Whether to create persistent directories instead of containers. kazoo fails if its lock's directory disappears. */
+  readonly keepsDirectory: boolean;
+}
+
+/**
+ * Describes a contender that waits for all earlier contenders with certain lock names.
+ * @param blockers those lock names
+ */
+export function fifoSpec(
+  directory: string,
+  name: string,
+  blockers: readonly string[],
+  { holder = '', format }: LockOptions,
+): ContenderSpec {
+  return {
+    directory,
+    name,
+    data: holder,
+    keepsDirectory: format === 'kazoo',
+    blocker: (names, ownName) => findPredecessor(sequenceNumberOf(ownName, name), names, blockers),
+  };
+}
+
+/**
+ * Like `acquireLock`, but leaves no watch behind except the one on the holder's own node.
+ * @returns null if the lock is taken and `mayWait` is false. The contender has then left the queue.
+ */
+export async function contend(
+  session: ZooKeeper,
+  spec: ContenderSpec,
+  signal: AbortSignal,
+  mayWait: boolean,
+): Promise<LockNode | null> {
+  const childWatchers = new Set<Watcher>();
+  const guarded = withoutStrayWatches(session);
+  const view = clientView(guarded, {
+    getChildren: (path, options) => {
+      if (typeof options?.watch === 'function') childWatchers.add(options.watch);
+      return guarded.getChildren(path, options);
+    },
+    ensurePath: (path, options) => session.ensurePath(path, spec.keepsDirectory ? { signal } : options),
+  });
+  try {
+    return await (mayWait ? acquireLock(view, spec, signal) : acquireIfFree(view, spec, signal));
+  } finally {
+    for (const watch of childWatchers) removeWatch(session, spec.directory, watch);
+  }
+}
+
+/**
+ * Returns a view that removes the watches that a contender cannot remove itself: one set by a read that was aborted in
+ * flight, and one that `exists` sets on a contender's node that is gone and will never be created again.
+ */
+export function withoutStrayWatches(session: ZooKeeper): ZooKeeper {
+  const guard =
+    <T>(read: (path: string, options?: WatchOptions) => Promise<T>) =>
+    async (path: string, options?: WatchOptions): Promise<T> => {
+      const { watch, signal } = options ?? {};
+      if (typeof watch !== 'function' || !signal) return read(path, options);
+      signal.throwIfAborted();
+      // The client registers a watch, and so can remove it, only if the read runs to completion.
+      const reply = read(path, { watch }).then((result) => {
+        if (result === null || signal.aborted) removeWatch(session, path, watch);
+        return result;
+      });
+      return abortable(reply, signal);
+    };
+  return clientView(session, {
+    exists: guard((path, options) => session.exists(path, options)),
+    getData: guard((path, options) => session.getData(path, options)),
+    getChildren: guard((path, options) => session.getChildren(path, options)),
+  });
+}
+
+/** Lists a directory. A missing one counts as empty. */
+export async function listChildren(session: ZooKeeper, directory: string, signal: AbortSignal): Promise<string[]> {
+  const list = () => session.getChildren(directory, { signal });
+  return (await withRetry(session, list, signal).catch(ignoreNoNode))?.children ?? [];
+}
+
+/** Returns the data of the given children as text, skipping those that have been deleted since they were listed. */
+export async function readHolders(
+  session: ZooKeeper,
+  directory: string,
+  names: readonly string[],
+  signal: AbortSignal,
+): Promise<string[]> {
+  // One abort listener for all reads, however long the queue is.
+  const read = (name: string) => session.getData(makePath(directory, name)).catch(ignoreNoNode);
+  const nodes = await withRetry(session, () => abortable(Promise.all(names.map(read)), signal), signal);
+  return nodes.flatMap((node) => (node ? [String(node.data ?? '')] : []));
+}
+
+/** Returns the data of all contenders with one of `lockNames`, in queue order. */
+export async function readContenders(
+  session: ZooKeeper,
+  directory: string,
+  lockNames: readonly string[],
+  signal: AbortSignal,
+): Promise<string[]> {
+  const names = sortBySequence(await listChildren(session, directory, signal), lockNames);
+  return readHolders(session, directory, names, signal);
+}
+
+async function acquireIfFree(session: ZooKeeper, spec: LockSpec, signal: AbortSignal): Promise<LockNode | null> {
+  let isBlocked = false;
+  const blocker: LockSpec['blocker'] = (names, ownName) => {
+    isBlocked = spec.blocker(names, ownName) !== null;
+    return null;
+  };
+  const lockNode = await acquireLock(session, { ...spec, watchesAllChildren: false, blocker }, signal);
+  if (!isBlocked) return lockNode;
+  // Wait for the deletion, so that this node cannot make a later attempt fail.
+  await abortable(lockNode.release(), signal);
+  return null;
+}
+
+/** This fails harmlessly if the watch has already fired. */
+function removeWatch(session: ZooKeeper, path: string, watch: Watcher): void {
+  session.removeWatches(path, { watch, local: true }).catch(() => {});
+}

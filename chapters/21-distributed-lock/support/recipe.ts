@@ -1,0 +1,139 @@
+/**
+ * Runs the operations of a recipe. Each attempt works on a single session, and starts from the beginning if a directory
+ * that it needs is deleted, or if a renewing client replaces the session.
+ *
+ * Invariant: an attempt that fails with NoNode or SessionExpired has no lasting effect, so it is safe to repeat.
+ */
+import type { ACL } from '#05-jute/records/data.js';
+import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { OperationError } from '#10-client-cnxn/client-errors.js';
+import { CALL_OPTIONS, type CallOptions, milliseconds } from '#10-client-cnxn/requests/call-limits.js';
+import { checkedAcl, checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
+import { withSessionRenewal } from '#10-client-cnxn/session/session-renewal.js';
+import type { SessionStatus } from '#10-client-cnxn/session/session-status.js';
+import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { hasErrorCode } from '#13-curator/retry-loop.js';
+import { withAcl } from '#21-distributed-lock/support/client-view.js';
+import type { RecipeOptions } from '#21-distributed-lock/support/recipe-options.js';
+import { runWithLimits, type WriteStatus } from '#21-distributed-lock/support/run-with-limits.js';
+import type { OptionSchema } from '#runtime/option-validation.js';
+
+/** Like `CALL_OPTIONS`, but a timeout of 0 is valid and means "do not wait for other clients". */
+export const WAIT_OPTIONS: OptionSchema<CallOptions> = { ...CALL_OPTIONS, timeoutMs: milliseconds(0) };
+
+/** @returns null only if `mayWait` is false and the attempt would have to wait for another client */
+export type Acquisition<T> = (session: ZooKeeper, signal: AbortSignal, mayWait: boolean) => Promise<T | null>;
+
+export class Recipe {
+  readonly client: ZooKeeper;
+  readonly path: string;
+  private readonly acl: readonly ACL[] | undefined;
+
+  /** @throws {InvalidArgumentError} if the path or the ACL is invalid */
+  constructor(client: ZooKeeper, path: string, { acl }: RecipeOptions) {
+    this.client = client;
+    this.path = checkedPath(path);
+    this.acl = acl && checkedAcl(acl);
+  }
+
+  /** Returns a view of `session` that creates nodes with the recipe's ACL. */
+  withAcl(session: ZooKeeper): ZooKeeper {
+    return withAcl(session, this.acl);
+  }
+
+  /**
+   * Validates the caller's limits and runs an operation within them.
+   * @param attempt must settle promptly once its signal is aborted
+   */
+  async run<T>(
+    operation: string,
+    limits: CallOptions,
+    attempt: (session: ZooKeeper, signal: AbortSignal, writeStatus: WriteStatus) => Promise<T>,
+  ): Promise<T> {
+    checkOptions(`the options of ${operation}`, limits, CALL_OPTIONS);
+    return runWithLimits(this.client, { operation, path: this.path }, limits, (signal, writeStatus) =>
+      this.repeat((session) => attempt(session, signal, writeStatus), signal),
+    );
+  }
+
+  /** Like `run`, for an operation that waits for other clients unless `timeoutMs` is 0. */
+  async acquire<T>(operation: string, limits: CallOptions, attempt: Acquisition<T>): Promise<T> {
+    checkOptions(`the options of ${operation}`, limits, WAIT_OPTIONS);
+    if (limits.timeoutMs !== 0)
+      return this.run(operation, limits, (session, signal) => attempt(session, signal, true)) as Promise<T>;
+    const call = { operation, path: this.path, isSent: false, outcome: 'notDone' } as const;
+    const result = await runWithLimits(this.client, call, { signal: limits.signal }, (callerSignal) => {
+      const session = this.withAcl(this.client.currentSession);
+      const error = new OperationError(ErrorCode.ConnectionLoss, call, 'the client is not connected');
+      return whileConnected(session, callerSignal, error, (signal) =>
+        restartAfterDeletion(() => attempt(session, signal, false), signal),
+      );
+    });
+    if (result === null) throw new OperationError(ErrorCode.RequestTimeout, call, `${operation} would have to wait`);
+    return result;
+  }
+
+  /** Repeats `attempt` until it ends for another reason than a deleted directory or a renewed session. */
+  async repeat<T>(attempt: (session: ZooKeeper) => Promise<T>, signal?: AbortSignal): Promise<T> {
+    let latest: Promise<T> | undefined;
+    const inSession = (session: ZooKeeper): Promise<T> => {
+      latest = restartAfterDeletion(() => attempt(this.withAcl(session)), signal);
+      return latest;
+    };
+    try {
+      return await withSessionRenewal(this.client, inSession, { signal });
+    } catch (error) {
+      // An attempt can succeed just as it is aborted. Dropping its result would leave a lock without an owner.
+      if (signal?.aborted && latest) return latest;
+      throw error;
+    }
+  }
+}
+
+/** Calls `acquire` with a default timeout of 0, and turns a timeout into null. */
+export async function nullOnTimeout<Options extends CallOptions, T>(
+  options: Options,
+  acquire: (options: Options) => Promise<T>,
+): Promise<T | null> {
+  // Anything but an object is passed on unchanged, for `acquire` to reject.
+  const isObject = typeof options === 'object' && options !== null;
+  try {
+    return await acquire(isObject ? { ...options, timeoutMs: options.timeoutMs ?? 0 } : options);
+  } catch (error) {
+    if (hasErrorCode(error, ErrorCode.RequestTimeout)) return null;
+    throw error;
+  }
+}
+
+async function restartAfterDeletion<T>(run: () => Promise<T>, signal?: AbortSignal): Promise<T> {
+  for (;;) {
+    try {
+      signal?.throwIfAborted();
+      return await run();
+    } catch (error) {
+      if (!hasErrorCode(error, ErrorCode.NoNode)) throw error;
+    }
+  }
+}
+
+/** Fails with `error` as soon as the session is suspended, instead of waiting for a connection. */
+async function whileConnected<T>(
+  session: ZooKeeper,
+  signal: AbortSignal,
+  error: Error,
+  run: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const suspended = new AbortController();
+  const check = (status: SessionStatus): void => {
+    if (status === 'suspended') suspended.abort(error);
+  };
+  const unsubscribe = session.onStatus(check);
+  check(session.status);
+  try {
+    return await run(AbortSignal.any([signal, suspended.signal]));
+  } catch (failure) {
+    throw suspended.signal.aborted ? error : failure;
+  } finally {
+    unsubscribe();
+  }
+}
