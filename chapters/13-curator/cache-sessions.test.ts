@@ -4,6 +4,8 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import type { ConnectOptions } from '#10-client-cnxn/connect.js';
+import type { WatchOptions } from '#10-client-cnxn/requests/request-arguments.js';
+import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import type { CacheChange } from '#13-curator/cache-changes.js';
 import { type CacheOptions, openCache } from '#13-curator/tree-cache.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
@@ -88,18 +90,41 @@ describe.each([
     expect(watchCount()).toBe(0);
   });
 
-  test('watches the children of a node that is re-created while it is being read', async () => {
-    const { zoo, writer, reader, cache, run } = await setUpFor();
-    // The node returns after the first request of the cache's reread.
-    const { getData } = reader.currentSession;
-    reader.currentSession.getData = async function (this: typeof reader, path, options) {
-      if (path === '/app/removed') await writer.create(path).catch(() => {});
-      return getData.call(this, path, options);
-    };
-    await run(() => writer.delete('/app/removed'));
-    await zoo.settle(writer.ensurePath('/app/removed'));
-    await run(() => writer.create('/app/removed/child'));
-    expect(cache.has('/app/removed/child')).toBe(true);
+  /** Runs `write` once, just before the cache's first `exists` or `getData` of `path`. */
+  function interleave({ currentSession: session }: ZooKeeper, path: string, write: () => Promise<unknown>): void {
+    let written: Promise<unknown> | null = null;
+    for (const method of ['exists', 'getData'] as const) {
+      const read = session[method].bind(session);
+      const delayedRead = async (readPath: string, options?: WatchOptions): Promise<unknown> => {
+        if (readPath === path) written ??= write();
+        await written;
+        return read(readPath, options);
+      };
+      Object.assign(session, { [method]: delayedRead });
+    }
+  }
+
+  test('watches the children of a node that is created while it is being read', async () => {
+    const { writer, reader, cache, run } = await setUpFor();
+    await run(() => Promise.all(cache.children('/app').map((name) => writer.deleteRecursive(`/app/${name}`))));
+    interleave(reader, '/app', () => writer.ensurePath('/app'));
+    await run(() => writer.delete('/app'));
+    await run(() => writer.ensurePath('/app'));
+    expect(await run(() => writer.create('/app/child'))).toEqual(['added /app/child']);
+  });
+
+  test('never attaches a node to the predecessor of its re-created parent', async () => {
+    const { writer, reader, run } = await setUpFor();
+    interleave(reader, '/app/same/deep', async () => {
+      // The first two writes use up the parent's one-shot watches.
+      await writer.setData('/app/same', 'x');
+      await writer.deleteRecursive('/app/same');
+      await writer.ensurePath('/app/same/deep');
+    });
+    expect(await run(() => writer.setData('/app/same/deep', 'x'))).toEqual([
+      ...['removed /app/same/deep', 'removed /app/same'],
+      ...['added /app/same', 'added /app/same/deep'],
+    ]);
   });
 });
 

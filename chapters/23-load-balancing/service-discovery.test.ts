@@ -207,7 +207,9 @@ describe.each(['a function', 'a renewing client', 'a function that creates a ren
     const balancer = await zoo.settle(discovery.find('payout'));
     const events: string[] = [];
     for (const name of ['added', 'changed', 'removed'] as const) {
-      service.on(name, ({ address }) => address !== 'w1' && events.push(`${name} ${address}`));
+      service.on(name, ({ address }) => {
+        if (address !== 'w1') events.push(`${name} ${address}`);
+      });
     }
     let listed = -1;
     balancer.on('change', ({ length }) => {

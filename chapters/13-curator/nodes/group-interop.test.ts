@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { joinGroup } from '#13-curator/nodes/group-member.js';
-import { expireSession } from '#commands/server/expire-session.node.js';
+import { expireSession } from '#testing/clients/expire-session.node.js';
 import { describeServers, describeWithPeers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 import { spawnCurator } from '#testing/peers/curator.node.js';
