@@ -5,7 +5,7 @@ import type { ConnectOptions } from '#10-client-cnxn/connect.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { openCache } from '#13-curator/tree-cache.js';
-import { expireSession } from '#commands/server/expire-session.node.js';
+import { expireSession } from '#testing/clients/expire-session.node.js';
 import { describeServers, useSharedServer } from '#testing/harness/describe-servers.js';
 
 describeServers('a cache', (server) => {
