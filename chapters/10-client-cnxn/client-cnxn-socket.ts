@@ -99,7 +99,8 @@ export class ClientCnxnSocket {
       throw error;
     }
     output.patchInt(start, output.position - start - 4);
-    this.lastSendMs = this.endGap(this.lastSendMs);
+    // The frames of a batch leave together, so one clock reading serves them all.
+    if (start === 0) this.lastSendMs = this.endGap(this.lastSendMs);
     if (output.position >= BATCH_BYTES) this.flush();
     else this.scheduleFlush();
   }

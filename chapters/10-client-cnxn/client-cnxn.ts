@@ -582,7 +582,7 @@ const TERMINAL_STATES: Readonly<Record<TerminalState, { keeperState: KeeperState
 };
 
 function isTerminal(state: State): state is Extract<State, { kind: TerminalState }> {
-  return state.kind in TERMINAL_STATES;
+  return state.kind !== 'connected' && state.kind in TERMINAL_STATES;
 }
 
 function authFrame({ scheme, auth }: AuthInfo): FrameWriter {

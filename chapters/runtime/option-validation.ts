@@ -27,7 +27,9 @@ export function validateOptions(options: unknown, schema: Readonly<Record<string
     if (!Object.hasOwn(schema, name))
       return `unknown option "${name}"; valid options are ${Object.keys(schema).join(', ')}`;
   }
-  for (const [name, validator] of Object.entries(schema)) {
+  // This runs for most requests, and `Object.entries` would allocate an array per option.
+  for (const name of Object.keys(schema)) {
+    const validator = schema[name] as OptionValidator;
     const value = (options as Readonly<Record<string, unknown>>)[name];
     if (value === undefined && !validator.isRequired) continue;
     if (!validator.matches(value)) return `${name} must be ${validator.expected}, not ${describeValue(value)}`;

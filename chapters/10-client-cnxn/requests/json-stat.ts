@@ -9,12 +9,6 @@ const TO_JSON: PropertyDescriptor = { value: toJSON, writable: true, configurabl
 
 export const jsonStat = (stat: Stat): Stat => Object.defineProperty(stat, 'toJSON', TO_JSON);
 
-/** Like `jsonStat`, for a reply that has a `stat` field. */
-export function withJsonStat<T extends { readonly stat: Stat }>(reply: T): T {
-  jsonStat(reply.stat);
-  return reply;
-}
-
 function toJSON(this: Stat): object {
   return Object.fromEntries(
     Object.entries(this).map(([name, value]) => [name, typeof value === 'bigint' ? String(value) : value]),

@@ -20,7 +20,7 @@ import {
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Chroot } from '#10-client-cnxn/requests/chroot.js';
 import type { ClientRequest } from '#10-client-cnxn/requests/client-request.js';
-import { jsonStat, withJsonStat } from '#10-client-cnxn/requests/json-stat.js';
+import { jsonStat } from '#10-client-cnxn/requests/json-stat.js';
 import { checkedPath } from '#10-client-cnxn/requests/request-arguments.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 
@@ -66,7 +66,7 @@ function buildGetDataRequest(
     watch: watcher && { kind: 'data', path: serverPath, watcher },
     writeBody: (archive, isCovered) =>
       GetDataRequest.write(archive, { path: serverPath, watch: !!watcher && !isCovered }),
-    readReply: (archive) => withJsonStat(GetDataResponse.read(archive)),
+    readReply: readData,
   };
 }
 
@@ -134,6 +134,12 @@ export function whoAmIRequest(): ClientRequest<ClientInfo[]> {
     operation: 'whoAmI',
     readReply: (archive) => WhoAmIResponse.read(archive).clientInfo ?? [],
   };
+}
+
+export function readData(archive: BinaryInputArchive): GetDataResponse {
+  const reply = GetDataResponse.read(archive);
+  jsonStat(reply.stat);
+  return reply;
 }
 
 function readChildren(archive: BinaryInputArchive): { children: string[]; stat: Stat } {

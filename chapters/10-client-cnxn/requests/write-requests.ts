@@ -7,7 +7,7 @@ import {
   CreateResponse,
   CreateTTLRequest,
   DeleteRequest,
-  GetDataResponse,
+  type GetDataResponse,
   ReconfigRequest,
   SetACLRequest,
   SetACLResponse,
@@ -19,8 +19,9 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import { isContainer, isEphemeral, isTtl } from '#06-network-protocol/znode/create-mode.js';
 import type { Chroot } from '#10-client-cnxn/requests/chroot.js';
 import type { ClientRequest } from '#10-client-cnxn/requests/client-request.js';
-import { jsonStat, withJsonStat } from '#10-client-cnxn/requests/json-stat.js';
+import { jsonStat } from '#10-client-cnxn/requests/json-stat.js';
 import { createsEphemeral, isMultiRead, type Op, toMultiSteps } from '#10-client-cnxn/requests/multi-steps.js';
+import { readData } from '#10-client-cnxn/requests/read-requests.js';
 import {
   CREATE_NODE_OPTIONS,
   type CreateOptions,
@@ -161,7 +162,7 @@ export function reconfigureRequest(change: Reconfiguration): ClientRequest<GetDa
     type: OpCode.reconfig,
     operation: 'reconfigure',
     writeBody: (archive) => ReconfigRequest.write(archive, record),
-    readReply: (archive) => withJsonStat(GetDataResponse.read(archive)),
+    readReply: readData,
   };
 }
 

@@ -4,12 +4,18 @@ import type { ClientDiagnostics } from '#10-client-cnxn/session/client-cnxn-opti
 
 const requests = tracingChannel('zoowalk:request');
 const states = channel('zoowalk:state');
-/** Not every runtime has `hasSubscribers` on the tracing channel itself. */
-const requestChannels = [requests.start, requests.end, requests.asyncStart, requests.asyncEnd, requests.error];
+const { start, end, asyncStart, asyncEnd, error } = requests;
 
 export const NODE_DIAGNOSTICS: ClientDiagnostics = {
   get isTracing(): boolean {
-    return requestChannels.some(({ hasSubscribers }) => hasSubscribers);
+    // Not every runtime has `hasSubscribers` on the tracing channel itself.
+    return (
+      start.hasSubscribers ||
+      end.hasSubscribers ||
+      asyncStart.hasSubscribers ||
+      asyncEnd.hasSubscribers ||
+      error.hasSubscribers
+    );
   },
   traceRequest<T>(context: object, result: Promise<T>): Promise<T> {
     // The caller gets the original promise, so that tracing cannot change the order of results.
