@@ -116,6 +116,13 @@ describe('Mutex', () => {
     );
   });
 
+  test('can be released while its client is closing', async () => {
+    const { zoo, alice, contenders } = await start();
+    const lock = await zoo.settle(alice.mutex.acquire());
+    await zoo.settle(Promise.all([alice.client.close(), lock.release()]));
+    expect(contenders()).toEqual([]);
+  });
+
   test('rejects invalid arguments', async () => {
     const { alice } = await start();
     expect(() => new Mutex(alice.client, 'orders')).toThrow('is not a valid znode path');

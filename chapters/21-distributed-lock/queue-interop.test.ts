@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { Queue } from '#21-distributed-lock/queue.js';
 import { describeServers, describeWithPeers, useSharedServer } from '#testing/harness/describe-servers.js';
+import { pageExamples } from '#testing/harness/page-examples.node.js';
 import { proves } from '#testing/harness/proves.js';
 import { spawnCurator } from '#testing/peers/curator.node.js';
 import { spawnKazoo } from '#testing/peers/kazoo.node.js';
@@ -26,7 +27,7 @@ const curatorProgram = `
       }
       public void stateChanged(CuratorFramework client, org.apache.curator.framework.state.ConnectionState state) {}
     };
-    var queue = QueueBuilder.builder(client, consumer, serializer, "/jobs/entries").lockPath("/jobs/taken").buildQueue();
+    var queue = ${pageExamples('site/recipes.md', 'java').find(({ heading }) => heading === 'Work queues')?.code}
     queue.start();
     for (int i = 0; i < ${ITEMS}; i++) queue.put("curator " + i);
     queue.flushPuts(1, TimeUnit.MINUTES);

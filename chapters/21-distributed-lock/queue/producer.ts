@@ -52,7 +52,7 @@ export class QueueProducer {
     const promise = new Promise<void>((resolve, reject) => {
       const put = { entry, writeStatus, resolve, reject };
       this.pending.add(put);
-      // Withdraw the put at the moment of the abort, because that is when its caller is told the outcome.
+      // Withdraw the put at the moment of the abort, because that is when its outcome is reported.
       signal.addEventListener('abort', () => {
         if (this.pending.delete(put) && this.pending.size === 0) this.controller?.abort();
       });

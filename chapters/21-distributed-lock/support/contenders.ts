@@ -1,8 +1,9 @@
 /** What the lock recipes add to the queue of contenders: acquiring without waiting, and listing the contenders. */
+import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import type { WatchOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { ignoreNoNode, withRetry } from '#13-curator/retry-loop.js';
+import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retry-loop.js';
 import {
   acquireLock,
   findPredecessor,
@@ -62,6 +63,11 @@ export async function contend(
       return guarded.getChildren(path, options);
     },
     ensurePath: (path, options) => session.ensurePath(path, spec.keepsDirectory ? { signal } : options),
+    // A client that is closing refuses requests before its status is `lost`. The node is deleted with its session.
+    delete: (path, version, limits) =>
+      session.delete(path, version, limits).catch((error: unknown) => {
+        if (!hasErrorCode(error, ErrorCode.SessionExpired)) throw error;
+      }),
   });
   try {
     return await (mayWait ? acquireLock(view, spec, signal) : acquireIfFree(view, spec, signal));

@@ -15,10 +15,14 @@ import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
 import { withSessionRenewal } from '#10-client-cnxn/session/session-renewal.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { randomUuid } from '#13-curator/protected-create.js';
-import { guaranteedDelete, withRetry } from '#13-curator/retry-loop.js';
+import { retry } from '#13-curator/retry.js';
+import { guaranteedDelete } from '#13-curator/retry-loop.js';
 import { makePath } from '#21-distributed-lock/lock-internals.js';
 import type { Recipe } from '#21-distributed-lock/support/recipe.js';
 import { trackWrite, type WriteStatus } from '#21-distributed-lock/support/run-with-limits.js';
+
+/** The maximum delay between retries after a connection loss. */
+export const MAX_BACKOFF_MS = 1000;
 
 /** A persistent marker of this age counts as abandoned. Its writer relies on it for half as long. */
 const MARKER_LIFETIME_MS = 24 * 3600 * 1000;
@@ -58,7 +62,7 @@ export async function writeOnce(
   };
   const sendInSession = (session: ZooKeeper): Promise<void> => {
     if (mayBeApplied() && clock.monotonicMs() > deadlineMs) throw tooLateError(recipe.path);
-    return withRetry(session, () => send(session), signal);
+    return retry(session, () => send(session), { isIdempotent: true, maxDelayMs: MAX_BACKOFF_MS, signal });
   };
   try {
     await withSessionRenewal(client, sendInSession, { signal });
