@@ -72,7 +72,11 @@ describe('status', () => {
       monotonicMs: () => world.clock.monotonicMs() + pausedMs,
     });
     const zk = await fixture.simulation.settle(connect({ ...world, clock }, 'server', { watcher: fixture.watcher }));
-    expect(await fixture.simulation.settle(zk.getData('/a').then(() => zk.status))).toBe('suspended');
+    const statusAfterTraffic = zk.getData('/a').then(() => {
+      zk.getData('/b').catch(() => {});
+      return zk.status;
+    });
+    expect(await fixture.simulation.settle(statusAfterTraffic)).toBe('suspended');
     await fixture.until(() => fixture.observed.length === 3);
     expect(fixture.observed).toEqual(['SyncConnected', 'Disconnected', 'SyncConnected']);
   });
