@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Argument, Command } from 'commander';
 import { commandLine } from './programs.node.js';
+import { TEST_BASE_URL, testBuildDirectory } from './site-test-build.node.js';
 
 const project = fileURLToPath(new URL('..', import.meta.url));
 const site = join(project, 'site');
@@ -28,12 +29,14 @@ const actions = {
   build: async (extraArgs: readonly string[]) => run('docusaurus', ['build', ...extraArgs]),
   /** Serves the built site. Docusaurus suggests `npm run serve` after a build. */
   serve: async (extraArgs: readonly string[]) => run('docusaurus', ['serve', ...extraArgs]),
-  /** Checks types, builds the site, and tests the result. */
+  /** Checks types, builds the site under a base path into site/build-test, and tests the result. */
   test: async (extraArgs: readonly string[]) => {
     await run('tsc', ['-p', '.']);
-    await run('docusaurus', ['build']);
-    await run('vitest', ['run', '--config', join(site, 'vitest.config.mts'), ...extraArgs]);
+    await run('docusaurus', ['build', '--out-dir', testBuildDirectory], { ZOOWALK_SITE_BASE_URL: TEST_BASE_URL });
+    await runTests(extraArgs);
   },
+  /** Runs the tests again on the build that `test` made. */
+  retest: runTests,
 } as const satisfies Record<string, (extraArgs: readonly string[]) => Promise<void>>;
 
 await new Command('npm run site --')
@@ -48,6 +51,10 @@ await new Command('npm run site --')
   })
   .parseAsync();
 
+function runTests(extraArgs: readonly string[]): Promise<void> {
+  return run('vitest', ['run', '--config', join(site, 'vitest.config.mts'), ...extraArgs]);
+}
+
 async function installPackages(): Promise<void> {
   const stamp = join(site, 'node_modules', '.zoowalk-installed');
   const lockfileHash = createHash('sha256')
@@ -61,12 +68,12 @@ async function installPackages(): Promise<void> {
 }
 
 /** Runs npm or a package's executable in site/, and exits if it fails. */
-async function run(command: string, args: readonly string[]): Promise<void> {
+async function run(command: string, args: readonly string[], environment: NodeJS.ProcessEnv = {}): Promise<void> {
   const code = await new Promise<number>((resolve) => {
     const child = spawn(...commandLine(command, args, site), {
       cwd: site,
       stdio: 'inherit',
-      env: { ...process.env, ...ENVIRONMENT },
+      env: { ...process.env, ...ENVIRONMENT, ...environment },
     });
     child.once('error', (error) => {
       console.error(`cannot start ${command}: ${error.message}`);

@@ -6,6 +6,7 @@
  * each other by file path. book.ts lists them.
  */
 import type { Config } from '@docusaurus/types';
+import { baseUrl, siteUrl } from './address';
 import { allPages, chapters, chapterUrl, guides, labs } from './book';
 import { darkCodeTheme, lightCodeTheme } from './code-theme';
 import { frontMatterOf } from './front-matter';
@@ -28,8 +29,8 @@ import { hideAnswersScript } from './src/hide-answers';
 const config: Config = {
   title: 'Zoowalk',
   tagline: 'ZooKeeper as a book with runnable code',
-  url: process.env.ZOOWALK_SITE_URL ?? 'http://localhost:3000',
-  baseUrl: process.env.ZOOWALK_SITE_BASE_URL ?? '/',
+  url: siteUrl,
+  baseUrl,
   future: {
     // Not ssgWorkerThreads: each thread loads the whole server bundle, which costs more CPU time in total.
     faster: { rspackBundler: true, swcJsLoader: true, swcHtmlMinimizer: true, mdxCrossCompilerCache: true },

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { project } from './book';
 
-export const repositoryUrl: string | null = process.env.ZOOWALK_REPOSITORY_URL ?? declaredUrl();
+export const repositoryUrl: string | null = process.env.ZOOWALK_REPOSITORY_URL || declaredUrl();
 
 function declaredUrl(): string | null {
   const { repository } = JSON.parse(readFileSync(join(project, 'package.json'), 'utf8'));

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Plugin } from '@docusaurus/types';
+import { routePath } from '../address';
 import { codeFolders, project } from '../book';
 import { repositoryUrl, sourceUrl } from '../repository';
 import { chapterFiles } from './code-map';
@@ -23,7 +24,7 @@ export default function sources(): Plugin {
         const source: SourceData = { path, text };
         const data = await createData(`${path.replaceAll('/', '-')}.json`, JSON.stringify(source));
         addRoute({
-          path: sourceUrl(path),
+          path: routePath(sourceUrl(path)),
           component: '@site/src/reference/Source.tsx',
           modules: { data },
           exact: true,

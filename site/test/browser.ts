@@ -5,9 +5,9 @@ import { fileURLToPath } from 'node:url';
 import { type BrowserContext, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { assertInstalled, chromiumBinary, peers, peersAreRequired } from '../../chapters/testing/peers/peers.node.js';
+import { TEST_BASE_URL, testBuildDirectory } from '../../scripts/site-test-build.node.js';
 import { type StaticServer, serveDirectory } from './static-server.js';
 
-const buildDirectory = fileURLToPath(new URL('../build', import.meta.url));
 const axeFile = fileURLToPath(new URL('../node_modules/axe-core/axe.min.js', import.meta.url));
 
 export const WIDE = { width: 1280, height: 860 };
@@ -24,7 +24,10 @@ export interface OpenOptions {
 }
 
 export interface Site {
-  /** Opens a page and passes it to `use`. Fails on a console error or a failed request. */
+  /**
+   * Opens a page and passes it to `use`. Fails on a console error, a failed request, or a URL outside the base path.
+   * @param path without the base path, such as `/glossary`
+   */
   visit(path: string, options: OpenOptions, use: (page: Page) => Promise<void>): Promise<void>;
 }
 
@@ -49,9 +52,9 @@ function startSite(): Site {
   let server: StaticServer;
   beforeAll(async () => {
     assertInstalled(peers.chromium);
-    if (!existsSync(join(buildDirectory, 'index.html')))
-      throw new Error('site/build is missing: run npm run site:build first');
-    server = await serveDirectory(buildDirectory);
+    if (!existsSync(join(testBuildDirectory, 'index.html')))
+      throw new Error('site/build-test is missing: run npm run site -- test first');
+    server = await serveDirectory(testBuildDirectory, TEST_BASE_URL);
     // Chromium cannot use its sandbox as root. It loads only our own pages.
     const args = ['--disable-gpu', ...(process.getuid?.() === 0 ? ['--no-sandbox'] : [])];
     // All visits share one tab of a temporary profile: a new context costs seconds of CPU time, and has no scripts cached.
@@ -83,11 +86,12 @@ function startSite(): Site {
           // Navigating away aborts a page's pending requests.
           if (reason !== 'net::ERR_ABORTED') fail(`${request.url()} ${reason}`);
         });
-        page.on('request', (request) => {
-          if (!request.url().startsWith(server.url) && !/^(data|blob):/.test(request.url())) {
-            fail(`unexpected external request: ${request.url()}`);
-          }
-        });
+        const checkUrl = (url: string): void => {
+          if (!url.startsWith(`${server.url}/`) && !/^(about|blob|data):/.test(url)) fail(`${url} is outside the site`);
+        };
+        page.on('request', (request) => checkUrl(request.url()));
+        // Client-side navigation makes no request for the page.
+        page.on('framenavigated', (frame) => checkUrl(frame.url()));
       });
       const runVisit = async (): Promise<void> => {
         await page.goto(server.url + path);

@@ -1,4 +1,7 @@
-/** A static file server for the built site. It serves a directory's index.html, as any web server would. */
+/**
+ * A static file server for the built site. Like GitHub Pages, it serves a directory's index.html, and nothing outside
+ * the base path.
+ */
 import { createReadStream, statSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -14,14 +17,18 @@ const CONTENT_TYPES: Readonly<Record<string, string>> = {
 };
 
 export interface StaticServer {
+  /** Includes the base path, without its trailing slash. */
   readonly url: string;
   close(): Promise<void>;
 }
 
-export async function serveDirectory(directory: string): Promise<StaticServer> {
+/** @param baseUrl begins and ends with a slash */
+export async function serveDirectory(directory: string, baseUrl: string = '/'): Promise<StaticServer> {
+  const basePath = baseUrl.slice(0, -1);
   const server: Server = createServer((request, response) => {
     const { pathname, search } = new URL(request.url ?? '/', 'http://localhost');
-    const file = resolveFile(directory, decodeURIComponent(pathname));
+    const path = pathname.slice(basePath.length);
+    const file = `${pathname}/`.startsWith(baseUrl) ? resolveFile(directory, decodeURIComponent(path)) : null;
     if (file !== null && basename(file) === 'index.html' && !pathname.endsWith('/')) {
       response.writeHead(301, { location: `${pathname}/${search}` }).end();
       return;
@@ -30,13 +37,13 @@ export async function serveDirectory(directory: string): Promise<StaticServer> {
     const servedFile = file ?? join(directory, '404.html');
     response.setHeader('content-type', CONTENT_TYPES[extname(servedFile)] ?? 'application/octet-stream');
     // Asset names contain a content hash, so they can be cached.
-    if (file !== null && pathname.startsWith('/assets/')) response.setHeader('cache-control', 'max-age=3600');
+    if (file !== null && path.startsWith('/assets/')) response.setHeader('cache-control', 'max-age=3600');
     createReadStream(servedFile).pipe(response);
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const { port } = server.address() as AddressInfo;
   return {
-    url: `http://127.0.0.1:${port}`,
+    url: `http://127.0.0.1:${port}${basePath}`,
     close: () =>
       new Promise((resolve) => {
         server.closeAllConnections();
