@@ -7,11 +7,18 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { cpuSecondsOf, rssBytesOf } from '#testing/processes/process-stat.node.js';
 import { formatLoad, type Load, type LoadResult } from './load/load-plan.js';
 import { runLoad } from './load/run-load.node.js';
-import type { FailoverResult, MeasurementSeries, ServerKind, Settings, StartUpResult } from './results.js';
+import {
+  type FailoverResult,
+  type MeasurementSeries,
+  MIN_FAILOVER_MEMBERS,
+  type ServerKind,
+  type Settings,
+  type StartUpResult,
+} from './results.js';
 import { type BenchServer, startServer } from './servers/bench-server.node.js';
 import { measureFailover, startEnsemble } from './servers/ensemble.node.js';
 import { createTlsSetup, type TlsSetup } from './servers/tls.node.js';
-import { type Role, rolesOf, type Topology } from './servers/topology.js';
+import { isStandalone, type Role, rolesOf, type Topology } from './servers/topology.js';
 
 /** The initial warm-up of a newly started server, at a load high enough to exercise all of its hot paths. */
 const FIRST_WARM_UP_MS = 5_000;
@@ -21,9 +28,6 @@ const FIRST_WARM_UP_LOAD: Load = { sessions: 10, outstanding: 16 };
 const IDLE_CORES = 0.05;
 const IDLE_POLL_INTERVAL_MS = 200;
 const IDLE_TIMEOUT_MS = 5_000;
-
-/** The smallest ensemble that tolerates the loss of a member. */
-const MIN_FAILOVER_MEMBERS = 3;
 
 export type Progress = (text: string) => void;
 
@@ -117,7 +121,7 @@ export async function interleaveFailovers(
 const pidsOf = ({ members }: BenchServer): number[] => members.map(({ pid }) => pid);
 
 function startServers(kind: ServerKind, topology: Topology, tls?: TlsSetup): Promise<BenchServer> {
-  if (topology.voters === 1 && topology.observers === 0) return startServer(kind, { tls });
+  if (isStandalone(topology)) return startServer(kind, { tls });
   if (kind === 'echo') throw new Error('the echo server cannot run as an ensemble');
   return startEnsemble(kind, topology, tls);
 }

@@ -3,7 +3,6 @@
  *
  * Exit codes: 0 success, 1 a run failed, 2 usage error.
  */
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { installedClients, measureClients } from './clients/measure.node.js';
@@ -18,6 +17,7 @@ import { repositoryRoot } from './repository.node.js';
 import {
   type BenchResults,
   type ClientResult,
+  DEFAULT_SETTINGS,
   type FailoverResult,
   type LockResult,
   type MeasurementSeries,
@@ -30,6 +30,7 @@ import {
   type SuccessorsResult,
   serverKinds,
 } from './results.js';
+import { saveResults } from './saved/store.node.js';
 import { findMissingPrerequisite } from './servers/bench-server.node.js';
 import { formatTopology, parseTopologies, rolesOf, type Topology } from './servers/topology.js';
 import { measureStorage } from './storage/measure.node.js';
@@ -48,7 +49,6 @@ const SUCCESSORS = 'successors';
 const NON_LOAD_BENCHMARKS: readonly string[] = [STARTUP, FAILOVER, MEMORY, MICRO, CLIENTS, LOCK, STORAGE, SUCCESSORS];
 const DEFAULT_NAMES = ['get', 'set', 'create', STARTUP];
 const DEFAULT_LOADS = '1:1,10:1,10:16,50:64';
-const DEFAULT_STARTUP_ROUNDS = 7;
 
 /** Time per run for starting the generator, waiting for idle and cleaning up. Used only for the time estimate. */
 const RUN_OVERHEAD_SECONDS = 2;
@@ -109,12 +109,22 @@ const command = new Command('bench')
   )
   .option(
     '--rounds <number>',
-    `number of rounds (default: 3, or ${DEFAULT_STARTUP_ROUNDS} for ${STARTUP} and ${FAILOVER})`,
+    `number of rounds (default: ${DEFAULT_SETTINGS.rounds}, or ${DEFAULT_SETTINGS.startUpRounds} for ${STARTUP} and ${FAILOVER})`,
     parseNumber(1, 1000, true),
   )
-  .option('--seconds <number>', 'measured duration of each run', parseNumber(0.1, 3600), 3)
-  .option('--warm-up <seconds>', 'unmeasured warm-up before each run, at the same load', parseNumber(0, 3600), 1)
-  .option('--save', 'save the results to bench/results/<date>-<names>.json')
+  .option(
+    '--seconds <number>',
+    'measured duration of each run',
+    parseNumber(0.1, 3600),
+    DEFAULT_SETTINGS.measuredSeconds,
+  )
+  .option(
+    '--warm-up <seconds>',
+    'unmeasured warm-up before each run, at the same load',
+    parseNumber(0, 3600),
+    DEFAULT_SETTINGS.warmUpSeconds,
+  )
+  .option('--save', 'save the results to bench/results/<date>-<names>.json, and update bench/README.md')
   .option('--json', 'print JSON instead of tables')
   .option('--list', 'list the benchmarks')
   .exitOverride((error) => process.exit(error.exitCode === 0 ? 0 : 2))
@@ -152,8 +162,8 @@ async function measure(names: readonly string[], servers: readonly ServerKind[],
     layouts: options.members,
     isTls: options.tls ?? false,
     isPerRole: options.perRole ?? false,
-    rounds: options.rounds ?? 3,
-    startUpRounds: options.rounds ?? DEFAULT_STARTUP_ROUNDS,
+    rounds: options.rounds ?? DEFAULT_SETTINGS.rounds,
+    startUpRounds: options.rounds ?? DEFAULT_SETTINGS.startUpRounds,
     warmUpSeconds: options.warmUp,
     measuredSeconds: options.seconds,
   };
@@ -218,12 +228,7 @@ async function measure(names: readonly string[], servers: readonly ServerKind[],
 }
 
 function save(results: BenchResults, name: string): void {
-  const dir = join(repositoryRoot, 'bench/results');
-  mkdirSync(dir, { recursive: true });
-  const base = join(dir, `${results.startedAt.slice(0, 10)}-${name}`);
-  let path = `${base}.json`;
-  for (let i = 2; existsSync(path); i++) path = `${base}-${i}.json`;
-  writeFileSync(path, `${JSON.stringify(results, null, 2)}\n`);
+  const path = saveResults(join(repositoryRoot, 'bench'), results, name);
   progress(`saved to ${relative(repositoryRoot, path)}`);
 }
 

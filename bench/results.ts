@@ -1,4 +1,4 @@
-/** The types of benchmark results, as printed by `--json` and stored by `--save`. */
+/** The types of benchmark results, as printed by `--json` and stored by `--save`, and the default settings. */
 
 import type { LoadResult } from './load/load-plan.js';
 import type { Topology } from './servers/topology.js';
@@ -45,6 +45,11 @@ export interface Settings {
   readonly warmUpSeconds: number;
   readonly measuredSeconds: number;
 }
+
+export const DEFAULT_SETTINGS = { rounds: 3, startUpRounds: 7, warmUpSeconds: 1, measuredSeconds: 3 } as const;
+
+/** The smallest ensemble that tolerates the loss of a member. */
+export const MIN_FAILOVER_MEMBERS = 3;
 
 /** All rounds of one measurement. Each round has one result per server, in the order of `servers`, or per client. */
 export interface MeasurementSeries<Result> {

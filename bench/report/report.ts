@@ -15,7 +15,7 @@ import type {
   StorageResult,
   SuccessorsResult,
 } from '../results.js';
-import { formatTopology } from '../servers/topology.js';
+import { formatTopology, isStandalone } from '../servers/topology.js';
 import { ratioSpread, type Spread } from './statistics.js';
 
 /** A load generator that uses more than this fraction of a core may be the bottleneck. */
@@ -97,7 +97,7 @@ export function formatReport(results: BenchResults): string {
 
 function ensembleLines({ members, layouts = [{ voters: members, observers: 0 }], isPerRole }: Settings): string[] {
   const [only, ...others] = layouts;
-  if (only && others.length === 0 && only.voters === 1 && only.observers === 0) return [];
+  if (only && others.length === 0 && isStandalone(only)) return [];
   const description =
     others.length > 0
       ? 'The ensemble size follows the workload name; 3+10 means 3 voters and 10 observers.'
@@ -265,7 +265,7 @@ function formatSpread({ median, min, max }: Spread): string {
 
 const formatRatio = (ratio: number): string => (ratio < 10 ? ratio.toFixed(2) : ratio.toFixed(1));
 
-function hasBusyGenerator({ rounds }: MeasurementSeries<LoadResult>): boolean {
+export function hasBusyGenerator({ rounds }: MeasurementSeries<LoadResult>): boolean {
   const perServer = (rounds[0] ?? []).map((_, i) =>
     median(rounds.map((round) => (round[i] as LoadResult).generatorCores)),
   );

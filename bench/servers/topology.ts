@@ -14,6 +14,8 @@ const MAX_OBSERVERS = 20;
 export const formatTopology = ({ voters, observers }: Topology): string =>
   observers === 0 ? String(voters) : `${voters}+${observers}`;
 
+export const isStandalone = ({ voters, observers }: Topology): boolean => voters === 1 && observers === 0;
+
 /** The roles that a client can connect to in this topology. A standalone server has none. */
 export function rolesOf({ voters, observers }: Topology): Role[] {
   const learners: Role[] = [];

@@ -1,0 +1,59 @@
+/** Builds small saved runs for tests. */
+import type { LoadResult } from '../load/load-plan.js';
+import { type BenchResults, DEFAULT_SETTINGS, type MeasurementSeries, type Settings } from '../results.js';
+
+/** A run of Zoowalk and Apache's server, standalone, on a day of January 2026. */
+export function sampleRun(day: number, results: Partial<BenchResults>, settings: Partial<Settings> = {}): BenchResults {
+  return {
+    startedAt: `2026-01-${String(day).padStart(2, '0')}T23:30:00.000Z`,
+    commit: null,
+    machine: {
+      cpu: 'Some CPU',
+      cores: 2,
+      memoryBytes: 2 ** 33,
+      kernel: 'Linux 6.1',
+      fsyncsPerSecond: 9500,
+      node: 'v20.20.2',
+      java: '17.0.15',
+      apacheVersion: '3.8.0',
+    },
+    settings: { members: 1, ...DEFAULT_SETTINGS, ...settings },
+    servers: ['ours', 'apache'],
+    loads: [],
+    startUp: null,
+    failover: null,
+    memory: [],
+    micro: [],
+    clients: [],
+    ...results,
+  };
+}
+
+/** @param rounds each server's throughput in each round. Its p99 latency is the time for 1,000 operations. */
+export function sampleLoad(
+  name: string,
+  rounds: readonly (readonly number[])[] = [
+    [2000, 1000],
+    [2000, 1000],
+    [2000, 1000],
+  ],
+): MeasurementSeries<LoadResult> {
+  return { name, rounds: rounds.map((round) => round.map(loadResult)) };
+}
+
+function loadResult(opsPerSecond: number): LoadResult {
+  const latencyUs = 1e9 / opsPerSecond;
+  return {
+    seconds: 1,
+    operations: opsPerSecond,
+    opsPerSecond,
+    p50Us: 1,
+    p99Us: latencyUs,
+    p999Us: 2 * latencyUs,
+    maxUs: 3 * latencyUs,
+    errors: {},
+    generatorCores: 0.3,
+    serverCores: 1,
+    serverRssBytes: null,
+  };
+}

@@ -1,0 +1,123 @@
+/** Arranges the current benchmark results as the charts of the benchmarks page, and describes them in words. */
+import { join } from 'node:path';
+import { groupBy, type LoadSetup, type Measurement } from '../../bench/saved/current-results';
+import { describeRun, formatMachine } from '../../bench/saved/format';
+import { readCurrentResults } from '../../bench/saved/store.node';
+import { isStandalone } from '../../bench/servers/topology';
+import { project } from '../book';
+import { type TestedFacts, testedFactsByChapter } from './tested-facts';
+
+export interface BenchmarksData {
+  /** The distinct machines and versions on which Apache's server was measured. */
+  readonly machines: readonly string[];
+  readonly charts: readonly Chart[];
+  readonly coverage: readonly TestedFacts[];
+}
+
+export type SectionId = 'ensemble' | 'standalone' | Exclude<Measurement['kind'], 'load'>;
+
+/** One workload on one kind of deployment, or one of the other benchmarks. */
+export interface Chart {
+  readonly section: SectionId;
+  /** Null if the chart is the only one in its section. */
+  readonly title: string | null;
+  readonly about: string | null;
+  readonly rows: readonly ChartRow[];
+  readonly runs: readonly { readonly description: string; readonly commands: readonly string[] }[];
+}
+
+export interface ChartRow extends Pick<Measurement, 'id' | 'metrics'> {
+  readonly label: string;
+  /** ISO 8601. */
+  readonly measuredAt: string;
+  readonly isGeneratorBusy: boolean;
+}
+
+/** The title and the description of each workload in bench/workloads.ts, in the order of the page. */
+const WORKLOADS: ReadonlyMap<string, readonly [string, string]> = new Map([
+  ['get', ['Reads', 'Each request reads the 100-byte value of one of 100 znodes.']],
+  ['set', ['Writes', 'Each request overwrites the 100-byte value of one of 100 znodes.']],
+  ['mixed', ['Mixed reads and writes', 'Nine of ten requests read a 100-byte value, and the tenth overwrites one.']],
+  ['latest', ['Up-to-date reads', 'Requests alternate between a sync and a read, so that no read is stale.']],
+  ['create', ['Creating znodes', 'Each request creates a persistent znode with a 100-byte value.']],
+  [
+    'delete',
+    [
+      'Deleting znodes',
+      'Each request deletes a znode that was created beforehand. A round ends when none is left, whatever its nominal duration.',
+    ],
+  ],
+  ['multi', ['Transactions', 'Each request is a multi, which creates ten znodes atomically.']],
+  ['exists', ['Existence checks', 'Each request reads the metadata of one of 100 znodes.']],
+  ['children', ['Listing children', 'Each request lists the ten children of a znode.']],
+  ['churn', ['Opening sessions', 'In one operation, a client connects, opens a session and closes it.']],
+  ['ping', ['Pings', 'Each request is a ping, the cheapest request in the protocol.']],
+]);
+
+export function benchmarksData(): BenchmarksData {
+  const current = readCurrentResults(join(project, 'bench'));
+  const machines = current.map(({ run }) => run.machine).filter(({ apacheVersion }) => apacheVersion !== null);
+  return {
+    machines: [...new Set(machines.map(formatMachine))],
+    charts: chartsOf(current),
+    coverage: testedFactsByChapter(),
+  };
+}
+
+export function chartsOf(current: readonly Measurement[]): Chart[] {
+  const sorted = current.toSorted((a, b) =>
+    a.setup && b.setup ? compareSetups(a.setup, b.setup) : order(a) - order(b),
+  );
+  return groupBy(sorted, ({ kind, setup }) => (setup ? titleOf(setup) : kind)).map((measurements) => {
+    const [{ kind, setup }] = measurements;
+    const loadSection = setup && isStandalone(setup.topology) ? 'standalone' : 'ensemble';
+    return {
+      section: kind === 'load' ? loadSection : kind,
+      title: setup && titleOf(setup),
+      about: (setup && WORKLOADS.get(setup.workload)?.[1]) ?? null,
+      rows: measurements.map(rowOf),
+      runs: groupBy(measurements, ({ run }) => run.startedAt).map((ofRun) => ({
+        description: describeRun(ofRun[0].run),
+        commands: [...new Set(ofRun.map(({ command }) => command))],
+      })),
+    };
+  });
+}
+
+function rowOf({ id, name, setup, metrics, run }: Measurement): ChartRow {
+  const label = setup ? describeLoad(setup) : name;
+  return { id, label, metrics, measuredAt: run.startedAt, isGeneratorBusy: setup?.isGeneratorBusy ?? false };
+}
+
+function titleOf({ workload, topology, isTls }: LoadSetup): string {
+  const { voters, observers } = topology;
+  const members =
+    observers === 0 ? count(voters, 'server') : `${count(voters, 'voter')} and ${count(observers, 'observer')}`;
+  const title = WORKLOADS.get(workload)?.[0] ?? workload;
+  return `${title}${isStandalone(topology) ? '' : ` on ${members}`}${isTls ? ' over TLS' : ''}`;
+}
+
+function describeLoad({ load: { sessions, outstanding }, role }: LoadSetup): string {
+  const member = role === null ? '' : ` on ${{ leader: 'the', follower: 'a', observer: 'an' }[role]} ${role}`;
+  return `${count(sessions, 'client')}${member}${sessions === 1 ? '' : ', each'} with ${count(outstanding, 'request')} in flight`;
+}
+
+/** Loads come before the other benchmarks. */
+const order = ({ setup }: Measurement): number => Number(setup === null);
+
+/** By workload, then from the smallest deployment to the largest, and from the lightest load to the heaviest. */
+function compareSetups(a: LoadSetup, b: LoadSetup): number {
+  const workloads = [...WORKLOADS.keys()];
+  const ranks = ({ workload, topology, isTls, load }: LoadSetup): number[] => [
+    workloads.includes(workload) ? workloads.indexOf(workload) : workloads.length,
+    topology.voters,
+    topology.observers,
+    Number(isTls),
+    load.sessions * load.outstanding,
+  ];
+  const ofB = ranks(b);
+  return ranks(a).reduce((result, rank, index) => result || rank - (ofB[index] as number), 0);
+}
+
+const count = (amount: number, noun: string): string =>
+  `${amount.toLocaleString('en-US')} ${noun}${amount === 1 ? '' : 's'}`;

@@ -1,0 +1,77 @@
+/** The text that explains the charts, the method and its limits. bench/README.md has the full method. */
+import Heading from '@theme/Heading';
+import type { ReactNode } from 'react';
+
+export function HowToRead(): ReactNode {
+  return (
+    <section aria-labelledby="reading-the-charts">
+      <Heading as="h2" id="reading-the-charts">
+        Reading the charts
+      </Heading>
+      <ul>
+        <li>
+          A request is <b>in flight</b> from when a client sends it until the reply arrives. <b>Throughput</b> counts
+          completed operations per second (ops/s), and <b>p99 latency</b> is the time within which 99% of them complete.
+        </li>
+        <li>
+          A bar shows the median of several rounds, and the thin line across its end spans the lowest to the highest
+          round. Each group of bars starts at zero and has its own scale.
+        </li>
+        <li>
+          The <b>ratio</b> is Zoowalk's figure divided by the other one. It is computed for each round and given as the
+          median, with the range in parentheses. If the range includes 1, there is no clear difference.
+        </li>
+      </ul>
+    </section>
+  );
+}
+
+export function Method(): ReactNode {
+  return (
+    <section aria-labelledby="method">
+      <Heading as="h2" id="method">
+        Method and limits
+      </Heading>
+      <p>
+        Zoowalk and Apache ZooKeeper use the same configuration and the same disk, and both fsync every write before
+        they acknowledge it. A newly started server first handles five seconds of load. Each round then applies the same
+        load to one server and to the other, after a further warm-up, so background activity affects both about equally.
+        A single error reply fails the run. The results have these limits:
+      </p>
+      <ul>
+        <li>
+          <b>Everything shares one machine.</b> The servers and the load generator compete for its cores, so Apache's
+          multithreaded server cannot use all of them. Zoowalk handles all requests on one thread, so more cores would
+          probably favor Apache's server.
+        </li>
+        <li>
+          <b>Short warm-ups favor Zoowalk.</b> The JVM keeps getting faster after the few seconds that it gets here.
+        </li>
+        <li>
+          <b>Short runs hide deferred work,</b> such as snapshots and garbage collections. The range of a few rounds is
+          only a rough measure of the noise.
+        </li>
+        <li>
+          <b>Latency under load mostly reflects queuing.</b> A client sends its next request as soon as it gets a reply,
+          so the faster server has both the shorter queue and more requests to handle.
+        </li>
+        <li>
+          <b>A single client with one request in flight</b> mostly measures how quickly an idle core wakes up.
+        </li>
+        <li>
+          <b>Writes measure the disk as much as the server.</b> A virtual disk may be fast because it does not really
+          persist data on fsync.
+        </li>
+        <li>
+          <b>Rows come from different days and commits,</b> and the speed of the machine varies. Compare figures only
+          within a row.
+        </li>
+      </ul>
+      <p>
+        Each chart ends with its machine, its versions and the commands that repeat it. Add <code>--save</code> to a
+        command to put your own result on this page. <code>bench/README.md</code> in the repository has the full method,
+        and results for TLS, larger ensembles, large data trees and client libraries.
+      </p>
+    </section>
+  );
+}

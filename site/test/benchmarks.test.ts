@@ -1,0 +1,109 @@
+/** Tests the benchmarks page in a browser, against the saved results. */
+import { join } from 'node:path';
+import type { Page } from 'playwright-core';
+import { expect, test } from 'vitest';
+import { formatValue } from '../../bench/saved/format.js';
+import { readCurrentResults } from '../../bench/saved/store.node.js';
+import { readFacts } from '../../chapters/testing/harness/facts.node.js';
+import { accessibilityProblems, describeSite, NARROW } from './browser.js';
+
+const current = readCurrentResults(join(import.meta.dirname, '../../bench'));
+
+const openAllDetails = (page: Page): Promise<void> =>
+  page.locator('main details').evaluateAll((all) => {
+    for (const details of all) details.setAttribute('open', '');
+  });
+
+describeSite('the benchmarks page', (site) => {
+  test('shows each current result once, as text and as bars in proportion', async () => {
+    await site.visit('/benchmarks', {}, async (page) => {
+      expect(await page.locator('[data-chart] time').count()).toBe(current.length);
+      for (const { id, metrics } of current) {
+        const figures = await page.locator(`[id="${id}"] figure`).evaluateAll((all) =>
+          all.map((figure) => ({
+            caption: figure.querySelector('figcaption')?.textContent,
+            texts: Array.from(figure.querySelectorAll('dd'), ({ textContent }) => textContent?.split(', rounds')[0]),
+            widthsPx: Array.from(figure.querySelectorAll('[data-bar]'), (bar) => bar.getBoundingClientRect().width),
+          })),
+        );
+        for (const [index, { label, better, unit, ours, others }] of metrics.entries()) {
+          const values = [ours, ...others.map(({ value }) => value)].map(({ median }) => median);
+          const { caption, texts, widthsPx = [] } = figures[index] ?? {};
+          expect(caption, id).toBe(`${label}, ${better} is better`);
+          expect(texts, id).toEqual(values.map((value) => formatValue(value, unit)));
+          const pxPerUnit = Math.max(...widthsPx) / Math.max(...values);
+          // The shortest bar is 2 px wide.
+          for (const [bar, value] of values.entries())
+            expect(Math.abs((widthsPx[bar] ?? Number.NaN) - value * pxPerUnit), id).toBeLessThan(2);
+        }
+      }
+    });
+  });
+
+  test('has every section, and uses the notation for loads only in commands', async () => {
+    await site.visit('/benchmarks', {}, async (page) => {
+      const links = await page.getByRole('navigation', { name: 'On this page' }).getByRole('link').allTextContents();
+      expect(links).toEqual([
+        'Ensembles',
+        'Failover',
+        'Standalone server',
+        'Startup',
+        'Memory',
+        'Locks',
+        'Method and limits',
+        'Fact coverage',
+      ]);
+      expect(await page.locator('main').innerText()).not.toMatch(/\d:\d/);
+
+      const chart = page.locator('[data-chart]', { has: page.locator('#set-10-16-on-3') });
+      await chart.getByText('Machine, rounds and commands').press('Enter');
+      const text = await chart.innerText();
+      expect(text).toContain('10 clients, each with 16 requests in flight');
+      expect(text).toContain('npm run bench set -- --members 3 --load 10:16');
+    });
+  });
+
+  test('the summary links to every comparison that Zoowalk does not win', async () => {
+    await site.visit('/benchmarks', {}, async (page) => {
+      for (const [verdict, title, wording] of [
+        ['behind', 'Where Zoowalk is behind', /^Behind /],
+        ['unclear', 'Where there is no clear difference', /^No clear difference /],
+      ] as const) {
+        const ids = current.flatMap(({ id, metrics }) =>
+          metrics.flatMap(({ others }) =>
+            others.filter(({ comparison }) => comparison?.verdict === verdict).map(() => id),
+          ),
+        );
+        const links = page.locator('details', { hasText: title }).locator('a');
+        const targets = await links.evaluateAll((all) => all.map((link) => link.getAttribute('href')?.split('#')[1]));
+        expect(targets.sort()).toEqual(ids.sort());
+        expect(await page.locator('figure p', { hasText: wording }).count()).toBe(ids.length);
+      }
+    });
+  });
+
+  test('fact coverage accounts for every fact without a test run', async () => {
+    await site.visit('/benchmarks', {}, async (page) => {
+      const [facts, tested = 0, excluded = 0, untested = 0] = (await page.locator('tfoot td').allTextContents()).map(
+        Number,
+      );
+      expect(facts).toBe(readFacts().size);
+      expect(tested + excluded + untested).toBe(facts);
+      expect(tested).toBeGreaterThan(untested);
+    });
+  });
+
+  test.each([
+    { name: 'in light mode', options: {} },
+    { name: 'in dark mode on a phone', options: { dark: true, viewport: NARROW } },
+  ])('is accessible and fits the window $name', async ({ options }) => {
+    await site.visit('/benchmarks', options, async (page) => {
+      await openAllDetails(page);
+      expect(await accessibilityProblems(page)).toEqual([]);
+      const overflowPx = await page.evaluate(
+        () => document.documentElement.scrollWidth - document.documentElement.clientWidth,
+      );
+      expect(overflowPx).toBe(0);
+    });
+  });
+});
