@@ -125,6 +125,9 @@ export const teachersPage = 'site/for-teachers.md';
 /** The guide to `npm run bug`. */
 export const bugsPage = 'site/find-the-bug.md';
 
+/** Simulations of bugs from Apache ZooKeeper's history. */
+export const famousBugsPage = 'site/famous-bugs.mdx';
+
 /** Guides for users of the server and the client, by URL path. */
 export const guides: Readonly<Record<string, string>> = {
   '/use-it-in-your-tests': 'site/use-it-in-your-tests.md',
@@ -159,6 +162,7 @@ export function allPages(): string[] {
     labsPage,
     teachersPage,
     bugsPage,
+    famousBugsPage,
     ...labs.map(({ page }) => page),
     ...Object.values(guides),
     `${apiDirectory}/**/*.md`,

@@ -1,6 +1,6 @@
 /** Derives each page's default front matter from its path. */
 import { basename, dirname } from 'node:path';
-import { bugsPage, chapterOf, chapterUrl, guides, labsPage, projectPath, teachersPage } from './book';
+import { bugsPage, chapterOf, chapterUrl, famousBugsPage, guides, labsPage, projectPath, teachersPage } from './book';
 
 type FrontMatter = Readonly<Record<string, unknown>>;
 
@@ -17,6 +17,7 @@ export function frontMatterOf(filePath: string, content: string, declared: Front
   if (path === labsPage) return { slug: '/labs', sidebar_label: 'How a lab works', ...declared };
   if (path === teachersPage) return { slug: '/for-teachers', sidebar_label: 'For teachers', ...declared };
   if (path === bugsPage) return { slug: '/find-the-bug', ...declared };
+  if (path === famousBugsPage) return { slug: '/famous-bugs', ...declared };
   if (path.startsWith('labs/')) return { slug: `/${dirname(path)}`, sidebar_label: headingOf(content), ...declared };
   if (chapter === null) return declared;
   const sidebarLabel = `${chapter.number} ${chapter.label}`;

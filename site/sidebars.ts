@@ -1,7 +1,19 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SidebarsConfig } from '@docusaurus/plugin-content-docs';
-import { apiDirectory, bugsPage, chapters, guides, labs, labsPage, pageId, parts, project, teachersPage } from './book';
+import {
+  apiDirectory,
+  bugsPage,
+  chapters,
+  famousBugsPage,
+  guides,
+  labs,
+  labsPage,
+  pageId,
+  parts,
+  project,
+  teachersPage,
+} from './book';
 
 const book = parts.map((part) => ({
   type: 'category' as const,
@@ -52,7 +64,7 @@ function apiItems() {
 }
 
 const sidebars: SidebarsConfig = {
-  book,
+  book: [...book, { type: 'doc', id: pageId(famousBugsPage) }],
   labs: [
     { type: 'doc', id: pageId(labsPage), label: 'How a lab works' },
     { type: 'doc', id: pageId(teachersPage) },

@@ -2,7 +2,9 @@
 import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import { hex, type Zxid, zxid } from '#06-network-protocol/ids.js';
+import { divergentHistory } from '#16-leader-follower-sync/scenarios/divergent-history.js';
 import { planSync } from '#16-leader-follower-sync/synchronization.js';
+import { EnsembleRun } from '#simulator/player/ensemble-run.js';
 import { RecordedEnsemble } from '#testing/fixtures/recorded-ensemble.js';
 import { reproduceDefect } from '#testing/fixtures/reproduce-defect.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
@@ -56,6 +58,28 @@ test('SNAP', async () => {
   const w1 = await serving.zoo.settle(serving.zoo.connect('w1', { to: 2 }));
   await serving.zoo.settle(w1.setData('/payout', 'batch=8'));
   expect(TEXT.table('| From | To | Packet in a SNAP synchronization |')).toEqual(await rejoin(serving, 3));
+});
+
+test("the table of the simulation's choices", async () => {
+  const rows = TEXT.table('| Before, zoo3 | Meanwhile, the others | Mode | What happens to the log of zoo3 |');
+  const received: string[] = [];
+  for (const [before = '', meanwhile = '', mode] of rows) {
+    const choices = { 'before, zoo3': before, 'meanwhile, the others': meanwhile };
+    for (const [name, value] of Object.entries(choices)) expect(divergentHistory.choices?.[name]).toContain(value);
+    const { entries } = await EnsembleRun.of(divergentHistory, { seed: 7, choices });
+    const packets = entries.flatMap((entry) => (entry.kind === 'quorum' && entry.to === 'zoo3' ? [entry.text] : []));
+    const types = packets
+      .map((text) => text.split(' ')[0])
+      .filter((type) => type !== 'LEADERINFO' && type !== 'REVALIDATE');
+    expect(types[0]).toBe(mode);
+    received.push(types.join(' '));
+  }
+  expect(received).toEqual([
+    'DIFF PROPOSAL COMMIT NEWLEADER UPTODATE',
+    'TRUNC NEWLEADER UPTODATE',
+    'TRUNC PROPOSAL NEWLEADER UPTODATE COMMIT',
+    'SNAP NEWLEADER UPTODATE',
+  ]);
 });
 
 test('the table of synchronization plans', () => {

@@ -1,6 +1,8 @@
 /** Checks the chapter's figures against the simulated runs that they describe. */
 import { expect, test } from 'vitest';
 import { KeeperException } from '#06-network-protocol/error-codes.js';
+import { pipelinedWrites } from '#17-leader/scenarios/pipelined-writes.js';
+import { EnsembleRun } from '#simulator/player/ensemble-run.js';
 import { median, RecordedEnsemble } from '#testing/fixtures/recorded-ensemble.js';
 import { chapterText, formatRoundedMs } from '#testing/harness/chapter-text.node.js';
 
@@ -69,6 +71,18 @@ test('group commit of concurrent writes', async () => {
   expect(TEXT.prose).toContain(
     `they all have their replies after ${tookMs.toFixed(0)} ms. Those writes take just ${zoo3} fsyncs on the leader, ${zoo1} on \`zoo1\` and ${zoo2} on \`zoo2\`.`,
   );
+});
+
+test.each([
+  ['both are healthy', '4 of 4 writes succeed; zoo1, zoo2 and zoo3 have batch=11'],
+  ['zoo2 has a slow disk', '4 of 4 writes succeed before the first fsync of zoo2; zoo1, zoo2 and zoo3 have batch=11'],
+  ['both are partitioned from the leader', '0 of 4 writes succeed; zoo1, zoo2 and zoo3 have batch=7'],
+])('the simulation of pipelined writes (followers: %s)', async (followers, outcome) => {
+  const run = await EnsembleRun.of(pipelinedWrites, { seed: 7, choices: { followers } });
+  expect(run.outcome).toBe(outcome);
+  const packets = run.entries.flatMap((entry) => (entry.kind === 'quorum' && entry.to === 'zoo1' ? [entry.text] : []));
+  // Several proposals are in flight before the first commit.
+  expect(packets.slice(0, 3).map((text) => text.split(' ')[0])).toEqual(Array(3).fill('PROPOSAL'));
 });
 
 test('a leader that is partitioned from its followers but not from its client', async () => {

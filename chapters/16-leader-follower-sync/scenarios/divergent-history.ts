@@ -1,8 +1,18 @@
 /** Scenario: a former leader rejoins with a history that has diverged from the ensemble's. */
-import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
+import { PacketType } from '#29-zab/quorum-packets.js';
+import { untilPacketSent } from '#simulator/player/ensemble-conditions.js';
+import type { EnsembleScenario, EnsembleScenarioContext } from '#simulator/player/ensemble-scenario.js';
 
 /** Long enough for the others to elect a new leader. */
 const DOWNTIME_MS = 15_000;
+/** Long enough for zoo3 to rejoin, and shorter than `syncLimit`. */
+const DISK_STALL_MS = 3000;
+
+const MODE_CAPTIONS: ReadonlyMap<number, string> = new Map([
+  [PacketType.diff, "The log of zoo3 is a prefix of the leader's. DIFF tells it to keep everything."],
+  [PacketType.trunc, 'The log of zoo3 ends in writes that were never committed. TRUNC removes them.'],
+  [PacketType.snap, 'The two logs continue in different epochs. SNAP replaces all the data of zoo3.'],
+]);
 
 export const divergentHistory: EnsembleScenario = {
   title: 'A former leader rejoins',
@@ -11,9 +21,10 @@ export const divergentHistory: EnsembleScenario = {
   clients: { w1: 1, w3: 3 },
   choices: {
     'before, zoo3': ['logged two writes that no other server has', 'did nothing'],
-    'meanwhile, the others': ['write nothing', 'write batch=10'],
+    'meanwhile, the others': ['write nothing', 'write batch=10', 'are still committing batch=10'],
   },
-  async run({ zoo, choice, client, wait, untilAgreed }) {
+  async run(context) {
+    const { zoo, choice, client, wait, untilAgreed, narrate } = context;
     const { network } = zoo.simulation;
     if (choice('before, zoo3') !== 'did nothing') {
       network.isolate('zoo3');
@@ -23,14 +34,34 @@ export const divergentHistory: EnsembleScenario = {
           .setData('/payout', `batch=${batch}`)
           .catch(() => {});
       await wait(50);
+      narrate('zoo3', 'zoo3 has logged two writes that reached no follower. Then it loses power.');
     }
     zoo.member(3).crash();
     await wait(DOWNTIME_MS);
     network.heal();
-    if (choice('meanwhile, the others') !== 'write nothing') await client('w1').setData('/payout', 'batch=10');
+    const write = writeMeanwhile(context);
+    if (choice('meanwhile, the others') === 'write batch=10') await write;
+    for (const [type, caption] of MODE_CAPTIONS) {
+      void untilPacketSent(zoo, { to: 'zoo3', type }).then(() => narrate('zoo2', caption));
+    }
     await zoo.member(3).start();
     await untilAgreed();
+    narrate('zoo3', "zoo3 has the leader's history, and serves clients as a follower.");
+    await write;
     const values = zoo.members.map(({ peer }) => String(peer?.database.tree.get('/payout')?.data));
     return new Set(values).size === 1 ? `all three hold ${values[0]}` : `they hold ${values.join(', ')}`;
   },
 };
+
+/** Resolves when the write that the reader chose, if any, is committed. */
+async function writeMeanwhile({ zoo, choice, client, wait, narrate }: EnsembleScenarioContext): Promise<void> {
+  if (choice('meanwhile, the others') === 'write nothing') return;
+  const isDelayed = choice('meanwhile, the others') === 'are still committing batch=10';
+  if (isDelayed) {
+    zoo.member(1).machine.stallDisk(DISK_STALL_MS);
+    narrate('zoo1', 'The disk of zoo1 stalls, so batch=10 is proposed but has no quorum when zoo3 returns.');
+  }
+  await client('w1').setData('/payout', 'batch=10');
+  narrate('w1', 'batch=10 is committed in epoch 2.');
+  if (isDelayed) await wait(DISK_STALL_MS);
+}

@@ -4,6 +4,7 @@ import { threeServers } from '#08-cluster-startup/scenarios/three-servers.js';
 import { lostReply } from '#13-curator/scenarios/lost-reply.js';
 import { staleCache } from '#13-curator/scenarios/stale-cache.js';
 import { divergentHistory } from '#16-leader-follower-sync/scenarios/divergent-history.js';
+import { pipelinedWrites } from '#17-leader/scenarios/pipelined-writes.js';
 import { followerRead } from '#18-follower/scenarios/follower-read.js';
 import { observerRead } from '#19-observer/scenarios/observer-read.js';
 import { herdEffect } from '#21-distributed-lock/scenarios/herd-effect.js';
@@ -12,6 +13,11 @@ import { clockSetBack } from '#22-distributed-id/scenarios/clock-set-back.js';
 import { strategyComparison } from '#23-load-balancing/scenarios/strategy-comparison.js';
 import { zombieController } from '#24-kafka-and-dubbo/scenarios/zombie-controller.js';
 import { diagnoseEnsemble } from '#26-monitoring/scenarios/diagnose-ensemble.js';
+import { committedLogGap } from '#29-zab/scenarios/bugs/committed-log-gap.js';
+import { earlyAck } from '#29-zab/scenarios/bugs/early-ack.js';
+import { earlyEpoch } from '#29-zab/scenarios/bugs/early-epoch.js';
+import { staleSync } from '#29-zab/scenarios/bugs/stale-sync.js';
+import { unappliedProposal } from '#29-zab/scenarios/bugs/unapplied-proposal.js';
 import { leaderCrash } from '#29-zab/scenarios/leader-crash.js';
 import { quorumVersusUnanimity } from '#31-two-phase-commit-in-zookeeper/scenarios/quorum-versus-unanimity.js';
 import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
@@ -19,6 +25,7 @@ import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
 export const ensembleScenarios: Readonly<Record<string, EnsembleScenario>> = {
   'three-servers': threeServers,
   'divergent-history': divergentHistory,
+  'pipelined-writes': pipelinedWrites,
   'follower-read': followerRead,
   'leader-failover': leaderCrash,
   'quorum-versus-unanimity': quorumVersusUnanimity,
@@ -31,4 +38,9 @@ export const ensembleScenarios: Readonly<Record<string, EnsembleScenario>> = {
   'clock-set-back': clockSetBack,
   'zombie-controller': zombieController,
   'diagnose-ensemble': diagnoseEnsemble,
+  'committed-log-gap': committedLogGap,
+  'early-ack': earlyAck,
+  'early-epoch': earlyEpoch,
+  'stale-sync': staleSync,
+  'unapplied-proposal': unappliedProposal,
 };
