@@ -22,7 +22,7 @@ const SECTIONS: readonly Section[] = [
     id: 'ensemble',
     title: 'Ensembles',
     about:
-      'An ensemble acknowledges a write once a quorum of its servers has logged it. All servers run on one machine, so these results include no network delay. Clients are spread over the servers unless a row names the one that they use.',
+      'An ensemble acknowledges a write once a quorum of its servers has logged it. All servers run on one machine, so these results include no network delay. Clients are spread over the servers unless a row names the one that they use. The rows for a single client had a longer warm-up than the others, which gives the JVM more time to reach its full speed.',
   },
   {
     id: 'failover',
