@@ -79,6 +79,7 @@ export const longTests = {
   ],
   'simulations with many seeds or large data': [
     'chapters/simulator/player/scenario-run.test.ts',
+    'chapters/simulator/player/handlers/step-handlers.node.test.ts',
     'chapters/simulator/cluster/server/back-pressure.test.ts',
     'chapters/simulator/cluster/server/simulated-replies.test.ts',
     'chapters/simulator/cluster/server/simulated-connections.test.ts',

@@ -2,6 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command } from 'commander';
+import { APACHE_LINKS_FILE, allHandlers } from '#simulator/player/handlers/handler-table.js';
 import { chapterPages } from '#testing/harness/chapter-text.node.js';
 import { chaptersDirectory } from '#testing/harness/facts.node.js';
 import { checkPage } from './check-page.js';
@@ -30,7 +31,7 @@ function run(directories: readonly string[], { write, chapter }: Options): void 
   for (const name of selectPages(chapter)) {
     const path = join(chaptersDirectory, name);
     const page = readFileSync(path, 'utf8');
-    const { urls, outdated, errors, unchecked } = checkPage(page, checkouts);
+    const { urls, outdated, errors, unchecked } = checkPage(page + externalReferences(name), checkouts);
     if (write && outdated.length > 0) writeFileSync(path, withDefinitions(page, urls));
     const fixable = write
       ? []
@@ -43,6 +44,12 @@ function run(directories: readonly string[], { write, chapter }: Options): void 
   console.log(`Links checked: ${counts.links}. Problems: ${counts.problems}.`);
   if (counts.unchecked > 0) console.log(`Not checked, because their project has no checkout: ${counts.unchecked}.`);
   if (counts.problems > 0) process.exitCode = 1;
+}
+
+/** The names for the simulations' steps are in a table of code, and their file holds only the definitions. */
+function externalReferences(name: string): string {
+  if (name !== APACHE_LINKS_FILE) return '';
+  return allHandlers.map(({ apache }) => (apache === null ? '' : `[\`${apache}\`]\n`)).join('');
 }
 
 function openCheckouts(directories: readonly string[]): Checkout[] {
@@ -61,6 +68,6 @@ function selectPages(numbers: readonly string[] | undefined): string[] {
       (number) =>
         pages.find((page) => page.startsWith(`${number.padStart(2, '0')}-`)) ??
         program.error(`There is no chapter ${number}. Give a number from 00 to ${pages.length - 1}.`),
-    ) ?? pages
+    ) ?? [...pages, APACHE_LINKS_FILE]
   );
 }

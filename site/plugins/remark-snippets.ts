@@ -38,14 +38,24 @@ function listing(node: Code, file: string, page: VFile): RootContent {
   const symbol = metaValue(node, 'symbol');
   if (symbol === undefined)
     return { ...node, meta: `title="${path.replace(/^chapters\//, '')}"`, value: text.trimEnd() };
+  return element('code-snippet', snippetAttributes(path, text, symbol));
+}
+
+/** The properties of the `Snippet` component. */
+export type SnippetAttributes = Readonly<
+  Record<'data-code' | 'data-starter' | 'data-symbol' | 'data-path' | 'data-href' | 'data-gaps', string>
+>;
+
+/** @param text the contents of the file at `path` */
+export function snippetAttributes(path: string, text: string, symbol: string): SnippetAttributes {
   const original = extractSymbol(parseSource(path, text), symbol);
   const formatted = extractSymbol(parseSource(path, formatForBook(text)), symbol);
-  return element('code-snippet', {
+  return {
     'data-code': formatted.answer,
     'data-starter': formatted.gaps.length === 0 ? '' : formatted.code,
     'data-symbol': symbol,
     'data-path': path,
     'data-href': sourceUrl(path, original.fromLine, original.toLine),
     'data-gaps': original.gaps.join(' '),
-  });
+  };
 }

@@ -1,0 +1,58 @@
+/**
+ * Extracts the functions that the simulations show for their steps into one JSON module, `@step-code`, which a page
+ * imports when the reader opens the code. A missing symbol or a missing link to Apache's source fails the build.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { LoadContext, Plugin } from '@docusaurus/types';
+import { APACHE_LINKS_FILE, allHandlers, type Handler } from '../../chapters/simulator/player/handlers/handler-table';
+import { definedUrls } from '../../scripts/apache-links/page-links';
+import { chapterOf, chapterUrl, project } from '../book';
+import { type SnippetAttributes, snippetAttributes } from './remark-snippets';
+
+export interface FunctionCode {
+  readonly snippet: SnippetAttributes;
+  readonly chapter: { readonly href: string; readonly label: string };
+  /** Null if Apache ZooKeeper has no counterpart. */
+  readonly apacheUrl: string | null;
+}
+
+/** By symbol. */
+export type StepCodeData = Readonly<Record<string, FunctionCode>>;
+
+const NAME = 'zoowalk-step-code';
+const DATA_FILE = 'step-code.json';
+const LINKS_PATH = `chapters/${APACHE_LINKS_FILE}`;
+
+export default function stepCode({ generatedFilesDir }: LoadContext): Plugin {
+  return {
+    name: NAME,
+    getPathsToWatch: () => [LINKS_PATH, ...allHandlers.map(({ path }) => path)].map((path) => join(project, path)),
+    async contentLoaded({ actions }) {
+      await actions.createData(DATA_FILE, JSON.stringify(extractStepCode(allHandlers)));
+    },
+    configureWebpack: () => ({
+      resolve: { alias: { '@step-code$': join(generatedFilesDir, NAME, 'default', DATA_FILE) } },
+    }),
+  };
+}
+
+export function extractStepCode(handlers: readonly Handler[]): StepCodeData {
+  const apacheUrls = definedUrls(read(LINKS_PATH));
+  return Object.fromEntries(handlers.map((handler) => [handler.symbol, extractFunction(handler, apacheUrls)]));
+}
+
+function extractFunction({ path, symbol, apache }: Handler, apacheUrls: ReadonlyMap<string, string>): FunctionCode {
+  const chapter = chapterOf(path);
+  if (chapter === null) throw new Error(`${path} is not in a chapter`);
+  const apacheUrl = apache === null ? null : apacheUrls.get(apache);
+  if (apacheUrl === undefined)
+    throw new Error(`${LINKS_PATH} has no link for ${apache}; run npm run apache-links with --write`);
+  return {
+    snippet: snippetAttributes(path, read(path), symbol),
+    chapter: { href: chapterUrl(chapter.folder), label: `Chapter ${Number(chapter.number)}: ${chapter.label}` },
+    apacheUrl,
+  };
+}
+
+const read = (path: string): string => readFileSync(join(project, path), 'utf8').replaceAll('\r\n', '\n');
