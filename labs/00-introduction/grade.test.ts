@@ -3,7 +3,7 @@
  */
 import { ErrorCode, errorCodeName } from '#06-network-protocol/error-codes.js';
 import { hasErrorCode } from '#13-curator/retry-loop.js';
-import { simulated, unit } from '../runner/checks/checks.node.js';
+import { simulated, unit } from '../runner/checks/checks.js';
 import { PayoutHarness } from './grade-harness.js';
 
 const AT_MOST_ONE_LEADER = 'At most one worker is the leader.';

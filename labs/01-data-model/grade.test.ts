@@ -2,7 +2,7 @@
 
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { READ_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
-import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { compared, simulated, unit } from '../runner/checks/checks.js';
 import { TREE_COMPARISON } from './grade-calls.js';
 import { randomOperations } from './grade-clients.js';
 import { busyWriters, closingSessions, expectSameTreeAfterRestart } from './grade-restarts.js';

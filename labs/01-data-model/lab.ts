@@ -7,6 +7,7 @@ export default defineLab({
   effortMinutes: [60, 120],
   after: [],
   points: 28,
+  simulations: ['two-updates', 'free-play'],
   gaps: [
     {
       id: '01.1',

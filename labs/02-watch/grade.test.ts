@@ -3,7 +3,7 @@
 import { TreeWatches, WatchManager, WatchMode } from '#02-watch/watch-manager.js';
 import { EventType } from '#06-network-protocol/event-types.js';
 import { CREATOR_ALL_ACL } from '#06-network-protocol/znode/acls.js';
-import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { compared, simulated, unit } from '../runner/checks/checks.js';
 import { WATCH_COMPARISON, WATCH_SITUATIONS } from './grade-calls.js';
 import { ONE_SHOT, PERSISTENT_KINDS, WatchingClients } from './grade-clients.js';
 import { EVENT_ZXID, type Listener, listeners, namesOf } from './grade-watchers.js';

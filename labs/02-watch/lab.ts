@@ -7,6 +7,7 @@ export default defineLab({
   effortMinutes: [60, 120],
   after: ['01'],
   points: 30,
+  simulations: ['watch-and-read-again', 'free-play'],
   gaps: [
     {
       id: '02.1',

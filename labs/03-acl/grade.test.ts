@@ -1,7 +1,7 @@
 /** The checks for lab 03, in the order of the chapter. Each unit check depends only on its own gap and earlier ones. */
 
 import { Perms } from '#06-network-protocol/znode/acls.js';
-import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { compared, simulated, unit } from '../runner/checks/checks.js';
 import { ANYONE, AUTH, accessControl, clientOf, entry, login, network, outcomeOf, SUPER } from './grade-access.js';
 import { ACCESS_COMPARISON, ACCESS_SITUATIONS } from './grade-calls.js';
 import { AclClients } from './grade-clients.js';

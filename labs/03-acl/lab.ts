@@ -7,6 +7,7 @@ export default defineLab({
   effortMinutes: [30, 60],
   after: [],
   points: 18,
+  simulations: ['acl-not-inherited'],
   gaps: [
     {
       id: '03.1',

@@ -14,7 +14,8 @@ import { errorCodeName } from '#06-network-protocol/error-codes.js';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
 import { SourceInputArchive } from '#20-data-files/io/source-input-archive.js';
 import { fromHex, int, text, toHex } from '../runner/checks/bytes.js';
-import { budget, compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { budget, compared, simulated, unit } from '../runner/checks/checks.js';
+import { host } from '../runner/checks/host.js';
 import { MAX_ALLOCATION_RATIO, measureAllocations } from './grade-budget.js';
 import { ARCHIVE_COMPARISON, ARCHIVE_SITUATIONS } from './grade-calls.js';
 import { ForeignClient, type Reply } from './grade-foreign-client.js';
@@ -374,10 +375,11 @@ simulated(
     const client = await ForeignClient.open(attempt);
     for (const count of [2_000_000_000, ...new Array<number>(8).fill(30_000_000)]) {
       attempt.record(`send a create request that claims ${count} ACL entries but contains none`);
-      const before = process.memoryUsage().heapUsed;
+      const before = host().heapUsedBytes();
       const [reply] = await client.call(client.create('/lie', text('batch=100'), int(count)));
       attempt.equal(outcomeOf(reply), 'MarshallingError', 'the reply');
-      const allocatedMb = Math.round((process.memoryUsage().heapUsed - before) / 1e6);
+      if (before === null) continue;
+      const allocatedMb = Math.round(((host().heapUsedBytes() ?? before) - before) / 1e6);
       attempt.assert(allocatedMb < 100, 'almost no memory allocated for the request', `${allocatedMb} MB`);
     }
     const [last] = await client.call(client.create('/good', text('batch=100')));

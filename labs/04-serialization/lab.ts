@@ -7,6 +7,7 @@ export default defineLab({
   effortMinutes: [45, 90],
   after: [],
   points: 30,
+  simulations: ['free-play'],
   gaps: [
     {
       id: '04.1',

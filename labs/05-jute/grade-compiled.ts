@@ -1,19 +1,17 @@
 /** Runs the learner's compiler on .jute files, and loads or compares the generated code. */
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { RecordType } from '#04-serialization/record-type.js';
 import { compileJute, type GeneratedFile } from '#05-jute/codegen/compile-files.js';
 import * as elements from '#05-jute/elements.js';
 import type { Source } from '#05-jute/parser.js';
-
-export const CHAPTER = join(import.meta.dirname, '../../chapters/05-jute');
+import { host } from '../runner/checks/host.js';
 
 const OPTIONS = { importPrefix: '#05-jute/records/', command: 'npm run jute' };
 
 /** Reads the .jute files in a subdirectory of the chapter. */
 export function sourcesIn(dir: string): Source[] {
-  const names = readdirSync(join(CHAPTER, dir)).filter((name) => name.endsWith('.jute'));
-  return names.sort().map((name) => ({ path: name, text: readFileSync(join(CHAPTER, dir, name), 'utf8') }));
+  const files = host().readDirectory(`05-jute/${dir}`);
+  const names = Object.keys(files).filter((name) => name.endsWith('.jute'));
+  return names.sort().map((name) => ({ path: name, text: files[name] ?? '' }));
 }
 
 /** @throws {JuteError} */
@@ -29,21 +27,19 @@ export type Records = Readonly<Record<string, RecordType<never>>>;
  * @returns the record types of each file, keyed by base name, such as `data`
  */
 export async function evaluateModules(files: readonly GeneratedFile[]): Promise<ReadonlyMap<string, Records>> {
-  // Imported lazily, because loading TypeScript takes longer than running all the unit checks.
-  const { default: ts } = await import('typescript');
-  const options = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022 };
+  const compiled = new Map<string, string>();
+  for (const { name, text } of files) compiled.set(name, await host().transpile(text));
   const modules = new Map<string, Records>();
   const load = (name: string): unknown => {
     if (name === '#05-jute/elements.js') return elements;
     const moduleName = name.replace(OPTIONS.importPrefix, '').replace(/\.js$/, '');
     const cached = modules.get(moduleName);
     if (cached !== undefined) return cached;
-    const file = files.find((file) => file.name === `${moduleName}.ts`);
-    if (file === undefined) throw new Error(`the generated code imports ${name}, which does not exist`);
+    const code = compiled.get(`${moduleName}.ts`);
+    if (code === undefined) throw new Error(`the generated code imports ${name}, which does not exist`);
     const exports: Record<string, RecordType<never>> = {};
     modules.set(moduleName, exports);
-    const { outputText } = ts.transpileModule(file.text, { compilerOptions: options, fileName: file.name });
-    new Function('exports', 'require', outputText)(exports, load);
+    new Function('exports', 'require', code)(exports, load);
     return exports;
   };
   for (const file of files) load(file.name.replace(/\.ts$/, '.js'));

@@ -2,8 +2,6 @@
  * The checks for lab 5, in the order of the lab's text. Each unit check depends only on its own gap and earlier ones.
  */
 import { Buffer } from 'node:buffer';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { RecordParser, readField, writeField } from '#05-jute/jute-compiler.js';
 import { JuteError } from '#05-jute/jute-error.js';
 import type { FieldDeclaration, RecordDeclaration, Type } from '#05-jute/schema.js';
@@ -13,11 +11,12 @@ import { TokenReader } from '#05-jute/token-reader.js';
 import { readSteps, writeSteps } from '#06-network-protocol/framing.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { compared, simulated, unit } from '../runner/checks/checks.js';
+import { host } from '../runner/checks/host.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 import { COMPILER_COMPARISON, COMPILER_SITUATIONS } from './grade-calls.js';
 import { GeneratedClient, type Proto } from './grade-client.js';
-import { CHAPTER, compileSources, evaluateModules, firstDifference, sourcesIn } from './grade-compiled.js';
+import { compileSources, evaluateModules, firstDifference, sourcesIn } from './grade-compiled.js';
 import { formatType, MODULE, POSITION, primitive, recordNamed, typeOf } from './grade-types.js';
 
 const TREE_MATCHES_SOURCE = 'The syntax tree reflects the source exactly, in source order.';
@@ -267,7 +266,7 @@ simulated(
   async (attempt) => {
     attempt.record('compile data.jute, persistence.jute, proto.jute, quorum.jute and txn.jute');
     for (const { name, text } of compileSources(sourcesIn('zookeeper'))) {
-      const difference = firstDifference(text, readFileSync(join(CHAPTER, 'records', name), 'utf8'));
+      const difference = firstDifference(text, host().readDirectory('05-jute/records')[name] ?? '');
       if (difference === null) continue;
       const { line, expected, got } = difference;
       attempt.fail(expected, got, `line ${line} of records/${name} (class ${classAt(text, line)})`);

@@ -7,6 +7,7 @@ export default defineLab({
   effortMinutes: [60, 120],
   after: ['04'],
   points: 31,
+  dataDirectories: ['05-jute/zookeeper', '05-jute/records'],
   gaps: [
     {
       id: '05.1',

@@ -4,7 +4,7 @@ import { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binar
 import { FrameLengthError, FrameParser, readSteps, writeSteps } from '#06-network-protocol/framing.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { fromHex, int, toHex } from '../runner/checks/bytes.js';
-import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
+import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.js';
 import { RawClient } from '../runner/checks/raw-client.js';
 import { FRAMING_COMPARISON, FRAMING_SITUATIONS, LAST_HEADER, MAX_FRAME_BYTES } from './grade-calls.js';
 import { SPLIT_SEARCH } from './grade-search.js';

@@ -7,6 +7,7 @@ export default defineLab({
   effortMinutes: [45, 90],
   after: ['04'],
   points: 23,
+  simulations: ['fragmented-frames'],
   gaps: [
     {
       id: '06.1',

@@ -3,7 +3,7 @@
 import { DiskError } from '#00-introduction/world.js';
 import { QUORUM_PORT, SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
+import { compared, explored, simulated, unit } from '../runner/checks/checks.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 import { PEER_COMPARISON, SITUATIONS } from './grade-calls.js';
 import { ScriptedPeer, TICK_MS, voteFor } from './grade-script.js';

@@ -7,6 +7,7 @@ export default defineLab({
   effortMinutes: [45, 90],
   after: [],
   points: 27,
+  simulations: ['three-servers'],
   gaps: [
     {
       id: '08.1',

@@ -17,7 +17,7 @@ import {
 } from '#09-session-creation/session-handshake.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { fromHex, toHex } from '../runner/checks/bytes.js';
-import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { compared, simulated, unit } from '../runner/checks/checks.js';
 import { HANDSHAKE_COMPARISON, SITUATIONS } from './grade-calls.js';
 import { closeSession, connectWithEphemeral, HandshakeClient, startServer } from './grade-clients.js';
 import { readDataFiles, restartWithData } from './grade-data.js';

@@ -7,6 +7,7 @@ export default defineLab({
   effortMinutes: [60, 120],
   after: ['06'],
   points: 34,
+  simulations: ['session-outlives-connection'],
   gaps: [
     {
       id: '09.1',

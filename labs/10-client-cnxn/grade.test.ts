@@ -3,7 +3,7 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { ProtocolError } from '#10-client-cnxn/client-errors.js';
 import * as submission from '#10-client-cnxn/outstanding-requests.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
+import { compared, explored, simulated, unit } from '../runner/checks/checks.js';
 import { REQUESTS_COMPARISON, SITUATIONS } from './grade-calls.js';
 import { checkNoChangeIsMissed, checkOutcomesAreAccurate, checkRepliesMatchCalls } from './grade-clients.js';
 import { PipelineHarness } from './grade-requests.js';

@@ -8,6 +8,7 @@ export default defineLab({
   after: [],
   points: 27,
   isClientSide: true,
+  simulations: ['duplicate-write'],
   gaps: [
     {
       id: '10.1',

@@ -1,7 +1,7 @@
 /** The checks of lab 11, in the order of the chapter. Each unit check depends only on its own gap and earlier ones. */
 
 import { ExpiryQueue } from '#11-session-buckets/expiry-queue.js';
-import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { compared, simulated, unit } from '../runner/checks/checks.js';
 import { QUEUE_COMPARISON, QUEUE_SITUATIONS } from './grade-calls.js';
 import {
   connectAndExpire,

@@ -7,6 +7,7 @@ export default defineLab({
   effortMinutes: [45, 90],
   after: [],
   points: 33,
+  simulations: ['session-expires-takes-ephemerals'],
   gaps: [
     {
       id: '11.1',

@@ -1,7 +1,7 @@
 /** The checks of lab 12, in the order of the chapter. Each unit check depends only on its own gap and earlier ones. */
 
 import { zxid } from '#06-network-protocol/ids.js';
-import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { compared, simulated, unit } from '../runner/checks/checks.js';
 import { CHANGES_COMPARISON } from './grade-calls.js';
 import { ALICE, BOB, ChangesUnderTest, ErrorCode, errorTxn, SUCCESS_TXN } from './grade-changes.js';
 import {

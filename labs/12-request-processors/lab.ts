@@ -7,6 +7,7 @@ export default defineLab({
   effortMinutes: [60, 120],
   after: ['01'],
   points: 36,
+  simulations: ['outstanding-write'],
   gaps: [
     {
       id: '12.1',

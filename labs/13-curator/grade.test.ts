@@ -1,7 +1,7 @@
 /** The checks of lab 13, in the order of the handout. Each unit check needs only the gaps up to its own. */
 import * as submission from '#13-curator/cached-tree.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
+import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.js';
 import { measureRequests, measureRoundTrips } from './grade-budgets.js';
 import { SITUATIONS, TREE_COMPARISON } from './grade-calls.js';
 import { checkCacheConverges } from './grade-clients.js';

@@ -8,6 +8,7 @@ export default defineLab({
   after: [],
   points: 34,
   isClientSide: true,
+  simulations: ['stale-cache'],
   gaps: [
     {
       id: '13.1',

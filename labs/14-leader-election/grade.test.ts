@@ -8,7 +8,7 @@ import {
   hasGroupQuorum,
   hasMajority,
 } from '#14-leader-election/quorums.js';
-import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { compared, simulated, unit } from '../runner/checks/checks.js';
 import { QUORUM_COMPARISON } from './grade-calls.js';
 import { crash, expectLeaderAmong, partition, partitionRepeatedly, settle, startEnsemble } from './grade-ensemble.js';
 import { configOf, type GroupSpec, ids, sid } from './grade-groups.js';

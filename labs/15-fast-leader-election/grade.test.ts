@@ -5,7 +5,7 @@ import type { Vote } from '#14-leader-election/vote.js';
 import { ElectionRound, shouldReply, totalOrderPredicate } from '#15-fast-leader-election/election-round.js';
 import { createElectionPlan, createFaultFreePlan } from '#simulator/cluster/election/election-plan.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
-import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
+import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.js';
 import { ROUND_COMPARISON } from './grade-calls.js';
 import {
   candidate,

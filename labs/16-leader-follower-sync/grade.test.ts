@@ -10,7 +10,7 @@ import {
 import { PacketType } from '#29-zab/quorum-packets.js';
 import { PendingTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
 import { createEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
-import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
+import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.js';
 import { expectGuaranteesHold } from '../runner/checks/ensemble-checks.js';
 import { COMPARISON_SITUATIONS, RecordingTarget, SYNC_COMPARISON } from './grade-calls.js';
 import { checkDiskError, DISK_ERROR_SITUATIONS, MAX_FSYNCS } from './grade-disk-errors.js';

@@ -7,6 +7,7 @@ export default defineLab({
   effortMinutes: [90, 180],
   after: ['29'],
   points: 26,
+  simulations: ['divergent-history', 'three-servers'],
   gaps: [
     {
       id: '16.1',

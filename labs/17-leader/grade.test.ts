@@ -3,7 +3,7 @@
 import * as proposalsModule from '#17-leader/proposals.js';
 import type { EnsembleFault } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
+import { compared, explored, simulated, unit } from '../runner/checks/checks.js';
 import { expectGuaranteesHoldInShortRun } from '../runner/checks/ensemble-checks.js';
 import { configurationOf, majorityOf } from '../runner/checks/quorum-kinds.js';
 import { PROPOSALS_COMPARISON, REENTRANCY_COMPARISON, SITUATIONS } from './grade-calls.js';

@@ -7,6 +7,7 @@ export default defineLab({
   effortMinutes: [60, 120],
   after: ['14'],
   points: 33,
+  simulations: ['pipelined-writes', 'three-servers'],
   gaps: [
     {
       id: '17.1',

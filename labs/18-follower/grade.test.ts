@@ -1,7 +1,7 @@
 import * as learners from '#18-follower/learner-commit-processor.js';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
+import { compared, explored, simulated, unit } from '../runner/checks/checks.js';
 import { expectGuaranteesHoldInShortRun } from '../runner/checks/ensemble-checks.js';
 import { COMPARISON_SITUATIONS, FOLLOWER_COMPARISON } from './grade-calls.js';
 import { ScriptedEnsemble } from './grade-ensemble.js';

@@ -7,6 +7,7 @@ export default defineLab({
   effortMinutes: [60, 120],
   after: ['12'],
   points: 24,
+  simulations: ['follower-read', 'three-servers'],
   gaps: [
     {
       id: '18.1',

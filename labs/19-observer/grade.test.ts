@@ -1,6 +1,6 @@
 import * as observers from '#19-observer/observer.js';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
-import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { compared, simulated, unit } from '../runner/checks/checks.js';
 import { expectGuaranteesHoldInShortRun } from '../runner/checks/ensemble-checks.js';
 import { OBSERVER_COMPARISON, SITUATIONS } from './grade-calls.js';
 import {

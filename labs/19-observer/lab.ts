@@ -7,6 +7,7 @@ export default defineLab({
   effortMinutes: [45, 90],
   after: ['18'],
   points: 26,
+  simulations: ['observer-read'],
   gaps: [
     {
       id: '19.1',

@@ -6,7 +6,7 @@ import { classifyLogEnd, findEntryEnd, readTxnLog } from '#20-data-files/txn-log
 import { readRawEntries } from '#commands/files/repair/raw-log-entries.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { budget, compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { budget, compared, simulated, unit } from '../runner/checks/checks.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 import { measureReads } from './grade-budget.js';
 import { LOG_COMPARISON, LOG_SITUATIONS } from './grade-calls.js';

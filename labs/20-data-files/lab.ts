@@ -7,6 +7,7 @@ export default defineLab({
   effortMinutes: [40, 90],
   after: ['04'],
   points: 26,
+  simulations: ['power-loss-during-write'],
   gaps: [
     {
       id: '20.1',

@@ -2,6 +2,7 @@
  * A replacement for `ClientCnxn` whose requests stay in flight until a check has them answered or lost. The client API,
  * the watch registry and the order of delivery above it are the real ones.
  */
+
 import type { Clock, Log, World } from '#00-introduction/world.js';
 import { ErrorCode, errorCodeName } from '#06-network-protocol/error-codes.js';
 import type { EventTypeName, KeeperStateName } from '#06-network-protocol/event-types.js';
@@ -14,6 +15,7 @@ import { type ClientRequest, Packet } from '#10-client-cnxn/requests/client-requ
 import { ClientWatchRegistry, type WatchKind, watchKinds } from '#10-client-cnxn/watches/client-watch-registry.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { queueMacrotask } from '#simulator/world/macrotask.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { FakeServer, Tree } from './grade-fake-server.js';
 
@@ -207,7 +209,7 @@ Object.setPrototypeOf(FakeCnxn.prototype, ClientCnxn.prototype);
 /** Runs the clients until they all wait for a reply, an event or a timer. */
 export async function runClients(connections: readonly FakeCnxn[]): Promise<void> {
   const runTurns = async (): Promise<void> => {
-    do await new Promise((resolve) => setImmediate(resolve));
+    do await new Promise<void>(queueMacrotask);
     while (connections.filter((cnxn) => cnxn.endTurn()).length > 0);
   };
   await runTurns();

@@ -4,7 +4,7 @@ import { Perms } from '#06-network-protocol/znode/acls.js';
 import { hasErrorCode } from '#13-curator/retry-loop.js';
 import * as submission from '#21-distributed-lock/lock-internals.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
+import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.js';
 import { measureHandoffs } from './grade-budgets.js';
 import { LOCK_COMPARISON, LOCK_SITUATIONS } from './grade-comparison.js';
 import { DIRECTORY, idOf, LockHarness } from './grade-harness.js';

@@ -8,6 +8,7 @@ export default defineLab({
   after: [],
   points: 39,
   isClientSide: true,
+  simulations: ['paused-lock-holder'],
   gaps: [
     {
       id: '21.1',

@@ -3,6 +3,7 @@ import { Buffer } from 'node:buffer';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { OperationError } from '#10-client-cnxn/client-errors.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { queueMacrotask } from '#simulator/world/macrotask.js';
 import { withDisplayName } from '../runner/report/format-value.js';
 
 export type AllocatorModule = typeof import('#22-distributed-id/id-block-allocator.js');
@@ -98,7 +99,7 @@ export const operationError = (code: ErrorCode, operation: string, path = PATH):
 };
 
 /** Resolves once all promise callbacks have run. */
-export const flushPromises = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+export const flushPromises = (): Promise<void> => new Promise<void>(queueMacrotask);
 
 const decodeMark = (data: Uint8Array | string | undefined): number | null =>
   data?.length ? Number(Buffer.from(data).readBigInt64BE()) : null;

@@ -1,7 +1,7 @@
 /** The checks of lab 22, in the order of the lab text. Each unit check depends only on its own gap and earlier ones. */
 import * as submission from '#22-distributed-id/id-block-allocator.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
+import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.js';
 import { ALLOCATOR_COMPARISON, ALLOCATOR_SITUATIONS } from './grade-comparison.js';
 import { FakeZnode, PATH } from './grade-fake-znode.js';
 import { PREFETCH_SITUATIONS, PrefetcherHarness } from './grade-prefetcher.js';

@@ -1,7 +1,7 @@
 /** The checks of lab 23, in the order of the lab text. Each unit check depends only on its own gap and earlier ones. */
 import * as submission from '#23-load-balancing/instance-pool.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { compared, simulated, unit } from '../runner/checks/checks.js';
 import { POOL_COMPARISON, SITUATIONS } from './grade-calls.js';
 import { COOLDOWN_MS, instance, PoolHarness } from './grade-harness.js';
 import { checkCooldown, checkRegistryDataLoss } from './grade-payout.js';

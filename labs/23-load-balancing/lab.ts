@@ -8,6 +8,7 @@ export default defineLab({
   after: [],
   points: 20,
   isClientSide: true,
+  simulations: ['strategy-comparison'],
   gaps: [
     {
       id: '23.1',

@@ -1,7 +1,7 @@
 /** The checks of lab 25, in the order of the chapter. Each unit check depends only on its own gap and earlier ones. */
 import * as learners from '#25-production-ensemble/membership.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
+import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.js';
 import { expectGuaranteesHoldInShortRun } from '../runner/checks/ensemble-checks.js';
 import { COMPARISON_SITUATIONS, MEMBERSHIP_COMPARISON } from './grade-calls.js';
 import { configuration, formatServers, server, sid } from './grade-configurations.js';

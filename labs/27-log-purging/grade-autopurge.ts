@@ -1,5 +1,5 @@
 /** The unit checks of gap 27.6, which run `Autopurge` in simulated time. */
-import { unit } from '../runner/checks/checks.node.js';
+import { unit } from '../runner/checks/checks.js';
 import { BOUNDED_SIZE, ONLY_OUTDATED, VALID_SNAPSHOTS } from './grade-invariants.js';
 import { runAutopurge } from './grade-timing.js';
 

@@ -2,7 +2,7 @@
 import { sortSnapshotNames } from '#20-data-files/file-names.js';
 import { classifyLogs, classifySnapshots, findNewestValidSnapshots, planPurge, purge } from '#27-log-purging/purge.js';
 import { corruptSnapshot } from '#27-log-purging/simulation/log-gap-check.js';
-import { budget, compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { budget, compared, simulated, unit } from '../runner/checks/checks.js';
 import { registerAutopurgeChecks } from './grade-autopurge.js';
 import { PURGE_COMPARISON } from './grade-calls.js';
 import { formatDecisions, InMemoryDirs, log, snapshot } from './grade-dirs.js';

@@ -4,7 +4,7 @@
  */
 
 import { CommitFaultRun } from '#28-two-and-three-phase-commit/simulation/commit-fault-run.js';
-import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
+import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.js';
 import { PARTICIPANT_COMPARISON } from './grade-calls.js';
 import { commitTransactions } from './grade-cluster.js';
 import { MEMBERS } from './grade-harness.js';

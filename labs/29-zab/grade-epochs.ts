@@ -11,6 +11,7 @@ import { peekRecord } from '#29-zab/packet-codec.js';
 import { ChannelError, type QuorumChannel } from '#29-zab/quorum-channel.js';
 import { epochZxid, PacketType } from '#29-zab/quorum-packets.js';
 import { formatQuorumPacket } from '#simulator/cluster/ensemble/quorum-transcript.js';
+import { queueMacrotask } from '#simulator/world/macrotask.js';
 import { encodeInt, encodeRawPacket } from '#testing/fixtures/raw-packets.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { describeEnsemble, THREE_VOTERS } from '../runner/checks/quorum-kinds.js';
@@ -171,7 +172,7 @@ export const ack = (lastZxid: Zxid): Buffer => encodeRawPacket(PacketType.ack, l
 export const PENDING = 'pending';
 
 /** Resolves once all microtasks have run. */
-export const runMicrotasks = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+export const runMicrotasks = (): Promise<void> => new Promise<void>(queueMacrotask);
 
 /** Returns the result of a call once all microtasks have run, or `PENDING`. */
 export function peek<T>(call: Promise<T>): Promise<T | typeof PENDING> {

@@ -2,7 +2,7 @@
 
 import { acceptEpoch, NewEpoch, QuorumBarrier } from '#29-zab/new-epoch.js';
 import { createEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
-import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
+import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.js';
 import { expectGuaranteesHold } from '../runner/checks/ensemble-checks.js';
 import { sid, THREE_VOTERS } from '../runner/checks/quorum-kinds.js';
 import { countEpochWrites } from './grade-budget.js';

@@ -7,6 +7,7 @@ export default defineLab({
   effortMinutes: [60, 120],
   after: ['14', '15'],
   points: 25,
+  simulations: ['leader-failover', 'three-servers'],
   gaps: [
     {
       id: '29.1',

@@ -5,7 +5,7 @@
 
 import { PaxosFaultRun } from '#30-zab-and-paxos/simulation/paxos-fault-run.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.node.js';
+import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.js';
 import { PAXOS_COMPARISON } from './grade-calls.js';
 import { chooseOneValue } from './grade-costs.js';
 import { MonitoredServer } from './grade-monitor.js';

@@ -7,6 +7,7 @@ export default defineLab({
   effortMinutes: [45, 90],
   after: [],
   points: 25,
+  simulations: ['one-value'],
   gaps: [
     {
       id: '30.1',

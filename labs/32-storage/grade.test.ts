@@ -12,7 +12,7 @@ import {
 } from '#32-storage/recovery.js';
 import { RecoveryError } from '#32-storage/startup/recovery-error.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { budget, compared, simulated, unit } from '../runner/checks/checks.node.js';
+import { budget, compared, simulated, unit } from '../runner/checks/checks.js';
 import { RECOVERY_COMPARISON, RECOVERY_SITUATIONS } from './grade-calls.js';
 import { StoredDataDir } from './grade-data-dir.js';
 import { at, FakeDataFiles, formatData, fuzzyData, SETTINGS, snapshot, txn } from './grade-files.js';

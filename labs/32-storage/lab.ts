@@ -7,6 +7,7 @@ export default defineLab({
   effortMinutes: [40, 90],
   after: [],
   points: 14,
+  simulations: ['fuzzy-snapshot'],
   gaps: [
     {
       id: '32.1',

@@ -5,10 +5,10 @@ import { SeededRandom } from '#simulator/world/seeded-random.js';
 import { shrink } from '#testing/differential/shrink.js';
 import { type Attempt, SilentAttempt } from '../runner/checks/attempt.js';
 import { oneOf } from '../runner/checks/comparison.js';
+import { host } from '../runner/checks/host.js';
 import type { SearchSpec } from '../runner/checks/search.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 import { withoutCounting } from '../runner/checks/situations.js';
-import { loadBothModules } from '../runner/sandbox/reference.node.js';
 import { Model, type Stage, type Step } from './grade-model.js';
 import { isSpontaneous, requireProgress } from './grade-progress.js';
 import { SCENARIOS } from './grade-scenarios.js';
@@ -27,7 +27,7 @@ export async function runRandomSchedule(attempt: SimulatedAttempt, zab: Zab, sta
   const random = new SeededRandom(attempt.seed);
   const scenario = oneOf(random, Object.values(SCENARIOS));
   // A mistake can hide between a leader and a follower that share it, so some runs have servers of both kinds.
-  const { referenceModule } = await loadBothModules<Zab>();
+  const { referenceModule } = await host().loadBothModules<Zab>();
   const isMixed = random.integer(2) === 0;
   const referenceIds = scenario.servers.flatMap((_, index) => (isMixed && random.integer(2) === 0 ? [index + 1] : []));
   const zabOf = (id: number): Zab => (referenceIds.includes(id) ? referenceModule : zab);

@@ -1,7 +1,7 @@
 /** The capstone's checks, stage by stage. The first two stages do not depend on later ones. */
 import * as zab from '#33-outlook/zab.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { budget, explored, simulated, unit } from '../runner/checks/checks.node.js';
+import { budget, explored, simulated, unit } from '../runner/checks/checks.js';
 import { Model, STAGES, type Stage } from './grade-model.js';
 import { elect, requireProgress, requireStageComplete, settle } from './grade-progress.js';
 import { SCENARIOS, SITUATIONS } from './grade-scenarios.js';

@@ -9,6 +9,7 @@ export default defineLab({
   points: 50,
   isCapstone: true,
   substitutes: { '#commands/server/ensemble/member-roles.js': '33-outlook/capstone/roles.ts' },
+  simulations: ['capstone-ensemble'],
   gaps: [
     {
       id: '33.1',

@@ -19,6 +19,10 @@ export interface LabManifest {
   readonly isClientSide?: boolean;
   /** Whether the starter is a blank page. Its gaps are then stages of one program, which are graded one after another. */
   readonly isCapstone?: boolean;
+  /** The scenarios of the site's player that run the file. The lab's editor offers them. */
+  readonly simulations?: readonly string[];
+  /** Directories below chapters/ whose files the checks read. */
+  readonly dataDirectories?: readonly string[];
   /** Other modules that are replaced while the learner's file runs: a specifier, and a path below chapters/. */
   readonly substitutes?: Readonly<Record<string, string>>;
 }

@@ -3,9 +3,10 @@ import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { type Check, checks } from '../checks/checks.node.js';
+import { type Check, checks } from '../checks/checks.js';
 import { copyWorkspace, ensureDir, type Lab, projectWorkspace, readText, type Workspace } from '../project.node.js';
-import { type CheckRun, CheckRunner, type RunnerOptions, type RunOptions } from '../sandbox/check-runner.node.js';
+import { CheckRunner, type RunnerOptions, type RunOptions } from '../sandbox/check-runner.node.js';
+import type { CheckRun } from '../sandbox/run-collector.js';
 import type { BugContext, LoadedCase } from './case-state.node.js';
 
 /**

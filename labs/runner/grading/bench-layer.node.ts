@@ -5,7 +5,7 @@ import { median } from '#runtime/median.js';
 import { formatFactor, formatGrowth, logLogSlope, type SlopeCheck } from '../checks/bench-checks.js';
 import { type Lab, LabError, type Workspace } from '../project.node.js';
 import type { BenchRequest, BenchResponse } from '../sandbox/bench-child.node.js';
-import { MEMORY_LIMIT_MB } from '../sandbox/watchdog.node.js';
+import { MEMORY_LIMIT_MB } from '../sandbox/protocol.js';
 import { toFailure } from './failure.js';
 import type { CheckResult, Failure } from './result.js';
 

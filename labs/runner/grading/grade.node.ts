@@ -10,7 +10,8 @@
  */
 import { existsSync } from 'node:fs';
 import { type Lab, LabError, type Workspace } from '../project.node.js';
-import { type CheckRun, CheckRunner } from '../sandbox/check-runner.node.js';
+import { CheckRunner } from '../sandbox/check-runner.node.js';
+import type { CheckRun } from '../sandbox/run-collector.js';
 import { isStarter } from '../workspace/learner-file.node.js';
 import { runBenchmark } from './bench-layer.node.js';
 import { type BlockingError, type CheckResult, type GradeResult, isGapCorrect, type Layer } from './result.js';

@@ -120,7 +120,7 @@ export interface BlockingError {
 }
 
 /** The first check that did not pass, of those that ran. */
-export const firstFailure = (result: GradeResult): CheckResult | null =>
+export const firstFailure = (result: Pick<GradeResult, 'checks'>): CheckResult | null =>
   result.checks.find(({ failure }) => failure !== null) ?? null;
 
 /** The gap to fix first. */
@@ -131,7 +131,7 @@ export interface SuspectedGap {
 }
 
 /** @returns null when nothing has failed */
-export function suspectedGap(result: GradeResult): SuspectedGap | null {
+export function suspectedGap(result: Pick<GradeResult, 'checks'>): SuspectedGap | null {
   const failed = firstFailure(result);
   if (failed === null) return null;
   const compared = failedCheckOf('comparison', result);
@@ -140,7 +140,7 @@ export function suspectedGap(result: GradeResult): SuspectedGap | null {
 }
 
 /** The first failed check of a layer; null if there is none. */
-export const failedCheckOf = (layer: Layer, { checks }: GradeResult): CheckResult | null =>
+export const failedCheckOf = (layer: Layer, { checks }: Pick<GradeResult, 'checks'>): CheckResult | null =>
   checks.find((check) => check.layer === layer && check.failure !== null) ?? null;
 
 /**

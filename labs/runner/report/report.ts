@@ -7,7 +7,6 @@ import { formatCount } from '../checks/budget.js';
 import {
   type CheckResult,
   type Failure,
-  failedCheckOf,
   firstFailure,
   type GradeResult,
   LAYERS,
@@ -18,6 +17,7 @@ import {
 import type { UnwrittenGap } from '../grading/unwritten.js';
 import { selectEntries } from './diagram-selection.js';
 import { elideMiddle } from './format-value.js';
+import { LAYER_LABELS, minimalCase, TRACE_LABELS } from './outline.js';
 import { formatSequenceDiagram } from './sequence-diagram.js';
 import { type Theme, truncate, wrap } from './theme.js';
 
@@ -90,16 +90,6 @@ const joinLines = (lines: readonly string[]): string => lines.map((line) => `${l
 const heading = ({ number, title }: ReportContext, theme: Theme): string => theme.bold(`Lab ${number}  ${title}`);
 
 // -------------------------------------------------------------------------------------------------- table
-
-const LAYER_LABELS: Record<Layer, string> = {
-  types: 'types',
-  unit: 'unit checks',
-  simulation: 'simulated server',
-  comparison: 'differential test',
-  search: 'exhaustive search',
-  budget: 'budget',
-  benchmark: 'benchmark',
-};
 
 /** A passing layer takes one line. Failing layers and layers that measure something list each check. */
 const formatTable = (result: GradeResult, theme: Theme): string[] =>
@@ -238,7 +228,6 @@ function formatFailure(
   // A partial run means that the check was requested with --check.
   const isReplay = result.state === 'partial run';
   const suspect = suspectedGap(result);
-  const hasCounterexample = failedCheckOf('search', result) !== null;
   return [
     '',
     formatRule(`${id}  ${suspect?.isGuess ? 'possibly ' : ''}gap ${suspect?.gap}`, theme),
@@ -250,9 +239,7 @@ function formatFailure(
       ? ['', ...formatRun({ ...failure, seed }, [subject, expected, got].join(' '), context, theme, isReplay)]
       : []),
     ...formatExpectedAndGot(failure, theme),
-    ...(layer === 'simulation' || (layer === 'comparison' && hasCounterexample)
-      ? formatMinimalRepro(result, theme)
-      : []),
+    ...formatMinimalCase(minimalCase(result, check), theme),
     ...formatLocation(failure, context, theme),
     ...(printed === ''
       ? []
@@ -272,22 +259,10 @@ function formatExpectedAndGot({ subject, expected, got }: Failure, theme: Theme)
   ];
 }
 
-/** A shortest counterexample or a shrunk sequence, which probably shows the same bug without a server. */
-function formatMinimalRepro(result: GradeResult, theme: Theme): string[] {
-  const failure = (failedCheckOf('search', result) ?? failedCheckOf('comparison', result))?.failure;
+function formatMinimalCase(failure: Failure | null, theme: Theme): string[] {
   if (!failure) return [];
   return ['', ...formatLabeled('Minimal case', failure.sent, theme), ...formatExpectedAndGot(failure, theme)];
 }
-
-const TRACE_LABELS = {
-  types: '',
-  unit: 'Calls',
-  simulation: 'Steps',
-  comparison: 'Calls',
-  search: 'Shortest run',
-  budget: 'Steps',
-  benchmark: 'Measured',
-} as const;
 
 const formatCalls = ({ layer }: CheckResult, { sent }: Trace, theme: Theme): string[] =>
   formatLabeled(TRACE_LABELS[layer], sent, theme);

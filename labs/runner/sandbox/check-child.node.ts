@@ -4,18 +4,20 @@
  */
 import { Session } from 'node:inspector';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { runChecks } from '../checks/checks.node.js';
+import { runChecks } from '../checks/checks.js';
+import { setHost } from '../checks/host.js';
 import { locateInStack } from '../grading/failure.js';
 import { formatError } from '../report/format-value.js';
-import { emitEvent, exitProcess, initRun } from './events.node.js';
+import { emitEvent, exitProcess, initRun, REFERENCE_URL_SUFFIX } from './events.node.js';
 import { runMutants } from './mutant-checks.node.js';
+import { createNodeHost } from './node-host.node.js';
 import type { RunRequest } from './protocol.js';
-import { isReferenceUrl } from './reference.node.js';
 
 process.once('message', (request: RunRequest) => void run(request));
 
 async function run(request: RunRequest): Promise<void> {
   initRun(request);
+  setHost(createNodeHost(request));
   // The event loop is empty, so the promise that the learner's code awaits can never settle.
   process.once('beforeExit', () => {
     emitEvent({ event: 'stuck', place: null, diagnostics: null });
@@ -41,5 +43,7 @@ function loadedFiles(): string[] {
   session.on('Debugger.scriptParsed', ({ params }) => urls.push(params.url));
   session.post('Debugger.enable');
   session.disconnect();
-  return urls.filter((url) => url.startsWith('file:') && !isReferenceUrl(url)).map((url) => fileURLToPath(url));
+  return urls
+    .filter((url) => url.startsWith('file:') && !url.endsWith(REFERENCE_URL_SUFFIX))
+    .map((url) => fileURLToPath(url));
 }

@@ -6,14 +6,14 @@ import { randomUUID } from 'node:crypto';
 import { appendFileSync } from 'node:fs';
 import type { DiagramEntry } from '../grading/result.js';
 import { setHangDiagnostics, startHangLocator } from './hang-locator.node.js';
-import { OutputCapture } from './output-capture.node.js';
+import { OutputCapture } from './output-capture.js';
 import type { HangDiagnostics, RunEvent, RunRequest } from './protocol.js';
 
-/** Null if the checks were loaded outside a grader run. */
-export let request: RunRequest | null = null;
+/** Null until the run starts. */
+let request: RunRequest | null = null;
 
 /** The console output of the learner's file. */
-export let printed: OutputCapture | null = null;
+export const printed = new OutputCapture();
 
 /** An unguessable suffix for the URL from which the differential test loads the reference. */
 export const REFERENCE_URL_SUFFIX = `?${randomUUID()}`;
@@ -26,7 +26,7 @@ const STACK_TRACE_LIMIT = 100;
 
 export function initRun(runRequest: RunRequest): void {
   request = runRequest;
-  printed = OutputCapture.start();
+  captureOutput();
   Error.stackTraceLimit = STACK_TRACE_LIMIT;
   process.exit = (code) => {
     const error = new Error('this would terminate the whole server process');
@@ -48,8 +48,20 @@ export function setDiagramSource(diagram: () => readonly DiagramEntry[]): void {
 }
 
 const collectDiagnostics = (diagram: () => readonly DiagramEntry[]): HangDiagnostics => {
-  return { diagram: diagram(), printed: printed?.drain() ?? '' };
+  return { diagram: diagram(), printed: printed.drain() };
 };
+
+function captureOutput(): void {
+  for (const stream of [process.stdout, process.stderr]) {
+    stream.write = ((chunk: string | Uint8Array, ...rest: unknown[]): boolean => {
+      printed.append(typeof chunk === 'string' ? chunk : Buffer.from(chunk).toString());
+      const done = rest.find((value) => typeof value === 'function') as (() => void) | undefined;
+      // Call back synchronously: during an infinite loop, deferred callbacks would never run.
+      done?.();
+      return true;
+    }) as typeof stream.write;
+  }
+}
 
 function reportStrayError(thrown: unknown): void {
   const { name, message } = thrown instanceof Error ? thrown : { name: 'Error', message: String(thrown) };

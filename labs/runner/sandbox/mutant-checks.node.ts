@@ -2,7 +2,7 @@
  * Runs the checks against mutants. Stryker instruments the answer with all of them, and one is activated at a time.
  * Only the checks that cover a mutant run, until one kills it.
  */
-import { type Check, selectedChecks } from '../checks/checks.node.js';
+import { type Check, selectedChecks } from '../checks/checks.js';
 import { emitEvent } from './events.node.js';
 import type { MutantStatus } from './protocol.js';
 

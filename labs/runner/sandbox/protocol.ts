@@ -1,7 +1,7 @@
-/** The messages between the grader and the process that runs the learner's file. */
+/** The messages between the grader and the process or worker that runs the learner's file. */
 import type { CheckResult, SourceLocation, Trace } from '../grading/result.js';
 
-export interface RunRequest {
+export interface RunRequest extends CheckSelection {
   /** Events are appended to this file as JSON lines, so that they outlive the process. */
   readonly eventsFile: string;
   /** The watchdog creates this file to request the location of a hang. */
@@ -12,6 +12,12 @@ export interface RunRequest {
   readonly learnerFile: string;
   /** Used by the differential test. */
   readonly referenceFile: string;
+  /** Run the checks once for each of these mutants in the instrumented learner's file. */
+  readonly mutants: readonly string[] | null;
+}
+
+/** Which checks run, and with which seeds. */
+export interface CheckSelection {
   /** Run only these checks. */
   readonly only: readonly string[] | null;
   /** Run only these simulations, searches and budgets, and the other layers as usual; null for all of them. */
@@ -24,9 +30,11 @@ export interface RunRequest {
   readonly isReplay: boolean;
   /** Run the simulated checks even if unit checks fail. */
   readonly keepGoing: boolean;
-  /** Run the checks once for each of these mutants in the instrumented learner's file. */
-  readonly mutants: readonly string[] | null;
 }
+
+export type TerminationReason = 'hang' | 'memory' | 'crash';
+
+export const MEMORY_LIMIT_MB = 512;
 
 export type RunEvent =
   | { readonly event: 'check'; readonly check: CheckResult }

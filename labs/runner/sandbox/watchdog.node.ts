@@ -3,11 +3,8 @@
  * Looping code cannot be asked to exit, but hang-locator.node.ts reports its location before the kill.
  */
 import { closeSync, fstatSync, openSync, readFileSync, readSync, writeFileSync } from 'node:fs';
-import type { RunEvent, RunRequest } from './protocol.js';
+import type { RunEvent, RunRequest, TerminationReason } from './protocol.js';
 
-export type TerminationReason = 'hang' | 'memory' | 'crash';
-
-export const MEMORY_LIMIT_MB = 512;
 /** Includes the off-heap memory of Node and the tools. */
 const RESIDENT_LIMIT_MB = 1500;
 

@@ -16,7 +16,6 @@ const TARGET = 'node20';
  * @param answers every text that will be graded: the chapters they import become entry points
  */
 export async function bundleChecks(workspace: Workspace, lab: Lab, answers: readonly string[]): Promise<CheckProgram> {
-  // As deep as labs/NN-name, so that a check finds its data files relative to `import.meta.dirname`.
   const dir = workspace.path('bundles', lab.folder);
   const reference = readText(workspace.referenceFile(lab));
   const imported = [reference, ...answers].flatMap((text) => [...text.matchAll(/ from '#([^']+)\.js'/g)]);

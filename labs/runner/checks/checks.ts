@@ -18,11 +18,10 @@
 
 import { toFailure } from '../grading/failure.js';
 import { type CheckInfo, type CheckResult, type Cost, isGapCorrect, type Trace } from '../grading/result.js';
-import { emitEvent, printed, request, setDiagramSource } from '../sandbox/events.node.js';
-import { loadBothModules } from '../sandbox/reference.node.js';
 import { Attempt, Mismatch } from './attempt.js';
 import { formatCost, formatCount, roundCost } from './budget.js';
 import { Comparison, type ComparisonSpec } from './comparison.js';
+import { host } from './host.js';
 import { Search, type SearchSpec } from './search.js';
 import { consecutiveSeeds, isDerivedSeed, withDerivedSeeds } from './seeds.js';
 import type { SimulatedAttempt } from './simulated-attempt.js';
@@ -84,9 +83,9 @@ export function compared<Module, State, Step, Config = undefined>(
 ): void {
   register('comparison', options, async (id) => {
     const attempt = startAttempt();
-    const { learnerModule, referenceModule } = await loadBothModules<Module>();
+    const { learnerModule, referenceModule } = await host().loadBothModules<Module>();
     const comparison = new Comparison(learnerModule, referenceModule, spec, {
-      extendSeeds: (seeds) => withDerivedSeeds(seeds, request?.teacherSeeds ?? null, id),
+      extendSeeds: (seeds) => withDerivedSeeds(seeds, host().selection.teacherSeeds, id),
       onSequence: sendHeartbeat,
     });
     const error = await captureError(() => comparison.run(attempt));
@@ -144,16 +143,16 @@ export interface CheckOutcome {
 }
 
 function startAttempt(): Attempt {
-  setDiagramSource(() => []);
-  return new Attempt((call) => emitEvent({ event: 'sent', call }));
+  host().setDiagramSource(() => []);
+  return new Attempt((call) => host().emit({ event: 'sent', call }));
 }
 
 async function runSimulation(seed: number, run: (attempt: SimulatedAttempt) => Promise<void>): Promise<CheckOutcome> {
   // Imported lazily: loading the server takes longer than running all unit checks.
   const { SimulatedAttempt } = await import('./simulated-attempt.js');
-  emitEvent({ event: 'seed', seed, ...secrecyOf(seed) });
-  const attempt = new SimulatedAttempt(seed, request?.isReplay ?? false);
-  setDiagramSource(() => attempt.trace().diagram);
+  host().emit({ event: 'seed', seed, ...secrecyOf(seed) });
+  const attempt = new SimulatedAttempt(seed, host().selection.isReplay);
+  host().setDiagramSource(() => attempt.trace().diagram);
   const error = await captureError(async () => {
     await run(attempt);
     attempt.checkServers();
@@ -170,7 +169,7 @@ async function captureError(run: () => Promise<void>): Promise<CheckOutcome['err
   }
 }
 
-const sendHeartbeat = (): void => emitEvent({ event: 'heartbeat' });
+const sendHeartbeat = (): void => host().emit({ event: 'heartbeat' });
 
 /** The distance between the seed ranges of consecutive checks. */
 const SEEDS_PER_CHECK = 1000;
@@ -178,11 +177,11 @@ const BUDGET_SEED = 1;
 
 function seedsOf({ seeds }: SimulatedOptions, id: string): readonly number[] {
   const publicSeeds = consecutiveSeeds(Number(id.slice(1)) * SEEDS_PER_CHECK + 1, seeds);
-  return request?.seeds ?? withDerivedSeeds(publicSeeds, request?.teacherSeeds ?? null, id);
+  return host().selection.seeds ?? withDerivedSeeds(publicSeeds, host().selection.teacherSeeds, id);
 }
 
 const secrecyOf = (failedSeed: number | null): Pick<CheckResult, 'isSecretSeed'> =>
-  request?.teacherSeeds && failedSeed !== null && isDerivedSeed(failedSeed) ? { isSecretSeed: true } : {};
+  host().selection.teacherSeeds && failedSeed !== null && isDerivedSeed(failedSeed) ? { isSecretSeed: true } : {};
 
 function register(layer: Layer, options: CheckOptions, run: (id: string) => Promise<CheckOutcome>): void {
   const number = checks.filter(({ text }) => text.layer === layer).length + 1;
@@ -199,36 +198,39 @@ const QUICK_LAYERS: readonly string[] = ['unit', 'comparison'];
 
 /** The checks without the slow ones that the request leaves out. */
 export const selectedChecks = (): Check[] =>
-  checks.filter(({ text }) => QUICK_LAYERS.includes(text.layer) || (request?.slowChecks?.includes(text.id) ?? true));
+  checks.filter(
+    ({ text }) => QUICK_LAYERS.includes(text.layer) || (host().selection.slowChecks?.includes(text.id) ?? true),
+  );
 
 /** Runs the requested checks and emits their results as events. */
 export async function runChecks(): Promise<void> {
-  for (const { text } of checks) emitEvent({ event: 'check', check: { ...text, state: 'not run', failure: null } });
+  for (const { text } of checks) host().emit({ event: 'check', check: { ...text, state: 'not run', failure: null } });
   const results: CheckResult[] = [];
   for (const check of selectedChecks()) {
     if (!shouldRun(check, results)) continue;
     const result = await runCheck(check);
-    emitEvent({ event: 'end', check: result });
+    host().emit({ event: 'end', check: result });
     results.push(result);
   }
 }
 
 function shouldRun({ text: { id, layer, gap } }: Check, results: readonly CheckResult[]): boolean {
-  if (request?.only) return request.only.includes(id);
-  if (request?.keepGoing) return layer !== 'budget' || isGapCorrect(gap, results);
+  const { only, keepGoing } = host().selection;
+  if (only) return only.includes(id);
+  if (keepGoing) return layer !== 'budget' || isGapCorrect(gap, results);
   const failed = results.filter(({ state }) => state !== 'passed');
   if (layer === 'budget') return failed.every((result) => result.layer === 'budget');
   return layer === 'unit' || !failed.some((result) => result.layer === 'unit');
 }
 
 async function runCheck({ text, run }: Check): Promise<CheckResult> {
-  printed?.drain();
-  emitEvent({ event: 'start', id: text.id });
+  host().drainOutput();
+  host().emit({ event: 'start', id: text.id });
   const { attempt, error, details } = await run();
   const passed: CheckResult = { ...text, ...details, state: 'passed', failure: null };
-  if (error === null && !request?.isReplay) return passed;
-  const trace: Trace = { ...attempt.trace(), printed: printed?.drain() ?? '' };
+  if (error === null && !host().selection.isReplay) return passed;
+  const trace: Trace = { ...attempt.trace(), printed: host().drainOutput() };
   if (error === null) return { ...passed, trace };
-  const failure = toFailure(error.thrown, trace, request?.learnerFile ?? null);
+  const failure = toFailure(error.thrown, trace, host().learnerFile);
   return { ...passed, state: failure.kind === 'unwritten' ? 'unwritten' : 'failed', failure };
 }

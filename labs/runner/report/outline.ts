@@ -1,0 +1,30 @@
+/** What the reports in the terminal and on the site have in common: their labels, and which failures they show. */
+import { type CheckResult, type Failure, failedCheckOf, type GradeResult, type Layer } from '../grading/result.js';
+
+export const LAYER_LABELS: Record<Layer, string> = {
+  types: 'types',
+  unit: 'unit checks',
+  simulation: 'simulated server',
+  comparison: 'differential test',
+  search: 'exhaustive search',
+  budget: 'budget',
+  benchmark: 'benchmark',
+};
+
+/** The heading of a failed check's recorded steps. */
+export const TRACE_LABELS = {
+  types: '',
+  unit: 'Calls',
+  simulation: 'Steps',
+  comparison: 'Calls',
+  search: 'Shortest run',
+  budget: 'Steps',
+  benchmark: 'Measured',
+} as const;
+
+/** A shortest counterexample or a shrunk sequence, which probably shows the same bug without a server. */
+export function minimalCase(result: Pick<GradeResult, 'checks'>, { layer }: CheckResult): Failure | null {
+  const counterexample = failedCheckOf('search', result);
+  if (layer === 'comparison') return counterexample?.failure ?? null;
+  return layer === 'simulation' ? ((counterexample ?? failedCheckOf('comparison', result))?.failure ?? null) : null;
+}

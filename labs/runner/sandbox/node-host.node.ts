@@ -1,0 +1,36 @@
+/** The host of the checks in the check process. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { CheckHost } from '../checks/host.js';
+import { emitEvent, printed, REFERENCE_URL_SUFFIX, setDiagramSource } from './events.node.js';
+import type { RunRequest } from './protocol.js';
+
+export const createNodeHost = (request: RunRequest): CheckHost => ({
+  selection: request,
+  learnerFile: request.learnerFile,
+  emit: emitEvent,
+  drainOutput: () => printed.drain(),
+  setDiagramSource,
+  async loadBothModules() {
+    const [learnerModule, referenceModule] = await Promise.all([
+      import(pathToFileURL(request.learnerFile).href),
+      // The learner's file must not load the reference, so the checks use a secret URL.
+      import(pathToFileURL(request.referenceFile).href + REFERENCE_URL_SUFFIX),
+    ]);
+    return { learnerModule, referenceModule };
+  },
+  readDirectory(directory) {
+    // The process runs in the workspace's root.
+    const path = join('chapters', directory);
+    const files = readdirSync(path, { withFileTypes: true }).filter((entry) => entry.isFile());
+    return Object.fromEntries(files.map(({ name }) => [name, readFileSync(join(path, name), 'utf8')]));
+  },
+  async transpile(source) {
+    // Imported lazily, because loading TypeScript takes longer than running all the unit checks.
+    const { default: ts } = await import('typescript');
+    const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022 };
+    return ts.transpileModule(source, { compilerOptions }).outputText;
+  },
+  heapUsedBytes: () => process.memoryUsage().heapUsed,
+});
