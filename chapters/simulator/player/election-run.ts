@@ -5,13 +5,15 @@ import { formatVoteState } from '#15-fast-leader-election/vote-format.js';
 import type { ElectionEntry } from '#simulator/cluster/election/election-transcript.js';
 import { type ElectionServer, SimulatedElection } from '#simulator/cluster/election/simulated-election.js';
 import type { ElectionScenario } from '#simulator/player/election-scenarios.js';
+import { applyLinkAction, isLinkAction, LINK_TIMEOUT_MS, type LinkAction } from '#simulator/player/links.js';
 import { PartitionTracker } from '#simulator/player/partition-tracker.js';
-import { createChooser, type RunOptions, SteppedRun } from '#simulator/player/stepped-run.js';
+import { type BaseFrame, createChooser, type RunOptions, SteppedRun } from '#simulator/player/stepped-run.js';
 
 /** The actions that a reader can apply to the servers of any ensemble. */
 export type ServerAction =
-  /** Power loss, restart, isolation from all other machines, and the end of that isolation. */
+  /** A crash, a restart, isolation from all other machines, and the end of that isolation. */
   | { readonly kind: 'kill' | 'start' | 'isolate' | 'heal'; readonly server: number }
+  | LinkAction
   | { readonly kind: 'heal all' }
   | { readonly kind: 'wait'; readonly durationMs: number };
 
@@ -19,10 +21,7 @@ export type ServerAction =
 export type ElectionAction = ServerAction | { readonly kind: 'new election'; readonly server: number };
 
 /** The state of the run at one step. */
-export interface ElectionFrame {
-  readonly atMs: number;
-  /** The number of entries up to this step. */
-  readonly entryCount: number;
+export interface ElectionFrame extends BaseFrame {
   readonly servers: readonly ServerFrame[];
 }
 
@@ -125,6 +124,7 @@ export class ElectionRun extends SteppedRun<ElectionEntry, ElectionFrame, Electi
     return {
       atMs: simulation.nowMs,
       entryCount: this.entries.length,
+      blockedLinks: simulation.network.blockedLinks,
       servers: [...servers.values()].map((server) => this.serverFrame(server)),
     };
   }
@@ -154,6 +154,9 @@ export class ElectionRun extends SteppedRun<ElectionEntry, ElectionFrame, Electi
       this.waitsUntilMs = simulation.nowMs + action.durationMs;
     } else if (action.kind === 'heal all') {
       simulation.network.heal();
+    } else if (isLinkAction(action)) {
+      this.add(applyLinkAction(simulation, action));
+      this.waitsUntilMs = simulation.nowMs + LINK_TIMEOUT_MS;
     } else {
       const server = zoo.server(action.server);
       if (action.kind === 'kill') server.crash();

@@ -5,7 +5,7 @@ import { divergentHistory } from '#16-leader-follower-sync/scenarios/divergent-h
 import { followerRead } from '#18-follower/scenarios/follower-read.js';
 import { observerRead } from '#19-observer/scenarios/observer-read.js';
 import { quorumVersusUnanimity } from '#31-two-phase-commit-in-zookeeper/scenarios/quorum-versus-unanimity.js';
-import { type EnsembleAction, EnsembleRun } from '#simulator/player/ensemble-run.js';
+import { type EnsembleAction, EnsembleRun, type MemberFrame } from '#simulator/player/ensemble-run.js';
 import { ensembleScenarios } from '#simulator/player/ensemble-scenarios.js';
 import type { RunOptions } from '#simulator/player/stepped-run.js';
 
@@ -21,7 +21,10 @@ async function runThree(...actions: readonly EnsembleAction[]): Promise<Ensemble
 }
 
 const statusesOf = (run: EnsembleRun): string[] => run.frames.at(-1)?.servers.map((server) => server.status) ?? [];
-const nodes = (run: EnsembleRun): string[] => run.frames.at(-1)?.servers.map((server) => server.nodes.join(', ')) ?? [];
+const nodesOf = ({ view }: MemberFrame): string[] =>
+  view?.znodes.map(({ path, data }) => `${path} ${data.replaceAll('"', '')}`.trim()) ?? [];
+const nodes = (run: EnsembleRun): string[] =>
+  run.frames.at(-1)?.servers.map((server) => nodesOf(server).join(', ')) ?? [];
 const narrationOf = (run: EnsembleRun, name: string): string[] =>
   run.entries.flatMap((entry) => (entry.kind === 'program' && entry.machine === name ? [entry.text] : []));
 
@@ -64,9 +67,29 @@ describe('three servers', () => {
     expect(statusesOf(back)).toEqual(['follows 2', 'leads', 'follows 2']);
   });
 
+  test('report the state after the last action, and not the leader that was cut off', async () => {
+    const run = await runThree({ kind: 'isolate', server: 3 }, { kind: 'wait', durationMs: 15_000 });
+    expect(run.outcome).toBe('zoo2 leads; zoo3 is isolated');
+  });
+
+  test('lose a follower whose link to the leader is cut, until the link heals', async () => {
+    const link = { from: 'zoo1', to: 'zoo3' };
+    const cut = await runThree({ kind: 'cut link', ...link });
+    expect(
+      cut.frames
+        .at(-1)
+        ?.blockedLinks.map((ends) => ends.join())
+        .sort(),
+    ).toEqual(['zoo1,zoo3', 'zoo3,zoo1']);
+    expect(cut.outcome).toBe('zoo3 leads; zoo1 is not serving');
+    const healed = await runThree({ kind: 'cut link', ...link }, { kind: 'heal link', ...link });
+    expect(healed.frames.at(-1)?.blockedLinks).toEqual([]);
+    expect(healed.outcome).toBe('zoo3 leads');
+  });
+
   test('stop serving without a quorum', async () => {
     const run = await runThree({ kind: 'kill', server: 1 }, { kind: 'kill', server: 2 });
-    expect(run.frames.at(-1)?.servers[2]).toMatchObject({ state: 'looking', isServing: false, nodes: [] });
+    expect(run.frames.at(-1)?.servers[2]).toMatchObject({ state: 'looking', isServing: false, view: null });
   });
 
   test('lose an isolated server, which rejoins when the partition heals', async () => {
@@ -84,7 +107,7 @@ describe('three servers', () => {
       { kind: 'operation', client: 'w2', line: 'set /payout batch=8' },
       { kind: 'wait', durationMs: 1000 },
     );
-    const batches = run.frames.map(({ servers }) => servers.map((server) => server.nodes[0]?.slice(-1)).join(''));
+    const batches = run.frames.map(({ servers }) => servers.map((server) => nodesOf(server)[0]?.slice(-1)).join(''));
     expect(batches).toContain('788');
     expect(batches.at(-1)).toBe('888');
   });
@@ -94,7 +117,7 @@ test('the sync mode of a rejoining server depends on both histories', async () =
   const sent = async (before: string, meanwhile: string): Promise<string | undefined> => {
     const choices = { 'before, zoo3': before, 'meanwhile, the others': meanwhile };
     const { entries, frames } = await EnsembleRun.of(divergentHistory, { seed: 7, choices });
-    expect(new Set(frames.at(-1)?.servers.map((server) => server.nodes[0])).size).toBe(1);
+    expect(new Set(frames.at(-1)?.servers.map((server) => nodesOf(server)[0])).size).toBe(1);
     const packets = entries.flatMap((entry) => (entry.kind === 'quorum' && entry.to === 'zoo3' ? [entry.text] : []));
     return packets.findLast((text) => /^(DIFF|TRUNC|SNAP)/.test(text))?.split(' ')[0];
   };

@@ -1,5 +1,6 @@
 /** Runs a scenario with an ensemble and its clients, step by step. */
 
+import type { Zxid } from '#06-network-protocol/ids.js';
 import type { PeerState } from '#14-leader-election/vote.js';
 import { formatVoteState } from '#15-fast-leader-election/vote-format.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
@@ -14,17 +15,23 @@ import {
 import { isPing, type PacketEntry, Transcript, type TranscriptEntry } from '#simulator/cluster/server/transcript.js';
 import type { ServerAction } from '#simulator/player/election-run.js';
 import type { EnsembleScenario, EnsembleScenarioContext } from '#simulator/player/ensemble-scenario.js';
+import { applyLinkAction, isLinkAction, LINK_TIMEOUT_MS } from '#simulator/player/links.js';
 import { type Operation, parseOperation } from '#simulator/player/operation-parser.js';
 import { PartitionTracker } from '#simulator/player/partition-tracker.js';
 import type { NoteEntry } from '#simulator/player/scenario-run.js';
 import { ScriptedRun } from '#simulator/player/scripted-run.js';
-import { formatLastOnDisk, formatNodes } from '#simulator/player/server-summary.js';
 import { abbreviateProtectedNames } from '#simulator/player/short-names.js';
-import { createChooser, type RunOptions } from '#simulator/player/stepped-run.js';
+import { type BaseFrame, createChooser, type RunOptions } from '#simulator/player/stepped-run.js';
+import { formatLastOnDisk } from '#simulator/player/views/disk-history.js';
+import { EnsembleLogs, isServing } from '#simulator/player/views/ensemble-logs.js';
+import type { LogsView } from '#simulator/player/views/log-view.js';
+import { type ServerView, ServerViewer } from '#simulator/player/views/server-view.js';
 import type { SimulationEvent } from '#simulator/world/simulation-event.js';
 
 export type EnsembleAction =
   | ServerAction
+  /** Cuts the machine's power. `kill` ends only the process, whose writes survive in the page cache. */
+  | { readonly kind: 'power off'; readonly server: number }
   /** Pauses the server's machine. */
   | { readonly kind: 'freeze'; readonly server: number; readonly forMs: number }
   | { readonly kind: 'operation'; readonly client: string; readonly line: string };
@@ -41,11 +48,9 @@ export interface RoleEntry {
 }
 
 /** The state of the run at one step. */
-export interface EnsembleFrame {
-  readonly atMs: number;
-  /** The number of entries up to this step. */
-  readonly entryCount: number;
+export interface EnsembleFrame extends BaseFrame {
   readonly servers: readonly MemberFrame[];
+  readonly logs: LogsView;
 }
 
 export interface MemberFrame {
@@ -56,17 +61,14 @@ export interface MemberFrame {
   /** Whether it accepts clients. */
   readonly isServing: boolean;
   readonly isPartitioned: boolean;
-  /** The last logged transaction that would survive a power loss: `0x100000003 setData /payout`. */
-  readonly onDisk: string;
-  /** The nodes that its clients can read: `/payout batch=7`. Empty if it is not serving. */
-  readonly nodes: readonly string[];
+  /** What its clients can read; null if it is not serving. */
+  readonly view: ServerView | null;
 }
 
-const LIMITS = { maxFrames: 900, idleTimeoutMs: 30_000 };
+const LIMITS = { maxFrames: 1200, idleTimeoutMs: 30_000 };
 const DEFAULT_TAIL_MS = 20;
 /** By this time, the ensemble is synchronized and idle. */
 const WARMUP_MS = 3000;
-const DATA_DIR = '/data/version-2';
 
 export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, EnsembleAction> {
   readonly zoo: SimulatedEnsemble;
@@ -76,6 +78,8 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
   private readonly clientTranscript: Transcript;
   private readonly quorumTranscript: QuorumTranscript;
   private readonly partitions: PartitionTracker;
+  private readonly logs: EnsembleLogs;
+  private readonly viewer = new ServerViewer();
   private readonly onDisk = new Map<SimulatedMember, string>();
   private readonly lastStatus = new Map<SimulatedMember, string>();
   private readonly agreementWaiters: (() => void)[] = [];
@@ -86,7 +90,7 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
   /** Runs the scenario to its end. Timestamps are relative to the end of the setup. */
   static async of(scenario: EnsembleScenario, options: RunOptions<EnsembleAction>): Promise<EnsembleRun> {
     const run = new EnsembleRun(scenario, options);
-    await run.prepare();
+    await run.prepare().catch((error: unknown) => Promise.reject(run.serverError ?? error));
     await run.runScript(scenario.run(run.context));
     run.rebaseTimestamps();
     return run;
@@ -107,6 +111,7 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
     this.clientTranscript = new Transcript(simulation, CLIENT_PORT);
     this.quorumTranscript = new QuorumTranscript(simulation, QUORUM_PORT);
     this.partitions = new PartitionTracker(members.map(({ machine }) => machine.name));
+    this.logs = new EnsembleLogs(zoo);
     this.context = {
       zoo,
       choice,
@@ -116,6 +121,26 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
       packets: () => this.clientTranscript.entries.filter(isVisiblePacket),
       narrate: (machine, text) => this.addNote('program', machine, text),
     };
+  }
+
+  /** Describes each transaction in the frames' logs: `setData /payout`. */
+  get transactions(): ReadonlyMap<Zxid, string> {
+    return this.logs.summaries;
+  }
+
+  protected override describeFinalState(): string {
+    const { zoo, partitions } = this;
+    const names = (members: readonly SimulatedMember[]): string =>
+      members.map(({ machine }) => machine.name).join(' and ');
+    const isIsolated = ({ machine }: SimulatedMember): boolean => partitions.has(machine.name);
+    const leaders = zoo.leaders.filter((member) => isServing(member) && !isIsolated(member));
+    const problems = zoo.members.flatMap((member) => {
+      const problem =
+        member.peer === null ? 'down' : isIsolated(member) ? 'isolated' : isServing(member) ? null : 'not serving';
+      return problem === null ? [] : [`${names([member])} is ${problem}`];
+    });
+    const verb = leaders.length === 1 ? 'leads' : 'lead';
+    return [leaders.length === 0 ? 'no leader' : `${names(leaders)} ${verb}`, ...problems].join('; ');
   }
 
   /** The run as text. The same seed and actions give the same text. */
@@ -143,10 +168,18 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
     this.clientCursor = this.clientTranscript.entries.length;
     this.quorumCursor = this.quorumTranscript.entries.length;
     for (const member of zoo.members) {
-      this.onDisk.set(member, formatLastOnDisk(member.machine.disk, DATA_DIR));
+      this.onDisk.set(member, formatLastOnDisk(this.logs.diskOf(member)));
       this.lastStatus.set(member, formatStatus(member));
     }
+    // The script may crash a server before the first frame.
+    this.logs.update();
     simulation.onEvent((event) => this.onEvent(event));
+  }
+
+  /** A student's code can break the servers, and their error explains more than a client's timeout does. */
+  private get serverError(): Error | null {
+    const logged = this.clientTranscript.entries.find(isLoggedBug);
+    return this.zoo.failure ?? (logged ? new Error(`${formatSource(logged)}: ${logged.text}`) : null);
   }
 
   private rebaseTimestamps(): void {
@@ -162,19 +195,25 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
   // ------------------------------------------------------------------------------------------- recording
 
   protected captureFrame(): EnsembleFrame {
+    this.logs.update();
     return {
       atMs: this.simulation.nowMs - this.startMs,
       entryCount: this.entries.length,
+      blockedLinks: this.simulation.network.blockedLinks,
+      logs: this.logs.view,
       servers: this.zoo.members.map((member) => ({
         id: Number(member.id),
         state: member.state,
         status: formatRole(member),
         isServing: isServing(member),
         isPartitioned: this.partitions.has(member.machine.name),
-        onDisk: this.onDisk.get(member) ?? '',
-        nodes: isServing(member) && member.peer ? formatNodes(member.peer.database.tree) : [],
+        view: isServing(member) && member.peer?.server ? this.viewer.view(member.peer.server) : null,
       })),
     };
+  }
+
+  protected hasStateChanged(): boolean {
+    return this.logs.update();
   }
 
   private onEvent(event: SimulationEvent): void {
@@ -188,6 +227,7 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
       this.quorumCursor++;
       if (entry.type !== PacketType.ping) this.add(entry);
     }
+    if (event.kind === 'partition' || event.kind === 'heal') this.isDirty = true;
     if ('machine' in event) this.recordDiskState(event);
     for (const member of this.zoo.members) this.recordStatus(member);
     this.checkAgreement();
@@ -200,8 +240,10 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
     if (!isWritten && event.kind !== 'crash') return;
     const member = this.zoo.members.find(({ machine }) => machine.name === event.machine);
     if (member === undefined) return;
-    const last = formatLastOnDisk(member.machine.disk, DATA_DIR);
-    if (isWritten && last !== this.onDisk.get(member)) this.addNote('disk', event.machine, `has ${last} on disk`);
+    const last = formatLastOnDisk(this.logs.diskOf(member));
+    // While a snapshot replaces the data, the directory is briefly empty.
+    const isNews = last !== this.onDisk.get(member) && last !== 'nothing';
+    if (isWritten && isNews) this.addNote('disk', event.machine, `has ${last} on disk`);
     this.onDisk.set(member, last);
   }
 
@@ -209,8 +251,10 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
     const status = formatStatus(member);
     if (status === this.lastStatus.get(member)) return;
     this.lastStatus.set(member, status);
-    // A server that goes down already has a crash or kill entry.
-    if (member.peer !== null) this.addNote('role', member.machine.name, status);
+    const { peer, failure, machine } = member;
+    // A server that was killed or lost power already has an entry for that.
+    if (peer !== null) this.addNote('role', machine.name, status);
+    else if (failure !== null) this.addNote('program', machine.name, `stops with an error: ${failure.message}`);
   }
 
   private addNote(kind: (NoteEntry | RoleEntry)['kind'], machine: string, text: string): void {
@@ -242,17 +286,20 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
     for (const resolve of this.agreementWaiters.splice(0)) resolve();
   }
 
-  protected performAction(action: EnsembleAction): void {
-    this.extendDeadline();
+  protected applyAction(action: EnsembleAction): void {
     if (action.kind === 'wait') this.track(this.wait(action.durationMs));
     else if (action.kind === 'operation') this.runOperation(action.client, parseOperation(action.line));
     else if (action.kind === 'heal all') this.simulation.network.heal();
-    else this.applyServerAction(this.zoo.member(action.server), action);
+    else if (isLinkAction(action)) {
+      this.add(applyLinkAction(this.simulation, action));
+      this.track(this.wait(LINK_TIMEOUT_MS));
+    } else this.applyServerAction(this.zoo.member(action.server), action);
   }
 
   private applyServerAction(member: SimulatedMember, action: EnsembleAction & { readonly server: number }): void {
     const { network } = this.simulation;
-    if (action.kind === 'kill') member.crash();
+    if (action.kind === 'kill') member.kill();
+    else if (action.kind === 'power off') member.crash();
     else if (action.kind === 'start') this.track(member.start());
     else if (action.kind === 'freeze') member.machine.freeze(action.forMs);
     else if (action.kind === 'isolate') network.isolate(member.machine.name);
@@ -267,8 +314,6 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
   }
 }
 
-const isServing = ({ peer }: SimulatedMember): boolean => !!peer?.currentVote && peer.report.isServing;
-
 function formatRole({ peer }: SimulatedMember): string {
   if (peer === null) return 'down';
   return peer.currentVote === null ? 'looking' : formatVoteState(peer.currentVote);
@@ -277,8 +322,13 @@ function formatRole({ peer }: SimulatedMember): string {
 const formatStatus = (member: SimulatedMember): string =>
   isServing(member) ? `${formatRole(member)}, serving` : formatRole(member);
 
-/** Hides pings, log lines, and refused or broken connections. */
+/** A fault is logged with an error class of its own, so a built-in class indicates a bug. */
+const isLoggedBug = (entry: TranscriptEntry): boolean =>
+  entry.kind === 'log' && /\b(Type|Range|Reference)?Error: /.test(entry.text);
+
+/** Hides pings, routine log lines, and refused or broken connections. */
 function isHidden(entry: TranscriptEntry): boolean {
+  if (isLoggedBug(entry)) return false;
   return isPing(entry) || entry.kind === 'log' || entry.kind === 'refused' || entry.kind === 'break';
 }
 

@@ -20,10 +20,12 @@ import { staleSync } from '#29-zab/scenarios/bugs/stale-sync.js';
 import { unappliedProposal } from '#29-zab/scenarios/bugs/unapplied-proposal.js';
 import { leaderCrash } from '#29-zab/scenarios/leader-crash.js';
 import { quorumVersusUnanimity } from '#31-two-phase-commit-in-zookeeper/scenarios/quorum-versus-unanimity.js';
+import { capstoneEnsemble } from '#33-outlook/scenarios/capstone-ensemble.js';
 import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
 
 export const ensembleScenarios: Readonly<Record<string, EnsembleScenario>> = {
   'three-servers': threeServers,
+  'capstone-ensemble': capstoneEnsemble,
   'divergent-history': divergentHistory,
   'pipelined-writes': pipelinedWrites,
   'follower-read': followerRead,

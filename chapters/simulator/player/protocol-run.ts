@@ -1,18 +1,17 @@
 /** Runs a scenario of a small protocol (2PC, 3PC, Paxos or Raft) step by step, until it finishes or is blocked. */
 
 import type { ProtocolEntry, SimulatedNodes } from '#28-two-and-three-phase-commit/simulation/simulated-nodes.js';
-import { createChooser, type RunOptions, SteppedRun } from '#simulator/player/stepped-run.js';
+import { applyLinkAction, isLinkAction, type LinkAction } from '#simulator/player/links.js';
+import { type BaseFrame, createChooser, type RunOptions, SteppedRun } from '#simulator/player/stepped-run.js';
 
 export type ProtocolAction =
   /** Power loss, restart, and isolation from all other nodes. */
   | { readonly kind: 'kill' | 'start' | 'isolate'; readonly name: string }
+  | LinkAction
   | { readonly kind: 'heal all' }
   | { readonly kind: 'wait'; readonly durationMs: number };
 
-export interface ProtocolFrame {
-  readonly atMs: number;
-  /** The number of entries up to this step. */
-  readonly entryCount: number;
+export interface ProtocolFrame extends BaseFrame {
   readonly nodes: readonly {
     readonly name: string;
     readonly status: string;
@@ -95,6 +94,7 @@ export class ProtocolRun extends SteppedRun<ProtocolEntry, ProtocolFrame, Protoc
     return {
       atMs: nodes.simulation.nowMs,
       entryCount: this.entries.length,
+      blockedLinks: nodes.simulation.network.blockedLinks,
       nodes: nodes.names.map((name) => ({
         name,
         status: nodes.node(name)?.status ?? 'is down',
@@ -108,8 +108,14 @@ export class ProtocolRun extends SteppedRun<ProtocolEntry, ProtocolFrame, Protoc
     const { nodes } = this.instance;
     this.quietFromMs = nodes.simulation.nowMs + (action.kind === 'wait' ? action.durationMs : 0);
     if (action.kind === 'heal all') nodes.heal();
+    else if (isLinkAction(action)) this.addLinkEntry(action);
     else if (action.kind === 'kill') nodes.crash(action.name);
     else if (action.kind === 'start') void nodes.restart(action.name);
     else if (action.kind === 'isolate') nodes.partition(action.name);
+  }
+
+  private addLinkEntry(action: LinkAction): void {
+    const { kind, atMs, machine, text } = applyLinkAction(this.instance.nodes.simulation, action);
+    this.add({ kind, atMs, machine, text });
   }
 }

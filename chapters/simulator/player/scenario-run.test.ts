@@ -133,7 +133,7 @@ describe('reader actions', () => {
     return run;
   }
 
-  const nodesOf = (run: ScenarioRun) => run.frames.at(-1)?.nodes.map(({ path }) => path) ?? [];
+  const nodesOf = (run: ScenarioRun) => run.frames.at(-1)?.server?.znodes.map(({ path }) => path) ?? [];
 
   test('do not change the earlier steps', async () => {
     const before = await ScenarioRun.of(freePlay, { seed: 1 });
@@ -150,7 +150,7 @@ describe('reader actions', () => {
       { kind: 'crash' },
       { kind: 'restart' },
     );
-    expect(run.frames.some(({ isServing, entryCount }) => !isServing && entryCount > 14)).toBe(true);
+    expect(run.frames.some(({ server, entryCount }) => server === null && entryCount > 14)).toBe(true);
     expect(nodesOf(run)).toContain('/payout/config');
   });
 
@@ -189,7 +189,7 @@ describe('reader actions', () => {
       const run = await ScenarioRun.of(freePlay, { seed: 1, actions: [set, cut] });
       const message = run.entries[index];
       const arrived = message?.kind === 'packet' && message.arrivedMs !== null;
-      const version = run.frames.at(-1)?.nodes.find(({ path }) => path === '/payout')?.stat.version;
+      const version = run.frames.at(-1)?.server?.znodes.find(({ path }) => path === '/payout')?.version;
       results.add(`${arrived ? 'arrived' : 'lost'}, version ${version}`);
       expect(textOf(run.entries)).toContain('ConnectionLoss');
     }

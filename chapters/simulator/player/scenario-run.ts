@@ -1,13 +1,14 @@
 /** Runs a scenario with a standalone server and its clients, step by step. */
 
-import type { FileView, NodeView } from '#simulator/cluster/server/data-views.js';
+import type { FileView } from '#simulator/cluster/server/data-views.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
 import { isPing, type TranscriptEntry } from '#simulator/cluster/server/transcript.js';
 import { ChunkRecorder, type RecordedChunk } from '#simulator/player/chunk-recorder.js';
 import type { Scenario, ScenarioContext } from '#simulator/player/scenario.js';
 import { ScriptedRun } from '#simulator/player/scripted-run.js';
 import { type Action, applyAction } from '#simulator/player/server-actions.js';
-import { createChooser, type RunOptions } from '#simulator/player/stepped-run.js';
+import { type BaseFrame, createChooser, type RunOptions } from '#simulator/player/stepped-run.js';
+import { type ServerView, ServerViewer } from '#simulator/player/views/server-view.js';
 import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import type { SimulationEvent } from '#simulator/world/simulation-event.js';
 
@@ -22,14 +23,12 @@ export interface NoteEntry {
 }
 
 /** The state of the run at one step. */
-export interface Frame {
-  readonly atMs: number;
-  /** The number of entries and chunks up to this step. */
-  readonly entryCount: number;
+export interface Frame extends BaseFrame {
+  /** The number of chunks up to this step. */
   readonly chunkCount: number;
-  readonly nodes: readonly NodeView[];
+  /** Null while the server is not serving. */
+  readonly server: ServerView | null;
   readonly files: readonly FileView[];
-  readonly isServing: boolean;
 }
 
 const MAX_FRAMES = 600;
@@ -45,7 +44,9 @@ export class ScenarioRun extends ScriptedRun<RunEntry, Frame, Action> {
   private readonly context: ScenarioContext;
   private readonly clients = new Map<string, ZooKeeper>();
   private readonly chunkRecorder: ChunkRecorder | null;
+  private readonly viewer = new ServerViewer();
   private transcriptOffset = 0;
+  private lastZxid = 0n;
 
   /** Runs the scenario to its end. */
   static async of(scenario: Scenario, options: RunOptions<Action>): Promise<ScenarioRun> {
@@ -89,16 +90,22 @@ export class ScenarioRun extends ScriptedRun<RunEntry, Frame, Action> {
       atMs: zoo.simulation.nowMs,
       entryCount: this.entries.length,
       chunkCount: this.chunks.length,
-      nodes: zoo.nodes(),
+      blockedLinks: zoo.simulation.network.blockedLinks,
+      server: zoo.server && this.viewer.view(zoo.server),
       files: zoo.dataFiles(),
-      isServing: zoo.server !== null,
     };
+  }
+
+  /** A session can expire without any packet being sent. */
+  protected hasStateChanged(): boolean {
+    const previous = this.lastZxid;
+    this.lastZxid = this.zoo.server?.lastZxid ?? previous;
+    return this.lastZxid !== previous;
   }
 
   // ------------------------------------------------------------------------------ script and reader actions
 
-  protected performAction(action: Action): void {
-    this.extendDeadline();
+  protected applyAction(action: Action): void {
     const client = 'client' in action ? this.clients.get(action.client) : undefined;
     const work = applyAction(action, this.context, client);
     if (work === null) return;

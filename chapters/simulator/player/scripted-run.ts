@@ -19,6 +19,8 @@ export abstract class ScriptedRun<Entry, Frame, Action> extends SteppedRun<Entry
   private lastSettledMs = 0;
   private lastActionMs = 0;
   private result: string | null = null;
+  private scriptEndMs = Number.POSITIVE_INFINITY;
+  private lastReaderActionMs = Number.NEGATIVE_INFINITY;
 
   protected constructor(simulation: Simulation, options: RunOptions<Action>, limits: ScriptLimits) {
     super(options, limits.maxFrames);
@@ -26,9 +28,24 @@ export abstract class ScriptedRun<Entry, Frame, Action> extends SteppedRun<Entry
     this.limits = limits;
   }
 
-  /** The script's result; null if it did not finish. */
+  /** The script's result, unless the reader has acted since then; null if the script did not finish. */
   get outcome(): string | null {
-    return this.result;
+    return this.lastReaderActionMs >= this.scriptEndMs ? this.describeFinalState() : this.result;
+  }
+
+  /** The outcome of a run that the reader has continued past the end of its script. */
+  protected describeFinalState(): string | null {
+    return null;
+  }
+
+  /** Whether the state that a frame shows has changed without a new entry. It is called after every event. */
+  protected abstract hasStateChanged(): boolean;
+  protected abstract applyAction(action: Action): void;
+
+  protected performAction(action: Action): void {
+    this.lastReaderActionMs = this.simulation.nowMs;
+    this.extendDeadline();
+    this.applyAction(action);
   }
 
   /** @param script its result is the outcome */
@@ -36,6 +53,7 @@ export abstract class ScriptedRun<Entry, Frame, Action> extends SteppedRun<Entry
     this.track(
       script.then((result) => {
         this.result = result;
+        this.scriptEndMs = this.simulation.nowMs;
       }),
     );
     return super.runToEnd();
@@ -69,7 +87,11 @@ export abstract class ScriptedRun<Entry, Frame, Action> extends SteppedRun<Entry
   protected async runUntilDirty(): Promise<boolean> {
     for (let deadlineMs = -1; !this.isDirty && this.deadlineMs !== deadlineMs; ) {
       deadlineMs = this.deadlineMs;
-      await this.simulation.run({ untilMs: deadlineMs, until: () => this.isDirty || this.deadlineMs < deadlineMs });
+      const until = (): boolean => {
+        if (this.hasStateChanged()) this.isDirty = true;
+        return this.isDirty || this.deadlineMs < deadlineMs;
+      };
+      await this.simulation.run({ untilMs: deadlineMs, until });
     }
     return this.isDirty;
   }

@@ -18,6 +18,14 @@ export interface RunOptions<Action> {
   readonly actions?: readonly ScheduledAction<Action>[];
 }
 
+/** What every kind of run records at each step. */
+export interface BaseFrame {
+  readonly atMs: number;
+  /** The number of entries up to this step. */
+  readonly entryCount: number;
+  readonly blockedLinks: readonly (readonly [from: string, to: string])[];
+}
+
 /** The part of a scenario that declares its options. */
 interface ScenarioChoices {
   readonly choices?: Readonly<Record<string, readonly string[]>>;

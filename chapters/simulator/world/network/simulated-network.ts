@@ -95,6 +95,11 @@ export class SimulatedNetwork {
     }
   }
 
+  /** The directed links that are blocked. */
+  get blockedLinks(): [from: string, to: string][] {
+    return [...this.blocked].map((link) => link.split('\n') as [string, string]);
+  }
+
   /** Resets every connection between two machines. Both ends are notified, and in-flight data may be lost. */
   breakConnections(first: string, second: string): void {
     for (const connection of [...this.connections]) {

@@ -1,0 +1,58 @@
+/** Tests that a run survives the trip through a URL, and that no URL yields anything but a run or a clear error. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { RunLinkError, readRunLink, writeRunLink } from '#simulator/player/run-link.js';
+
+const action = fc.oneof(
+  fc.record({ kind: fc.constant('kill'), server: fc.nat(5) }),
+  fc.record({ kind: fc.constant('wait'), durationMs: fc.nat(10_000) }),
+  fc.record({ kind: fc.constant('operation'), client: fc.constant('w1'), line: fc.string({ unit: 'grapheme' }) }),
+);
+const link = fc.record({
+  scenario: fc.string(),
+  step: fc.nat(),
+  view: fc.option(fc.string()),
+  inputs: fc.record({
+    seed: fc.nat(),
+    choices: fc.dictionary(fc.string(), fc.string()),
+    actions: fc.array(fc.record({ afterFrame: fc.nat(), action })),
+  }),
+});
+
+test('a link reproduces the run that it was written for, and replaces an earlier one', () => {
+  fc.assert(
+    fc.property(link, link, (earlier, run) => {
+      expect(readRunLink(writeRunLink(writeRunLink('', earlier), run))).toEqual(run);
+    }),
+  );
+});
+
+test('a link keeps the other parameters of the page', () => {
+  const run = { scenario: 'a', step: 1, view: null, inputs: { seed: 2, choices: {}, actions: [] } };
+  expect(writeRunLink('?q=x', run)).toBe('?q=x&run=a&seed=2&step=1');
+  expect(readRunLink('?q=x')).toBeNull();
+});
+
+test('a truncated link is read or rejected with a RunLinkError', () => {
+  fc.assert(
+    fc.property(link, fc.nat(), (run, cut) => {
+      const query = writeRunLink('', run);
+      try {
+        readRunLink(query.slice(0, cut % query.length));
+      } catch (error) {
+        expect(error).toBeInstanceOf(RunLinkError);
+      }
+    }),
+  );
+});
+
+test.each([
+  ['seed', 'seed=-1'],
+  ['step', 'seed=1&step=1.5'],
+  ['choices', 'seed=1&choices=[]'],
+  ['actions', 'seed=1&actions=[[0,{"kind":"wait"}]]'],
+  ['actions', 'seed=1&actions=[[0,{"kind":"wait","durationMs":1e9}]]'],
+  ['actions', `seed=1&actions=${JSON.stringify(Array(201).fill([0, { kind: 'heal all' }]))}`],
+])('an invalid %s parameter is named (%#)', (name, query) => {
+  expect(() => readRunLink(`?run=three-servers&${query}`)).toThrow(`its "${name}" parameter is not valid`);
+});
