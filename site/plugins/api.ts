@@ -1,9 +1,9 @@
 /**
- * Generates the API reference with TypeDoc: one page per chapter file, plus a single page for the package's exports.
+ * Generates the API reference with TypeDoc: one page per chapter file, and one per topic of the package's exports.
  * Any TypeDoc warning fails the build.
  */
 import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LoadContext, Plugin } from '@docusaurus/types';
 import { apiDirectory, codeFolders, project } from '../book';
@@ -11,6 +11,11 @@ import { sourceUrl } from '../repository';
 import { chapterFiles } from './code-map';
 
 const OPTIONS = ['typedoc.json', 'typedoc.package.json'];
+const OTHER_INPUTS = ['api-topics.mjs', 'plugins/typedoc-comments.mjs', 'plugins/typedoc-topics.mjs'];
+
+const sourceLinkTemplate = `${sourceUrl('chapters/{path}')}#L{line}`;
+/** Written last. It holds the source link template, which depends on the environment. */
+const STAMP_FILE = '.generated';
 
 export default function api(context: LoadContext): Plugin {
   const out = join(project, apiDirectory);
@@ -22,12 +27,13 @@ export default function api(context: LoadContext): Plugin {
         [
           join(context.siteDir, 'node_modules/typedoc/bin/typedoc'),
           ...['--options', options, '--out', out, '--cleanOutputDir', 'false', '--logLevel', 'Warn'],
-          ...['--sourceLinkTemplate', `${sourceUrl('chapters/{path}')}#L{line}`],
+          ...['--sourceLinkTemplate', sourceLinkTemplate],
         ],
         { cwd: context.siteDir, stdio: 'inherit' },
       );
     }
     writeFileSync(join(out, 'index.md'), indexPage(out));
+    writeFileSync(join(out, STAMP_FILE), sourceLinkTemplate);
   }
   return { name: 'zoowalk-api' };
 }
@@ -55,12 +61,13 @@ function indexPage(out: string): string {
 
 /** Docusaurus loads its plugins several times per build, so TypeDoc reruns only if an input has changed. */
 function isOutdated(out: string): boolean {
-  const index = statSync(join(out, 'index.md'), { throwIfNoEntry: false });
-  if (index === undefined) return true;
+  const stamp = join(out, STAMP_FILE);
+  if (!existsSync(stamp) || readFileSync(stamp, 'utf8') !== sourceLinkTemplate) return true;
+  const generatedAtMs = statSync(stamp).mtimeMs;
   const code = readdirSync(join(project, 'chapters'), { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.ts'))
     .map((name) => join('chapters', name));
-  return [...code, ...[...OPTIONS, 'plugins/typedoc-comments.mjs'].map((name) => join('site', name))].some(
-    (path) => statSync(join(project, path)).mtimeMs > index.mtimeMs,
+  return [...code, ...[...OPTIONS, ...OTHER_INPUTS].map((name) => join('site', name))].some(
+    (path) => statSync(join(project, path)).mtimeMs > generatedAtMs,
   );
 }

@@ -48,8 +48,8 @@ const prefixOf = (id: string): string => id.slice(0, id.indexOf('-'));
 
 export const factUrl = (fact: Fact): string => `${chapterUrl(fact.chapter)}/facts#${fact.id}`;
 
-/** Converts a fact's Markdown to plain text for the tooltip. */
-function stripMarkdown(markdown: string): string {
+/** Converts a fact's Markdown to plain text for the tooltip and the search index. */
+export function stripMarkdown(markdown: string): string {
   return markdown.replace(/\*\*|`/g, '').replace(/\[([^\]]*)\]\([^)]*\)/g, '$1');
 }
 

@@ -1,14 +1,14 @@
 /**
  * Ranks search results, replacing the search plugin's own function (see plugins/webpack.ts). It fetches extra
- * candidates from the plugin's worker and orders them: chapters, then labs and the package API, then other pages. Fuzzy
- * matches come last.
+ * candidates from the plugin's worker and orders them: chapters, then pages with a heading that equals the query,
+ * then labs, the glossary and the package API, then other pages. Fuzzy matches come last.
  */
 import { processTreeStatusOfSearchResults as joinResultsOfPages } from '@easyops-cn/docusaurus-search-local/dist/client/client/utils/processTreeStatusOfSearchResults.js';
 import siteConfig from '@generated/docusaurus.config';
 import { type Remote, wrap } from 'comlink';
 
 interface Result {
-  readonly document: { readonly u: string };
+  readonly document: { readonly u: string; readonly t: string };
   /** Keyed by the matched index terms. */
   readonly metadata: Readonly<Record<string, unknown>>;
   /** The query's tokens. */
@@ -71,9 +71,13 @@ export async function searchByWorker(
   return visible;
 }
 
-function rankOf({ metadata, tokens }: Result, path: string): number {
+function rankOf({ document, metadata, tokens }: Result, path: string): number {
   const rank = pageRanks[path] ?? DEFAULT_RANK;
+  // The reader typed a name, a term or a fact's ID. Scaled below 1, its definition comes directly after the chapters.
+  if (wordsOf(document.t) === wordsOf(tokens.join(' '))) return rank / TYPO_PENALTY;
   const terms = Object.keys(metadata);
   const isPrefixMatch = tokens.every((token) => terms.some((term) => term.startsWith(token.toLowerCase())));
   return isPrefixMatch ? rank : rank + TYPO_PENALTY;
 }
+
+const wordsOf = (text: string): string => text.toLowerCase().replace(/\W+/g, ' ').trim();

@@ -1,0 +1,15 @@
+/** The format of the file that plugins/search-index.ts writes and the search worker reads: an array of pages. */
+
+export const SEARCH_INDEX_FILE: string = 'search-index.json';
+
+/** A tuple, because there are thousands. The anchor is empty for the text below the page's title. */
+export type Section = readonly [heading: string, anchor: string, text: string];
+
+export interface IndexedPage {
+  /** Relative to the base path, with a trailing slash. */
+  readonly path: string;
+  readonly title: string;
+  readonly description: string;
+  readonly breadcrumb: readonly string[];
+  readonly sections: readonly Section[];
+}
