@@ -144,6 +144,10 @@ export const apiDirectory = 'site/api';
 /** The URL path of a chapter. */
 export const chapterUrl = (folder: string): string => `/chapters/${folder}`;
 
+/** The URL paths of a lab's task and of its editor. */
+export const labUrl = (folder: string): string => `/labs/${folder}`;
+export const labEditorUrl = (folder: string): string => `${labUrl(folder)}/editor`;
+
 /** Returns the chapter that contains a file, or null. */
 export function chapterOf(path: string): Chapter | null {
   const folder = /chapters\/(\d\d-[^/.]+)/.exec(path)?.[1];

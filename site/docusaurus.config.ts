@@ -7,10 +7,12 @@
  */
 import type { Config } from '@docusaurus/types';
 import { baseUrl, siteUrl } from './address';
+import { apiTopics } from './api-topics.mjs';
 import { allPages, chapters, chapterUrl, guides, labs } from './book';
 import { darkCodeTheme, lightCodeTheme } from './code-theme';
 import { frontMatterOf } from './front-matter';
 import api from './plugins/api';
+import labEditor from './plugins/lab-editor';
 import referencePages from './plugins/reference-pages';
 import remarkApiAnchors from './plugins/remark-api-anchors';
 import remarkChapterFooter from './plugins/remark-chapter-footer';
@@ -21,7 +23,9 @@ import remarkSimulations from './plugins/remark-simulations';
 import remarkSnippets from './plugins/remark-snippets';
 import remarkSourceLinks from './plugins/remark-source-links';
 import remarkTours from './plugins/remark-tours';
+import searchIndex from './plugins/search-index';
 import sources from './plugins/sources';
+import stepCode from './plugins/step-code';
 import webpack from './plugins/webpack';
 import { editUrl, repositoryUrl } from './repository';
 import { hideAnswersScript } from './src/hide-answers';
@@ -82,7 +86,10 @@ const config: Config = {
     ],
     '@docusaurus/plugin-content-pages',
     referencePages,
+    labEditor,
+    searchIndex,
     sources,
+    stepCode,
     webpack,
   ],
   themes: [
@@ -91,17 +98,12 @@ const config: Config = {
     [
       '@easyops-cn/docusaurus-search-local',
       {
-        hashed: true,
-        docsRouteBasePath: '/',
-        // Scanned for the hash. The project's root also holds temporary files, which can vanish during the scan.
-        docsDir: ['../chapters', '../labs', '.'],
+        // plugins/search-index.ts writes the index.
+        indexDocs: false,
         indexBlog: false,
-        indexPages: true,
         highlightSearchTermsOnTargetPage: true,
         explicitSearchResultPath: true,
         searchBarShortcutHint: false,
-        // Fuzzy matching allows one wrong letter per word. After stemming, that could amount to three.
-        removeDefaultStemmer: true,
       },
     ],
   ],
@@ -140,7 +142,13 @@ const config: Config = {
     prism: { theme: lightCodeTheme, darkTheme: darkCodeTheme, additionalLanguages: ['bash', 'java', 'properties'] },
     mermaid: {
       theme: { light: 'neutral', dark: 'dark' },
-      options: { layout: 'elk', fontFamily: '"Source Sans 3 Variable", system-ui, sans-serif' },
+      options: {
+        layout: 'elk',
+        fontFamily: '"Source Sans 3 Variable", system-ui, sans-serif',
+        // Mermaid's default spacing makes even small diagrams too wide for a phone.
+        sequence: { width: 100, height: 44, actorMargin: 24, diagramMarginX: 8 },
+        block: { padding: 5 },
+      },
     },
   },
 };
@@ -151,6 +159,8 @@ function searchRanks(): Readonly<Record<string, number>> {
     ...chapters.map(({ folder }): [string, number] => [`${chapterUrl(folder)}/`, 0]),
     ...Object.keys(guides).map((slug): [string, number] => [`${slug}/`, 0]),
     ['/api/zoowalk/', 1],
+    ...apiTopics.map(({ slug }) => [`/api/zoowalk/${slug}/`, 1]),
+    ['/glossary/', 1],
     ...labs.map(({ folder }) => [`/labs/${folder}/`, 1]),
   ]);
 }

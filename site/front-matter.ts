@@ -1,6 +1,17 @@
 /** Derives each page's default front matter from its path. */
 import { basename, dirname } from 'node:path';
-import { bugsPage, chapterOf, chapterUrl, famousBugsPage, guides, labsPage, projectPath, teachersPage } from './book';
+import {
+  bugsPage,
+  chapterOf,
+  chapterUrl,
+  famousBugsPage,
+  guides,
+  labEditorUrl,
+  labsPage,
+  labUrl,
+  projectPath,
+  teachersPage,
+} from './book';
 
 type FrontMatter = Readonly<Record<string, unknown>>;
 
@@ -18,7 +29,10 @@ export function frontMatterOf(filePath: string, content: string, declared: Front
   if (path === teachersPage) return { slug: '/for-teachers', sidebar_label: 'For teachers', ...declared };
   if (path === bugsPage) return { slug: '/find-the-bug', ...declared };
   if (path === famousBugsPage) return { slug: '/famous-bugs', ...declared };
-  if (path.startsWith('labs/')) return { slug: `/${dirname(path)}`, sidebar_label: headingOf(content), ...declared };
+  if (path.startsWith('labs/')) {
+    const folder = basename(dirname(path));
+    return { slug: labUrl(folder), sidebar_label: headingOf(content), editor: labEditorUrl(folder), ...declared };
+  }
   if (chapter === null) return declared;
   const sidebarLabel = `${chapter.number} ${chapter.label}`;
   if (path.endsWith('/facts.md')) {

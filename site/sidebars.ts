@@ -1,6 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SidebarsConfig } from '@docusaurus/plugin-content-docs';
+import { apiTopics } from './api-topics.mjs';
 import {
   apiDirectory,
   bugsPage,
@@ -33,6 +34,18 @@ const facts = chapters.flatMap(({ facts: page, number, label }) =>
   page === null ? [] : [{ type: 'doc' as const, id: pageId(page), label: `${number} ${label}` }],
 );
 
+const packageItem = {
+  type: 'category' as const,
+  label: 'The zoowalk package',
+  link: { type: 'doc' as const, id: `${apiDirectory}/zoowalk` },
+  collapsed: true,
+  items: apiTopics.map(({ slug, title }) => ({
+    type: 'doc' as const,
+    id: `${apiDirectory}/zoowalk/${slug}`,
+    label: title,
+  })),
+};
+
 /** Builds the API sidebar. TypeDoc writes one page per file and one directory per chapter. */
 function apiItems() {
   const root = join(project, apiDirectory);
@@ -44,10 +57,10 @@ function apiItems() {
       .sort();
   return [
     ...Object.values(guides).map((page) => ({ type: 'doc' as const, id: pageId(page) })),
-    { type: 'doc' as const, id: `${apiDirectory}/zoowalk` },
+    packageItem,
     { type: 'doc' as const, id: `${apiDirectory}/index`, label: 'All files' },
     ...folders
-      .filter((entry) => entry.isDirectory())
+      .filter((entry) => entry.isDirectory() && entry.name !== 'zoowalk')
       .map((entry) => entry.name)
       .sort()
       .map((folder) => ({

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Root } from 'mdast';
 import type { VFile } from 'vfile';
 import { readFacts } from '../../chapters/testing/harness/facts.node';
-import { apiDirectory, chapterOf, chapterUrl, labs, project, projectPath } from '../book';
+import { apiDirectory, chapterOf, chapterUrl, labs, labUrl, project, projectPath } from '../book';
 import { sourceUrl } from '../repository';
 import { chapterFiles, inReadingOrder } from './code-map';
 import { element } from './element';
@@ -44,7 +44,7 @@ export default function remarkChapterFooter() {
       facts: chapter.facts === null ? null : { href: `${chapterUrl(chapter.folder)}/facts`, rows },
       labs: labs
         .filter(({ number }) => number === chapter.number)
-        .map(({ folder, number }) => ({ href: `/labs/${folder}`, number })),
+        .map(({ folder, number }) => ({ href: labUrl(folder), number })),
     };
     if (data.files.length === 0 && data.facts === null) return;
     tree.children.push(

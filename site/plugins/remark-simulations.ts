@@ -18,13 +18,26 @@ const REGISTRIES = {
   parties: { path: 'chapters/simulator/player/protocol-scenarios.ts', symbol: 'protocolScenarios' },
 };
 
+/** The attributes of `<Simulation>` that select a registry other than the standalone server's. */
+const FLAGS = ['election', 'ensemble', 'parties'] as const;
+export type ScenarioFlag = (typeof FLAGS)[number];
+
+/** @returns null for a scenario with a standalone server */
+export function scenarioFlagOf(scenario: string): ScenarioFlag | null {
+  if (scenarioNames('server').includes(scenario)) return null;
+  const flag = FLAGS.find((kind) => scenarioNames(kind).includes(scenario));
+  if (flag === undefined)
+    throw new Error(`unknown scenario ${scenario}; the scenarios are listed in chapters/simulator/player/`);
+  return flag;
+}
+
 export default function remarkSimulations() {
   return (tree: Root, page: VFile): void => {
     visit(tree, (node) => {
       if (!isPanel(node)) return;
       const scenario = node.attributes.find(({ name }) => name === 'scenario')?.value;
       const has = (attribute: string): boolean => node.attributes.some(({ name }) => name === attribute);
-      const kind = (['election', 'ensemble', 'parties'] as const).find(has) ?? 'server';
+      const kind = FLAGS.find(has) ?? 'server';
       const names = scenarioNames(kind);
       if (typeof scenario === 'string' && names.includes(scenario)) return;
       const location = `${projectPath(page.path)}, line ${node.position?.start.line}`;

@@ -17,12 +17,14 @@ const PAGES = [
   '/recipes',
   '/api',
   '/api/zoowalk',
+  '/api/zoowalk/locks',
   '/api/06-network-protocol/framing',
   ...(repositoryUrl === null ? ['/source/chapters/06-network-protocol/framing.ts'] : []),
   '/playground',
+  '/famous-bugs',
+  '/chapters/21-distributed-lock',
   '/ours-and-apaches',
   '/glossary',
-  '/benchmarks',
   '/search?q=session',
 ];
 
@@ -120,7 +122,44 @@ describeSite('navigation', (site) => {
       for (const query of ['session timeout', 'split brain', 'fencing token', 'ephemerel', 'leader electoin']) {
         expect((await suggestionsFor(page, query))[0], query).toMatch(/^Book/);
       }
-      expect(await suggestionsFor(page, 'startServer')).toContain('API › zoowalk');
+      expect(await suggestionsFor(page, 'startServer')).toContainEqual(expect.stringMatching(/Embedded server$/));
+    });
+  });
+
+  test.each([
+    ['FR-02', /^Reference|^Facts/, '/chapters/06-network-protocol/facts/', 'FR-02'],
+    ['fencing token', /Glossary$/, '/glossary/', 'fencing-token'],
+    ['deleteRecursive', /The ZooKeeper class$/, '/api/zoowalk/client/', 'deleterecursive'],
+    ['FrameParser', /^API/, '/api/06-network-protocol/framing/', 'frameparser'],
+    ['Lab 05', /^Labs$/, '/labs/05-jute/', ''],
+    ['use it in your tests', /^API$/, '/use-it-in-your-tests/', ''],
+  ])('a search for "%s" suggests the place that defines it', async (query, location, path, anchor) => {
+    await site.visit('/', {}, async (page) => {
+      const expected = `${new URL(page.url()).pathname}${path.slice(1)}${anchor && '#'}${anchor}`;
+      await focusSearch(page);
+      const index = (await suggestionsFor(page, query)).findIndex((suggestion) => location.test(suggestion));
+      expect(index).not.toBe(-1);
+      await page.locator('[class*="hitPath_"]').nth(index).click();
+      await page.waitForURL(/highlight=/);
+      const { pathname, hash } = new URL(page.url());
+      expect(pathname + hash).toBe(expected);
+    });
+  });
+
+  test("the package's overview has an anchor for each export, which links to its declaration", async () => {
+    await site.visit('/api/zoowalk/#startserver', {}, async (page) => {
+      expect(await page.locator('a[data-named]').textContent()).toBe('startServer');
+      const { names, headings } = await page
+        .locator('article a[id]')
+        .evaluateAll(async (links: HTMLAnchorElement[]) => {
+          const headingAt = async ({ href, hash }: HTMLAnchorElement): Promise<string | undefined> => {
+            const target = new DOMParser().parseFromString(await (await fetch(href)).text(), 'text/html');
+            return target.querySelector(`h2${hash}`)?.textContent?.replace(/\W/g, '');
+          };
+          return { names: links.map((link) => link.textContent), headings: await Promise.all(links.map(headingAt)) };
+        });
+      expect(names).toEqual(expect.arrayContaining(Object.keys(await import('../../chapters/index.node.js'))));
+      expect(headings).toEqual(names);
     });
   });
 

@@ -87,6 +87,7 @@ describeSite('a standalone simulation in the browser', (site) => {
     await site.visit('/', { allowMotion: true }, async (page) => {
       const panel = await panelOn(page, 'three-workers');
       await panel.getByRole('slider', { name: 'Step' }).scrollIntoViewIfNeeded();
+      await panel.getByLabel('Speed').selectOption('16');
       await expect.poll(() => panel.locator('[data-outcome]').count()).toBe(1);
     });
   });
@@ -101,11 +102,12 @@ describeSite('a standalone simulation in the browser', (site) => {
   test("dropping a message breaks the client's connection", async () => {
     await site.visit('/', {}, async (page) => {
       const panel = await panelOn(page, 'three-workers');
-      const eventSummary = panel.locator('[aria-live="polite"]').first();
-      for (let steps = 0; !(await eventSummary.textContent())?.includes('→ server create /payout/leader'); steps++) {
+      const caption = panel.locator('[data-caption]');
+      for (let steps = 0; !(await caption.textContent())?.includes('create /payout/leader'); steps++) {
         expect(steps).toBeLessThan(40);
         await panel.getByRole('button', { name: 'Step forward' }).click();
       }
+      await panel.getByText('Inspect or drop this packet').click();
       await panel.getByRole('button', { name: 'Drop this message' }).click();
       await expect.poll(() => panel.locator('[data-transcript]').textContent()).toContain('the connection breaks');
     });
@@ -124,7 +126,7 @@ describeSite('a standalone simulation in the browser', (site) => {
     await site.visit('/playground', { viewport: NARROW }, async (page) => {
       const panel = await panelOn(page, 'free-play');
       const line = panel.getByLabel('Operation');
-      const tree = panel.locator('section', { has: page.getByRole('heading', { name: 'Data tree' }) }).last();
+      const tree = panel.locator('[class*="pane_"]', { hasText: 'Data tree' });
       await line.fill('create -e /payout/leader "it is w1"');
       await page.keyboard.press('Enter');
       await tree.getByText('"it is w1"').waitFor();
@@ -138,7 +140,7 @@ describeSite('a standalone simulation in the browser', (site) => {
         .toContain('w2 NodeExists for /payout/leader');
 
       await panel.locator('fieldset', { hasText: 'server' }).getByRole('button', { name: 'Crash' }).click();
-      await tree.getByText('The server is not running.').waitFor();
+      await tree.getByText('No server is serving').waitFor();
       await panel.getByRole('button', { name: 'Restart' }).click();
       await tree.getByText('"it is w1"').waitFor();
 
@@ -241,7 +243,7 @@ describeSite('a prediction question', (site) => {
   test('has its explanation in the HTML and the search index, and opens it for a search result', async () => {
     await site.visit(`${PAGE}/?_highlight=truncates&_highlight=uncommitted`, {}, async (page) => {
       for (const path of [`${PAGE}/`, '/search-index.json']) {
-        const response = await page.request.get(new URL(path, page.url()).href);
+        const response = await page.request.get(new URL(`../..${path}`, page.url()).href);
         expect((await response.text()).includes(PHRASE), path).toBe(true);
       }
       await page.getByText(PHRASE).waitFor();
@@ -266,17 +268,18 @@ describeSite('an ensemble in the browser', (site) => {
       const panel = page.locator('[data-scenario="three-servers"]');
       await page.locator('[class*="simulation_"]').last().scrollIntoViewIfNeeded();
       await panel.waitFor();
-      const trees = panel.locator('[data-tree]');
+      await panel.getByRole('tab', { name: 'Tree' }).click();
+      const tree = panel.locator('[data-tree]');
       const toEnd = () => panel.getByRole('button', { name: 'Go to end' }).click();
       await panel.getByLabel('Operation').fill('set /payout batch=8');
       await rerun(panel, () => page.keyboard.press('Enter'));
       await toEnd();
-      await expect.poll(() => trees.allTextContents()).toEqual(Array(3).fill('tree: /payout batch=8'));
+      expect(await tree.textContent()).toBe('/payout"batch=8" version 1');
       await panel.locator('fieldset', { hasText: 'server 3' }).getByRole('button', { name: 'Kill' }).click();
       await panel.locator('fieldset', { hasText: 'server 3' }).getByRole('button', { name: 'Start' }).waitFor();
       await toEnd();
-      const expectedTree = 'tree: /payout batch=8';
-      await expect.poll(() => trees.allTextContents()).toEqual([expectedTree, expectedTree, 'not serving']);
+      expect(await panel.locator('[data-outcome]').textContent()).toBe('zoo2 leads; zoo3 is down');
+      expect(await tree.textContent()).toBe('/payout"batch=8" version 1');
     });
   });
 });

@@ -1,24 +1,36 @@
 /** Tests the code that a simulation shows for the selected step, and the plugin that extracts it. */
 import type { Locator, Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { leaderCrash } from '../../chapters/29-zab/scenarios/leader-crash.js';
+import { threeServers } from '../../chapters/08-cluster-startup/scenarios/three-servers.js';
+import { captionStep } from '../../chapters/simulator/player/captions/captions.js';
 import { EnsembleRun } from '../../chapters/simulator/player/ensemble-run.js';
 import { allHandlers, type Handler } from '../../chapters/simulator/player/handlers/handler-table.js';
+import { writeRunLink } from '../../chapters/simulator/player/run-link.js';
 import { extractStepCode } from '../plugins/step-code';
 import { HIDE_ANSWERS_KEY } from '../src/hide-answers';
 import { accessibilityProblems, describeSite, NARROW, revealPredictions } from './browser.js';
 
-const ZAB_CHAPTER = '/chapters/29-zab/';
 /** A line of the answer to the lab gap in `Proposals.processAck`. */
 const ANSWER = 'this.recordAck(id, ackedZxid)';
 
-// Computed before the browser starts: a simulated run forbids real timers, and Playwright sets one for every message.
-const run = await EnsembleRun.of(leaderCrash, { seed: 7 });
+/** A write, and then a failover. */
+const inputs = {
+  seed: 7,
+  choices: {},
+  actions: [
+    { afterFrame: 0, action: { kind: 'operation', client: 'w1', line: 'set /payout batch=8' } },
+    { afterFrame: 15, action: { kind: 'kill', server: 3 } },
+  ],
+} as const;
+const PAGE = `/playground/${writeRunLink('', { scenario: 'three-servers', inputs, step: 0, view: null })}`;
 
-/** The first step whose latest entry is a delivered packet that matches. */
+// Computed before the browser starts: a simulated run forbids real timers, and Playwright sets one for every message.
+const run = await EnsembleRun.of(threeServers, inputs);
+
+/** The first step that is about a delivered packet that matches. */
 function stepOf(pattern: RegExp): number {
-  return run.frames.findIndex(({ entryCount }) => {
-    const entry = run.entries[entryCount - 1];
+  return run.frames.findIndex((_, step) => {
+    const entry = run.entries[captionStep(run, step).entryIndex];
     return entry?.kind === 'quorum' && entry.arrivedMs !== null && pattern.test(entry.text);
   });
 }
@@ -52,8 +64,8 @@ test('a missing symbol or link fails the extraction', () => {
 
 describeSite("the code of a simulation's step", (site) => {
   test('names both functions, loads the code when it is opened, and stays open', async () => {
-    await site.visit(ZAB_CHAPTER, {}, async (page) => {
-      const panel = await panelOn(page, 'leader-failover');
+    await site.visit(PAGE, {}, async (page) => {
+      const panel = await panelOn(page, 'three-servers');
       const code = await goToStep(panel, steps.ack);
       await expect
         .poll(() => summaryOf(code))
@@ -78,11 +90,11 @@ describeSite("the code of a simulation's step", (site) => {
   });
 
   test('hides a lab answer until the reader asks for it', async () => {
-    await site.visit(ZAB_CHAPTER, {}, async (page) => {
+    await site.visit(PAGE, {}, async (page) => {
       await page.evaluate((key) => localStorage.setItem(key, 'true'), HIDE_ANSWERS_KEY);
       await page.reload();
       await page.locator('html[data-has-hydrated="true"]').waitFor();
-      const panel = await panelOn(page, 'leader-failover');
+      const panel = await panelOn(page, 'three-servers');
       const code = await goToStep(panel, steps.ack);
       await code.locator('summary').click();
       expect(await code.locator('pre').textContent()).not.toContain(ANSWER);
@@ -94,8 +106,8 @@ describeSite("the code of a simulation's step", (site) => {
   });
 
   test('keeps its height from step to step, and fits a phone', async () => {
-    await site.visit(ZAB_CHAPTER, { viewport: NARROW, dark: true }, async (page) => {
-      const panel = await panelOn(page, 'leader-failover');
+    await site.visit(PAGE, { viewport: NARROW, dark: true }, async (page) => {
+      const panel = await panelOn(page, 'three-servers');
       const code = panel.locator('[data-step-code]');
       for (const state of ['closed', 'open']) {
         const heights = new Set<number>();

@@ -1,12 +1,15 @@
 /** The site-wide switch that replaces the lab answers in listings with the starter's gaps. */
 import { useStorageSlot } from '@docusaurus/theme-common';
-import type { ReactNode } from 'react';
+import { createContext, type ReactNode, useContext } from 'react';
 import { HIDE_ANSWERS_KEY } from '../hide-answers';
 import styles from './snippet.module.css';
 
+/** True where the reader is doing a lab, whatever the switch says. */
+export const AlwaysHideAnswers = createContext(false);
+
 export function useAnswersHidden(): readonly [isHidden: boolean, setHidden: (isHidden: boolean) => void] {
   const [value, slot] = useStorageSlot(HIDE_ANSWERS_KEY);
-  return [value !== null, (isHidden) => (isHidden ? slot.set('true') : slot.del())];
+  return [useContext(AlwaysHideAnswers) || value !== null, (isHidden) => (isHidden ? slot.set('true') : slot.del())];
 }
 
 export default function HideAnswers(): ReactNode {

@@ -10,8 +10,9 @@ export default function Playground(): ReactNode {
         <h1>Playground</h1>
         <p>
           This page runs the book's code in a simulator: first a standalone server with three workers, then a
-          three-server ensemble. Type an operation for a worker, inject a fault, or rewind and try something else. The
-          same seed and actions always produce the same run, here and in the tests.
+          three-server ensemble. Type an operation for a worker, inject a fault, click a link to cut it, or rewind and
+          try something else. The same seed and actions always produce the same run, so the address of this page is
+          enough to share one.
         </p>
         <Simulation scenario="free-play" seed={1} freePlay />
         <Simulation ensemble scenario="three-servers" seed={7} freePlay />

@@ -30,8 +30,9 @@ export default function StartPage({ data }: { readonly data: ContentsData }): Re
                   <br />
                   Run this in the project directory, with Node.js 20.19 or later.{' '}
                   <Link to="/labs/00-introduction">The first lab</Link> takes ten minutes and assumes no prior
-                  knowledge. Or start reading at <Link to="/chapters/00-introduction">chapter 00</Link>. After a few
-                  labs, try to <Link to="/find-the-bug">find the bug</Link>.
+                  knowledge, and you can also <Link to="/labs/00-introduction/editor">do it in your browser</Link>. Or
+                  start reading at <Link to="/chapters/00-introduction">chapter 00</Link>. After a few labs, try to{' '}
+                  <Link to="/find-the-bug">find the bug</Link>.
                 </p>
               </li>
               <li>

@@ -8,6 +8,7 @@ export interface ClusterActionsProps<Server> {
   readonly servers: readonly Server[];
   /** Whether the reader has performed any action. */
   readonly hasActions: boolean;
+  readonly hasBlockedLinks: boolean;
   readonly onAct: (action: ServerAction) => void;
   readonly onReset: () => void;
   /** Extra controls, rendered before the servers. */
@@ -24,7 +25,7 @@ interface Server {
 
 /** The actions that the reader can apply to an ensemble's servers at the current step. */
 export default function ClusterActions<S extends Server>(props: ClusterActionsProps<S>): ReactNode {
-  const { servers, hasActions, onAct, onReset, children, renderExtraActions } = props;
+  const { servers, hasActions, hasBlockedLinks, onAct, onReset, children, renderExtraActions } = props;
   const button = createActionButton(onAct);
   return (
     <div className={styles.doings}>
@@ -45,7 +46,7 @@ export default function ClusterActions<S extends Server>(props: ClusterActionsPr
         );
       })}
       <WaitOrUndo hasActions={hasActions} onAct={onAct} onReset={onReset}>
-        {button('Heal all', { kind: 'heal all' }, !servers.some(({ isPartitioned }) => isPartitioned))}
+        {button('Heal all', { kind: 'heal all' }, !hasBlockedLinks)}
       </WaitOrUndo>
     </div>
   );

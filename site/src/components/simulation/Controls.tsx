@@ -6,18 +6,24 @@ interface Props {
   readonly last: number;
   readonly atMs: number;
   readonly isPlaying: boolean;
+  /** A multiple of the normal playback speed. */
+  readonly speed: number;
   readonly seed: number;
   readonly choices: Readonly<Record<string, readonly string[]>>;
   readonly chosen: Readonly<Record<string, string>>;
   readonly onSeek: (frame: number) => void;
   readonly onPlay: () => void;
+  readonly onSpeed: (speed: number) => void;
   readonly onSeed: (seed: number) => void;
   readonly onChoose: (name: string, value: string) => void;
 }
 
+const SPEEDS = [0.5, 1, 2, 4, 16];
+
 /** Playback controls, and inputs for the seed and the scenario's options. */
 export default function Controls(props: Props): ReactNode {
-  const { cursor, last, atMs, isPlaying, seed, choices, chosen, onSeek, onPlay, onSeed, onChoose } = props;
+  const { cursor, last, atMs, isPlaying, speed, seed, choices, chosen, onSeek, onPlay, onSpeed, onSeed, onChoose } =
+    props;
   const id = useId();
   return (
     <div className={styles.controls}>
@@ -53,6 +59,16 @@ export default function Controls(props: Props): ReactNode {
         </output>
       </div>
       <div className={styles.inputs}>
+        <label htmlFor={`${id}speed`}>
+          Speed
+          <select id={`${id}speed`} value={speed} onChange={(event) => onSpeed(Number(event.target.value))}>
+            {SPEEDS.map((value) => (
+              <option key={value} value={value}>
+                {value}×
+              </option>
+            ))}
+          </select>
+        </label>
         <label htmlFor={`${id}seed`}>
           Seed
           <input

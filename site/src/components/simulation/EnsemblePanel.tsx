@@ -1,73 +1,93 @@
 /** An interactive simulation of an ensemble and its clients, with playback and fault injection. */
-import type { EnsembleAction } from '@chapters/simulator/player/ensemble-run.js';
-import { type ReactNode, useCallback, useState } from 'react';
+import type { EnsembleAction, EnsembleFrame, MemberFrame } from '@chapters/simulator/player/ensemble-run.js';
+import { type ReactNode, useState } from 'react';
 import { createActionButton } from './action-buttons';
 import ClusterActions from './ClusterActions';
 import { fromEnsembleEntry } from './diagram-entries';
-import EventSummary from './EventSummary';
-import MemberList from './MemberList';
 import OperationForm from './OperationForm';
 import PanelFrame, { RunPlaceholder } from './PanelFrame';
 import type { Lane } from './SequenceDiagram';
-import type { PanelProps } from './StandalonePanel';
-import { runScenario } from './simulator';
-import { type Inputs, useSteppedRun } from './stepped-run';
+import { type PanelProps, useSteppedRun } from './stepped-run';
 import styles from './styles.module.css';
-import type { RunView } from './worker';
+import Logs from './views/Logs';
+import { sessionTabs } from './views/session-tabs';
+import Topology from './views/Topology';
+import Tree, { type Replicas } from './views/Tree';
 
 const PAUSE_MS = 100;
 const FREEZE_MS = 5000;
 
-const firstFrame = (): number => 0;
-
-export default function EnsemblePanel({ scenario, seed, freePlay = false }: PanelProps): ReactNode {
-  const Subtitle = freePlay ? 'h3' : 'h4';
-  const createRun = useCallback(
-    (inputs: Inputs<EnsembleAction>) => runScenario('ensemble', scenario, inputs),
-    [scenario],
-  );
-  const stepped = useSteppedRun<RunView<'ensemble'>, EnsembleAction>({ seed, createRun, initialFrame: firstFrame });
+export default function EnsemblePanel(props: PanelProps): ReactNode {
+  const stepped = useSteppedRun<'ensemble', EnsembleAction>('ensemble', props);
   const [selectedClient, setClient] = useState<string | null>(null);
   const { run, failure, inputs, cursor, frame } = stepped;
-  if (run === null || failure !== null) return <RunPlaceholder failure={failure} />;
+  if (run === null || frame === undefined || failure !== null) return <RunPlaceholder stepped={stepped} />;
 
-  const act = async (action: EnsembleAction): Promise<void> => {
-    if ((await stepped.act(action)) !== null) stepped.setPlaying(true);
-  };
-  const onAct = (action: EnsembleAction): void => void act(action);
+  const onAct = (action: EnsembleAction): void => void stepped.act(action);
   const button = createActionButton(onAct);
-  const servers = frame?.servers ?? [];
+  const clientNames = Object.keys(run.clients);
   const actionControls = (
     <ClusterActions
-      servers={servers}
+      servers={frame.servers}
       hasActions={inputs.actions.length > 0}
+      hasBlockedLinks={frame.blockedLinks.length > 0}
       onAct={onAct}
       onReset={() => stepped.restart({})}
-      renderExtraActions={({ id, state }) =>
-        button('Freeze 5 s', { kind: 'freeze', server: id, forMs: FREEZE_MS }, state === 'down')
-      }
+      renderExtraActions={({ id, state }) => (
+        <>
+          {button('Power off', { kind: 'power off', server: id }, state === 'down')}
+          {button('Freeze 5 s', { kind: 'freeze', server: id, forMs: FREEZE_MS }, state === 'down')}
+        </>
+      )}
     >
       <OperationForm
-        client={selectedClient ?? run.clients[0] ?? ''}
-        clients={run.clients}
+        client={selectedClient ?? clientNames[0] ?? ''}
+        clients={clientNames}
         onClient={setClient}
         onAct={onAct}
       />
     </ClusterActions>
   );
+  const servers = frame.servers.map(laneOf);
+  const replicas = replicasOf(frame);
+  const entries = run.entries.slice(0, frame.entryCount).map(fromEnsembleEntry);
+  const clients = Object.entries(run.clients).map(([name, id]) => {
+    const server = `zoo${id}`;
+    return { name, server, isConnected: replicas.get(server)?.clients.includes(name) ?? false };
+  });
   return (
     <PanelFrame
-      world="ensemble"
-      scenario={scenario}
       stepped={stepped}
       run={run}
-      lanes={[...run.clients.map((name) => ({ name, label: name })), ...servers.map(laneOf)]}
-      diagramEntries={run.entries.slice(0, frame?.entryCount ?? 0).map(fromEnsembleEntry)}
+      lanes={[...clientNames.map((name) => ({ name, label: name })), ...servers]}
+      diagramEntries={entries}
       pauseMs={PAUSE_MS}
       mergeBroadcasts={false}
-      isPage={freePlay}
+      isPage={props.freePlay}
+      isStateFirst
+      overview={{
+        label: 'Network',
+        content: <Topology {...{ servers, clients, frame, entries, onAct }} activeIndex={stepped.activeIndex} />,
+      }}
+      tabs={[
+        {
+          id: 'logs',
+          label: 'Logs',
+          content: <Logs servers={servers} logs={frame.logs} transactions={run.transactions} />,
+        },
+        {
+          id: 'tree',
+          label: 'Tree',
+          content: <Tree replicas={replicas} previous={replicasOf(run.frames[cursor - 1])} />,
+        },
+        ...sessionTabs(
+          [...replicas.values()],
+          run.frames.flatMap((each) => [...replicasOf(each).values()]),
+          frame.atMs,
+        ),
+      ]}
       actionControls={
-        freePlay ? (
+        props.freePlay ? (
           actionControls
         ) : (
           <details className={styles.interfere}>
@@ -76,23 +96,19 @@ export default function EnsemblePanel({ scenario, seed, freePlay = false }: Pane
           </details>
         )
       }
-      sidebar={
-        <>
-          <section className={styles.state}>
-            <Subtitle>This step</Subtitle>
-            <EventSummary entry={run.entries[stepped.activeIndex]} />
-          </section>
-          <MemberList Title={Subtitle} members={servers} previous={run.frames[cursor - 1]?.servers ?? []} />
-        </>
-      }
     />
   );
 }
 
-/** Builds a server's lane, with its status in the header. */
-function laneOf(server: RunView<'ensemble'>['frames'][number]['servers'][number]): Lane {
-  const { id, state, status, isServing, isPartitioned } = server;
+const replicasOf = (frame: EnsembleFrame | undefined): Replicas =>
+  new Map(frame?.servers.flatMap(({ id, view }) => (view === null ? [] : [[`zoo${id}`, view] as const])));
+
+function laneOf({ id, state, status, isServing }: MemberFrame): Lane {
   const role = state === 'leading' ? 'leading' : 'following';
-  const laneState = state === 'down' ? 'down' : isServing ? role : undefined;
-  return { name: `zoo${id}`, label: `zoo${id}`, state: laneState, status: isPartitioned ? 'isolated' : status };
+  return {
+    name: `zoo${id}`,
+    label: `zoo${id}`,
+    state: state === 'down' ? 'down' : isServing ? role : undefined,
+    status,
+  };
 }

@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
+import type { RunView } from './requests';
 import styles from './styles.module.css';
-import type { RunView } from './worker';
 
 type Entry = RunView<'server'>['entries'][number];
 
@@ -12,17 +12,21 @@ interface Props {
 
 /** Shows a packet's decoded fields. */
 export default function PacketDetails({ entry, isInFlight, onDrop }: Props): ReactNode {
-  if (entry === undefined) {
-    return <p className={styles.nothing}>No events yet. Step forward or press Play.</p>;
-  }
-  const endpoints = entry.kind === 'packet' ? `${entry.from} → ${entry.to}` : entry.machine;
   return (
-    <div className={styles.details}>
-      <p className={styles.what} aria-live="polite">
-        <b>{endpoints}</b> {entry.text}
-        {isInFlight && <span className={styles.small}> in flight</span>}
-      </p>
-      {entry.kind === 'packet' && (
+    <details className={styles.interfere}>
+      <summary>Inspect or drop this packet</summary>
+      {entry?.kind === 'packet' ? (
+        <p className={styles.what}>
+          <b>
+            {entry.from} → {entry.to}
+          </b>{' '}
+          {entry.text}
+          {isInFlight && <span className={styles.small}> in flight</span>}
+        </p>
+      ) : (
+        <p className={styles.nothing}>This step sends no packet. Step forward, or click an arrow.</p>
+      )}
+      {entry?.kind === 'packet' && (
         <dl className={styles.fields}>
           {fieldsOf(entry.packet.details.header).map(([name, value]) => (
             <Field key={`h ${name}`} name={name} value={value} />
@@ -38,7 +42,7 @@ export default function PacketDetails({ entry, isInFlight, onDrop }: Props): Rea
           Drop this message
         </button>
       )}
-    </div>
+    </details>
   );
 }
 

@@ -1,93 +1,118 @@
-import { type ReactNode, type RefObject, useEffect, useId, useRef } from 'react';
+import clsx from 'clsx';
+import { type ReactNode, type RefObject, useEffect, useId, useRef, useState } from 'react';
 import Controls from './Controls';
 import type { DiagramEntry } from './diagram-entries';
 import Outcomes from './Outcomes';
+import type { RunView, ScenarioKind } from './requests';
 import SequenceDiagram, { type Lane } from './SequenceDiagram';
-import type { useSteppedRun } from './stepped-run';
+import StepCode from './StepCode';
+import type { SteppedRun } from './stepped-run';
 import styles from './styles.module.css';
-import type { ScenarioKind } from './worker';
+import Tabs, { type Tab } from './Tabs';
+
+type Stepped = Omit<SteppedRun<ScenarioKind, unknown>, 'loadRun' | 'act'>;
 
 interface Props {
-  readonly world: ScenarioKind;
-  readonly scenario: string;
-  readonly stepped: Omit<ReturnType<typeof useSteppedRun>, 'loadRun' | 'act'>;
-  readonly run: {
-    readonly title: string;
-    readonly about: string;
-    readonly choices: Readonly<Record<string, readonly string[]>>;
-    /** Null if the run did not finish. */
-    readonly outcome: string | null;
-    readonly text: string;
-  };
+  readonly stepped: Stepped;
+  readonly run: RunView<ScenarioKind>;
   readonly lanes: readonly Lane[];
   /** The events up to the current step. */
   readonly diagramEntries: readonly DiagramEntry[];
   readonly pauseMs: number;
   readonly mergeBroadcasts: boolean;
-  /** Whether the panel is a free-play page, which uses higher-level headings and has no outcome tally. */
+  /** Whether the panel is a main part of its page. It then has a larger heading and no outcome tally. */
   readonly isPage?: boolean;
+  /** Whether the state, and not the sequence diagram, goes above the controls when there is no room for both. */
+  readonly isStateFirst: boolean;
+  /** The view that is always visible, and those that the reader selects beside it. */
+  readonly overview: Omit<Tab, 'id'>;
+  readonly tabs: readonly Tab[];
   /** The actions available at the current step. */
   readonly actionControls: ReactNode;
-  /** The content shown beside the diagram. */
-  readonly sidebar: ReactNode;
+  /** More about the selected entry. */
+  readonly details?: ReactNode;
 }
 
-/** The layout shared by all panels: title, diagram, controls and outcome. */
+/** The layout shared by all panels: title, caption, state, messages, controls and outcome. */
 export default function PanelFrame(props: Props): ReactNode {
-  const {
-    world,
-    scenario,
-    stepped,
-    run,
-    lanes,
-    diagramEntries,
-    pauseMs,
-    mergeBroadcasts,
-    isPage = false,
-    actionControls,
-    sidebar,
-  } = props;
-  const { cursor, last, inputs } = stepped;
+  const { stepped, run, overview, tabs, isPage = false, isStateFirst } = props;
+  const { world, scenario, cursor, last, inputs, caption } = stepped;
   const titleId = useId();
   const Title = isPage ? 'h2' : 'h3';
-  const diagram = useRef<HTMLDivElement>(null);
-  useAutoplayWhenVisible(diagram, stepped.setPlaying);
+  const body = useRef<HTMLDivElement>(null);
+  useStartWhenVisible(body, stepped);
+  const state = (
+    <div className={styles.stateViews}>
+      <div className={styles.pane}>
+        <p className={styles.paneTitle}>{overview.label}</p>
+        {overview.content}
+      </div>
+      <Tabs label={`State: ${run.title}`} tabs={tabs} selected={stepped.view} onSelect={stepped.showView} />
+    </div>
+  );
+  const messages = (
+    <div className={styles.messages}>
+      <SequenceDiagram
+        title={run.title}
+        lanes={props.lanes}
+        entries={props.diagramEntries}
+        firstNewIndex={run.frames[cursor - 1]?.entryCount ?? 0}
+        atMs={stepped.frame?.atMs ?? 0}
+        isEnd={cursor === last}
+        pauseMs={props.pauseMs}
+        mergeBroadcasts={props.mergeBroadcasts}
+        selected={stepped.activeIndex}
+        onSelect={stepped.select}
+      />
+    </div>
+  );
   return (
     <section className={styles.panel} aria-labelledby={titleId} data-scenario={scenario}>
       <header className={styles.header}>
         <Title id={titleId}>{run.title}</Title>
         <p>{run.about}</p>
+        {stepped.linkProblem && (
+          <p className={styles.isDown}>
+            The link to this run is incomplete: {stepped.linkProblem}. This is the default run.
+          </p>
+        )}
       </header>
-      <div className={styles.body}>
-        <div className={styles.main} ref={diagram}>
-          <SequenceDiagram
-            title={run.title}
-            lanes={lanes}
-            entries={diagramEntries}
-            firstNewIndex={stepped.run?.frames[cursor - 1]?.entryCount ?? 0}
-            atMs={stepped.frame?.atMs ?? 0}
-            isEnd={cursor === last}
-            pauseMs={pauseMs}
-            mergeBroadcasts={mergeBroadcasts}
-            selected={stepped.activeIndex}
-            onSelect={stepped.setSelected}
-          />
+      <div className={styles.body} ref={body}>
+        {isStateFirst ? state : messages}
+        <p
+          className={clsx(styles.caption, caption?.isKeyStep && styles.keyStep)}
+          aria-live={stepped.isPlaying ? 'off' : 'polite'}
+          data-caption
+        >
+          {caption?.text}
+        </p>
+        <div className={styles.console}>
           <Controls
             cursor={cursor}
             last={last}
             atMs={stepped.frame?.atMs ?? 0}
             isPlaying={stepped.isPlaying}
+            speed={stepped.speed}
             seed={inputs.seed}
             choices={run.choices}
             chosen={inputs.choices}
             onSeek={stepped.seek}
             onPlay={stepped.togglePlay}
+            onSpeed={stepped.setSpeed}
             onSeed={(value) => stepped.restart({ seed: value })}
             onChoose={(name, value) => stepped.restart({ choices: { ...inputs.choices, [name]: value } })}
           />
-          {actionControls}
+          {props.actionControls}
+          <StepCode
+            world={world}
+            scenario={scenario}
+            choices={inputs.choices}
+            entries={run.entries}
+            index={caption?.entryIndex ?? -1}
+          />
+          {props.details}
         </div>
-        <div className={styles.side}>{sidebar}</div>
+        {isStateFirst ? messages : state}
       </div>
       <footer className={styles.footer}>
         {run.outcome !== null && cursor === last && (
@@ -95,10 +120,16 @@ export default function PanelFrame(props: Props): ReactNode {
             {run.outcome}
           </p>
         )}
-        {!isPage && <Outcomes world={world} scenario={scenario} choices={inputs.choices} />}
+        <div className={styles.outcomes}>
+          <CopyLink url={stepped.urlOfRun} />
+          {!isPage && (
+            <Outcomes key={JSON.stringify(inputs.choices)} world={world} scenario={scenario} choices={inputs.choices} />
+          )}
+        </div>
         <details>
           <summary>Text transcript</summary>
-          <pre className={styles.transcript} data-transcript>
+          {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable region must be keyboard-focusable */}
+          <pre className={styles.transcript} tabIndex={0} data-transcript>
             {run.text}
           </pre>
         </details>
@@ -107,10 +138,32 @@ export default function PanelFrame(props: Props): ReactNode {
   );
 }
 
-/** Starts playback when the element reaches the middle of the viewport, unless the user prefers reduced motion. */
-function useAutoplayWhenVisible(target: RefObject<HTMLElement | null>, setPlaying: (isPlaying: boolean) => void): void {
+function CopyLink({ url }: { readonly url: string }): ReactNode {
+  const [result, setResult] = useState({ url: '', text: '' });
+  const copy = async (): Promise<void> => {
+    history.replaceState(history.state, '', url);
+    // Browsers offer the clipboard only on HTTPS and localhost.
+    const isCopied = await navigator.clipboard?.writeText(url).then(
+      () => true,
+      () => false,
+    );
+    setResult({ url, text: isCopied ? 'Link copied' : 'The link is in the address bar' });
+  };
+  return (
+    <button type="button" className={styles.button} onClick={() => void copy()}>
+      {result.url === url ? result.text : 'Copy a link to this step'}
+    </button>
+  );
+}
+
+/**
+ * Scrolls to a linked run. Any other starts to play when it reaches the middle of the viewport, unless the user prefers
+ * reduced motion.
+ */
+function useStartWhenVisible(target: RefObject<HTMLElement | null>, { isLinked, setPlaying }: Stepped): void {
   useEffect(() => {
-    if (target.current === null || matchMedia('(prefers-reduced-motion: reduce)').matches) return;
+    if (isLinked) target.current?.parentElement?.scrollIntoView();
+    if (isLinked || target.current === null || matchMedia('(prefers-reduced-motion: reduce)').matches) return;
     const observer = new IntersectionObserver(
       (entries) => {
         if (!entries.some(({ isIntersecting }) => isIntersecting)) return;
@@ -121,11 +174,18 @@ function useAutoplayWhenVisible(target: RefObject<HTMLElement | null>, setPlayin
     );
     observer.observe(target.current);
     return () => observer.disconnect();
-  }, [target, setPlaying]);
+  }, [target, isLinked, setPlaying]);
 }
 
-/** @param failure null while the run is loading */
-export function RunPlaceholder({ failure }: { readonly failure: string | null }): ReactNode {
-  if (failure !== null) return <p className={styles.failure}>The simulation failed: {failure}</p>;
-  return <p className={styles.loading}>The simulator is starting …</p>;
+/** Shown while the run is loading, or if it has failed. */
+export function RunPlaceholder({ stepped }: { readonly stepped: Pick<Stepped, 'failure' | 'restart'> }): ReactNode {
+  if (stepped.failure === null) return <p className={styles.loading}>The simulator is starting …</p>;
+  return (
+    <div className={styles.failed} role="alert">
+      <p>The simulation failed: {stepped.failure}</p>
+      <button type="button" className={styles.button} onClick={() => stepped.restart({ choices: {} })}>
+        Start over
+      </button>
+    </div>
+  );
 }

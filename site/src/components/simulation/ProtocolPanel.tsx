@@ -1,50 +1,47 @@
 /** An interactive simulation of a small protocol among a few nodes, with playback and fault injection. */
-import type { ProtocolAction } from '@chapters/simulator/player/protocol-run.js';
+import type { ProtocolAction, ProtocolFrame } from '@chapters/simulator/player/protocol-run.js';
 import clsx from 'clsx';
-import { type ReactNode, useCallback } from 'react';
+import type { ReactNode } from 'react';
 import { createActionButton, WaitOrUndo } from './action-buttons';
 import { fromProtocolEntry } from './diagram-entries';
-import EventSummary from './EventSummary';
 import PanelFrame, { RunPlaceholder } from './PanelFrame';
-import type { PanelProps } from './StandalonePanel';
-import { runScenario } from './simulator';
-import { type Inputs, useSteppedRun } from './stepped-run';
+import type { Lane } from './SequenceDiagram';
+import { type PanelProps, useSteppedRun } from './stepped-run';
 import styles from './styles.module.css';
-import type { RunView } from './worker';
+import Topology from './views/Topology';
 
 const PAUSE_MS = 100;
 
-const firstFrame = (): number => 0;
-
-export default function ProtocolPanel({ scenario, seed }: PanelProps): ReactNode {
-  const createRun = useCallback(
-    (inputs: Inputs<ProtocolAction>) => runScenario('parties', scenario, inputs),
-    [scenario],
-  );
-  const stepped = useSteppedRun<RunView<'parties'>, ProtocolAction>({ seed, createRun, initialFrame: firstFrame });
+export default function ProtocolPanel(props: PanelProps): ReactNode {
+  const stepped = useSteppedRun<'parties', ProtocolAction>('parties', props);
   const { run, failure, inputs, cursor, frame } = stepped;
-  if (run === null || failure !== null) return <RunPlaceholder failure={failure} />;
+  if (run === null || frame === undefined || failure !== null) return <RunPlaceholder stepped={stepped} />;
 
-  const act = async (action: ProtocolAction): Promise<void> => {
-    if ((await stepped.act(action)) !== null) stepped.setPlaying(true);
-  };
-  const onAct = (action: ProtocolAction): void => void act(action);
+  const onAct = (action: ProtocolAction): void => void stepped.act(action);
   const button = createActionButton(onAct);
-  const parties = frame?.nodes ?? [];
-  const previous = run.frames[cursor - 1]?.nodes ?? [];
+  const servers = frame.nodes.map(
+    ({ name, isRunning }): Lane => ({ name, label: name, state: isRunning ? undefined : 'down' }),
+  );
+  const entries = run.entries.slice(0, frame.entryCount).map(fromProtocolEntry);
   return (
     <PanelFrame
-      world="parties"
-      scenario={scenario}
       stepped={stepped}
       run={run}
-      lanes={parties.map(({ name, isRunning }) => ({ name, label: name, state: isRunning ? undefined : 'down' }))}
-      diagramEntries={run.entries.slice(0, frame?.entryCount ?? 0).map(fromProtocolEntry)}
+      lanes={servers}
+      diagramEntries={entries}
       pauseMs={PAUSE_MS}
       mergeBroadcasts
+      isStateFirst
+      overview={{
+        label: 'Network',
+        content: <Topology {...{ servers, frame, entries, onAct }} activeIndex={stepped.activeIndex} />,
+      }}
+      tabs={[
+        { id: 'nodes', label: 'Node state', content: <NodeList frame={frame} previous={run.frames[cursor - 1]} /> },
+      ]}
       actionControls={
         <div className={styles.doings}>
-          {parties.map(({ name, isRunning, isPartitioned }) => (
+          {frame.nodes.map(({ name, isRunning, isPartitioned }) => (
             <fieldset key={name} className={clsx(styles.group, styles.server)}>
               <legend>{name}</legend>
               {isRunning ? button('Kill', { kind: 'kill', name }) : button('Start', { kind: 'start', name })}
@@ -52,32 +49,32 @@ export default function ProtocolPanel({ scenario, seed }: PanelProps): ReactNode
             </fieldset>
           ))}
           <WaitOrUndo hasActions={inputs.actions.length > 0} onAct={onAct} onReset={() => stepped.restart({})}>
-            {button('Heal all', { kind: 'heal all' }, !parties.some(({ isPartitioned }) => isPartitioned))}
+            {button('Heal all', { kind: 'heal all' }, frame.blockedLinks.length === 0)}
           </WaitOrUndo>
         </div>
       }
-      sidebar={
-        <>
-          <section className={styles.state}>
-            <h4>This step</h4>
-            <EventSummary entry={run.entries[stepped.activeIndex]} />
-          </section>
-          <section className={clsx(styles.state, styles.wide)}>
-            <h4>Node state</h4>
-            <ul className={clsx(styles.servers, styles.parties)}>
-              {parties.map(({ name, status, isRunning, isPartitioned }, index) => (
-                <li key={name} className={clsx(previous[index] && previous[index].status !== status && styles.changed)}>
-                  <b>{name}</b>
-                  <span className={clsx(styles.doing, !isRunning && styles.isDown)}>
-                    {status}
-                    {isPartitioned && <em className={styles.isDown}> isolated</em>}
-                  </span>
-                </li>
-              ))}
-            </ul>
-          </section>
-        </>
-      }
     />
+  );
+}
+
+function NodeList({
+  frame,
+  previous,
+}: {
+  readonly frame: ProtocolFrame;
+  readonly previous?: ProtocolFrame;
+}): ReactNode {
+  return (
+    <ul className={clsx(styles.servers, styles.parties)}>
+      {frame.nodes.map(({ name, status, isRunning, isPartitioned }, index) => (
+        <li key={name} className={clsx(previous && previous.nodes[index]?.status !== status && styles.changed)}>
+          <b>{name}</b>
+          <span className={clsx(styles.doing, !isRunning && styles.isDown)}>
+            {status}
+            {isPartitioned && <em className={styles.isDown}> isolated</em>}
+          </span>
+        </li>
+      ))}
+    </ul>
   );
 }

@@ -91,6 +91,21 @@ function Drawing({ diagram, firstNewIndex, selected, onSelect }: DrawingProps): 
   return (
     // Hidden from screen readers, because the transcript and details give the same information.
     <svg className={styles.drawing} width={widthPx} height={heightPx} aria-hidden="true">
+      {arrows.map(({ index, fromY, label }) =>
+        label.text === '' ? null : (
+          // biome-ignore lint/a11y/noStaticElementInteractions: keyboard users have the slider
+          <rect
+            key={index}
+            className={clsx(styles.target, index === selected && styles.selected)}
+            x={0}
+            y={fromY - 20}
+            width="100%"
+            height={30}
+            onClick={() => onSelect(index)}
+            data-entry={index}
+          />
+        ),
+      )}
       {lanes.map(({ name, x }) => (
         <line key={name} className={styles.lifeline} x1={x} y1={0} x2={x} y2={heightPx} />
       ))}
@@ -114,7 +129,11 @@ function Drawing({ diagram, firstNewIndex, selected, onSelect }: DrawingProps): 
         ),
       )}
       {arrows.map((arrow) => (
-        <ArrowShape key={arrow.index} arrow={arrow} className={state(arrow.index)} onSelect={onSelect} />
+        <ArrowShape key={arrow.index} arrow={arrow} className={state(arrow.index)} />
+      ))}
+      {/* Labels come after all arrows and hide any that slope through their row. */}
+      {arrows.map((arrow) => (
+        <ArrowLabel key={arrow.index} arrow={arrow} className={state(arrow.index)} />
       ))}
       {notes.map((note) => (
         <NoteShape key={note.index} note={note} className={state(note.index)} onSelect={onSelect} />
@@ -123,31 +142,34 @@ function Drawing({ diagram, firstNewIndex, selected, onSelect }: DrawingProps): 
   );
 }
 
-interface ShapeProps {
+interface ArrowProps {
+  readonly arrow: Arrow;
   readonly className: string;
-  readonly onSelect: (index: number) => void;
 }
 
-function ArrowShape({ arrow, className, onSelect }: ShapeProps & { readonly arrow: Arrow }): ReactNode {
-  const { index, fromX, fromY, toX, toY, state, tone, label } = arrow;
+function ArrowShape({ arrow, className }: ArrowProps): ReactNode {
+  const { fromX, fromY, toX, toY, state, tone } = arrow;
   const fraction = state === 'arrived' ? 1 : 0.6;
   const tipX = fromX + (toX - fromX) * fraction;
   const tipY = fromY + (toY - fromY) * fraction;
   const back = toX > fromX ? -1 : 1;
   return (
-    // biome-ignore lint/a11y/noStaticElementInteractions: keyboard users have the slider and the details
-    <g
-      className={clsx(styles.arrow, styles[tone], styles[state], className)}
-      onClick={() => onSelect(index)}
-      data-entry={index}
-    >
-      <rect className={styles.target} x={0} y={fromY - 18} width="100%" height={26} />
+    <g className={clsx(styles.arrow, styles[tone], styles[state], className)}>
       <line x1={fromX} y1={fromY} x2={tipX} y2={tipY} />
       {state === 'lost' ? (
         <path d={`M${tipX - 5},${tipY - 5} l10,10 m0,-10 l-10,10`} />
       ) : (
         <path className={styles.head} d={`M${tipX},${tipY} l${back * 8},-4.5 l0,9 z`} />
       )}
+    </g>
+  );
+}
+
+function ArrowLabel({ arrow: { label, tone }, className }: ArrowProps): ReactNode {
+  if (label.text === '') return null;
+  return (
+    <g className={clsx(styles.arrowLabel, styles[tone], className)}>
+      <rect x={label.x - label.widthPx / 2} y={label.y - 12} width={label.widthPx} height={15} rx={3} />
       <text x={label.x} y={label.y} textAnchor="middle">
         {label.text}
       </text>
@@ -155,7 +177,12 @@ function ArrowShape({ arrow, className, onSelect }: ShapeProps & { readonly arro
   );
 }
 
-function NoteShape({ note, className, onSelect }: ShapeProps & { readonly note: Note }): ReactNode {
+interface NoteProps extends Pick<Props, 'onSelect'> {
+  readonly note: Note;
+  readonly className: string;
+}
+
+function NoteShape({ note, className, onSelect }: NoteProps): ReactNode {
   const { index, x, y, tone, label } = note;
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: keyboard users have the slider and the details

@@ -2,8 +2,8 @@ import type { Action } from '@chapters/simulator/player/server-actions.js';
 import { type ReactNode, useId, useState } from 'react';
 import { createActionButton, WaitOrUndo } from './action-buttons';
 import OperationForm from './OperationForm';
+import type { RunView } from './requests';
 import styles from './styles.module.css';
-import type { RunView } from './worker';
 
 interface Props {
   readonly run: RunView<'server'>;

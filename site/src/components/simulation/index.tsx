@@ -1,6 +1,7 @@
+import { linkedScenario } from '@chapters/simulator/player/run-link.js';
 import BrowserOnly from '@docusaurus/BrowserOnly';
 import { lazy, type ReactNode, Suspense, useEffect, useRef, useState } from 'react';
-import type { PanelProps } from './StandalonePanel';
+import type { PanelProps } from './stepped-run';
 import styles from './styles.module.css';
 
 const panels = {
@@ -29,7 +30,7 @@ export default function Simulation({ election, ensemble, parties, ...props }: Pr
     <div className={styles.simulation}>
       <BrowserOnly fallback={<NoScriptFallback />}>
         {() => (
-          <LoadWhenNearViewport>
+          <LoadWhenNearViewport scenario={props.scenario}>
             <Panel {...props} />
           </LoadWhenNearViewport>
         )}
@@ -42,9 +43,21 @@ function NoScriptFallback(): ReactNode {
   return <p className={styles.loading}>This simulation runs in your browser and requires JavaScript.</p>;
 }
 
-function LoadWhenNearViewport({ children }: { readonly children: ReactNode }): ReactNode {
+/** A link to one of the scenario's runs loads the panel at once, and opens any question that hides it. */
+function LoadWhenNearViewport({
+  scenario,
+  children,
+}: {
+  readonly scenario: string;
+  readonly children: ReactNode;
+}): ReactNode {
   const [isNear, setNear] = useState(false);
   const container = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    if (linkedScenario(location.search) !== scenario) return;
+    container.current?.closest('details')?.setAttribute('open', '');
+    setNear(true);
+  }, [scenario]);
   useEffect(() => {
     if (container.current === null) return;
     const observer = new IntersectionObserver(

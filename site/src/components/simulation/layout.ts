@@ -22,7 +22,7 @@ export interface Arrow {
   readonly fromY: number;
   readonly toX: number;
   readonly toY: number;
-  readonly state: 'arrived' | 'under-way' | 'lost';
+  readonly state: 'arrived' | 'inFlight' | 'lost';
   readonly tone: DiagramMessage['tone'];
   readonly label: Label;
 }
@@ -109,7 +109,7 @@ export function layOutDiagram(entries: readonly DiagramEntry[], options: LayoutO
       fromY: y,
       toX,
       toY: arrivedY ?? Math.min(y + 2 * ARRIVAL_PX, bottom),
-      state: arrivedY !== null ? 'arrived' : isLost ? 'lost' : 'under-way',
+      state: arrivedY !== null ? 'arrived' : isLost ? 'lost' : 'inFlight',
       tone: entry.tone,
       // Only the first arrow in a merged row has a label.
       label: rows.merged.has(index)

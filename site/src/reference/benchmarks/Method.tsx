@@ -19,7 +19,8 @@ export function HowToRead(): ReactNode {
         </li>
         <li>
           The <b>ratio</b> is Zoowalk's figure divided by the other one. It is computed for each round and given as the
-          median, with the range in parentheses. If the range includes 1, there is no clear difference.
+          median, with the range in parentheses, so it can differ from the quotient of the two bars. If the range
+          includes 1, there is no clear difference.
         </li>
       </ul>
     </section>

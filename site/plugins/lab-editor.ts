@@ -1,0 +1,64 @@
+/** Adds a page for each lab on which a reader edits the starter, and grades and simulates it in the browser. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { LoadContext, Plugin } from '@docusaurus/types';
+import type { LabManifest } from '../../labs/runner/manifest';
+import { routePath } from '../address';
+import { chapterUrl, labEditorUrl, labUrl, project } from '../book';
+import type { LabProgram, Modules } from '../src/lab/runtime/library';
+import { ModuleLoader } from '../src/lab/runtime/module-loader';
+import { compileLibrary, type Library } from './lab-library';
+import { type ScenarioFlag, scenarioFlagOf } from './remark-simulations';
+
+export interface LabData extends LabProgram {
+  readonly starter: string;
+  readonly taskHref: string;
+  readonly chapterHref: string;
+  readonly simulations: readonly { readonly scenario: string; readonly flag: ScenarioFlag | null }[];
+}
+
+const NAME = 'zoowalk-lab-editor';
+const LIBRARY_FILE = 'lab-library.json';
+
+export default function labEditor({ generatedFilesDir }: LoadContext): Plugin {
+  return {
+    name: NAME,
+    async contentLoaded({ actions: { addRoute, createData } }) {
+      const library = await compileLibrary();
+      await createData(LIBRARY_FILE, JSON.stringify(library.shared));
+      for (const folder of library.labs.keys()) {
+        const data = await createData(`${folder}.json`, JSON.stringify(labData(library, folder)));
+        const path = routePath(labEditorUrl(folder));
+        addRoute({ path, component: '@site/src/lab/LabPage.tsx', modules: { data }, exact: true });
+      }
+    },
+    configureWebpack: () => ({
+      resolve: { alias: { '@lab-library': join(generatedFilesDir, NAME, 'default', LIBRARY_FILE) } },
+    }),
+  };
+}
+
+export function labData({ shared, labs }: Library, folder: string): LabData {
+  const modules = labs.get(folder) ?? {};
+  const loader = new ModuleLoader({ ...shared, ...modules });
+  const manifest = loader.require<{ default: LabManifest }>(`labs/${folder}/lab.js`).default;
+  return {
+    folder,
+    manifest,
+    modules,
+    directories: Object.fromEntries((manifest.dataDirectories ?? []).map((name) => [name, readDirectory(name)])),
+    starter: readText('labs', folder, 'starter', manifest.file),
+    taskHref: labUrl(folder),
+    chapterHref: chapterUrl(folder),
+    simulations: (manifest.simulations ?? []).map((scenario) => ({ scenario, flag: scenarioFlagOf(scenario) })),
+  };
+}
+
+function readDirectory(directory: string): Modules {
+  const files = readdirSync(join(project, 'chapters', directory), { withFileTypes: true }).filter((file) =>
+    file.isFile(),
+  );
+  return Object.fromEntries(files.map(({ name }) => [name, readText('chapters', directory, name)]));
+}
+
+const readText = (...path: string[]): string => readFileSync(join(project, ...path), 'utf8').replaceAll('\r\n', '\n');

@@ -1,0 +1,93 @@
+/**
+ * Answers the page's requests for runs. It runs in a Web Worker, because a run disables the global clock and
+ * randomness, which would break the page.
+ */
+import { type ElectionAction, ElectionRun } from '@chapters/simulator/player/election-run.js';
+import { electionScenarios } from '@chapters/simulator/player/election-scenarios.js';
+import { type EnsembleAction, EnsembleRun } from '@chapters/simulator/player/ensemble-run.js';
+import { ensembleScenarios } from '@chapters/simulator/player/ensemble-scenarios.js';
+import { type ProtocolAction, ProtocolRun } from '@chapters/simulator/player/protocol-run.js';
+import { protocolScenarios } from '@chapters/simulator/player/protocol-scenarios.js';
+import { ScenarioRun } from '@chapters/simulator/player/scenario-run.js';
+import type { Action } from '@chapters/simulator/player/server-actions.js';
+import { scenarios } from '@chapters/simulator/player/server-scenarios.js';
+import type { RunOptions } from '@chapters/simulator/player/stepped-run.js';
+import type { WorkerRequest, WorkerResponse } from './protocol';
+
+let queue: Promise<unknown> = Promise.resolve();
+
+/** Requests are answered in order, because one run would disable the clock while another is starting. */
+export function answerRequest(request: WorkerRequest): Promise<WorkerResponse> {
+  const response = queue.then(() => computeResponse(request));
+  queue = response;
+  return response;
+}
+
+async function computeResponse(request: WorkerRequest): Promise<WorkerResponse> {
+  const { id, world, scenario } = request;
+  try {
+    if (request.kind === 'run') {
+      return { id, kind: 'run', run: await runners[world](scenario, request.options as RunOptions<never>) };
+    }
+    const { outcome } = await runners[world](scenario, { seed: request.seed, choices: request.choices });
+    return { id, kind: 'outcome', outcome };
+  } catch (error) {
+    return { id, kind: 'failure', message: error instanceof Error ? error.message : String(error) };
+  }
+}
+
+/** A runner for each scenario kind: standalone server, election, ensemble and small protocols. */
+const runners = {
+  async server(name: string, options: RunOptions<Action>) {
+    const scenario = findScenario(scenarios, name);
+    const run = await ScenarioRun.of(scenario, options);
+    const { clients, serverLabel = 'server', shows = {} } = scenario;
+    return {
+      ...toRunView(scenario, run),
+      clients,
+      serverLabel,
+      showsChunks: shows.chunks ?? false,
+      chunks: run.chunks,
+    };
+  },
+  async election(name: string, options: RunOptions<ElectionAction>) {
+    const scenario = findScenario(electionScenarios, name);
+    return toRunView(scenario, await ElectionRun.of(scenario, options));
+  },
+  async ensemble(name: string, options: RunOptions<EnsembleAction>) {
+    const scenario = findScenario(ensembleScenarios, name);
+    const run = await EnsembleRun.of(scenario, options);
+    return { ...toRunView(scenario, run), clients: scenario.clients, transactions: run.transactions };
+  },
+  async parties(name: string, options: RunOptions<ProtocolAction>) {
+    const scenario = findScenario(protocolScenarios, name);
+    return toRunView(scenario, await ProtocolRun.of(scenario, options));
+  },
+};
+
+export type ScenarioKind = keyof typeof runners;
+export type RunView<W extends ScenarioKind> = Awaited<ReturnType<(typeof runners)[W]>>;
+
+function findScenario<Scenario>(all: Readonly<Record<string, Scenario>>, name: string): Scenario {
+  const scenario = all[name];
+  if (scenario === undefined) throw new Error(`unknown scenario ${name}`);
+  return scenario;
+}
+
+interface ScenarioInfo {
+  readonly title: string;
+  readonly description: string;
+  readonly choices?: Readonly<Record<string, readonly string[]>>;
+}
+
+interface Run<Entry, Frame> {
+  readonly entries: readonly Entry[];
+  readonly frames: readonly Frame[];
+  readonly outcome: string | null;
+  text(): string;
+}
+
+function toRunView<Entry, Frame>({ title, description, choices = {} }: ScenarioInfo, run: Run<Entry, Frame>) {
+  const { entries, frames, outcome } = run;
+  return { title, about: description, choices, entries, frames, outcome, text: run.text() };
+}

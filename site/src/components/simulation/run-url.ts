@@ -1,0 +1,47 @@
+/** Keeps a run in the page's URL, and restores it from there. */
+import {
+  linkedScenario,
+  type RunLink,
+  RunLinkError,
+  readRunLink,
+  writeRunLink,
+} from '@chapters/simulator/player/run-link.js';
+import { useEffect, useState } from 'react';
+
+/** Browsers limit how often a page may change its URL, and dragging the slider would exceed that. */
+const URL_DELAY_MS = 250;
+
+interface LinkedRun {
+  /** Null unless the URL holds a valid run of this scenario. */
+  readonly link: RunLink | null;
+  readonly linkProblem: string | null;
+}
+
+/** Reads the URL once, because the panel itself changes it afterward. */
+export function useLinkedRun(scenario: string): LinkedRun {
+  return useState((): LinkedRun => {
+    try {
+      return {
+        link: linkedScenario(location.search) === scenario ? readRunLink(location.search) : null,
+        linkProblem: null,
+      };
+    } catch (error) {
+      if (!(error instanceof RunLinkError)) throw error;
+      return { link: null, linkProblem: error.message };
+    }
+  })[0];
+}
+
+/**
+ * @param isActive whether the address bar should follow the run
+ * @returns the URL of the run
+ */
+export function useRunInUrl(link: RunLink, isActive: boolean): string {
+  const url = location.origin + location.pathname + writeRunLink(location.search, link);
+  useEffect(() => {
+    if (!isActive) return;
+    const timer = setTimeout(() => history.replaceState(history.state, '', url), URL_DELAY_MS);
+    return () => clearTimeout(timer);
+  }, [url, isActive]);
+  return url;
+}

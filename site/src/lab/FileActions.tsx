@@ -1,0 +1,74 @@
+import { type ReactNode, useRef } from 'react';
+import type { LabData } from '../../plugins/lab-editor';
+import buttons from '../components/simulation/styles.module.css';
+import styles from './lab.module.css';
+
+interface Props {
+  readonly lab: LabData;
+  readonly source: string;
+  readonly onReplace: (source: string) => void;
+  /** Called with null when an action succeeds. */
+  readonly onProblem: (problem: string | null) => void;
+}
+
+/** The largest starter is a small fraction of this. */
+const MAX_FILE_BYTES = 500_000;
+
+/** Moves the file between the browser and a checkout, or restores the starter. */
+export default function FileActions({ lab, source, onReplace, onProblem }: Props): ReactNode {
+  const picker = useRef<HTMLInputElement>(null);
+  const replace = (text: string, description: string): void => {
+    onProblem(null);
+    const question = `Replace your code with ${description}? Until you leave this page, Ctrl+Z in the editor restores it.`;
+    if (source === lab.starter || confirm(question)) onReplace(text);
+  };
+  const open = async (file: File): Promise<void> => {
+    if (file.size > MAX_FILE_BYTES) return onProblem(`${file.name} is too large for a lab file. The limit is 500 kB.`);
+    const text = decodeText(new Uint8Array(await file.arrayBuffer()));
+    if (text === null) return onProblem(`${file.name} is not UTF-8 text. Save it as UTF-8 and try again.`);
+    replace(text.replace(/\r\n?/g, '\n'), file.name);
+  };
+  const download = (): void => {
+    const href = URL.createObjectURL(new Blob([source], { type: 'application/octet-stream' }));
+    Object.assign(document.createElement('a'), { href, download: lab.manifest.file }).click();
+    URL.revokeObjectURL(href);
+  };
+  return (
+    <span className={styles.actions}>
+      <button type="button" className={buttons.button} onClick={download}>
+        Download
+      </button>
+      <button type="button" className={buttons.button} onClick={() => picker.current?.click()}>
+        Open …
+      </button>
+      <button
+        type="button"
+        className={buttons.button}
+        disabled={source === lab.starter}
+        onClick={() => replace(lab.starter, 'the starter')}
+      >
+        Reset
+      </button>
+      <input
+        ref={picker}
+        type="file"
+        hidden
+        onChange={({ target }) => {
+          const [file] = target.files ?? [];
+          if (file) void open(file);
+          // Choosing the same file again must trigger another event.
+          target.value = '';
+        }}
+      />
+    </span>
+  );
+}
+
+/** @returns null for binary data and for other encodings */
+function decodeText(bytes: Uint8Array): string | null {
+  try {
+    return bytes.includes(0) ? null : new TextDecoder('utf-8', { fatal: true }).decode(bytes);
+  } catch {
+    return null;
+  }
+}

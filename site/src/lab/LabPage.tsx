@@ -1,0 +1,37 @@
+import BrowserOnly from '@docusaurus/BrowserOnly';
+import Head from '@docusaurus/Head';
+import Link from '@docusaurus/Link';
+import Layout from '@theme/Layout';
+import { lazy, type ReactNode, Suspense } from 'react';
+import type { LabData } from '../../plugins/lab-editor';
+import styles from './lab.module.css';
+
+const Workbench = lazy(() => import('./Workbench'));
+
+/** The page on which a reader does a lab without installing anything. */
+export default function LabPage({ data }: { readonly data: LabData }): ReactNode {
+  const { manifest, folder, taskHref, chapterHref } = data;
+  const title = `Lab ${Number.parseInt(folder, 10)}: ${manifest.title}`;
+  return (
+    <Layout title={`${title} (editor)`} description={manifest.goal}>
+      <Head>
+        {/* A search should find the lab's task instead. */}
+        <meta name="robots" content="noindex" />
+      </Head>
+      <main className={styles.page}>
+        <h1>{title}</h1>
+        <p>
+          Read <Link to={taskHref}>the task</Link> and <Link to={chapterHref}>the chapter</Link> first. Then replace
+          each <code>throw</code> that says "not written yet" with your code. The comment above it is its contract.
+        </p>
+        <BrowserOnly fallback={<p className={styles.placeholder}>The editor requires JavaScript.</p>}>
+          {() => (
+            <Suspense fallback={<p className={styles.placeholder}>The editor is loading …</p>}>
+              <Workbench key={folder} lab={data} />
+            </Suspense>
+          )}
+        </BrowserOnly>
+      </main>
+    </Layout>
+  );
+}

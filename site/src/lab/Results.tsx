@@ -1,0 +1,127 @@
+import clsx from 'clsx';
+import type { ReactNode } from 'react';
+import { type CheckResult, firstFailure, LAYERS } from '../../../labs/runner/grading/result';
+import { LAYER_LABELS } from '../../../labs/runner/report/outline';
+import type { CheckSelection } from '../../../labs/runner/sandbox/protocol';
+import type { LabData } from '../../plugins/lab-editor';
+import buttons from '../components/simulation/styles.module.css';
+import CheckReport, { LineLink } from './CheckReport';
+import styles from './lab.module.css';
+import { learnerPathOf } from './runtime/library';
+import type { Grading } from './use-grading';
+
+interface Props {
+  readonly lab: LabData;
+  readonly grading: Grading;
+  /** Whether the file has changed since it was graded. */
+  readonly isStale: boolean;
+  readonly onShowLine: (line: number) => void;
+  readonly onRun: (selection: Partial<CheckSelection>) => void;
+}
+
+const SYMBOLS: Readonly<Record<CheckResult['state'], string>> = {
+  passed: '✓',
+  failed: '✕',
+  unwritten: '○',
+  'not run': '·',
+};
+
+const sumPoints = (checks: readonly CheckResult[]): number => checks.reduce((sum, { points }) => sum + points, 0);
+const hasPassed = ({ state }: CheckResult): boolean => state === 'passed';
+
+/** The verdict, the first failure, and the result of every check. */
+export default function Results({ lab, grading, isStale, onShowLine, onRun }: Props): ReactNode {
+  const { checks, state, loadFailure, strayErrors } = grading;
+  const isPass = state === 'finished' && checks.length > 0 && checks.every(hasPassed) && strayErrors.length === 0;
+  const reported = state === 'running' ? null : (firstFailure(grading) ?? checks.find(({ trace }) => trace));
+  return (
+    <div data-results={state}>
+      <h2>Results</h2>
+      <p className={clsx(styles.verdict, isPass && styles.good)} aria-live="polite" data-verdict>
+        {isPass ? `All ${checks.length} checks pass.` : describeProgress(grading)}
+      </p>
+      {state === 'running' && (
+        <progress
+          aria-label="Checks"
+          max={checks.length || undefined}
+          value={checks.length === 0 ? undefined : checks.filter((check) => check.state !== 'not run').length}
+        />
+      )}
+      {isStale && <p className={styles.note}>The file has changed since this run.</p>}
+      {isPass && <NextSteps lab={lab} points={sumPoints(checks)} />}
+      {loadFailure && (
+        <p className={styles.report}>
+          {loadFailure.summary}{' '}
+          {loadFailure.place && <LineLink line={loadFailure.place.line} onShowLine={onShowLine} />}
+        </p>
+      )}
+      {!reported && strayErrors.length > 0 && <pre className={styles.report}>{strayErrors.slice(0, 5).join('\n')}</pre>}
+      {reported && <CheckReport check={reported} grading={grading} onShowLine={onShowLine} onRun={onRun} />}
+      {!grading.isPartial &&
+        LAYERS.map((layer) => (
+          <Layer key={layer} label={LAYER_LABELS[layer]} checks={checks.filter((check) => check.layer === layer)} />
+        ))}
+    </div>
+  );
+}
+
+function describeProgress({ state, checks, problem, loadFailure, strayErrors, isPartial }: Grading): string {
+  if (problem !== null) return problem;
+  if (state === 'running') return 'The checks are running …';
+  if (state === 'stopped') return 'Stopped.';
+  if (loadFailure !== null) return 'Your file cannot be loaded.';
+  if (firstFailure({ checks }) === null && strayErrors.length > 0)
+    return 'The checks pass, but there was an unhandled error.';
+  if (isPartial)
+    return `Check ${checks.find((check) => check.state !== 'not run')?.id} ${checks.some(hasPassed) ? 'passes' : 'fails'}.`;
+  return `${checks.filter(hasPassed).length} of ${checks.length} checks pass.`;
+}
+
+function NextSteps({ lab, points }: { readonly lab: LabData; readonly points: number }): ReactNode {
+  const isComplete = points === lab.manifest.points;
+  return (
+    <p>
+      That is {points} of {lab.manifest.points} points.{' '}
+      {lab.simulations.length > 0 && <a href="#simulation">Now run a simulation with your code.</a>} The command line
+      also checks the types{isComplete ? '' : ' and runs the benchmark'}: download the file to{' '}
+      <code>{learnerPathOf(lab)}</code>, and run <code>npm run lab {Number.parseInt(lab.folder, 10)}</code>.
+    </p>
+  );
+}
+
+function Layer({ label, checks }: { readonly label: string; readonly checks: readonly CheckResult[] }): ReactNode {
+  if (checks.length === 0) return null;
+  const state = checks.find((check) => check.failure)?.state ?? (checks.every(hasPassed) ? 'passed' : 'not run');
+  return (
+    <details className={styles.layer}>
+      <summary>
+        <Mark state={state} /> {label}{' '}
+        <span className={styles.note}>
+          {sumPoints(checks.filter(hasPassed))} of {sumPoints(checks)} points
+        </span>
+      </summary>
+      <ul>
+        {checks.map(({ id, gap, name, state, measured }) => (
+          <li key={id} data-check={id} data-state={state}>
+            <Mark state={state} />
+            <span>
+              <span className={styles.note}>
+                {id}, gap {gap}:
+              </span>{' '}
+              {name} {measured && <span className={styles.note}>({measured})</span>}
+            </span>
+          </li>
+        ))}
+      </ul>
+    </details>
+  );
+}
+
+function Mark({ state }: Pick<CheckResult, 'state'>): ReactNode {
+  return (
+    <b className={clsx(styles.mark, state === 'passed' && styles.good, state === 'failed' && styles.bad)}>
+      <span aria-hidden="true">{SYMBOLS[state]}</span>
+      <span className={buttons.hidden}>{state}</span>
+    </b>
+  );
+}

@@ -1,0 +1,128 @@
+/** Does lab 15 in the browser, as a reader with nothing installed would. */
+import { readFileSync } from 'node:fs';
+import type { Locator, Page } from 'playwright-core';
+import { expect, test } from 'vitest';
+import { findLab, loadLabs, projectWorkspace, readText } from '../../labs/runner/project.node.js';
+import { readWrongAnswers } from '../../labs/runner/verify/known-answers.node.js';
+import { accessibilityProblems, describeSite, NARROW, pageReady } from './browser.js';
+
+const EDITOR = '/labs/15-fast-leader-election/editor/';
+const lab = findLab(await loadLabs(), '15');
+const reference = readText(projectWorkspace.referenceFile(lab));
+
+const button = (scope: Page | Locator, name: string | RegExp): Locator => scope.getByRole('button', { name });
+
+async function enterCode(page: Page, source: string): Promise<void> {
+  await page.locator('.cm-content').press('ControlOrMeta+a');
+  await page.keyboard.insertText(source);
+}
+
+/** @returns the verdict */
+async function runChecks(page: Page): Promise<string | null> {
+  await page.locator('.cm-content').press('ControlOrMeta+Enter');
+  await page.locator('[data-results="finished"]').waitFor();
+  return page.locator('[data-results] [data-verdict]').textContent();
+}
+
+describeSite('a lab in the browser', (site) => {
+  test('a reader passes lab 15, kills the leader that their code elected, and sees the logs converge', async () => {
+    await site.visit('/labs/15-fast-leader-election/', {}, async (page) => {
+      await page.getByRole('link', { name: 'Do this lab in your browser' }).click();
+      await enterCode(page, reference);
+      expect(await runChecks(page)).toMatch(/^All \d+ checks pass\.$/);
+
+      await button(page, 'Simulate: three servers').click();
+      const panel = page.locator('[data-scenario="three-servers"]');
+      const formerLeader = panel.locator('fieldset', { hasText: 'server 3' });
+      const finish = async (transcriptLine: string): Promise<void> => {
+        await expect.poll(() => panel.locator('[data-transcript]').textContent()).toContain(transcriptLine);
+        await button(panel, 'Go to end').click();
+      };
+      const lastRow = () =>
+        panel
+          .locator('[data-zxid^="2"]', { hasText: 'setData' })
+          .locator('[data-mark]')
+          .evaluateAll((cells) => cells.map((cell) => cell.getAttribute('data-mark')));
+      await button(formerLeader, 'Kill').click();
+      await finish('zoo2 leads, serving');
+      await panel.getByLabel('Operation').fill('set /payout batch=8');
+      await page.keyboard.press('Enter');
+      await finish('COMMIT');
+      expect(await lastRow()).toEqual(['committed', 'committed', 'none']);
+      await button(formerLeader, 'Start').click();
+      await finish('zoo3 follows 2, serving');
+      expect(await lastRow()).toEqual(['committed', 'committed', 'committed']);
+    });
+  });
+
+  test("a simulation runs the reader's file, and not the reference", async () => {
+    await site.visit(EDITOR, {}, async (page) => {
+      await button(page, 'Simulate: three servers').click();
+      await page.getByText(/The simulation failed: .*lab 15\.\d is not written yet/).waitFor();
+    });
+  });
+
+  test("a wrong answer gets the command line's message, a diagram and a hint, on a phone in dark mode", async () => {
+    const answer = readWrongAnswers(projectWorkspace, lab).find(({ name }) => name === 'followers-know');
+    if (answer === undefined) throw new Error('the wrong answer is missing');
+    await site.visit(EDITOR, { viewport: NARROW, dark: true }, async (page) => {
+      await enterCode(page, answer.text);
+      expect(await runChecks(page)).toMatch(/^\d+ of \d+ checks pass\.$/);
+      expect(await page.locator('[data-results]').textContent()).toContain(answer.message);
+      expect(await page.locator(`[data-check="${answer.caughtBy}"]`).getAttribute('data-state')).toBe('failed');
+      const gap = page.locator('[data-gap="15.5"]');
+      await button(gap, /^Hint 1/).click();
+      expect(await gap.locator('ol > li').count()).toBe(1);
+      expect(await accessibilityProblems(page)).toEqual([]);
+      expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(NARROW.width);
+    });
+  });
+
+  test('an endless loop can be stopped, and the next run works', async () => {
+    await site.visit(EDITOR, {}, async (page) => {
+      await enterCode(page, 'for (;;) {}');
+      const started = page.waitForEvent('worker');
+      await button(page, 'Run the checks').click();
+      const worker = await started;
+      await Promise.all([new Promise((resolve) => worker.once('close', resolve)), button(page, 'Stop').click()]);
+      await enterCode(page, '// Line 1\nconst x = (;');
+      expect(await runChecks(page)).toBe('Your file cannot be loaded.');
+      await button(page, 'Go to line 2').waitFor();
+    });
+  });
+
+  test('a check that hangs is ended and named', async () => {
+    await site.visit(EDITOR, {}, async (page) => {
+      await enterCode(page, reference.replace(/function totalOrderPredicate[^{]*\{/, '$& for (;;) {}'));
+      await runChecks(page);
+      expect(await page.locator('[data-check="u1"]').getAttribute('data-state')).toBe('failed');
+      expect(await page.locator('[data-results]').textContent()).toContain('never returns');
+    });
+  });
+
+  test('work survives a reload, and moves to and from a file', async () => {
+    await site.visit(EDITOR, {}, async (page) => {
+      const file = { name: 'mine.ts', mimeType: 'text/plain', buffer: Buffer.from('\ufeff// é <b>\r\nexport {};\r\n') };
+      await page.locator('input[type="file"]').setInputFiles(file);
+      await page.locator('.cm-content').getByText('// é <b>').waitFor();
+      await page.reload();
+      await pageReady(page);
+      const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Download').click()]);
+      expect(download.suggestedFilename()).toBe('election-round.ts');
+      expect(readFileSync(await download.path(), 'utf8')).toBe('// é <b>\nexport {};\n');
+    });
+  });
+
+  test('the grader is not downloaded until the reader runs it', async () => {
+    await site.visit(EDITOR, {}, async (page) => {
+      const libraryCount = () =>
+        page.evaluate(
+          () => performance.getEntriesByType('resource').filter(({ name }) => name.endsWith('.json')).length,
+        );
+      await page.locator('.cm-content').waitFor();
+      expect(await libraryCount()).toBe(0);
+      expect(await runChecks(page)).toMatch(/^0 of \d+ checks pass\.$/);
+      expect(await libraryCount()).toBe(1);
+    });
+  });
+});

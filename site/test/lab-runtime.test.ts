@@ -1,0 +1,77 @@
+/** Tests the code that a lab's worker runs, without a browser: it must agree with `npm run lab` on every lab. */
+import { describe, expect, test } from 'vitest';
+import { firstFailure } from '../../labs/runner/grading/result.js';
+import { findLab, type Lab, loadLabs, projectWorkspace, readText } from '../../labs/runner/project.node.js';
+import type { CheckSelection } from '../../labs/runner/sandbox/protocol.js';
+import { RunCollector } from '../../labs/runner/sandbox/run-collector.js';
+import { readWrongAnswers } from '../../labs/runner/verify/known-answers.node.js';
+import { labData } from '../plugins/lab-editor.js';
+import { compileLibrary } from '../plugins/lab-library.js';
+import { LabRuntime } from '../src/lab/runtime/lab-runtime.js';
+
+const library = await compileLibrary();
+const labs = await loadLabs();
+
+// A starter or a wrong answer can reject a promise that nobody awaits. In the browser, the worker handles that.
+process.on('unhandledRejection', () => {});
+
+const runtimeFor = (lab: Lab, source: string) =>
+  new LabRuntime({ library: library.shared, lab: labData(library, lab.folder), source });
+const referenceOf = (lab: Lab) => readText(projectWorkspace.referenceFile(lab));
+
+async function grade(lab: Lab, source: string, selection: Partial<CheckSelection> = {}) {
+  const collector = new RunCollector();
+  await runtimeFor(lab, source).grade((event) => collector.add(event), selection);
+  return collector.finish(null);
+}
+
+describe.each(labs)('lab $number', (lab) => {
+  const { starter, simulations } = labData(library, lab.folder);
+
+  test('the starter fails only on unwritten gaps, at a line that throws', async () => {
+    const run = await grade(lab, starter);
+    expect(run.checks.filter(({ state }) => state === 'failed')).toEqual([]);
+    const { place } = firstFailure(run)?.failure ?? {};
+    expect(starter.split('\n')[(place?.line ?? 0) - 1]).toContain('throw new Error(');
+  });
+
+  test('the reference passes the unit checks and the first simulated check', async () => {
+    const { checks } = await grade(lab, starter, { only: [] });
+    const only = checks.filter(({ id, layer }) => layer === 'unit' || id === 's1').map(({ id }) => id);
+    const run = await grade(lab, referenceOf(lab), { only, seeds: [1] });
+    expect(run.checks.filter(({ state }) => state === 'passed').map(({ id }) => id)).toEqual(only);
+  });
+
+  test('the wrong answers that a unit check catches get the same message as on the command line', async () => {
+    for (const { name, text, caughtBy, message } of readWrongAnswers(projectWorkspace, lab)) {
+      if (!caughtBy.startsWith('u') || /never returns|MB of memory/.test(message)) continue;
+      const run = await grade(lab, text, { only: [caughtBy] });
+      // The browser's Buffer words its range errors differently.
+      const expected = /out of range|outside buffer bounds/.test(message) ? 'RangeError' : message;
+      expect.soft(firstFailure(run)?.failure?.summary ?? '', name).toContain(expected);
+    }
+  });
+
+  test.each(simulations)("the simulation $scenario runs the student's file", async ({ scenario, flag }) => {
+    const request = { id: 1, kind: 'run', world: flag ?? 'server', scenario, options: { seed: 7 } } as const;
+    const withReference = await runtimeFor(lab, referenceOf(lab)).simulate(request);
+    expect(withReference).toMatchObject({ kind: 'run' });
+    const withStarter = await runtimeFor(lab, starter).simulate(request);
+    const shown = withStarter.kind === 'run' ? `${withStarter.run.outcome}\n${withStarter.run.text}` : withStarter;
+    expect(JSON.stringify(shown)).toContain('is not written yet');
+  });
+});
+
+describe('a file that cannot be loaded', () => {
+  const lab = findLab(labs, '11');
+
+  test.each([
+    ['a syntax error', '\n\nexport const x = (;', /^SyntaxError: Unexpected token/, 3],
+    ['an exception', '\nnull.x;', /^TypeError/, 2],
+    ['a Node.js module', "import { readFileSync } from 'node:fs';\nreadFileSync('x');", /cannot import 'node:fs'/, 1],
+    ['a path to the reference', "export * from 'chapters/11-session-buckets/expiry-queue.js';", /cannot import/, 1],
+  ])('is reported with its line: %s', async (_, source, summary, line) => {
+    const { loadFailure } = await grade(lab, source);
+    expect(loadFailure).toMatchObject({ summary: expect.stringMatching(summary), place: { line } });
+  });
+});
