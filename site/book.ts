@@ -125,6 +125,9 @@ export const teachersPage = 'site/for-teachers.md';
 /** The guide to `npm run bug`. */
 export const bugsPage = 'site/find-the-bug.md';
 
+/** Simulations of bugs from Apache ZooKeeper's history. */
+export const famousBugsPage = 'site/famous-bugs.mdx';
+
 /** Guides for users of the server and the client, by URL path. */
 export const guides: Readonly<Record<string, string>> = {
   '/use-it-in-your-tests': 'site/use-it-in-your-tests.md',
@@ -140,6 +143,10 @@ export const apiDirectory = 'site/api';
 
 /** The URL path of a chapter. */
 export const chapterUrl = (folder: string): string => `/chapters/${folder}`;
+
+/** The URL paths of a lab's task and of its editor. */
+export const labUrl = (folder: string): string => `/labs/${folder}`;
+export const labEditorUrl = (folder: string): string => `${labUrl(folder)}/editor`;
 
 /** Returns the chapter that contains a file, or null. */
 export function chapterOf(path: string): Chapter | null {
@@ -159,6 +166,7 @@ export function allPages(): string[] {
     labsPage,
     teachersPage,
     bugsPage,
+    famousBugsPage,
     ...labs.map(({ page }) => page),
     ...Object.values(guides),
     `${apiDirectory}/**/*.md`,

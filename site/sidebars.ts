@@ -1,7 +1,20 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SidebarsConfig } from '@docusaurus/plugin-content-docs';
-import { apiDirectory, bugsPage, chapters, guides, labs, labsPage, pageId, parts, project, teachersPage } from './book';
+import { apiTopics } from './api-topics.mjs';
+import {
+  apiDirectory,
+  bugsPage,
+  chapters,
+  famousBugsPage,
+  guides,
+  labs,
+  labsPage,
+  pageId,
+  parts,
+  project,
+  teachersPage,
+} from './book';
 
 const book = parts.map((part) => ({
   type: 'category' as const,
@@ -21,6 +34,18 @@ const facts = chapters.flatMap(({ facts: page, number, label }) =>
   page === null ? [] : [{ type: 'doc' as const, id: pageId(page), label: `${number} ${label}` }],
 );
 
+const packageItem = {
+  type: 'category' as const,
+  label: 'The zoowalk package',
+  link: { type: 'doc' as const, id: `${apiDirectory}/zoowalk` },
+  collapsed: true,
+  items: apiTopics.map(({ slug, title }) => ({
+    type: 'doc' as const,
+    id: `${apiDirectory}/zoowalk/${slug}`,
+    label: title,
+  })),
+};
+
 /** Builds the API sidebar. TypeDoc writes one page per file and one directory per chapter. */
 function apiItems() {
   const root = join(project, apiDirectory);
@@ -32,10 +57,10 @@ function apiItems() {
       .sort();
   return [
     ...Object.values(guides).map((page) => ({ type: 'doc' as const, id: pageId(page) })),
-    { type: 'doc' as const, id: `${apiDirectory}/zoowalk` },
+    packageItem,
     { type: 'doc' as const, id: `${apiDirectory}/index`, label: 'All files' },
     ...folders
-      .filter((entry) => entry.isDirectory())
+      .filter((entry) => entry.isDirectory() && entry.name !== 'zoowalk')
       .map((entry) => entry.name)
       .sort()
       .map((folder) => ({
@@ -52,7 +77,7 @@ function apiItems() {
 }
 
 const sidebars: SidebarsConfig = {
-  book,
+  book: [...book, { type: 'doc', id: pageId(famousBugsPage) }],
   labs: [
     { type: 'doc', id: pageId(labsPage), label: 'How a lab works' },
     { type: 'doc', id: pageId(teachersPage) },

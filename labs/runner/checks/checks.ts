@@ -1,0 +1,236 @@
+/**
+ * The API for a lab's checks, in `labs/NN-name/grade.test.ts`. Checks import the chapter's module by its specifier,
+ * which resolves to the learner's file under the lab's import condition.
+ *
+ *     unit({ gap: '11.1', name: '…', invariant: '…' }, (attempt) => {
+ *       const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
+ *       attempt.equal(queue.bucketAfter(1500), 2000);
+ *     });
+ *
+ *     simulated({ gap: '11.4', name: '…', invariant: '…', seeds: 10 }, async (attempt) => {
+ *       const zoo = attempt.server({ config: { tickTimeMs: 1000 } });
+ *       …
+ *     });
+ *
+ * Unit checks follow the order of the gaps, and none depends on a later gap. The other layers follow in the order of
+ * this file's functions. They run only if all unit checks pass, except when a class is graded.
+ */
+
+import { toFailure } from '../grading/failure.js';
+import { type CheckInfo, type CheckResult, type Cost, isGapCorrect, type Trace } from '../grading/result.js';
+import { Attempt, Mismatch } from './attempt.js';
+import { formatCost, formatCount, roundCost } from './budget.js';
+import { Comparison, type ComparisonSpec } from './comparison.js';
+import { host } from './host.js';
+import { Search, type SearchSpec } from './search.js';
+import { consecutiveSeeds, isDerivedSeed, withDerivedSeeds } from './seeds.js';
+import type { SimulatedAttempt } from './simulated-attempt.js';
+import { countSituations } from './situations.js';
+
+export type CheckOptions = Omit<CheckInfo, 'points'> & {
+  /** Default: 1. */
+  readonly points?: number;
+  /** The situations that the check must reach with the reference solution. It counts them with `reach`. */
+  readonly situations?: readonly string[];
+};
+
+export type SimulatedOptions = CheckOptions & {
+  /** The number of public seeds. They are offset by the check's number, so that no two checks share a run. */
+  readonly seeds: number;
+};
+
+/** `labs:verify` checks that the reference solution costs exactly `reference`. */
+export type BudgetOptions = CheckOptions & Omit<Cost, 'used'>;
+
+/** A check registered by a grade file. */
+export interface Check {
+  readonly text: Omit<CheckResult, 'state' | 'failure'>;
+  /** Runs attempts until one fails. */
+  run(): Promise<CheckOutcome>;
+}
+
+export const checks: Check[] = [];
+
+/** Registers a check of the learner's code in isolation. */
+export function unit(options: CheckOptions, run: (attempt: Attempt) => void | Promise<void>): void {
+  register('unit', options, async () => {
+    const attempt = startAttempt();
+    return { attempt, error: await captureError(async () => run(attempt)) };
+  });
+}
+
+/** Registers a check of the learner's code inside a simulated server. It stops at the first failing seed. */
+export function simulated(options: SimulatedOptions, run: (attempt: SimulatedAttempt) => Promise<void>): void {
+  register('simulation', options, async (id) => {
+    let outcome: CheckOutcome | null = null;
+    for (const seed of seedsOf(options, id)) {
+      outcome = await runSimulation(seed, run);
+      if (outcome.error !== null) return { ...outcome, details: secrecyOf(seed) };
+    }
+    if (outcome === null) throw new Error(`check ${id} has no seeds`);
+    return outcome;
+  });
+}
+
+/**
+ * Registers a differential test: random sequences of steps must give the same results as with the reference. It runs
+ * even after a failed simulation, because it identifies the faulty gap.
+ * @typeParam Module the exports of both the learner's file and the reference
+ */
+export function compared<Module, State, Step, Config = undefined>(
+  options: CheckOptions,
+  spec: ComparisonSpec<Module, State, Step, Config>,
+): void {
+  register('comparison', options, async (id) => {
+    const attempt = startAttempt();
+    const { learnerModule, referenceModule } = await host().loadBothModules<Module>();
+    const comparison = new Comparison(learnerModule, referenceModule, spec, {
+      extendSeeds: (seeds) => withDerivedSeeds(seeds, host().selection.teacherSeeds, id),
+      onSequence: sendHeartbeat,
+    });
+    const error = await captureError(() => comparison.run(attempt));
+    const { gap, failedSeed } = comparison;
+    return { attempt, error, details: { gap: gap ?? options.gap, ...secrecyOf(failedSeed) } };
+  });
+}
+
+/** Registers a bounded exhaustive search over the schedules of a small system that runs the learner's code. */
+export function explored<System, Step, Config = undefined>(
+  options: CheckOptions,
+  spec: SearchSpec<System, Step, Config>,
+): void {
+  register('search', options, async () => {
+    const attempt = startAttempt();
+    attempt.keepsAllCalls = true;
+    let details: CheckOutcome['details'] = {};
+    const error = await captureError(async () => {
+      const { states, steps, isComplete } = await new Search(spec, sendHeartbeat).run(attempt);
+      const measured = `${formatCount(states)} states: every schedule of up to ${steps} steps`;
+      details = isComplete ? { measured } : { measured, isTruncated: true };
+    });
+    return { attempt, error, details };
+  });
+}
+
+/**
+ * Registers a budget. It has one fixed seed, for teachers too, and runs only if the code is correct.
+ * @param measure runs a workload, asserts that the work was done, and returns its cost
+ */
+export function budget(options: BudgetOptions, measure: (attempt: SimulatedAttempt) => number | Promise<number>): void {
+  const { unit, reference, limit } = options;
+  register('budget', options, async () => {
+    let details: CheckOutcome['details'] = {};
+    const outcome = await runSimulation(BUDGET_SEED, async (attempt) => {
+      const cost = { unit, used: roundCost(await measure(attempt)), reference, limit };
+      details = { cost, measured: formatCost(cost) };
+      if (cost.used <= limit) return;
+      throw new Mismatch(unit, undefined, `at most ${formatCount(limit)}`, formatCount(cost.used));
+    });
+    return { ...outcome, details };
+  });
+}
+
+type Layer = keyof typeof ID_PREFIXES;
+const ID_PREFIXES = { unit: 'u', simulation: 's', comparison: 'c', search: 'e', budget: 'm' } as const;
+
+/** The outcome of a check's last attempt. */
+export interface CheckOutcome {
+  readonly attempt: Attempt;
+  /** Null if the attempt passed. */
+  readonly error: { readonly thrown: unknown } | null;
+  /** What the check adds to its result. */
+  readonly details?: Partial<CheckResult>;
+}
+
+function startAttempt(): Attempt {
+  host().setDiagramSource(() => []);
+  return new Attempt((call) => host().emit({ event: 'sent', call }));
+}
+
+async function runSimulation(seed: number, run: (attempt: SimulatedAttempt) => Promise<void>): Promise<CheckOutcome> {
+  // Imported lazily: loading the server takes longer than running all unit checks.
+  const { SimulatedAttempt } = await import('./simulated-attempt.js');
+  host().emit({ event: 'seed', seed, ...secrecyOf(seed) });
+  const attempt = new SimulatedAttempt(seed, host().selection.isReplay);
+  host().setDiagramSource(() => attempt.trace().diagram);
+  const error = await captureError(async () => {
+    await run(attempt);
+    attempt.checkServers();
+  });
+  return { attempt, error };
+}
+
+async function captureError(run: () => Promise<void>): Promise<CheckOutcome['error']> {
+  try {
+    await run();
+    return null;
+  } catch (thrown) {
+    return { thrown };
+  }
+}
+
+const sendHeartbeat = (): void => host().emit({ event: 'heartbeat' });
+
+/** The distance between the seed ranges of consecutive checks. */
+const SEEDS_PER_CHECK = 1000;
+const BUDGET_SEED = 1;
+
+function seedsOf({ seeds }: SimulatedOptions, id: string): readonly number[] {
+  const publicSeeds = consecutiveSeeds(Number(id.slice(1)) * SEEDS_PER_CHECK + 1, seeds);
+  return host().selection.seeds ?? withDerivedSeeds(publicSeeds, host().selection.teacherSeeds, id);
+}
+
+const secrecyOf = (failedSeed: number | null): Pick<CheckResult, 'isSecretSeed'> =>
+  host().selection.teacherSeeds && failedSeed !== null && isDerivedSeed(failedSeed) ? { isSecretSeed: true } : {};
+
+function register(layer: Layer, options: CheckOptions, run: (id: string) => Promise<CheckOutcome>): void {
+  const number = checks.filter(({ text }) => text.layer === layer).length + 1;
+  const id = `${ID_PREFIXES[layer]}${number}`;
+  const { gap, name, invariant, points = 1, situations } = options;
+  const runAndCount = async (): Promise<CheckOutcome> => {
+    const { result, reached } = await countSituations(situations ?? [], () => run(id));
+    return situations === undefined ? result : { ...result, details: { ...result.details, reached } };
+  };
+  checks.push({ text: { id, layer, gap, name, invariant, points }, run: runAndCount });
+}
+
+const QUICK_LAYERS: readonly string[] = ['unit', 'comparison'];
+
+/** The checks without the slow ones that the request leaves out. */
+export const selectedChecks = (): Check[] =>
+  checks.filter(
+    ({ text }) => QUICK_LAYERS.includes(text.layer) || (host().selection.slowChecks?.includes(text.id) ?? true),
+  );
+
+/** Runs the requested checks and emits their results as events. */
+export async function runChecks(): Promise<void> {
+  for (const { text } of checks) host().emit({ event: 'check', check: { ...text, state: 'not run', failure: null } });
+  const results: CheckResult[] = [];
+  for (const check of selectedChecks()) {
+    if (!shouldRun(check, results)) continue;
+    const result = await runCheck(check);
+    host().emit({ event: 'end', check: result });
+    results.push(result);
+  }
+}
+
+function shouldRun({ text: { id, layer, gap } }: Check, results: readonly CheckResult[]): boolean {
+  const { only, keepGoing } = host().selection;
+  if (only) return only.includes(id);
+  if (keepGoing) return layer !== 'budget' || isGapCorrect(gap, results);
+  const failed = results.filter(({ state }) => state !== 'passed');
+  if (layer === 'budget') return failed.every((result) => result.layer === 'budget');
+  return layer === 'unit' || !failed.some((result) => result.layer === 'unit');
+}
+
+async function runCheck({ text, run }: Check): Promise<CheckResult> {
+  host().drainOutput();
+  host().emit({ event: 'start', id: text.id });
+  const { attempt, error, details } = await run();
+  const passed: CheckResult = { ...text, ...details, state: 'passed', failure: null };
+  if (error === null && !host().selection.isReplay) return passed;
+  const trace: Trace = { ...attempt.trace(), printed: host().drainOutput() };
+  if (error === null) return { ...passed, trace };
+  const failure = toFailure(error.thrown, trace, host().learnerFile);
+  return { ...passed, state: failure.kind === 'unwritten' ? 'unwritten' : 'failed', failure };
+}
