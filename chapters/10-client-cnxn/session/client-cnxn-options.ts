@@ -36,15 +36,9 @@ export interface ClientDiagnostics {
 }
 
 /** What the platform contributes to a client, besides its `World`. */
-export interface ClientPlatform {
-  /** Whether the server at an address has shut down and will never restart. */
-  readonly isPermanentlyClosed: (address: Address) => boolean;
-  /** Whether the network connects with TLS. Default: false. */
-  readonly usesTls?: boolean;
-  readonly diagnostics?: ClientDiagnostics;
-}
+export type ClientPlatform = Pick<ClientCnxnOptions, 'isPermanentlyClosed' | 'usesTls' | 'diagnostics'>;
 
-export interface ClientCnxnOptions extends ClientPlatform {
+export interface ClientCnxnOptions {
   readonly addresses: readonly Address[];
   /** The chroot path, or '' for none. */
   readonly chroot: string;
@@ -65,6 +59,11 @@ export interface ClientCnxnOptions extends ClientPlatform {
   readonly requestTimeoutMs?: number | undefined;
   /** Whether to accept a read-only server, which is one that is partitioned from the quorum. */
   readonly canBeReadOnly: boolean;
+  /** Whether the server at an address has shut down and will never restart. */
+  readonly isPermanentlyClosed: (address: Address) => boolean;
+  /** Whether the network connects with TLS. Default: false. */
+  readonly usesTls?: boolean;
+  readonly diagnostics?: ClientDiagnostics;
   /** Called synchronously on a state change. Watchers are notified later, through the delivery queue. */
   readonly onStateChange?: (state: KeeperStateName) => void;
 }
