@@ -207,7 +207,7 @@ describe.each(['a function', 'a renewing client', 'a function that creates a ren
     const balancer = await zoo.settle(discovery.find('payout'));
     const events: string[] = [];
     for (const name of ['added', 'changed', 'removed'] as const) {
-      service.on(name, ({ address }) => {
+      service.on(name, (...[{ address }]) => {
         if (address !== 'w1') events.push(`${name} ${address}`);
       });
     }

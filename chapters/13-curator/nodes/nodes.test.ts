@@ -135,7 +135,7 @@ describe('a group', () => {
     const ours = await zoo.settle(joinGroup(admin, '/group', 'a', { data: '1' }));
     const events: string[] = [];
     for (const name of ['added', 'changed', 'removed'] as const) {
-      ours.on(name, ({ id, data }) => void events.push(`${name} ${id}=${data}`));
+      ours.on(name, (...[{ id, data }]) => void events.push(`${name} ${id}=${data}`));
     }
     const theirs = await zoo.settle(joinGroup(client, '/group', 'b', { data: '2' }));
     expect(summarize(theirs)).toBe('a=1 b=2');
