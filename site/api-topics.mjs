@@ -88,8 +88,14 @@ export const apiGroups = [
         slug: 'locks',
         title: 'Locks and leader election',
         about: 'Limit how many processes do something at the same time.',
-        files: ['21-distributed-lock/mutex', '21-distributed-lock/held-lock', '21-distributed-lock/support/'],
-        names: ['LeaderElection', 'ReadWriteLock', 'Semaphore'],
+        files: [
+          '21-distributed-lock/mutex',
+          '21-distributed-lock/held-lock',
+          '21-distributed-lock/leader-election',
+          '21-distributed-lock/read-write-lock',
+          '21-distributed-lock/semaphore',
+          '21-distributed-lock/support/',
+        ],
       },
       {
         slug: 'barriers-and-queues',
