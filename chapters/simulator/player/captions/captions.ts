@@ -80,7 +80,7 @@ function captionEvent(entry: Exclude<AnyEntry, MessageEntry>): string {
   const name = displayName(machine);
   switch (kind) {
     case 'program':
-      return text.endsWith('.') ? text : `${name}: ${text}.`;
+      return text.endsWith('.') ? text : withSubject(name, text);
     case 'crash':
       return `${name} loses power. Only the data that it has fsynced is sure to survive.`;
     case 'kill':
@@ -98,11 +98,12 @@ function captionEvent(entry: Exclude<AnyEntry, MessageEntry>): string {
       if ('to' in entry && entry.to !== null) return describeLink(kind, [machine, entry.to]);
       return `${name} is ${text.replace(/^is /, '')}.`;
     default:
-      return /^(has|logs|writes|preallocates|starts|leads|follows|observes|returns)\b/.test(text)
-        ? `${name} ${text}.`
-        : `${name}: ${text}.`;
+      return withSubject(name, text);
   }
 }
+
+/** A text that begins with a verb, such as `acquires the lock`, continues the sentence. */
+const withSubject = (name: string, text: string): string => `${name}${/^[a-z]+s\b/.test(text) ? '' : ':'} ${text}.`;
 
 /** @param status `looking`, `leads`, `follows 3, serving` */
 function describeRole(status: string): string {
