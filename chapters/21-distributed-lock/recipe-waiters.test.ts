@@ -37,6 +37,15 @@ describeServers('the recipes', (server) => {
   let rootCount = 0;
   const newRoot = (): string => `/test-${rootCount++}`;
 
+  test.each(['take', 'tryTake'] as const)('concurrent calls to %s on one Queue each get an item', async (method) => {
+    await using client = await open();
+    const queue = new Queue(client, newRoot());
+    const jobs = [...'0123456789'];
+    await Promise.all(jobs.map((job) => queue.put(job)));
+    const items = await Promise.all(jobs.map(() => queue[method]()));
+    expect(items.map((item) => String(item?.data)).sort()).toEqual(jobs);
+  });
+
   describe.each(WAITERS)('$name', ({ block, wait }) => {
     test('leaves no watch and no node after a timeout, an abort or success', async () => {
       await using blocker = await open();

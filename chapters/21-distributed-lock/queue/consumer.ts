@@ -30,6 +30,9 @@ import { abortable } from '#21-distributed-lock/support/run-with-limits.js';
 /** The fraction of a listing that is cached. */
 const LISTING_REUSE_FRACTION = 1 / 100;
 
+type Directory = { readonly children: readonly string[]; readonly stat: Stat } | null;
+type Listing = readonly [entries: Directory, claims: Directory];
+
 export class QueueConsumer {
   private readonly recipe: Recipe;
   private readonly entries: string;
@@ -79,7 +82,8 @@ export class QueueConsumer {
       if (arrivalVersion(...stats) !== this.listedVersion) this.available = [];
     }
     for (let lostRace = false; ; lostRace = true) {
-      if (this.available.length === 0) await this.listAvailable(session, signal);
+      // No await may separate the listing from the choice, or a concurrent take could empty the cache in between.
+      if (this.available.length === 0) this.cacheListing(await this.readListing(session, signal));
       // After losing a race, pick at random among the next few items. Otherwise all consumers would keep colliding.
       const window = this.available.slice(0, lostRace ? this.claimedCount + 1 : 1);
       const choices = window.filter(({ priority }) => priority === window[0]?.priority).length;
@@ -104,9 +108,11 @@ export class QueueConsumer {
     return [entries, claims];
   }
 
-  private async listAvailable(session: ZooKeeper, signal: AbortSignal): Promise<void> {
-    const list = (path: string) => session.getChildren(path, { signal }).catch(ignoreNoNode);
-    const [entries, claims] = await this.readDirectories(session, list, signal);
+  private readListing(session: ZooKeeper, signal: AbortSignal): Promise<Listing> {
+    return this.readDirectories(session, (path) => session.getChildren(path, { signal }).catch(ignoreNoNode), signal);
+  }
+
+  private cacheListing([entries, claims]: Listing): void {
     const claimedNames = new Set(claims?.children);
     const available = sortByPriority((entries?.children ?? []).filter((name) => !claimedNames.has(name)));
     this.claimedCount = claimedNames.size;
