@@ -1,9 +1,12 @@
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
+import { ExistsResponse } from '#05-jute/records/proto.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { OpCode } from '#06-network-protocol/opcodes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { Queue, type QueueItem } from '#21-distributed-lock/queue.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
+import { ClientFixture, stat } from '#testing/fixtures/client-fixture.js';
 import { injectFaultAtEachStep } from '#testing/workloads/fault-at-each-step.js';
 
 async function start() {
@@ -173,4 +176,23 @@ describe('with a connection loss at any step,', () => {
       expect(textOf(await zoo.settle(new Queue(bob, '/jobs').take({ timeoutMs: 5000 })))).toBe('x');
     });
   });
+});
+
+test('a put that has failed as notDone is not written with the rest of its batch', async () => {
+  const fixture = new ClientFixture();
+  const batches: string[] = [];
+  const { zk } = await fixture.connectedPair({
+    onRequest: (connection, { xid, type, body }) => {
+      if (type !== OpCode.multi) return connection.reply(xid, 5, ErrorCode.OK, ExistsResponse, { stat });
+      batches.push(String(body.toString('latin1').match(/first|second/g)));
+      connection.reply(xid, 5, ErrorCode.ThrottledOp);
+    },
+  });
+  const queue = new Queue(zk, '/jobs');
+  const first = queue.put('first', { timeoutMs: 10_000 });
+  fixture.recordOutcome('second', queue.put('second'));
+  await expect(fixture.simulation.settle(first)).rejects.toMatchObject({ outcome: 'notDone' });
+  expect(batches.splice(0)).toContain('first,second');
+  await fixture.runFor(10_000);
+  expect(new Set(batches)).toEqual(new Set(['second']));
 });

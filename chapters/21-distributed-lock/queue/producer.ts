@@ -54,7 +54,9 @@ export class QueueProducer {
       this.pending.add(put);
       // Withdraw the put at the moment of the abort, because that is when its outcome is reported.
       signal.addEventListener('abort', () => {
-        if (this.pending.delete(put) && this.pending.size === 0) this.controller?.abort();
+        // A batch that has had no effect so far is abandoned, so that a retry cannot add an item reported as notDone.
+        const spoilsBatch = writeStatus.outcome === 'notDone' && this.batch.includes(put);
+        if (this.pending.delete(put) && (this.pending.size === 0 || spoilsBatch)) this.controller?.abort();
       });
     });
     if (this.controller === null) void this.drain();
@@ -69,7 +71,7 @@ export class QueueProducer {
         await this.recipe.repeat((session) => this.writeBatch(session, signal), signal);
         for (const put of this.batch) if (this.pending.delete(put)) put.resolve();
       } catch (error) {
-        // After an abort, all pending puts are new ones.
+        // After an abort, none of the pending puts has been written.
         if (signal.aborted) continue;
         for (const put of this.batch.length > 0 ? this.batch : this.pending)
           if (this.pending.delete(put)) put.reject(error);
