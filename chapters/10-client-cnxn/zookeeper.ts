@@ -6,7 +6,7 @@ import type { KeeperStateName } from '#06-network-protocol/event-types.js';
 import type { SessionId } from '#06-network-protocol/ids.js';
 import { ClientCnxn } from '#10-client-cnxn/client-cnxn.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
-import { CALL_OPTIONS, type CallOptions, withinLimits } from '#10-client-cnxn/requests/call-limits.js';
+import { CALL_OPTIONS, type CallOptions, pickLimits, withinLimits } from '#10-client-cnxn/requests/call-limits.js';
 import type { ClientRequest } from '#10-client-cnxn/requests/client-request.js';
 import { submitCreate } from '#10-client-cnxn/requests/create-parents.js';
 import { type Op, type OpResults, toStepResults } from '#10-client-cnxn/requests/multi-steps.js';
@@ -560,8 +560,7 @@ export class ZooKeeper extends Emitter<ClientEvents> {
    */
   close(limits?: CallOptions): Promise<void> {
     const { cnxn } = this;
-    // Other fields are ignored, because `close` is often passed as a callback.
-    const { signal, timeoutMs } = limits ?? {};
+    const { signal, timeoutMs } = pickLimits(limits);
     if (signal === undefined && timeoutMs === undefined) return cnxn.close();
     return withCallerStack(() => {
       checkOptions('close options', { signal, timeoutMs }, CALL_OPTIONS);

@@ -4,7 +4,7 @@
  *
  * @apache curator.DistributedBarrier
  */
-import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import { type CallOptions, pickLimits } from '#10-client-cnxn/requests/call-limits.js';
 import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import { ANY_VERSION, type ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { ignoreNoNode, withRetry } from '#13-curator/retry-loop.js';
@@ -71,7 +71,7 @@ export class Barrier {
     limits: CallOptions,
     request: (session: ZooKeeper, signal: AbortSignal) => Promise<unknown>,
   ): Promise<void> {
-    return this.recipe.run(operation, limits, (session, signal, status) =>
+    return this.recipe.run(operation, pickLimits(limits), (session, signal, status) =>
       withRetry(session, () => trackWrite([status], () => request(session, signal)), signal),
     );
   }

@@ -1,7 +1,7 @@
 /** The handle that represents a held lock, shared by all lock recipes and leader election. */
 
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
-import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import { CALL_OPTIONS, type CallOptions, pickLimits } from '#10-client-cnxn/requests/call-limits.js';
 import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import type { LockNode } from '#21-distributed-lock/lock-internals.js';
@@ -139,11 +139,12 @@ export class HeldLock implements AsyncDisposable {
   /**
    * Releases this handle. Releasing the last handle deletes the lock node, retrying across connection loss, and
    * resolves once the node is gone. Later calls do nothing.
-   * @param limits limit only the wait. The handle is released in any case, and the deletion continues in the background.
+   * @param options limit only the wait. The handle is released in any case, and the deletion continues in the background.
    * @throws {OperationError} RequestTimeout
    * @throws {AbortError} if `signal` is aborted
    */
-  async release(limits: CallOptions = {}): Promise<void> {
+  async release(options: CallOptions = {}): Promise<void> {
+    const limits = pickLimits(options);
     checkOptions('the options of release', limits, CALL_OPTIONS);
     if (this.wasReleased) return;
     this.wasReleased = true;

@@ -46,6 +46,17 @@ describeServers('the recipes', (server) => {
     expect(items.map((item) => String(item?.data)).sort()).toEqual(jobs);
   });
 
+  test.each(['SIGTERM', null, { code: 1 }])('cleanup methods that are used as callbacks ignore %o', async (value) => {
+    await using client = await open();
+    const [root, argument] = [newRoot(), value as never];
+    const [barrier, queue] = [new Barrier(client, `${root}/barrier`), new Queue(client, `${root}/queue`)];
+    const ids = new SnowflakeIds(client, `${root}/ids`);
+    await Promise.all([barrier.set(argument), queue.put('x'), ids.next()]);
+    const [lock, item] = await Promise.all([new Mutex(client, `${root}/mutex`).acquire(), queue.take()]);
+    await Promise.all([lock.release(argument), item.done(argument), ids.release(argument), barrier.remove(argument)]);
+    expect([await client.getEphemerals(), await client.exists(`${root}/barrier`)]).toEqual([[], null]);
+  });
+
   describe.each(WAITERS)('$name', ({ block, wait }) => {
     test('leaves no watch and no node after a timeout, an abort or success', async () => {
       await using blocker = await open();

@@ -10,7 +10,7 @@
  * reserved.
  */
 
-import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import { CALL_OPTIONS, type CallOptions, pickLimits } from '#10-client-cnxn/requests/call-limits.js';
 import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { makePath } from '#21-distributed-lock/lock-internals.js';
@@ -92,11 +92,12 @@ export class SnowflakeIds implements AsyncDisposable {
 
   /**
    * Releases the worker ID for other processes to use. A later call to `next` acquires a new one.
-   * @param limits limit only the wait. The release continues in the background.
+   * @param options limit only the wait. The release continues in the background.
    * @throws {OperationError} RequestTimeout
    * @throws {AbortError} if `signal` is aborted
    */
-  async release(limits: CallOptions = {}): Promise<void> {
+  async release(options: CallOptions = {}): Promise<void> {
+    const limits = pickLimits(options);
     checkOptions('the options of release', limits, CALL_OPTIONS);
     const released = this.prefetcher.waitForRefill().then(() => this.releaseWorker());
     await waitForCleanup(this.recipe, 'release', limits, released);

@@ -187,6 +187,15 @@ test('invalid arguments are rejected', async () => {
   await expect(openDiscovery(null as never, '/services')).rejects.toThrow('connect must be a function');
 });
 
+test("close works as an event listener, and ignores the event's arguments", async () => {
+  const services = await Services.start();
+  const { zoo } = services;
+  const [w1, discovery] = [await services.registerWorker('w1'), await services.open('w2')];
+  await zoo.settle(discovery.register({ name: 'payout', address: 'w2' }));
+  await zoo.settle(Promise.all([w1.close('SIGTERM' as never), discovery.close('SIGTERM' as never)]));
+  expect(addresses(await services.find())).toBe('');
+});
+
 describe.each(['a function', 'a renewing client', 'a function that creates a renewing client'])('with %s', (form) => {
   async function setUp(options: Parameters<typeof openDiscovery>[2] = {}) {
     const services = await Services.start();

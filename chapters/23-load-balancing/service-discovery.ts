@@ -13,7 +13,7 @@
 import type { ACL } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { OperationError } from '#10-client-cnxn/client-errors.js';
-import { CALL_OPTIONS, type CallOptions, withinLimits } from '#10-client-cnxn/requests/call-limits.js';
+import { CALL_OPTIONS, type CallOptions, pickLimits, withinLimits } from '#10-client-cnxn/requests/call-limits.js';
 import { checkArgument, checkedAcl, checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { SessionProvider } from '#10-client-cnxn/session/session-renewal.js';
 import { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
@@ -175,7 +175,8 @@ export class ServiceDiscovery implements AsyncDisposable {
    *
    * It does not wait for an unreachable ensemble. The nodes are then deleted after a reconnect, or with the session.
    */
-  async close(limits: CallOptions = {}): Promise<void> {
+  async close(options: CallOptions = {}): Promise<void> {
+    const limits = pickLimits(options);
     checkOptions('close options', limits, CALL_OPTIONS);
     const { sessions } = this;
     this.closing ??= sessions instanceof RenewingSession ? sessions.close() : this.closeResources();

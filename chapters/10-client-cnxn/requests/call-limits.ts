@@ -31,6 +31,11 @@ export const CALL_OPTIONS: OptionSchema<CallOptions> = {
   timeoutMs: milliseconds(1),
 };
 
+/** For a method such as `close`, which is often passed as a callback: ignores an argument that is not its options. */
+export function pickLimits(argument: CallOptions | undefined): CallOptions {
+  return { signal: argument?.signal, timeoutMs: argument?.timeoutMs };
+}
+
 /** Uses duck typing, because a test runner may provide its own AbortSignal class. */
 function isSignal(value: unknown): value is AbortSignal {
   const signal = value as AbortSignal | null;

@@ -12,7 +12,7 @@ import type { ACL } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { OperationError } from '#10-client-cnxn/client-errors.js';
-import { CALL_OPTIONS, type CallOptions, withinLimits } from '#10-client-cnxn/requests/call-limits.js';
+import { CALL_OPTIONS, type CallOptions, pickLimits, withinLimits } from '#10-client-cnxn/requests/call-limits.js';
 import {
   checkCreate,
   checkedAcl,
@@ -172,9 +172,10 @@ export class PersistentNode extends Emitter<PersistentNodeEvents> implements Asy
 
   /**
    * Stops maintaining the node and deletes it. Resolves once the node is gone or the session is lost. Idempotent.
-   * @param limits end only the wait: the node is still deleted
+   * @param options end only the wait: the node is still deleted
    */
-  async close(limits: CallOptions = {}): Promise<void> {
+  async close(options: CallOptions = {}): Promise<void> {
+    const limits = pickLimits(options);
     checkOptions('close options', limits, CALL_OPTIONS);
     const deleted = this.beginClose();
     await withinLimits(this.sessions.world, { operation: 'close', path: this.path }, limits, () => deleted);

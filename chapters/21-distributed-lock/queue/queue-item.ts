@@ -2,7 +2,7 @@
 import type { Buffer } from 'node:buffer';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { InvalidArgumentError, OperationError } from '#10-client-cnxn/client-errors.js';
-import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import { CALL_OPTIONS, type CallOptions, pickLimits } from '#10-client-cnxn/requests/call-limits.js';
 import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
 import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
@@ -46,7 +46,8 @@ export class QueueItem extends HeldLock {
    * @throws {AbortError} if `signal` is aborted
    * @throws {InvalidArgumentError} (as a rejection) if the item has already been released
    */
-  async done(limits: CallOptions = {}): Promise<void> {
+  async done(options: CallOptions = {}): Promise<void> {
+    const limits = pickLimits(options);
     checkOptions('the options of done', limits, CALL_OPTIONS);
     const { session } = this;
     const { path } = this.nodes[0];
