@@ -164,3 +164,36 @@ test.each([
   expect(Math.max(...delays)).toBeLessThan(1010);
   expect(Math.min(...delays.slice(4))).toBeLessThan(100);
 });
+
+describe('a large request that keeps losing its connection', () => {
+  /** @param isLost decides whether the server drops the connection instead of replying */
+  async function writeLargeNode(isLost: (request: ReceivedRequest) => boolean): Promise<string> {
+    const fixture = new ClientFixture();
+    const { zk } = await fixture.connectedPair({
+      onRequest: (connection, request) => {
+        if (isLost(request)) connection.connection.destroy();
+        else connection.reply(request.xid, 5, request.type === deleteOp ? OK : NoNode);
+      },
+    });
+    const run = () => zk.delete(`/${'x'.repeat(2000)}`).then(() => 'deleted');
+    return fixture.simulation.settle(retry(zk, run, { isIdempotent: true, maxDelayMs: 100 }));
+  }
+
+  test('is given up if the server answers only smaller requests', async () => {
+    const writing = writeLargeNode(({ body }) => body.length > 2000);
+    await expect(writing).rejects.toMatchObject({ operation: 'delete', outcome: 'unknown', isTooLong: true });
+  });
+
+  test.each<[string, (request: ReceivedRequest, count: number) => boolean]>([
+    ['every request is lost', () => true],
+    ['only writes are lost', ({ type }) => type === deleteOp],
+    ['some small requests are lost too', ({ body }, count) => body.length > 2000 || count % 5 === 0],
+  ])('is retried for as long as %s', async (_, isLost) => {
+    let [count, attempts] = [0, 0];
+    const writing = writeLargeNode((request) => {
+      if (request.type === deleteOp) attempts++;
+      return attempts <= 20 && isLost(request, ++count);
+    });
+    expect(await writing).toBe('deleted');
+  });
+});

@@ -17,6 +17,7 @@ import { CALL_OPTIONS, milliseconds, withinLimits } from '#10-client-cnxn/reques
 import { checkArgument, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import { isCausedByExpiry } from '#10-client-cnxn/session/session-renewal.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { SizeCheck } from '#13-curator/size-check.js';
 import { aBoolean, aFunction, integerInRange, type OptionSchema } from '#runtime/option-validation.js';
 
 /** Options for `retry`. Without a limit, it retries for as long as the client lives. */
@@ -73,10 +74,6 @@ const RETRY_OPTIONS: OptionSchema<RetryOptions<unknown>> = {
   isRepeatable: aBoolean,
 };
 
-/** A request of at least this size that loses this many connections is taken to exceed the server's limit. */
-const MIN_SUSPECT_BYTES = 512;
-const MAX_LOST_CONNECTIONS = 5;
-
 /** The errors after which the same request may succeed. */
 const TRANSIENT_CODES: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.ConnectionLoss,
@@ -131,7 +128,7 @@ export async function retryLoop<T>(client: ZooKeeper, run: Attempt<T>, options: 
   const deadlineMs = world.clock.monotonicMs() + withinMs;
   /** The error of a write that may have taken effect. */
   let ambiguousError: OperationError | null = null;
-  let lostConnections = 0;
+  const sizeCheck = new SizeCheck(client, signal);
   for (let retryCount = 0; ; retryCount++) {
     const session = client.currentSession;
     try {
@@ -146,7 +143,6 @@ export async function retryLoop<T>(client: ZooKeeper, run: Attempt<T>, options: 
     } catch (error) {
       if (error instanceof AbortError && ambiguousError) throw new AbortError(ambiguousError, error.cause);
       if (!(error instanceof OperationError)) throw error;
-      if (mayBeTooLong(error) && ++lostConnections === MAX_LOST_CONNECTIONS) throw tooLongError(error);
       const isSafe = isIdempotent || IDEMPOTENT_OPERATIONS.has(error.operation);
       if (!ambiguousError && error.outcome === 'unknown' && !isSafe) ambiguousError = error;
       const isTransient = isTransientError(error) || (client.willRenew && isCausedByExpiry(error, session));
@@ -154,6 +150,7 @@ export async function retryLoop<T>(client: ZooKeeper, run: Attempt<T>, options: 
       const isExhausted = retryCount >= maxRetries || world.clock.monotonicMs() + delayMs > deadlineMs;
       if (!isTransient || isExhausted || (ambiguousError && !find)) throw ambiguousError ?? error;
       await backOff(client, delayMs, signal);
+      if (sizeCheck.isSuspect(error)) await sizeCheck.throwIfTooLong(ambiguousError ?? error, error.requestBytes);
       if (signal?.aborted) throw new AbortError(ambiguousError ?? error, signal.reason);
     }
   }
@@ -175,15 +172,6 @@ async function backOff(client: ZooKeeper, delayMs: number, signal: AbortSignal |
   await sleep(client.world, delayMs, controller.signal);
   signal?.removeEventListener('abort', wake);
   unsubscribe();
-}
-
-/** A server with a lowered `jute.maxbuffer` closes the connection without saying why. */
-const mayBeTooLong = (error: OperationError): boolean =>
-  error.code === ErrorCode.ConnectionLoss && error.requestBytes >= MIN_SUSPECT_BYTES;
-
-function tooLongError(error: OperationError): OperationError {
-  const detail = `the connection was lost ${MAX_LOST_CONNECTIONS} times after this request of ${error.requestBytes} bytes was sent; it probably exceeds the server's jute.maxbuffer`;
-  return new OperationError(error.code, { ...error, isTooLong: true }, detail);
 }
 
 /** @param signal makes the promise resolve early */
