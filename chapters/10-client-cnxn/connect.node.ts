@@ -4,6 +4,8 @@ import type { Log, Network } from '#00-introduction/world.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import { type ConnectOptions, connect as connectIn } from '#10-client-cnxn/connect.js';
 import { NODE_DIAGNOSTICS } from '#10-client-cnxn/session/diagnostics.node.js';
+import { NODE_CALL_TRACKER } from '#10-client-cnxn/watches/call-tracker.node.js';
+import { setCallTracker } from '#10-client-cnxn/watches/rearming.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { isClosed } from '#runtime/node/closed-servers.node.js';
 import { RealLog } from '#runtime/node/real-log.node.js';
@@ -41,6 +43,7 @@ export interface NodeConnectOptions extends ConnectOptions {
  * `options.sasl`
  */
 export async function connect(connectString: string, options: NodeConnectOptions = {}): Promise<ZooKeeper> {
+  setCallTracker(NODE_CALL_TRACKER);
   const world = realWorld({ log: new RealLog({ level: 'warn' }) });
   const platform = { isPermanentlyClosed: isClosed, diagnostics: NODE_DIAGNOSTICS };
   if (options?.tls === undefined) return connectIn(world, connectString, options, platform);

@@ -11,7 +11,6 @@ import type { ClientRequest } from '#10-client-cnxn/requests/client-request.js';
 import { submitCreate } from '#10-client-cnxn/requests/create-parents.js';
 import { type Op, type OpResults, toStepResults } from '#10-client-cnxn/requests/multi-steps.js';
 import {
-  CONFIG_PATH,
   existsRequest,
   getAclRequest,
   getAllChildrenNumberRequest,
@@ -321,7 +320,7 @@ export class ZooKeeper extends Emitter<ClientEvents> {
    * @returns the node's `Stat`, or null if the node does not exist
    */
   exists(path: string, options?: WatchOptions): Promise<Stat | null> {
-    return this.submit(options, () => existsRequest(this.cnxn.chroot, path, this.watcherOf(path, options)));
+    return this.submit(options, () => existsRequest(this.cnxn.chroot, path, this.watcherOf(options)));
   }
 
   /**
@@ -336,7 +335,7 @@ export class ZooKeeper extends Emitter<ClientEvents> {
    * @throws {OperationError} NoNode
    */
   getData(path: string, options?: WatchOptions): Promise<{ data: Buffer | null; stat: Stat }> {
-    return this.submit(options, () => getDataRequest(this.cnxn.chroot, path, this.watcherOf(path, options)));
+    return this.submit(options, () => getDataRequest(this.cnxn.chroot, path, this.watcherOf(options)));
   }
 
   /**
@@ -347,7 +346,7 @@ export class ZooKeeper extends Emitter<ClientEvents> {
    * @throws {OperationError} NoNode
    */
   getChildren(path: string, options?: WatchOptions): Promise<{ children: string[]; stat: Stat }> {
-    return this.submit(options, () => getChildrenRequest(this.cnxn.chroot, path, this.watcherOf(path, options)));
+    return this.submit(options, () => getChildrenRequest(this.cnxn.chroot, path, this.watcherOf(options)));
   }
 
   /**
@@ -372,7 +371,7 @@ export class ZooKeeper extends Emitter<ClientEvents> {
    * @param options `watch` sets a one-shot watch that fires on the next reconfiguration
    */
   getConfig(options?: WatchOptions): Promise<{ data: Buffer | null; stat: Stat }> {
-    return this.submit(options, () => getConfigRequest(this.watcherOf(CONFIG_PATH, options)));
+    return this.submit(options, () => getConfigRequest(this.watcherOf(options)));
   }
 
   /**
@@ -612,7 +611,7 @@ export class ZooKeeper extends Emitter<ClientEvents> {
   }
 
   /** Resolves the `watch` option to a watcher. `true` selects the default watcher. */
-  private watcherOf(path: string, options: WatchOptions | undefined): Watcher | undefined {
+  private watcherOf(options: WatchOptions | undefined): Watcher | undefined {
     if (options === undefined) return undefined;
     checkOptions('read options', options, WATCH_OPTIONS);
     const { watch = false } = options;
@@ -626,7 +625,7 @@ export class ZooKeeper extends Emitter<ClientEvents> {
     const { calledOnce } = this.cnxn.watches;
     if (options.once) calledOnce.add(watcher);
     else calledOnce.delete(watcher);
-    noteWatchRequest(path, watcher);
+    noteWatchRequest(watcher, options.once ?? false);
     return this.source.keep(watcher);
   }
 }

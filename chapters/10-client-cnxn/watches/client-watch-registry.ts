@@ -79,7 +79,7 @@ export class ClientWatchRegistry {
     this.impliedParent = null;
     const table = this.tables[kind];
     const watchers = table.get(path);
-    if (watchers && ONE_SHOT_KINDS.includes(kind)) removePredecessors(watchers, watcher);
+    if (ONE_SHOT_KINDS.includes(kind)) removePredecessors(`${kind} ${path}`, watchers, watcher);
     if (watchers) watchers.add(watcher);
     else table.set(path, new Set([watcher]));
   }

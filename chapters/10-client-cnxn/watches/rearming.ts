@@ -9,32 +9,65 @@
  */
 import type { WatchedEvent, Watcher } from '#10-client-cnxn/watches/watched-event.js';
 
-const lineages = new WeakMap<Watcher, object>();
+/** One call to a watcher, and the watches for which it has already set a replacement. */
+export interface WatcherCall {
+  readonly watcher: Watcher;
+  readonly replaced: Set<string>;
+}
 
-/** The watcher on the call stack, and the paths for which it has already set a replacement. */
-let running: { readonly watcher: Watcher; readonly paths: string[] } | null = null;
+/** Follows a call to a watcher across `await` and timers, on a platform that can. */
+export interface CallTracker {
+  /** Tracks the calls of the next few minutes. */
+  activate(): void;
+  run(call: WatcherCall, callback: () => unknown): unknown;
+  current(): WatcherCall | undefined;
+}
+
+const lineages = new WeakMap<Watcher, object>();
+/** The call that asked for each watcher, until the watcher is registered. A failed read replaces nothing. */
+const origins = new WeakMap<Watcher, WatcherCall>();
+/** The one-shot watchers that receive session events. */
+const mayMultiply = new WeakSet<Watcher>();
+
+/** The watcher on the call stack. */
+let running: WatcherCall | null = null;
+let tracker: CallTracker | null = null;
+
+export function setCallTracker(platformTracker: CallTracker): void {
+  tracker = platformTracker;
+}
 
 export function callWatcher(watcher: Watcher, event: WatchedEvent): unknown {
-  running = { watcher, paths: [] };
+  if (event.type === 'None' && event.state !== 'Closed' && mayMultiply.has(watcher)) tracker?.activate();
+  running = { watcher, replaced: new Set() };
   try {
-    return watcher(event);
+    return tracker ? tracker.run(running, () => watcher(event)) : watcher(event);
   } finally {
     running = null;
   }
 }
 
 /** Called when the application asks for a one-shot watch. */
-export function noteWatchRequest(path: string, watcher: Watcher): void {
-  if (!running || !isOtherClosure(running.watcher, watcher) || running.paths.includes(path)) return;
-  running.paths.push(path);
-  const lineage = lineages.get(running.watcher) ?? {};
-  lineages.set(running.watcher, lineage).set(watcher, lineage);
+export function noteWatchRequest(watcher: Watcher, isOnce: boolean): void {
+  if (!isOnce) mayMultiply.add(watcher);
+  const call = running ?? tracker?.current();
+  if (call && isOtherClosure(call.watcher, watcher)) origins.set(watcher, call);
 }
 
-/** Removes the watchers that `watcher` replaces. */
-export function removePredecessors(watchers: Set<Watcher>, watcher: Watcher): void {
+/**
+ * Removes the watchers that `watcher` replaces.
+ * @param watch identifies the watch that `watchers` share
+ */
+export function removePredecessors(watch: string, watchers: Set<Watcher> | undefined, watcher: Watcher): void {
+  const call = origins.get(watcher);
+  origins.delete(watcher);
+  if (call && !call.replaced.has(watch)) {
+    call.replaced.add(watch);
+    const inherited = lineages.get(call.watcher) ?? {};
+    lineages.set(call.watcher, inherited).set(watcher, inherited);
+  }
   const lineage = lineages.get(watcher);
-  if (lineage) for (const other of watchers) if (lineages.get(other) === lineage) watchers.delete(other);
+  if (lineage) for (const other of watchers ?? []) if (lineages.get(other) === lineage) watchers?.delete(other);
 }
 
 /** All bound functions have the same source text, so the name is compared too. */

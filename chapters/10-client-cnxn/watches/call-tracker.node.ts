@@ -1,0 +1,26 @@
+/**
+ * Follows calls to watchers with an `AsyncLocalStorage`; see rearming.ts. Before Node.js 24, one that is enabled slows
+ * down every promise in the process, so it is enabled only for a while after a session event.
+ */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import type { CallTracker, WatcherCall } from '#10-client-cnxn/watches/rearming.js';
+
+const ACTIVE_MS = 5 * 60_000;
+
+const storage = new AsyncLocalStorage<WatcherCall>();
+/** Null while the tracker is inactive. */
+let timer: NodeJS.Timeout | null = null;
+
+export const NODE_CALL_TRACKER: CallTracker = {
+  activate(): void {
+    if (timer) clearTimeout(timer);
+    timer = setTimeout(deactivate, ACTIVE_MS).unref();
+  },
+  run: (call, callback) => (timer ? storage.run(call, callback) : callback()),
+  current: () => storage.getStore(),
+};
+
+function deactivate(): void {
+  timer = null;
+  storage.disable();
+}
