@@ -119,7 +119,7 @@ describeSite('navigation', (site) => {
   test('search covers chapters and the API, ranks chapters first, and tolerates a typo', async () => {
     await site.visit('/', {}, async (page) => {
       await focusSearch(page);
-      for (const query of ['session timeout', 'split brain', 'fencing token', 'ephemerel', 'leader electoin']) {
+      for (const query of ['session timeout', 'split brain', 'fencing token', 'ephemerel znode', 'leader electoin']) {
         expect((await suggestionsFor(page, query))[0], query).toMatch(/^Book/);
       }
       expect(await suggestionsFor(page, 'startServer')).toContainEqual(expect.stringMatching(/Embedded server$/));

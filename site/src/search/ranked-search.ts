@@ -1,7 +1,7 @@
 /**
  * Ranks search results, replacing the search plugin's own function (see plugins/webpack.ts). It fetches extra
- * candidates from the plugin's worker and orders them: chapters, then pages with a heading that equals the query,
- * then labs, the glossary and the package API, then other pages. Fuzzy matches come last.
+ * candidates from the plugin's worker and orders them: chapters and guides, then pages with a heading that equals
+ * the query, then labs, the glossary and the package API, then other pages. Fuzzy matches come last.
  */
 import { processTreeStatusOfSearchResults as joinResultsOfPages } from '@easyops-cn/docusaurus-search-local/dist/client/client/utils/processTreeStatusOfSearchResults.js';
 import siteConfig from '@generated/docusaurus.config';
