@@ -1,8 +1,9 @@
 /** What a serving server holds in memory: its znodes with their watches and owners, and its session buckets. */
 import { Buffer } from 'node:buffer';
-import { type Watcher, type WatchManager, WatchMode } from '#02-watch/watch-manager.js';
+import { WatchMode } from '#02-watch/watch-manager.js';
 import { formatData } from '#06-network-protocol/decoder/packet-summary.js';
 import { hex } from '#06-network-protocol/ids.js';
+import type { MonitoredWatches } from '#07-standalone-startup/four-letter-words.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import { toNodeViews } from '#simulator/cluster/server/data-views.js';
 import { abbreviateProtectedNames } from '#simulator/player/short-names.js';
@@ -89,13 +90,8 @@ export class ServerViewer {
   }
 }
 
-/** A student's file from the first release of lab 02 has no `entries`. */
-type ListableWatches = Pick<WatchManager, 'watchCount'> & {
-  entries?(): Iterable<[path: string, watchers: ReadonlyMap<Watcher, number>]>;
-};
-
 function viewWatches({ watches, connections }: ZooKeeperServer): WatchView[] {
-  const list = (manager: ListableWatches, mode: number, kind: WatchView['kind']): WatchView[] =>
+  const list = (manager: MonitoredWatches['data'], mode: number, kind: WatchView['kind']): WatchView[] =>
     [...(manager.entries?.() ?? [])].flatMap(([path, watchers]) =>
       connections
         .filter((connection) => ((watchers.get(connection) ?? 0) & mode) !== 0)
