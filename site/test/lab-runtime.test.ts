@@ -12,7 +12,7 @@ import { LabRuntime } from '../src/lab/runtime/lab-runtime.js';
 const library = await compileLibrary();
 const labs = await loadLabs();
 
-// A starter or a wrong answer can reject a promise that nobody awaits. In the browser, the worker handles that.
+// A starter or a wrong answer can cause an unhandled rejection. In the browser, the worker handles that.
 process.on('unhandledRejection', () => {});
 
 const runtimeFor = (lab: Lab, source: string) =>

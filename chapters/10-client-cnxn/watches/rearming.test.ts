@@ -49,7 +49,7 @@ test('a watcher that sets a new closure on every event is called once per change
   expect(types).toEqual(['NodeDataChanged']);
 });
 
-test('separate watchers with the same code, and a watcher that another one sets, are all kept', async () => {
+test('separate watchers with the same code, and a watcher set by a different watcher, are all kept', async () => {
   const { client, change, reconnect } = await setUp();
   const calls: string[] = [];
   const read = (name: string): void => {
