@@ -6,7 +6,7 @@
  *
  * A property is either one of Apache ZooKeeper's system properties (`zookeeper.snapCount`, `jute.maxbuffer`) or a
  * zoo.cfg key (`snapCount`). As in Apache, zoo.cfg overrides a system property. A property named after a key overrides
- * zoo.cfg.
+ * zoo.cfg. The JVM flags in the environment set only system properties, and have the lowest precedence.
  *
  * If Apache's server tolerates an invalid value, we use the same fallback and warn. Properties named after a key exist
  * only in Zoowalk, so an invalid value there is always an error.
@@ -20,6 +20,7 @@ import {
   invalidValueError,
   quoteValue,
 } from '#07-standalone-startup/config/config-entry.js';
+import { isZooKeeperProperty, type JvmProperties } from '#07-standalone-startup/config/jvm-flags.js';
 import type { SettingSpec } from '#07-standalone-startup/config/setting.js';
 import { printable } from '#runtime/printable.js';
 
@@ -27,6 +28,8 @@ export interface ConfigSources {
   readonly file?: ConfigFile;
   /** Properties by name, without `-D`. */
   readonly properties?: Readonly<Record<string, string>>;
+  /** The `-D` words in variables such as SERVER_JVMFLAGS. Default: none. */
+  readonly jvmProperties?: JvmProperties;
   /** Formats a property's name for error messages. Default: `-D` followed by the name. */
   readonly propertyLabel?: (name: string) => string;
 }
@@ -63,13 +66,20 @@ export interface ConfigEntries {
   readonly options: ReadonlyMap<string, ConfigEntry>;
   /** Both combined. An option overrides the line with the same key. */
   readonly all: ReadonlyMap<string, ConfigEntry>;
+  /** Entries from the JVM flags. Those that Apache ZooKeeper reads are also in `options`, unless overridden. */
+  readonly jvmFlags: ReadonlyMap<string, ConfigEntry>;
 }
 
 /** @throws {ConfigError} if the file has a syntax error */
 export function readConfigEntries(sources: ConfigSources): ConfigEntries {
   const lines = sources.file === undefined ? new Map<string, ConfigEntry>() : parseConfigFile(sources.file);
-  const options = toPropertyEntries(sources.properties ?? {}, sources.propertyLabel ?? ((name) => `-D${name}`));
-  return { name: sources.file?.name ?? 'the configuration', lines, options, all: new Map([...lines, ...options]) };
+  const jvmFlags = toJvmFlagEntries(sources.jvmProperties ?? new Map());
+  const options = new Map([
+    ...[...jvmFlags].filter(([name]) => isZooKeeperProperty(name)),
+    ...toPropertyEntries(sources.properties ?? {}, sources.propertyLabel ?? ((name) => `-D${name}`)),
+  ]);
+  const name = sources.file?.name ?? 'the configuration';
+  return { name, lines, options, all: new Map([...lines, ...options]), jvmFlags };
 }
 
 /** The result of parsing entries against a table of settings. */
@@ -158,6 +168,15 @@ function toPropertyEntries(
     Object.entries(properties).map(([key, value]) => [
       key,
       { key, value: value.trim(), label: printable(labelOf(key)) },
+    ]),
+  );
+}
+
+function toJvmFlagEntries(properties: JvmProperties): Map<string, ConfigEntry> {
+  return new Map(
+    [...properties].map(([key, { value, source }]) => [
+      key,
+      { key, value: value.trim(), label: printable(`${source}: -D${key}`) },
     ]),
   );
 }

@@ -13,7 +13,7 @@ import type { ConfigEntries } from '#07-standalone-startup/config/config-entries
 import { type ConfigEntry, ConfigError, quoteValue } from '#07-standalone-startup/config/config-entry.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import { SERVER_SETTINGS } from '#07-standalone-startup/config/server-settings.js';
-import { JaasError, type LoginContexts, parseJaasFile, usersOf } from '#security/sasl/jaas-file.js';
+import { JaasError, jaasFilePath, type LoginContexts, parseJaasFile, usersOf } from '#security/sasl/jaas-file.js';
 
 export interface JaasDependencies {
   readonly disk: { readFile(path: string): Buffer };
@@ -33,16 +33,18 @@ export interface JaasFile {
  * @returns null if no JAAS file is configured
  * @throws {ConfigError} if the file is unreadable or invalid
  */
-export function readJaasFile({ options }: ConfigEntries, { disk, absolutePath }: JaasDependencies): JaasFile | null {
+export function readJaasFile(
+  { options, jvmFlags }: ConfigEntries,
+  { disk, absolutePath }: JaasDependencies,
+): JaasFile | null {
   const { label, value = '' } = options.get(SERVER_SETTINGS.jaasFile.property as string) ?? {};
-  // Java accepts a file URL, and a leading `=` that means "use only this file", which is always the case here.
-  const name = value.replace(/^=/, '').replace(/^file:(\/\/(?=\/))?/, '');
+  const name = jaasFilePath(value);
   if (name === '') return null;
   try {
     const text = disk.readFile(absolutePath(name)).toString('utf8');
     const usedEntries: ConfigEntry[] = [];
     const propertyOf = (property: string): string | undefined => {
-      const entry = options.get(property);
+      const entry = options.get(property) ?? jvmFlags.get(property);
       if (entry !== undefined) usedEntries.push(entry);
       return entry?.value;
     };

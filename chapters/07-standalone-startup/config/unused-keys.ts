@@ -4,6 +4,7 @@
  */
 import { type ConfigEntries, matchesKey } from '#07-standalone-startup/config/config-entries.js';
 import { type ConfigEntry, ConfigError } from '#07-standalone-startup/config/config-entry.js';
+import { isZooKeeperProperty } from '#07-standalone-startup/config/jvm-flags.js';
 import type { SettingSpec } from '#07-standalone-startup/config/setting.js';
 
 /** Keys that apply only to an ensemble. A standalone server ignores them, as Apache's does. */
@@ -98,14 +99,24 @@ export interface KnownSettings {
 
 /** @returns a warning for each entry that unexpectedly has no effect */
 export function unusedKeyWarnings(
-  { lines, options }: ConfigEntries,
+  { lines, options, jvmFlags }: ConfigEntries,
   known: KnownSettings,
   isMember: boolean,
 ): string[] {
   const unused = [...lines.values(), ...options.values()].filter((entry) => !known.effectiveEntries.has(entry));
-  return unused
-    .map((entry) => unusedKeyWarning(entry, { known, isFromFile: lines.get(entry.key) === entry, isMember }))
-    .filter((text) => text !== null);
+  return [
+    ...unused.map((entry) => unusedKeyWarning(entry, { known, isFromFile: lines.get(entry.key) === entry, isMember })),
+    ...[...jvmFlags.values()].map((entry) => jvmFlagWarning(entry, known)),
+  ].filter((text) => text !== null);
+}
+
+/** Most JVM flags are meant for Java, so only one that is named after a zoo.cfg key causes a warning. */
+function jvmFlagWarning(entry: ConfigEntry, { settings, effectiveEntries }: KnownSettings): string | null {
+  if (isZooKeeperProperty(entry.key) || effectiveEntries.has(entry)) return null;
+  const setting = settings.find(({ key }) => key === entry.key);
+  const advice = setting && (setting.property === null ? 'set it in zoo.cfg' : `write -D${setting.property}`);
+  const reason = advice ?? MISLEADING_KEYS.get(entry.key);
+  return reason === undefined ? null : `${entry.label} has no effect: ${reason}`;
 }
 
 function unusedKeyWarning(

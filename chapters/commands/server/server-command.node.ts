@@ -12,6 +12,7 @@ import { type Address, DiskError, type Log, NetworkError, type World } from '#00
 import { loadAuthSchemes } from '#07-standalone-startup/config/auth-scheme-loader.node.js';
 import { type ConfigFile, decodeConfigFile, readConfigEntries } from '#07-standalone-startup/config/config-entries.js';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
+import { readJvmProperties, SERVER_FLAG_VARIABLES } from '#07-standalone-startup/config/jvm-flags.js';
 import { NO_PORT } from '#07-standalone-startup/config/server-config.js';
 import { formatSettingsHelp } from '#07-standalone-startup/config/settings-help.js';
 import { allTlsSettings } from '#07-standalone-startup/config/tls-settings.js';
@@ -69,7 +70,7 @@ export function serverCommand(exit: (code: number) => void): Command {
   return new Command('server')
     .summary('run a server')
     .description(
-      `Runs a server until it receives SIGINT or SIGTERM.\n\nWithout a zoo.cfg, it listens on port ${DEFAULT_PORT} and stores its data in ./${DEFAULT_DATA_DIR}.`,
+      `Runs a server until it receives SIGINT or SIGTERM.\n\nWithout a zoo.cfg, it listens on port ${DEFAULT_PORT} and stores its data in ./${DEFAULT_DATA_DIR}.\n\nExcept with --test, it also reads -D system properties from SERVER_JVMFLAGS, JVMFLAGS and KAFKA_OPTS.`,
     )
     .argument('[zoo.cfg]', 'configuration file, in Apache ZooKeeper format')
     .addOption(propertyOption('set a configuration key (repeatable)'))
@@ -197,10 +198,11 @@ async function loadConfiguration(
   path: string | undefined,
   properties: Properties,
 ): Promise<Configuration> {
+  const jvmProperties = readJvmProperties(process.env, SERVER_FLAG_VARIABLES);
   const sources =
     path === undefined
-      ? { properties: { clientPort: DEFAULT_PORT, dataDir: DEFAULT_DATA_DIR, ...properties } }
-      : { properties, file: readConfigFile(world, path) };
+      ? { jvmProperties, properties: { clientPort: DEFAULT_PORT, dataDir: DEFAULT_DATA_DIR, ...properties } }
+      : { jvmProperties, properties, file: readConfigFile(world, path) };
   const authProviders = await loadAuthSchemes(sources, world);
   const configuration = readConfiguration(sources, { disk: world.disk, absolutePath, authProviders });
   for (const warning of configuration.warnings) world.log.warn(warning);

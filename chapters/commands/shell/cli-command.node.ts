@@ -8,12 +8,9 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { styleText } from 'node:util';
 import { Command } from 'commander';
+import { isPropertyOption, parsePropertyOptions } from '#07-standalone-startup/config/jvm-flags.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
-import {
-  isPropertyOption,
-  parsePropertyOptions,
-  readClientConfiguration,
-} from '#commands/shell/client-configuration.node.js';
+import { readClientConfiguration } from '#commands/shell/client-configuration.node.js';
 import { CommandLineError, parseArgs } from '#commands/shell/command-line.js';
 import { formatShellError } from '#commands/shell/error-format.js';
 import { Shell, ShellExitCode } from '#commands/shell/shell.js';
@@ -38,13 +35,14 @@ Options (as in zkCli.sh):
                        zookeeper.ssl.trustStore.location
   -D<key>=<value>      set one property, overriding that file
   -Djute.maxbuffer=<bytes>
-                       the largest reply to accept; also read from that file,
-                       JVMFLAGS and CLIENT_JVMFLAGS (default: 1048575)
+                       the largest reply to accept (default: 1048575)
   -Djava.security.auth.login.config=<file>
                        authenticate with SASL, using the Client section of
                        this JAAS file
   -waitforconnection   accepted for compatibility; the shell always waits
   --json               print each command's result as JSON
+
+The shell also reads -D properties from CLIENT_JVMFLAGS and JVMFLAGS.
 
 Without a command, the shell reads commands from the terminal or standard input;
 "help" lists them. The exit code is 0 on success, 1 if the last command failed,

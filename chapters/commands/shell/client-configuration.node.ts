@@ -1,6 +1,6 @@
 /**
  * Reads the shell's TLS and SASL settings and `jute.maxbuffer` from `-Dkey=value` options and from the Java properties
- * file given with `-client-configuration`. `jute.maxbuffer` may also come from the JVM flags that `zkCli.sh` uses.
+ * file given with `-client-configuration`, and from the JVM flags in the environment that `zkCli.sh` uses.
  *
  * @apache client.ZKClientConfig
  */
@@ -8,11 +8,17 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
 import { Properties } from 'properties-file/parser';
+import {
+  CLIENT_FLAG_VARIABLES,
+  type Environment,
+  type JvmProperty,
+  readJvmProperties,
+} from '#07-standalone-startup/config/jvm-flags.js';
 import { javaInteger } from '#07-standalone-startup/config/value-types.js';
 import type { NodeConnectOptions } from '#10-client-cnxn/connect.node.js';
 import { CommandLineError } from '#commands/shell/command-line.js';
 import type { Credentials } from '#security/sasl/digest-md5.js';
-import { credentialsOf, JaasError, parseJaasFile } from '#security/sasl/jaas-file.js';
+import { credentialsOf, JaasError, jaasFilePath, parseJaasFile } from '#security/sasl/jaas-file.js';
 import { KeyStoreError } from '#security/tls/key-store-contents.js';
 import { type StoreFile, TLS_PROTOCOLS } from '#security/tls/tls-config.js';
 import { TlsKeys } from '#security/tls/tls-keys.node.js';
@@ -20,15 +26,13 @@ import { TlsKeys } from '#security/tls/tls-keys.node.js';
 const SILENT_LOG = { info() {}, warn() {}, error() {} };
 
 const MAX_BUFFER_KEY = 'jute.maxbuffer';
-/** In order of precedence: `zkCli.sh` passes JVMFLAGS last, and Java uses the last value. */
-const JVM_FLAG_VARIABLES = ['JVMFLAGS', 'CLIENT_JVMFLAGS'];
+const JAAS_FILE_KEY = 'java.security.auth.login.config';
 
 type PropertyMap = ReadonlyMap<string, string>;
-type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
  * @param path the properties file, or null if there is none
- * @param overrides take precedence over the file
+ * @param overrides take precedence over the file, which takes precedence over the environment
  * @returns options for `connect`
  * @throws {CommandLineError} if the file, or a file that it refers to, cannot be read, or if a value is invalid
  */
@@ -38,49 +42,37 @@ export function readClientConfiguration(
   environment: Environment = {},
 ): Required<Pick<NodeConnectOptions, 'tls'>> & Pick<NodeConnectOptions, 'sasl' | 'maxFrameBytes'> {
   const file = path === null ? new Map<string, string>() : readProperties(path);
-  const values = new Map([...file, ...overrides]);
-  const maxFrameBytes = readMaxBuffer([
-    ['the command line', overrides],
-    [`${path}`, file],
-    ...JVM_FLAG_VARIABLES.map((name) => [name, parsePropertyOptions(environment[name]?.split(/\s+/) ?? [])] as const),
-  ]);
-  const sasl = readCredentials(values);
+  const from = (source: string, properties: PropertyMap): [string, JvmProperty][] =>
+    [...properties].map(([key, value]) => [key, { value, source }]);
+  const explicit = new Map([...from(`${path}`, file), ...from('the command line', overrides)]);
+  const properties = new Map([...readJvmProperties(environment, CLIENT_FLAG_VARIABLES), ...explicit]);
+  const values = new Map([...properties].map(([key, { value }]) => [key, value]));
+  const maxFrameBytes = readMaxBuffer(properties.get(MAX_BUFFER_KEY));
+  const sasl = readCredentials(values, explicit.has(JAAS_FILE_KEY) || values.has('zookeeper.sasl.clientconfig'));
   return { tls: readTls(values), ...(sasl && { sasl }), ...(maxFrameBytes !== null && { maxFrameBytes }) };
 }
 
-export const isPropertyOption = (arg: string): boolean => /^-D./.test(arg);
-
-/** Collects the `-Dkey=value` arguments, and ignores all others. */
-export function parsePropertyOptions(args: readonly string[]): PropertyMap {
-  return new Map(
-    args.filter(isPropertyOption).map((arg) => {
-      const [, key = '', value = ''] = /^-D([^=]*)=?(.*)$/s.exec(arg) ?? [];
-      return [key, value];
-    }),
-  );
-}
-
-/** @returns the value from the first source that has one, or null if none does */
-function readMaxBuffer(sources: readonly (readonly [name: string, properties: PropertyMap])[]): number | null {
+function readMaxBuffer(property: JvmProperty | undefined): number | null {
+  if (property === undefined) return null;
+  const { value, source } = property;
   const type = javaInteger(1);
-  for (const [name, properties] of sources) {
-    const text = properties.get(MAX_BUFFER_KEY);
-    if (text === undefined) continue;
-    const bytes = type.parse(text.trim());
-    if (bytes !== undefined) return bytes;
-    throw new CommandLineError(`${MAX_BUFFER_KEY} from ${name} is "${text}", but must be ${type.allowed}.`);
-  }
-  return null;
+  const bytes = type.parse(value.trim());
+  if (bytes !== undefined) return bytes;
+  throw new CommandLineError(`${MAX_BUFFER_KEY} from ${source} is "${value}", but must be ${type.allowed}.`);
 }
 
-/** @returns null if SASL is not configured or is disabled */
-function readCredentials(values: PropertyMap): Credentials | null {
-  const path = values.get('java.security.auth.login.config') ?? '';
+/**
+ * @param isSectionRequired false if the file may be a server's, because JVMFLAGS applies to servers too
+ * @returns null if SASL is not configured or is disabled
+ */
+function readCredentials(values: PropertyMap, isSectionRequired: boolean): Credentials | null {
+  const path = jaasFilePath(values.get(JAAS_FILE_KEY) ?? '');
   if (path === '' || values.get('zookeeper.sasl.client')?.toLowerCase() === 'false') return null;
   const section = values.get('zookeeper.sasl.clientconfig') ?? 'Client';
   try {
     const contexts = parseJaasFile(readFileSync(path, 'utf8'), path, (name) => values.get(name));
     const modules = contexts.get(section);
+    if (modules === undefined && !isSectionRequired) return null;
     if (modules === undefined) throw new JaasError(`${path} has no ${section} section with the client's credentials`);
     return credentialsOf(modules);
   } catch (error) {

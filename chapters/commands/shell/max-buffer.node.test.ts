@@ -2,8 +2,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { parsePropertyOptions } from '#07-standalone-startup/config/jvm-flags.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
-import { parsePropertyOptions, readClientConfiguration } from '#commands/shell/client-configuration.node.js';
+import { readClientConfiguration } from '#commands/shell/client-configuration.node.js';
 import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
 import { describeServers } from '#testing/harness/describe-servers.js';
 import { runProgram } from '#testing/processes/child-process.node.js';
@@ -21,7 +22,7 @@ const read = (path: string | null, args: readonly string[], environment: Record<
 
 test('an option overrides the file, which overrides JVMFLAGS, which overrides CLIENT_JVMFLAGS', () => {
   const path = writeConfiguration('jute.maxbuffer = 0x30\n');
-  const client = { CLIENT_JVMFLAGS: '-Xmx256m -Djute.maxbuffer=5\t-Djute.maxbuffer=10 -Dzookeeper.client.secure=true' };
+  const client = { CLIENT_JVMFLAGS: '-Xmx256m -Djute.maxbuffer=5\t-Djute.maxbuffer=10' };
   const both = { ...client, JVMFLAGS: '-Djute.maxbuffer=20' };
   expect(read(path, ['-Djute.maxbuffer=40'], both).maxFrameBytes).toBe(40);
   expect(read(path, [], both).maxFrameBytes).toBe(0x30);

@@ -95,6 +95,17 @@ describe('an error gives the line and the fix, and never quotes the file', () =>
   });
 });
 
+test.each([
+  'org.apache.kafka.common.security.plain.PlainLoginModule',
+  'org.apache.kafka.common.security.scram.ScramLoginModule',
+  'com.example.CustomLoginModule',
+])('reads the users and credentials of %s', (module) => {
+  const text = `Any { com.example.Audit optional; ${module} required username="a" password="b" user_c="d"; };`;
+  const modules = parse(text).get('Any') ?? [];
+  expect([...usersOf(modules)]).toEqual([['c', 'd']]);
+  expect(credentialsOf(modules)).toEqual({ username: 'a', password: 'b' });
+});
+
 test('random input either parses or fails with a JaasError', () => {
   const random = new SeededRandom(3);
   const pieces = [

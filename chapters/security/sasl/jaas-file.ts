@@ -52,7 +52,7 @@ const USER_PREFIX = 'user_';
  */
 export function usersOf(modules: readonly LoginModule[]): ReadonlyMap<string, string> {
   const users = new Map<string, string>();
-  for (const { options } of modules.map(requireDigest)) {
+  for (const { options } of modules.map(rejectKerberos)) {
     for (const [name, value] of options) {
       if (name.startsWith(USER_PREFIX)) users.set(name.slice(USER_PREFIX.length), value);
     }
@@ -65,23 +65,28 @@ export function usersOf(modules: readonly LoginModule[]): ReadonlyMap<string, st
  * @throws {JaasError}
  */
 export function credentialsOf(modules: readonly LoginModule[]): Credentials {
-  for (const { options, location } of modules.map(requireDigest)) {
+  for (const { options } of modules.map(rejectKerberos)) {
     const [username, password] = [options.get('username'), options.get('password')];
     if (username !== undefined && password !== undefined) return { username, password };
-    throw new JaasError(`${location}: the login module needs username="…" and password="…"`);
   }
-  throw new JaasError('the section has no login module');
+  const [first] = modules;
+  if (first === undefined) throw new JaasError('the section has no login module');
+  throw new JaasError(`${first.location}: the login module needs username="…" and password="…"`);
 }
+
+/**
+ * The path in a value of `java.security.auth.login.config`. Java accepts a file URL, and a leading `=` that means "use
+ * only this file", which is always the case here.
+ */
+export const jaasFilePath = (value: string): string => value.replace(/^=/, '').replace(/^file:(\/\/(?=\/))?/, '');
 
 const DIGEST_MODULE = 'org.apache.zookeeper.server.auth.DigestLoginModule';
 
-function requireDigest(module: LoginModule): LoginModule {
-  if (module.className === DIGEST_MODULE) return module;
-  const isKerberos = module.className.endsWith('.Krb5LoginModule');
+/** Any other module, such as Kafka's PlainLoginModule, only holds options: the mechanism is still DIGEST-MD5. */
+function rejectKerberos(module: LoginModule): LoginModule {
+  if (!module.className.endsWith('.Krb5LoginModule')) return module;
   throw new JaasError(
-    isKerberos
-      ? `${module.location}: Kerberos (GSSAPI) is not supported. Use ${DIGEST_MODULE} with passwords, or TLS with certificates`
-      : `${module.location}: the only supported login module is ${DIGEST_MODULE}`,
+    `${module.location}: Kerberos (GSSAPI) is not supported. Use ${DIGEST_MODULE} with passwords, or TLS with certificates`,
   );
 }
 

@@ -20,6 +20,8 @@ export interface ZoowalkProcessOptions {
   readonly config?: Readonly<Record<string, string>>;
   /** The path of zoo.cfg. An existing file is not overwritten. Default: pass all settings on the command line. */
   readonly configFile?: string;
+  /** Added to this process's environment. */
+  readonly env?: Readonly<Record<string, string>>;
   /** The server ID to write to myid. */
   readonly myId?: number;
   /** Import conditions that substitute lab files, such as `lab-17`. */
@@ -94,6 +96,7 @@ export async function startZoowalkProcess(options: ZoowalkProcessOptions = {}): 
   const child = spawnManaged(process.execPath, [...conditions, ...program, 'server', ...properties], {
     stdio: ['ignore', 'pipe', 'pipe'],
     cwd: directory,
+    env: { ...process.env, ...options.env },
   });
 
   let output = '';
