@@ -11,12 +11,13 @@ import {
   type FailoverResult,
   type MeasurementSeries,
   MIN_FAILOVER_MEMBERS,
-  type ServerKind,
   type Settings,
   type StartUpResult,
 } from './results.js';
 import { type BenchServer, startServer } from './servers/bench-server.node.js';
-import { measureFailover, startEnsemble } from './servers/ensemble.node.js';
+import { type Competitor, nameOf } from './servers/competitors.node.js';
+import { startEnsemble } from './servers/ensemble.node.js';
+import { measureFailover } from './servers/failover.node.js';
 import { createTlsSetup, type TlsSetup } from './servers/tls.node.js';
 import { isStandalone, type Role, rolesOf, type Topology } from './servers/topology.js';
 
@@ -47,7 +48,7 @@ export async function interleaveLoads(
   name: string,
   { workload, topology }: WorkloadSetup,
   loads: readonly Load[],
-  kinds: readonly ServerKind[],
+  kinds: readonly Competitor[],
   settings: Settings,
   progress: Progress,
   onResult: (result: MeasurementSeries<LoadResult>) => void,
@@ -55,7 +56,7 @@ export async function interleaveLoads(
   const tls = settings.isTls ? createTlsSetup() : undefined;
   const servers: BenchServer[] = [];
   for (const kind of kinds) {
-    progress(`${name}: starting and warming up ${kind}`);
+    progress(`${name}: starting and warming up ${nameOf(kind)}`);
     const server = await startServers(kind, topology, tls);
     servers.push(server);
     await loadServer(server, workload, FIRST_WARM_UP_LOAD, FIRST_WARM_UP_MS, 100);
@@ -69,8 +70,9 @@ export async function interleaveLoads(
       for (const server of servers) {
         progress(`${title}: round ${round} of ${settings.rounds}, ${server.kind}`);
         await waitUntilIdle(servers.flatMap(pidsOf));
-        const { warmUpSeconds, measuredSeconds } = settings;
-        results.push(await loadServer(server, workload, load, warmUpSeconds * 1000, measuredSeconds * 1000, role));
+        const { warmUpSeconds, measuredSeconds, rate } = settings;
+        const paced = { ...load, rate };
+        results.push(await loadServer(server, workload, paced, warmUpSeconds * 1000, measuredSeconds * 1000, role));
       }
       rounds.push(results);
     }
@@ -81,7 +83,7 @@ export async function interleaveLoads(
 
 /** Measures startup time: starts and stops each server `settings.startUpRounds` times, interleaved. */
 export async function interleaveStartUps(
-  kinds: readonly ServerKind[],
+  kinds: readonly Competitor[],
   settings: Settings,
   progress: Progress,
 ): Promise<MeasurementSeries<StartUpResult>> {
@@ -99,19 +101,20 @@ export async function interleaveStartUps(
   return { name: 'startup', rounds };
 }
 
-/** Measures failover time: starts an ensemble of each kind and kills its leader, interleaved. */
+/** Measures failover time: starts an ensemble of each kind and injects a fault into its leader, interleaved. */
 export async function interleaveFailovers(
-  kinds: readonly ServerKind[],
+  kinds: readonly Competitor[],
   settings: Settings,
   progress: Progress,
 ): Promise<MeasurementSeries<FailoverResult>> {
   const rounds: FailoverResult[][] = [];
   for (let round = 1; round <= settings.startUpRounds; round++) {
-    progress(`failover: round ${round} of ${settings.startUpRounds}`);
     const results: FailoverResult[] = [];
     for (const kind of kinds) {
       if (kind === 'echo') throw new Error('the echo server cannot run as an ensemble');
-      results.push({ failoverMs: await measureFailover(kind, Math.max(settings.members, MIN_FAILOVER_MEMBERS)) });
+      progress(`failover: round ${round} of ${settings.startUpRounds}, ${nameOf(kind)}`);
+      const voters = Math.max(settings.members, MIN_FAILOVER_MEMBERS);
+      results.push(await measureFailover(kind, voters, settings.failover?.fault ?? 'crash'));
     }
     rounds.push(results);
   }
@@ -120,7 +123,7 @@ export async function interleaveFailovers(
 
 const pidsOf = ({ members }: BenchServer): number[] => members.map(({ pid }) => pid);
 
-function startServers(kind: ServerKind, topology: Topology, tls?: TlsSetup): Promise<BenchServer> {
+function startServers(kind: Competitor, topology: Topology, tls?: TlsSetup): Promise<BenchServer> {
   if (isStandalone(topology)) return startServer(kind, { tls });
   if (kind === 'echo') throw new Error('the echo server cannot run as an ensemble');
   return startEnsemble(kind, topology, tls);

@@ -6,6 +6,15 @@ import type { Topology } from './servers/topology.js';
 export const serverKinds = ['ours', 'apache', 'echo'] as const;
 export type ServerKind = (typeof serverKinds)[number];
 
+/** Zoowalk at another revision, or on another Node.js. Exactly one of `commit` and `node` is null. */
+export interface Variant {
+  /** Its entry in `BenchResults.servers`: an abbreviated commit, or `node26`. */
+  readonly name: string;
+  readonly commit: string | null;
+  /** As `node --version` prints it. */
+  readonly node: string | null;
+}
+
 export interface BenchResults {
   /** ISO 8601. */
   readonly startedAt: string;
@@ -13,8 +22,10 @@ export interface BenchResults {
   readonly commit: string | null;
   readonly machine: Machine;
   readonly settings: Settings;
-  /** In column order, which is also the run order within a round. The first is compared with the second. */
-  readonly servers: readonly ServerKind[];
+  /** Server kinds and names of variants, in the order in which a round runs them. The first is compared with the rest. */
+  readonly servers: readonly string[];
+  /** Absent in older results. */
+  readonly variants?: readonly Variant[];
   readonly loads: readonly MeasurementSeries<LoadResult>[];
   readonly startUp: MeasurementSeries<StartUpResult> | null;
   readonly failover: MeasurementSeries<FailoverResult> | null;
@@ -29,6 +40,8 @@ export interface BenchResults {
   readonly storage?: MeasurementSeries<StorageResult> | null;
   /** Absent in older results. */
   readonly successors?: SuccessorsResult | null;
+  /** Absent in older results. */
+  readonly restart?: MeasurementSeries<RestartResult> | null;
 }
 
 export interface Settings {
@@ -40,11 +53,26 @@ export interface Settings {
   readonly isTls?: boolean;
   /** Whether each load ran once per role, with all its sessions on one member. Absent in older results. */
   readonly isPerRole?: boolean;
+  /** Requests per second over all sessions, if the loads were open loops. */
+  readonly rate?: number | undefined;
+  /** Absent in older results, whose fault was a crash. */
+  readonly failover?: FailoverSettings;
   readonly rounds: number;
   readonly startUpRounds: number;
   readonly warmUpSeconds: number;
   readonly measuredSeconds: number;
 }
+
+export const failoverFaults = ['crash', 'one-way'] as const;
+
+export interface FailoverSettings {
+  readonly fault: (typeof failoverFaults)[number];
+  readonly tickTimeMs: number;
+  /** In ticks. */
+  readonly syncLimit: number;
+}
+
+export const DEFAULT_NODES = 1_000_000;
 
 export const DEFAULT_SETTINGS = { rounds: 3, startUpRounds: 7, warmUpSeconds: 1, measuredSeconds: 3 } as const;
 
@@ -66,8 +94,26 @@ export interface StartUpResult {
 }
 
 export interface FailoverResult {
-  /** Time from killing the leader to the next acknowledged write. */
+  /** Time from the leader's fault to the next acknowledged write. */
   readonly failoverMs: number;
+  /** Whether the benchmark stopped waiting, which makes `failoverMs` a lower bound. Absent in older results. */
+  readonly isTimedOut?: boolean;
+}
+
+/** A server that is filled with znodes, killed under write load, and started again. */
+export interface RestartResult {
+  readonly nodes: number;
+  /** Time from process start to the first established session. */
+  readonly restartSeconds: number;
+  /** The writes that create the znodes, and those that follow until the server is killed. */
+  readonly creates: WritePhase;
+  readonly updates: WritePhase;
+}
+
+export interface WritePhase {
+  readonly operations: number;
+  readonly opsPerSecond: number;
+  readonly maxUs: number;
 }
 
 /** The memory footprint of idle sessions and watches. */

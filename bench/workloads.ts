@@ -71,7 +71,7 @@ const list: readonly Workload[] = [
   },
   {
     name: 'latest',
-    summary: 'sync followed by getData, to avoid a stale read; round-robin over 100 nodes of 100 B',
+    summary: 'sync and getData in alternation, so that no read is stale',
     nodes: dataNodes,
     requests: (session) => dataPaths(session).flatMap((path) => [sync(path), getData(path)]),
   },
@@ -107,7 +107,7 @@ const list: readonly Workload[] = [
   },
   {
     name: 'multi',
-    summary: `multi with ${MULTI_STEPS} creates of persistent nodes of 100 B under 100 parents`,
+    summary: `multi with ${MULTI_STEPS} creates of nodes of 100 B under 100 parents`,
     nodes: createParents,
     requests: (session) => [
       multiTemplate(multiPaths(session).map((path) => ({ type: OpCode.create, record: createRecord(path, DATA) }))),
@@ -189,7 +189,7 @@ function sync(path: string): RequestTemplate {
   return requestTemplate(OpCode.sync, SyncRequest, { path });
 }
 
-function setData(path: string): RequestTemplate {
+export function setData(path: string): RequestTemplate {
   return requestTemplate(OpCode.setData, SetDataRequest, { path, data: DATA, version: ANY_VERSION });
 }
 

@@ -114,6 +114,7 @@ export const longTests = {
   ],
   'the benchmarks, the lint rules and the test harness': [
     'bench/load/load-generator.test.ts',
+    'bench/restart/measure.node.test.ts',
     'bench/workloads.test.ts',
     'chapters/testing/harness/describe-servers.test.ts',
     'scripts/lint-rules.test.ts',

@@ -16,13 +16,19 @@ import { type Workload, workloads } from '../workloads.js';
 import type { Target } from './connection.node.js';
 import type { GeneratorMessage, LoadPlan, LoadResult } from './load-plan.js';
 import { type LoadCounters, type LoadSession, openLoadSession } from './load-session.node.js';
+import { startPacer } from './pacer.node.js';
+import { Schedule } from './schedule.js';
 import { SessionChurn } from './session-churn.node.js';
+import { withTimeout } from './timeout.node.js';
 
 /** Generous, because ten servers on two cores are slow. */
 const OPEN_TIMEOUT_MS = 60_000;
 const PREPARE_TIMEOUT_MS = 60_000;
 const DRAIN_TIMEOUT_MS = 10_000;
 const UNDO_TIMEOUT_MS = 120_000;
+
+/** How long an open loop keeps sending overdue requests after its schedule has ended. */
+const BACKLOG_TIMEOUT_MS = 2000;
 
 /** Undoing is not measured, so it uses a deep pipeline to finish quickly. */
 const UNDO_OUTSTANDING = 64;
@@ -48,9 +54,8 @@ async function runLoad(plan: LoadPlan): Promise<LoadResult> {
   if (workload.isChurn) return { ...(await runChurn(plan, counts)), errors: Object.fromEntries(counts.errors) };
   const sessions = await withTimeout(OPEN_TIMEOUT_MS, 'sessions to open', openSessions(plan, counts));
   await withTimeout(PREPARE_TIMEOUT_MS, 'nodes to be created', prepare(workload, sessions));
-  const result = await (workload.seed
-    ? runFixedCount(plan, workload, sessions, counts)
-    : runClosedLoop(plan, workload, sessions, counts));
+  const run = workload.seed ? runFixedCount : plan.rate === undefined ? runClosedLoop : runOpenLoop;
+  const result = await run(plan, workload, sessions, counts);
   await withTimeout(UNDO_TIMEOUT_MS, 'the load to be undone', undo(workload, sessions));
   await withTimeout(OPEN_TIMEOUT_MS, 'sessions to close', Promise.all(sessions.map((session) => session.close())));
   return { ...result, errors: Object.fromEntries(counts.errors) };
@@ -72,6 +77,36 @@ function runClosedLoop(
   counts: LoadCounters,
 ): Promise<Measurement> {
   return runForDuration(plan, counts, sessions, (session, i) => session.loop(workload.requests(i), plan.outstanding));
+}
+
+/** Sends evenly spaced requests at the planned rate, with the sessions taking turns. */
+async function runOpenLoop(
+  plan: LoadPlan,
+  workload: Workload,
+  sessions: readonly LoadSession[],
+  counts: LoadCounters,
+): Promise<Measurement> {
+  const requests = sessions.map((_, i) => workload.requests(i));
+  const gapMs = 1000 / (plan.rate as number);
+  const startMs = performance.now();
+  const measured = { fromMs: startMs + plan.warmUpMs, untilMs: startMs + plan.warmUpMs + plan.measuredMs };
+  const schedules = sessions.map((_, i) => new Schedule(startMs + i * gapMs, sessions.length * gapMs, measured));
+  const loops = Promise.all(
+    sessions.map((session, i) => session.follow(requests[i] ?? [], plan.outstanding, schedules[i] as Schedule)),
+  );
+  const stopPacer = startPacer(sessions);
+  const sleepUntil = (timeMs: number): Promise<void> => sleep(Math.max(0, timeMs - performance.now()));
+  const measuring = sleepUntil(measured.fromMs).then(() => measure(plan, counts, () => sleepUntil(measured.untilMs)));
+  const result = await Promise.race([measuring, loops.then(() => measuring)]);
+  // The slowest requests are answered after the measured interval, or never sent. Both kinds must count.
+  await Promise.race([loops, sleep(BACKLOG_TIMEOUT_MS)]);
+  stopPacer();
+  for (const session of sessions) session.stop();
+  await withTimeout(DRAIN_TIMEOUT_MS, 'the last replies', loops);
+  for (const [i, schedule] of schedules.entries()) {
+    schedule.record(counts.latencies, (sessions[i] as LoadSession).sent, schedule.count, performance.now());
+  }
+  return { ...result, ...percentilesOf(counts.latencies) };
 }
 
 /** Warms up, measures and then stops loops that would otherwise run forever. */
@@ -152,31 +187,25 @@ async function measure(plan: LoadPlan, counts: LoadCounters, load: () => Promise
     seconds,
     operations,
     opsPerSecond: operations / seconds,
-    p50Us: latencies.percentileUs(50),
-    p99Us: latencies.percentileUs(99),
-    p999Us: latencies.percentileUs(99.9),
-    maxUs: latencies.maxUs,
+    ...percentilesOf(latencies),
     generatorCores: (generator.user + generator.system) / 1e6 / seconds,
     serverCores: serverStart === null || serverEnd === null ? null : (serverEnd - serverStart) / seconds,
     serverRssBytes: rssBytesOf(plan.serverPids),
   };
 }
 
-function throwEndedEarly(): never {
-  throw new Error('the load ended before it was stopped');
+function percentilesOf(latencies: LatencyHistogram): Pick<LoadResult, `${'p50' | 'p90' | 'p99' | 'p999' | 'max'}Us`> {
+  return {
+    p50Us: latencies.percentileUs(50),
+    p90Us: latencies.percentileUs(90),
+    p99Us: latencies.percentileUs(99),
+    p999Us: latencies.percentileUs(99.9),
+    maxUs: latencies.maxUs,
+  };
 }
 
-async function withTimeout<T>(timeoutMs: number, description: string, promise: Promise<T>): Promise<T> {
-  const controller = new AbortController();
-  const timeout = sleep(timeoutMs, undefined, { signal: controller.signal }).then(() => {
-    throw new Error(`timed out after ${timeoutMs / 1000} s waiting for ${description}`);
-  });
-  try {
-    return await Promise.race([promise, timeout]);
-  } finally {
-    controller.abort();
-    timeout.catch(() => {});
-  }
+function throwEndedEarly(): never {
+  throw new Error('the load ended before it was stopped');
 }
 
 function sendToParent(message: GeneratorMessage): void {

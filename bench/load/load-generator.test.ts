@@ -1,7 +1,7 @@
 /** Tests of the load generator as a child process, against the echo server. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type BenchServer, startServer } from '../servers/bench-server.node.js';
-import type { LoadPlan } from './load-plan.js';
+import { isSustained, type LoadPlan } from './load-plan.js';
 import { runLoad } from './run-load.node.js';
 
 let server: BenchServer;
@@ -32,6 +32,15 @@ describe('the load generator', () => {
     expect(result.p99Us).toBeGreaterThanOrEqual(result.p50Us);
     expect(result.p999Us).toBeGreaterThanOrEqual(result.p99Us);
     expect(result.maxUs).toBeGreaterThanOrEqual(result.p999Us);
+  });
+
+  test('an open loop that the server cannot sustain ends, and counts the backlog as latency', async () => {
+    const rate = 10_000_000;
+    const result = await runLoad({ ...plan, workload: 'get', outstanding: 1, rate });
+    expect(result.errors).toEqual({});
+    expect(isSustained(result, rate)).toBe(false);
+    // Most requests are never sent, and so wait at least until the generator stops sending.
+    expect(result.p50Us).toBeGreaterThan(2e6);
   });
 
   test('fails on an unknown workload', async () => {

@@ -2,8 +2,10 @@
 
 export interface Load {
   readonly sessions: number;
-  /** The number of requests that each session keeps in flight. */
+  /** The number of requests that each session keeps in flight. With a `rate`, it is only an upper bound. */
   readonly outstanding: number;
+  /** Requests per second over all sessions, which makes the load an open loop. */
+  readonly rate?: number | undefined;
 }
 
 export interface LoadPlan extends Load {
@@ -24,6 +26,8 @@ export interface LoadResult {
   readonly operations: number;
   readonly opsPerSecond: number;
   readonly p50Us: number;
+  /** Absent in older results. */
+  readonly p90Us?: number;
   readonly p99Us: number;
   readonly p999Us: number;
   readonly maxUs: number;
@@ -39,6 +43,13 @@ export interface LoadResult {
 export type GeneratorMessage =
   | { readonly type: 'result'; readonly result: LoadResult }
   | { readonly type: 'failed'; readonly message: string };
+
+/** Below 1, because a short pause at the end of a run moves a few replies past it. */
+const SUSTAINED_FRACTION = 0.98;
+
+/** Whether the server kept up with an open loop at this rate. */
+export const isSustained = ({ opsPerSecond }: LoadResult, rate: number): boolean =>
+  opsPerSecond >= SUSTAINED_FRACTION * rate;
 
 /** `10:16` is ten sessions with 16 outstanding requests each. */
 export const formatLoad = (load: Load): string => `${load.sessions}:${load.outstanding}`;

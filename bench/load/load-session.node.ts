@@ -1,5 +1,5 @@
 /**
- * One session of the load generator: a closed loop that keeps K requests in flight.
+ * One session of the load generator: a closed loop that keeps K requests in flight, or an open loop on a schedule.
  *
  * The generator shares the machine with the server, so it must be cheap. It parses only the length, xid and error code
  * of a reply. For a chunk with n replies, it sends the next n requests in one write, and they share one timestamp.
@@ -15,6 +15,7 @@ import type { LatencyHistogram } from '#runtime/latency-histogram.js';
 import { connectTo, type Target } from './connection.node.js';
 import { assertSessionOpened, connectFrame } from './handshake.js';
 import { headerOnlyTemplate, RequestRing, type RequestTemplate } from './request-ring.js';
+import type { Schedule } from './schedule.js';
 
 const MAX_REPLY_BYTES = 1 << 20;
 const READ_BUFFER_BYTES = 256 * 1024;
@@ -58,6 +59,8 @@ export class LoadSession {
   private replies = 0;
   /** The maximum number of requests that the current loop sends. */
   private requestLimit = 0;
+  /** Null in a closed loop. */
+  private schedule: Schedule | null = null;
   /** An error code that the current loop treats as success. */
   private allowedErrorCode: number = ErrorCode.OK;
 
@@ -88,30 +91,37 @@ export class LoadSession {
     limit = Number.POSITIVE_INFINITY,
     allowedError: ErrorCode = ErrorCode.OK,
   ): Promise<void> {
-    if (limit === 0) return Promise.resolve();
-    if (this.failure !== null) return Promise.reject(this.failure);
-    const done = new Promise<void>((resolve, reject) => this.setCallbacks(resolve, reject));
-    this.ring = new RequestRing(templates, outstanding);
-    this.replies = 0;
-    this.requestLimit = limit;
-    this.allowedErrorCode = allowedError;
-    this.groupTimesMs = new Float64Array(outstanding);
-    this.groupSizes = new Int32Array(outstanding);
-    this.oldestGroup = 0;
-    this.newestGroup = -1;
-    this.handle = this.handleReply;
-    this.send(Math.min(outstanding, limit));
+    const done = this.begin(templates, outstanding, limit, allowedError, null);
+    if (limit > 0 && this.failure === null) this.send(Math.min(outstanding, limit));
     return done;
+  }
+
+  /** Like `loop`, but a request is sent only once it is due, which `sendDue` must be called to check. */
+  follow(templates: readonly RequestTemplate[], maxOutstanding: number, schedule: Schedule): Promise<void> {
+    return this.begin(templates, maxOutstanding, schedule.count, ErrorCode.OK, schedule);
+  }
+
+  /** Sends the scheduled requests that are due, up to the limit on requests in flight. */
+  sendDue(nowMs: number): void {
+    if (this.schedule === null || this.failure !== null) return;
+    const end = Math.min(this.schedule.dueBy(nowMs), this.requestLimit, this.replies + this.groupSizes.length);
+    if (end > this.sent) this.send(end - this.sent);
   }
 
   /** Stops sending. `loop` resolves once the outstanding replies have arrived. */
   stop(): void {
     this.requestLimit = this.sent;
+    if (this.replies === this.sent) this.resolve();
   }
 
   /** The number of requests sent by the most recent loop. */
   get sent(): number {
     return this.ring?.count ?? 0;
+  }
+
+  /** The number of replies received by the most recent loop. */
+  get answered(): number {
+    return this.replies;
   }
 
   /** Closes the session cleanly, so that the server does not have to expire it during a later run. */
@@ -126,6 +136,30 @@ export class LoadSession {
     this.socket.destroy();
   }
 
+  private begin(
+    templates: readonly RequestTemplate[],
+    outstanding: number,
+    limit: number,
+    allowedError: ErrorCode,
+    schedule: Schedule | null,
+  ): Promise<void> {
+    this.schedule = schedule;
+    this.requestLimit = limit;
+    this.ring = null;
+    this.replies = 0;
+    if (limit === 0) return Promise.resolve();
+    if (this.failure !== null) return Promise.reject(this.failure);
+    const done = new Promise<void>((resolve, reject) => this.setCallbacks(resolve, reject));
+    this.ring = new RequestRing(templates, outstanding);
+    this.allowedErrorCode = allowedError;
+    this.groupTimesMs = new Float64Array(outstanding);
+    this.groupSizes = new Int32Array(outstanding);
+    this.oldestGroup = 0;
+    this.newestGroup = -1;
+    this.handle = this.handleReply;
+    return done;
+  }
+
   private read(bytes: number): boolean {
     const nowMs = performance.now();
     const before = this.replies;
@@ -138,8 +172,17 @@ export class LoadSession {
       return false;
     }
     const replyCount = this.replies - before;
-    if (replyCount > 0) this.onReplies(replyCount, nowMs);
+    if (replyCount === 0) return true;
+    if (this.counts.recording) this.counts.operations += replyCount;
+    if (this.schedule === null) this.onReplies(replyCount, nowMs);
+    else this.onScheduledReplies(this.schedule, before, nowMs);
     return true;
+  }
+
+  private onScheduledReplies(schedule: Schedule, firstReply: number, nowMs: number): void {
+    schedule.record(this.counts.latencies, firstReply, this.replies, nowMs);
+    if (this.replies === this.requestLimit) this.resolve();
+    else this.sendDue(nowMs);
   }
 
   private onReplies(replyCount: number, nowMs: number): void {
@@ -186,7 +229,6 @@ export class LoadSession {
 
   private recordLatencies(replyCount: number, nowMs: number): void {
     const { counts, groupSizes } = this;
-    if (counts.recording) counts.operations += replyCount;
     for (let remaining = replyCount; remaining > 0; ) {
       const waiting = groupSizes[this.oldestGroup] as number;
       const completed = Math.min(remaining, waiting);

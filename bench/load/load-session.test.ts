@@ -14,6 +14,7 @@ import { LatencyHistogram } from '#runtime/latency-histogram.js';
 import { CertificateAuthority, type KeyAndCert } from '#testing/fixtures/certificates.node.js';
 import { type LoadCounters, openLoadSession } from './load-session.node.js';
 import { requestTemplate } from './request-ring.js';
+import { Schedule } from './schedule.js';
 
 const get = [requestTemplate(OpCode.getData, GetDataRequest, { path: '/a', watch: false })];
 const servers: Server[] = [];
@@ -59,6 +60,21 @@ describe('LoadSession', () => {
     });
     await session.loop(get, 7, 500);
     expect(maxInFlight).toBe(7);
+    session.destroy();
+  });
+
+  test('an open loop sends only what is due, and measures from then even if the limit on requests delays it', async () => {
+    const { session, counts } = await openSessionWithFakeServer(({ socket, xids }) => reply(socket, xids));
+    const firstMs = performance.now() - 100_000;
+    const done = session.follow(get, 4, new Schedule(firstMs, 1, { fromMs: firstMs, untilMs: firstMs + 19.5 }));
+    const sentBy = (elapsedMs: number): number => {
+      session.sendDue(firstMs + elapsedMs);
+      return session.sent;
+    };
+    expect([-1, 1.5, 1.6, 10].map(sentBy)).toEqual([0, 2, 2, 4]);
+    await done;
+    expect(counts.latencies.count).toBe(20);
+    expect(counts.latencies.percentileUs(1)).toBeGreaterThan(99e6);
     session.destroy();
   });
 

@@ -18,8 +18,9 @@ import { Xid } from '#06-network-protocol/xids.js';
 import { rssBytesOf } from '#testing/processes/process-stat.node.js';
 import type { Progress } from '../interleave.node.js';
 import { assertSessionOpened, connectFrame } from '../load/handshake.js';
-import type { FootprintResult, MemoryResult, ServerKind } from '../results.js';
+import type { FootprintResult, MemoryResult } from '../results.js';
 import { type BenchMember, type BenchServer, startServer } from '../servers/bench-server.node.js';
+import { type Competitor, nameOf } from '../servers/competitors.node.js';
 
 const SESSIONS = 10_000;
 const WATCHES = 1_000_000;
@@ -37,7 +38,7 @@ const STEADY_POLL_INTERVAL_MS = 2_000;
 const STEADY_TIMEOUT_MS = 30_000;
 
 /** @throws {Error} (as a rejection) if the server fails to start, rejects a session or closes a connection */
-export async function measureMemory(kind: ServerKind, progress: Progress): Promise<MemoryResult> {
+export async function measureMemory(kind: Competitor, progress: Progress): Promise<MemoryResult> {
   const sessions = await measureFootprint(kind, 'idle sessions', SESSIONS, progress, (port, idle) =>
     openSessions(port, SESSIONS, idle),
   );
@@ -53,13 +54,13 @@ export async function measureMemory(kind: ServerKind, progress: Progress): Promi
 const memberOf = ({ members }: BenchServer): BenchMember => members[0] as BenchMember;
 
 async function measureFootprint(
-  kind: ServerKind,
+  kind: Competitor,
   description: string,
   count: number,
   progress: Progress,
   populate: (port: number, sessions: IdleSession[]) => Promise<void>,
 ): Promise<FootprintResult> {
-  progress(`memory: starting ${kind} for ${count} ${description}`);
+  progress(`memory: starting ${nameOf(kind)} for ${count} ${description}`);
   const server = await startServer(kind);
   const before = await sampleMemory(server);
   const sessions: IdleSession[] = [];
@@ -74,7 +75,7 @@ async function measureFootprint(
   const lost = sessions.filter(({ isClosed }) => isClosed).length;
   for (const session of sessions) session.close();
   await server.stop();
-  if (lost > 0) throw new Error(`${kind} closed the connections of ${lost} sessions`);
+  if (lost > 0) throw new Error(`${nameOf(kind)} closed the connections of ${lost} sessions`);
   const heapBytes = before.heapBytes === null || after.heapBytes === null ? null : after.heapBytes - before.heapBytes;
   return { count, seconds, rssBytes: after.rssBytes - before.rssBytes, heapBytes };
 }

@@ -1,46 +1,56 @@
 import { describe, expect, test } from 'vitest';
 import { formatLoad, type LoadResult, parseLoad } from '../load/load-plan.js';
 import type { BenchResults } from '../results.js';
-import { formatCount, formatReport } from './report.js';
+import { formatReport } from './report.js';
+import { formatCount } from './table.js';
+
+/** The report without the description of the machine. */
+const bodyOf = (report: string): string => report.slice(report.indexOf('\n\n') + 2).trimEnd();
 
 describe('formatReport', () => {
   test('shows medians and per-round ratios', () => {
-    expect(formatReport(results).split('\n')).toEqual([
-      'Some CPU, 2 cores, 8.0 GiB, Linux 6.1',
-      '9.50k fdatasync/s; Node v20.20.2, Java 17.0.15, Apache ZooKeeper 3.8.0',
-      '',
-      'Medians of 3 rounds of 3 s, each after a warm-up of 1 s.',
-      '',
-      '                         ops/s  p50 µs  p99 µs p99.9 µs  server    load         ours / apache',
-      '                                                          cores   cores',
-      'get 10:16      ours      1.20M    91.5     259      800    1.00   !0.90     12.0 (6.00..13.0)',
-      '               apache     100k    1425    2621    45000    1.50    0.30',
-      '',
-      '! The load generator was close to saturation, so the server may be faster than shown.',
-      '',
-      'Time from process start to the first session, and resident memory at that point.',
-      '',
-      '                            ms        min..max    RSS MB                 ours / apache',
-      'startup        ours         80          70..95        43             0.25 (0.23..0.29)',
-      '               apache      320        300..330        68',
-      '',
-    ]);
+    expect(formatReport(results)).toMatchInlineSnapshot(`
+      "Some CPU, 2 cores, 8.0 GiB, Linux 6.1
+      9.50k fdatasync/s; Node v20.20.2, Java 17.0.15, Apache ZooKeeper 3.8.0
+
+      Medians of 3 rounds of 3 s, each after a warm-up of 1 s.
+
+                         p50   p99  p99.9  server   load
+                 ops/s    µs    µs     µs   cores  cores      ours / apache
+      get 10:16
+        ours     1.20M  91.5   259    800    1.00  !0.90
+        apache    100k  1425  2621  45000    1.50   0.30  12.0 (6.00..13.0)
+
+      ! The load generator was nearly saturated; the server may be faster than shown.
+
+      Time from process start to the first session, and resident memory at that point.
+
+                           median    min..max      ours / apache
+      startup, ms  ours      80.0  70.0..95.0
+                   apache     320    300..330  0.25 (0.23..0.29)
+      RSS, MB      ours      43.0  43.0..43.0
+                   apache    68.0  68.0..68.0  0.63 (0.63..0.63)
+      "
+    `);
   });
 
   test('widens the first column for the names of per-role loads', () => {
     const loads = results.loads.map((load) => ({ ...load, name: 'set 1:1 follower' }));
     const settings = { ...results.settings, members: 3, isPerRole: true };
-    const lines = formatReport({ ...results, settings, loads, startUp: null }).split('\n');
-    expect(lines.slice(3, 11)).toEqual([
-      'Each ensemble has 3 servers.',
-      'All sessions connect to one member with the named role. Cores are summed over all members.',
-      'Medians of 3 rounds of 3 s, each after a warm-up of 1 s.',
-      '',
-      '                           ops/s  p50 µs  p99 µs p99.9 µs  server    load         ours / apache',
-      '                                                            cores   cores',
-      'set 1:1 follower ours      1.20M    91.5     259      800    1.00   !0.90     12.0 (6.00..13.0)',
-      '                 apache     100k    1425    2621    45000    1.50    0.30',
-    ]);
+    expect(bodyOf(formatReport({ ...results, settings, loads, startUp: null }))).toMatchInlineSnapshot(`
+      "Each ensemble has 3 servers.
+      All sessions connect to one member with the named role.
+      Cores are summed over all members.
+      Medians of 3 rounds of 3 s, each after a warm-up of 1 s.
+
+                                p50   p99  p99.9  server   load
+                        ops/s    µs    µs     µs   cores  cores      ours / apache
+      set 1:1 follower
+        ours            1.20M  91.5   259    800    1.00  !0.90
+        apache           100k  1425  2621  45000    1.50   0.30  12.0 (6.00..13.0)
+
+      ! The load generator was nearly saturated; the server may be faster than shown."
+    `);
   });
 
   test('shows the throughput of our client relative to each other client', () => {
@@ -50,10 +60,13 @@ describe('formatReport', () => {
     ];
     const clients = [{ name: 'get 100', rounds: [round(90_000, 6000), round(60_000, 6000), round(72_000, 6000)] }];
     const text = formatReport({ ...results, loads: [], startUp: null, clients });
-    expect(text.split('\n').slice(-3, -1)).toEqual([
-      'get 100        ours                        72.0k',
-      '               kazoo                       6.00k                         12.0 (10.0..15.0)',
-    ]);
+    expect(bodyOf(text)).toMatchInlineSnapshot(`
+      "Clients on one server, by operation and requests in flight. Medians of rounds.
+
+                      ops/s  RSS B/watch  ours / this client
+      get 100  ours   72.0k
+               kazoo  6.00k                12.0 (10.0..15.0)"
+    `);
   });
 
   test('shows the duration of the lock benchmark and the cost per handover', () => {
@@ -66,12 +79,14 @@ describe('formatReport', () => {
     });
     const rounds = [0.5, 0.4, 0.6].map((seconds) => [result('ours', seconds), result('curator', 1)]);
     const text = formatReport({ ...results, loads: [], startUp: null, lock: { name: '1000 for one lock', rounds } });
-    expect(text.split('\n').slice(-5, -1)).toEqual([
-      '                                           requests     watches',
-      '                                seconds   /handover   /handover            this client / ours',
-      '1000 for one lock   ours           0.50         3.0         1.0',
-      '                    curator        1.00         3.0         1.0             2.00 (1.67..2.50)',
-    ]);
+    expect(bodyOf(text)).toMatchInlineSnapshot(`
+      "Time from the first release until all waiters have held the lock. Medians.
+
+                                            requests    watches
+                                  seconds  /handover  /handover  this client / ours
+      1000 for one lock  ours        0.50        3.0        1.0
+                         curator     1.00        3.0        1.0   2.00 (1.67..2.50)"
+    `);
   });
 
   test('formats the successor comparison as a Markdown table', () => {
@@ -81,12 +96,14 @@ describe('formatReport', () => {
     ];
     const successors = { titles: ['Apache ZooKeeper 3.8.0', 'etcd 3.4.23'], figures };
     const text = formatReport({ ...results, loads: [], startUp: null, successors });
-    expect(text.split('\n').slice(-5, -1)).toEqual([
-      '| Measurement | Apache ZooKeeper 3.8.0 | etcd 3.4.23 |',
-      '| --- | --- | --- |',
-      '| writes/s | 27,000 | 8,640 |',
-      '| failover, s | 0.523 | 1 |',
-    ]);
+    expect(bodyOf(text)).toMatchInlineSnapshot(`
+      "ZooKeeper and its successors. Medians of all rounds.
+
+      | Measurement | Apache ZooKeeper 3.8.0 | etcd 3.4.23 |
+      | --- | --- | --- |
+      | writes/s | 27,000 | 8,640 |
+      | failover, s | 0.523 | 1 |"
+    `);
   });
 
   test('shows storage results and leaves a cell empty if a server lacks that tool', () => {
@@ -111,46 +128,85 @@ describe('formatReport', () => {
     };
     const rounds = [2, 2.5, 3].map((seconds) => [oursStartingIn(seconds), theirs]);
     const text = formatReport({ ...results, loads: [], startUp: null, storage: { name: '1000000 nodes', rounds } });
-    expect(text.split('\n').slice(3, -1)).toEqual([
-      'A server with 1000000 nodes. Medians of all rounds.',
-      '',
-      '                                                  ours    apache                 ours / apache',
-      'startup, s                                        2.50      5.00             0.50 (0.40..0.60)',
-      'startup, CPU s                                    3.00      10.0             0.30 (0.30..0.30)',
-      'RSS after startup, MB                              480      1030             0.47 (0.47..0.47)',
-      'RSS after writes, MB                               500      1200             0.42 (0.42..0.42)',
-      'set 10:16, 1000 ops/s                             1200       100             12.0 (12.0..12.0)',
-      'set 10:16 during snapshots, 1000 ops/s            1100       100             11.0 (11.0..11.0)',
-      'max latency, ms                                   9.00      4.00             2.25 (2.25..2.25)',
-      'max latency during snapshots, ms                  12.0      4.00             3.00 (3.00..3.00)',
-      'files log, s                                      1.00      2.00             0.50 (0.50..0.50)',
-      'files log, CPU s                                  0.50      1.00             0.50 (0.50..0.50)',
-      'files check, s                                    4.00',
-      'files check, CPU s                                2.00',
-    ]);
+    expect(bodyOf(text)).toMatchInlineSnapshot(`
+      "A server with 1000000 nodes. Medians of all rounds.
+
+                                              ours  apache      ours / apache
+      start on prepared files, s              2.50    5.00  0.50 (0.40..0.60)
+      start on prepared files, CPU s          3.00    10.0  0.30 (0.30..0.30)
+      RSS after startup, MB                    480    1030  0.47 (0.47..0.47)
+      RSS after writes, MB                     500    1200  0.42 (0.42..0.42)
+      set 10:16, 1000 ops/s                   1200     100  12.0 (12.0..12.0)
+      set 10:16 during snapshots, 1000 ops/s  1100     100  11.0 (11.0..11.0)
+      max latency, ms                         9.00    4.00  2.25 (2.25..2.25)
+      max latency during snapshots, ms        12.0    4.00  3.00 (3.00..3.00)
+      files log, s                            1.00    2.00  0.50 (0.50..0.50)
+      files log, CPU s                        0.50    1.00  0.50 (0.50..0.50)
+      files check, s                          4.00
+      files check, CPU s                      2.00"
+    `);
   });
 
   test('shows calls per second and nanoseconds per call', () => {
     const micro = [{ name: 'write a Stat', callsPerSecond: 12_500_000, marginPercent: 0.84 }];
-    expect(
-      formatReport({ ...results, loads: [], startUp: null, micro })
-        .split('\n')
-        .slice(2),
-    ).toEqual([
-      '',
-      '                                       calls/s       ±        ns',
-      'write a Stat                             12.5M    0.8%      80.0',
-      '',
-    ]);
+    expect(bodyOf(formatReport({ ...results, loads: [], startUp: null, micro }))).toMatchInlineSnapshot(`
+      "              calls/s     ±    ns
+      write a Stat    12.5M  0.8%  80.0"
+    `);
   });
 
-  test('is at most 100 columns wide', () => {
-    const widest = Math.max(
-      ...formatReport(results)
-        .split('\n')
-        .map((line) => line.length),
-    );
-    expect(widest).toBeLessThanOrEqual(100);
+  test('gives each of several competitors its own ratio', () => {
+    expect(bodyOf(formatReport(threeServers))).toMatchInlineSnapshot(`
+      "Medians of 3 rounds of 3 s, each after a warm-up of 1 s.
+
+                            p50   p99  p99.9  server   load
+                    ops/s    µs    µs     µs   cores  cores        ours / this
+      create 10:16
+        ours        1.20M  91.5   259    800    1.00  !0.90
+        apache       100k  1425  2621  45000    1.50   0.30  12.0 (12.0..12.0)
+        abc1234     1.50M  91.5   259    800    1.00  !0.90  0.80 (0.80..0.80)
+
+      ! The load generator was nearly saturated; the server may be faster than shown."
+    `);
+  });
+
+  test('marks a server that did not sustain the rate', () => {
+    const settings = { ...results.settings, rate: 1_200_000 };
+    expect(bodyOf(formatReport({ ...threeServers, settings }))).toMatchInlineSnapshot(`
+      "Medians of 3 rounds of 3 s, each after a warm-up of 1 s.
+      Open loop at 1200000 requests/s. Latency is in ms, from when a request was due.
+
+                    ops/s   p50   p90   p99  p99.9   max    p99 ours / this
+      create 10:16
+        ours        1.20M  0.09  0.15  0.26   0.80  4.00
+        apache      *100k  1.43  2.00  2.62   45.0  4.00  0.10 (0.10..0.10)
+        abc1234     1.50M  0.09  0.15  0.26   0.80  4.00  1.00 (1.00..1.00)
+
+      * The rate was not sustained in at least one round. Latency then includes a
+        backlog, which grows with the length of the run.
+
+      ! The load generator was nearly saturated; the server may be faster than shown."
+    `);
+  });
+
+  test('states the timeouts of a one-way partition, and which times are lower bounds', () => {
+    const settings = { ...results.settings, failover: { fault: 'one-way', tickTimeMs: 2000, syncLimit: 5 } } as const;
+    const failover = { name: 'failover', rounds: [[{ failoverMs: 12_000 }, { failoverMs: 60_000, isTimedOut: true }]] };
+    expect(bodyOf(formatReport({ ...results, settings, loads: [], startUp: null, failover }))).toMatchInlineSnapshot(`
+      "Time without writes when the leader can send but not receive.
+      tickTime is 2000 ms and syncLimit is 5 ticks.
+
+                            median      min..max      ours / apache
+      failover, ms  ours     12000  12000..12000
+                    apache   60000  60000..60000  0.20 (0.20..0.20)
+      apache did not recover in every round, so its times are lower bounds."
+    `);
+  });
+
+  test('is at most 80 columns wide', () => {
+    const atRate = { ...threeServers, settings: { ...results.settings, rate: 1_200_000 } };
+    const lines = [results, threeServers, atRate].flatMap((run) => formatReport(run).split('\n'));
+    expect(lines.filter((line) => line.length > 80)).toEqual([]);
   });
 
   test('omits the ratio for a single server', () => {
@@ -199,6 +255,7 @@ const ours: LoadResult = {
   operations: 3_600_000,
   opsPerSecond: 1_200_000,
   p50Us: 91.5,
+  p90Us: 150,
   p99Us: 259,
   p999Us: 800,
   maxUs: 4000,
@@ -211,6 +268,7 @@ const apache: LoadResult = {
   ...ours,
   opsPerSecond: 100_000,
   p50Us: 1425,
+  p90Us: 2000,
   p99Us: 2621,
   p999Us: 45_000,
   generatorCores: 0.3,
@@ -263,4 +321,12 @@ const results: BenchResults = {
   memory: [],
   micro: [],
   clients: [],
+};
+
+const threeServers: BenchResults = {
+  ...results,
+  servers: ['ours', 'apache', 'abc1234'],
+  variants: [{ name: 'abc1234', commit: 'abc1234'.padEnd(40, '0'), node: null }],
+  loads: [{ name: 'create 10:16', rounds: [[ours, apache, { ...ours, opsPerSecond: 1_500_000 }]] }],
+  startUp: null,
 };

@@ -1,110 +1,53 @@
-/** Formats benchmark results as text tables, at most 100 columns wide, with medians and the range of each ratio. */
+/** Formats benchmark results as text tables, with medians and the range of each ratio. */
 
 import { median } from '#runtime/median.js';
-import type { LoadResult } from '../load/load-plan.js';
 import type {
   BenchResults,
   ClientResult,
-  FootprintResult,
+  FailoverResult,
   LockResult,
   Machine,
   MeasurementSeries,
+  MemoryResult,
   MicroResult,
-  ServerKind,
+  RestartResult,
   Settings,
+  StartUpResult,
   StorageResult,
   SuccessorsResult,
+  Variant,
 } from '../results.js';
-import { formatTopology, isStandalone } from '../servers/topology.js';
-import { ratioSpread, type Spread } from './statistics.js';
+import { loadLines } from './load-tables.js';
+import { ratioSpread } from './statistics.js';
+import {
+  column,
+  formatCount,
+  formatSpread,
+  formatTable,
+  formatThreeDigits,
+  type Row,
+  ratioCell,
+  ratioTitle,
+} from './table.js';
 
-/** A load generator that uses more than this fraction of a core may be the bottleneck. */
-const BUSY_GENERATOR_CORES = 0.85;
-
-const MIN_NAME_WIDTH = 15;
-const startUpColumns = [-15, -7, 8, 16, 10, 30];
-const memoryColumns = [-15, -7, 10, 10, 10, 10];
-const clientColumns = [-15, -23, 10, 12, 30];
-const lockColumns = [-20, -9, 10, 12, 12, 30];
-const storageColumns = [-44, 10, 10, 30];
-const microColumns = [-36, 10, 8, 10];
+type Servers = readonly string[];
 
 export function formatReport(results: BenchResults): string {
-  const { machine, settings, servers, loads, startUp, failover, memory, micro, clients, lock, storage, successors } =
-    results;
-  const lines = [...machineLines(machine)];
-  if (loads.length > 0) {
-    const { rounds, warmUpSeconds, measuredSeconds } = settings;
-    const nameWidth = Math.max(MIN_NAME_WIDTH, ...loads.map(({ name }) => name.length + 1));
-    const loadColumns = [-nameWidth, -7, 8, 8, 8, 9, 8, 8, 22];
-    lines.push(
-      '',
-      ...ensembleLines(settings),
-      ...(settings.isTls ? ['All clients connect over TLS.'] : []),
-      `Medians of ${rounds} rounds of ${measuredSeconds} s, each after a warm-up of ${warmUpSeconds} s.`,
-      '',
-    );
-    lines.push(
-      formatRow(['', '', 'ops/s', 'p50 µs', 'p99 µs', 'p99.9 µs', 'server', 'load', ratioTitle(servers)], loadColumns),
-    );
-    lines.push(formatRow(['', '', '', '', '', '', 'cores', 'cores', ''], loadColumns));
-    for (const load of loads) lines.push(...loadRows(servers, load, loadColumns));
-    if (loads.some(hasBusyGenerator))
-      lines.push('', '! The load generator was close to saturation, so the server may be faster than shown.');
-  }
-  if (startUp) {
-    lines.push('', 'Time from process start to the first session, and resident memory at that point.', '');
-    lines.push(formatRow(['', '', 'ms', 'min..max', 'RSS MB', ratioTitle(servers)], startUpColumns));
-    const rssBytes = servers.map((_, i) => median(startUp.rounds.map((round) => round[i]?.rssBytes ?? Number.NaN)));
-    lines.push(...timeRows(servers, startUp, ({ startUpMs }) => startUpMs, rssBytes));
-  }
-  if (failover) {
-    lines.push('', 'Time from killing the leader to the next acknowledged write.', '');
-    lines.push(formatRow(['', '', 'ms', 'min..max', '', ratioTitle(servers)], startUpColumns));
-    lines.push(...timeRows(servers, failover, ({ failoverMs }) => failoverMs));
-  }
-  if (memory.length > 0) {
-    lines.push('', 'Memory per idle session and per watch: resident set size and, for Java, live heap.', '');
-    lines.push(formatRow(['', '', 'count', 'seconds', 'RSS B', 'heap B'], memoryColumns));
-    for (const resource of ['sessions', 'watches'] as const) {
-      lines.push(...servers.map((server, i) => memoryRow(i === 0 ? resource : '', server, memory[i]?.[resource])));
-    }
-  }
-  if (clients.length > 0) {
-    lines.push('', 'Clients against the same server, by operation and requests in flight. Medians of all rounds.', '');
-    lines.push(formatRow(['', '', 'ops/s', 'RSS B/watch', 'ours / this client'], clientColumns));
-    for (const load of clients) lines.push(...clientRows(load));
-  }
-  if (lock) {
-    lines.push('', 'Time from the first release until every waiter has held the lock. Medians of all rounds.', '');
-    lines.push(formatRow(['', '', '', 'requests', 'watches', ''], lockColumns));
-    lines.push(formatRow(['', '', 'seconds', '/handover', '/handover', 'this client / ours'], lockColumns));
-    lines.push(...lockRows(lock));
-  }
-  if (storage) {
-    lines.push('', `A server with ${storage.name}. Medians of all rounds.`, '');
-    lines.push(formatRow(['', ...servers, ...(servers.length === 1 ? [''] : []), ratioTitle(servers)], storageColumns));
-    lines.push(...storageRows(servers, storage));
-  }
-  if (successors) {
-    lines.push('', 'ZooKeeper and its successors. Medians of all rounds.', '', ...successorLines(successors));
-  }
-  if (micro.length > 0) {
-    lines.push('', formatRow(['', 'calls/s', '±', 'ns'], microColumns), ...micro.map(microRow));
-  }
-  return `${lines.join('\n')}\n`;
-}
-
-function ensembleLines({ members, layouts = [{ voters: members, observers: 0 }], isPerRole }: Settings): string[] {
-  const [only, ...others] = layouts;
-  if (only && others.length === 0 && isStandalone(only)) return [];
-  const description =
-    others.length > 0
-      ? 'The ensemble size follows the workload name; 3+10 means 3 voters and 10 observers.'
-      : `Each ensemble has ${only && formatTopology(only)} servers.`;
-  if (isPerRole)
-    return [description, 'All sessions connect to one member with the named role. Cores are summed over all members.'];
-  return [description, 'Sessions are spread over all members. Cores are summed over all members.'];
+  const { servers, loads, startUp, restart, failover, memory, micro, clients, lock, storage, successors } = results;
+  const sections = [
+    [...machineLines(results.machine), ...(results.variants ?? []).map(variantLine)],
+    loads.length > 0 && loadLines(results),
+    startUp && startUpLines(servers, startUp),
+    restart && restartLines(servers, restart),
+    failover && failoverLines(servers, failover, results.settings),
+    memory.length > 0 && memoryLines(servers, memory),
+    clients.length > 0 && clientLines(clients),
+    lock && lockLines(lock),
+    storage && storageLines(servers, storage),
+    successors && ['ZooKeeper and its successors. Medians of all rounds.', '', ...successorLines(successors)],
+    micro.length > 0 && formatTable([['', 'calls/s', '±', 'ns'], ...micro.map(microRow)], 1),
+  ];
+  return `${sections.flatMap((lines) => (lines ? lines.join('\n') : [])).join('\n\n')}\n`;
 }
 
 function machineLines(machine: Machine): string[] {
@@ -116,102 +59,144 @@ function machineLines(machine: Machine): string[] {
   ];
 }
 
-function loadRows(
-  servers: readonly ServerKind[],
-  { name, rounds }: MeasurementSeries<LoadResult>,
-  columns: readonly number[],
-): string[] {
-  const ratio = formatRatioCell(servers, rounds, (result) => result.opsPerSecond);
-  return servers.map((server, i) => {
-    const results = rounds.map((round) => round[i] as LoadResult);
-    const medianOf = (value: (result: LoadResult) => number) => median(results.map(value));
-    const generatorCores = medianOf((result) => result.generatorCores);
-    return formatRow(
-      [
-        i === 0 ? name : '',
-        server,
-        formatCount(medianOf((result) => result.opsPerSecond)),
-        formatMicroseconds(medianOf((result) => result.p50Us)),
-        formatMicroseconds(medianOf((result) => result.p99Us)),
-        formatMicroseconds(medianOf((result) => result.p999Us)),
-        medianOf((result) => result.serverCores ?? Number.NaN).toFixed(2),
-        `${generatorCores > BUSY_GENERATOR_CORES ? '!' : ''}${generatorCores.toFixed(2)}`,
-        i === 0 ? ratio : '',
-      ],
-      columns,
-    );
-  });
+function variantLine({ name, commit, node }: Variant): string {
+  return `${name} is ${commit === null ? `this checkout on Node ${node}` : `Zoowalk at commit ${commit}`}`;
 }
 
-function timeRows<Result>(
-  servers: readonly ServerKind[],
-  { name, rounds }: MeasurementSeries<Result>,
-  timeMs: (result: Result) => number,
-  rssBytes: readonly number[] = [],
-): string[] {
-  const ratio = formatRatioCell(servers, rounds, timeMs);
-  return servers.map((server, i) => {
-    const times = rounds.map((round) => timeMs(round[i] as Result));
-    const spread = `${Math.min(...times).toFixed(0)}..${Math.max(...times).toFixed(0)}`;
-    const memory = rssBytes[i] === undefined ? '' : (rssBytes[i] / 1e6).toFixed(0);
-    const cells = [i === 0 ? name : '', server, median(times).toFixed(0), spread, memory];
-    return formatRow([...cells, i === 0 ? ratio : ''], startUpColumns);
-  });
+function startUpLines(servers: Servers, { rounds }: MeasurementSeries<StartUpResult>): string[] {
+  return [
+    'Time from process start to the first session, and resident memory at that point.',
+    '',
+    ...spreadTable(servers, rounds, [
+      ['startup, ms', ({ startUpMs }) => startUpMs],
+      ['RSS, MB', ({ rssBytes }) => (rssBytes ?? Number.NaN) / 1e6],
+    ]),
+  ];
 }
 
-function memoryRow(name: string, server: ServerKind, footprint: FootprintResult | undefined): string {
-  if (footprint === undefined) return formatRow([name, server], memoryColumns);
-  const { count, seconds, rssBytes, heapBytes } = footprint;
-  const perItem = (bytes: number | null): string => (bytes === null ? '' : (bytes / count).toFixed(0));
-  return formatRow(
-    [name, server, String(count), seconds.toFixed(1), perItem(rssBytes), perItem(heapBytes)],
-    memoryColumns,
+function restartLines(servers: Servers, { name, rounds }: MeasurementSeries<RestartResult>): string[] {
+  return [
+    `A server with ${name} is killed under write load and restarted.`,
+    'It had all nodes and the last acknowledged writes afterward.',
+    '',
+    ...spreadTable(servers, rounds, [
+      ['first session, s', ({ restartSeconds }) => restartSeconds],
+      ['creates, 1000 ops/s', ({ creates }) => creates.opsPerSecond / 1000],
+      ['longest create, ms', ({ creates }) => creates.maxUs / 1000],
+      ['updates, 1000 ops/s', ({ updates }) => updates.opsPerSecond / 1000],
+      ['longest update, ms', ({ updates }) => updates.maxUs / 1000],
+      ['1000s of updates', ({ updates }) => updates.operations / 1000],
+    ]),
+  ];
+}
+
+function failoverLines(
+  servers: Servers,
+  { rounds }: MeasurementSeries<FailoverResult>,
+  { failover }: Settings,
+): string[] {
+  const timedOut = servers.filter((_, i) => column(rounds, i).some(({ isTimedOut }) => isTimedOut));
+  return [
+    failover?.fault === 'one-way'
+      ? 'Time without writes when the leader can send but not receive.'
+      : 'Time from killing the leader to the next acknowledged write.',
+    ...(failover ? [`tickTime is ${failover.tickTimeMs} ms and syncLimit is ${failover.syncLimit} ticks.`] : []),
+    '',
+    ...spreadTable(servers, rounds, [['failover, ms', ({ failoverMs }) => failoverMs]]),
+    ...timedOut.map((server) => `${server} did not recover in every round, so its times are lower bounds.`),
+  ];
+}
+
+/** One row per metric and server. */
+function spreadTable<Result>(
+  servers: Servers,
+  rounds: readonly (readonly Result[])[],
+  metrics: readonly (readonly [string, (result: Result) => number])[],
+): string[] {
+  const rows = metrics.flatMap(([name, value]) =>
+    servers.map((server, i): Row => {
+      const values = column(rounds, i).map(value);
+      const range = [Math.min(...values), Math.max(...values)].map(formatThreeDigits).join('..');
+      return [i === 0 ? name : '', server, formatThreeDigits(median(values)), range, ratioCell(rounds, i, value)];
+    }),
   );
+  return formatTable([['', '', 'median', 'min..max', ratioTitle(servers)], ...rows]);
 }
 
-function clientRows({ name, rounds }: MeasurementSeries<ClientResult>): string[] {
-  return (rounds[0] ?? []).map(({ client }, i) => {
-    const results = rounds.map((round) => round[i] as ClientResult);
-    const throughputs = results.map(({ operationsPerSecond }) => operationsPerSecond);
-    const ours = rounds.map((round) => round[0]?.operationsPerSecond ?? Number.NaN);
-    const bytes = results.flatMap(({ bytesPerWatch }) => bytesPerWatch ?? []);
-    const memory = bytes.length === 0 ? '' : median(bytes).toFixed(0);
-    const ratio = i === 0 ? '' : formatSpread(ratioSpread(ours, throughputs));
-    return formatRow([i === 0 ? name : '', client, formatCount(median(throughputs)), memory, ratio], clientColumns);
-  });
+function memoryLines(servers: Servers, memory: readonly MemoryResult[]): string[] {
+  const rows = (['sessions', 'watches'] as const).flatMap((resource) =>
+    memory.map((result, i): Row => {
+      const { count, seconds, rssBytes, heapBytes } = result[resource];
+      const perItem = (bytes: number | null): string => (bytes === null ? '' : (bytes / count).toFixed(0));
+      const cells = [String(count), seconds.toFixed(1), perItem(rssBytes), perItem(heapBytes)];
+      return [i === 0 ? resource : '', servers[i] as string, ...cells];
+    }),
+  );
+  return [
+    'Memory per idle session and per watch: resident set and, for Java, live heap.',
+    '',
+    ...formatTable([['', '', 'count', 'seconds', 'RSS B', 'heap B'], ...rows]),
+  ];
 }
 
-function lockRows({ name, rounds }: MeasurementSeries<LockResult>): string[] {
-  return (rounds[0] ?? []).map(({ client }, i) => {
-    const results = rounds.map((round) => round[i] as LockResult);
-    const medianOf = (value: (result: LockResult) => number) => median(results.map(value));
-    const [seconds, ours] = [i, 0].map((at) => rounds.map((round) => round[at]?.seconds ?? Number.NaN));
-    return formatRow(
-      [
+function clientLines(clients: readonly MeasurementSeries<ClientResult>[]): string[] {
+  const rows = clients.flatMap(({ name, rounds }) =>
+    (rounds[0] ?? []).map(({ client }, i): Row => {
+      const results = column(rounds, i);
+      const bytes = results.flatMap(({ bytesPerWatch }) => bytesPerWatch ?? []);
+      return [
         i === 0 ? name : '',
         client,
-        medianOf((result) => result.seconds).toFixed(2),
-        medianOf((result) => result.requestsPerHandover).toFixed(1),
-        medianOf((result) => result.eventsPerHandover).toFixed(1),
-        i === 0 ? '' : formatSpread(ratioSpread(seconds as number[], ours as number[])),
-      ],
-      lockColumns,
-    );
+        formatCount(median(results.map(({ operationsPerSecond }) => operationsPerSecond))),
+        bytes.length === 0 ? '' : median(bytes).toFixed(0),
+        ratioCell(rounds, i, ({ operationsPerSecond }) => operationsPerSecond),
+      ];
+    }),
+  );
+  return [
+    'Clients on one server, by operation and requests in flight. Medians of rounds.',
+    '',
+    ...formatTable([['', '', 'ops/s', 'RSS B/watch', 'ours / this client'], ...rows]),
+  ];
+}
+
+function lockLines({ name, rounds }: MeasurementSeries<LockResult>): string[] {
+  const secondsOf = (index: number): number[] => column(rounds, index).map(({ seconds }) => seconds);
+  const rows = (rounds[0] ?? []).map(({ client }, i): Row => {
+    const medianOf = (value: (result: LockResult) => number): number => median(column(rounds, i).map(value));
+    return [
+      i === 0 ? name : '',
+      client,
+      medianOf((result) => result.seconds).toFixed(2),
+      medianOf((result) => result.requestsPerHandover).toFixed(1),
+      medianOf((result) => result.eventsPerHandover).toFixed(1),
+      i === 0 ? '' : formatSpread(ratioSpread(secondsOf(i), secondsOf(0))),
+    ];
   });
+  const header = [
+    ['', '', '', 'requests', 'watches'],
+    ['', '', 'seconds', '/handover', '/handover', 'this client / ours'],
+  ];
+  return [
+    'Time from the first release until all waiters have held the lock. Medians.',
+    '',
+    ...formatTable([...header, ...rows]),
+  ];
 }
 
 /** One row per metric and one column per server. */
-function storageRows(servers: readonly ServerKind[], { rounds }: MeasurementSeries<StorageResult>): string[] {
-  const metricRow = (name: string, value: (result: StorageResult) => number | undefined): string => {
-    const values = servers.map((_, i) => rounds.map((round) => value(round[i] as StorageResult) ?? Number.NaN));
+function storageLines(servers: Servers, { name, rounds }: MeasurementSeries<StorageResult>): string[] {
+  const metricRow = (name: string, read: (result: StorageResult) => number | undefined): Row => {
+    const value = (result: StorageResult): number => read(result) ?? Number.NaN;
+    const values = servers.map((_, i) => column(rounds, i).map(value));
     const cells = values.map((samples) => (samples.some(Number.isNaN) ? '' : formatThreeDigits(median(samples))));
-    const ratio = cells.includes('') ? '' : formatRatioCell(servers, rounds, (result) => value(result) ?? Number.NaN);
-    return formatRow([name, ...cells, ...(servers.length === 1 ? [''] : []), ratio], storageColumns);
+    return [name, ...cells, ...cells.map((cell, i) => (cell === '' ? '' : ratioCell(rounds, i, value)))];
   };
   const tools = Object.keys(rounds[0]?.[0]?.tools ?? {});
-  return [
-    metricRow('startup, s', ({ startSeconds }) => startSeconds),
-    metricRow('startup, CPU s', ({ startCpuSeconds }) => startCpuSeconds),
+  const rows = [
+    ['', ...servers, ...servers.map((server, i) => (i === 0 ? '' : `${servers[0]} / ${server}`))],
+    metricRow('start on prepared files, s', ({ startSeconds }) => startSeconds),
+    metricRow('start on prepared files, CPU s', ({ startCpuSeconds }) => startCpuSeconds),
     metricRow('RSS after startup, MB', ({ startRssBytes }) => startRssBytes / 1e6),
     metricRow('RSS after writes, MB', ({ loadedRssBytes }) => loadedRssBytes / 1e6),
     metricRow('set 10:16, 1000 ops/s', ({ quiet }) => quiet.opsPerSecond / 1000),
@@ -223,6 +208,7 @@ function storageRows(servers: readonly ServerKind[], { rounds }: MeasurementSeri
       metricRow(`${tool}, CPU s`, (result) => result.tools[tool]?.cpuSeconds),
     ]),
   ];
+  return [`A server with ${name}. Medians of all rounds.`, '', ...formatTable(rows, 1)];
 }
 
 /** Formats a Markdown table, as shown in chapter 33. */
@@ -240,56 +226,6 @@ function formatValue(value: number): string {
   return value.toLocaleString('en-US', { maximumSignificantDigits: 3 });
 }
 
-function microRow({ name, callsPerSecond, marginPercent }: MicroResult): string {
-  const nanoseconds = formatThreeDigits(1e9 / callsPerSecond);
-  return formatRow([name, formatCount(callsPerSecond), `${marginPercent.toFixed(1)}%`, nanoseconds], microColumns);
-}
-
-function ratioTitle(servers: readonly ServerKind[]): string {
-  return servers.length === 2 ? `${servers[0]} / ${servers[1]}` : '';
-}
-
-function formatRatioCell<Result>(
-  servers: readonly ServerKind[],
-  rounds: readonly (readonly Result[])[],
-  value: (result: Result) => number,
-): string {
-  if (servers.length !== 2) return '';
-  const [first, second] = [0, 1].map((server) => rounds.map((round) => value(round[server] as Result)));
-  return formatSpread(ratioSpread(first as number[], second as number[]));
-}
-
-function formatSpread({ median, min, max }: Spread): string {
-  return `${formatRatio(median)} (${formatRatio(min)}..${formatRatio(max)})`;
-}
-
-const formatRatio = (ratio: number): string => (ratio < 10 ? ratio.toFixed(2) : ratio.toFixed(1));
-
-export function hasBusyGenerator({ rounds }: MeasurementSeries<LoadResult>): boolean {
-  const perServer = (rounds[0] ?? []).map((_, i) =>
-    median(rounds.map((round) => (round[i] as LoadResult).generatorCores)),
-  );
-  return perServer.some((cores) => cores > BUSY_GENERATOR_CORES);
-}
-
-/** Three significant digits: `842`, `8.42k`, `84.2k`, `842k`, `1.35M`. */
-export function formatCount(value: number): string {
-  if (value < 999.5) return value.toFixed(0);
-  if (value < 999_500) return `${formatThreeDigits(value / 1e3)}k`;
-  return `${formatThreeDigits(value / 1e6)}M`;
-}
-
-function formatThreeDigits(value: number): string {
-  return value.toFixed(value < 9.995 ? 2 : value < 99.95 ? 1 : 0);
-}
-
-const formatMicroseconds = (us: number): string => us.toFixed(us < 99.95 ? 1 : 0);
-
-/** @param widths a negative width left-aligns the column */
-function formatRow(cells: readonly string[], widths: readonly number[]): string {
-  const padded = cells.map((cell, i) => {
-    const width = widths[i] as number;
-    return width < 0 ? cell.padEnd(-width) : cell.padStart(width);
-  });
-  return padded.join('').trimEnd();
+function microRow({ name, callsPerSecond, marginPercent }: MicroResult): Row {
+  return [name, formatCount(callsPerSecond), `${marginPercent.toFixed(1)}%`, formatThreeDigits(1e9 / callsPerSecond)];
 }

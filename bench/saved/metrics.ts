@@ -1,7 +1,9 @@
 /** Summarizes the rounds of a measurement as metrics, each of which compares Zoowalk with the alternatives. */
 import type { LoadResult } from '../load/load-plan.js';
+import { PERCENTILES } from '../report/load-tables.js';
 import { ratioSpread, type Spread, spreadOf } from '../report/statistics.js';
-import type { FootprintResult, LockResult, MeasurementSeries, ServerKind } from '../results.js';
+import { column } from '../report/table.js';
+import type { FootprintResult, LockResult, MeasurementSeries, RestartResult } from '../results.js';
 
 export type Unit = 'ops/s' | 's' | 'ms' | 'MB' | 'bytes' | '';
 
@@ -28,39 +30,72 @@ export interface Comparison {
   readonly verdict: 'ahead' | 'behind' | 'unclear' | 'unrepeated';
 }
 
+/** The servers that a measurement shows, each by the index of its result within a round. */
+export interface Lineup {
+  readonly ours: number;
+  readonly others: readonly { readonly name: string; readonly index: number }[];
+}
+
+export const APACHE = 'Apache';
+export const LIVE_HEAP = 'Apache, live heap';
+
 type Samples = readonly number[];
 
 const LOCK_RECIPES: Readonly<Record<string, string>> = { curator: 'Curator' };
 
-export function loadMetrics(servers: readonly ServerKind[], { rounds }: MeasurementSeries<LoadResult>): Metric[] {
+export function loadMetrics(servers: Lineup, { rounds }: MeasurementSeries<LoadResult>): Metric[] {
   return [
     serverMetric('Throughput', 'ops/s', servers, rounds, ({ opsPerSecond }) => opsPerSecond),
     serverMetric('p99 latency', 'ms', servers, rounds, ({ p99Us }) => p99Us / 1000),
   ];
 }
 
-/** @param rounds each has one result per server, in the order of `servers`, which must include Zoowalk */
+/** Throughput has no ratio, because servers that sustain the rate all have the same. */
+export function rateMetrics(servers: Lineup, { rounds }: MeasurementSeries<LoadResult>): Metric[] {
+  const throughput = serverMetric('Throughput', 'ops/s', servers, rounds, ({ opsPerSecond }) => opsPerSecond);
+  return [
+    { ...throughput, others: throughput.others.map((other) => ({ ...other, comparison: null })) },
+    ...PERCENTILES.map(([title, valueUs]) =>
+      serverMetric(
+        `${title === 'max' ? 'Maximum' : title} latency`,
+        'ms',
+        servers,
+        rounds,
+        (result) => valueUs(result) / 1000,
+      ),
+    ),
+  ];
+}
+
+export function restartMetrics(servers: Lineup, { rounds }: MeasurementSeries<RestartResult>): Metric[] {
+  return [
+    serverMetric('Time to the first session', 's', servers, rounds, ({ restartSeconds }) => restartSeconds),
+    ...(['creates', 'updates'] as const).flatMap((phase) => [
+      serverMetric(`Throughput of ${phase}`, 'ops/s', servers, rounds, (result) => result[phase].opsPerSecond),
+      serverMetric(`Longest wait during ${phase}`, 'ms', servers, rounds, (result) => result[phase].maxUs / 1000),
+    ]),
+  ];
+}
+
+/** @param rounds each has one result per server */
 export function serverMetric<Result>(
   label: string,
   unit: Unit,
-  servers: readonly ServerKind[],
+  servers: Lineup,
   rounds: readonly (readonly Result[])[],
   value: (result: Result) => number,
 ): Metric {
-  const samplesOf = (server: ServerKind): Samples => column(rounds, servers.indexOf(server)).map(value);
-  return metric(label, unit, samplesOf('ours'), servers.includes('apache') ? [['Apache', samplesOf('apache')]] : []);
+  const samplesOf = (index: number): Samples => column(rounds, index).map(value);
+  const others = servers.others.map(({ name, index }) => [name, samplesOf(index)] as const);
+  return metric(label, unit, samplesOf(servers.ours), others);
 }
 
 /** Adds Apache's live heap, because the JVM's resident memory also holds garbage. */
-export function footprintMetric(
-  label: string,
-  servers: readonly ServerKind[],
-  footprints: readonly FootprintResult[],
-): Metric {
+export function footprintMetric(label: string, servers: Lineup, footprints: readonly FootprintResult[]): Metric {
   const resident = serverMetric(label, 'bytes', servers, [footprints], ({ rssBytes, count }) => rssBytes / count);
-  const apache = footprints[servers.indexOf('apache')];
+  const apache = footprints[servers.others.find(({ name }) => name === APACHE)?.index ?? -1];
   if (apache === undefined || apache.heapBytes === null) return resident;
-  const heap = { name: 'Apache, live heap', value: spreadOf([apache.heapBytes / apache.count]), comparison: null };
+  const heap = { name: LIVE_HEAP, value: spreadOf([apache.heapBytes / apache.count]), comparison: null };
   return { ...resident, others: [...resident.others, heap] };
 }
 
@@ -102,6 +137,3 @@ function compare(ours: Samples, theirs: Samples, better: Metric['better']): Comp
   if (ratio.min <= 1 && ratio.max >= 1) return { ratio, verdict: 'unclear' };
   return { ratio, verdict: ratio.min > 1 === (better === 'higher') ? 'ahead' : 'behind' };
 }
-
-const column = <Result>(rounds: readonly (readonly Result[])[], index: number): Result[] =>
-  rounds.map((round) => round[index] as Result);

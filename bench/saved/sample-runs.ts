@@ -48,6 +48,7 @@ function loadResult(opsPerSecond: number): LoadResult {
     operations: opsPerSecond,
     opsPerSecond,
     p50Us: 1,
+    p90Us: 2,
     p99Us: latencyUs,
     p999Us: 2 * latencyUs,
     maxUs: 3 * latencyUs,

@@ -11,14 +11,15 @@ import { freePort } from '#runtime/node/free-port.node.js';
 import { isApacheServerInstalled, startApacheServer } from '#testing/peers/apache-server.node.js';
 import { spawnManaged } from '#testing/processes/child-process.node.js';
 import { repositoryRoot, TSX_ARGS } from '../repository.node.js';
-import type { ServerKind } from '../results.js';
 import { createScratchDir } from '../scratch-dir.node.js';
+import { type Competitor, nameOf, OUR_PROGRAM, programOf } from './competitors.node.js';
 import { waitForFirstSession } from './first-session.node.js';
 import type { TlsSetup } from './tls.node.js';
 import type { Role } from './topology.js';
 
 export interface BenchServer {
-  readonly kind: ServerKind;
+  /** A server kind, or the name of a variant. */
+  readonly kind: string;
   /** The standalone server, or all members of the ensemble. */
   readonly members: readonly BenchMember[];
   /** Null for an ensemble. */
@@ -35,6 +36,15 @@ export interface BenchServer {
   stop(): Promise<void>;
 }
 
+export interface StandaloneServer extends BenchServer {
+  readonly dataDir: string;
+  readonly port: number;
+  /** Sends SIGKILL and keeps the data. */
+  kill(): Promise<void>;
+  /** Starts a new process on the data of the killed one. */
+  restart(): Promise<StandaloneServer>;
+}
+
 export interface BenchMember {
   readonly pid: number;
   readonly port: number;
@@ -43,7 +53,6 @@ export interface BenchMember {
 /** Long enough to load a million nodes on a busy machine. */
 const START_TIMEOUT_MS = 120_000;
 const APACHE_HEAP_MB = 4096;
-const BUNDLE = join(repositoryRoot, 'dist/zoowalk.js');
 const ECHO_SERVER = join(repositoryRoot, 'bench/servers/echo-server.node.ts');
 
 /** The configuration of both servers: defaults, except for settings that would interfere with the benchmark. */
@@ -56,8 +65,9 @@ const commonConfig = {
 };
 
 /** Returns a message that says what is missing and how to get it, or null if the server can be started. */
-export function findMissingPrerequisite(kind: ServerKind): string | null {
-  if (kind === 'ours' && !existsSync(BUNDLE)) return `${BUNDLE} does not exist; build it with: npm run build`;
+export function findMissingPrerequisite(kind: Competitor): string | null {
+  const { bundle } = OUR_PROGRAM;
+  if (kind === 'ours' && !existsSync(bundle)) return `${bundle} does not exist; build it with: npm run build`;
   if (kind === 'apache' && !isApacheServerInstalled()) {
     return 'Apache ZooKeeper is not installed; install it with: npm run setup:peers (Debian, as root)';
   }
@@ -77,10 +87,10 @@ export interface BenchServerOptions {
  * its last output. Treat this as fatal: the failed server is killed only when this process exits.
  */
 export async function startServer(
-  kind: ServerKind,
+  kind: Competitor,
   { initialDataDir, config = {}, tls }: BenchServerOptions = {},
-): Promise<BenchServer> {
-  const dir = createScratchDir(kind);
+): Promise<StandaloneServer> {
+  const dir = createScratchDir(nameOf(kind));
   const dataDir = join(dir, 'data');
   mkdirSync(dataDir);
   if (initialDataDir !== undefined) {
@@ -88,7 +98,11 @@ export async function startServer(
     // Flush the copy, or the server's first fsync would have to wait for it.
     spawnSync('sync', ['-f', dataDir]);
   }
-  const zooCfg = { ...commonConfig, ...config, ...tls?.config };
+  return launch(kind, dir, { ...commonConfig, ...config, ...tls?.config }, tls?.caCert);
+}
+
+async function launch(kind: Competitor, dir: string, zooCfg: ZooCfg, caCert?: string): Promise<StandaloneServer> {
+  const dataDir = join(dir, 'data');
   const port = await freePort();
   const startMs = performance.now();
   const ready = waitForFirstSession(port, START_TIMEOUT_MS);
@@ -99,13 +113,16 @@ export async function startServer(
     rmSync(dir, { recursive: true, force: true });
   };
   return {
-    kind,
+    kind: nameOf(kind),
     members: [{ pid, port }],
+    port,
     dataDir,
-    caCert: tls?.caCert,
+    caCert,
     startUpMs: readyAtMs - startMs,
     lastOutput: () => lastLinesOf(output()),
     stop,
+    kill,
+    restart: () => launch(kind, dir, zooCfg, caCert),
   };
 }
 
@@ -124,9 +141,9 @@ async function startApache(dataDir: string, port: number, config: ZooCfg): Promi
   return { pid: server.pid, output: () => server.logText(), kill: async () => server[Symbol.asyncDispose]() };
 }
 
-/** Starts our server or the echo server. */
+/** Starts Zoowalk or the echo server. */
 async function startNode(
-  kind: 'ours' | 'echo',
+  kind: Exclude<Competitor, 'apache'>,
   dir: string,
   port: number,
   config: ZooCfg,
@@ -135,9 +152,10 @@ async function startNode(
   const outputPath = join(dir, 'output.txt');
   const output = () => readFileSync(outputPath, 'utf8');
   const outputFile = openSync(outputPath, 'w');
+  const { nodePath, bundle } = programOf(kind);
   const args =
-    kind === 'ours' ? [BUNDLE, 'server', writeConfig(dir, port, config)] : [...TSX_ARGS, ECHO_SERVER, String(port)];
-  const child = spawnManaged(process.execPath, args, {
+    kind === 'echo' ? [...TSX_ARGS, ECHO_SERVER, String(port)] : [bundle, 'server', writeConfig(dir, port, config)];
+  const child = spawnManaged(nodePath, args, {
     cwd: repositoryRoot,
     stdio: ['ignore', outputFile, outputFile],
   });
@@ -147,7 +165,7 @@ async function startNode(
     child.once('exit', (code, signal) => resolve(code === null ? `killed by ${signal}` : `exit code ${code}`));
   });
   const died = exited.then((reason) => {
-    throw new Error(`the server (${kind}) exited during startup: ${reason}\n${lastLinesOf(output())}`);
+    throw new Error(`the server (${nameOf(kind)}) exited during startup: ${reason}\n${lastLinesOf(output())}`);
   });
   await Promise.race([ready, died]);
   died.catch(() => {});

@@ -1,28 +1,30 @@
-/** Starts an ensemble of Zoowalk or Apache servers, either to run loads against it or to measure its failover time. */
-import { setTimeout as sleep } from 'node:timers/promises';
-import { KeeperException } from '#06-network-protocol/error-codes.js';
-import { connect } from '#10-client-cnxn/connect.node.js';
+/** Starts an ensemble of Zoowalk or Apache servers. */
 import { EnsembleUnderTest } from '#testing/processes/ensemble-under-test.node.js';
 import type { BenchServer } from './bench-server.node.js';
+import { type Competitor, nameOf, programOf } from './competitors.node.js';
 import type { TlsSetup } from './tls.node.js';
 import type { Role, Topology } from './topology.js';
 
-export type EnsembleKind = 'ours' | 'apache';
+export type EnsembleKind = Exclude<Competitor, 'echo'>;
 
 /** Smaller than a standalone server's heap, so that all members fit in memory. */
 const APACHE_HEAP_MB = 2048;
 /** The limit for all members combined. */
 const APACHE_TOTAL_HEAP_MB = 8192;
-const CONFIG = { standaloneEnabled: 'false', tickTime: '2000', initLimit: '10', syncLimit: '5', maxClientCnxns: '0' };
-/** Longer than a tick. */
-const MIN_LEADER_UPTIME_MS = 2500;
-/** Short, because the client's retry delay counts toward the measured failover time. */
-const RETRY_DELAY_MS = 5;
+export const ENSEMBLE_TIMING = { tickTimeMs: 2000, syncLimit: 5 } as const;
+const CONFIG = {
+  standaloneEnabled: 'false',
+  tickTime: String(ENSEMBLE_TIMING.tickTimeMs),
+  initLimit: '10',
+  syncLimit: String(ENSEMBLE_TIMING.syncLimit),
+  maxClientCnxns: '0',
+};
 
 /** @throws {Error} (as a rejection) if the ensemble is not serving within a minute; the message includes the logs */
 export async function startEnsemble(kind: EnsembleKind, topology: Topology, tls?: TlsSetup): Promise<BenchServer> {
   const startMs = performance.now();
-  const { ensemble } = await startMembers(kind, topology, tls?.config);
+  const ensemble = await planEnsemble(topology, tls?.config);
+  await startMembers(kind, ensemble);
   const startUpMs = performance.now() - startMs;
   const members = [...ensemble.members.values()].map(({ id, clientPort }) => ({
     pid: ensemble.pidOf(id),
@@ -30,7 +32,7 @@ export async function startEnsemble(kind: EnsembleKind, topology: Topology, tls?
   }));
   const stop = (): Promise<void> => ensemble[Symbol.asyncDispose]();
   return {
-    kind,
+    kind: nameOf(kind),
     members,
     dataDir: null,
     caCert: tls?.caCert,
@@ -50,66 +52,25 @@ async function portOf(ensemble: EnsembleUnderTest, role: Role): Promise<number> 
   throw new Error(`no member of the ensemble reports "Mode: ${role}"\n${ensemble.logText()}`);
 }
 
-/** A crash kills the leader's process, which closes its connections. A pause stops the process and leaves them open. */
-export type LeaderFault = 'crash' | 'pause';
-
-/** @returns milliseconds from the leader's failure to the next acknowledged write */
-export async function measureFailover(
-  kind: EnsembleKind,
-  count: number,
-  fault: LeaderFault = 'crash',
-): Promise<number> {
-  const { ensemble, leader } = await startMembers(kind, { voters: count, observers: 0 });
-  try {
-    return await timeFailover(ensemble, leader, fault);
-  } finally {
-    await ensemble[Symbol.asyncDispose]();
-  }
-}
-
-/** Like `measureFailover`, on an ensemble that is running. The old leader stays down. */
-export async function timeFailover(
-  ensemble: EnsembleUnderTest,
-  leader: number,
-  fault: LeaderFault = 'crash',
-): Promise<number> {
-  const survivors = [...ensemble.members.values()].filter(({ id }) => id !== leader);
-  const connectString = survivors.map(({ clientPort }) => `127.0.0.1:${clientPort}`).join();
-  const log = { info() {}, warn() {}, error() {} };
-  const client = await connect(connectString, { sessionTimeoutMs: 30_000, retryDelayMs: RETRY_DELAY_MS, log });
-  try {
-    if ((await client.exists('/bench')) === null) await client.create('/bench');
-    // Servers delay the next election if they lose a leader that they have only just elected.
-    await sleep(MIN_LEADER_UPTIME_MS);
-    const startMs = performance.now();
-    const killed = fault === 'crash' ? ensemble.kill(leader) : ensemble.pause(leader);
-    while (!(await isAcknowledged(client.setData('/bench', '')))) {}
-    const failoverMs = performance.now() - startMs;
-    await killed;
-    return failoverMs;
-  } finally {
-    await client.close().catch(() => {});
-  }
-}
-
-async function startMembers(
-  kind: EnsembleKind,
+/** Returns the members of an ensemble, none of which is running yet. */
+export function planEnsemble(
   { voters, observers }: Topology,
   config: Readonly<Record<string, string>> = {},
-): Promise<{ ensemble: EnsembleUnderTest; leader: number }> {
+): Promise<EnsembleUnderTest> {
   const ids = Array.from({ length: voters + observers }, (_, index) => index + 1);
-  const ensemble = await EnsembleUnderTest.plan(ids.slice(0, voters), ids.slice(voters), { ...CONFIG, ...config });
-  const heapMb = Math.min(APACHE_HEAP_MB, Math.floor(APACHE_TOTAL_HEAP_MB / ids.length));
-  const apache = { heapMb, javaOptions: [], logLevel: 'error' } as const;
-  await Promise.all(ids.map((id) => (kind === 'ours' ? ensemble.startZoowalk(id) : ensemble.startApache(id, apache))));
-  return { ensemble, leader: await ensemble.waitUntilServing() };
+  return EnsembleUnderTest.plan(ids.slice(0, voters), ids.slice(voters), { ...CONFIG, ...config });
 }
 
-const isAcknowledged = (write: Promise<unknown>): Promise<boolean> =>
-  write.then(
-    () => true,
-    (error) => {
-      if (error instanceof KeeperException) return false;
-      throw error;
-    },
+/** @returns the leader's ID, once all members are serving */
+export async function startMembers(kind: EnsembleKind, ensemble: EnsembleUnderTest): Promise<number> {
+  const ids = [...ensemble.members.keys()];
+  const heapMb = Math.min(APACHE_HEAP_MB, Math.floor(APACHE_TOTAL_HEAP_MB / ids.length));
+  const apache = { heapMb, javaOptions: [], logLevel: 'error' } as const;
+  const { nodePath, bundle } = programOf(kind);
+  // Log messages differ between revisions, so any output counts as a start.
+  const zoowalk = { nodePath, program: [bundle], startedPattern: /\S/ };
+  await Promise.all(
+    ids.map((id) => (kind === 'apache' ? ensemble.startApache(id, apache) : ensemble.startZoowalk(id, zoowalk))),
   );
+  return ensemble.waitUntilServing();
+}

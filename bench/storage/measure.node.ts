@@ -1,5 +1,5 @@
 /**
- * The storage benchmark: for a large tree, measures startup time, memory use, the impact of snapshots on writes, and
+ * The storage benchmark: for a large tree, measures startup on prepared files, memory use, the impact of snapshots on writes, and
  * the speed of the data file tools.
  *
  * Each round starts each server twice from the same data. The first run never takes a snapshot while serving. The
@@ -12,9 +12,10 @@ import { parseSnapshotName, sortSnapshotNames, VERSION_DIR } from '#20-data-file
 import { cpuSecondsOf, rssBytesOf } from '#testing/processes/process-stat.node.js';
 import { loadServer, type Progress, waitUntilIdle } from '../interleave.node.js';
 import type { Load } from '../load/load-plan.js';
-import type { MeasurementSeries, ServerKind, Settings, StorageResult } from '../results.js';
+import type { MeasurementSeries, Settings, StorageResult } from '../results.js';
 import { createScratchDir } from '../scratch-dir.node.js';
 import { type BenchServer, startServer } from '../servers/bench-server.node.js';
+import { type Competitor, nameOf } from '../servers/competitors.node.js';
 import { writeSampleDataDir } from './sample-data-dir.node.js';
 import { measureTools } from './tools.node.js';
 
@@ -33,7 +34,7 @@ const ALWAYS_SNAPSHOT = { snapCount: '1000000000', snapSizeLimitInKb: '1024' };
 /** @throws {Error} (as a rejection) if a server or a tool fails */
 export async function measureStorage(
   nodes: number,
-  kinds: readonly ServerKind[],
+  kinds: readonly Competitor[],
   settings: Settings,
   progress: Progress,
 ): Promise<MeasurementSeries<StorageResult>> {
@@ -44,7 +45,7 @@ export async function measureStorage(
   for (let round = 1; round <= settings.rounds; round++) {
     const results: StorageResult[] = [];
     for (const kind of kinds) {
-      progress(`storage: round ${round} of ${settings.rounds}, ${kind}`);
+      progress(`storage: round ${round} of ${settings.rounds}, ${nameOf(kind)}`);
       results.push(await measureServer(kind, storedData, settings));
     }
     rounds.push(results);
@@ -52,7 +53,7 @@ export async function measureStorage(
   return { name: `${nodes} nodes`, rounds };
 }
 
-async function measureServer(kind: ServerKind, initialDataDir: string, settings: Settings): Promise<StorageResult> {
+async function measureServer(kind: Competitor, initialDataDir: string, settings: Settings): Promise<StorageResult> {
   const server = await startServer(kind, { initialDataDir, config: NEVER_SNAPSHOT });
   const pids = server.members.map(({ pid }) => pid);
   const startCpuSeconds = cpuSecondsOf(pids) ?? Number.NaN;
@@ -65,7 +66,7 @@ async function measureServer(kind: ServerKind, initialDataDir: string, settings:
   const busy = await startServer(kind, { initialDataDir, config: ALWAYS_SNAPSHOT });
   const before = newestSnapshot(busy);
   const duringSnapshots = await runWriteLoad(busy, settings);
-  if (newestSnapshot(busy) === before) throw new Error(`${kind} took no snapshot during the measurement`);
+  if (newestSnapshot(busy) === before) throw new Error(`${nameOf(kind)} took no snapshot during the measurement`);
   await busy.stop();
 
   const tools = await measureTools(kind, join(initialDataDir, VERSION_DIR));

@@ -4,15 +4,16 @@ import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
 import { javaBinary, zookeeperJar } from '#testing/peers/peers.node.js';
-import { repositoryRoot } from '../repository.node.js';
-import type { ServerKind, ToolResult } from '../results.js';
+import type { ToolResult } from '../results.js';
+import { type Competitor, programOf } from '../servers/competitors.node.js';
 
 /** @param dir a directory that contains a snapshot and a log */
-export function measureTools(kind: ServerKind, dir: string): Record<string, ToolResult> {
+export function measureTools(kind: Competitor, dir: string): Record<string, ToolResult> {
   const names = readdirSync(dir);
   const log = join(dir, sortLogNames(names).at(-1)?.name ?? '');
   const snapshot = join(dir, sortSnapshotNames(names)[0]?.name ?? '');
-  const ours = [process.execPath, join(repositoryRoot, 'dist/zoowalk.js'), 'files'];
+  const { nodePath, bundle } = programOf(kind);
+  const ours = [nodePath, bundle, 'files'];
   const apache = [javaBinary, '-Xmx4g', '-cp', zookeeperJar];
   const server = 'org.apache.zookeeper.server';
   if (kind === 'apache') {

@@ -10,7 +10,7 @@ import { h2loadBinary } from '#testing/peers/peers.node.js';
 import { HANG_TIMEOUT_MS, runProgram } from '#testing/processes/child-process.node.js';
 import type { Load } from '../load/load-plan.js';
 import { createScratchDir } from '../scratch-dir.node.js';
-import type { LeaderFault } from '../servers/ensemble.node.js';
+import type { LeaderFault } from '../servers/failover.node.js';
 
 const KEY = '/bench/data';
 /** 100 bytes, as in the ZooKeeper workloads. */

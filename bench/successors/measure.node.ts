@@ -10,7 +10,8 @@ import { parseLoad } from '../load/load-plan.js';
 import { sampleMemory, steadyRssBytes } from '../memory/measure.node.js';
 import type { Settings, SuccessorsResult } from '../results.js';
 import { startServer } from '../servers/bench-server.node.js';
-import { measureFailover, startEnsemble } from '../servers/ensemble.node.js';
+import { startEnsemble } from '../servers/ensemble.node.js';
+import { measureFailover } from '../servers/failover.node.js';
 import { type EtcdWorkload, fillEtcd, loadEtcd, measureEtcdFailover, VALUE } from './etcd.node.js';
 
 const VOTERS = 3;
@@ -73,8 +74,10 @@ async function measureZooKeeper({ measuredSeconds }: Settings): Promise<readonly
   await fillZooKeeper(standalone.members[0]?.port ?? 0, KEYS);
   const { rssBytes } = await sampleMemory(standalone);
   await standalone.stop();
-  const crashFailoverMs = await measureFailover('apache', VOTERS, 'crash');
-  return [...throughputs, rssBytes / 1e6, crashFailoverMs, await measureFailover('apache', VOTERS, 'pause')];
+  const crash = await measureFailover('apache', VOTERS, 'crash');
+  const pause = await measureFailover('apache', VOTERS, 'pause');
+  if (crash.isTimedOut || pause.isTimedOut) throw new Error("Apache's ensemble accepted no write after a failover");
+  return [...throughputs, rssBytes / 1e6, crash.failoverMs, pause.failoverMs];
 }
 
 async function measureEtcd({ measuredSeconds }: Settings): Promise<readonly number[]> {

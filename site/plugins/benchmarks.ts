@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { groupBy, type LoadSetup, type Measurement } from '../../bench/saved/current-results';
 import { describeRun, formatMachine } from '../../bench/saved/format';
 import { readCurrentResults } from '../../bench/saved/store.node';
+import type { VariantKind } from '../../bench/saved/views';
 import { isStandalone } from '../../bench/servers/topology';
 import { project } from '../book';
 import { type TestedFacts, testedFactsByChapter } from './tested-facts';
@@ -14,19 +15,19 @@ export interface BenchmarksData {
   readonly coverage: readonly TestedFacts[];
 }
 
-export type SectionId = 'ensemble' | 'standalone' | Exclude<Measurement['kind'], 'load'>;
+export type SectionId = 'ensemble' | 'standalone' | 'rate' | VariantKind | Exclude<Measurement['kind'], 'load'>;
 
 /** One workload on one kind of deployment, or one of the other benchmarks. */
 export interface Chart {
   readonly section: SectionId;
-  /** Null if the chart is the only one in its section. */
+  /** Null unless the chart shows a workload. */
   readonly title: string | null;
   readonly about: string | null;
   readonly rows: readonly ChartRow[];
   readonly runs: readonly { readonly description: string; readonly commands: readonly string[] }[];
 }
 
-export interface ChartRow extends Pick<Measurement, 'id' | 'metrics'> {
+export interface ChartRow extends Pick<Measurement, 'id' | 'metrics' | 'notes'> {
   readonly label: string;
   /** ISO 8601. */
   readonly measuredAt: string;
@@ -68,11 +69,12 @@ export function chartsOf(current: readonly Measurement[]): Chart[] {
   const sorted = current.toSorted((a, b) =>
     a.setup && b.setup ? compareSetups(a.setup, b.setup) : order(a) - order(b),
   );
-  return groupBy(sorted, ({ kind, setup }) => (setup ? titleOf(setup) : kind)).map((measurements) => {
-    const [{ kind, setup }] = measurements;
-    const loadSection = setup && isStandalone(setup.topology) ? 'standalone' : 'ensemble';
+  const chartKey = (measurement: Measurement): string =>
+    `${sectionOf(measurement)} ${measurement.setup ? titleOf(measurement.setup) : measurement.kind}`;
+  return groupBy(sorted, chartKey).map((measurements) => {
+    const [{ setup }] = measurements;
     return {
-      section: kind === 'load' ? loadSection : kind,
+      section: sectionOf(measurements[0]),
       title: setup && titleOf(setup),
       about: (setup && WORKLOADS.get(setup.workload)?.[1]) ?? null,
       rows: measurements.map(rowOf),
@@ -84,9 +86,16 @@ export function chartsOf(current: readonly Measurement[]): Chart[] {
   });
 }
 
-function rowOf({ id, name, setup, metrics, run }: Measurement): ChartRow {
+function sectionOf({ kind, variantKind, setup }: Measurement): SectionId {
+  if (variantKind !== null) return variantKind;
+  if (kind !== 'load') return kind;
+  if (setup?.rate) return 'rate';
+  return setup && isStandalone(setup.topology) ? 'standalone' : 'ensemble';
+}
+
+function rowOf({ id, name, setup, metrics, notes, run }: Measurement): ChartRow {
   const label = setup ? describeLoad(setup) : name;
-  return { id, label, metrics, measuredAt: run.startedAt, isGeneratorBusy: setup?.isGeneratorBusy ?? false };
+  return { id, label, metrics, notes, measuredAt: run.startedAt, isGeneratorBusy: setup?.isGeneratorBusy ?? false };
 }
 
 function titleOf({ workload, topology, isTls }: LoadSetup): string {
@@ -97,8 +106,9 @@ function titleOf({ workload, topology, isTls }: LoadSetup): string {
   return `${title}${isStandalone(topology) ? '' : ` on ${members}`}${isTls ? ' over TLS' : ''}`;
 }
 
-function describeLoad({ load: { sessions, outstanding }, role }: LoadSetup): string {
+function describeLoad({ load: { sessions, outstanding }, role, rate }: LoadSetup): string {
   const member = role === null ? '' : ` on ${{ leader: 'the', follower: 'a', observer: 'an' }[role]} ${role}`;
+  if (rate !== null) return `${count(rate, 'request')} per second from ${count(sessions, 'client')}${member}`;
   return `${count(sessions, 'client')}${member}${sessions === 1 ? '' : ', each'} with ${count(outstanding, 'request')} in flight`;
 }
 
@@ -108,11 +118,12 @@ const order = ({ setup }: Measurement): number => Number(setup === null);
 /** By workload, then from the smallest deployment to the largest, and from the lightest load to the heaviest. */
 function compareSetups(a: LoadSetup, b: LoadSetup): number {
   const workloads = [...WORKLOADS.keys()];
-  const ranks = ({ workload, topology, isTls, load }: LoadSetup): number[] => [
+  const ranks = ({ workload, topology, isTls, load, rate }: LoadSetup): number[] => [
     workloads.includes(workload) ? workloads.indexOf(workload) : workloads.length,
     topology.voters,
     topology.observers,
     Number(isTls),
+    rate ?? 0,
     load.sessions * load.outstanding,
   ];
   const ofB = ranks(b);

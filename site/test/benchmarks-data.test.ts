@@ -27,6 +27,26 @@ describe('chartsOf', () => {
     ]);
   });
 
+  test('gives a fixed rate, a revision and another Node.js their own sections', () => {
+    const loads = [sampleLoad('set 1:1', [[3, 2, 1]])];
+    const variants = [
+      { name: 'abc1234', commit: 'abc1234def', node: null },
+      { name: 'node26', commit: null, node: 'v26.1.0' },
+    ];
+    expect(
+      outline(
+        sampleRun(3, { loads }),
+        sampleRun(2, { loads, variants, servers: ['ours', 'abc1234', 'node26'] }),
+        sampleRun(1, { loads }, { rate: 2000 }),
+      ),
+    ).toEqual([
+      ['standalone', 'Writes', ['1 client with 1 request in flight']],
+      ['revisions', 'Writes', ['1 client with 1 request in flight']],
+      ['node', 'Writes', ['1 client with 1 request in flight']],
+      ['rate', 'Writes', ['2,000 requests per second from 1 client']],
+    ]);
+  });
+
   test('gives ensembles and TLS their own charts', () => {
     const loads = [sampleLoad('set 1:1')];
     const observer = { members: 3, layouts: parseTopologies('3+1'), isPerRole: true };

@@ -2,12 +2,17 @@
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
+import type { Measurement } from '../../bench/saved/current-results.js';
 import { formatValue } from '../../bench/saved/format.js';
 import { readCurrentResults } from '../../bench/saved/store.node.js';
 import { readFacts } from '../../chapters/testing/harness/facts.node.js';
 import { accessibilityProblems, describeSite, NARROW } from './browser.js';
 
 const current = readCurrentResults(join(import.meta.dirname, '../../bench'));
+
+/** A section without saved results is left out. */
+const ifSaved = (title: string, isInSection: (result: Measurement) => boolean): string[] =>
+  current.some(isInSection) ? [title] : [];
 
 const openAllDetails = (page: Page): Promise<void> =>
   page.locator('main details').evaluateAll((all) => {
@@ -47,9 +52,13 @@ describeSite('the benchmarks page', (site) => {
         'Ensembles',
         'Failover',
         'Standalone server',
+        ...ifSaved('Latency at a fixed rate', ({ setup, variantKind }) => Boolean(setup?.rate) && variantKind === null),
         'Startup',
+        ...ifSaved('Restart after a crash', ({ kind, variantKind }) => kind === 'restart' && variantKind === null),
         'Memory',
         'Locks',
+        ...ifSaved('Node.js versions', ({ variantKind }) => variantKind === 'node'),
+        ...ifSaved('Earlier revisions', ({ variantKind }) => variantKind === 'revisions'),
         'Method and limits',
         'Fact coverage',
       ]);
@@ -69,15 +78,15 @@ describeSite('the benchmarks page', (site) => {
         ['behind', 'Where Zoowalk is behind', /^Behind /],
         ['unclear', 'Where there is no clear difference', /^No clear difference /],
       ] as const) {
-        const ids = current.flatMap(({ id, metrics }) =>
+        const idsOf = ({ id, metrics }: Measurement): string[] =>
           metrics.flatMap(({ others }) =>
             others.filter(({ comparison }) => comparison?.verdict === verdict).map(() => id),
-          ),
-        );
+          );
+        const ids = current.filter(({ variantKind }) => variantKind === null).flatMap(idsOf);
         const links = page.locator('details', { hasText: title }).locator('a');
         const targets = await links.evaluateAll((all) => all.map((link) => link.getAttribute('href')?.split('#')[1]));
         expect(targets.sort()).toEqual(ids.sort());
-        expect(await page.locator('figure p', { hasText: wording }).count()).toBe(ids.length);
+        expect(await page.locator('figure p', { hasText: wording }).count()).toBe(current.flatMap(idsOf).length);
       }
     });
   });

@@ -157,7 +157,7 @@ export class EnsembleUnderTest implements AsyncDisposable {
    */
   async startZoowalk(
     id: number,
-    launchOptions: Pick<ZoowalkProcessOptions, 'conditions' | 'program'> = {},
+    launchOptions: Pick<ZoowalkProcessOptions, 'conditions' | 'program' | 'nodePath' | 'startedPattern'> = {},
   ): Promise<ZoowalkProcess> {
     const { clientPort, dataDir } = this.member(id);
     const config = this.configOf(id);

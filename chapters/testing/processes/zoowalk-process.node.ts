@@ -28,6 +28,10 @@ export interface ZoowalkProcessOptions {
   readonly conditions?: readonly string[];
   /** The Node.js arguments that run `zoowalk`. Default: this checkout's build. */
   readonly program?: readonly string[];
+  /** The Node.js executable. Default: the one that runs this process. */
+  readonly nodePath?: string;
+  /** The output that shows that the server has started, for a build with other log messages. */
+  readonly startedPattern?: RegExp;
 }
 
 /** How a process exited. Exactly one of the fields is null. */
@@ -93,7 +97,8 @@ export async function startZoowalkProcess(options: ZoowalkProcessOptions = {}): 
     configFile === undefined ? Object.entries(config).map(([key, value]) => `-D${key}=${value}`) : [configFile];
   const conditions = (options.conditions ?? []).map((condition) => `--conditions=${condition}`);
   const program = options.program ?? programArguments();
-  const child = spawnManaged(process.execPath, [...conditions, ...program, 'server', ...properties], {
+  const { nodePath = process.execPath, startedPattern = STARTED } = options;
+  const child = spawnManaged(nodePath, [...conditions, ...program, 'server', ...properties], {
     stdio: ['ignore', 'pipe', 'pipe'],
     cwd: directory,
     env: { ...process.env, ...options.env },
@@ -147,7 +152,7 @@ export async function startZoowalkProcess(options: ZoowalkProcessOptions = {}): 
         stream?.setEncoding('utf8').on('data', (text: string) => {
           output += text;
           for (const check of [...outputListeners]) check();
-          if (STARTED.test(output)) settle(null);
+          if (startedPattern.test(output)) settle(null);
         });
       }
       child.once('error', settle);

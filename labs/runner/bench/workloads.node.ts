@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { runLoad } from '../../../bench/load/run-load.node.js';
-import { timeFailover } from '../../../bench/servers/ensemble.node.js';
+import { timeFailover } from '../../../bench/servers/failover.node.js';
 import { workloads } from '../../../bench/workloads.js';
 import type { ClientWorkloadName } from './client-workloads.js';
 import type { Contender, Deployment } from './contender.node.js';

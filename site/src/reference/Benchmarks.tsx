@@ -29,9 +29,10 @@ const SECTIONS: readonly Section[] = [
     title: 'Failover',
     about: (
       <>
-        The benchmark kills the leader with <code>SIGKILL</code> and measures the time until a client of the surviving
-        servers completes a write. Most of it is the <Link to="/chapters/15-fast-leader-election">leader election</Link>
-        . A leader that hangs or is partitioned takes longer to detect, because its connections stay open.
+        The benchmark measures the time from a fault of the leader until a client of the other servers completes a
+        write. After <code>SIGKILL</code>, most of it is the{' '}
+        <Link to="/chapters/15-fast-leader-election">leader election</Link>. A leader that can send but not receive
+        takes much longer to detect, because its connections stay open until <code>syncLimit</code> ticks have passed.
       </>
     ),
   },
@@ -42,10 +43,22 @@ const SECTIONS: readonly Section[] = [
       'A standalone server replicates nothing, but it still fsyncs every write before it replies. With many requests in flight, one fsync and one socket write can serve a whole batch.',
   },
   {
+    id: 'rate',
+    title: 'Latency at a fixed rate',
+    about:
+      'Clients send requests on a fixed schedule, whether or not earlier ones have been answered. Latency runs from the time at which a request was due, so a pause counts against every request that it delays.',
+  },
+  {
     id: 'startup',
     title: 'Startup',
     about:
       'Startup runs from launching the process until the server has established its first session. Memory is measured at that moment.',
+  },
+  {
+    id: 'restart',
+    title: 'Restart after a crash',
+    about:
+      'Clients create the znodes, and then update some of them until the server has begun two more snapshots. The server is killed at that moment and started again on the same files. The benchmark checks that it has the last acknowledged writes.',
   },
   {
     id: 'memory',
@@ -64,6 +77,18 @@ const SECTIONS: readonly Section[] = [
         the next waiter is one handover.
       </>
     ),
+  },
+  {
+    id: 'node',
+    title: 'Node.js versions',
+    about:
+      'The same build of Zoowalk runs on two versions of Node.js. The bar named Zoowalk uses the version that is listed under the chart. The summary does not count these comparisons.',
+  },
+  {
+    id: 'revisions',
+    title: 'Earlier revisions',
+    about:
+      'Zoowalk is compared with builds of its own earlier commits, which shows regressions. The summary does not count these comparisons.',
   },
 ];
 
@@ -104,7 +129,7 @@ export default function Benchmarks({ data }: { readonly data: BenchmarksData }):
             </Heading>
             <p>{about}</p>
             {chartsIn(id).map((chart) => (
-              <ChartCard key={chart.title} chart={chart} />
+              <ChartCard key={chart.rows[0]?.id} chart={chart} />
             ))}
           </section>
         ))}

@@ -39,7 +39,7 @@ export default function ChartCard({ chart }: { readonly chart: Chart }): ReactNo
 }
 
 function Row({ row, Title }: { readonly row: ChartRow; readonly Title: 'h3' | 'h4' }): ReactNode {
-  const { id, label, measuredAt, metrics, isGeneratorBusy } = row;
+  const { id, label, measuredAt, metrics, notes, isGeneratorBusy } = row;
   useBrokenLinks().collectAnchor(id);
   return (
     <div id={id} className={styles.row}>
@@ -47,6 +47,9 @@ function Row({ row, Title }: { readonly row: ChartRow; readonly Title: 'h3' | 'h
         <Title>{label}</Title>
         <time dateTime={measuredAt}>{formatDate(measuredAt)}</time>
         {isGeneratorBusy && <p>The load generator was nearly saturated, so a server may be faster than shown.</p>}
+        {notes.map((note) => (
+          <p key={note}>{note}</p>
+        ))}
       </div>
       <div className={styles.metrics}>
         {metrics.map((metric) => (

@@ -54,7 +54,7 @@ export function Method(): ReactNode {
         </li>
         <li>
           <b>Latency under load mostly reflects queuing.</b> A client sends its next request as soon as it gets a reply,
-          so the faster server has both the shorter queue and more requests to handle.
+          so the faster server has both the shorter queue and more requests to handle. Runs at a fixed rate avoid this.
         </li>
         <li>
           <b>A single client with one request in flight</b> mostly measures how quickly an idle core wakes up.

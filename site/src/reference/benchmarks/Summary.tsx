@@ -16,7 +16,9 @@ interface Finding {
 }
 
 export default function Summary({ charts }: { readonly charts: readonly Chart[] }): ReactNode {
-  const findings = charts.flatMap(findingsOf).filter(({ comparison }) => comparison.verdict !== 'unrepeated');
+  // These two sections compare Zoowalk with itself.
+  const againstOthers = charts.filter(({ section }) => section !== 'revisions' && section !== 'node');
+  const findings = againstOthers.flatMap(findingsOf).filter(({ comparison }) => comparison.verdict !== 'unrepeated');
   const withVerdict = (verdict: Comparison['verdict']): Finding[] =>
     findings.filter(({ comparison }) => comparison.verdict === verdict);
   const [ahead, behind, unclear] = [withVerdict('ahead'), withVerdict('behind'), withVerdict('unclear')];

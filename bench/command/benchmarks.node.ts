@@ -1,0 +1,135 @@
+/** The table of benchmarks: what each one measures, about how long it takes, and how to run it. */
+import { installedClients, measureClients } from '../clients/measure.node.js';
+import { interleaveFailovers, interleaveLoads, interleaveStartUps, type Progress } from '../interleave.node.js';
+import type { Load } from '../load/load-plan.js';
+import { lockClients, measureLock } from '../lock/measure.node.js';
+import { measureMemory } from '../memory/measure.node.js';
+import { microBenchmarks, runMicro } from '../micro/run-micro.node.js';
+import { measureRestarts } from '../restart/measure.node.js';
+import { type BenchResults, DEFAULT_NODES, type Settings } from '../results.js';
+import type { Competitor } from '../servers/competitors.node.js';
+import { formatTopology, rolesOf, type Topology } from '../servers/topology.js';
+import { measureStorage } from '../storage/measure.node.js';
+import { measureSuccessors } from '../successors/measure.node.js';
+import { type Workload, workloads } from '../workloads.js';
+
+/** What the command line asks for. */
+export interface BenchPlan {
+  readonly servers: readonly Competitor[];
+  readonly settings: Settings;
+  readonly loads: readonly Load[];
+  readonly topologies: readonly Topology[];
+  readonly nodes: number;
+  readonly waiters: number;
+  readonly progress: Progress;
+}
+
+/** Benchmarks add each result as soon as they have it, so that a failure loses none. */
+export type PartialResults = { -readonly [Key in keyof BenchResults]: BenchResults[Key] };
+
+export interface Benchmark {
+  readonly summary: string;
+  estimateSeconds(plan: BenchPlan): number;
+  run(plan: BenchPlan, results: PartialResults): Promise<void>;
+}
+
+/** Time per run for starting the generator, waiting for idle and cleaning up. */
+const RUN_OVERHEAD_SECONDS = 2;
+const WORKLOAD_OVERHEAD_SECONDS = 8;
+const RUNS_PER_CLIENT = 7;
+
+const others: Readonly<Record<string, Benchmark>> = {
+  startup: {
+    summary: 'time from process start to the first session, and memory use',
+    estimateSeconds: ({ servers, settings }) => servers.length * settings.startUpRounds,
+    async run({ servers, settings, progress }, results) {
+      results.startUp = await interleaveStartUps(servers, settings, progress);
+    },
+  },
+  restart: {
+    summary: 'time to the first session after kill -9 under write load',
+    estimateSeconds: ({ servers, settings, nodes }) =>
+      servers.length * settings.rounds * (10 + (40 * nodes) / DEFAULT_NODES),
+    async run({ nodes, servers, settings, progress }, results) {
+      results.restart = await measureRestarts(nodes, servers, settings, progress);
+    },
+  },
+  failover: {
+    summary: "time from the leader's fault to the next acknowledged write",
+    estimateSeconds: ({ servers, settings }) =>
+      servers.length * settings.startUpRounds * (settings.failover?.fault === 'one-way' ? 30 : 6),
+    async run({ servers, settings, progress }, results) {
+      results.failover = await interleaveFailovers(servers, settings, progress);
+    },
+  },
+  memory: {
+    summary: 'memory per session (10,000 idle) and per watch (1,000,000)',
+    estimateSeconds: ({ servers }) => servers.length * 60,
+    async run({ servers, progress }, results) {
+      for (const server of servers) results.memory = [...results.memory, await measureMemory(server, progress)];
+    },
+  },
+  clients: {
+    summary: 'compares Node.js and Python clients against our server',
+    estimateSeconds: ({ settings }) => installedClients().length * RUNS_PER_CLIENT * secondsPerLoad(settings),
+    async run({ settings, progress }, results) {
+      results.clients = await measureClients(settings, progress);
+    },
+  },
+  lock: {
+    summary: "lock handovers under contention, with several clients' recipes",
+    estimateSeconds: ({ settings }) => lockClients.length * settings.rounds * 15,
+    async run({ waiters, settings, progress }, results) {
+      results.lock = await measureLock(waiters, settings, progress);
+    },
+  },
+  storage: {
+    summary: 'a large tree: memory, writes during snapshots, and data file tools',
+    estimateSeconds: ({ servers, settings }) => servers.length * settings.rounds * 70,
+    async run({ nodes, servers, settings, progress }, results) {
+      results.storage = await measureStorage(nodes, servers, settings, progress);
+    },
+  },
+  successors: {
+    summary: 'ZooKeeper and etcd: throughput, latency, memory and failover',
+    estimateSeconds: ({ settings }) => settings.rounds * 130,
+    async run({ settings, progress }, results) {
+      results.successors = await measureSuccessors(settings, progress);
+    },
+  },
+  micro: {
+    summary: 'in-process microbenchmarks of functions, without a server',
+    estimateSeconds: () => microBenchmarks.length * 2,
+    async run({ progress }, results) {
+      results.micro = runMicro(progress);
+    },
+  },
+};
+
+export const benchmarks: ReadonlyMap<string, Benchmark> = new Map([
+  ...[...workloads.values()].map((workload) => [workload.name, loadBenchmark(workload)] as const),
+  ...Object.entries(others),
+]);
+
+function loadBenchmark({ name, summary }: Workload): Benchmark {
+  return {
+    summary,
+    estimateSeconds({ servers, settings, loads, topologies }) {
+      const roles = topologies.reduce((sum, topology) => sum + (settings.isPerRole ? rolesOf(topology).length : 1), 0);
+      const loadSeconds = roles * loads.length * secondsPerLoad(settings);
+      return servers.length * (topologies.length * WORKLOAD_OVERHEAD_SECONDS + loadSeconds);
+    },
+    async run({ servers, settings, loads, topologies, progress }, results) {
+      for (const topology of topologies) {
+        const title = topologies.length === 1 ? name : `${name} ${formatTopology(topology)}`;
+        await interleaveLoads(title, { workload: name, topology }, loads, servers, settings, progress, (load) => {
+          results.loads = [...results.loads, load];
+        });
+      }
+    },
+  };
+}
+
+function secondsPerLoad({ rounds, warmUpSeconds, measuredSeconds }: Settings): number {
+  return rounds * (warmUpSeconds + measuredSeconds + RUN_OVERHEAD_SECONDS);
+}

@@ -1,0 +1,206 @@
+/** The command line of `npm run bench`: its options, their help text, and the combinations that are usage errors. */
+import { Command, InvalidArgumentError, Option } from 'commander';
+import { type Load, parseLoad } from '../load/load-plan.js';
+import {
+  DEFAULT_NODES,
+  DEFAULT_SETTINGS,
+  type FailoverSettings,
+  failoverFaults,
+  type ServerKind,
+  serverKinds,
+} from '../results.js';
+import { parseTopologies, rolesOf, type Topology } from '../servers/topology.js';
+import { workloads } from '../workloads.js';
+import { benchmarks } from './benchmarks.node.js';
+
+export interface Options {
+  /** `apache`, or git revisions. */
+  readonly vs?: readonly string[];
+  readonly node?: string;
+  readonly only: ServerKind;
+  readonly load?: readonly Load[];
+  readonly rate?: number;
+  readonly members: readonly Topology[];
+  readonly perRole?: true;
+  readonly tls?: true;
+  readonly fault?: FailoverSettings['fault'];
+  readonly waiters: number;
+  readonly nodes: number;
+  readonly rounds?: number;
+  readonly seconds: number;
+  readonly warmUp: number;
+  readonly save?: true;
+  readonly json?: true;
+  readonly list?: true;
+}
+
+const DEFAULT_NAMES = ['get', 'set', 'create', 'startup'];
+const DEFAULT_RATE_NAMES = ['get', 'set'];
+const DEFAULT_LOADS = '1:1,10:1,10:16,50:64';
+/** Deep enough that a server that keeps up never reaches the limit. */
+const DEFAULT_RATE_LOAD = '10:1000';
+
+const EXAMPLES = `
+Examples:
+  npm run bench get set -- --vs apache,HEAD~10 --load 10:16
+  npm run bench get set -- --vs apache --node /opt/node/bin/node
+  npm run bench get set -- --vs apache --rate 10000
+  npm run bench restart -- --vs apache
+  npm run bench failover -- --vs apache --fault one-way --rounds 3`;
+
+export function createCommand(): Command {
+  const command = new Command('bench')
+    .description('Benchmarks servers under load. bench/README.md describes the method.')
+    .argument(
+      '[name...]',
+      `benchmarks to run; see --list (default: ${DEFAULT_NAMES.join(' ')}; with --rate: ${DEFAULT_RATE_NAMES.join(' ')})`,
+    )
+    .addHelpText('after', EXAMPLES);
+  addServerOptions(command);
+  addLoadOptions(command);
+  return command
+    .optionsGroup('Output:')
+    .option('--save', 'save the results to bench/results/, and update the tables of bench/README.md')
+    .option('--json', 'print JSON instead of tables')
+    .option('--list', 'list the benchmarks');
+}
+
+export function selectedNames(names: readonly string[], { rate }: Options): string[] {
+  return [...new Set(names.length > 0 ? names : rate === undefined ? DEFAULT_NAMES : DEFAULT_RATE_NAMES)];
+}
+
+export function selectedLoads({ load, rate }: Options): readonly Load[] {
+  return load ?? parseLoads(rate === undefined ? DEFAULT_LOADS : DEFAULT_RATE_LOAD);
+}
+
+/** Returns a message that says what is wrong and how to fix it, or null if the benchmarks can run. */
+export function findUsageError(names: readonly string[], options: Options): string | null {
+  const unknown = names.find((name) => !benchmarks.has(name));
+  if (unknown !== undefined) return `unknown benchmark "${unknown}"; use --list to see the available ones`;
+  if (options.perRole && options.members.some((topology) => rolesOf(topology).length === 0)) {
+    return '--per-role needs an ensemble, because a standalone server has no roles: use --members 3 or 3+1';
+  }
+  if (options.fault !== undefined && !names.includes('failover')) {
+    return `--fault applies only to failover: npm run bench failover -- --fault ${options.fault}`;
+  }
+  if (options.only === 'echo' && names.includes('restart')) {
+    return 'the echo server stores nothing, so run restart without --only echo';
+  }
+  const { rate } = options;
+  if (rate === undefined) return null;
+  const pacedNames = [...workloads.values()].filter(({ seed, isChurn }) => !seed && !isChurn).map(({ name }) => name);
+  const unpaced = names.find((name) => !pacedNames.includes(name));
+  if (unpaced !== undefined) return `--rate does not apply to ${unpaced}; it applies to:\n${pacedNames.join(' ')}`;
+  // The generator sends no pings, so a session with too few requests would expire.
+  if (selectedLoads(options).some(({ sessions }) => sessions > rate)) {
+    return `--rate ${rate} is less than one request per second and session;\nraise it, or use fewer sessions: --load 1:1000`;
+  }
+  return null;
+}
+
+/** In `npm run bench --save`, npm consumes `--save` and passes on only an environment variable. */
+export function rejectOptionsConsumedByNpm(command: Command): void {
+  if (process.env.npm_lifecycle_event !== 'bench') return;
+  for (const { long } of command.options) {
+    const variable = `npm_config_${long?.slice(2).replaceAll('-', '_')}`;
+    if (process.argv.includes(long ?? '') || process.env[variable] === undefined) continue;
+    command.error(`npm consumed ${long}; put options after two dashes: npm run bench -- ${long}`);
+  }
+}
+
+function addServerOptions(command: Command): void {
+  command
+    .optionsGroup('Servers:')
+    .option(
+      '--vs <list>',
+      'comma-separated servers to compare with, in interleaved runs: apache, or git revisions, which are built once and cached in .scratch/revisions/',
+      parseCompetitors,
+    )
+    .option('--node <path>', 'also compare with this checkout on another Node.js executable')
+    .addOption(
+      new Option('--only <server>', 'measure only this server; echo measures the limit of the load generator')
+        .choices(serverKinds)
+        .default('ours')
+        .conflicts(['vs', 'node']),
+    )
+    .addOption(
+      new Option(
+        '--members <list>',
+        'comma-separated ensemble sizes; 1 is standalone, 3+10 is 3 voters and 10 observers',
+      )
+        .argParser(toArgParser(parseTopologies))
+        .default(parseTopologies('1'), '1'),
+    )
+    .option('--tls', 'connect to the servers over TLS');
+}
+
+function addLoadOptions(command: Command): void {
+  const { rounds, startUpRounds, measuredSeconds, warmUpSeconds } = DEFAULT_SETTINGS;
+  command
+    .optionsGroup('Load:')
+    .option(
+      '--load <list>',
+      `comma-separated loads, each as sessions:outstanding requests per session (default: ${DEFAULT_LOADS}; with --rate: ${DEFAULT_RATE_LOAD})`,
+      toArgParser(parseLoads),
+    )
+    .option(
+      '--rate <number>',
+      'send this many requests per second in total (open loop), and measure latency from the time at which each was due',
+      parseNumber(1, 10_000_000, true),
+    )
+    .option('--per-role', 'run each load separately on the leader, a follower and an observer; requires --members')
+    .addOption(
+      new Option(
+        '--fault <kind>',
+        'the fault in failover: the leader is killed (default), or it can send but not receive',
+      ).choices(failoverFaults),
+    )
+    .option('--waiters <number>', 'number of waiters in lock', parseNumber(1, 10_000, true), 1000)
+    .option(
+      '--nodes <number>',
+      'number of znodes in restart and storage',
+      parseNumber(1000, 100_000_000, true),
+      DEFAULT_NODES,
+    )
+    .option(
+      '--rounds <number>',
+      `number of rounds (default: ${rounds}, or ${startUpRounds} for startup and failover)`,
+      parseNumber(1, 1000, true),
+    )
+    .option('--seconds <number>', 'measured duration of each run', parseNumber(0.1, 3600), measuredSeconds)
+    .option(
+      '--warm-up <seconds>',
+      'unmeasured warm-up before each run, at the same load',
+      parseNumber(0, 3600),
+      warmUpSeconds,
+    );
+}
+
+function parseCompetitors(text: string, earlier: readonly string[] = []): string[] {
+  const names = text.split(',').map((name) => name.trim());
+  if (names.includes('')) throw new InvalidArgumentError('Expected apache or git revisions, such as apache,HEAD~1.');
+  return [...earlier, ...names];
+}
+
+function parseLoads(text: string): Load[] {
+  return text.split(',').map(parseLoad);
+}
+
+/** Wraps a parser so that commander reports its errors as usage errors. */
+function toArgParser<T>(parse: (text: string) => T): (text: string) => T {
+  return (text) => {
+    try {
+      return parse(text);
+    } catch (error) {
+      throw new InvalidArgumentError((error as Error).message);
+    }
+  };
+}
+
+function parseNumber(min: number, max: number, isInteger = false): (text: string) => number {
+  return (text) => {
+    const value = text.trim() === '' ? Number.NaN : Number(text);
+    if (value >= min && value <= max && (!isInteger || Number.isInteger(value))) return value;
+    throw new InvalidArgumentError(`Expected ${isInteger ? 'an integer' : 'a number'} from ${min} to ${max}.`);
+  };
+}

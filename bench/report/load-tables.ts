@@ -1,0 +1,112 @@
+/** The report's tables for workloads: throughput in a closed loop, and latency percentiles in an open loop. */
+import { median } from '#runtime/median.js';
+import { isSustained, type LoadResult } from '../load/load-plan.js';
+import type { BenchResults, MeasurementSeries, Settings } from '../results.js';
+import { formatTopology, isStandalone } from '../servers/topology.js';
+import { column, formatCount, formatTable, formatThreeDigits, type Row, ratioCell, ratioTitle } from './table.js';
+
+/** A load generator that uses more than this fraction of a core may be the bottleneck. */
+const BUSY_GENERATOR_CORES = 0.85;
+
+/** The latency columns of an open loop, each with its value in µs. */
+export const PERCENTILES: readonly (readonly [string, (result: LoadResult) => number])[] = [
+  ['p50', ({ p50Us }) => p50Us],
+  ['p90', ({ p90Us }) => p90Us ?? Number.NaN],
+  ['p99', ({ p99Us }) => p99Us],
+  ['p99.9', ({ p999Us }) => p999Us],
+  ['max', ({ maxUs }) => maxUs],
+];
+
+export function loadLines(results: BenchResults): string[] {
+  const { settings, loads } = results;
+  const { rounds, warmUpSeconds, measuredSeconds, rate } = settings;
+  return [
+    ...ensembleLines(settings),
+    ...(settings.isTls ? ['All clients connect over TLS.'] : []),
+    `Medians of ${rounds} rounds of ${measuredSeconds} s, each after a warm-up of ${warmUpSeconds} s.`,
+    ...(rate === undefined ? closedLoopLines(results) : openLoopLines(results, rate)),
+    ...(loads.some(hasBusyGenerator)
+      ? ['', '! The load generator was nearly saturated; the server may be faster than shown.']
+      : []),
+  ];
+}
+
+export function hasBusyGenerator({ rounds }: MeasurementSeries<LoadResult>): boolean {
+  return (rounds[0] ?? []).some(
+    (_, i) => median(column(rounds, i).map(({ generatorCores }) => generatorCores)) > BUSY_GENERATOR_CORES,
+  );
+}
+
+function closedLoopLines({ servers, loads }: BenchResults): string[] {
+  const rows = loads.flatMap(({ name, rounds }) => [
+    [name],
+    ...servers.map((server, i): Row => {
+      const medianOf = (value: (result: LoadResult) => number): number => median(column(rounds, i).map(value));
+      const generatorCores = medianOf((result) => result.generatorCores);
+      return [
+        `  ${server}`,
+        formatCount(medianOf((result) => result.opsPerSecond)),
+        formatMicroseconds(medianOf((result) => result.p50Us)),
+        formatMicroseconds(medianOf((result) => result.p99Us)),
+        formatMicroseconds(medianOf((result) => result.p999Us)),
+        medianOf((result) => result.serverCores ?? Number.NaN).toFixed(2),
+        `${generatorCores > BUSY_GENERATOR_CORES ? '!' : ''}${generatorCores.toFixed(2)}`,
+        ratioCell(rounds, i, (result) => result.opsPerSecond),
+      ];
+    }),
+  ]);
+  const header = [
+    ['', '', 'p50', 'p99', 'p99.9', 'server', 'load'],
+    ['', 'ops/s', 'µs', 'µs', 'µs', 'cores', 'cores', ratioTitle(servers)],
+  ];
+  return ['', ...formatTable([...header, ...rows], 1)];
+}
+
+function openLoopLines({ servers, loads }: BenchResults, rate: number): string[] {
+  const rows = loads.flatMap(({ name, rounds }) => [
+    [name],
+    ...servers.map((server, i): Row => {
+      const results = column(rounds, i);
+      const mark = results.every((result) => isSustained(result, rate)) ? '' : '*';
+      return [
+        `  ${server}`,
+        `${mark}${formatCount(median(results.map(({ opsPerSecond }) => opsPerSecond)))}`,
+        ...PERCENTILES.map(([, valueUs]) => formatThreeDigits(median(results.map(valueUs)) / 1000)),
+        ratioCell(rounds, i, ({ p99Us }) => p99Us),
+      ];
+    }),
+  ]);
+  const header = [
+    '',
+    'ops/s',
+    ...PERCENTILES.map(([title]) => title),
+    servers.length > 1 ? `p99 ${ratioTitle(servers)}` : '',
+  ];
+  const isAllSustained = loads.every(({ rounds }) => rounds.flat().every((result) => isSustained(result, rate)));
+  return [
+    `Open loop at ${rate} requests/s. Latency is in ms, from when a request was due.`,
+    '',
+    ...formatTable([header, ...rows], 1),
+    ...(isAllSustained
+      ? []
+      : [
+          '',
+          '* The rate was not sustained in at least one round. Latency then includes a',
+          '  backlog, which grows with the length of the run.',
+        ]),
+  ];
+}
+
+function ensembleLines({ members, layouts = [{ voters: members, observers: 0 }], isPerRole }: Settings): string[] {
+  const [only, ...others] = layouts;
+  if (only && others.length === 0 && isStandalone(only)) return [];
+  return [
+    others.length > 0
+      ? 'The ensemble size follows the workload; 3+10 means 3 voters and 10 observers.'
+      : `Each ensemble has ${only && formatTopology(only)} servers.`,
+    isPerRole ? 'All sessions connect to one member with the named role.' : 'Sessions are spread over all members.',
+    'Cores are summed over all members.',
+  ];
+}
+
+const formatMicroseconds = (us: number): string => us.toFixed(us < 99.95 ? 1 : 0);

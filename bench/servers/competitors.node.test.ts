@@ -1,0 +1,11 @@
+import { expect, test } from 'vitest';
+import { onOtherNode } from './competitors.node.js';
+
+test('another Node.js is named after its major version', () => {
+  const name = `node${process.versions.node.split('.')[0]}`;
+  expect(onOtherNode(process.execPath).variant).toEqual({ name, commit: null, node: process.version });
+});
+
+test('a path that is not an executable is rejected with a hint', () => {
+  expect(() => onOtherNode(import.meta.dirname)).toThrow('Give --node an executable');
+});

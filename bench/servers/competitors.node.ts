@@ -1,0 +1,43 @@
+/** The servers that a benchmark compares: the built-in kinds, and Zoowalk at another revision or on another Node.js. */
+import { spawnSync } from 'node:child_process';
+import { basename, join, resolve } from 'node:path';
+import { repositoryRoot } from '../repository.node.js';
+import type { ServerKind, Variant } from '../results.js';
+
+export type Competitor = ServerKind | VariantBuild;
+
+/** How to run Zoowalk. */
+export interface Program {
+  readonly nodePath: string;
+  /** The path of a built `zoowalk.js`. */
+  readonly bundle: string;
+}
+
+export interface VariantBuild extends Program {
+  readonly variant: Variant;
+}
+
+export const OUR_PROGRAM: Program = { nodePath: process.execPath, bundle: join(repositoryRoot, 'dist/zoowalk.js') };
+
+const VERSION_TIMEOUT_MS = 30_000;
+
+export const nameOf = (server: Competitor): string => (typeof server === 'string' ? server : server.variant.name);
+
+export const programOf = (server: Competitor): Program => (typeof server === 'string' ? OUR_PROGRAM : server);
+
+/**
+ * Returns this checkout's build on another Node.js.
+ * @param path a path, or a command on the PATH
+ * @throws {Error} if that is not a Node.js executable
+ */
+export function onOtherNode(path: string): VariantBuild {
+  // Servers run in other directories, and `npm run` has left the one in which the user typed the path.
+  const nodePath = basename(path) === path ? path : resolve(process.env.INIT_CWD ?? '', path);
+  const { stdout, error } = spawnSync(nodePath, ['--version'], { encoding: 'utf8', timeout: VERSION_TIMEOUT_MS });
+  const [node, major] = /^v(\d+)\.\d+\.\d+\S*/.exec(stdout ?? '') ?? [];
+  if (node === undefined) {
+    const reason = error?.message ?? 'it does not print a Node.js version';
+    throw new Error(`cannot use ${nodePath}: ${reason}\nGive --node an executable, such as /opt/node/bin/node.`);
+  }
+  return { ...OUR_PROGRAM, nodePath, variant: { name: `node${major}`, commit: null, node } };
+}
