@@ -97,6 +97,8 @@ abstract class SaslConnection implements Connection, ConnectionHandler {
   private readonly log: World['log'];
   private readonly timer: Timer;
   private pendingWrites: Buffer[] = [];
+  /** The caller may be waiting for it: over TLS, even the initial message counts as unsent at first. */
+  private isDrainedDeferred = false;
   protected isAuthenticated = false;
   /** Whether the caller has ended or destroyed the connection. */
   protected isEnded = false;
@@ -184,6 +186,7 @@ abstract class SaslConnection implements Connection, ConnectionHandler {
 
   drained(): void {
     if (this.isAuthenticated) this.handler?.drained?.();
+    else this.isDrainedDeferred = true;
   }
 
   protected get hasFailed(): boolean {
@@ -232,7 +235,7 @@ abstract class SaslConnection implements Connection, ConnectionHandler {
       return;
     }
     if (received.length > 0) handler?.data(received);
-    if (pendingWrites.length > 0 && connection.unsentBytes === 0) handler?.drained?.();
+    if ((this.isDrainedDeferred || pendingWrites.length > 0) && connection.unsentBytes === 0) handler?.drained?.();
   }
 
   protected fail(reason: string): void {

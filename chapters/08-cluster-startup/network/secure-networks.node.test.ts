@@ -7,6 +7,8 @@ import type { Network } from '#00-introduction/world.js';
 import { peerConfig } from '#08-cluster-startup/config/peer-config.js';
 import { createQuorumNetwork } from '#08-cluster-startup/network/secure-networks.node.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
+import { serverId } from '#14-leader-election/server-id.js';
+import { encodeInitialMessage } from '#15-fast-leader-election/connections/initial-message.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
 import type { TlsConfig } from '#security/tls/tls-config.js';
 import { CertificateAuthority } from '#testing/fixtures/certificates.node.js';
@@ -67,4 +69,32 @@ test('at each step of a rolling migration to TLS, a server can talk to servers o
     [false, true, true, true],
     [false, true, true, true],
   ]);
+});
+
+test('with both TLS and SASL, a vote that waits for the initial message to drain is sent', async () => {
+  const credentials = { username: 'zoo', password: 'secret' };
+  const network = createQuorumNetwork(realWorld({ log }), {
+    peer: peerConfig({ sslQuorum: true }),
+    quorum: parseQuorum('server.1=127.0.0.1:2888:3888', 'a test'),
+    quorumTls,
+    quorumSasl: { credentials, users: new Map([['zoo', 'secret']]), isRequired: true, timeoutMs: 60_000 },
+  });
+  // The listener replies only after the SASL handshake.
+  const listener = await network.listen({ host: '127.0.0.1', port: 0 }, (connection) =>
+    connection.setHandler({ data: () => void connection.write(Buffer.from('reply')), closed: () => {} }),
+  );
+  const events: string[] = [];
+  await new Promise((resolve) => {
+    const connection = network.connect(listener.address, {
+      opened: () => {
+        connection.write(encodeInitialMessage(serverId(1n), [listener.address], false));
+        if (connection.unsentBytes > 0) events.push('waiting');
+      },
+      drained: () => events.push('drained'),
+      data: () => connection.destroy(),
+      closed: resolve,
+    });
+  });
+  await listener.close();
+  expect(events).toEqual(['waiting', 'drained']);
 });
