@@ -53,6 +53,7 @@ export const longTests = {
   "reconfiguration with Apache's servers": ['chapters/25-production-ensemble/apache-reconfiguration.test.ts'],
   "TLS and SASL with Apache's server and shell, and Java key stores": [
     'chapters/security/tls/key-store.node.test.ts',
+    'chapters/security/tls/pkcs12.node.test.ts',
     'chapters/25-production-ensemble/apache-quorum-sasl.test.ts',
     'chapters/25-production-ensemble/apache-quorum-tls.test.ts',
     'chapters/25-production-ensemble/apache-tls.test.ts',

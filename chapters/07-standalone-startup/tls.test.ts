@@ -1,4 +1,6 @@
+import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text as textOf } from 'node:stream/consumers';
@@ -124,6 +126,53 @@ describe('a TLS client', () => {
     };
     const certificates = [intermediateCa.issue(W1), intermediateCa.issue(W1, { isExpired: true }), authority.issue(W1)];
     expect(await Promise.all(certificates.map(sendRuok))).toEqual(['imok', '', '']);
+  });
+
+  test('and the shell work with self-signed certificates that share their subject', async () => {
+    const selfSigned = (): KeyAndCert => authority.issue('CN=localhost', { isSelfSigned: true });
+    const [first, ofServer, ofClient] = [selfSigned(), selfSigned(), selfSigned()];
+    const ca = [first, ofServer, ofClient].map(({ cert }) => cert);
+    const trustStore = writeTempFile('self-signed.pem', ca.join(''));
+    await using server = await start({
+      'ssl.keyStore.location': writeTempFile('self-signed-server.pem', pemOf(ofServer)),
+      'ssl.trustStore.location': trustStore,
+    });
+    const address = `localhost:${server.securePort}`;
+    await using client = await connect(address, { tls: { ...ofClient, ca } });
+    await client.create('/payout', 'for alice');
+    const args = [
+      '-Dzookeeper.client.secure=true',
+      `-Dzookeeper.ssl.keyStore.location=${writeTempFile('self-signed-client.pem', pemOf(ofClient))}`,
+      `-Dzookeeper.ssl.trustStore.location=${trustStore}`,
+      ...['-server', address, 'get', '/payout'],
+    ];
+    expect(await runProgram(process.execPath, [...programArguments(), 'cli', ...args])).toMatchObject({
+      stdout: 'for alice\n',
+    });
+  });
+
+  test.each([
+    ['an unlisted self-signed certificate', true],
+    ['a certificate from an intermediate CA whose root is not in ca', false],
+  ])('refuses a server with %s', async (_, isSelfSigned) => {
+    const intermediateCa = new CertificateAuthority('CN=payout', authority);
+    const issue = (): KeyAndCert => intermediateCa.issue('CN=localhost', { isSelfSigned });
+    const ca = [issue().cert, isSelfSigned ? issue().cert : intermediateCa.cert];
+    const server = tls.createServer(issue()).listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    const outcome = new Promise((resolve) => {
+      server.on('secureConnection', (socket) => socket.on('error', () => {}).on('data', () => resolve('trusted')));
+      server.on('connection', (socket) => socket.on('close', () => resolve('refused')));
+    });
+    const abort = new AbortController();
+    const connecting = connect(`127.0.0.1:${(server.address() as AddressInfo).port}`, {
+      tls: { ca },
+      signal: abort.signal,
+    });
+    expect(await outcome).toBe('refused');
+    abort.abort();
+    await expect(connecting).rejects.toThrow();
+    server.close();
   });
 
   test('is dropped before the handshake by a server that is not serving, if early drop is enabled', async () => {

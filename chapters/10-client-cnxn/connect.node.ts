@@ -1,4 +1,6 @@
 /** The public `connect` function for Node.js, which adds the real network, clock and log, and TLS. */
+import { Buffer } from 'node:buffer';
+import { X509Certificate } from 'node:crypto';
 import tls from 'node:tls';
 import type { Log, Network } from '#00-introduction/world.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
@@ -59,10 +61,29 @@ function createTlsNetwork(log: Log, options: tls.ConnectionOptions | true): Netw
   }
   const tlsOptions = options === true ? {} : options;
   try {
+    // Without this, OpenSSL compares a self-signed certificate only with the first trusted one that has its subject.
+    const allowPartialTrustChain = tlsOptions.allowPartialTrustChain ?? areAllSelfSigned(tlsOptions.ca);
     // Create the context once for all connections, so that a bad key or certificate fails immediately.
-    const secureContext = tlsOptions.secureContext ?? tls.createSecureContext(tlsOptions);
+    const secureContext =
+      tlsOptions.secureContext ?? tls.createSecureContext({ ...tlsOptions, allowPartialTrustChain });
     return new TlsNetwork(log, { keys: { current: {} }, options: { ...tlsOptions, secureContext } });
   } catch (error) {
     throw new InvalidArgumentError(`tls: cannot load a key or certificate: ${(error as Error).message}`);
+  }
+}
+
+/** If so, a partial chain admits nothing new. An intermediate CA, by contrast, would escape its root's constraints. */
+function areAllSelfSigned(ca: tls.SecureContextOptions['ca']): boolean {
+  const text = [ca || []].flat().map((pem) => Buffer.from(pem).toString());
+  const blocks = text.join('\n').match(/-----BEGIN [\w ]*CERTIFICATE-----[^-]*-----END [\w ]*-----/g) ?? [];
+  const isSelfSigned = (pem: string): boolean => {
+    const { subject, issuer } = new X509Certificate(pem);
+    return subject === issuer;
+  };
+  try {
+    return blocks.length > 1 && blocks.every(isSelfSigned);
+  } catch {
+    // Node skips a malformed certificate.
+    return false;
   }
 }

@@ -14,17 +14,17 @@ const dir = mkdtempSync(join(tmpdir(), 'zoowalk-quorum-tls-'));
 afterAll(() => rmSync(dir, { recursive: true }));
 
 describeWithPeers([peers.apacheServer], "TLS between Apache's servers and ours", () => {
-  test('the ensemble elects a leader, and writes replicate to all servers', async () => {
-    const authority = new CertificateAuthority();
-    const { key, cert } = authority.issue('CN=a server');
-    writeFileSync(join(dir, 'own.pem'), key + cert);
-    writeFileSync(join(dir, 'ca.pem'), authority.cert);
+  test('with self-signed certificates that share a subject, writes replicate to all servers', async () => {
+    const credentials = [1, 2, 3].map(() => new CertificateAuthority().issue('CN=a server', { isSelfSigned: true }));
+    for (const [index, { key, cert }] of credentials.entries())
+      writeFileSync(join(dir, `${index + 1}.pem`), key + cert);
+    writeFileSync(join(dir, 'trusted.pem'), credentials.map(({ cert }) => cert).join(''));
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], {
       ...GENEROUS_LIMITS,
       sslQuorum: 'true',
-      'ssl.quorum.keyStore.location': join(dir, 'own.pem'),
-      'ssl.quorum.trustStore.location': join(dir, 'ca.pem'),
+      'ssl.quorum.trustStore.location': join(dir, 'trusted.pem'),
     });
+    zoo.settingsFor = (id) => ({ 'ssl.quorum.keyStore.location': join(dir, `${id}.pem`) });
     await Promise.all([zoo.startApache(1), zoo.startZoowalk(2), zoo.startZoowalk(3)]);
     await zoo.waitUntilServing();
     const write = async (path: string): Promise<void> => {
@@ -43,7 +43,7 @@ describeWithPeers([peers.apacheServer], "TLS between Apache's servers and ours",
       expect((await client.getChildren('/')).children.sort()).toEqual(['payout', 'payout-2', 'zookeeper']);
       await client.close();
     }
-    proves('TS-04');
+    proves('TS-04', 'TS-08');
     proves('QC-16');
   });
 });

@@ -55,6 +55,7 @@ export function createTlsAcceptor(
     // Node would reject silently; `rejectionReason` lets us log the client and the reason.
     rejectUnauthorized: false,
   });
+  applyPartialTrustChain(server, activeOptions);
   server.on('secureConnection', (socket) => {
     pending.complete(socket);
     const rejection = rejectionReason(socket, rules);
@@ -68,8 +69,11 @@ export function createTlsAcceptor(
   });
   const startHandshake = (socket: net.Socket): void => {
     const { current } = keys;
-    if (current !== activeOptions) server.setSecureContext({ ...current, ...NO_RENEGOTIATION });
-    activeOptions = current;
+    if (current !== activeOptions) {
+      server.setSecureContext({ ...current, ...NO_RENEGOTIATION });
+      applyPartialTrustChain(server, current);
+      activeOptions = current;
+    }
     server.emit('connection', socket);
   };
   return (socket) => {
@@ -87,6 +91,15 @@ export function createTlsAcceptor(
       });
     }
   };
+}
+
+/**
+ * `tls.Server` ignores the option `allowPartialTrustChain`, so this sets it on the server's internal context. If a
+ * Node.js release renames these fields, verification only becomes stricter.
+ */
+function applyPartialTrustChain(server: tls.Server, { allowPartialTrustChain }: tls.SecureContextOptions): void {
+  const { _sharedCreds: secureContext } = server as { _sharedCreds?: tls.SecureContext };
+  if (allowPartialTrustChain) secureContext?.context?.setAllowPartialTrustChain?.();
 }
 
 interface HandshakeTracker {

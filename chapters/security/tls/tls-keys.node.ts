@@ -86,6 +86,8 @@ function readOptions(config: KeysConfig): tls.SecureContextOptions {
   const options: tls.SecureContextOptions = {
     ...(keyStore.path !== '' && loadKeyStore(keyStore.path, readPassword(keyStore))),
     ...(trustStore.path !== '' && { ca: loadTrustStore(trustStore.path, readPassword(trustStore)).map(toTrustAnchor) }),
+    // Without this, OpenSSL compares a self-signed certificate only with the first trusted one that has its subject.
+    ...(trustStore.path !== '' && { allowPartialTrustChain: true }),
     ...(ciphers.length > 0 && { ciphers: ciphers.join(':') }),
     minVersion: lowest,
     maxVersion: highest,

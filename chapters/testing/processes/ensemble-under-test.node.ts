@@ -50,6 +50,8 @@ export class EnsembleUnderTest implements AsyncDisposable {
   readonly verifier: QuorumMaj;
   /** The ports that member `id` uses to reach another member. Override it to insert proxies or multiple addresses. */
   portsFor: (id: number, other: EnsembleMember) => readonly MemberPorts[] = (_, other) => [other];
+  /** The zoo.cfg settings of a single member, such as its key store. */
+  settingsFor: (id: number) => Readonly<Record<string, string>> = () => ({});
   private readonly directory: string;
   private readonly settings: Record<string, string>;
   private readonly joiningIds: readonly number[];
@@ -114,7 +116,12 @@ export class EnsembleUnderTest implements AsyncDisposable {
       return [`server.${member.id}`, addresses.join('|')];
     });
     const isObserver = this.member(id).role === 'observer';
-    return { ...this.settings, ...Object.fromEntries(servers), ...(isObserver ? { peerType: 'observer' } : {}) };
+    return {
+      ...this.settings,
+      ...this.settingsFor(id),
+      ...Object.fromEntries(servers),
+      ...(isObserver ? { peerType: 'observer' } : {}),
+    };
   }
 
   /** Returns the server specification that identifies a member in a reconfig. */
