@@ -4,27 +4,35 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
-import { CertificateAuthority } from '#testing/fixtures/certificates.node.js';
+import { loadKeyStore } from '#security/tls/key-store.node.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
+import { keytool } from '#testing/peers/java.node.js';
 import { peers } from '#testing/peers/peers.node.js';
 import { EnsembleUnderTest, GENEROUS_LIMITS } from '#testing/processes/ensemble-under-test.node.js';
 
 const dir = mkdtempSync(join(tmpdir(), 'zoowalk-quorum-tls-'));
 afterAll(() => rmSync(dir, { recursive: true }));
+const PASSWORD = 'password';
 
 describeWithPeers([peers.apacheServer], "TLS between Apache's servers and ours", () => {
-  test('with self-signed certificates that share a subject, writes replicate to all servers', async () => {
-    const credentials = [1, 2, 3].map(() => new CertificateAuthority().issue('CN=a server', { isSelfSigned: true }));
-    for (const [index, { key, cert }] of credentials.entries())
-      writeFileSync(join(dir, `${index + 1}.pem`), key + cert);
-    writeFileSync(join(dir, 'trusted.pem'), credentials.map(({ cert }) => cert).join(''));
+  test("writes replicate with the self-signed certificates of Apache's keytool guide, all with one subject", async () => {
+    const keyStoreOf = (id: number): string => join(dir, `keystore${id}.jks`);
+    const trustStore = join(dir, 'truststore.jks');
+    for (const id of [1, 2, 3]) {
+      const common = ['-alias', `host${id}`, '-storepass', PASSWORD, '-noprompt'];
+      await keytool('-genkeypair', '-keyalg', 'RSA', '-dname', 'cn=127.0.0.1', '-keystore', keyStoreOf(id), ...common);
+      writeFileSync(join(dir, 'host.cer'), loadKeyStore(keyStoreOf(id), PASSWORD).cert);
+      await keytool('-importcert', '-file', join(dir, 'host.cer'), '-keystore', trustStore, ...common);
+    }
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], {
       ...GENEROUS_LIMITS,
       sslQuorum: 'true',
-      'ssl.quorum.trustStore.location': join(dir, 'trusted.pem'),
+      'ssl.quorum.keyStore.password': PASSWORD,
+      'ssl.quorum.trustStore.location': trustStore,
+      'ssl.quorum.trustStore.password': PASSWORD,
     });
-    zoo.settingsFor = (id) => ({ 'ssl.quorum.keyStore.location': join(dir, `${id}.pem`) });
+    zoo.settingsFor = (id) => ({ 'ssl.quorum.keyStore.location': keyStoreOf(id) });
     await Promise.all([zoo.startApache(1), zoo.startZoowalk(2), zoo.startZoowalk(3)]);
     await zoo.waitUntilServing();
     const write = async (path: string): Promise<void> => {
