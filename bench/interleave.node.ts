@@ -59,7 +59,8 @@ export async function interleaveLoads(
     progress(`${name}: starting and warming up ${nameOf(kind)}`);
     const server = await startServers(kind, topology, tls);
     servers.push(server);
-    await loadServer(server, workload, FIRST_WARM_UP_LOAD, FIRST_WARM_UP_MS, 100);
+    // All of it counts as measured, because a short measured interval fails if the cold server pauses during it.
+    await loadServer(server, workload, FIRST_WARM_UP_LOAD, 0, FIRST_WARM_UP_MS);
   }
   const roles = settings.isPerRole ? rolesOf(topology) : [undefined];
   for (const { load, role } of loads.flatMap((load) => roles.map((role) => ({ load, role })))) {

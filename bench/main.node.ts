@@ -10,6 +10,7 @@ import { type Benchmark, type BenchPlan, benchmarks, type PartialResults } from 
 import {
   createCommand,
   findUsageError,
+  needsEnsemble,
   type Options,
   rejectOptionsConsumedByNpm,
   selectedLoads,
@@ -23,7 +24,7 @@ import { saveResults } from './saved/store.node.js';
 import { findMissingPrerequisite } from './servers/bench-server.node.js';
 import { type Competitor, nameOf, OUR_PROGRAM, onOtherNode } from './servers/competitors.node.js';
 import { ENSEMBLE_TIMING } from './servers/ensemble.node.js';
-import { buildRevision, resolveRevision } from './servers/revision.node.js';
+import { buildRevision, hasReplication, resolveRevision } from './servers/revision.node.js';
 import type { Topology } from './servers/topology.js';
 
 const command = createCommand()
@@ -50,7 +51,8 @@ async function run(args: string[], options: Options): Promise<void> {
 }
 
 /** Checks all servers before it builds any, because a build takes a while. */
-async function prepareServers(names: readonly string[], { only, vs = [], node }: Options): Promise<Competitor[]> {
+async function prepareServers(names: readonly string[], options: Options): Promise<Competitor[]> {
+  const { only, vs = [], node } = options;
   const servers: Competitor[] = vs.includes('apache') ? [only, 'apache'] : [only];
   const commits = new Set<string>();
   let otherNodes: Competitor[] = [];
@@ -66,7 +68,14 @@ async function prepareServers(names: readonly string[], { only, vs = [], node }:
     if (server === 'ours') warnIfStale();
   }
   for (const commit of commits) {
-    servers.push(await buildRevision(commit, progress).catch((error: Error) => fail(error.message)));
+    const build = await buildRevision(commit, progress).catch((error: Error) => fail(error.message));
+    if (needsEnsemble(names, options) && !hasReplication(build)) {
+      command.error(
+        `revision ${nameOf(build)} has no replication, so it cannot serve as an ensemble.\n` +
+          'Remove it from --vs, or measure standalone servers.',
+      );
+    }
+    servers.push(build);
   }
   return [...servers, ...otherNodes];
 }

@@ -9,7 +9,7 @@ import {
   type ServerKind,
   serverKinds,
 } from '../results.js';
-import { parseTopologies, rolesOf, type Topology } from '../servers/topology.js';
+import { isStandalone, parseTopologies, rolesOf, type Topology } from '../servers/topology.js';
 import { workloads } from '../workloads.js';
 import { benchmarks } from './benchmarks.node.js';
 
@@ -71,6 +71,10 @@ export function selectedNames(names: readonly string[], { rate }: Options): stri
 
 export function selectedLoads({ load, rate }: Options): readonly Load[] {
   return load ?? parseLoads(rate === undefined ? DEFAULT_LOADS : DEFAULT_RATE_LOAD);
+}
+
+export function needsEnsemble(names: readonly string[], { members }: Options): boolean {
+  return names.includes('failover') || (names.some((name) => workloads.has(name)) && !members.every(isStandalone));
 }
 
 /** Returns a message that says what is wrong and how to fix it, or null if the benchmarks can run. */

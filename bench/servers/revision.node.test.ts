@@ -4,7 +4,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
-import { buildRevision, resolveRevision } from './revision.node.js';
+import { buildRevision, hasReplication, resolveRevision } from './revision.node.js';
 
 function createDirectory(): string {
   const root = createTempDirectory();
@@ -37,6 +37,9 @@ test('builds the committed sources, once', async () => {
   const build = await buildRevision(commit, () => {}, root);
   expect(readFileSync(build.bundle, 'utf8')).toBe('old');
   expect(build.variant).toEqual({ name: commit.slice(0, 7), commit, node: null });
+  expect(hasReplication(build)).toBe(false);
+  writeFileSync(build.bundle, 'const NEWLEADER = 10;');
+  expect(hasReplication(build)).toBe(true);
 
   const steps: string[] = [];
   expect(await buildRevision(commit, (step) => steps.push(step), root)).toEqual(build);

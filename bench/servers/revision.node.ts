@@ -3,7 +3,7 @@
  *
  * Invariant: `.scratch/revisions/COMMIT` exists only if its build is complete, because it is renamed into place.
  */
-import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
 import { runProgram } from '#testing/processes/child-process.node.js';
@@ -66,6 +66,9 @@ export async function buildRevision(
   }
   return { nodePath: process.execPath, bundle: join(cached, BUNDLE), variant: { name, commit, node: null } };
 }
+
+/** Early revisions elect a leader but never serve clients, because they lack Zab and its NEWLEADER packet. */
+export const hasReplication = ({ bundle }: VariantBuild): boolean => /newleader/i.test(readFileSync(bundle, 'utf8'));
 
 async function exportAndBuild(
   commit: string,
