@@ -11,14 +11,23 @@ import util from 'node-forge/lib/util.js';
 
 const forge: Pick<typeof Forge, 'rc2' | 'util'> = { rc2, util };
 
+const BLOCK_BYTES = 8;
+/** node-forge's CBC mode takes quadratic time, so it is restarted for each chunk. */
+const CHUNK_BYTES = 128 * BLOCK_BYTES;
+
 /**
  * Decrypts in CBC mode.
  * @throws {Error} if the padding is invalid, which usually means that the key is wrong
  */
 export function decryptRc2(key: Buffer, iv: Buffer, encrypted: Buffer): Buffer {
   const cipher = forge.rc2.createDecryptionCipher(key.toString('latin1'), key.length * 8);
-  cipher.start(iv.toString('latin1'));
-  cipher.update(forge.util.createBuffer(encrypted.toString('latin1')));
-  if (!cipher.finish()) throw new Error('invalid padding');
-  return Buffer.from(cipher.output.getBytes(), 'latin1');
+  const chunks: string[] = [];
+  for (let start = 0; start < encrypted.length; start += CHUNK_BYTES) {
+    const end = start + CHUNK_BYTES;
+    cipher.start((start === 0 ? iv : encrypted.subarray(start - BLOCK_BYTES, start)).toString('latin1'));
+    cipher.update(forge.util.createBuffer(encrypted.toString('latin1', start, end)));
+    if (end >= encrypted.length && !cipher.finish()) throw new Error('invalid padding');
+    chunks.push(cipher.output.getBytes());
+  }
+  return Buffer.from(chunks.join(''), 'latin1');
 }
