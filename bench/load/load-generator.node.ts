@@ -30,6 +30,9 @@ const UNDO_TIMEOUT_MS = 120_000;
 /** How long an open loop keeps sending overdue requests after its schedule has ended. */
 const BACKLOG_TIMEOUT_MS = 2000;
 
+/** Time to build the request frames of an open loop before the first request is due. */
+const SETUP_MS = 200;
+
 /** Undoing is not measured, so it uses a deep pipeline to finish quickly. */
 const UNDO_OUTSTANDING = 64;
 
@@ -88,7 +91,7 @@ async function runOpenLoop(
 ): Promise<Measurement> {
   const requests = sessions.map((_, i) => workload.requests(i));
   const gapMs = 1000 / (plan.rate as number);
-  const startMs = performance.now();
+  const startMs = performance.now() + SETUP_MS;
   const measured = { fromMs: startMs + plan.warmUpMs, untilMs: startMs + plan.warmUpMs + plan.measuredMs };
   const schedules = sessions.map((_, i) => new Schedule(startMs + i * gapMs, sessions.length * gapMs, measured));
   const loops = Promise.all(
@@ -182,7 +185,8 @@ async function measure(plan: LoadPlan, counts: LoadCounters, load: () => Promise
   const generator = process.cpuUsage(generatorStart);
   const serverEnd = cpuSecondsOf(plan.serverPids);
   const { operations, latencies } = counts;
-  if (operations === 0) throw new Error(`no reply in ${seconds.toFixed(1)} s`);
+  // In an open loop, a stall is a result: its requests are answered later, and count with their full latency.
+  if (operations === 0 && plan.rate === undefined) throw new Error(`no reply in ${seconds.toFixed(1)} s`);
   return {
     seconds,
     operations,
