@@ -101,6 +101,9 @@ export interface Connection {
   /** Keeps the connection writable after the peer has finished sending. The caller must then end it itself. */
   allowHalfOpen?(): void;
 
+  /** Sends TCP keepalive probes while the connection is idle. */
+  enableKeepAlive?(): void;
+
   /**
    * Flushes pending writes, then closes. No more `data` is delivered. A peer that does not read can delay the close
    * indefinitely.
@@ -113,6 +116,8 @@ export interface Connection {
 
 /** Exceptions from these callbacks are not caught. They terminate the process, as an invariant violation should. */
 export interface ConnectionHandler {
+  /** Called before `opened` on an outgoing TLS connection, when TCP has connected and the TLS handshake begins. */
+  handshakeStarted?(): void;
   /** Called when an outgoing connection is established. */
   opened?(): void;
   /** Called with received bytes. The chunk is valid only during the call, so copy anything you need to keep. */

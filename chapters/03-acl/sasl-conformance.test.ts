@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { ACL } from '#05-jute/records/data.js';
+import { SetSASLResponse } from '#05-jute/records/proto.js';
 import { RealRandom } from '#runtime/node/real-random.node.js';
 import { CLIENT_SERVICE, DigestMd5Client } from '#security/sasl/digest-md5.js';
 import { openSession, type RawSession } from '#testing/clients/raw-session.node.js';
@@ -60,7 +61,11 @@ async function logIn(session: RawSession, username: string, password: string): P
   while (step !== null) {
     session.send('sasl', { token: step });
     const reply = await session.reply();
-    if (reply.header.err !== 0) return reply.header.err;
+    if (reply.header.err !== 0) {
+      // Without the null token, Java's client reports ConnectionLoss and retries forever.
+      expect(SetSASLResponse.read(reply.body)).toEqual({ token: null });
+      return reply.header.err;
+    }
     step = client.next(session.decodeReply('sasl', reply).response?.token ?? EMPTY);
   }
   return client.isComplete ? 0 : 1;

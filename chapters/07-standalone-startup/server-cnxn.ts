@@ -67,7 +67,7 @@ export interface CnxnServer {
   processConnectRequest(cnxn: ServerCnxn, request: ConnectRequest): void;
   /** Restarts the session's timeout. Any traffic from the client counts as a heartbeat. */
   touch(session: Session): void;
-  /** @returns false if authentication failed */
+  /** @returns false if authentication failed. If the server has closed the connection, no reply is sent. */
   authenticate(cnxn: ServerCnxn, packet: AuthPacket): boolean | Promise<boolean>;
   /** Processes one step of a SASL exchange. */
   processSasl(cnxn: ServerCnxn, token: Buffer): SaslResult;
@@ -111,6 +111,8 @@ const FOUR_LETTER_WORD_BYTES = 4;
 const LENGTH_BYTES = 4;
 /** The length prefix plus the ReplyHeader. */
 const REPLY_HEADER_BYTES = 20;
+/** The position of the error code in a reply frame. */
+const ERROR_OFFSET = 16;
 
 export class ServerCnxn implements Requester, Watcher, ConnectionHandler, MonitoredConnection, BackloggedConnection {
   /** Replaced by the session's request order once the connection has a session. */
@@ -281,6 +283,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   }
 
   private sendAuthReply(xid: number, isAuthenticated: boolean): void {
+    if (this.isClosing) return;
     this.beginReply(xid);
     this.endReply(NO_ZXID, isAuthenticated ? ErrorCode.OK : ErrorCode.AuthFailed);
     if (!isAuthenticated) this.closeAfterReplies();
@@ -289,8 +292,11 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   /** Like `authenticate`, but handles one step of a multi-step SASL exchange. */
   private processSasl(xid: number): void {
     const { token, error } = this.server.processSasl(this, GetSASLRequest.read(this.input).token ?? NO_BYTES);
-    SetSASLResponse.write(this.beginReply(xid), { token });
-    this.endReply(NO_ZXID, error);
+    const reply = this.beginReply(xid);
+    SetSASLResponse.write(reply, { token });
+    // This reply keeps its body after an error. Java's client ignores the code, and detects the failure by the null token.
+    reply.patchInt(this.frameStart + ERROR_OFFSET, error);
+    this.endReply(NO_ZXID, ErrorCode.OK);
     if (error !== ErrorCode.OK) this.closeAfterReplies();
   }
 
@@ -391,7 +397,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     const output = this.openOutput();
     if (error !== ErrorCode.OK) {
       output.truncate(frameStart + REPLY_HEADER_BYTES, lengthBeforeFrameBytes + REPLY_HEADER_BYTES);
-      output.patchInt(frameStart + 16, error);
+      output.patchInt(frameStart + ERROR_OFFSET, error);
     }
     output.patchLong(frameStart + 8, zxid);
     this.server.stats.recordResponseSize(output.lengthBytes - lengthBeforeFrameBytes - LENGTH_BYTES);

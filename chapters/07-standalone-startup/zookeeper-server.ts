@@ -14,6 +14,7 @@ import { TreeWatches } from '#02-watch/watch-manager.js';
 import type { AccessControl, Identities } from '#03-acl/access-control.js';
 import type { AuthResult } from '#03-acl/auth-providers.js';
 import { BoundedAccessControl } from '#03-acl/bounded-access-control.js';
+import { checkEnsembleName, ENSEMBLE_SCHEME } from '#03-acl/ensemble-auth.js';
 import { SaslLogin, type SaslResult } from '#03-acl/sasl-login.js';
 import type { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import type { AuthPacket, ConnectRequest } from '#05-jute/records/proto.js';
@@ -212,6 +213,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
 
   /** @returns false if authentication failed */
   authenticate(cnxn: ServerCnxn, { scheme, auth }: AuthPacket): boolean | Promise<boolean> {
+    if (scheme === ENSEMBLE_SCHEME && this.config.hasEnsembleScheme) return this.authenticateEnsemble(cnxn, auth);
     const applyAuthResult = (authResult: AuthResult): boolean => {
       const isAuthenticated = authResult !== null && areWithinLimits([...cnxn.identities, ...authResult]);
       if (isAuthenticated) cnxn.addIdentities(authResult);
@@ -224,6 +226,19 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     };
     const authResult = this.access.authenticate(scheme ?? '', auth, cnxn);
     return authResult instanceof Promise ? authResult.then(applyAuthResult) : applyAuthResult(authResult);
+  }
+
+  /** A wrong name gets no reply: AuthFailed would end the client's session, whereas a close makes it try the next server. */
+  private authenticateEnsemble(cnxn: ServerCnxn, auth: Buffer | null): boolean {
+    const outcome = checkEnsembleName(this.config.ensembleNames, auth);
+    this.stats.ensembleAuth[outcome]++;
+    if (outcome !== 'fail') return true;
+    this.log.warn(
+      `closing connection of ${formatAddress(cnxn.remote)}: it expects the ensemble "${auth?.toString('utf8', 0, MAX_LOGGED_SCHEME_LENGTH)}", ` +
+        `but ensembleAuthName is ${this.config.ensembleNames.join()}; check the client's connect string`,
+    );
+    cnxn.closeAfterReplies();
+    return false;
   }
 
   processSasl(cnxn: ServerCnxn, token: Buffer): SaslResult {

@@ -3,6 +3,7 @@
  */
 import type { World } from '#00-introduction/world.js';
 import type { PeerConfiguration } from '#08-cluster-startup/config/configuration.js';
+import { quorumHandshakeTimeoutMs } from '#08-cluster-startup/config/peer-config.js';
 import type { Election } from '#08-cluster-startup/role.js';
 import type { ElectingPeer } from '#15-fast-leader-election/electing-peer.js';
 import { FastLeaderElection } from '#15-fast-leader-election/fast-leader-election.js';
@@ -39,14 +40,13 @@ function connectionOptions({ id, verifier, configuration }: FastElectingPeer): Q
   const { peer, server, quorum } = configuration;
   // A joining or removed server appears only in its own configuration, but it must still be reachable.
   const self = verifier.allMembers.get(id) ?? quorum.allMembers.get(id);
-  const handshakeTimeoutMs = peer.quorumConnectionTimeoutMs;
   return {
     id,
     electionAddresses: self?.addresses.map(({ election }) => election) ?? [],
     quorumListenOnAllIPs: peer.quorumListenOnAllIps,
     multiAddressEnabled: peer.multiAddressEnabled,
     connectTimeoutMs: peer.connectionTimeoutMs,
-    handshakeTimeoutMs: handshakeTimeoutMs > 0 ? handshakeTimeoutMs : peer.syncLimitTicks * server.tickTimeMs,
+    handshakeTimeoutMs: quorumHandshakeTimeoutMs(peer, server.tickTimeMs),
     reachabilityTimeoutMs: peer.multiAddressReachabilityCheckTimeoutMs,
     bindRetries: peer.electionPortBindRetry,
   };

@@ -40,7 +40,7 @@ export interface QuorumCnxOptions {
   readonly multiAddressEnabled?: boolean;
   /** `cnxTimeout`. Default: 5000. */
   readonly connectTimeoutMs?: number;
-  /** How long an accepted connection may take to send its initial message. Default: 10,000. */
+  /** The time for an outgoing TLS handshake, or for an accepted connection's initial message. Default: 10,000. */
   readonly handshakeTimeoutMs?: number;
   /** How long to wait for one address before trying the next in parallel. Default: 1000. */
   readonly reachabilityTimeoutMs?: number;
@@ -222,8 +222,12 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
       (!this.isMember(to) && this.countNonMembers(this.connectors) >= MAX_CONNECTS_TO_NON_MEMBERS)
     )
       return;
-    const { connectTimeoutMs, reachabilityTimeoutMs } = this.options;
-    const timeouts: ConnectTimeouts = { connectTimeoutMs, nextAddressAfterMs: reachabilityTimeoutMs };
+    const { connectTimeoutMs, handshakeTimeoutMs, reachabilityTimeoutMs } = this.options;
+    const timeouts: ConnectTimeouts = {
+      connectTimeoutMs,
+      handshakeTimeoutMs,
+      nextAddressAfterMs: reachabilityTimeoutMs,
+    };
     const connector = new FirstReachableConnector(this.world, this.backoff.rotate(to, addresses), timeouts, {
       onConnected: (connection, address) => {
         if (this.isMember(to)) this.backoff.recordAttempt(to, address);

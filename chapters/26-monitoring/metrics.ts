@@ -83,6 +83,9 @@ export function counters({ stats, database, report }: MonitoredServer): Metrics 
     ['stale_requests_dropped', stats.staleRequestsDropped],
     ['throttled_ops', stats.throttledOps],
     ['large_requests_rejected', stats.largeRequestsRejected],
+    ['ensemble_auth_success', stats.ensembleAuth.success],
+    ['ensemble_auth_fail', stats.ensembleAuth.fail],
+    ['ensemble_auth_skip', stats.ensembleAuth.skip],
     ['digest_mismatches_count', database.digestMismatches],
     // Always 0, because the server exits on the first unrecoverable error.
     ['unrecoverable_error_count', 0],

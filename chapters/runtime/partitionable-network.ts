@@ -63,6 +63,7 @@ export class PartitionableNetwork implements Network {
 
   private wrapHandler(handler: ConnectionHandler, connection: () => Connection): ConnectionHandler {
     return {
+      handshakeStarted: () => handler.handshakeStarted?.(),
       opened: () => handler.opened?.(),
       data: (chunk) => handler.data(chunk),
       drained: () => handler.drained?.(),

@@ -13,9 +13,11 @@ const PROPERTY_PREFIX = /^zookeeper\.authProvider\./;
 /** Whether the value is a file path rather than a class name. */
 const isModule = ({ value }: ConfigEntry): boolean => /[/\\]|\.[cm]?[jt]s$/.test(value);
 
-/** Apache's providers that are built in. All but SASL are enabled by default. */
-const BUILT_IN_PROVIDERS = /^org\.apache\.zookeeper\.server\.auth\.(Digest|IP|X509|SASL)AuthenticationProvider$/;
+/** Apache's providers that are built in. All but SASL and Ensemble are enabled by default. */
+const BUILT_IN_PROVIDERS =
+  /^org\.apache\.zookeeper\.server\.auth\.(Digest|IP|X509|SASL|Ensemble)AuthenticationProvider$/;
 const SASL_PROVIDER_CLASS = 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider';
+const ENSEMBLE_PROVIDER_CLASS = 'org.apache.zookeeper.server.auth.EnsembleAuthenticationProvider';
 /** The zoo.cfg line that enables the `sasl` scheme in ACLs. */
 export const SASL_PROVIDER_LINE = `authProvider.1=${SASL_PROVIDER_CLASS}`;
 
@@ -24,6 +26,9 @@ export interface AuthProviderConfig {
   readonly modules: readonly ConfigEntry[];
   /** Whether ACLs may use the `sasl` scheme. */
   readonly hasSasl: boolean;
+  readonly hasEnsemble: boolean;
+  /** Entries that name a Java class that is not built in. */
+  readonly unsupported: readonly ConfigEntry[];
   /** The entries handled here, which must not be reported as unknown keys. */
   readonly recognized: readonly ConfigEntry[];
   readonly warnings: readonly string[];
@@ -49,5 +54,13 @@ export function readAuthProviderConfig({ lines, options }: ConfigEntries): AuthP
       `${label} is ${quoteValue(value)}: this server cannot load Java classes, so clients cannot authenticate with that scheme; ` +
       'implement it as a JavaScript module and give its path, such as ./my-scheme.mjs',
   );
-  return { modules, hasSasl: all.some(({ value }) => value === SASL_PROVIDER_CLASS), recognized: all, warnings };
+  const has = (className: string): boolean => all.some(({ value }) => value === className);
+  return {
+    modules,
+    hasSasl: has(SASL_PROVIDER_CLASS),
+    hasEnsemble: has(ENSEMBLE_PROVIDER_CLASS),
+    unsupported,
+    recognized: all,
+    warnings,
+  };
 }

@@ -1,5 +1,6 @@
 /** The server's configuration type. The keys and defaults are in `server-settings.ts`. */
 import type { AccessSettings } from '#03-acl/access-control.js';
+import type { EnsembleAuthSettings } from '#03-acl/ensemble-auth.js';
 import type { SaslSettings } from '#03-acl/sasl-login.js';
 import type { ConnectionThrottleSettings } from '#09-session-creation/connection-throttle.js';
 import type { HandshakeServer, KnownSession } from '#09-session-creation/session-handshake.js';
@@ -20,6 +21,7 @@ export interface ServerConfig
     AuditSettings,
     BatchSettings,
     ConnectionThrottleSettings,
+    EnsembleAuthSettings,
     PrimarySettings,
     SaslSettings,
     ThrottleSettings,
@@ -45,6 +47,7 @@ export interface ServerConfig
   readonly earlyDropsHandshakes: boolean;
   /** The length of the accept queue, or -1 for the default. */
   readonly clientPortListenBacklog: number;
+  readonly clientTcpKeepAlive: boolean;
   /** The maximum number of connections from one IP address, or 0 for no limit. */
   readonly maxClientCnxns: number;
   /** The maximum total number of connections, or 0 for no limit. */
@@ -80,6 +83,8 @@ export interface ServerConfig
   readonly adminPortUnification: boolean;
   readonly adminForceHttps: boolean;
   readonly adminNeedClientAuth: boolean;
+  /** Whether the `ip` identity of an admin request comes from its X-Forwarded-For header. */
+  readonly adminUsesXForwardedFor: boolean;
 
   /** The metrics provider, identified by Apache's class name. */
   readonly metricsProviderClass: string;
@@ -88,8 +93,8 @@ export interface ServerConfig
   readonly metricsHttpPort: number;
 }
 
-/** The fields set directly by configuration keys. The SASL users come from the JAAS file. */
-export type SettableConfig = Omit<ServerConfig, 'saslUsers'>;
+/** The fields set directly by configuration keys. The others come from the JAAS file and the `authProvider` keys. */
+export type SettableConfig = Omit<ServerConfig, 'saslUsers' | 'hasEnsembleScheme'>;
 
 /** The port number of a disabled listener. */
 export const NO_PORT = -1;

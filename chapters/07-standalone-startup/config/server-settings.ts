@@ -101,6 +101,12 @@ export const SERVER_SETTINGS: SettingsTable<SettableConfig> = {
     '-1',
     'Length of the accept queue; -1 uses the system default.',
   ),
+  clientTcpKeepAlive: keyOrProperty(
+    'clientTcpKeepAlive',
+    trueOrFalse,
+    'false',
+    'Whether to enable TCP keepalive on client connections.',
+  ),
   maxClientCnxns: fileKey('maxClientCnxns', limit(decimal), '60', 'Maximum number of connections from one IP address.'),
   maxCnxns: keyOrProperty('maxCnxns', limit(javaInteger), '0', 'Maximum total number of connections.'),
   sessionlessConnectionTimeoutMs: keyOrProperty(
@@ -481,6 +487,12 @@ export const SERVER_SETTINGS: SettingsTable<SettableConfig> = {
     ),
     resolve: (value, config) => (config.sessionRequireClientSaslAuth ? [SASL_SCHEME] : value),
   },
+  ensembleNames: keyOrProperty(
+    'ensembleAuthName',
+    commaList,
+    '',
+    'Comma-separated names of this ensemble. A client that states another name with addauth ensemble is disconnected.',
+  ),
   auditEnabled: keyOrProperty(
     'audit.enable',
     trueOrFalse,
@@ -579,6 +591,12 @@ export const SERVER_SETTINGS: SettingsTable<SettableConfig> = {
     trueOrFalse,
     'false',
     'Whether HTTPS clients of the admin server must present a certificate trusted by ssl.quorum.trustStore.',
+  ),
+  adminUsesXForwardedFor: keyOrProperty(
+    'IPAuthenticationProvider.usexforwardedfor',
+    trueOrFalse,
+    'false',
+    'Whether the admin server takes the address for ip ACLs from the X-Forwarded-For header. Safe only behind a proxy that sets it.',
   ),
 
   metricsProviderClass: fileKey(

@@ -14,6 +14,7 @@ const ENSEMBLE_KEYS: ReadonlySet<string> = new Set([
   'electionAlg',
   'electionPortBindRetry',
   'cnxTimeout',
+  'tcpKeepAlive',
   'quorumCnxnTimeoutMs',
   'connectToLearnerMasterLimit',
   'quorumListenOnAllIPs',

@@ -10,6 +10,7 @@
 import type { Address } from '#00-introduction/world.js';
 import { authenticationSchemes } from '#03-acl/access-control.js';
 import { type AuthProvider, SASL_SCHEME, saslProvider } from '#03-acl/auth-providers.js';
+import { ENSEMBLE_SCHEME } from '#03-acl/ensemble-auth.js';
 import { areDifferentAddresses } from '#03-acl/ip-address.js';
 import { readAuthProviderConfig, SASL_PROVIDER_LINE } from '#07-standalone-startup/config/auth-provider-config.js';
 import { type ConfigEntries, type ParsedSettings, readSettings } from '#07-standalone-startup/config/config-entries.js';
@@ -72,7 +73,15 @@ export function readServerConfig(
   const resolved = withDefaults(values as PartialServerConfig);
   const providers = readAuthProviderConfig(entries);
   const sasl = providers.hasSasl ? [saslProvider(resolved.saslAnyUserName)] : [];
-  const config = { ...resolved, ownProviders: [...ownProviders, ...sasl] };
+  // A custom module may implement a scheme of that name.
+  const hasEnsembleScheme =
+    (providers.hasEnsemble || resolved.ensembleNames.length > 0) &&
+    !ownProviders.some(({ scheme }) => scheme === ENSEMBLE_SCHEME);
+  const config = {
+    ...resolved,
+    ownProviders: [...ownProviders, ...sasl],
+    ...(hasEnsembleScheme && { hasEnsembleScheme }),
+  };
   checkTimeouts(config, entriesByField);
   checkEnforcedSchemes(config, entriesByField);
   const allKnown = {

@@ -195,6 +195,7 @@ describe('a member of an ensemble', () => {
       electionPortBindRetry: 0,
       connectionTimeoutMs: 7000,
       quorumConnectionTimeoutMs: 900,
+      tcpKeepAlive: false,
       quorumSaslEnabled: false,
       quorumLearnerRequiresSasl: false,
       quorumServerRequiresSasl: false,
@@ -376,6 +377,9 @@ describe('SASL between servers', () => {
     expect(readWith(lines(...all), learner + server)).toMatchObject({
       quorumSasl: { credentials: { username: 'zoo' }, users: new Map([['zoo', 'secret']]), isRequired: true },
       warnings: [],
+    });
+    expect(readWith(`${lines(...all)}cnxTimeout=10\nquorumCnxnTimeoutMs=900\n`, learner + server)).toMatchObject({
+      quorumSasl: { timeoutMs: 910 },
     });
     expect(readWith(lines('enableSasl'), learner + server)).toMatchObject({
       quorumSasl: { credentials: null, isRequired: false },

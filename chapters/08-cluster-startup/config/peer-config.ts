@@ -35,6 +35,7 @@ export interface PeerConfig {
   readonly electionPortBindRetry: number;
   readonly connectionTimeoutMs: number;
   readonly quorumConnectionTimeoutMs: number;
+  readonly tcpKeepAlive: boolean;
   readonly sslQuorum: boolean;
   readonly portUnification: boolean;
   readonly multiAddressEnabled: boolean;
@@ -141,13 +142,19 @@ export const PEER_SETTINGS: SettingsTable<PeerConfig> = {
     'cnxTimeout',
     javaInteger(1),
     '5000',
-    'Timeout in milliseconds for opening an election connection.',
+    'Timeout in milliseconds for the TCP connect of an election connection.',
   ),
   quorumConnectionTimeoutMs: keyOrProperty(
     'quorumCnxnTimeoutMs',
     javaInteger(INT_MIN),
     '-1',
-    'Timeout in milliseconds for a connecting server to send its ID; -1 means syncLimit.',
+    'Timeout in milliseconds for the handshakes that follow the TCP connect: TLS, SASL and the server ID; -1 means syncLimit.',
+  ),
+  tcpKeepAlive: keyOrProperty(
+    'tcpKeepAlive',
+    trueOrFalse,
+    'false',
+    'Whether to enable TCP keepalive on connections between servers.',
   ),
   sslQuorum: fileKey('sslQuorum', trueOrFalse, 'false', 'Whether servers connect to each other with TLS.'),
   portUnification: fileKey(
@@ -292,4 +299,12 @@ export function peerConfig(overrides: Partial<PeerConfig>): PeerConfig {
 /** `PEER_SETTINGS` as a list. */
 export function peerSettings(): readonly SettingSpec<unknown>[] {
   return Object.values(PEER_SETTINGS);
+}
+
+/** The time that the handshakes on a connection between servers may take once TCP has connected. */
+export function quorumHandshakeTimeoutMs(
+  { quorumConnectionTimeoutMs, syncLimitTicks }: PeerConfig,
+  tickTimeMs: number,
+): number {
+  return quorumConnectionTimeoutMs > 0 ? quorumConnectionTimeoutMs : syncLimitTicks * tickTimeMs;
 }

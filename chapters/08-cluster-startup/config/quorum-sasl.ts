@@ -8,7 +8,7 @@ import type { ParsedSettings } from '#07-standalone-startup/config/config-entrie
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import { type JaasFile, NO_JAAS_FILE, rethrowAsConfigError } from '#07-standalone-startup/config/sasl-users.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
-import type { PeerConfig } from '#08-cluster-startup/config/peer-config.js';
+import { type PeerConfig, quorumHandshakeTimeoutMs } from '#08-cluster-startup/config/peer-config.js';
 import type { QuorumSasl } from '#08-cluster-startup/network/sasl-network.js';
 import { credentialsOf, type LoginModule, usersOf } from '#security/sasl/jaas-file.js';
 
@@ -26,7 +26,7 @@ const PREREQUISITES = [
 export function readQuorumSasl(
   { peer, parsed }: { readonly peer: PeerConfig; readonly parsed: ParsedSettings<PeerConfig> },
   file: JaasFile | null,
-  { fipsMode }: Pick<ServerConfig, 'fipsMode'>,
+  { fipsMode, tickTimeMs }: Pick<ServerConfig, 'fipsMode' | 'tickTimeMs'>,
 ): QuorumSasl | null {
   for (const [dependent, prerequisite, key] of PREREQUISITES) {
     if (peer[dependent] && !peer[prerequisite]) {
@@ -51,6 +51,7 @@ export function readQuorumSasl(
     credentials: peer.quorumLearnerRequiresSasl ? credentials : null,
     users: rethrowAsConfigError(() => usersOf(serverModules)),
     isRequired: peer.quorumServerRequiresSasl,
-    timeoutMs: peer.connectionTimeoutMs,
+    // The timer starts before the TCP connect.
+    timeoutMs: peer.connectionTimeoutMs + quorumHandshakeTimeoutMs(peer, tickTimeMs),
   };
 }

@@ -131,6 +131,10 @@ class MemberConnection implements AuthenticatedConnection, ConnectionHandler {
 
   // ------------------------------------------------------------------------------------ ConnectionHandler
 
+  handshakeStarted(): void {
+    this.handler?.handshakeStarted?.();
+  }
+
   opened(): void {
     if (this.authenticate()) this.handler?.opened?.();
     else this.connection.destroy();

@@ -166,6 +166,10 @@ abstract class SaslConnection implements Connection, ConnectionHandler {
 
   // ------------------------------------------------------------------------------------ ConnectionHandler
 
+  handshakeStarted(): void {
+    this.handler?.handshakeStarted?.();
+  }
+
   opened(): void {
     this.handler?.opened?.();
   }

@@ -6,6 +6,7 @@ import type { ClientNetworks } from '#07-standalone-startup/server-cnxn-factory.
 import type { Configuration, PeerConfiguration } from '#08-cluster-startup/config/configuration.js';
 import { type MemberSupplier, MembersOnlyNetwork } from '#08-cluster-startup/network/members-only-network.node.js';
 import { SaslNetwork } from '#08-cluster-startup/network/sasl-network.js';
+import { withKeepAlive } from '#runtime/keep-alive-network.js';
 import { CertificateNames } from '#security/tls/certificate-names.node.js';
 import { KeyStoreError } from '#security/tls/key-store-contents.js';
 import type { TlsPolicy } from '#security/tls/tls-acceptor.node.js';
@@ -23,14 +24,16 @@ export function createClientNetworks(
   { network, log }: Dependencies,
   { server, clientTls }: Pick<Configuration, 'server' | 'clientTls'>,
 ): ClientNetworks {
-  if (!clientTls) return { plain: network, secure: network };
+  const withOptions = (base: Network): Network => (server.clientTcpKeepAlive ? withKeepAlive(base) : base);
+  const plain = withOptions(network);
+  if (!clientTls) return { plain, secure: plain };
   const keys = readKeys(clientTls, log);
   const { maxHandshakes, earlyDropsHandshakes } = server;
   const withRules = (overrides: Pick<TlsPolicy, 'allowsPlaintext' | 'isOpen'>): Network =>
-    new TlsNetwork(log, { keys, rules: { ...clientTls, maxHandshakes, ...overrides } });
+    withOptions(new TlsNetwork(log, { keys, rules: { ...clientTls, maxHandshakes, ...overrides } }));
   const gate = { isOpen: false };
   return {
-    plain: server.clientPortUnification ? withRules({ allowsPlaintext: true }) : network,
+    plain: server.clientPortUnification ? withRules({ allowsPlaintext: true }) : plain,
     secure: withRules({ allowsPlaintext: false, isOpen: () => gate.isOpen || !earlyDropsHandshakes }),
     gate,
   };
@@ -47,7 +50,8 @@ export function createQuorumNetwork(
   members: MemberSupplier = () => [...configuration.quorum.allMembers.values()],
 ): Network {
   const { peer, quorumTls, quorumSasl } = configuration;
-  const transport = createTlsNetwork(world, configuration);
+  const base = createTlsNetwork(world, configuration);
+  const transport = peer.tcpKeepAlive ? withKeepAlive(base) : base;
   const network = quorumSasl ? new SaslNetwork({ ...world, network: transport }, quorumSasl) : transport;
   if (!quorumTls) return network;
   const exemption = quorumSasl?.isRequired ? null : describeExemption(peer, quorumTls);

@@ -33,6 +33,8 @@ export class ServerStats {
   sessionsExpired = 0;
   /** Failed auth requests and SASL exchanges. */
   authFailures = 0;
+  /** Auth requests of the `ensemble` scheme, by outcome. */
+  readonly ensembleAuth = { success: 0, fail: 0, skip: 0 };
   /** Connect requests rejected by the connection throttle. */
   connectionsThrottled = 0;
   /** Connections rejected because of `maxClientCnxns` or `maxCnxns`. */

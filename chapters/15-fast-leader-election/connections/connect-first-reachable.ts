@@ -18,6 +18,8 @@ import { formatAddress } from '#runtime/network-error.js';
 export interface ConnectTimeouts {
   /** The timeout after the last address has been tried. */
   readonly connectTimeoutMs: number;
+  /** The additional time for a TLS handshake, which takes several round trips and CPU time. Default: none. */
+  readonly handshakeTimeoutMs?: number;
   /** How long to wait for an address before trying the next in parallel. */
   readonly nextAddressAfterMs: number;
 }
@@ -35,6 +37,8 @@ export class FirstReachableConnector implements ElectionConnectionOwner {
   private readonly timeouts: ConnectTimeouts;
   private readonly callbacks: ConnectCallbacks;
   private readonly attempts = new Map<ElectionConnection, Address>();
+  /** The attempts that have connected over TCP and are in their TLS handshake. */
+  private readonly handshakes = new Set<ElectionConnection>();
   private triedCount = 0;
   private timer: Timer | null = null;
 
@@ -59,6 +63,10 @@ export class FirstReachableConnector implements ElectionConnectionOwner {
     this.attempts.clear();
   }
 
+  handshakeStarted(connection: ElectionConnection): void {
+    this.handshakes.add(connection);
+  }
+
   opened(connection: ElectionConnection): void {
     const address = this.attempts.get(connection) as Address;
     this.attempts.delete(connection);
@@ -81,7 +89,20 @@ export class FirstReachableConnector implements ElectionConnectionOwner {
     this.attempts.set(connection, address);
     this.timer = this.hasMore
       ? this.world.clock.schedule(nextAddressAfterMs, () => this.tryNext())
-      : this.world.clock.schedule(connectTimeoutMs, () => this.fail(timeoutError(address)));
+      : this.world.clock.schedule(connectTimeoutMs, () => this.onConnectTimeout(address));
+  }
+
+  private onConnectTimeout(lastAddress: Address): void {
+    const [, address] = [...this.attempts].find(([connection]) => this.handshakes.has(connection)) ?? [];
+    if (address === undefined) {
+      this.fail(timeoutError(lastAddress));
+      return;
+    }
+    const error = new NetworkError(
+      'ETIMEDOUT',
+      `cannot connect to ${formatAddress(address)}: the TLS handshake timed out`,
+    );
+    this.timer = this.world.clock.schedule(this.timeouts.handshakeTimeoutMs ?? 0, () => this.fail(error));
   }
 
   private get hasMore(): boolean {

@@ -22,6 +22,8 @@ const MAX_NOTIFICATION_BYTES = 512 * 1024;
 
 /** Receives a connection's events. None is delivered after `closed`, or after this side has closed the connection. */
 export interface ElectionConnectionOwner {
+  /** An outgoing connection has connected over TCP and begun its TLS handshake. */
+  handshakeStarted?(connection: ElectionConnection): void;
   /** An outgoing connection has been established. */
   opened?(connection: ElectionConnection): void;
   /** The peer has sent its initial message. Called only on accepted connections. */
@@ -98,6 +100,10 @@ export class ElectionConnection implements ConnectionHandler {
   }
 
   // ----------------------------------------------------------------------------------- ConnectionHandler
+
+  handshakeStarted(): void {
+    if (!this.isClosed) this.owner.handshakeStarted?.(this);
+  }
 
   opened(): void {
     if (!this.isClosed) this.owner.opened?.(this);

@@ -343,3 +343,16 @@ test('auth_failed_count counts failed authentications', async () => {
   await unauthenticated.close();
   expect((await send('/commands/monitor')).json).toMatchObject({ auth_failed_count: expect.toSatisfy((n) => n > 0) });
 });
+
+test.each([
+  [true, 403],
+  [false, 200],
+])('with usexforwardedfor=%s, a request forwarded by a permitted proxy gets %i', async (isUsed, status) => {
+  const port = await freePort();
+  const { server } = await start({ 'admin.serverPort': port, 'IPAuthenticationProvider.usexforwardedfor': isUsed });
+  await (await client(server)).setACL('/', [{ perms: Perms.all, id: { scheme: 'ip', id: '127.0.0.1' } }]);
+  const headers = { Authorization: 'ip', 'X-Forwarded-For': '192.0.2.7, 127.0.0.1' };
+  const response = await fetch(`http://127.0.0.1:${port}/commands/snapshot?streaming=false`, { headers });
+  await response.arrayBuffer();
+  expect(response.status).toBe(status);
+});

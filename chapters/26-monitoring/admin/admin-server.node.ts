@@ -139,7 +139,7 @@ function createAdminTls(
 
 interface AdminServerDependencies {
   readonly log: Log;
-  readonly config: Pick<ServerConfig, 'adminCommandUrl' | 'adminIdleTimeoutMs'>;
+  readonly config: Pick<ServerConfig, 'adminCommandUrl' | 'adminIdleTimeoutMs' | 'adminUsesXForwardedFor'>;
   readonly target: AdminTarget;
   /** Null for plain HTTP. */
   readonly tls: TlsAcceptorOptions | null;
@@ -213,6 +213,12 @@ export class AdminServer {
     response.writeHead(isReady ? 200 : 503, headers).end(`${server?.mode ?? 'not serving'}\n`);
   }
 
+  /** Behind a proxy, every request has the proxy's address, which an `ip` ACL on the root may match. */
+  private clientHostOf({ headersDistinct, socket }: IncomingMessage): string {
+    const forwarded = this.dependencies.config.adminUsesXForwardedFor ? headersDistinct['x-forwarded-for'] : undefined;
+    return forwarded?.[0]?.split(',', 1)[0]?.trim() ?? socket.remoteAddress ?? '';
+  }
+
   private async serveCommand(
     name: string,
     parameters: URLSearchParams,
@@ -226,7 +232,7 @@ export class AdminServer {
       this.dependencies.commands,
       name,
       this.dependencies.target.server,
-      { ...commandRequest, host: socket.remoteAddress ?? '', certificate: certificateOf(socket) },
+      { ...commandRequest, host: this.clientHostOf(request), certificate: certificateOf(socket) },
     ).finally(() => this.busy.delete(socket));
     // The rest of the request body will not be read, so the connection cannot be reused.
     if (!request.complete) response.shouldKeepAlive = false;

@@ -23,6 +23,8 @@ import { formatAddress, networkError } from '#runtime/network-error.js';
 
 /** How long an ended, fully flushed connection waits for the peer to close its side. */
 const LINGER_MS = 2000;
+/** The idle time before the first keepalive probe. Shorter than the idle timeouts of common firewalls and load balancers. */
+const KEEP_ALIVE_IDLE_MS = 60_000;
 
 export class RealNetwork implements Network {
   protected readonly log: Log;
@@ -65,6 +67,11 @@ export class RealNetwork implements Network {
     }
     const connection = new RealConnection(socket, address);
     connection.setHandler(handler);
+    if (this.openEvent !== 'connect') {
+      socket.once('connect', () => {
+        if (!connection.isEnded) handler.handshakeStarted?.();
+      });
+    }
     socket.once(this.openEvent, () => {
       connection.markOpen(this.certificateOf(socket));
       if (!connection.isEnded) handler.opened?.();
@@ -225,6 +232,13 @@ class RealConnection implements Connection {
 
   allowHalfOpen(): void {
     this.socket.allowHalfOpen = true;
+  }
+
+  enableKeepAlive(): void {
+    const enable = (): void => void this.socket.setKeepAlive(true, KEEP_ALIVE_IDLE_MS);
+    // Node replaces the underlying socket when it tries another address of the host.
+    if (this.socket.connecting) this.socket.once('connect', enable);
+    else enable();
   }
 
   end(): void {
