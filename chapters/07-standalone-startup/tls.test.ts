@@ -32,7 +32,7 @@ function writeTempFile(name: string, text: string): string {
 const pemOf = ({ key, cert }: { readonly key: string; readonly cert: string }): string => key + cert;
 const CONFIG = {
   secureClientPort: 0,
-  'ssl.keyStore.location': writeTempFile('zoo1.pem', pemOf(authority.issue('CN=zoo1'))),
+  'ssl.keyStore.location': writeTempFile('server.pem', pemOf(authority.issue('CN=zoo1'))),
   'ssl.trustStore.location': writeTempFile('ca.pem', authority.cert),
 };
 const start = (config: StartServerOptions['config'] = {}) =>
@@ -213,7 +213,7 @@ describe('the server fails to start', () => {
     ],
     [{ 'ssl.trustStore.location': writeTempFile('text', SECRET) }, /text: not a PEM, PKCS12 or JKS file; /],
     [{ 'ssl.keyStore.passwordPath': '/no/such/file' }, /^\/no\/such\/file: cannot read the password file$/],
-    [{ 'ssl.ciphersuites': 'TLS_RSA_WITH_NULL_SHA' }, /^unknown cipher suite "TLS_RSA_WITH_NULL_SHA"$/],
+    [{ 'ssl.ciphersuites': 'TLS_RSA_WITH_NULL_SHA' }, /^unknown cipher suite "TLS_RSA_WITH_NULL_SHA"; add one /],
     [{ 'ssl.clientAuth': 'maybe' }, /^config\.ssl\.clientAuth is "maybe", but must be one of need, want, none$/],
     [
       { 'ssl.enabledProtocols': 'TLSv1.1' },
@@ -266,5 +266,37 @@ test.skipIf(isWindows)('the commands in site/tls.md work', async () => {
   ];
   expect(await runProgram(process.execPath, [...programArguments(), ...args], { cwd: dir })).toMatchObject({
     stdout: 'for alice\n',
+  });
+});
+
+describe('the allowed TLS versions and cipher suites', () => {
+  const versionsOf = async (config: StartServerOptions['config']): Promise<string[]> => {
+    await using server = await start(config);
+    const accepted: string[] = [];
+    for (const version of ['TLSv1.2', 'TLSv1.3'] as const) {
+      const versions = { minVersion: version, maxVersion: version };
+      const socket = tls.connect({ port: server.securePort, host: '127.0.0.1', ...tlsOptionsFor(W1), ...versions });
+      socket.write('ruok');
+      if ((await textOf(socket).catch(() => '')) === 'imok') accepted.push(version);
+    }
+    return accepted;
+  };
+
+  test.each([
+    [{}, ['TLSv1.2', 'TLSv1.3']],
+    [{ 'ssl.protocol': 'TLSv1.3' }, ['TLSv1.3']],
+    [{ 'ssl.protocol': 'TLSv1.2', 'ssl.enabledProtocols': 'TLSv1.3' }, ['TLSv1.3']],
+    [{ 'zookeeper.ssl.enabledProtocols': 'TLSv1.3,TLSv1.1' }, ['TLSv1.3']],
+    [{ 'ssl.ciphersuites': 'SSL_RSA_WITH_3DES_EDE_CBC_SHA,TLS_AES_128_GCM_SHA256' }, ['TLSv1.3']],
+    [
+      {
+        'ssl.ciphersuites':
+          'TLS_EMPTY_RENEGOTIATION_INFO_SCSV,TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256,TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256',
+      },
+      ['TLSv1.2'],
+    ],
+  ])('%j allows %j', async (config, versions) => {
+    expect(await versionsOf(config)).toEqual(versions);
+    proves('CF-82');
   });
 });

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { type Environment, readJvmProperties, SERVER_FLAG_VARIABLES } from '#07-standalone-startup/config/jvm-flags.js';
 import { readConfiguration } from '#08-cluster-startup/config/configuration.js';
 import { Simulation } from '#simulator/world/simulation.js';
+import { proves } from '#testing/harness/proves.js';
 
 function read(environment: Environment, lines = '', properties: Record<string, string> = {}) {
   const { disk } = new Simulation({ seed: 1 }).machine('server').world;
@@ -21,6 +22,7 @@ test('each source overrides the ones before it', () => {
   expect(read(environment, '', { 'zookeeper.snapCount': '20' }).server.snapCount).toBe(20);
   expect(read(environment, 'snapCount=30').server.snapCount).toBe(30);
   expect(read({ CLIENT_JVMFLAGS: '-Dzookeeper.snapCount=5' }).server.snapCount).toBe(100_000);
+  proves('CF-81');
 });
 
 test('quotes group words only in the variables that the JVM reads itself', () => {

@@ -5,7 +5,7 @@
  */
 
 import { type ConfigEntries, type ParsedSettings, readSettings } from '#07-standalone-startup/config/config-entries.js';
-import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
+import { ConfigError, invalidValueError, quoteValue } from '#07-standalone-startup/config/config-entry.js';
 import {
   fileKey,
   keyOrProperty,
@@ -53,7 +53,8 @@ const protocolList: ValueType<readonly TlsProtocol[]> = {
   parse(text) {
     const names = commaList.parse(text) ?? [];
     const supported = TLS_PROTOCOLS.filter((protocol) => names.includes(protocol));
-    return supported.length === names.length ? supported : undefined;
+    // Falling back to the default here would enable a version that the list excludes.
+    return supported.length > 0 || names.length === 0 ? supported : undefined;
   },
   fallback: TLS_PROTOCOLS.join(),
 };
@@ -118,15 +119,12 @@ function createTlsSettings(
       `${prefix}protocol`,
       enumOf(TLS_PROTOCOLS),
       'TLSv1.3',
-      'Highest TLS version to use.',
+      prefix === 'ssl.'
+        ? 'The only TLS version to use, unless enabledProtocols is set. If neither is set, both versions are enabled.'
+        : 'Highest TLS version to use, unless enabledProtocols is set.',
     ),
     protocols: {
-      ...keyOrProperty(
-        `${prefix}enabledProtocols`,
-        protocolList,
-        '',
-        'Enabled TLS versions. Default: from TLSv1.2 up to the value of protocol.',
-      ),
+      ...keyOrProperty(`${prefix}enabledProtocols`, protocolList, '', 'Enabled TLS versions. Overrides protocol.'),
       resolve: (value, config) =>
         value.length > 0 ? value : TLS_PROTOCOLS.slice(0, TLS_PROTOCOLS.indexOf(config.highestProtocol) + 1),
     },
@@ -174,7 +172,11 @@ export function readTlsConfig(
 ): { readonly tls: TlsConfig; readonly parsed: ParsedSettings<TlsFields> } {
   const parsed = readSettings(table, entries);
   const fields = resolveSettings(table, parsed.values);
-  const { protocols, cipherSuites, clientAuth, verifiesServerHost, verifiesClientHost } = fields;
+  const { cipherSuites, clientAuth, verifiesServerHost, verifiesClientHost } = fields;
+  // On the client port, Apache enables only the version that ssl.protocol names.
+  const protocol = table.highestProtocol.type.parse(parsed.entries.get('highestProtocol')?.value ?? '');
+  const isExact = table === CLIENT_TLS_SETTINGS && protocol !== undefined && !parsed.values.protocols?.length;
+  const protocols = isExact ? [protocol] : fields.protocols;
   const pathOf = (path: string): string => (path === '' ? '' : absolutePath(path));
   const store = (path: string, password: string, passwordPath: string): StoreFile => ({
     path: pathOf(path),
@@ -192,7 +194,27 @@ export function readTlsConfig(
     isReloaded: fields.isReloaded,
     handshakeTimeoutMs: fields.handshakeTimeoutMs,
   };
-  return { tls, parsed };
+  return { tls, parsed: { ...parsed, warnings: [...parsed.warnings, ...skippedProtocolWarnings(parsed)] } };
+}
+
+function skippedProtocolWarnings({ entries }: ParsedSettings<TlsFields>): string[] {
+  const entry = entries.get('protocols');
+  const supported = entry && protocolList.parse(entry.value);
+  if (!entry || !supported || supported.length === new Set(commaList.parse(entry.value)).size) return [];
+  return [
+    `${entry.label} is ${quoteValue(entry.value)}, but should be ${protocolList.allowed}; using ${supported.join()}`,
+  ];
+}
+
+/**
+ * A list of obsolete versions falls back to newer ones. A misspelled list may be meant to exclude one of those.
+ * @throws {ConfigError} if enabledProtocols names no known version
+ */
+export function requireKnownProtocols({ entries }: ParsedSettings<TlsFields>): void {
+  const entry = entries.get('protocols');
+  if (entry === undefined || protocolList.parse(entry.value) !== undefined) return;
+  const isObsolete = commaList.parse(entry.value)?.every((name) => /^(SSLv\w+|TLSv1(\.[01])?)$/.test(name));
+  if (!isObsolete) throw invalidValueError(entry, protocolList.allowed);
 }
 
 /** @throws {ConfigError} if the setting `label` enables TLS but a required key store or trust store is not set */

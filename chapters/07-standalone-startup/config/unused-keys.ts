@@ -1,9 +1,9 @@
 /**
- * Classifies the Apache ZooKeeper keys that have no effect here: some are ignored silently, some cause a warning, and
- * some are errors because ignoring them would be unsafe.
+ * Classifies the Apache ZooKeeper keys that have no effect here: some are ignored silently, and some cause a warning.
+ * Those that would be unsafe to ignore are in unsupported-protections.ts.
  */
 import { type ConfigEntries, matchesKey } from '#07-standalone-startup/config/config-entries.js';
-import { type ConfigEntry, ConfigError } from '#07-standalone-startup/config/config-entry.js';
+import type { ConfigEntry } from '#07-standalone-startup/config/config-entry.js';
 import { isZooKeeperProperty } from '#07-standalone-startup/config/jvm-flags.js';
 import type { SettingSpec } from '#07-standalone-startup/config/setting.js';
 
@@ -54,16 +54,6 @@ const REDUNDANT_KEYS: ReadonlySet<string> = new Set([
   'ssl.quorum.trustStore.type',
 ]);
 
-/**
- * Unsupported security features. Ignoring these keys would leave the server less protected than the operator intended.
- */
-const UNSUPPORTED_SECURITY_KEYS: ReadonlyMap<string, string> = new Map([
-  ['ssl.crl', 'this server does not support certificate revocation checks'],
-  ['ssl.ocsp', 'this server does not support certificate revocation checks'],
-]);
-/** Keys that Apache's server treats as disabled unless the value is `true`. */
-const OPT_IN_KEYS: ReadonlySet<string> = new Set(['ssl.crl', 'ssl.ocsp', 'ssl.quorum.crl', 'ssl.quorum.ocsp']);
-
 /** Keys that are often assumed to work, but that Apache's server ignores too. */
 const MISLEADING_KEYS: ReadonlyMap<string, string> = new Map([
   [
@@ -71,26 +61,6 @@ const MISLEADING_KEYS: ReadonlyMap<string, string> = new Map([
     'set sessionRequireClientSASLAuth=true to reject clients that have not authenticated with SASL',
   ],
 ]);
-
-/** Unsupported security features for connections between servers. */
-const UNSUPPORTED_QUORUM_SECURITY_KEYS: ReadonlyMap<string, string> = new Map([
-  ['ssl.quorum.crl', 'this server does not support certificate revocation checks'],
-  ['ssl.quorum.ocsp', 'this server does not support certificate revocation checks'],
-]);
-
-/**
- * @param isMember whether the server is an ensemble member
- * @throws {ConfigError} if a key enables an unsupported security feature
- */
-export function rejectUnsupportedSecurityKeys(entries: Iterable<ConfigEntry>, isMember: boolean): void {
-  for (const entry of entries) {
-    const key = withoutPrefix(entry.key);
-    const reason =
-      UNSUPPORTED_SECURITY_KEYS.get(key) ?? (isMember ? UNSUPPORTED_QUORUM_SECURITY_KEYS.get(key) : undefined);
-    if (reason === undefined || isOff(entry) || (OPT_IN_KEYS.has(key) && !isOn(entry))) continue;
-    throw new ConfigError(`${entry.label} is set, but ${reason}; remove the key to run without that feature`);
-  }
-}
 
 /** The supported settings, and the entries that took effect. */
 export interface KnownSettings {
@@ -150,10 +120,6 @@ function isEnsembleKey(key: string): boolean {
 /** Disabling an unsupported feature is harmless. */
 function isOff(entry: ConfigEntry): boolean {
   return entry.value.toLowerCase() === 'false';
-}
-
-function isOn(entry: ConfigEntry): boolean {
-  return entry.value.toLowerCase() === 'true';
 }
 
 function withoutPrefix(key: string): string {

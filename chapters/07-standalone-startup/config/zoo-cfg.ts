@@ -23,11 +23,8 @@ import {
   withDefaults,
 } from '#07-standalone-startup/config/server-settings.js';
 import type { SettingSpec } from '#07-standalone-startup/config/setting.js';
-import {
-  type KnownSettings,
-  rejectUnsupportedSecurityKeys,
-  unusedKeyWarnings,
-} from '#07-standalone-startup/config/unused-keys.js';
+import { rejectUnsupportedProtections } from '#07-standalone-startup/config/unsupported-protections.js';
+import { type KnownSettings, unusedKeyWarnings } from '#07-standalone-startup/config/unused-keys.js';
 import { isWildcard } from '#runtime/network-error.js';
 
 export interface ParsedServerConfig {
@@ -46,6 +43,8 @@ export interface ConfigContext {
   readonly known: KnownSettings;
   /** Whether the server is an ensemble member. */
   readonly isMember: boolean;
+  /** Whether it uses TLS with other members. Default: false. */
+  readonly hasQuorumTls?: boolean;
 }
 
 const STANDALONE_CONTEXT: ConfigContext = {
@@ -60,8 +59,7 @@ export function readServerConfig(
   context: ConfigContext = STANDALONE_CONTEXT,
 ): ParsedServerConfig {
   const { values, entries: entriesByField, warnings } = readSettings(SERVER_SETTINGS, entries);
-  const { clientAddress, ownProviders = [], known, isMember } = context;
-  rejectUnsupportedSecurityKeys(entries.all.values(), isMember);
+  const { clientAddress, ownProviders = [], known, isMember, hasQuorumTls = false } = context;
   if (clientAddress !== null) {
     checkAgainstServerLine(clientAddress, values, entriesByField);
     values.clientPort = clientAddress.port;
@@ -82,11 +80,17 @@ export function readServerConfig(
     ownProviders: [...ownProviders, ...sasl],
     ...(hasEnsembleScheme && { hasEnsembleScheme }),
   };
+  const satisfied = rejectUnsupportedProtections(entries, { config, providers, isMember, hasQuorumTls });
   checkTimeouts(config, entriesByField);
   checkEnforcedSchemes(config, entriesByField);
   const allKnown = {
     settings: [...settings().map(([, setting]) => setting), ...known.settings],
-    effectiveEntries: new Set([...entriesByField.values(), ...providers.recognized, ...known.effectiveEntries]),
+    effectiveEntries: new Set([
+      ...entriesByField.values(),
+      ...providers.recognized,
+      ...satisfied,
+      ...known.effectiveEntries,
+    ]),
   };
   const keyWarnings = unusedKeyWarnings(entries, allKnown, isMember);
   return { config, warnings: [...warnings, ...providers.warnings, ...keyWarnings, ...encodingWarnings(entries)] };

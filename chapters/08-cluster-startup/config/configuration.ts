@@ -32,6 +32,7 @@ import {
   QUORUM_TLS_SETTINGS,
   readTlsConfig,
   requireKeyStores,
+  requireKnownProtocols,
 } from '#07-standalone-startup/config/tls-settings.js';
 import { readServerConfig, requireDataDir } from '#07-standalone-startup/config/zoo-cfg.js';
 import { readMyId } from '#08-cluster-startup/config/my-id.js';
@@ -124,6 +125,7 @@ export function readConfiguration(sources: ConfigSources, deps: ConfigDependenci
       ownProviders: deps.authProviders ?? [],
       known,
       isMember,
+      hasQuorumTls: isMember && (peer.sslQuorum || peer.portUnification),
     });
     const sasl = readSaslUsers(config, entries, jaasFile);
     return {
@@ -139,6 +141,7 @@ export function readConfiguration(sources: ConfigSources, deps: ConfigDependenci
     if (!isSecure && !config.clientPortUnification) return null;
     const enablingKey = isSecure ? 'secureClientPort' : 'client.portUnification';
     const entry = [...entries.all.values()].find(({ key }) => key.replace(/^zookeeper\./, '') === enablingKey);
+    requireKnownProtocols(clientTlsSettings.parsed);
     requireKeyStores(CLIENT_TLS_SETTINGS, clientTlsSettings.tls, entry?.label ?? enablingKey);
     return clientTlsSettings.tls;
   };
@@ -158,7 +161,10 @@ export function readConfiguration(sources: ConfigSources, deps: ConfigDependenci
   requireTickLimits(entries, peer, parsed);
   const tlsEntry = parsed.entries.get(peer.sslQuorum ? 'sslQuorum' : 'portUnification');
   const quorumTls = peer.sslQuorum || peer.portUnification ? quorumTlsSettings.tls : null;
-  if (quorumTls !== null) requireKeyStores(QUORUM_TLS_SETTINGS, quorumTls, tlsEntry?.label ?? 'sslQuorum');
+  if (quorumTls !== null) {
+    requireKnownProtocols(quorumTlsSettings.parsed);
+    requireKeyStores(QUORUM_TLS_SETTINGS, quorumTls, tlsEntry?.label ?? 'sslQuorum');
+  }
   const dataDir = deps.absolutePath(requireDataDir(entries));
   const myId = readMyId(deps.disk, dataDir, list.quorum, list.name);
   const { config, warnings } = readServer(list.quorum.allMembers.get(myId));

@@ -5,14 +5,14 @@
  */
 
 import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { Command, Option } from 'commander';
 import { type Address, DiskError, type Log, NetworkError, type World } from '#00-introduction/world.js';
 import { loadAuthSchemes } from '#07-standalone-startup/config/auth-scheme-loader.node.js';
 import { type ConfigFile, decodeConfigFile, readConfigEntries } from '#07-standalone-startup/config/config-entries.js';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
-import { readJvmProperties, SERVER_FLAG_VARIABLES } from '#07-standalone-startup/config/jvm-flags.js';
+import { SERVER_FLAG_VARIABLES } from '#07-standalone-startup/config/jvm-flags.js';
 import { NO_PORT } from '#07-standalone-startup/config/server-config.js';
 import { formatSettingsHelp } from '#07-standalone-startup/config/settings-help.js';
 import { allTlsSettings } from '#07-standalone-startup/config/tls-settings.js';
@@ -29,6 +29,7 @@ import { monitorMemory } from '#26-monitoring/memory/memory-monitor.node.js';
 import { processView } from '#26-monitoring/process-view.node.js';
 import { startMetricsServer } from '#26-monitoring/prometheus/metrics-server.node.js';
 import { ExitCode } from '#commands/exit-code.js';
+import { loadJvmProperties } from '#commands/jvm-environment.node.js';
 import { startWithDataDirLock } from '#commands/server/data-dir-lock.node.js';
 import { createMemberRoles } from '#commands/server/ensemble/member-roles.js';
 import { waitForNpmExit } from '#commands/server/npm-parent.node.js';
@@ -70,7 +71,7 @@ export function serverCommand(exit: (code: number) => void): Command {
   return new Command('server')
     .summary('run a server')
     .description(
-      `Runs a server until it receives SIGINT or SIGTERM.\n\nWithout a zoo.cfg, it listens on port ${DEFAULT_PORT} and stores its data in ./${DEFAULT_DATA_DIR}.\n\nExcept with --test, it also reads -D system properties from SERVER_JVMFLAGS, JVMFLAGS and KAFKA_OPTS.`,
+      `Runs a server until it receives SIGINT or SIGTERM.\n\nWithout a zoo.cfg, it listens on port ${DEFAULT_PORT} and stores its data in ./${DEFAULT_DATA_DIR}.\n\nExcept with --test, it also reads -D system properties from SERVER_JVMFLAGS, JVMFLAGS and KAFKA_OPTS, and from java.env next to zoo.cfg.`,
     )
     .argument('[zoo.cfg]', 'configuration file, in Apache ZooKeeper format')
     .addOption(propertyOption('set a configuration key (repeatable)'))
@@ -198,7 +199,15 @@ async function loadConfiguration(
   path: string | undefined,
   properties: Properties,
 ): Promise<Configuration> {
-  const jvmProperties = readJvmProperties(process.env, SERVER_FLAG_VARIABLES);
+  const jvmProperties = loadJvmProperties(
+    {
+      environment: process.env,
+      variables: SERVER_FLAG_VARIABLES,
+      configDir: path === undefined ? null : dirname(path),
+      overridden: Object.keys(properties),
+    },
+    world.log,
+  );
   const sources =
     path === undefined
       ? { jvmProperties, properties: { clientPort: DEFAULT_PORT, dataDir: DEFAULT_DATA_DIR, ...properties } }

@@ -136,6 +136,7 @@ function parseCliOptions(args: readonly string[]): CliOptions {
       flags.get('client-configuration') ?? null,
       parsePropertyOptions(options),
       process.env,
+      createPrinter(process.stderr, 'yellow'),
     ),
     json: flags.has('json'),
     command: args.slice(end),

@@ -8,14 +8,17 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
 import { Properties } from 'properties-file/parser';
+import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import {
   CLIENT_FLAG_VARIABLES,
   type Environment,
+  type JvmProperties,
   type JvmProperty,
-  readJvmProperties,
 } from '#07-standalone-startup/config/jvm-flags.js';
+import { JAVA_REVOCATION_PROPERTIES } from '#07-standalone-startup/config/unsupported-protections.js';
 import { javaInteger } from '#07-standalone-startup/config/value-types.js';
 import type { NodeConnectOptions } from '#10-client-cnxn/connect.node.js';
+import { loadJvmProperties } from '#commands/jvm-environment.node.js';
 import { CommandLineError } from '#commands/shell/command-line.js';
 import type { Credentials } from '#security/sasl/digest-md5.js';
 import { credentialsOf, JaasError, jaasFilePath, parseJaasFile } from '#security/sasl/jaas-file.js';
@@ -23,11 +26,10 @@ import { KeyStoreError } from '#security/tls/key-store-contents.js';
 import { type StoreFile, TLS_PROTOCOLS } from '#security/tls/tls-config.js';
 import { TlsKeys } from '#security/tls/tls-keys.node.js';
 
-const SILENT_LOG = { info() {}, warn() {}, error() {} };
-
 const MAX_BUFFER_KEY = 'jute.maxbuffer';
 const JAAS_FILE_KEY = 'java.security.auth.login.config';
 
+type Warn = (message: string) => void;
 type PropertyMap = ReadonlyMap<string, string>;
 
 /**
@@ -40,16 +42,26 @@ export function readClientConfiguration(
   path: string | null,
   overrides: PropertyMap,
   environment: Environment = {},
+  warn: Warn = () => {},
 ): Required<Pick<NodeConnectOptions, 'tls'>> & Pick<NodeConnectOptions, 'sasl' | 'maxFrameBytes'> {
   const file = path === null ? new Map<string, string>() : readProperties(path);
   const from = (source: string, properties: PropertyMap): [string, JvmProperty][] =>
     [...properties].map(([key, value]) => [key, { value, source }]);
   const explicit = new Map([...from(`${path}`, file), ...from('the command line', overrides)]);
-  const properties = new Map([...readJvmProperties(environment, CLIENT_FLAG_VARIABLES), ...explicit]);
+  const properties = new Map([...readEnvironment(environment, [...explicit.keys()], warn), ...explicit]);
   const values = new Map([...properties].map(([key, { value }]) => [key, value]));
   const maxFrameBytes = readMaxBuffer(properties.get(MAX_BUFFER_KEY));
   const sasl = readCredentials(values, explicit.has(JAAS_FILE_KEY) || values.has('zookeeper.sasl.clientconfig'));
-  return { tls: readTls(values), ...(sasl && { sasl }), ...(maxFrameBytes !== null && { maxFrameBytes }) };
+  return { tls: readTls(values, warn), ...(sasl && { sasl }), ...(maxFrameBytes !== null && { maxFrameBytes }) };
+}
+
+function readEnvironment(environment: Environment, overridden: readonly string[], warn: Warn): JvmProperties {
+  try {
+    return loadJvmProperties({ environment, variables: CLIENT_FLAG_VARIABLES, configDir: null, overridden }, { warn });
+  } catch (error) {
+    if (error instanceof ConfigError) throw new CommandLineError(error.message);
+    throw error;
+  }
 }
 
 function readMaxBuffer(property: JvmProperty | undefined): number | null {
@@ -74,6 +86,11 @@ function readCredentials(values: PropertyMap, isSectionRequired: boolean): Crede
     const modules = contexts.get(section);
     if (modules === undefined && !isSectionRequired) return null;
     if (modules === undefined) throw new JaasError(`${path} has no ${section} section with the client's credentials`);
+    if (isTrue(values.get('zookeeper.fips-mode'))) {
+      throw new JaasError(
+        `zookeeper.fips-mode is true, which disables the DIGEST-MD5 login in ${path}; set it to false`,
+      );
+    }
     return credentialsOf(modules);
   } catch (error) {
     if (error instanceof JaasError) throw new CommandLineError(error.message);
@@ -81,9 +98,15 @@ function readCredentials(values: PropertyMap, isSectionRequired: boolean): Crede
   }
 }
 
-function readTls(values: PropertyMap): ConnectionOptions | false {
+function readTls(values: PropertyMap, warn: Warn): ConnectionOptions | false {
   const getString = (key: string): string => values.get(`zookeeper.${key}`) ?? '';
-  if (getString('client.secure').toLowerCase() !== 'true') return false;
+  const getBoolean = (key: string, defaultValue: boolean): boolean => {
+    const text = getString(key).trim();
+    if (!/^(true|false|)$/i.test(text)) warn(`zookeeper.${key} is "${text}", but should be true or false; using false`);
+    return text === '' ? defaultValue : isTrue(text);
+  };
+  if (!getBoolean('client.secure', false)) return false;
+  rejectUnsupportedProtections(values);
   const getPath = (key: string): string => (getString(key) === '' ? '' : resolve(getString(key)));
   const store = (name: string): StoreFile => ({
     path: getPath(`ssl.${name}.location`),
@@ -94,7 +117,8 @@ function readTls(values: PropertyMap): ConnectionOptions | false {
     getString(key)
       .split(/[\s,]+/)
       .filter((item) => item !== '');
-  const requestedProtocols = [...getList('ssl.protocol'), ...getList('ssl.enabledProtocols')];
+  const enabledProtocols = getList('ssl.enabledProtocols');
+  const requestedProtocols = enabledProtocols.length > 0 ? enabledProtocols : getList('ssl.protocol');
   const protocols = TLS_PROTOCOLS.filter(
     (protocol) => requestedProtocols.length === 0 || requestedProtocols.includes(protocol),
   );
@@ -102,20 +126,50 @@ function readTls(values: PropertyMap): ConnectionOptions | false {
     const { current } = new TlsKeys(
       {
         keyStore: store('keyStore'),
-        trustStore: store('trustStore'),
+        trustStore: getPath('ssl.trustStore.location') === '' ? javaTrustStore(values) : store('trustStore'),
         protocols,
         cipherSuites: getList('ssl.ciphersuites'),
         isReloaded: false,
       },
-      SILENT_LOG,
+      { info() {}, warn, error: warn },
     );
-    const verifyHostname = (getString('ssl.hostnameVerification') || 'true').toLowerCase() === 'true';
+    const verifyHostname = getBoolean('ssl.hostnameVerification', true);
     return { ...current, ...(!verifyHostname && { checkServerIdentity: () => undefined }) };
   } catch (error) {
     if (error instanceof KeyStoreError) throw new CommandLineError(error.message);
     throw error;
   }
 }
+
+/** Java's default trust store. Without it, the shell would trust all the public CAs that Node.js knows. */
+function javaTrustStore(values: PropertyMap): StoreFile {
+  const path = values.get('javax.net.ssl.trustStore') ?? '';
+  return {
+    path: path && resolve(path),
+    password: values.get('javax.net.ssl.trustStorePassword') ?? '',
+    passwordPath: '',
+  };
+}
+
+/** @throws {CommandLineError} if a property requests a check of the server that the shell cannot make */
+function rejectUnsupportedProtections(values: PropertyMap): void {
+  const revocation = ['zookeeper.ssl.crl', 'zookeeper.ssl.ocsp', ...JAVA_REVOCATION_PROPERTIES].find((key) =>
+    isTrue(values.get(key)),
+  );
+  if (revocation !== undefined) {
+    throw new CommandLineError(
+      `${revocation} is true, but the shell does not support certificate revocation checks; pass -D${revocation}=false to connect without them.`,
+    );
+  }
+  const supplier = 'zookeeper.ssl.context.supplier.class';
+  if (values.get(supplier)) {
+    throw new CommandLineError(
+      `${supplier} is set, but the shell cannot load Java classes; remove it, and set zookeeper.ssl.keyStore.location and zookeeper.ssl.trustStore.location.`,
+    );
+  }
+}
+
+const isTrue = (text = ''): boolean => text.trim().toLowerCase() === 'true';
 
 function readProperties(path: string): PropertyMap {
   try {

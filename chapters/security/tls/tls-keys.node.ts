@@ -20,12 +20,15 @@ export class TlsKeys {
   private secureOptions: tls.SecureContextOptions;
   private fingerprint: string;
 
-  /** @throws {KeyStoreError} if a store cannot be used or a cipher suite is unknown */
+  /** @throws {KeyStoreError} if a store cannot be used or all cipher suites are unknown */
   constructor(config: KeysConfig, log: Log) {
     this.config = config;
     this.log = log;
     this.fingerprint = this.computeFingerprint();
     this.secureOptions = readOptions(config);
+    const skipped = config.cipherSuites.filter((name) => toOpenSslCipherName(name) === null);
+    if (skipped.length > 0)
+      log.warn(`skipping the cipher suites that Node.js does not support: ${printable(skipped.join())}`);
   }
 
   /** Returns a new object after a reload, so callers can detect one by identity. */
@@ -70,12 +73,16 @@ function fileFingerprint(path: string): string {
 /** @throws {KeyStoreError} */
 function readOptions(config: KeysConfig): tls.SecureContextOptions {
   const { keyStore, trustStore, cipherSuites } = config;
-  const ciphers = cipherSuites.map(toOpenSslCipherName);
-  // A list without TLS 1.3 suites disables TLS 1.3 in Java, whereas Node would enable all of its suites.
-  const protocols =
-    ciphers.length > 0 && !ciphers.some((name) => name.startsWith('TLS_'))
-      ? config.protocols.filter((protocol) => protocol !== 'TLSv1.3')
-      : config.protocols;
+  const ciphers = cipherSuites.map(toOpenSslCipherName).filter((name) => name !== null);
+  if (ciphers.length === 0 && cipherSuites.length > 0) {
+    throw new KeyStoreError(
+      `unknown cipher suite "${printable(cipherSuites.join())}"; add one that Node.js supports, such as TLS_AES_128_GCM_SHA256`,
+    );
+  }
+  // A list without suites for a version disables that version in Java, whereas Node would enable its default suites.
+  const protocols = config.protocols.filter(
+    (protocol) => ciphers.length === 0 || ciphers.some((name) => name.startsWith('TLS_') === (protocol === 'TLSv1.3')),
+  );
   const [lowest] = protocols;
   const highest = protocols.at(-1);
   if (lowest === undefined || highest === undefined) {
@@ -126,9 +133,9 @@ function readPassword({ password, passwordPath }: StoreFile): string {
 /**
  * Node uses OpenSSL's names for suites before TLS 1.3: `TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256` is
  * `ECDHE-RSA-AES128-GCM-SHA256`.
- * @throws {KeyStoreError} if the suite is unknown
+ * @returns null if Node does not support the suite
  */
-function toOpenSslCipherName(name: string): string {
+function toOpenSslCipherName(name: string): string | null {
   const nodeName = name.includes('_WITH_')
     ? name
         .replace(/^TLS_(?:RSA_WITH_)?/, '')
@@ -137,8 +144,5 @@ function toOpenSslCipherName(name: string): string {
         .replace('POLY1305_SHA256', 'POLY1305')
         .replaceAll('_', '-')
     : name;
-  if (!tls.getCiphers().includes(nodeName.toLowerCase())) {
-    throw new KeyStoreError(`unknown cipher suite "${printable(name)}"`);
-  }
-  return nodeName;
+  return tls.getCiphers().includes(nodeName.toLowerCase()) ? nodeName : null;
 }

@@ -1,0 +1,66 @@
+/** Tests that the shell enforces or refuses each security setting. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { readClientConfiguration } from '#commands/shell/client-configuration.node.js';
+import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
+import { CertificateAuthority } from '#testing/fixtures/certificates.node.js';
+
+const dir = createTempDirectory();
+afterAll(() => removeTempDirectory(dir));
+
+function writeTempFile(name: string, text: string): string {
+  writeFileSync(join(dir, name), text);
+  return join(dir, name);
+}
+
+const SECURE = '-Dzookeeper.client.secure=true';
+
+function read(flags: string) {
+  const warnings: string[] = [];
+  const options = readClientConfiguration(null, new Map(), { CLIENT_JVMFLAGS: flags }, (text) => warnings.push(text));
+  return { ...options, warnings };
+}
+
+test.each([
+  ['zookeeper.ssl.crl', 'true', 'false'],
+  ['zookeeper.ssl.ocsp', 'TRUE', 'false'],
+  ['com.sun.net.ssl.checkRevocation', 'true', 'false'],
+  ['zookeeper.ssl.context.supplier.class', 'com.example.Supplier', ''],
+])('%s=%s is refused with TLS', (name, on, off) => {
+  expect(() => read(`${SECURE} -D${name}=${on}`)).toThrow(`${name} is `);
+  expect(read(`${SECURE} -D${name}=${off}`).tls).toBeTruthy();
+  expect(read(`-D${name}=${on}`).tls).toBe(false);
+});
+
+test.each([
+  ['TLSv1.2', 'TLSv1.3', 'TLSv1.3'],
+  ['TLSv1.3', 'TLSv1.2', 'TLSv1.2'],
+  ['TLSv1.3', '', 'TLSv1.3'],
+])('protocol=%s with enabledProtocols=%s allows only %s', (protocol, enabled, version) => {
+  const { tls } = read(`${SECURE} -Dzookeeper.ssl.protocol=${protocol} -Dzookeeper.ssl.enabledProtocols=${enabled}`);
+  expect(tls).toMatchObject({ minVersion: version, maxVersion: version });
+});
+
+test('an unsupported cipher suite is skipped with a warning', () => {
+  expect(read(`${SECURE} -Dzookeeper.ssl.ciphersuites=TLS_RSA_WITH_NULL_SHA,TLS_AES_128_GCM_SHA256`)).toMatchObject({
+    tls: { ciphers: 'TLS_AES_128_GCM_SHA256', minVersion: 'TLSv1.3' },
+    warnings: ['skipping the cipher suites that Node.js does not support: TLS_RSA_WITH_NULL_SHA'],
+  });
+});
+
+test('a misspelled boolean causes a warning', () => {
+  expect(read('-Dzookeeper.client.secure=yes').warnings).toEqual([expect.stringContaining('should be true or false')]);
+});
+
+test("Java's default trust store replaces the public CAs", () => {
+  const path = writeTempFile('ca.pem', new CertificateAuthority().cert);
+  expect(read(`${SECURE} -Djavax.net.ssl.trustStore=${path}`).tls).toMatchObject({ ca: [expect.any(String)] });
+});
+
+test('fips-mode rules out a DIGEST-MD5 login', () => {
+  const path = writeTempFile('jaas.conf', 'Client { a.Module required username="a" password="b"; };');
+  const jaas = `-Djava.security.auth.login.config=file:${path}`;
+  expect(read(jaas).sasl).toEqual({ username: 'a', password: 'b' });
+  expect(() => read(`${jaas} -Dzookeeper.fips-mode=true`)).toThrow('zookeeper.fips-mode is true, which disables');
+});
