@@ -139,7 +139,8 @@ function createAdminTls(
 
 interface AdminServerDependencies {
   readonly log: Log;
-  readonly config: Pick<ServerConfig, 'adminCommandUrl' | 'adminIdleTimeoutMs' | 'adminUsesXForwardedFor'>;
+  readonly config: Pick<ServerConfig, 'adminCommandUrl' | 'adminIdleTimeoutMs'> &
+    Partial<Pick<ServerConfig, 'adminUsesXForwardedFor'>>;
   readonly target: AdminTarget;
   /** Null for plain HTTP. */
   readonly tls: TlsAcceptorOptions | null;
