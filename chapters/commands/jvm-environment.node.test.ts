@@ -45,6 +45,11 @@ test('a value that needs a shell is refused if it protects, unless it is also se
   expect(load(dir, { SERVER_JVMFLAGS: `-D${name}=true` }).values).toEqual({ [name]: 'true' });
 });
 
+test('flags that come from a command cause a warning', () => {
+  const dir = configDirWith({ 'java.env': 'JVMFLAGS="-Da=1 $(cat flags)"' });
+  expect(load(dir)).toEqual({ values: { a: '1' }, warnings: [expect.stringContaining('takes flags from a command')] });
+});
+
 test('a server reads the java.env next to its zoo.cfg', async () => {
   const dir = configDirWith({ 'java.env': 'SERVER_JVMFLAGS="-Xmx1g -Dzookeeper.ssl.crl=true"' });
   await using server = await startZoowalkProcess({ configFile: join(dir, 'zoo.cfg') });

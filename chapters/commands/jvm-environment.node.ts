@@ -41,6 +41,12 @@ export function loadJvmProperties(
     for (const key of Object.keys(next)) if (next[key] !== current[key]) sources.set(key, `${key} in ${name}`);
     current = next;
   }
+  for (const variable of variables) {
+    if (!current[variable]?.split(/\s+/).some((word) => word.startsWith(UNKNOWN))) continue;
+    log.warn(
+      `${sources.get(variable)} takes flags from a command, which is not run; write out those that set ZooKeeper properties`,
+    );
+  }
   const properties = new Map(inherited);
   for (const [name, { value, source: variable }] of readJvmProperties(current, variables)) {
     const source = sources.get(variable) ?? variable;

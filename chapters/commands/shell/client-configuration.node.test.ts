@@ -64,3 +64,9 @@ test('fips-mode rules out a DIGEST-MD5 login', () => {
   expect(read(jaas).sasl).toEqual({ username: 'a', password: 'b' });
   expect(() => read(`${jaas} -Dzookeeper.fips-mode=true`)).toThrow('zookeeper.fips-mode is true, which disables');
 });
+
+test('an unreadable JAAS file in the environment is an error that names the way around it', () => {
+  const jaas = `-Djava.security.auth.login.config=${join(dir, 'missing.conf')}`;
+  expect(() => read(jaas)).toThrow('-Dzookeeper.sasl.client=false skips it');
+  expect(read(`${jaas} -Dzookeeper.sasl.client=false`).sasl).toBeUndefined();
+});

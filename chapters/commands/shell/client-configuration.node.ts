@@ -94,7 +94,8 @@ function readCredentials(values: PropertyMap, isSectionRequired: boolean): Crede
     return credentialsOf(modules);
   } catch (error) {
     if (error instanceof JaasError) throw new CommandLineError(error.message);
-    throw unreadableFileError(path, error);
+    const origin = 'the JAAS file in the JVM flags; -Dzookeeper.sasl.client=false skips it';
+    throw unreadableFileError(isSectionRequired ? path : `${path} (${origin})`, error);
   }
 }
 
