@@ -3,11 +3,15 @@
  * clearly faster should be removed.
  */
 import { Buffer } from 'node:buffer';
+import type { DataNode } from '#01-data-model/data-node.js';
+import { DataTree } from '#01-data-model/data-tree.js';
 import { PathMap } from '#01-data-model/path-map.js';
 import { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
+import { Stat } from '#05-jute/records/data.js';
 import { CreateRequest } from '#05-jute/records/proto.js';
 import { OPEN_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
 import { readCreateRequest } from '#06-network-protocol/znode/create-request.js';
+import { StatCache } from '#12-request-processors/replies/stat-cache.js';
 import type { MicroBenchmark } from './serialization.js';
 
 const NODES = 100_000;
@@ -23,6 +27,11 @@ export const optimizations: readonly MicroBenchmark[] = [
   insertDeleteBenchmark('Map', new Map<string, object>()),
   readBenchmark('readCreateRequest', readCreateRequest),
   readBenchmark('CreateRequest.read', CreateRequest.read),
+  statBenchmark('StatCache', (tree) => {
+    const cache = new StatCache(tree);
+    return (reply, node) => cache.write(reply, node);
+  }),
+  statBenchmark('Stat.write', (tree) => (reply, node) => Stat.write(reply, tree.stat(node))),
 ];
 
 /**
@@ -49,4 +58,20 @@ function readBenchmark(label: string, read: (archive: BinaryInputArchive) => unk
     return read(archive);
   };
   return { name: `decode create: ${label}`, run };
+}
+
+function statBenchmark(
+  label: string,
+  createWriter: (tree: DataTree) => (reply: BinaryOutputArchive, node: DataNode) => void,
+): MicroBenchmark {
+  const tree = DataTree.fresh({ extendedTypes: false });
+  const node = tree.require('/zookeeper');
+  const write = createWriter(tree);
+  const reply = new BinaryOutputArchive();
+  const run = () => {
+    reply.reset();
+    write(reply, node);
+    return reply.position;
+  };
+  return { name: `encode a stat: ${label}`, run };
 }

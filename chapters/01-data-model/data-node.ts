@@ -13,7 +13,8 @@ import type { Buffer } from 'node:buffer';
 import { updateCrc32 } from '#01-data-model/digest/crc32.js';
 import { reportMemoryGrowth } from '#01-data-model/memory/memory-growth.js';
 import { copyBytes, MAX_SLAB_DATA_BYTES, Slab, toUnpooledBuffer } from '#01-data-model/memory/slab.js';
-import { lowerInt, upperInt } from '#04-serialization/long-halves.js';
+import type { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
+import { longOf, lowerInt, upperInt } from '#04-serialization/long-halves.js';
 import type { StatPersisted } from '#05-jute/records/data.js';
 import type { SessionId, Zxid } from '#06-network-protocol/ids.js';
 
@@ -110,6 +111,12 @@ export class DataNode implements StatPersisted {
     return node;
   }
 
+  /** Writes the same bytes as `StatPersisted.write`, without decoding the fields. */
+  writeStat(archive: BinaryOutputArchive): void {
+    const { view } = this.slab;
+    for (let offset = 0; offset < STAT_BYTES; offset += 4) archive.writeInt(view.getInt32(this.recordOffset + offset));
+  }
+
   get data(): Buffer | null {
     const { dataOrLength, slab, recordOffset } = this;
     if (typeof dataOrLength !== 'number') return dataOrLength;
@@ -183,7 +190,7 @@ export class DataNode implements StatPersisted {
   }
 
   get czxid(): Zxid {
-    return this.slab.view.getBigInt64(this.recordOffset + CZXID) as Zxid;
+    return this.getLong(CZXID) as Zxid;
   }
 
   set czxid(value: Zxid) {
@@ -191,7 +198,7 @@ export class DataNode implements StatPersisted {
   }
 
   get mzxid(): Zxid {
-    return this.slab.view.getBigInt64(this.recordOffset + MZXID) as Zxid;
+    return this.getLong(MZXID) as Zxid;
   }
 
   set mzxid(value: Zxid) {
@@ -240,7 +247,7 @@ export class DataNode implements StatPersisted {
   }
 
   get ephemeralOwner(): SessionId {
-    return this.slab.view.getBigInt64(this.recordOffset + EPHEMERAL_OWNER) as SessionId;
+    return this.getLong(EPHEMERAL_OWNER) as SessionId;
   }
 
   set ephemeralOwner(value: SessionId) {
@@ -248,7 +255,7 @@ export class DataNode implements StatPersisted {
   }
 
   get pzxid(): Zxid {
-    return this.slab.view.getBigInt64(this.recordOffset + PZXID) as Zxid;
+    return this.getLong(PZXID) as Zxid;
   }
 
   set pzxid(value: Zxid) {
@@ -314,6 +321,12 @@ export class DataNode implements StatPersisted {
     list.encoded = null;
     child.previousSibling = null;
     child.nextSibling = null;
+  }
+
+  /** Faster than `getBigInt64`, which V8 does not inline on Node.js 20. */
+  private getLong(offset: number): bigint {
+    const { view } = this.slab;
+    return longOf(view.getInt32(this.recordOffset + offset), view.getInt32(this.recordOffset + offset + 4));
   }
 
   private setLong(offset: number, value: bigint): void {

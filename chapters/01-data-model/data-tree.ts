@@ -61,7 +61,7 @@ export class DataTree extends NodeStore {
       cversion: (2 * node.cversion - numChildren) | 0,
       aversion: node.aversion,
       ephemeralOwner: this.kind(node.ephemeralOwner) === 'ephemeral' ? node.ephemeralOwner : NO_SESSION,
-      dataLength: node.data === null ? 0 : node.data.length,
+      dataLength: node.dataLength,
       numChildren,
       pzxid: node.pzxid,
     };

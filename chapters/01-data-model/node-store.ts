@@ -186,7 +186,7 @@ export class NodeStore {
     const node = this.nodes.get(path);
     if (node === undefined) return;
     if (this.observers.size > 0) this.notifyBeforeChange(path);
-    this.dataSizeBytes += data.length - dataBytes(node.data);
+    this.dataSizeBytes += data.length - node.dataLength;
     this.compactor.beforeDataReplaced(node);
     node.data = data;
   }
@@ -228,7 +228,7 @@ export class NodeStore {
   /** Adds a new node to the map, to its parent's children, and to all indexes and counters. */
   protected insert(path: string, node: DataNode, parent: DataNode): void {
     this.put(path, node, parent);
-    this.quotas.nodeCreated(path, dataBytes(node.data));
+    this.quotas.nodeCreated(path, node.dataLength);
   }
 
   /**
@@ -242,7 +242,7 @@ export class NodeStore {
   }
 
   protected replaceData(path: string, node: DataNode, data: Buffer | null): void {
-    const bytesDiff = dataBytes(data) - dataBytes(node.data);
+    const bytesDiff = (data?.length ?? 0) - node.dataLength;
     this.dataSizeBytes += bytesDiff;
     this.compactor.beforeDataReplaced(node);
     node.data = data;
@@ -263,7 +263,7 @@ export class NodeStore {
     this.nodes.set('/', root);
     root.path = '/';
     this.digest?.onNodeAdded(root);
-    this.dataSizeBytes += sizeBytesOf('/', root.data);
+    this.dataSizeBytes += sizeBytesOf(root);
   }
 
   private put(path: string, node: DataNode, parent: DataNode): void {
@@ -272,7 +272,7 @@ export class NodeStore {
     parent.addChild(node);
     this.nodes.set(path, node);
     this.digest?.onNodeAdded(node);
-    this.dataSizeBytes += sizeBytesOf(path, node.data);
+    this.dataSizeBytes += sizeBytesOf(node);
     if (node.ephemeralOwner !== NO_SESSION) this.index(path, node.ephemeralOwner);
   }
 
@@ -296,9 +296,9 @@ export class NodeStore {
     this.nodes.delete(path);
     this.compactor.onNodeRemoved(node);
     this.digest?.onNodeRemoved(node);
-    this.dataSizeBytes -= sizeBytesOf(path, node.data);
+    this.dataSizeBytes -= sizeBytesOf(node);
     this.unindex(path, node.ephemeralOwner);
-    this.quotas.nodeDeleted(path, dataBytes(node.data));
+    this.quotas.nodeDeleted(path, node.dataLength);
     this.acls.release(node.aclId);
   }
 
@@ -316,5 +316,4 @@ export class NodeStore {
   }
 }
 
-const dataBytes = (data: Buffer | null): number => (data === null ? 0 : data.length);
-const sizeBytesOf = (path: string, data: Buffer | null): number => path.length + dataBytes(data);
+const sizeBytesOf = (node: DataNode): number => node.path.length + node.dataLength;

@@ -2,6 +2,7 @@
  * Conversions between a 64-bit long and its two 32-bit halves. They go through a shared typed array because bigint
  * arithmetic allocates several temporaries, and a server converts about a dozen longs per write.
  */
+import type { Buffer } from 'node:buffer';
 
 const long = new BigInt64Array([1n]);
 const ints = new Int32Array(long.buffer);
@@ -24,4 +25,14 @@ export function longOf(upper: number, lower: number): bigint {
   ints[UPPER] = upper;
   ints[LOWER] = lower;
   return long[0] as bigint;
+}
+
+/** Like `Buffer.readBigInt64BE`, but several times faster. */
+export const readLongAt = (bytes: Buffer, offset: number): bigint =>
+  longOf(bytes.readInt32BE(offset), bytes.readInt32BE(offset + 4));
+
+/** Like `Buffer.writeBigInt64BE`, but several times faster. */
+export function writeLongAt(bytes: Buffer, offset: number, value: bigint): void {
+  bytes.writeInt32BE(upperInt(value), offset);
+  bytes.writeInt32BE(lowerInt(value), offset + 4);
 }

@@ -9,6 +9,7 @@
  */
 import { Buffer } from 'node:buffer';
 import { ArchiveError, BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
+import { readLongAt } from '#04-serialization/long-halves.js';
 import type { RecordType } from '#04-serialization/record-type.js';
 import {
   CheckVersionTxn,
@@ -192,7 +193,7 @@ const TYPE_OFFSET = 28;
 
 /** The zxid of an encoded transaction, read without decoding the rest; null if the header is cut short. */
 export const peekTxnZxid = (bytes: Buffer): bigint | null =>
-  bytes.length >= TIME_OFFSET ? bytes.readBigInt64BE(ZXID_OFFSET) : null;
+  bytes.length >= TIME_OFFSET ? readLongAt(bytes, ZXID_OFFSET) : null;
 
 /** The wall-clock time of an encoded transaction, read without decoding the rest. */
 export const peekTxnTimeMs = (bytes: Buffer): number => Number(bytes.readBigInt64BE(TIME_OFFSET));

@@ -36,6 +36,7 @@ import { AuditLog } from '#12-request-processors/audit/audit-log.js';
 import type { Operation } from '#12-request-processors/operations/operation.js';
 import { type DecodedRequest, decodeRequest } from '#12-request-processors/operations/operation-table.js';
 import { createSession } from '#12-request-processors/operations/session.js';
+import { StatCache } from '#12-request-processors/replies/stat-cache.js';
 import type { RawRequest, Request, Reservation } from '#12-request-processors/request.js';
 import type { ChainOwner, RequestChain, RoleReport } from '#12-request-processors/request-chain.js';
 import { RequestThrottler } from '#12-request-processors/request-throttler.js';
@@ -106,7 +107,8 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     this.connectionThrottle = new ConnectionThrottle(world, config);
     const { clock, watches, access, stats, inProcess } = this;
     const audit = config.auditEnabled ? new AuditLog(this.log, access) : undefined;
-    this.state = { clock, tree: database.tree, watches, access, stats, inProcess, audit };
+    const { tree } = database;
+    this.state = { clock, tree, statCache: new StatCache(tree), watches, access, stats, inProcess, audit };
     this.chain = dependencies.createChain(this);
     this.throttler = new RequestThrottler(
       { clock, stats, inProcess, admit: (request) => this.submitRequestNow(request) },

@@ -8,12 +8,14 @@ import type { Zxid } from '#06-network-protocol/ids.js';
 import type { SessionTracker } from '#11-session-buckets/session-tracker.js';
 import type { AuditLog } from '#12-request-processors/audit/audit-log.js';
 import type { OutstandingChanges } from '#12-request-processors/outstanding-changes.js';
+import type { StatCache } from '#12-request-processors/replies/stat-cache.js';
 import type { RequestsInProcess } from '#12-request-processors/stats/requests-in-process.js';
 import type { ServerStats } from '#12-request-processors/stats/server-stats.js';
 
 export interface ServerState {
   readonly clock: Clock;
   readonly tree: DataTree;
+  readonly statCache: StatCache;
   readonly watches: TreeWatches;
   readonly access: AccessControl;
   readonly stats: ServerStats;

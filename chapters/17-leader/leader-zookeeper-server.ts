@@ -119,17 +119,22 @@ export class LeaderZooKeeperServer {
 
   /** Passes a write that a learner has forwarded to the request processors. */
   submitLearnerRequest(learnerId: ServerId, packet: RequestPacket): void {
+    const { session, operation, record } = this.decodeLearnerRequest(learnerId, packet);
+    // The same fields in the same order as in a client's request, so that V8 optimizes the chain for one shape.
     this.chain.submit({
       requester: null,
+      session,
       identities: packet.identities ?? [],
       xid: packet.xid,
+      operation,
+      record,
       owner: learnerId,
       raw: null,
       receivedMs: this.dependencies.member.world.clock.monotonicMs(),
       largeBytes: 0,
+      reservation: null,
       awaitsCommit: true,
       txn: null,
-      ...this.decodeLearnerRequest(learnerId, packet),
     });
   }
 
@@ -242,7 +247,7 @@ export class LeaderZooKeeperServer {
     const decoded = decodeRequest(opcode, archive);
     // An unknown operation still needs a transaction, because the learner waits for one before it continues.
     if (decoded?.operation.kind !== 'write') return { session, operation: unimplementedWrite, record: null };
-    return { session, ...decoded };
+    return { session, operation: decoded.operation, record: decoded.record };
   }
 
   /** A local session of another server is open although the leader does not track it. */

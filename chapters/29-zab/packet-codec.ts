@@ -8,6 +8,7 @@
  */
 import { Buffer } from 'node:buffer';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
+import { readLongAt, writeLongAt } from '#04-serialization/long-halves.js';
 import type { Id } from '#05-jute/records/data.js';
 import { LearnerInfo, QuorumPacket } from '#05-jute/records/quorum.js';
 import { hex, NO_ZXID, type SessionId, sessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
@@ -35,6 +36,10 @@ import type { LoggedTxn } from '#32-storage/committed-log.js';
 const HEADER_BYTES = 16;
 /** The session id, the xid and the opcode, which precede the body of a REQUEST. */
 const REQUEST_HEADER_BYTES = 16;
+/** The length of a null buffer or list. */
+const NULL_LENGTH = -1;
+/** Enough for an address and a user, so that the archive rarely has to grow. */
+const TYPICAL_IDENTITIES_BYTES = 128;
 const SERVER_ID_BYTES = 8;
 /** A session id and a timeout. */
 const SESSION_BYTES = 12;
@@ -109,9 +114,22 @@ function encodeRecord(
   data: Buffer | null = null,
   authinfo: Id[] | null = null,
 ): Buffer {
-  const archive = new BinaryOutputArchive(HEADER_BYTES + (data?.length ?? 0) + 4);
+  if (authinfo === null) return encodeRecordWithoutIdentities(type, packetZxid, data);
+  const archive = new BinaryOutputArchive(HEADER_BYTES + (data?.length ?? 0) + TYPICAL_IDENTITIES_BYTES);
   QuorumPacket.write(archive, { type, zxid: packetZxid, data, authinfo });
   return archive.bytes();
+}
+
+/** The same bytes as `QuorumPacket.write`. Every write takes several such packets, and an archive costs more than each. */
+function encodeRecordWithoutIdentities(type: number, packetZxid: Zxid, data: Buffer | null): Buffer {
+  const dataEnd = HEADER_BYTES + (data?.length ?? 0);
+  const bytes = Buffer.allocUnsafe(dataEnd + 4);
+  bytes.writeInt32BE(type, 0);
+  writeLongAt(bytes, 4, packetZxid);
+  bytes.writeInt32BE(data?.length ?? NULL_LENGTH, HEADER_BYTES - 4);
+  if (data !== null) bytes.set(data, HEADER_BYTES);
+  bytes.writeInt32BE(NULL_LENGTH, dataEnd);
+  return bytes;
 }
 
 function encodeLearnerInfo({ info }: LearnerInfoPacket): Buffer | null {
@@ -123,12 +141,12 @@ function encodeLearnerInfo({ info }: LearnerInfoPacket): Buffer | null {
 }
 
 function encodeRequest(request: RequestPacket): Buffer {
-  const archive = new BinaryOutputArchive(REQUEST_HEADER_BYTES + request.body.length);
-  archive.writeLong(request.sessionId);
-  archive.writeInt(request.xid);
-  archive.writeInt(request.opcode);
-  archive.writeRaw(request.body);
-  return archive.bytes();
+  const bytes = Buffer.allocUnsafe(REQUEST_HEADER_BYTES + request.body.length);
+  writeLongAt(bytes, 0, request.sessionId);
+  bytes.writeInt32BE(request.xid, 8);
+  bytes.writeInt32BE(request.opcode, 12);
+  bytes.set(request.body, REQUEST_HEADER_BYTES);
+  return bytes;
 }
 
 function encodeInt(value: number): Buffer {
@@ -216,7 +234,7 @@ function decodeFromLearner(record: QuorumPacket): LearnerPacket {
       const payload = requirePayload(record, REQUEST_HEADER_BYTES);
       return {
         type,
-        sessionId: sessionId(payload.readBigInt64BE(0)),
+        sessionId: sessionId(readLongAt(payload, 0)),
         xid: payload.readInt32BE(8),
         opcode: payload.readInt32BE(12),
         body: payload.subarray(REQUEST_HEADER_BYTES),

@@ -4,11 +4,9 @@ import type { Buffer } from 'node:buffer';
 import type { DataNode } from '#01-data-model/data-node.js';
 import type { Identities } from '#03-acl/access-control.js';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
-import { Stat } from '#05-jute/records/data.js';
 import {
   ErrorResponse,
   ExistsRequest,
-  ExistsResponse,
   GetACLRequest,
   GetACLResponse,
   GetAllChildrenNumberRequest,
@@ -41,14 +39,14 @@ export const exists: ReadOperation<ExistsRequest> = {
   kind: 'read',
   opcode: OpCode.exists,
   decode: ExistsRequest.read,
-  writeReply({ tree, watches, access }, request, reply, { identities, watcher }) {
+  writeReply({ tree, statCache, watches, access }, request, reply, { identities, watcher }) {
     const path = requirePath(request.path);
     if (path.includes('\0')) throw KeeperException.of(ErrorCode.BadArguments);
     const node = tree.get(path);
     if (node) access.check(tree.acl(node), Perms.read, identities);
     if (request.watch) watches.data.add(path, watcher);
     if (!node) throw KeeperException.of(ErrorCode.NoNode);
-    ExistsResponse.write(reply, { stat: tree.stat(node) });
+    statCache.write(reply, node);
   },
 };
 
@@ -60,7 +58,8 @@ export const getData: ReadOperation<GetDataRequest> = {
     const path = requirePath(request.path);
     const node = requireReadableNode(state, path, identities);
     if (request.watch) state.watches.data.add(path, watcher);
-    GetDataResponse.write(reply, { data: node.data, stat: state.tree.stat(node) });
+    reply.writeBuffer(node.data);
+    state.statCache.write(reply, node);
   },
 };
 
@@ -85,7 +84,7 @@ export const getChildren2: ReadOperation<GetChildren2Request> = {
     const node = requireReadableNode(state, path, identities);
     if (request.watch) state.watches.children.add(path, watcher);
     writeChildren(reply, node);
-    Stat.write(reply, state.tree.stat(node));
+    state.statCache.write(reply, node);
   },
 };
 

@@ -9,7 +9,7 @@
  *     record             its fields, in order
  */
 import { Buffer } from 'node:buffer';
-import { lowerInt, upperInt } from '#04-serialization/long-halves.js';
+import { lowerInt, readLongAt, upperInt } from '#04-serialization/long-halves.js';
 
 const TWO_POW_32 = 0x1_0000_0000;
 
@@ -233,7 +233,7 @@ export class BinaryInputArchive {
 
   readLong(): bigint {
     const offset = this.consume(8);
-    return this.dataView().getBigInt64(offset);
+    return readLongAt(this.buffer, offset);
   }
 
   /** Reads a long as a JavaScript number, such as a timestamp in milliseconds. Values beyond 2^53 lose precision. */
