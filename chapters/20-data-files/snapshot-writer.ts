@@ -12,6 +12,7 @@
  */
 import type { Buffer } from 'node:buffer';
 import { invariant } from '#00-introduction/invariant.js';
+import { DataNode } from '#01-data-model/data-node.js';
 import { DIGEST_VERSION, type ZxidDigest } from '#01-data-model/digest/tree-digest.js';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { ACL, StatPersisted } from '#05-jute/records/data.js';
@@ -140,5 +141,6 @@ export function writeNode(
   archive.writeString(toSnapshotPath(path));
   archive.writeBuffer(data);
   archive.writeLong(aclId);
-  StatPersisted.write(archive, stat);
+  if (stat instanceof DataNode) stat.writeStat(archive);
+  else StatPersisted.write(archive, stat);
 }

@@ -5,7 +5,7 @@ import { type Disk, DiskError } from '#00-introduction/world.js';
 import { applyTxn } from '#01-data-model/apply-txn.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
-import { parseLogName, parseSnapshotName, sortLogNames } from '#20-data-files/file-names.js';
+import { parseLogName, parseSnapshotName } from '#20-data-files/file-names.js';
 import { type Database, type DatabaseSettings, openDatabase } from '#32-storage/database.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { Simulation } from '#simulator/world/simulation.js';
@@ -226,22 +226,20 @@ describe('a snapshot', () => {
     expect(logs()).toEqual(['log.1', `log.${lastZxid.toString(16)}`]);
   });
 
-  test('of a large tree waits until the log is as large as the snapshot', async () => {
+  test('of a large tree waits until it would shorten recovery by a third', async () => {
     const database = await open({ snapCount: 2 });
-    const sizeOf = (path: string): number => disk().readFile(path).length;
-    for (let i = 0; i < 17; i++) await writeAndSettle(database, MEGABYTE);
-    const early = snapshots();
-    // With only creates, the snapshot grows as fast as the log.
-    for (let i = 0; i < 10; i++) await writeAndSettle(database, MEGABYTE);
-    expect(snapshots()).toEqual(early);
-    while (snapshots().length === early.length) {
-      updateFirstNode(database, MEGABYTE);
-      await simulation.runUntilIdle();
-    }
-    const logBytes = sizeOf(`${LOGS}/${sortLogNames(logs()).at(-1)?.name}`);
-    const difference = logBytes - sizeOf(`${SNAPSHOTS}/snapshot.${lastZxid.toString(16)}`);
-    expect(difference).toBeGreaterThan(-1000);
-    expect(difference).toBeLessThan(MEGABYTE + 2000);
+    const writesUntilSnapshot = async (writeOne: () => void): Promise<number> => {
+      let writes = 0;
+      for (const count = snapshots().length; snapshots().length === count; writes++) {
+        writeOne();
+        await simulation.runUntilIdle();
+      }
+      return writes;
+    };
+    for (let i = 0; i < 16; i++) await writeAndSettle(database, MEGABYTE);
+    // In megabytes: 16 + 2 × 16 ≥ 1.5 × 32, and then 32 + 2 × 8 ≥ 1.5 × 32.
+    expect(await writesUntilSnapshot(() => write(database, MEGABYTE))).toBeCloseTo(16, -0.5);
+    expect(await writesUntilSnapshot(() => updateFirstNode(database, MEGABYTE))).toBeCloseTo(8, -0.5);
   });
 
   test('of a large tree is still taken when the log reaches its size limit', async () => {

@@ -84,6 +84,10 @@ export interface DatabaseSettings
 
 /** Up to this size, a snapshot is so cheap that `snapCount` alone decides when one is due. */
 const SMALL_SNAPSHOT_BYTES = 0x100_0000;
+/** Replaying a byte of log takes about this many times as long as loading a byte of snapshot. */
+const REPLAY_COST_FACTOR = 2;
+/** The snapshot of a large tree is due when it would save this fraction of the time that it takes to load. */
+const MIN_SNAPSHOT_SAVING = 0.5;
 /** Bounds on the limit that `snapshotSizeFactor` sets. */
 const MIN_HISTORY_BYTES = 0x10_0000;
 const MAX_HISTORY_BYTES = 0x400_0000;
@@ -223,6 +227,8 @@ export class Database {
   private uncommittedTxns = 0;
   private snapshotAfterTxns = 0;
   private snapshotAfterBytes = 0;
+  /** The approximate size of the tree when the last snapshot began. */
+  private lastSnapshotBytes = 0;
   private snapshot: Promise<unknown> | null = null;
   /** The throttle of the most recent background snapshot. */
   private throttle: SnapshotThrottle | null = null;
@@ -409,7 +415,7 @@ export class Database {
 
   /** Throttled, so that client requests take priority. */
   private takeThrottledSnapshot(options: Pick<SnapshotSettings, 'isPointInTime'> = {}): Promise<string> {
-    this.throttle = new SnapshotThrottle(this.clock);
+    this.throttle = new SnapshotThrottle(this.clock, (writtenBytes) => this.isSnapshotBehind(writtenBytes));
     return this.writeSnapshot(this.data, { ...options, throttle: this.throttle });
   }
 
@@ -601,23 +607,30 @@ export class Database {
     );
   }
 
-  /**
-   * For a large tree, a snapshot is not due until the log is as large as the snapshot will be. Snapshots then never
-   * cost more I/O than the log does. An earlier one would not speed up recovery, which has to read either the nodes or
-   * the transactions that created them.
-   */
+  /** The snapshot of a large tree is expensive, so it also waits until it would shorten recovery substantially. */
   private isSnapshotDue(): boolean {
-    const { sizeBytes } = this.txnLog;
-    if (this.settings.snapSizeLimitBytes > 0 && sizeBytes >= this.snapshotAfterBytes) return true;
+    if (this.settings.snapSizeLimitBytes > 0 && this.txnLog.sizeBytes >= this.snapshotAfterBytes) return true;
     if (this.txnsSinceSnapshot < this.snapshotAfterTxns) return false;
-    const snapshotBytes = approximateSnapshotBytes(this.tree);
-    return snapshotBytes <= SMALL_SNAPSHOT_BYTES || sizeBytes >= snapshotBytes;
+    return approximateSnapshotBytes(this.tree) <= SMALL_SNAPSHOT_BYTES || this.snapshotSaving() >= MIN_SNAPSHOT_SAVING;
+  }
+
+  /** How much recovery time a new snapshot would save, as a fraction of the time that it would take to load. */
+  private snapshotSaving(): number {
+    const recoveryCost = this.lastSnapshotBytes + REPLAY_COST_FACTOR * this.txnLog.sizeBytes;
+    return recoveryCost / approximateSnapshotBytes(this.tree) - 1;
+  }
+
+  /** Whether, at the current pace, the next snapshot will be due before the one in progress is finished. */
+  private isSnapshotBehind(writtenBytes: number): boolean {
+    if (this.lastSnapshotBytes <= SMALL_SNAPSHOT_BYTES) return false;
+    return writtenBytes / this.lastSnapshotBytes < this.snapshotSaving() / MIN_SNAPSHOT_SAVING;
   }
 
   /** The thresholds are random, so that the servers of an ensemble do not all take a snapshot at once. */
   private resetSnapshotThresholds(): void {
     const { snapCount, snapSizeLimitBytes } = this.settings;
     this.txnsSinceSnapshot = 0;
+    this.lastSnapshotBytes = approximateSnapshotBytes(this.tree);
     this.snapshotAfterTxns = this.randomThreshold(snapCount);
     this.snapshotAfterBytes = this.randomThreshold(snapSizeLimitBytes);
   }

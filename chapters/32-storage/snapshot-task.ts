@@ -102,7 +102,7 @@ async function writeSnapshot(
         await file.sync();
         syncedBytes = positionBytes;
       }
-      await settings.throttle?.pauseAfterSlice(sliceElapsedMs);
+      await settings.throttle?.pauseAfterSlice(sliceElapsedMs, drained.length);
     }
     view.close();
     writer.finish(pointInTimeTrailer ?? trailerOf(tree, settings));

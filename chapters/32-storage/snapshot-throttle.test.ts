@@ -53,3 +53,12 @@ test('disable ends the current pause and prevents further ones', async () => {
   await writeSlice(throttle, 2);
   expect(pauses).toHaveLength(1);
 });
+
+test('a snapshot does not pause while it is behind', () => {
+  const throttle = new SnapshotThrottle(clock, (writtenBytes) => writtenBytes < 300);
+  const pauseCounts = [1, 2, 3].map(() => {
+    void throttle.pauseAfterSlice(1, 100);
+    return pauses.length;
+  });
+  expect(pauseCounts).toEqual([0, 0, 1]);
+});

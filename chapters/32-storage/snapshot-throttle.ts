@@ -1,6 +1,8 @@
 /**
  * Throttles a background snapshot by pausing after each slice for nine times as long as the slice took. A snapshot of a
  * million nodes then takes ten seconds instead of one, but costs clients only a tenth of their write throughput.
+ *
+ * A snapshot that falls behind the log is not throttled, because recovery has to replay whatever is logged meanwhile.
  */
 import type { Clock, Timer } from '#00-introduction/world.js';
 
@@ -10,12 +12,16 @@ const MAX_PAUSE_MS = 50;
 
 export class SnapshotThrottle {
   private readonly clock: Clock;
+  private readonly isBehind: (writtenBytes: number) => boolean;
+  private writtenBytes = 0;
   private sliceStartMs: number;
   private isDisabled = false;
   private pause: { readonly timer: Timer; readonly resume: () => void } | null = null;
 
-  constructor(clock: Clock) {
+  /** @param isBehind is given the uncompressed size of the slices so far */
+  constructor(clock: Clock, isBehind: (writtenBytes: number) => boolean = () => false) {
     this.clock = clock;
+    this.isBehind = isBehind;
     this.sliceStartMs = clock.monotonicMs();
   }
 
@@ -25,9 +31,10 @@ export class SnapshotThrottle {
   }
 
   /** Await this after each slice. The next slice starts when it resolves. */
-  async pauseAfterSlice(sliceElapsedMs: number): Promise<void> {
+  async pauseAfterSlice(sliceElapsedMs: number, sliceBytes = 0): Promise<void> {
+    this.writtenBytes += sliceBytes;
     const pauseMs = Math.min(PAUSE_FACTOR * sliceElapsedMs, MAX_PAUSE_MS);
-    if (pauseMs > 0 && !this.isDisabled) {
+    if (pauseMs > 0 && !this.isDisabled && !this.isBehind(this.writtenBytes)) {
       await new Promise<void>((resolve) => {
         this.pause = { timer: this.clock.schedule(pauseMs, resolve), resume: resolve };
       });
