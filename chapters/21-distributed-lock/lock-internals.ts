@@ -271,7 +271,7 @@ export class LockNode {
 
 /**
  * Joins the queue and waits until the lock is acquired. If another client deletes the contender's node before then,
- * rejoins at the back of the queue.
+ * rejoins at the back of the queue. It may wait for that node's `release` first, even if `signal` is aborted meanwhile.
  * @returns the node that holds the lock, which the caller must release
  * @throws whatever `createContenderNode` or `waitUntilAcquired` throws, without waiting for a lost connection to come
  * back. The contender's node must still leave the queue as soon as that is possible.

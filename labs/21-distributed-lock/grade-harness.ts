@@ -148,6 +148,16 @@ export class LockHarness {
     await this.settle();
   }
 
+  /** Like `breakConnection`, and reads the worker's `signal` while it is disconnected. */
+  async readSignalWhileDisconnected(name: string): Promise<void> {
+    const { client, lockNode } = this.worker(name);
+    this.attempt.record(`${name} loses its connection, reads its signal, and soon reconnects`);
+    this.zoo.simulation.network.breakConnections(name, 'server');
+    await this.zoo.simulation.runUntil(() => client.status !== 'connected');
+    void lockNode?.signal;
+    await this.settle();
+  }
+
   /** Closes the worker's client gracefully. */
   async closeClient(name: string): Promise<void> {
     this.attempt.record(`the client of ${name} is closed`);

@@ -129,6 +129,7 @@ unit(
     const harness = await createHarness(attempt, 'w1', 'w2');
     for (const name of ['w1', 'w2']) await harness.joinAndWait(name);
     await harness.breakConnection('w2');
+    await harness.readSignalWhileDisconnected('w2');
     await harness.deleteNode('w1');
     harness.expectStates({ w1: 'holds the lock', w2: 'holds the lock' });
     attempt.equal(harness.isSignalAborted('w2'), false, 'whether the signal of w2 is aborted');
