@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
 import { javaBinary, zookeeperJar } from '#testing/peers/peers.node.js';
 import type { ToolResult } from '../results.js';
-import { type Competitor, programOf } from '../servers/competitors.node.js';
+import { type Competitor, type Program, programOf } from '../servers/competitors.node.js';
 
 /** @param dir a directory that contains a snapshot and a log */
 export function measureTools(kind: Competitor, dir: string): Record<string, ToolResult> {
@@ -22,11 +22,17 @@ export function measureTools(kind: Competitor, dir: string): Record<string, Tool
       'files snapshot': timeCommand([...apache, `${server}.SnapshotFormatter`, snapshot]),
     };
   }
+  // An early revision has no data file tools, and the report leaves its cells empty.
+  if (typeof kind !== 'string' && !hasFilesCommand(kind)) return {};
   return {
     'files log': timeCommand([...ours, 'log', log]),
     'files snapshot': timeCommand([...ours, 'snapshot', snapshot]),
     'files check': timeCommand([...ours, 'check', dirname(dir)]),
   };
+}
+
+function hasFilesCommand({ nodePath, bundle }: Program): boolean {
+  return /^\s+files\b/m.test(spawnSync(nodePath, [bundle, '--help'], { encoding: 'utf8' }).stdout);
 }
 
 /** Discards the command's output. */
