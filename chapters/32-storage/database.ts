@@ -122,8 +122,8 @@ export async function openDatabase(
   if (mayLackLog(recovered)) lockNodesWithLostAcl(recovered.tree, log);
   const database = new Database(world, settings, recovery, recovered);
   database.loadTimes.add(world.clock.monotonicMs() - startMs);
-  // Write snapshot.0 first, because recovery treats logs without a snapshot as data loss.
-  if (database.isNew) await database.takeSnapshot();
+  // Recovery treats logs without a snapshot as data loss, and `trustEmptySnapshot` is meant for one startup only.
+  if (sortSnapshotNames(disk.list(snapshotDirectory)).length === 0) await database.takeSnapshot();
   database.autopurge.start();
   return database;
 }
