@@ -5,6 +5,7 @@ import type { World } from '#00-introduction/world.js';
 import type { PeerConfiguration } from '#08-cluster-startup/config/configuration.js';
 import { quorumHandshakeTimeoutMs } from '#08-cluster-startup/config/peer-config.js';
 import type { Election } from '#08-cluster-startup/role.js';
+import type { ServerId } from '#14-leader-election/server-id.js';
 import type { ElectingPeer } from '#15-fast-leader-election/electing-peer.js';
 import { FastLeaderElection } from '#15-fast-leader-election/fast-leader-election.js';
 import { QuorumCnxManager, type QuorumCnxOptions } from '#15-fast-leader-election/quorum-cnx-manager.js';
@@ -12,6 +13,8 @@ import { QuorumCnxManager, type QuorumCnxOptions } from '#15-fast-leader-electio
 export interface FastElectingPeer extends ElectingPeer {
   readonly world: World;
   readonly configuration: PeerConfiguration;
+  /** See `QuorumCnxOptions.onVerifiedMessage`. */
+  onVerifiedMessage?(sender: ServerId): void;
 }
 
 /** Starts listening on the election port immediately. `lookForLeader` waits until the port is bound. */
@@ -21,7 +24,12 @@ export function createFastLeaderElection(peer: FastElectingPeer): Election {
   const election = new FastLeaderElection(
     world,
     peer,
-    (owner) => new QuorumCnxManager(world, connectionOptions(peer), owner),
+    (owner) =>
+      new QuorumCnxManager(
+        world,
+        { ...connectionOptions(peer), onVerifiedMessage: (sender) => peer.onVerifiedMessage?.(sender) },
+        owner,
+      ),
     { minNotificationIntervalMs, maxNotificationIntervalMs },
   );
   const listening = election.start();

@@ -28,6 +28,10 @@ export class PeerLink {
     return this.connection !== null;
   }
 
+  get currentConnection(): ElectionConnection | null {
+    return this.connection;
+  }
+
   /** Whether the latest message has been written to a connection. */
   get hasDelivered(): boolean {
     return this.pending === null;
@@ -52,6 +56,12 @@ export class PeerLink {
     if (isResend) this.pending = this.lastSent;
     this.flush();
     return isResend;
+  }
+
+  /** Repeats the last message. If the connection is half-open, the peer's machine then resets it. */
+  resend(): void {
+    this.pending ??= this.lastSent;
+    this.flush();
   }
 
   /** Writes the pending message if the connection is writable. */

@@ -18,6 +18,7 @@ import {
   type ConnectTimeouts,
   FirstReachableConnector,
 } from '#15-fast-leader-election/connections/connect-first-reachable.js';
+import { advertisedMatch, DuplicateIds, hasSameOrigin } from '#15-fast-leader-election/connections/duplicate-ids.js';
 import {
   ElectionConnection,
   type ElectionConnectionOwner,
@@ -50,6 +51,8 @@ export interface QuorumCnxOptions {
   readonly onEvent?: (event: QuorumCnxEvent, peer: ServerId) => void;
   /** Called for each message sent or received, to draw elections on a real network. */
   readonly onMessage?: (direction: 'to' | 'from', peer: ServerId, message: Buffer) => void;
+  /** Called for each message from a peer that is known to be the server at its configured address. */
+  readonly onVerifiedMessage?: (peer: ServerId) => void;
 }
 
 export type QuorumCnxEvent =
@@ -87,6 +90,7 @@ const DEFAULTS = {
   bindRetries: 3,
   onEvent: () => {},
   onMessage: () => {},
+  onVerifiedMessage: () => {},
 };
 
 export class QuorumCnxManager implements ElectionConnectionOwner {
@@ -96,6 +100,7 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
   private readonly links = new Map<ServerId, PeerLink>();
   private readonly connectors = new Map<ServerId, FirstReachableConnector>();
   private readonly backoff: ConnectBackoff;
+  private readonly duplicateIds: DuplicateIds;
   private readonly pendingHandshakes: PendingHandshakes;
   private readonly listener: ElectionListener;
   private nextObserverId = -1n;
@@ -106,6 +111,7 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
     this.options = { ...DEFAULTS, ...options };
     this.peer = peer;
     this.backoff = new ConnectBackoff(world.clock);
+    this.duplicateIds = new DuplicateIds(world, this.options.reachabilityTimeoutMs);
     this.pendingHandshakes = new PendingHandshakes(
       world.clock,
       this.options.handshakeTimeoutMs,
@@ -167,6 +173,7 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
     this.listener.close();
     this.pendingHandshakes.closeAll();
     this.backoff.stop();
+    this.duplicateIds.stop();
     for (const connector of this.connectors.values()) connector.stop();
     for (const link of this.links.values()) link.close();
     this.connectors.clear();
@@ -194,14 +201,44 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
       );
       connection.destroy();
     } else if (sender > id) {
-      this.attachConnection(sender, connection);
+      this.keepIncoming(sender, connection);
     } else {
-      // The peer asks for a new connection, so any existing one is stale.
-      this.links.get(sender)?.close();
-      connection.destroy();
-      this.connectOne(sender, message.addresses);
+      this.connectBack(sender, connection);
       this.options.onEvent('connecting back', sender);
     }
+  }
+
+  /** Replaces any existing connection, unless that one has a better claim to the ID. */
+  private keepIncoming(id: ServerId, newcomer: ElectionConnection): void {
+    const link = this.links.get(id);
+    const incumbent = link?.currentConnection;
+    const configured = this.peer.electionAddressesOf(id);
+    if (!link || !incumbent || configured.length === 0 || hasSameOrigin(incumbent, newcomer)) {
+      this.attachConnection(id, newcomer);
+      return;
+    }
+    link.resend();
+    const onNewcomerWins = (message: Buffer | null): void => {
+      newcomer.owner = this;
+      this.attachConnection(id, newcomer);
+      if (message !== null) this.received(newcomer, message);
+    };
+    this.duplicateIds.decide({ id, configured, incumbent, newcomer, onNewcomerWins });
+  }
+
+  /** The peer asks for a new connection, so any existing one is stale, unless the request comes from a clone. */
+  private connectBack(id: ServerId, request: ElectionConnection): void {
+    const link = this.links.get(id);
+    const incumbent = link?.currentConnection;
+    const configured = this.peer.electionAddressesOf(id);
+    const isContested =
+      incumbent?.isAtConfiguredAddress === true &&
+      this.world.clock.monotonicMs() < incumbent.replyDeadlineMs &&
+      (advertisedMatch(request.advertised, configured) < 0 || request.remote.host !== incumbent.remote.host);
+    if (isContested) this.duplicateIds.warn(id, request, incumbent);
+    link?.close();
+    request.destroy();
+    this.connectOne(id, request.advertised, isContested);
   }
 
   // --------------------------------------------------------------------------------- outgoing connections
@@ -210,13 +247,17 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
     if (!this.isConnectedTo(to)) this.backoff.schedule(to, () => this.connectOne(to));
   }
 
-  /** @param advertised the addresses from the peer's initial message, which are tried along with the configured ones */
-  private connectOne(to: ServerId, advertised: readonly Address[] = []): void {
+  /**
+   * @param advertised the addresses from the peer's initial message, which are tried along with the configured ones
+   * @param prefersConfigured whether to try the advertised addresses last
+   */
+  private connectOne(to: ServerId, advertised: readonly Address[] = [], prefersConfigured = false): void {
     if (this.isConnectedTo(to) || this.connectors.has(to)) return;
-    const addresses = uniqueAddresses([
-      ...advertised.slice(0, MAX_ADVERTISED_ADDRESSES),
-      ...this.peer.electionAddressesOf(to),
-    ]);
+    const configured = this.peer.electionAddressesOf(to);
+    const others = advertised.slice(0, MAX_ADVERTISED_ADDRESSES);
+    const addresses = prefersConfigured
+      ? uniqueAddresses([...this.backoff.rotate(to, configured), ...others])
+      : this.backoff.rotate(to, uniqueAddresses([...others, ...configured]));
     if (
       addresses.length === 0 ||
       (!this.isMember(to) && this.countNonMembers(this.connectors) >= MAX_CONNECTS_TO_NON_MEMBERS)
@@ -228,9 +269,11 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
       handshakeTimeoutMs,
       nextAddressAfterMs: reachabilityTimeoutMs,
     };
-    const connector = new FirstReachableConnector(this.world, this.backoff.rotate(to, addresses), timeouts, {
+    const connector = new FirstReachableConnector(this.world, addresses, timeouts, {
       onConnected: (connection, address) => {
         if (this.isMember(to)) this.backoff.recordAttempt(to, address);
+        connection.isAtConfiguredAddress = advertisedMatch([address], configured) > 0;
+        connection.replyDeadlineMs = this.world.clock.monotonicMs() + reachabilityTimeoutMs;
         this.onConnected(to, connection);
       },
       onFailed: (error) => this.onConnectFailed(to, error),
@@ -287,6 +330,7 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
     if (connection.peer === null) return;
     this.backoff.reset(connection.peer);
     this.options.onMessage('from', connection.peer, message);
+    if (connection.isAtConfiguredAddress) this.options.onVerifiedMessage(connection.peer);
     this.peer.received(connection.peer, message);
   }
 

@@ -203,7 +203,7 @@ export class Leader implements Role, LearnerMaster {
     });
   }
 
-  registerLearner(learner: LearnerHandler, id: ServerId | null): ServerId {
+  registerLearner(learner: LearnerHandler, id: ServerId | null): ServerId | Promise<ServerId> {
     return this.learners.register(learner, id);
   }
 

@@ -39,7 +39,7 @@ export interface LearnerMaster {
   /** The size of the proposals that are not committed yet. A follower may be that far behind without lagging. */
   readonly outstandingBytes?: number;
   /** Admits a learner that has identified itself. @returns its id, which is assigned if it has none @throws {ChannelError} */
-  registerLearner(learner: LearnerHandler, id: ServerId | null): ServerId;
+  registerLearner(learner: LearnerHandler, id: ServerId | null): ServerId | Promise<ServerId>;
   /**
    * Adds a learner to the broadcast, starting with the outstanding proposals.
    * @throws {ChannelError} if too many learners are already synchronizing
@@ -145,7 +145,9 @@ export class LearnerHandler {
     if (info !== null && info.configVersion > version) {
       throw new ChannelError(`has a newer configuration: version ${info.configVersion}, this server has ${version}`);
     }
-    this.learnerId = this.learnerMaster.registerLearner(this, info?.serverId ?? null);
+    const id = this.learnerMaster.registerLearner(this, info?.serverId ?? null);
+    // Without a yield in the usual case, so that the next learner's registration sees this ID.
+    this.learnerId = id instanceof Promise ? await id : id;
     return { id: this.learnerId, acceptedEpoch };
   }
 

@@ -10,6 +10,7 @@ import type { Connection } from '#00-introduction/world.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import { acceptClaim } from '#15-fast-leader-election/connections/peer-identity.js';
+import { isResponding, isSilent } from '#17-leader/health/duplicate-learner.js';
 import type { LearnerCounts, LearnerSet } from '#17-leader/leader-zookeeper-server.js';
 import { LearnerHandler, type LearnerMaster } from '#17-leader/learner-handler.js';
 import { encodePacket, peekRecord } from '#29-zab/packet-codec.js';
@@ -21,6 +22,9 @@ import { PacketType } from '#29-zab/quorum-packets.js';
  * configuration.
  */
 const MAX_UNKNOWN_LEARNERS = 100;
+
+/** How long after its last vote a server may take to connect to the leader that it has found. */
+const VOTE_TO_CONNECT_MS = 5000;
 
 interface LearnerRegistryCallbacks {
   /** A learner has disconnected and has no newer connection. */
@@ -35,6 +39,8 @@ export class LearnerRegistry implements LearnerSet {
   private readonly handlers = new Set<LearnerHandler>();
   /** The learners that receive the broadcast, including those that are still synchronizing. */
   private readonly forwarding = new Set<LearnerHandler>();
+  /** In monotonic milliseconds. */
+  private readonly admittedMs = new WeakMap<LearnerHandler, number>();
   private lastAssignedId = serverId(0n);
   private isClosed = false;
 
@@ -61,9 +67,10 @@ export class LearnerRegistry implements LearnerSet {
   /**
    * Admits a learner that has identified itself, and closes any older connection from the same server.
    * @returns its id; a learner without one is assigned a negative id
-   * @throws {ChannelError} if its certificate does not match, or too many learners are not in the configuration
+   * @throws {ChannelError} if its certificate does not match, another running server has its id, or too many learners
+   * are not in the configuration
    */
-  register(learner: LearnerHandler, id: ServerId | null): ServerId {
+  register(learner: LearnerHandler, id: ServerId | null): ServerId | Promise<ServerId> {
     if (id === null) {
       this.lastAssignedId = serverId(this.lastAssignedId - 1n);
       return this.lastAssignedId;
@@ -76,9 +83,39 @@ export class LearnerRegistry implements LearnerSet {
     if (!allMembers.has(id) && nonMembers.length >= MAX_UNKNOWN_LEARNERS) {
       throw new ChannelError('is not in the configuration, and too many such servers are already connected');
     }
-    for (const other of this.handlers) {
-      if (other !== learner && other.id === id) other.channel.close('opened a new connection');
-    }
+    if (id === this.learnerMaster.member.id) throw duplicateIdError(id, 'which is this server');
+    const incumbent = [...this.handlers].find((other) => other.id === id && other.isSynced && !other.channel.isClosed);
+    if (incumbent === undefined || this.isAbandoned(incumbent, id)) return this.admit(learner, id);
+    return this.admitUnlessDuplicate(learner, id, incumbent);
+  }
+
+  /**
+   * A server votes only while it has no leader. If the one at the configured address has voted since this connection was
+   * admitted, the connection is stale or belongs to a clone.
+   */
+  private isAbandoned(incumbent: LearnerHandler, id: ServerId): boolean {
+    const { world, serverConfig, lastVerifiedVotesMs } = this.learnerMaster.member;
+    const sinceMs = Math.max(this.admittedMs.get(incumbent) ?? 0, world.clock.monotonicMs() - VOTE_TO_CONNECT_MS);
+    const hasVoted = (lastVerifiedVotesMs?.get(id) ?? Number.NEGATIVE_INFINITY) > sinceMs;
+    return hasVoted || isSilent(world.clock, serverConfig.tickTimeMs, incumbent.channel);
+  }
+
+  private async admitUnlessDuplicate(
+    learner: LearnerHandler,
+    id: ServerId,
+    incumbent: LearnerHandler,
+  ): Promise<ServerId> {
+    const { world, serverConfig } = this.learnerMaster.member;
+    if (await isResponding(world.clock, serverConfig.tickTimeMs, incumbent.channel))
+      throw duplicateIdError(id, `which is connected from ${incumbent.channel.remoteText} and responding`);
+    if (learner.channel.isClosed) throw new ChannelError('closed the connection');
+    return this.admit(learner, id);
+  }
+
+  private admit(learner: LearnerHandler, id: ServerId): ServerId {
+    const reason = `opened a new connection from ${learner.channel.remoteText}. If this repeats, two servers may have the same myid`;
+    for (const other of this.handlers) if (other !== learner && other.id === id) other.channel.close(reason);
+    this.admittedMs.set(learner, this.learnerMaster.member.world.clock.monotonicMs());
     return id;
   }
 
@@ -177,3 +214,6 @@ export class LearnerRegistry implements LearnerSet {
     return { followers, nonVotingFollowers: allFollowers.length - followers, observers };
   }
 }
+
+const duplicateIdError = (id: ServerId, detail: string): ChannelError =>
+  new ChannelError(`claims to be server ${id}, ${detail}; two servers may have the same myid`);

@@ -92,7 +92,7 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster {
   // --------------------------------------------------------------------------- discovery and synchronization
 
   /** @throws {ChannelError} if the learner is a follower, whose ACKs only the leader can count */
-  registerLearner(learner: LearnerHandler, id: ServerId | null): ServerId {
+  registerLearner(learner: LearnerHandler, id: ServerId | null): ServerId | Promise<ServerId> {
     if (learner.isFollower) throw new ChannelError('tried to follow this server, which is not the leader');
     return this.observers.register(learner, id);
   }

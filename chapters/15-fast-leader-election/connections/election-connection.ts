@@ -41,6 +41,12 @@ export class ElectionConnection implements ConnectionHandler {
   owner: ElectionConnectionOwner;
   /** The peer's ID; null until it is known. */
   peer: ServerId | null = null;
+  /** The addresses in the peer's initial message. */
+  advertised: readonly Address[] = [];
+  /** Whether the peer is known to be the server at its ID's configured address; see duplicate-ids.ts. */
+  isAtConfiguredAddress = false;
+  /** An outgoing connection on which nothing has arrived by this monotonic time may end at a silent proxy. */
+  replyDeadlineMs = Number.POSITIVE_INFINITY;
   private readonly frames = new FrameParser(MAX_NOTIFICATION_BYTES);
   private connection: Connection | null = null;
   /** The bytes of the initial message so far; null on an outgoing connection and once the message is complete. */
@@ -74,6 +80,10 @@ export class ElectionConnection implements ConnectionHandler {
   /** Whether the peer may act as this server; see peer-identity.ts. */
   acceptClaim(id: ServerId): boolean {
     return acceptClaim(this.connection as Connection, id);
+  }
+
+  get isOpen(): boolean {
+    return !this.isClosed;
   }
 
   /** Whether the connection is open and has no unsent bytes. */
@@ -143,6 +153,7 @@ export class ElectionConnection implements ConnectionHandler {
       return null;
     }
     this.partialInitialMessage = null;
+    this.advertised = decoded.message.addresses;
     this.owner.onInitialMessage?.(this, decoded.message);
     return bytes.subarray(decoded.sizeBytes);
   }
@@ -152,6 +163,7 @@ export class ElectionConnection implements ConnectionHandler {
     while (!this.isClosed && this.frames.next()) {
       const { buffer, start, end } = this.frames;
       if (start === end) throw new FrameLengthError(0, MAX_NOTIFICATION_BYTES);
+      this.replyDeadlineMs = Number.POSITIVE_INFINITY;
       this.owner.received?.(this, Buffer.from(buffer.subarray(start, end)));
     }
     this.frames.saveRemainder();

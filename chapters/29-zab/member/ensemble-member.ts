@@ -48,6 +48,8 @@ export interface EnsembleMember {
   readonly metrics: MemberMetrics;
   /** The snapshot with which this server must start its epoch, if it leads in order to restore one. */
   readonly restore: EnsembleRestore | null;
+  /** When the server at each member's configured address last sent an election message, in monotonic milliseconds. */
+  readonly lastVerifiedVotesMs?: ReadonlyMap<ServerId, number>;
   /** Disconnects all clients and refuses new ones. */
   stopServing(): void;
   /** This server has synchronized with a quorum in this epoch. Its vote reports the epoch from here on. */
