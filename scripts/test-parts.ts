@@ -124,6 +124,7 @@ export const longTests = {
     'chapters/17-leader/apache-addresses.test.ts',
     'chapters/17-leader/apache-sessions.test.ts',
     'chapters/19-observer/apache-observers.test.ts',
+    'chapters/25-production-ensemble/restarts.node.test.ts',
     'chapters/25-production-ensemble/rolling-restart.test.ts',
   ],
   'the files in deploy/': ['scripts/deploy.test.ts'],

@@ -182,6 +182,9 @@ export interface Disk {
   removeAsync(path: string): Promise<void>;
   syncDirectoryAsync(directory: string): Promise<void>;
 
+  /** Whether a file is a symbolic link, a mount point or read-only. Absent on a disk that has no such files. */
+  isExternallyManaged?(path: string): Promise<boolean>;
+
   /**
    * Compresses bytes into a complete gzip member without blocking the event loop. Concatenated members form a valid
    * gzip file. The buffer must not be modified until the promise settles.

@@ -85,6 +85,7 @@ export class QuorumPeer implements ElectingPeer {
   private readonly configurationStore: QueuedConfigurationStore;
   private readonly stateMachine: PeerStateMachine;
   private readonly cnxns: ServerCnxnFactory;
+  private readonly lastVerifiedVotesMs = new Map<ServerId, number>();
   private readonly memberRestore = new MemberRestore(this);
   /**
    * A leader's state changes only when its log is durable, and a hung disk can delay that indefinitely. Meanwhile it must not
@@ -152,7 +153,7 @@ export class QuorumPeer implements ElectingPeer {
       this.isMissingData = detectMissingData(world.disk, server, this.configuration.peer.autocreateDb);
       if (this.isMissingData) world.log.warn(MISSING_DATA_WARNING);
       // Do not take a snapshot after loading. The tail of the log may be uncommitted, and a snapshot could not be
-      // truncated.
+      // truncated. `openDatabase` takes one only if there is none, in which case the log cannot be truncated either.
       const settings = {
         ...server,
         maxElementBytes: maxElementBytes(server),
@@ -298,6 +299,7 @@ export class QuorumPeer implements ElectingPeer {
       epochs,
       metrics,
       configurationStore: this.configurationStore,
+      lastVerifiedVotesMs: this.lastVerifiedVotesMs,
       fourLetterWords: this.options.words ?? new Map(),
       restore: this.memberRestore.pending,
       stopServing: () => {
@@ -339,6 +341,10 @@ export class QuorumPeer implements ElectingPeer {
     // A pending restore counts as one more transaction. This server was the leader, so no other server of its epoch has
     // a zxid that high, and it wins the election.
     return zxid(this.database.lastLoggedZxid + (this.seeksReelection ? 1n : 0n));
+  }
+
+  onVerifiedMessage(sender: ServerId): void {
+    this.lastVerifiedVotesMs.set(sender, this.world.clock.monotonicMs());
   }
 
   get seeksReelection(): boolean {
@@ -396,14 +402,18 @@ export class QuorumPeer implements ElectingPeer {
 
   private createConfigurationStore(): QueuedConfigurationStore {
     const { world, id, configuration } = this;
-    const { configFile: zooCfg, quorum: committed, server } = configuration;
+    const { configFile: zooCfg, quorum: committed, lastSeenQuorum, server, quorumOptions } = configuration;
     if (zooCfg === null) return NO_OP_CONFIGURATION_STORE;
     const { clientPort: port, clientPortAddress: host } = server;
     const clientAddress = port === NO_PORT ? null : { host, port };
     return new ConfigurationFiles(world, {
       id,
       zooCfg,
+      dataDir: server.dataDir,
       committed,
+      proposed: lastSeenQuorum !== null && lastSeenQuorum.version > committed.version ? lastSeenQuorum : null,
+      source: configuration.membershipSource,
+      quorumOptions,
       clientAddress,
       onFailure: (error) => this.fail(error),
     });

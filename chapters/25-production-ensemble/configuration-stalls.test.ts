@@ -40,13 +40,17 @@ function holdConfigurationFiles({ machine }: SimulatedMember): () => void {
   return release;
 }
 
-function makeConfigurationReadOnly({ machine }: SimulatedMember): { mockRestore(): void } {
+/** @param paths default: both places that can hold a configuration */
+function makeConfigurationReadOnly(
+  { machine }: SimulatedMember,
+  paths = /^\/conf\/|membership/,
+): { mockRestore(): void } {
   const { disk } = machine.world;
   const open = disk.openAsync.bind(disk);
   return vi
     .spyOn(disk, 'openAsync')
     .mockImplementation((path, mode) =>
-      path.startsWith('/conf/') ? Promise.reject(new DiskError('EROFS', path)) : open(path, mode),
+      paths.test(path) ? Promise.reject(new DiskError('EROFS', path)) : open(path, mode),
     );
 }
 
@@ -145,7 +149,17 @@ describe('until the proposed configuration is durable', () => {
   });
 });
 
-describe('a read-only configuration directory', () => {
+test('a read-only configuration directory does not prevent a change', async () => {
+  const { zoo, admin } = await start();
+  for (const member of zoo.members) makeConfigurationReadOnly(member, /^\/conf\//);
+  await zoo.settle(admin.reconfigure(CHANGE));
+  await zoo.simulation.runFor(1000);
+  for (const member of zoo.members) member.crash();
+  await zoo.settle(zoo.startAll());
+  expect(zoo.members.map(({ peer }) => peer?.verifier.allMembers.size)).toEqual([4, 4, 4]);
+});
+
+describe('having nowhere to save a configuration', () => {
   test('makes the leader refuse a change, until it is writable again', async () => {
     const { zoo, leader, admin } = await start();
     const readOnly = makeConfigurationReadOnly(leader);

@@ -300,7 +300,7 @@ describe('a dynamic configuration file', () => {
 
   test('has the last proposed configuration next to it', () => {
     const next = `${THREE}server.4=zoo4:2888:3888\nversion=200000001`;
-    const { lastSeenQuorum } = peerOf(lines, { ...files, '/here/zoo.cfg.dynamic.next': next });
+    const { lastSeenQuorum } = peerOf(`${lines}reconfigEnabled=true`, { ...files, '/here/zoo.cfg.dynamic.next': next });
     expect(lastSeenQuorum?.version).toBe(0x2_0000_0001n);
     expect(lastSeenQuorum?.allMembers.size).toBe(4);
     proves('RC-03', 'FI-2');

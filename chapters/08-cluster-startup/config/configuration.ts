@@ -12,18 +12,11 @@ import type { AuthProvider } from '#03-acl/auth-providers.js';
 import {
   type ConfigEntries,
   type ConfigSources,
-  decodeConfigFile,
   type ParsedSettings,
-  parseConfigFile,
   readConfigEntries,
   readSettings,
 } from '#07-standalone-startup/config/config-entries.js';
-import {
-  type ConfigEntry,
-  ConfigError,
-  invalidValueError,
-  quoteValue,
-} from '#07-standalone-startup/config/config-entry.js';
+import { ConfigError, invalidValueError } from '#07-standalone-startup/config/config-entry.js';
 import { readJaasFile, readSaslUsers } from '#07-standalone-startup/config/sasl-users.js';
 import { NO_PORT, type ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import {
@@ -38,14 +31,14 @@ import { readServerConfig, requireDataDir } from '#07-standalone-startup/config/
 import { readMyId } from '#08-cluster-startup/config/my-id.js';
 import { PEER_SETTINGS, type PeerConfig, peerConfig, peerSettings } from '#08-cluster-startup/config/peer-config.js';
 import { readQuorumSasl } from '#08-cluster-startup/config/quorum-sasl.js';
+import { readServerList, type ServerList } from '#08-cluster-startup/config/server-list.js';
 import type { QuorumSasl } from '#08-cluster-startup/network/sasl-network.js';
-import { isQuorumKey, parseQuorum, type QuorumOptions, readQuorum } from '#14-leader-election/quorum-config.js';
+import type { QuorumOptions } from '#14-leader-election/quorum-config.js';
 import { QuorumMaj } from '#14-leader-election/quorum-maj.js';
 import { formatAddress, type QuorumServer } from '#14-leader-election/quorum-server.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
-import { nextConfigPath } from '#25-production-ensemble/configuration-files.js';
-import { isMissingFile } from '#runtime/missing-file.js';
+import type { MembershipSource } from '#25-production-ensemble/configuration-files.js';
 import type { TlsConfig } from '#security/tls/tls-config.js';
 
 export type Configuration = StandaloneConfiguration | PeerConfiguration;
@@ -77,6 +70,8 @@ export interface PeerConfiguration {
   readonly quorum: QuorumVerifier;
   /** A later configuration that was proposed and may have been committed; null if there is none. */
   readonly lastSeenQuorum: QuorumVerifier | null;
+  /** Default: zoo.cfg lists `quorum`. */
+  readonly membershipSource?: MembershipSource | undefined;
   /** The absolute path of zoo.cfg, or null if there is none. Dynamic configuration files are stored next to it. */
   readonly configFile: string | null;
   /** The options for parsing later configurations. */
@@ -96,15 +91,7 @@ export interface ConfigDependencies {
 /** @throws {ConfigError | DiskError} with a one-line message that says what is wrong, where, and how to fix it */
 export function readConfiguration(sources: ConfigSources, deps: ConfigDependencies): Configuration {
   const entries = readConfigEntries(sources);
-  const parsed = readSettings(PEER_SETTINGS, entries);
-  const peer = peerConfig(parsed.values);
-  const options: QuorumOptions = {
-    multiAddressEnabled: peer.multiAddressEnabled,
-    askOracle: peer.oraclePath === '' ? null : () => readOracle(peer.oraclePath, deps),
-  };
-  const configFile = sources.file === undefined ? null : deps.absolutePath(sources.file.name);
-  const list = readServerList(entries, parsed, options, deps, configFile);
-  const isMember = isDistributed(list, peer, parsed);
+  const { parsed, peer, options, configFile, list, isMember } = readMembership(sources, entries, deps);
 
   const clientTlsSettings = readTlsConfig(CLIENT_TLS_SETTINGS, entries, deps.absolutePath);
   const quorumTlsSettings = readTlsConfig(QUORUM_TLS_SETTINGS, entries, deps.absolutePath);
@@ -120,8 +107,9 @@ export function readConfiguration(sources: ConfigSources, deps: ConfigDependenci
         ...(jaasFile?.usedEntries ?? []),
       ]),
     };
-    const { config, warnings } = readServerConfig(entries, {
-      clientAddress: self?.clientAddress ?? null,
+    const isReconfigured = list.source.membershipFile === 'current' && self?.clientAddress != null;
+    const { config, warnings } = readServerConfig(isReconfigured ? withoutClientAddress(entries) : entries, {
+      clientAddress: self?.clientAddress ?? (self && list.source.listed.allMembers.get(self.id)?.clientAddress) ?? null,
       ownProviders: deps.authProviders ?? [],
       known,
       isMember,
@@ -132,7 +120,7 @@ export function readConfiguration(sources: ConfigSources, deps: ConfigDependenci
       config: { ...config, saslUsers: sasl.users },
       warnings: [
         ...[...parsed.warnings, ...clientTlsSettings.parsed.warnings, ...quorumTlsSettings.parsed.warnings],
-        ...[...warnings, ...sasl.warnings],
+        ...[...warnings, ...sasl.warnings, ...list.warnings],
       ],
     };
   };
@@ -184,6 +172,7 @@ export function readConfiguration(sources: ConfigSources, deps: ConfigDependenci
     myId,
     quorum: list.quorum,
     lastSeenQuorum: list.lastSeenQuorum,
+    membershipSource: list.source,
     configFile,
     quorumOptions: options,
     warnings: [
@@ -195,6 +184,17 @@ export function readConfiguration(sources: ConfigSources, deps: ConfigDependenci
 }
 
 /**
+ * Reads only the server list and `myid`, for tools that do not start the server.
+ * @returns null for a standalone server
+ * @throws {ConfigError | DiskError} as `readConfiguration` does
+ */
+export function readMemberId(sources: ConfigSources, deps: ConfigDependencies): ServerId | null {
+  const entries = readConfigEntries(sources);
+  const { list, isMember } = readMembership(sources, entries, deps);
+  return isMember ? readMyId(deps.disk, deps.absolutePath(requireDataDir(entries)), list.quorum, list.name) : null;
+}
+
+/**
  * The `ephemeralOwner` of a TTL node starts with 0xff, and a session ID starts with the server ID, so 255 would be
  * ambiguous.
  */
@@ -202,62 +202,32 @@ const MAX_ID_WITH_EXTENDED_TYPES = 254n;
 
 // ---------------------------------------------------------------------------------------- the servers
 
-/** The configured servers and their source. */
-interface ServerList {
-  /** The name of the source, for error messages. */
-  readonly name: string;
-  readonly entries: readonly ConfigEntry[];
-  readonly quorum: QuorumVerifier;
-  readonly lastSeenQuorum: QuorumVerifier | null;
+interface ParsedMembership {
+  readonly parsed: ParsedSettings<PeerConfig>;
+  readonly peer: PeerConfig;
+  readonly options: QuorumOptions;
+  readonly configFile: string | null;
+  readonly list: ServerList;
+  readonly isMember: boolean;
 }
 
-function readServerList(
-  { all, name }: ConfigEntries,
-  parsed: ParsedSettings<PeerConfig>,
-  options: QuorumOptions,
-  deps: ConfigDependencies,
-  configFile: string | null,
-): ServerList {
-  const entries = [...all.values()].filter(({ key }) => isQuorumKey(key));
-  const lastSeenQuorum = configFile === null ? null : readNextConfig(configFile, options, deps);
-  const dynamicFileEntry = parsed.entries.get('dynamicConfigFile');
-  if (dynamicFileEntry === undefined || dynamicFileEntry.value === '') {
-    return { name, entries, quorum: readQuorum(entries, options), lastSeenQuorum };
-  }
-  const [misplaced] = entries;
-  if (misplaced) {
-    throw new ConfigError(
-      `${misplaced.label} is not allowed here: with dynamicConfigFile, the server list belongs in ${quoteValue(dynamicFileEntry.value)}`,
-    );
-  }
-  const path = deps.absolutePath(dynamicFileEntry.value);
-  const text = readText(path, deps.disk);
-  if (text === null)
-    throw new ConfigError(
-      `${dynamicFileEntry.label} is ${quoteValue(dynamicFileEntry.value)}, but there is no such file`,
-    );
-  const version = [...parseConfigFile({ name: path, text }).values()].find(({ key }) => key === 'version');
-  if (version) {
-    throw new ConfigError(`${version.label} is not allowed here: the version is the suffix of the file name`);
-  }
-  const quorum = parseQuorum(`${text}\nversion=${versionOfFile(path)}`, path, options);
-  return { name: path, entries: [], quorum, lastSeenQuorum };
+function readMembership(sources: ConfigSources, entries: ConfigEntries, deps: ConfigDependencies): ParsedMembership {
+  const parsed = readSettings(PEER_SETTINGS, entries);
+  const peer = peerConfig(parsed.values);
+  const options: QuorumOptions = {
+    multiAddressEnabled: peer.multiAddressEnabled,
+    askOracle: peer.oraclePath === '' ? null : () => readOracle(peer.oraclePath, deps),
+  };
+  const configFile = sources.file === undefined ? null : deps.absolutePath(sources.file.name);
+  const list = readServerList(entries, parsed, { ...deps, options, configFile });
+  return { parsed, peer, options, configFile, list, isMember: isDistributed(list, peer, parsed) };
 }
 
-/** `zoo.cfg.dynamic.1f0000002a` has version 0x1f0000002a. A name without a hexadecimal suffix has version 0. */
-function versionOfFile(path: string): string {
-  return /\.([\da-f]{1,15})$/i.exec(path)?.[1] ?? '0';
-}
-
-/** Reads the configuration that was proposed, but not known to be committed, when the server stopped. */
-function readNextConfig(
-  configFile: string,
-  options: QuorumOptions,
-  { disk }: ConfigDependencies,
-): QuorumVerifier | null {
-  const path = nextConfigPath(configFile);
-  const text = readText(path, disk);
-  return text === null ? null : parseQuorum(text, path, options);
+/** After a reconfig has moved the client port, the keys in a zoo.cfg that could not be rewritten contradict it. */
+function withoutClientAddress(entries: ConfigEntries): ConfigEntries {
+  const omit = (map: ConfigEntries['all']): ConfigEntries['all'] =>
+    new Map([...map].filter(([key]) => key !== 'clientPort' && key !== 'clientPortAddress'));
+  return { ...entries, lines: omit(entries.lines), options: omit(entries.options), all: omit(entries.all) };
 }
 
 /**
@@ -347,16 +317,6 @@ function ensembleWarnings(
 
 function withAbsolutePaths(config: ServerConfig, { absolutePath }: ConfigDependencies): ServerConfig {
   return { ...config, dataDir: absolutePath(config.dataDir), dataLogDir: absolutePath(config.dataLogDir) };
-}
-
-/** @returns null if the file does not exist */
-function readText(path: string, disk: Disk): string | null {
-  try {
-    return decodeConfigFile(disk.readFile(path));
-  } catch (error) {
-    if (isMissingFile(error)) return null;
-    throw error;
-  }
 }
 
 /** @apache server.quorum.flexible.QuorumOracleMaj#askOracle */

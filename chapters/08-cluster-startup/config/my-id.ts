@@ -4,6 +4,7 @@ import { ConfigError, quoteValue } from '#07-standalone-startup/config/config-en
 import { parseServerId, SERVER_ID_FORMAT } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
+import { MEMBERSHIP_FILE } from '#25-production-ensemble/membership-file.js';
 import { isMissingFile } from '#runtime/missing-file.js';
 
 /**
@@ -17,8 +18,11 @@ export function readMyId(disk: Disk, dataDir: string, quorum: QuorumVerifier, so
   if (id === null) throw new ConfigError(`${path}, line 1 is ${quoteValue(line)}, but must be ${SERVER_ID_FORMAT}`);
   if (quorum.allMembers.has(id)) return id;
   const configuredServers = [...quorum.allMembers.keys()].map((other) => `server.${other}`).join(', ');
+  const advice = sourceName.endsWith(MEMBERSHIP_FILE)
+    ? '. A reconfig removed this server; to add it again, list the current members and itself in zoo.cfg, and delete that file'
+    : '';
   throw new ConfigError(
-    `${path}, line 1 is ${quoteValue(line)}, but ${sourceName} has no server.${id}; it has ${configuredServers}`,
+    `${path}, line 1 is ${quoteValue(line)}, but ${sourceName} has no server.${id}; it has ${configuredServers}${advice}`,
   );
 }
 

@@ -2,7 +2,7 @@
  * Makes a reconfig request wait while the leader tests whether it can write its configuration files.
  *
  * The files are written in the background, after the proposal has been sent, and a server whose write fails then has to stop.
- * With read-only configuration directories, one request would stop the whole ensemble. The test lets the leader refuse it.
+ * With full or read-only disks, one request would stop the whole ensemble. The test lets the leader refuse it.
  * Later writes and syncs wait behind the request, so that their order is preserved.
  */
 import type { DiskError, Timer } from '#00-introduction/world.js';

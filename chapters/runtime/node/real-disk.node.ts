@@ -8,6 +8,7 @@ import { dirname, resolve, sep } from 'node:path';
 import { promisify, types } from 'node:util';
 import { gzip } from 'node:zlib';
 import { type ByteRange, type Disk, DiskError, type DiskFile } from '#00-introduction/world.js';
+import { isExternallyManaged } from '#runtime/node/externally-managed.node.js';
 
 /** Converts a path to the form that a `Disk` expects: absolute, with forward slashes even on Windows. */
 export const absolutePath = (path: string): string => resolve(path).replaceAll(sep, '/');
@@ -107,6 +108,10 @@ export class RealDisk implements Disk {
         fs.closeSync(fd);
       }
     });
+  }
+
+  isExternallyManaged(path: string): Promise<boolean> {
+    return withDiskErrorAsync('look up', path, () => isExternallyManaged(path));
   }
 
   gzip(bytes: Uint8Array): Promise<Uint8Array> {

@@ -22,12 +22,13 @@ export function loadConfigurationFromDisk(disk: Disk, initial: PeerConfiguration
   rejoinAsObserver(disk, file.text, initial);
   const loaded = readConfiguration({ file }, { disk, absolutePath: (path) => path });
   if (loaded.kind !== 'peer') throw new Error('a simulated member cannot run in standalone mode');
-  const { quorum, lastSeenQuorum, configFile, server } = loaded;
+  const { quorum, lastSeenQuorum, membershipSource, configFile, server } = loaded;
   const { clientPort, clientPortAddress } = server;
   return {
     ...initial,
     quorum,
     lastSeenQuorum,
+    membershipSource,
     configFile,
     server: { ...initial.server, clientPort, clientPortAddress },
   };
