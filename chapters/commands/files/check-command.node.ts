@@ -1,7 +1,10 @@
 /** `zoowalk files check`: runs the server's startup recovery as a dry run, without writing to disk. */
 import { Command } from 'commander';
 import type { Log } from '#00-introduction/world.js';
+import type { Zxid } from '#06-network-protocol/ids.js';
 import { formatHex } from '#20-data-files/dump/format-record.js';
+import { EpochFileError } from '#20-data-files/epoch-file.js';
+import { Epochs } from '#29-zab/epochs.js';
 import type { RecoverySettings } from '#32-storage/data-files.js';
 import { prepareDirectories } from '#32-storage/database.js';
 import { recover } from '#32-storage/recovery.js';
@@ -13,7 +16,13 @@ import { RealDisk } from '#runtime/node/real-disk.node.js';
 /** Permissive settings that can read the files of any server. */
 const TOOL_SETTINGS = { extendedTypes: true, digest: true, maxElementBytes: 0 };
 
-export const checkCommand = ({ action, directoriesOf, trustsEmptySnapshot, terminal }: CommandContext): Command =>
+export const checkCommand = ({
+  action,
+  directoriesOf,
+  trustsEmptySnapshot,
+  isStandalone,
+  terminal,
+}: CommandContext): Command =>
   new Command('check')
     .description('dry-run startup recovery: report what it would load and how it would handle corruption')
     .argument('<data>', 'a zoo.cfg file, or the dataDir directory')
@@ -26,11 +35,13 @@ export const checkCommand = ({ action, directoriesOf, trustsEmptySnapshot, termi
           ...directoriesOf(data, logs),
           trustEmptySnapshot: trustsEmptySnapshot(data),
         };
-        check(settings, json, terminal);
+        const lastZxid = check(settings, json, terminal);
+        if (!isStandalone(data)) checkEpochs(settings.snapshotDirectory, lastZxid);
       }),
     );
 
-function check(settings: RecoverySettings, json: boolean, terminal: Terminal): void {
+/** @returns the last zxid that startup would recover */
+function check(settings: RecoverySettings, json: boolean, terminal: Terminal): Zxid {
   const realDisk = new RealDisk();
   const disk = new DryRunDisk(realDisk);
   const warn = (warning: string): void => terminal.out(json ? JSON.stringify({ warning }) : warning);
@@ -52,4 +63,18 @@ function check(settings: RecoverySettings, json: boolean, terminal: Terminal): v
   }
   if (digestMismatches > 0)
     throw new FilesError('Digest mismatch: the recovered tree differs from the original. See the warnings above.');
+  return tree.lastProcessedZxid;
+}
+
+function checkEpochs(directory: string, lastZxid: Zxid): void {
+  const log: Log = { info() {}, warn() {}, error() {} };
+  try {
+    Epochs.load({ disk: new DryRunDisk(new RealDisk()), log }, directory, lastZxid);
+  } catch (error) {
+    if (!(error instanceof EpochFileError)) throw error;
+    throw new FilesError(
+      `An ensemble member would refuse to start: ${error.message}\n` +
+        'To keep this data instead, `zoowalk files repair` writes a copy with consistent epoch files.',
+    );
+  }
 }

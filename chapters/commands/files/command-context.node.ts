@@ -24,6 +24,11 @@ export interface CommandContext {
   /** Whether `data` is a zoo.cfg that sets `snapshot.trust.empty`, which lets a server start without a snapshot. */
   trustsEmptySnapshot(data: string): boolean;
   /**
+   * Whether `data` is the zoo.cfg of a standalone server. A directory does not say which kind of server uses it.
+   * @throws {ConfigError | DiskError} if a server would refuse the server list or `myid`
+   */
+  isStandalone(data: string): boolean;
+  /**
    * Wraps `run` as a commander action that reports the exit code when `run` finishes.
    * @param run returns false for a failure that it has already reported
    */

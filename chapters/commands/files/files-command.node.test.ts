@@ -215,6 +215,50 @@ describe('zoowalk files check', () => {
     }
   });
 
+  test.each<[Record<string, string>, string | null, string]>([
+    [{ currentEpoch: '2', acceptedEpoch: '3' }, null, '2 3'],
+    [{}, null, '- -'],
+    [{ currentEpoch: '1', acceptedEpoch: '2', 'currentEpoch.tmp': '2' }, null, '2 2'],
+    [{ currentEpoch: '2', acceptedEpoch: '2', 'currentEpoch.tmp': 'x', updatingEpoch: '' }, null, '2 2'],
+    [{ currentEpoch: '1', acceptedEpoch: '5' }, 'is from epoch 2', '2 5'],
+    [{ currentEpoch: '1', acceptedEpoch: '2', updatingEpoch: '' }, 'is from epoch 2', '2 2'],
+    [{ currentEpoch: '1', acceptedEpoch: '2', 'currentEpoch.tmp': '' }, 'not a valid epoch', '2 2'],
+    [{ currentEpoch: '', acceptedEpoch: '5' }, 'not a valid epoch', '2 5'],
+    [{ currentEpoch: '4', acceptedEpoch: 'abc' }, 'not a valid epoch', '4 4'],
+    [{ currentEpoch: '4', acceptedEpoch: '3' }, 'must not be less', '4 4'],
+    [{ currentEpoch: '4' }, 'must not be less', '4 4'],
+    [{ acceptedEpoch: '1' }, 'must not be less', '- 2'],
+  ])('judges the epoch files %j like startup, and repair corrects them', async (files, error, repaired) => {
+    copyFileSync(golden('snapshot.0'), join(dir, 'version-2', 'snapshot.200000000'));
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(dir, 'version-2', name), text);
+    const names = readdirSync(join(dir, 'version-2'));
+    const { status, out, errors } = await runFilesCommand(['check', dir, '--json']);
+    expect(JSON.parse(out.at(-1) ?? '')).toMatchObject({ lastZxid: '0x200000000' });
+    expect(status).toBe(error === null ? 0 : 1);
+    if (error !== null) expect(errors.join('\n')).toMatch(new RegExp(`${error}.*zoowalk files repair`, 's'));
+    expect(readdirSync(join(dir, 'version-2'))).toEqual(names);
+
+    const into = join(dir, 'into');
+    const report = await runFilesCommand(['repair', dir, '--into', into]);
+    if (error !== null) expect(report.out).toContainEqual(expect.stringMatching(/^corrected: .*Epoch/));
+    expect((await runFilesCommand(['check', into])).status).toBe(0);
+    const paths = ['currentEpoch', 'acceptedEpoch'].map((name) => join(into, 'version-2', name));
+    expect(paths.map((path) => (existsSync(path) ? readFileSync(path, 'utf8') : '-')).join(' ')).toBe(repaired);
+  });
+
+  test('checks myid and the epoch files only if zoo.cfg describes an ensemble', async () => {
+    copyGoldenFiles('snapshot.0', 'log.1');
+    writeFileSync(join(dir, 'version-2', 'currentEpoch'), '');
+    const config = join(dir, 'zoo.cfg');
+    const errors = async (): Promise<string> => (await runFilesCommand(['check', config])).errors.join();
+    writeFileSync(config, `dataDir=${escapeProperty(dir)}\n`);
+    expect(await errors()).toBe('');
+    writeFileSync(config, 'server.1=a:1:2\nserver.2=b:1:2\n', { flag: 'a' });
+    expect(await errors()).toContain('myid is missing');
+    writeFileSync(join(dir, 'myid'), '1');
+    expect(await errors()).toContain('not a valid epoch');
+  });
+
   test('rejects logs in the wrong directory, like startup and repair', async () => {
     copyGoldenFiles('snapshot.0', 'log.1');
     mkdirSync(join(dir, 'logs', 'version-2'), { recursive: true });

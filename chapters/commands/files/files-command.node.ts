@@ -13,6 +13,7 @@ import { DiskError } from '#00-introduction/world.js';
 import { decodeConfigFile, readConfigEntries, readSettings } from '#07-standalone-startup/config/config-entries.js';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import { SERVER_SETTINGS } from '#07-standalone-startup/config/server-settings.js';
+import { readMemberId } from '#08-cluster-startup/config/configuration.js';
 import { SnapshotError } from '#20-data-files/snapshot-reader.js';
 import { TxnLogError } from '#20-data-files/txn-log-error.js';
 import { RecoveryError } from '#32-storage/startup/recovery-error.js';
@@ -28,7 +29,7 @@ import {
 import { logCommand } from '#commands/files/log-command.node.js';
 import { repairCommand } from '#commands/files/repair-command.node.js';
 import { compareCommand, snapshotCommand, summaryCommand } from '#commands/files/snapshot-commands.node.js';
-import { RealDisk } from '#runtime/node/real-disk.node.js';
+import { absolutePath, RealDisk } from '#runtime/node/real-disk.node.js';
 
 const SUBCOMMANDS = [logCommand, snapshotCommand, summaryCommand, compareCommand, checkCommand, repairCommand];
 
@@ -38,6 +39,7 @@ export function filesCommand(exit: (code: number) => void, terminal: Terminal = 
     terminal,
     directoriesOf: (data, logs) => resolveDataDirectories(new RealDisk(), data, logs),
     trustsEmptySnapshot,
+    isStandalone,
     action:
       (run) =>
       async (...args) =>
@@ -57,6 +59,12 @@ function trustsEmptySnapshot(data: string): boolean {
   const entries = readConfigEntries({ file: { name: data, text: decodeConfigFile(readFileSync(data)) } });
   const { trustEmptySnapshot } = SERVER_SETTINGS;
   return readSettings({ trustEmptySnapshot }, entries).values.trustEmptySnapshot ?? false;
+}
+
+function isStandalone(data: string): boolean {
+  if (!statSync(data).isFile()) return false;
+  const file = { name: data, text: decodeConfigFile(readFileSync(data)) };
+  return readMemberId({ file }, { disk: new RealDisk(), absolutePath }) === null;
 }
 
 async function runForExitCode(

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { Command } from 'commander';
 import type { Disk } from '#00-introduction/world.js';
 import { VERSION_DIR } from '#20-data-files/file-names.js';
+import { MEMBERSHIP_FILE } from '#25-production-ensemble/membership-file.js';
 import { rejectMisplacedFiles } from '#32-storage/database.js';
 import type { DataDirectories } from '#32-storage/truncate-log.js';
 import { type CommandContext, FilesError, type Terminal, warnIfNoLog } from '#commands/files/command-context.node.js';
@@ -53,7 +54,8 @@ async function runRepairCommand(from: DataDirectories, options: RepairOptions, t
   const isEmpty = plan.base.kind === 'empty' && plan.log.transactions === 0;
   if (target !== null && !isEmpty) {
     await writeRecoveredData(disk, plan, target);
-    copyMyId(disk, from.snapshotDirectory, target.snapshotDirectory);
+    for (const name of ['myid', MEMBERSHIP_FILE])
+      copyMemberFile(disk, name, from.snapshotDirectory, target.snapshotDirectory);
   }
   if (json) terminal.out(JSON.stringify(toJsonReport(plan)));
   else for (const line of reportLines(plan, target === null || isEmpty)) terminal.out(line);
@@ -81,9 +83,9 @@ function resolveTargetDirectories(disk: Disk, into: string | undefined, intoLogs
   return { snapshotDirectory, logDirectory };
 }
 
-/** Copies `myid`, which holds an ensemble member's server ID and is stored next to the `version-2` directory. */
-function copyMyId(disk: Disk, ...directories: readonly [from: string, to: string]): void {
-  const [from, to] = directories.map((directory) => absolutePath(join(directory, '..', 'myid'))) as [string, string];
+/** Copies a file that an ensemble member keeps next to the `version-2` directory. */
+function copyMemberFile(disk: Disk, name: string, ...directories: readonly [from: string, to: string]): void {
+  const [from, to] = directories.map((directory) => absolutePath(join(directory, '..', name))) as [string, string];
   if (!disk.exists(from) || disk.exists(to)) return;
   const file = disk.open(to, 'create');
   try {

@@ -11,13 +11,7 @@ import { DiskError } from '#00-introduction/world.js';
 import { DataTree } from '#01-data-model/data-tree.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { decodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
-import {
-  ACCEPTED_EPOCH,
-  CURRENT_EPOCH,
-  EpochFileError,
-  readEpochFile,
-  TMP_EXTENSION,
-} from '#20-data-files/epoch-file.js';
+import { ACCEPTED_EPOCH, CURRENT_EPOCH, TMP_EXTENSION } from '#20-data-files/epoch-file.js';
 import {
   logsFrom,
   parseLogName,
@@ -33,6 +27,7 @@ import { MAX_STORED_BYTES } from '#20-data-files/txn-log-format.js';
 import { type DataDirectories, REPLACEMENT_PREFIX } from '#32-storage/truncate-log.js';
 import { findReadableNodes } from '#commands/files/repair/corrupt-snapshot.js';
 import { type EpochChange, verifyEpochChanges } from '#commands/files/repair/epoch-changes.js';
+import { type EpochPlan, planEpochFiles } from '#commands/files/repair/epoch-files.js';
 import { type PartialTree, readPartialTree } from '#commands/files/repair/partial-tree.js';
 import { readRawEntries } from '#commands/files/repair/raw-log-entries.js';
 import { isEpochStart, RecoverableLog } from '#commands/files/repair/recoverable-log.js';
@@ -56,7 +51,7 @@ export type BaseState =
       readonly endBytes: number;
     };
 
-export interface RecoveryPlan {
+export interface RecoveryPlan extends EpochPlan {
   readonly base: BaseState;
   readonly log: RecoverableLog;
   /** Epoch changes at which transactions may be missing, and which no digest can verify. */
@@ -66,8 +61,6 @@ export interface RecoveryPlan {
    * the fuzzy base snapshot reflects transactions that are missing.
    */
   readonly isComplete: boolean;
-  /** The contents of the epoch files, keyed by file name. */
-  readonly epochs: ReadonlyMap<string, bigint>;
   readonly skipped: readonly SkippedFile[];
 }
 
@@ -113,7 +106,10 @@ export function planRecovery(disk: Disk, directories: DataDirectories, { pastDam
   const [newest] = corruptSnapshots;
   if (newest) log.expectThrough(newest.zxid, `${snapshotDirectory}/${newest.name} covered this range, but is corrupt`);
   const isComplete = latestZxid <= log.lastIncludedZxid && !(pastDamage && log.afterGap);
-  return { base, log, unverified, isComplete, epochs: readEpochs(disk, snapshotDirectory, skipped), skipped };
+  const epochPlan = planEpochFiles(disk, snapshotDirectory, log.lastIncludedZxid);
+  for (const { path, from } of epochPlan.correctedEpochs)
+    if (from === null) skipped.push({ path, reason: 'unreadable' });
+  return { base, log, unverified, isComplete, ...epochPlan, skipped };
 }
 
 /** A replacement snapshot was about to supersede all other files, so the logs belong to a different history. */
@@ -180,26 +176,6 @@ function* contiguousTransactions(disk: Disk, { segments, completeZxid }: Recover
 function coversSnapshot({ log, unverified }: LogScan, { zxid }: SnapshotFileName): boolean {
   if (log.transactions === 0 || unverified[0]?.last === NO_ZXID) return false;
   return log.completeZxid >= zxid || (log.missing.length === 0 && isEpochStart(zxid));
-}
-
-/**
- * Returns no epochs if either file is corrupt: startup derives a missing epoch from the last zxid, which could conflict
- * with the other file.
- */
-function readEpochs(disk: Disk, directory: string, skipped: SkippedFile[]): ReadonlyMap<string, bigint> {
-  const epochs = new Map<string, bigint>();
-  for (const name of [ACCEPTED_EPOCH, CURRENT_EPOCH]) {
-    const path = `${directory}/${name}`;
-    try {
-      const epoch = readEpochFile(disk, path);
-      if (epoch !== null) epochs.set(name, epoch);
-    } catch (error) {
-      if (!(error instanceof EpochFileError || (error instanceof DiskError && error.code === 'EIO'))) throw error;
-      skipped.push({ path, reason: 'unreadable; startup will derive both epochs from the last zxid' });
-      return new Map();
-    }
-  }
-  return epochs;
 }
 
 /** @throws {SnapshotError | DiskError} if the snapshot is corrupt or unreadable */

@@ -14,6 +14,9 @@ export const isVerified = ({ base, unverified }: RecoveryPlan): boolean =>
 export function* reportLines(plan: RecoveryPlan, isDryRun: boolean): Generator<string, void> {
   const { base, log, skipped } = plan;
   for (const { path, reason } of skipped) yield `skipped: ${printable(path)}: ${printable(reason)}`;
+  for (const { path, to } of plan.correctedEpochs) {
+    yield `${isDryRun ? 'correctable' : 'corrected'}: ${printable(path)} would stop an ensemble member from starting; the copy gets epoch ${to}`;
+  }
   if (base.kind === 'corrupt') yield `missing: the unreadable part of ${base.path}`;
   for (const missing of log.missing) yield `missing: ${formatMissingRange(missing)}`;
   for (const { last, next } of plan.unverified) {
@@ -78,5 +81,8 @@ export function toJsonReport(plan: RecoveryPlan): object {
     },
     tornEnd: tornTail,
     leftOut: skipped.map(({ path, reason }) => ({ file: path, because: reason })),
+    ...(plan.correctedEpochs.length > 0 && {
+      correctedEpochs: plan.correctedEpochs.map(({ path, to }) => ({ file: path, epoch: String(to) })),
+    }),
   };
 }

@@ -196,7 +196,7 @@ describe('repairing a data directory', () => {
     expect(skipped).toMatchObject([{ path: replacement }]);
   });
 
-  test('copies both epoch files, or neither if one is corrupt', async () => {
+  test('copies both epoch files, and keeps the accepted epoch if the other is corrupt', async () => {
     const names = ['acceptedEpoch', 'currentEpoch'];
     const epochs = () => names.map((name) => readEpochFile(stored.disk, `${INTO.snapshotDirectory}/${name}`));
     names.forEach((name, i) => void writeEpochFile(stored.disk, `${SNAPSHOT_DIR}/${name}`, 3n - BigInt(i)));
@@ -205,7 +205,7 @@ describe('repairing a data directory', () => {
     clear(INTO.snapshotDirectory);
     stored.corrupt(`${SNAPSHOT_DIR}/currentEpoch`, () => Buffer.from('\0'));
     expect((await repair()).skipped).toMatchObject([{ path: `${SNAPSHOT_DIR}/currentEpoch` }]);
-    expect(epochs()).toEqual([null, null]);
+    expect(epochs()).toEqual([3n, 0n]);
   });
 });
 
