@@ -74,11 +74,13 @@ test.skipIf(isWindows)('a reconfig survives restarts, and leaves a linked or rea
     await using admin = await connect(zoo.connectString);
     await admin.reconfigure({ joining: [zoo.serverSpecOf(4, 'observer')] });
   }
+  // Once for the version that the first leader assigns, and once for the change.
+  await Promise.all(first.map((server) => server.waitForLog(/saved the membership in/, 2)));
   await Promise.all(first.map((server) => server.kill()));
   const second = await startAll();
   expect(IDS.map((id) => readFileSync(zooCfgOf(id), 'latin1'))).toEqual(texts);
   expect(IDS.map((id) => lstatSync(zooCfgOf(id)).isSymbolicLink())).toEqual([true, false, true]);
-  expect(second.filter((server) => /server \d of 4,/.test(server.logText())).length).toBeGreaterThanOrEqual(2);
+  for (const server of second) expect(server.logText()).toMatch(/server \d of 4,/);
   await Promise.all(second.map((server) => server.kill()));
 });
 
