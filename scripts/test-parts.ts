@@ -57,6 +57,7 @@ export const longTests = {
     'chapters/25-production-ensemble/apache-quorum-sasl.test.ts',
     'chapters/25-production-ensemble/apache-quorum-tls.test.ts',
     'chapters/25-production-ensemble/apache-tls.test.ts',
+    'chapters/25-production-ensemble/secured-ensemble.node.test.ts',
   ],
   'ensembles with stalled disks, a DNS outage, diverged trees, foreign certificates or a full heap': [
     'chapters/08-cluster-startup/dns-outage.node.test.ts',

@@ -29,6 +29,8 @@ export interface ApacheServerOptions {
   readonly heapMb?: number;
   /** JVM options. The defaults favor fast startup, so benchmarks should set their own. */
   readonly javaOptions?: readonly string[];
+  /** Jars and directories to add to the class path. */
+  readonly classPath?: readonly string[];
   readonly logLevel?: 'error' | 'warn' | 'info' | 'debug';
   /** Whether to wait until it serves clients (default), or only until it answers `ruok`, which needs no quorum. */
   readonly ready?: 'serving' | 'running';
@@ -149,11 +151,12 @@ function javaArguments(options: ApacheServerOptions, configFile: string): string
     'zookeeper.jmx.log4j.disable': 'true',
     ...options.properties,
   };
+  const classPath = [LOGGER_JAR, ...(options.classPath ?? [])];
   return [
     `-Xmx${options.heapMb ?? 256}m`,
     ...(options.javaOptions
-      ? [...options.javaOptions, '-cp', `${zookeeperClassPath}:${LOGGER_JAR}`]
-      : jvmOptions([LOGGER_JAR])),
+      ? [...options.javaOptions, '-cp', [zookeeperClassPath, ...classPath].join(':')]
+      : jvmOptions(classPath)),
     ...Object.entries(properties).map(([key, value]) => `-D${key}=${value}`),
     // This class also runs a standalone server if the configuration has no ensemble.
     'org.apache.zookeeper.server.quorum.QuorumPeerMain',

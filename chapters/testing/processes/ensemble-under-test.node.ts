@@ -130,8 +130,13 @@ export class EnsembleUnderTest implements AsyncDisposable {
     return `server.${id}=${HOST}:${quorumPort}:${electionPort}:${role};${HOST}:${clientPort}`;
   }
 
+  /** The path of a member's zoo.cfg with `reconfigEnabled=true`. A test may write the file before the first start. */
+  configFileOf(id: number): string {
+    return join(this.directory, `${id}.cfg`);
+  }
+
   private configFileOption(id: number): { readonly configFile?: string } {
-    return this.settings.reconfigEnabled === 'true' ? { configFile: join(this.directory, `${id}.cfg`) } : {};
+    return this.settings.reconfigEnabled === 'true' ? { configFile: this.configFileOf(id) } : {};
   }
 
   /** Starts Apache's server as this member, on its existing data. Does not wait until it serves clients. */
@@ -160,11 +165,11 @@ export class EnsembleUnderTest implements AsyncDisposable {
 
   /**
    * Starts Zoowalk as this member, on its existing data, whichever implementation wrote it.
-   * @param launchOptions selects lab files or another build to run
+   * @param launchOptions selects lab files, another build or environment variables
    */
   async startZoowalk(
     id: number,
-    launchOptions: Pick<ZoowalkProcessOptions, 'conditions' | 'program' | 'nodePath' | 'startedPattern'> = {},
+    launchOptions: Pick<ZoowalkProcessOptions, 'conditions' | 'env' | 'program' | 'nodePath' | 'startedPattern'> = {},
   ): Promise<ZoowalkProcess> {
     const { clientPort, dataDir } = this.member(id);
     const config = this.configOf(id);
