@@ -149,6 +149,7 @@ describeWithPeers([peers.apacheServer], 'a PKCS12 file', () => {
     '-legacy -certpbe PBE-SHA1-RC2-128 -keypbe PBE-SHA1-RC2-40 -macalg sha224',
     '-certpbe PBE-SHA1-2DES -keypbe PBE-SHA1-2DES -macalg sha384',
     '-certpbe aes-128-cbc -keypbe camellia-256-cbc -macalg sha512',
+    '-certpbe aria-128-cbc -keypbe aria-256-cbc',
     '-certpbe NONE -keypbe NONE',
     '-nomac',
   ])('from openssl pkcs12 -export %s loads with its password only', async (options) => {
