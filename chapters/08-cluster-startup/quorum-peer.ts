@@ -41,6 +41,7 @@ import { ObserverMaster } from '#19-observer/observer-master.js';
 import { type SnapshotFileName, VERSION_DIR } from '#20-data-files/file-names.js';
 import { ConfigurationFiles, type QueuedConfigurationStore } from '#25-production-ensemble/configuration-files.js';
 import { Membership } from '#25-production-ensemble/membership.js';
+import { retireMembershipFile } from '#25-production-ensemble/membership-file.js';
 import { Epochs } from '#29-zab/epochs.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { MemberMetrics } from '#29-zab/member/member-metrics.js';
@@ -165,6 +166,9 @@ export class QuorumPeer implements ElectingPeer {
       const { lastLoggedZxid } = database;
       const epochs = Epochs.load(world, `${server.dataDir}/${VERSION_DIR}`, lastLoggedZxid);
       this.storage = { database, epochs };
+      const { membershipSource, peer } = this.configuration;
+      if (membershipSource?.membershipFile === 'outdated' && !peer.reconfigEnabled)
+        retireMembershipFile(world, server.dataDir);
       world.log.info(
         `server ${id} of ${this.verifier.allMembers.size}, ${this.role === 'observer' ? 'an observer' : 'a participant'}, with zxid 0x${hex(lastLoggedZxid)} ` +
           `and epoch ${epochs.current}`,

@@ -223,7 +223,8 @@ describe('when zoo.cfg cannot be replaced', () => {
     await server.flush(store);
     expect(server.read()).toMatchObject({ quorum: { version: 5n }, lastSeenQuorum: { version: 6n } });
     expect(server.read().warnings).toContain(
-      'the server list in zoo.cfg is out of date; using the reconfigured one in /data/membership.json',
+      'the server list in zoo.cfg is out of date; using the reconfigured one in /data/membership.json. ' +
+        'To use the listed servers instead, stop all servers and delete that file on each',
     );
   });
 

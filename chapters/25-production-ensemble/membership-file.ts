@@ -5,7 +5,7 @@
  * operator or Apache's server has written since. Whichever was written last wins.
  */
 import { Buffer } from 'node:buffer';
-import type { Disk } from '#00-introduction/world.js';
+import type { Disk, Log } from '#00-introduction/world.js';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import { parseQuorum, type QuorumOptions } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
@@ -53,6 +53,18 @@ export function readMembershipFile(disk: Disk, path: string, options: QuorumOpti
     ignoreMissingFile(error);
     return null;
   }
+}
+
+/**
+ * Call this when zoo.cfg has taken over and no reconfiguration will overwrite the file. It would otherwise take effect
+ * again if the server list were ever changed back to one that it `replaces`.
+ * @throws {DiskError}
+ */
+export function retireMembershipFile({ disk, log }: { disk: Disk; log: Log }, dataDir: string): void {
+  const path = `${dataDir}/${MEMBERSHIP_FILE}`;
+  disk.rename(path, `${path}.bak`);
+  disk.syncDirectory(dataDir);
+  log.info(`renamed ${path} to ${MEMBERSHIP_FILE}.bak, because the configured server list replaces it`);
 }
 
 /** Whether the saved membership is more recent than the server list that zoo.cfg has now. */

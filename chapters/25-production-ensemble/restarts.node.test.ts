@@ -84,6 +84,36 @@ test.skipIf(isWindows)('a reconfig survives restarts, and leaves a linked or rea
   await Promise.all(second.map((server) => server.kill()));
 });
 
+test.each([
+  ['matches the saved membership', 2],
+  ['differs from it', 3],
+])('without reconfig, a server list that is edited and %s can be changed back', async (_, observer) => {
+  await using zoo = await EnsembleUnderTest.plan(IDS, [], GENEROUS_LIMITS);
+  const { dataDir, clientPort } = zoo.member(1);
+  const [original, saved, edited] = [[], [2], [observer]].map((observers) => [
+    zoo.serverSpecOf(1, 'participant'),
+    ...observers.map((id) => zoo.serverSpecOf(id, 'observer')),
+  ]) as [string[], string[], string[]];
+  mkdirSync(dataDir, { recursive: true });
+  const file = { committed: [...saved, 'version=100000002'], proposed: null, replaces: [original] };
+  writeFileSync(join(dataDir, 'membership.json'), JSON.stringify(file));
+  const configFile = join(dataDir, 'zoo.cfg');
+  const settings = formatProperties({
+    ...GENEROUS_LIMITS,
+    dataDir,
+    standaloneEnabled: 'false',
+    'admin.enableServer': 'false',
+  });
+  const sizes: string[] = [];
+  for (const lines of [original, edited, original]) {
+    writeFileSync(configFile, `${settings}${lines.join('\n')}\n`);
+    await using server = await startZoowalkProcess({ myId: 1, dataDir, port: clientPort, configFile });
+    sizes.push(/server 1 of (\d)/.exec(server.logText())?.[1] ?? '');
+  }
+  expect(sizes).toEqual(['2', '2', '1']);
+  expect(readdirSync(dataDir)).toContain('membership.json.bak');
+});
+
 test('one run with snapshot.trust.empty is enough, for members and for a standalone server', async () => {
   await using zoo = await EnsembleUnderTest.plan(IDS, [4], GENEROUS_LIMITS, [4]);
   const log = fileURLToPath(new URL('../20-data-files/golden/log.1', import.meta.url));

@@ -71,19 +71,22 @@ export function readServerList(
   const saved = readMembershipFile(disk, path, options);
   if (saved === null) return { ...list, ...readNextConfig(configFile, parsed, context) };
   const isSame = hasSameLines(saved.committed, listed.quorum);
-  if (!supersedes(saved, listed.quorum)) {
+  const { reconfigEnabled = false } = parsed.values;
+  if (!supersedes(saved, listed.quorum) || (isSame && !reconfigEnabled)) {
     const { lastSeenQuorum, warnings } = readNextConfig(configFile, parsed, context);
     if (!isSame) warnings.push(`ignoring ${path}, because the server list in ${listed.name} has changed since`);
     return { ...list, source: { ...source, membershipFile: 'outdated' }, lastSeenQuorum, warnings };
   }
-  const { reconfigEnabled = false } = parsed.values;
+  const warning =
+    `the server list in ${listed.name} is out of date; using the reconfigured one in ${path}. ` +
+    'To use the listed servers instead, stop all servers and delete that file on each';
   return {
     ...(isSame ? listed : { name: path, entries: [] }),
     // Without reconfiguration, a new server could never reach the saved version, and would reject this one as a follower.
     quorum: reconfigEnabled ? saved.committed : withVersion(saved.committed, listed.quorum.version, options),
     lastSeenQuorum: reconfigEnabled ? saved.proposed : null,
     source: { ...source, membershipFile: 'current' },
-    warnings: isSame ? [] : [`the server list in ${listed.name} is out of date; using the reconfigured one in ${path}`],
+    warnings: isSame ? [] : [warning],
   };
 }
 
