@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { type Environment, SERVER_FLAG_VARIABLES } from '#07-standalone-startup/config/jvm-flags.js';
-import { loadJvmProperties } from '#commands/jvm-environment.node.js';
+import { loadJvmProperties, loadServerJvmProperties } from '#commands/jvm-environment.node.js';
 import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
 import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
@@ -43,6 +43,21 @@ test('a value that needs a shell is refused if it protects, unless it is also se
     warnings: [expect.stringContaining('-Dzookeeper.snapCount depends')],
   });
   expect(load(dir, { SERVER_JVMFLAGS: `-D${name}=true` }).values).toEqual({ [name]: 'true' });
+});
+
+test.each(['auditlog.file', 'sasl.client.username'])('%s protects nothing, so it may need a shell', (name) => {
+  const dir = configDirWith({ 'java.env': `JVMFLAGS="-Dzookeeper.${name}=$(whoami)"` });
+  expect(load(dir).warnings).toEqual([expect.stringContaining(`${name} depends`)]);
+});
+
+test("a server reads Kafka's EXTRA_ARGS, and JAVA_OPTS only in Debian's layout", () => {
+  const names = (files: Record<string, string>): string[] => {
+    const environment = { JAVA_OPTS: '-Dinherited=1', EXTRA_ARGS: '-name zookeeper -Dextra=1' };
+    const configFile = join(configDirWith(files), 'zoo.cfg');
+    return [...loadServerJvmProperties({ environment, configFile, overridden: [] }, { warn() {} }).keys()].sort();
+  };
+  expect(names({})).toEqual(['extra']);
+  expect(names({ environment: 'JAVA_OPTS="-Dassigned=1"' })).toEqual(['assigned', 'extra', 'inherited']);
 });
 
 test('flags that come from a command cause a warning', () => {

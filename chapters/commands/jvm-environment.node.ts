@@ -1,6 +1,6 @@
 /** Builds the environment that Apache's start scripts would give the JVM: this process's, plus what java.env assigns. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import type { Log } from '#00-introduction/world.js';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import { readEnvFile, UNKNOWN } from '#07-standalone-startup/config/env-file.js';
@@ -9,11 +9,13 @@ import {
   isZooKeeperProperty,
   type JvmProperties,
   readJvmProperties,
+  SERVER_FLAG_VARIABLES,
 } from '#07-standalone-startup/config/jvm-flags.js';
 
-/** In the order in which `zkEnv.sh` sources them. */
-const ENV_FILES = ['zookeeper-env.sh', 'java.env'];
-const SECURITY_PROPERTY = /auth|sasl|ssl|secure|https|audit|fips/i;
+const DEBIAN_ENV_FILE = 'environment';
+/** In the order in which the start scripts source them. */
+const ENV_FILES = [DEBIAN_ENV_FILE, 'zookeeper-env.sh', 'java.env'];
+const SECURITY_PROPERTY = /auth|sasl(?!\.client\.username)|ssl|secure|https|audit\.(enable|impl)|fips/i;
 
 export interface JvmEnvironment {
   readonly environment: Environment;
@@ -23,6 +25,22 @@ export interface JvmEnvironment {
   readonly configDir: string | null;
   /** The names of the properties that are set explicitly, and so override these. */
   readonly overridden: readonly string[];
+}
+
+/** @throws {ConfigError} as `loadJvmProperties` does */
+export function loadServerJvmProperties(
+  {
+    environment,
+    configFile,
+    overridden,
+  }: Pick<JvmEnvironment, 'environment' | 'overridden'> & { readonly configFile: string | null },
+  log: Pick<Log, 'warn'>,
+): JvmProperties {
+  const configDir = environment.ZOOCFGDIR || (configFile === null ? null : dirname(configFile));
+  // Debian's service passes JAVA_OPTS to the JVM. Elsewhere, that variable is meant for other programs.
+  const isDebian = configDir !== null && existsSync(join(configDir, DEBIAN_ENV_FILE));
+  const variables = isDebian ? ['JAVA_OPTS', ...SERVER_FLAG_VARIABLES] : SERVER_FLAG_VARIABLES;
+  return loadJvmProperties({ environment, variables, configDir, overridden }, log);
 }
 
 /** @throws {ConfigError} if a file sets a security property to a value that only a shell could compute */

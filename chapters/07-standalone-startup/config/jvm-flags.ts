@@ -19,8 +19,8 @@ export type JvmProperties = ReadonlyMap<string, JvmProperty>;
 const BEFORE_COMMAND_LINE = ['JAVA_TOOL_OPTIONS', 'JDK_JAVA_OPTIONS'];
 const AFTER_COMMAND_LINE = ['_JAVA_OPTIONS'];
 
-/** In increasing precedence, as `zkServer.sh` passes them. Kafka's `zookeeper-server-start.sh` uses KAFKA_OPTS. */
-export const SERVER_FLAG_VARIABLES = ['KAFKA_OPTS', 'SERVER_JVMFLAGS', 'JVMFLAGS'];
+/** In increasing precedence, as `zkServer.sh` passes them. Kafka's `zookeeper-server-start.sh` uses the first two. */
+export const SERVER_FLAG_VARIABLES = ['KAFKA_OPTS', 'EXTRA_ARGS', 'SERVER_JVMFLAGS', 'JVMFLAGS'];
 /** In increasing precedence, as `zkCli.sh` passes them. */
 export const CLIENT_FLAG_VARIABLES = ['CLIENT_JVMFLAGS', 'JVMFLAGS'];
 

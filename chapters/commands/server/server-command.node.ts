@@ -5,14 +5,13 @@
  */
 
 import { writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { Command, Option } from 'commander';
 import { type Address, DiskError, type Log, NetworkError, type World } from '#00-introduction/world.js';
 import { loadAuthSchemes } from '#07-standalone-startup/config/auth-scheme-loader.node.js';
 import { type ConfigFile, decodeConfigFile, readConfigEntries } from '#07-standalone-startup/config/config-entries.js';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
-import { SERVER_FLAG_VARIABLES } from '#07-standalone-startup/config/jvm-flags.js';
 import { NO_PORT } from '#07-standalone-startup/config/server-config.js';
 import { formatSettingsHelp } from '#07-standalone-startup/config/settings-help.js';
 import { allTlsSettings } from '#07-standalone-startup/config/tls-settings.js';
@@ -29,7 +28,7 @@ import { monitorMemory } from '#26-monitoring/memory/memory-monitor.node.js';
 import { processView } from '#26-monitoring/process-view.node.js';
 import { startMetricsServer } from '#26-monitoring/prometheus/metrics-server.node.js';
 import { ExitCode } from '#commands/exit-code.js';
-import { loadJvmProperties } from '#commands/jvm-environment.node.js';
+import { loadServerJvmProperties } from '#commands/jvm-environment.node.js';
 import { startWithDataDirLock } from '#commands/server/data-dir-lock.node.js';
 import { createMemberRoles } from '#commands/server/ensemble/member-roles.js';
 import { waitForNpmExit } from '#commands/server/npm-parent.node.js';
@@ -199,13 +198,8 @@ async function loadConfiguration(
   path: string | undefined,
   properties: Properties,
 ): Promise<Configuration> {
-  const jvmProperties = loadJvmProperties(
-    {
-      environment: process.env,
-      variables: SERVER_FLAG_VARIABLES,
-      configDir: path === undefined ? null : dirname(path),
-      overridden: Object.keys(properties),
-    },
+  const jvmProperties = loadServerJvmProperties(
+    { environment: process.env, configFile: path ?? null, overridden: Object.keys(properties) },
     world.log,
   );
   const sources =
