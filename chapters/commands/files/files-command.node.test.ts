@@ -259,6 +259,23 @@ describe('zoowalk files check', () => {
     expect(await errors()).toContain('not a valid epoch');
   });
 
+  test('accepts the data of a server that gets its system properties outside zoo.cfg', async () => {
+    copyGoldenFiles('log.1');
+    const config = join(dir, 'zoo.cfg');
+    writeFileSync(config, `dataDir=${escapeProperty(dir)}\nserver.1=a:1:2|c:1:2\nserver.2=b:1:2|d:1:2\n`);
+    writeFileSync(join(dir, 'myid'), '1');
+    expect((await runFilesCommand(['check', config])).status).toBe(1);
+    writeFileSync(join(dir, 'java.env'), 'JVMFLAGS=-Dzookeeper.snapshot.trust.empty=true');
+    expect(await runFilesCommand(['check', config])).toMatchObject({ status: 0, errors: [] });
+  });
+
+  test('does not need the passwords in java.env', async () => {
+    copyGoldenFiles('snapshot.0', 'log.1');
+    writeFileSync(join(dir, 'zoo.cfg'), `dataDir=${escapeProperty(dir)}\n`);
+    writeFileSync(join(dir, 'java.env'), 'JVMFLAGS=-Dzookeeper.ssl.keyStore.password=$(cat secret)');
+    expect((await runFilesCommand(['check', join(dir, 'zoo.cfg')])).status).toBe(0);
+  });
+
   test('rejects logs in the wrong directory, like startup and repair', async () => {
     copyGoldenFiles('snapshot.0', 'log.1');
     mkdirSync(join(dir, 'logs', 'version-2'), { recursive: true });

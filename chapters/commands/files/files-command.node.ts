@@ -12,6 +12,11 @@ import { Command } from 'commander';
 import { DiskError } from '#00-introduction/world.js';
 import { decodeConfigFile, readConfigEntries, readSettings } from '#07-standalone-startup/config/config-entries.js';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
+import {
+  type JvmProperties,
+  readJvmProperties,
+  SERVER_FLAG_VARIABLES,
+} from '#07-standalone-startup/config/jvm-flags.js';
 import { SERVER_SETTINGS } from '#07-standalone-startup/config/server-settings.js';
 import { readMemberId } from '#08-cluster-startup/config/configuration.js';
 import { SnapshotError } from '#20-data-files/snapshot-reader.js';
@@ -29,6 +34,7 @@ import {
 import { logCommand } from '#commands/files/log-command.node.js';
 import { repairCommand } from '#commands/files/repair-command.node.js';
 import { compareCommand, snapshotCommand, summaryCommand } from '#commands/files/snapshot-commands.node.js';
+import { loadServerJvmProperties } from '#commands/jvm-environment.node.js';
 import { absolutePath, RealDisk } from '#runtime/node/real-disk.node.js';
 
 const SUBCOMMANDS = [logCommand, snapshotCommand, summaryCommand, compareCommand, checkCommand, repairCommand];
@@ -56,15 +62,28 @@ export function filesCommand(exit: (code: number) => void, terminal: Terminal = 
 
 function trustsEmptySnapshot(data: string): boolean {
   if (!statSync(data).isFile()) return false;
-  const entries = readConfigEntries({ file: { name: data, text: decodeConfigFile(readFileSync(data)) } });
+  const file = { name: data, text: decodeConfigFile(readFileSync(data)) };
+  const entries = readConfigEntries({ file, jvmProperties: jvmPropertiesOf(data) });
   const { trustEmptySnapshot } = SERVER_SETTINGS;
   return readSettings({ trustEmptySnapshot }, entries).values.trustEmptySnapshot ?? false;
+}
+
+function jvmPropertiesOf(configFile: string): JvmProperties {
+  try {
+    return loadServerJvmProperties({ environment: process.env, configFile, overridden: [] }, { warn() {} });
+  } catch (error) {
+    // A security setting that needs a shell has no bearing on the data files.
+    if (error instanceof ConfigError) return readJvmProperties(process.env, SERVER_FLAG_VARIABLES);
+    throw error;
+  }
 }
 
 function isStandalone(data: string): boolean {
   if (!statSync(data).isFile()) return false;
   const file = { name: data, text: decodeConfigFile(readFileSync(data)) };
-  return readMemberId({ file }, { disk: new RealDisk(), absolutePath }) === null;
+  // The server may get this setting on its command line.
+  const properties = { 'multiAddress.enabled': 'true' };
+  return readMemberId({ file, properties }, { disk: new RealDisk(), absolutePath }) === null;
 }
 
 async function runForExitCode(
