@@ -15,14 +15,34 @@ import { connect } from '#10-client-cnxn/connect.node.js';
 import { type StartServerOptions, startServer } from '#commands/server/start-server.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
 import { CertificateAuthority, type KeyAndCert } from '#testing/fixtures/certificates.node.js';
+import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { isWindows } from '#testing/harness/platform.node.js';
 import { proves } from '#testing/harness/proves.js';
+import { peers } from '#testing/peers/peers.node.js';
 import { runProgram } from '#testing/processes/child-process.node.js';
 import { programArguments } from '#testing/processes/zoowalk-process.node.js';
 
 const authority = new CertificateAuthority();
 const dir = mkdtempSync(join(tmpdir(), 'zoowalk-tls-'));
 afterAll(() => rmSync(dir, { recursive: true }));
+
+async function expectClientToRefuse(ofServer: KeyAndCert, options: tls.ConnectionOptions): Promise<void> {
+  const server = tls.createServer(ofServer).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const outcome = new Promise((resolve) => {
+    server.on('secureConnection', (socket) => socket.on('error', () => {}).on('data', () => resolve('trusted')));
+    server.on('connection', (socket) => socket.on('close', () => resolve('refused')));
+  });
+  const abort = new AbortController();
+  const connecting = connect(`127.0.0.1:${(server.address() as AddressInfo).port}`, {
+    tls: options,
+    signal: abort.signal,
+  });
+  expect(await outcome).toBe('refused');
+  abort.abort();
+  await expect(connecting).rejects.toThrow();
+  server.close();
+}
 
 function writeTempFile(name: string, text: string): string {
   writeFileSync(join(dir, name), text);
@@ -158,21 +178,7 @@ describe('a TLS client', () => {
     const intermediateCa = new CertificateAuthority('CN=payout', authority);
     const issue = (): KeyAndCert => intermediateCa.issue('CN=localhost', { isSelfSigned });
     const ca = [issue().cert, isSelfSigned ? issue().cert : intermediateCa.cert];
-    const server = tls.createServer(issue()).listen(0, '127.0.0.1');
-    await once(server, 'listening');
-    const outcome = new Promise((resolve) => {
-      server.on('secureConnection', (socket) => socket.on('error', () => {}).on('data', () => resolve('trusted')));
-      server.on('connection', (socket) => socket.on('close', () => resolve('refused')));
-    });
-    const abort = new AbortController();
-    const connecting = connect(`127.0.0.1:${(server.address() as AddressInfo).port}`, {
-      tls: { ca },
-      signal: abort.signal,
-    });
-    expect(await outcome).toBe('refused');
-    abort.abort();
-    await expect(connecting).rejects.toThrow();
-    server.close();
+    await expectClientToRefuse(issue(), { ca });
   });
 
   test('is dropped before the handshake by a server that is not serving, if early drop is enabled', async () => {
@@ -298,5 +304,17 @@ describe('the allowed TLS versions and cipher suites', () => {
   ])('%j allows %j', async (config, versions) => {
     expect(await versionsOf(config)).toEqual(versions);
     proves('CF-82');
+  });
+});
+
+describeWithPeers([peers.apacheServer], 'a client with a pfx file from openssl', () => {
+  test('does not trust the intermediate CA in that file', async () => {
+    const issuer = new CertificateAuthority('CN=payout', authority);
+    const { key, cert } = issuer.issue('CN=w1');
+    const path = join(dir, 'client.p12');
+    const args = ['-in', writeTempFile('chain.pem', key + cert + issuer.cert), '-out', path, '-passout', 'pass:secret'];
+    expect(await runProgram('/usr/bin/openssl', ['pkcs12', '-export', ...args])).toMatchObject({ exitCode: 0 });
+    const ca = ['CN=one', 'CN=other'].map((name) => new CertificateAuthority(name).cert);
+    await expectClientToRefuse(issuer.issue('CN=localhost'), { pfx: readFileSync(path), passphrase: 'secret', ca });
   });
 });

@@ -62,7 +62,9 @@ function createTlsNetwork(log: Log, options: tls.ConnectionOptions | true): Netw
   const tlsOptions = options === true ? {} : options;
   try {
     // Without this, OpenSSL compares a self-signed certificate only with the first trusted one that has its subject.
-    const allowPartialTrustChain = tlsOptions.allowPartialTrustChain ?? areAllSelfSigned(tlsOptions.ca);
+    // Node also trusts the chain in `pfx`, which may have an intermediate CA.
+    const allowPartialTrustChain =
+      tlsOptions.allowPartialTrustChain ?? (!tlsOptions.pfx && areAllSelfSigned(tlsOptions.ca));
     // Create the context once for all connections, so that a bad key or certificate fails immediately.
     const secureContext =
       tlsOptions.secureContext ?? tls.createSecureContext({ ...tlsOptions, allowPartialTrustChain });
