@@ -81,6 +81,8 @@ export class QuorumPeer implements ElectingPeer {
   readonly metrics: MemberMetrics;
   /** Resolves when the peer has stopped on a fatal error: a disk failure, a port in use, or an invariant violation. */
   readonly failed: Promise<Error>;
+  /** True from when this server steps down for lack of a quorum until the next election ends. */
+  hasLostQuorum = false;
 
   private readonly options: QuorumPeerOptions;
   private readonly configurationStore: QueuedConfigurationStore;
@@ -316,6 +318,9 @@ export class QuorumPeer implements ElectingPeer {
         if (this.isMissingData) clearMissingDataMarker(world.disk, serverConfig);
         this.isMissingData = false;
       },
+      onQuorumLost: () => {
+        this.hasLostQuorum = true;
+      },
       designateLeader: (leader) => {
         const vote = this.currentVote;
         this.designatedVote = vote && { ...vote, leader, state: 'looking' };
@@ -364,6 +369,7 @@ export class QuorumPeer implements ElectingPeer {
   elected(vote: Vote): void {
     this.establishedEpoch = null;
     this.hasSteppedDown = false;
+    this.hasLostQuorum = false;
     this.metrics.onElectionEnd();
     if (vote.leader !== this.id) this.memberRestore.abort(`Server ${vote.leader} was elected instead`);
     this.stateMachine.elected(vote);

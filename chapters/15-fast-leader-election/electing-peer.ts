@@ -38,4 +38,6 @@ export interface ElectingPeer {
   processNewerConfig?(config: string): void;
   /** True if the server stepped down voluntarily and must be reelected, so every voter has to receive its vote. */
   readonly seeksReelection?: boolean;
+  /** True if the server stepped down because it did not hear from a quorum, so it may be unable to receive. */
+  readonly hasLostQuorum?: boolean;
 }

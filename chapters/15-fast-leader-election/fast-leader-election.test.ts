@@ -51,6 +51,7 @@ class Fixture implements ElectingPeer, ElectionConnections {
   readonly looking: ServerId[] = [];
   readonly configs: string[] = [];
   currentVote: Vote | null = null;
+  hasLostQuorum = false;
   connectAlls = 0;
   hasDelivered = true;
   isHalted = false;
@@ -348,6 +349,46 @@ describe('a vote', () => {
     expect([peer.takeSent(), peer.election.round?.votes.size]).toEqual([[], 1]);
     const { logEntries } = peer.simulation.machine('me');
     expect(logEntries.at(-1)?.message).toBe('dropping a malformed notification from server 1');
+  });
+});
+
+describe('a leader that lost its quorum', () => {
+  function probingPeer() {
+    const peer = new Fixture({ id: 3, verifier: ensemble(3, 1), lastRound: 1n });
+    peer.hasLostQuorum = true;
+    void peer.lookForLeader();
+    return { peer, takeRounds: () => peer.sent.splice(0).map(({ vote }) => vote.electionEpoch) };
+  }
+
+  test('sends only probes until it hears from a looking voter', async () => {
+    proves('ED-15');
+    const { peer, takeRounds } = probingPeer();
+    peer.receive(4, { leader: sid(1), electionEpoch: 9n });
+    peer.receive(2, { leader: sid(3), state: 'following' });
+    await peer.simulation.runFor(100_000);
+    expect(new Set(takeRounds())).toEqual(new Set([0n]));
+    peer.receive(1, { leader: sid(1), electionEpoch: 2n });
+    expect(takeRounds()).toEqual([2n, 2n]);
+    peer.receive(1, { leader: sid(3), electionEpoch: 2n });
+    await peer.simulation.runFor(201);
+    expect(peer.currentVote?.state).toBe('leading');
+  });
+
+  test('gets a reply to its probe, which is not counted', () => {
+    proves('ED-15');
+    const probe = probingPeer().peer.sent[0]?.vote as Vote;
+    const other = new Fixture();
+    void other.lookForLeader();
+    other.takeSent();
+    other.receive(3, probe);
+    expect([other.takeSent(), other.election.round?.votes.has(sid(3))]).toEqual([['3:2'], false]);
+  });
+
+  test('joins its successor without having voted', () => {
+    const { peer, takeRounds } = probingPeer();
+    peer.receive(1, { leader: sid(2), electionEpoch: 2n, state: 'following' });
+    peer.receive(2, { leader: sid(2), electionEpoch: 2n, state: 'leading' });
+    expect([takeRounds(), peer.currentVote?.state]).toEqual([[0n, 0n], 'following']);
   });
 });
 

@@ -85,6 +85,9 @@ const JOINER_TIMEOUT_MS = 3000;
 /** How often an election retries its connections, regardless of the notification backoff. */
 const RECONNECT_INTERVAL_MS = 5000;
 
+/** Precedes every real round. A voter therefore replies to a notification from this round, but does not count it. */
+const PROBE_ROUND = 0n;
+
 export class FastLeaderElection implements QuorumCnxPeer {
   private readonly world: Pick<World, 'clock' | 'log'>;
   private readonly peer: ElectingPeer;
@@ -151,6 +154,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
         timer: null,
         timeoutMs: minNotificationIntervalMs,
         respondedVoters: new Set(),
+        isProbing: this.peer.hasLostQuorum ?? false,
         reconnectTimer: null,
       };
       this.scheduleReconnect(this.attempt);
@@ -202,6 +206,10 @@ export class FastLeaderElection implements QuorumCnxPeer {
   private onNotification(attempt: ElectionAttempt, sender: ServerId, vote: Vote): void {
     const { round } = attempt;
     if (this.isVoter(sender)) attempt.respondedVoters.add(sender);
+    if (attempt.isProbing && vote.state === 'looking' && this.isVoter(sender)) {
+      attempt.isProbing = false;
+      this.sendNotifications(round);
+    }
     if (vote.state === 'looking' && vote.leader === NO_CANDIDATE.leader && this.isJoining(sender)) {
       // A joiner's vote counts only after it adopts a candidate, and it ignores votes from earlier rounds, so move to
       // its round.
@@ -377,8 +385,13 @@ export class FastLeaderElection implements QuorumCnxPeer {
 
   // ------------------------------------------------------------------------------------------- messages
 
+  /**
+   * A leader that lost its quorum may be able to send but not receive. Its vote is usually the best, so the others would
+   * elect it and then wait for it in vain. It sends probes instead, until it hears from a voter that can use its vote.
+   */
   private sendNotifications(round: ElectionRound): void {
-    for (const voter of this.otherVoters) this.sendNotification(voter, round.vote);
+    const vote = this.attempt?.isProbing ? { ...round.vote, electionEpoch: PROBE_ROUND } : round.vote;
+    for (const voter of this.otherVoters) this.sendNotification(voter, vote);
   }
 
   /**
@@ -456,5 +469,7 @@ interface ElectionAttempt {
   timeoutMs: number;
   /** The voters from which a notification has arrived. */
   readonly respondedVoters: Set<ServerId>;
+  /** Whether this server still withholds its vote, and broadcasts probes instead. */
+  isProbing: boolean;
   reconnectTimer: Timer | null;
 }

@@ -143,6 +143,12 @@ export class Leader implements Role, LearnerMaster {
     this.resolveEnded();
   }
 
+  /** The fault may be on this server's side, which the next election takes into account. */
+  private stepDownWithoutQuorum(reason: string): void {
+    this.member.onQuorumLost?.();
+    this.stepDown(reason);
+  }
+
   private async shutdown(listeners: readonly Listener[]): Promise<void> {
     const { database, epochs, restore } = this.member;
     this.phase = 'ended';
@@ -199,7 +205,10 @@ export class Leader implements Role, LearnerMaster {
     this.timer = world.clock.schedule(Math.max(0, remainingMs), () => {
       const { lastFollowerTransferMs } = this.learners;
       if (lastFollowerTransferMs > sinceMs) this.enforceInitLimit(lastFollowerTransferMs);
-      else this.stepDown(`no quorum has synchronized within initLimit (${quorumConfig.initLimitTicks} ticks)`);
+      else
+        this.stepDownWithoutQuorum(
+          `no quorum has synchronized within initLimit (${quorumConfig.initLimitTicks} ticks)`,
+        );
     });
   }
 
@@ -305,7 +314,7 @@ export class Leader implements Role, LearnerMaster {
     if (this.isSoleVoterAtNewAddress()) this.stepDown('its quorum address has changed');
     else if (blockedReason !== null) this.stepDown(blockedReason);
     else if (!verifier.containsQuorum(syncedIds)) {
-      this.stepDown(`lost the quorum; the only synchronized servers are ${[...syncedIds].join(', ')}`);
+      this.stepDownWithoutQuorum(`lost the quorum; the only synchronized servers are ${[...syncedIds].join(', ')}`);
     } else {
       const intervalMs = serverConfig.tickTimeMs / PING_ROUNDS_PER_TICK;
       this.timer = world.clock.schedule(intervalMs, () => this.checkQuorum(broadcast));

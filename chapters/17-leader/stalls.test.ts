@@ -151,6 +151,24 @@ test('the followers of a leader with a hung disk elect a successor, even if they
   expect(learners.map(({ state }) => state).sort()).toEqual(['following', 'leading']);
 });
 
+describe('a leader that can send but not receive', () => {
+  const cases = [3, 5].flatMap((participants) => [1, 2, 3].map((seed) => ({ participants, seed })));
+
+  test.each(cases)('is replaced after one syncLimit ($participants voters, seed $seed)', async (options) => {
+    const { zoo, leader, learners, follower, clientOf } = await servingEnsemble(options);
+    const client = await clientOf(follower);
+    await zoo.settle(client.create('/before'));
+    for (const { machine } of learners) zoo.simulation.network.partitionOneWay(machine.name, leader.machine.name);
+    const hasSuccessor = () => learners.every(({ peer }) => peer?.report.isServing && peer.report.epoch > 1n);
+    await zoo.simulation.runUntil(hasSuccessor, { withinMs: SYNC_LIMIT_MS + 1500 });
+    await zoo.settle((await clientOf(follower, 'another client')).create('/after'));
+
+    zoo.simulation.network.heal();
+    await zoo.untilAgreed();
+    expect(leader.state).toBe('following');
+  });
+});
+
 test('a follower with a slow fsync acknowledges everything that one fsync has made durable', async () => {
   const { zoo, leader, follower, clientOf } = await servingEnsemble({ server: { maxBatchSize: 5 } });
   const client = await clientOf(leader);

@@ -54,6 +54,8 @@ export interface EnsembleMember {
   stopServing(): void;
   /** This server has synchronized with a quorum in this epoch. Its vote reports the epoch from here on. */
   onEpochEstablished(epoch: bigint): void;
+  /** This server is stepping down because it has not heard from a quorum. */
+  onQuorumLost?(): void;
   /** Names the next leader, so that no election is needed when the current role ends. */
   designateLeader(leaderId: ServerId): void;
 }
