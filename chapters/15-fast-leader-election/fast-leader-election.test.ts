@@ -52,6 +52,7 @@ class Fixture implements ElectingPeer, ElectionConnections {
   readonly configs: string[] = [];
   currentVote: Vote | null = null;
   hasLostQuorum = false;
+  readonly disconnected = new Set<ServerId>();
   connectAlls = 0;
   hasDelivered = true;
   isHalted = false;
@@ -90,6 +91,7 @@ class Fixture implements ElectingPeer, ElectionConnections {
     this.connectAlls++;
   }
   disconnect = (): void => {};
+  isConnectedTo = (id: ServerId): boolean => !this.disconnected.has(id);
   haveDelivered = (): boolean => this.hasDelivered;
   halt(): void {
     this.isHalted = true;
@@ -349,6 +351,64 @@ describe('a vote', () => {
     expect([peer.takeSent(), peer.election.round?.votes.size]).toEqual([[], 1]);
     const { logEntries } = peer.simulation.machine('me');
     expect(logEntries.at(-1)?.message).toBe('dropping a malformed notification from server 1');
+  });
+});
+
+describe('the finalize wait', () => {
+  const FOR_4 = { leader: sid(4), electionEpoch: 2n };
+
+  /** Server 2 of five, which followed server 5 and is now looking in round 2. */
+  function formerFollower(): Fixture {
+    const peer = new Fixture({ verifier: ensemble(5) });
+    void peer.lookForLeader();
+    for (const from of [3, 4, 5]) peer.receive(from, { leader: sid(5), state: from === 5 ? 'leading' : 'following' });
+    void peer.lookForLeader();
+    return peer;
+  }
+
+  test('ends when the former leader is disconnected and all other voters agree', () => {
+    proves('ED-16');
+    const peer = formerFollower();
+    peer.disconnected.add(sid(5));
+    for (const from of [3, 4]) peer.receive(from, FOR_4);
+    peer.receive(1, { ...FOR_4, leader: sid(1) });
+    expect(peer.currentVote).toBeNull();
+    peer.receive(1, FOR_4);
+    expect(peer.currentVote).toMatchObject({ leader: 4n, state: 'following' });
+  });
+
+  test.each([
+    { reason: 'the former leader is connected', disconnected: [], voters: [1, 3, 4], leader: 4 },
+    { reason: 'another voter is down too', disconnected: [1, 5], voters: [3, 4], leader: 4 },
+    { reason: 'the candidate is the former leader', disconnected: [5], voters: [1, 3, 4], leader: 5 },
+  ])('runs in full if $reason', async ({ disconnected, voters, leader }) => {
+    proves('ED-16');
+    const peer = formerFollower();
+    for (const id of disconnected) peer.disconnected.add(sid(id));
+    for (const from of voters) peer.receive(from, { ...FOR_4, leader: sid(leader) });
+    await peer.simulation.runFor(199);
+    expect(peer.currentVote).toBeNull();
+    await peer.simulation.runFor(2);
+    expect(peer.currentVote?.leader).toBe(sid(leader));
+  });
+
+  test('runs in full at startup', () => {
+    const peer = new Fixture();
+    peer.disconnected.add(sid(3));
+    void peer.lookForLeader();
+    peer.receive(1, { leader: sid(2) });
+    expect(peer.currentVote).toBeNull();
+  });
+
+  test('is no substitute for a quorum', () => {
+    const peer = new Fixture({ id: 1, verifier: ensemble(2) });
+    void peer.lookForLeader();
+    peer.receive(2, { leader: sid(2) });
+    peer.receive(2, { leader: sid(2), state: 'leading' });
+    expect(peer.currentVote?.state).toBe('following');
+    peer.disconnected.add(sid(2));
+    void peer.lookForLeader();
+    expect(peer.currentVote).toBeNull();
   });
 });
 

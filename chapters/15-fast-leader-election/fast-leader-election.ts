@@ -39,6 +39,7 @@ export interface ElectionConnections {
   send(to: ServerId, message: Buffer): void;
   connectAll(): void;
   disconnect(id: ServerId): void;
+  isConnectedTo(id: ServerId): boolean;
   haveDelivered(): boolean;
   halt(): void;
 }
@@ -95,6 +96,8 @@ export class FastLeaderElection implements QuorumCnxPeer {
   private readonly options: Required<FastLeaderElectionOptions>;
   /** The round of the last election. */
   private electionEpoch: bigint;
+  /** The winner of the last election. */
+  private formerLeader: ServerId | null = null;
   private attempt: ElectionAttempt | null = null;
   private isShutDown = false;
 
@@ -280,7 +283,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
     const { clock } = this.world;
     attempt.timer?.cancel();
     const remainingMs = attempt.round.remainingWaitMs(clock.monotonicMs());
-    if (remainingMs === 0) {
+    if (remainingMs === 0 || (remainingMs !== null && this.haveSurvivorsAgreed(attempt.round))) {
       this.onEvent('elected', attempt.round.vote);
       this.finishElection(attempt, attempt.round.vote);
     } else if (remainingMs !== null) {
@@ -288,6 +291,20 @@ export class FastLeaderElection implements QuorumCnxPeer {
     } else {
       attempt.timer = clock.schedule(attempt.timeoutMs, () => this.onNotificationTimeout(attempt));
     }
+  }
+
+  /**
+   * Whether the former leader's connection has closed, as it does when its process dies, and every other voter has cast
+   * this server's vote. No better vote can then be in flight, so the finalize wait would only prolong the outage.
+   */
+  private haveSurvivorsAgreed({ vote, votes }: ElectionRound): boolean {
+    const { formerLeader, otherVoters } = this;
+    if (formerLeader === null || !otherVoters.has(formerLeader) || vote.leader === formerLeader) return false;
+    if (this.connections.isConnectedTo(formerLeader)) return false;
+    return [...otherVoters].every((id) => {
+      const otherVote = votes.get(id);
+      return id === formerLeader || (otherVote !== undefined && sameVote(otherVote, vote));
+    });
   }
 
   /** No voter has sent anything for a while. Our notifications may have been lost, or the other servers may be down. */
@@ -358,6 +375,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
     attempt.reconnectTimer?.cancel();
     this.attempt = null;
     this.electionEpoch = attempt.round.electionEpoch;
+    this.formerLeader = vote.leader;
     // The vote may have arrived in an older format. This server reports it with its own state and version.
     const elected = { ...vote, state: this.stateForLeader(vote.leader), version: NOTIFICATION_VERSION };
     this.world.log.info(`${elected.state}: round ${vote.electionEpoch} was won by ${formatCandidate(vote)}`);
