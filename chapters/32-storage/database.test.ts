@@ -1,12 +1,13 @@
 import { Buffer } from 'node:buffer';
 import fc from 'fast-check';
-import { beforeEach, describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { type Disk, DiskError } from '#00-introduction/world.js';
 import { applyTxn } from '#01-data-model/apply-txn.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
 import { parseLogName, parseSnapshotName } from '#20-data-files/file-names.js';
 import { type Database, type DatabaseSettings, openDatabase } from '#32-storage/database.js';
+import { SnapshotThrottle } from '#32-storage/snapshot-throttle.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import { DATABASE_SETTINGS } from '#testing/fixtures/data-dir-fixture.js';
@@ -226,20 +227,36 @@ describe('a snapshot', () => {
     expect(logs()).toEqual(['log.1', `log.${lastZxid.toString(16)}`]);
   });
 
-  test('of a large tree waits until it would shorten recovery by a third', async () => {
+  test('of a large tree waits until it would shorten recovery by more than a quarter', async () => {
     const database = await open({ snapCount: 2 });
-    const writesUntilSnapshot = async (writeOne: () => void): Promise<number> => {
-      let writes = 0;
-      for (const count = snapshots().length; snapshots().length === count; writes++) {
-        writeOne();
-        await simulation.runUntilIdle();
-      }
-      return writes;
+    for (let i = 0; i < 17; i++) await writeAndSettle(database, MEGABYTE);
+    const early = snapshots();
+    // With only creates, the snapshot grows as fast as the log.
+    for (let i = 0; i < 11; i++) await writeAndSettle(database, MEGABYTE);
+    expect(snapshots()).toEqual(early);
+    await updatesUntilSnapshot(database);
+    // The first n for which 28 + 1.5 × n is at least 1.4 × 28, in megabytes.
+    expect(await updatesUntilSnapshot(database)).toBe(8);
+  });
+
+  test('of a large tree stops pausing when the log outruns it', async () => {
+    const pausesDuringSnapshot = async (updates: number): Promise<number> => {
+      const pause = vi.spyOn(SnapshotThrottle.prototype, 'sliceElapsedMs', 'get').mockReturnValue(1);
+      const schedule = vi.spyOn(machine.world.clock, 'schedule');
+      const count = snapshots().length;
+      for (let i = 0; i < 8 + updates; i++) updateFirstNode(database, MEGABYTE);
+      await simulation.runUntilIdle();
+      expect(snapshots()).toHaveLength(count + 1);
+      const pauses = schedule.mock.calls.filter(([delayMs]) => delayMs === 9).length;
+      for (const spy of [pause, schedule]) spy.mockRestore();
+      return pauses;
     };
-    for (let i = 0; i < 16; i++) await writeAndSettle(database, MEGABYTE);
-    // In megabytes: 16 + 2 × 16 ≥ 1.5 × 32, and then 32 + 2 × 8 ≥ 1.5 × 32.
-    expect(await writesUntilSnapshot(() => write(database, MEGABYTE))).toBeCloseTo(16, -0.5);
-    expect(await writesUntilSnapshot(() => updateFirstNode(database, MEGABYTE))).toBeCloseTo(8, -0.5);
+    const database = await open({ snapCount: 2 });
+    for (let i = 0; i < 28; i++) await writeAndSettle(database, MEGABYTE);
+    await updatesUntilSnapshot(database);
+    expect(await pausesDuringSnapshot(0)).toBeGreaterThan(25);
+    // Half of the log that makes the next snapshot due, so only the second half of this one is throttled.
+    expect(await pausesDuringSnapshot(4)).toBeCloseTo(13, -0.7);
   });
 
   test('of a large tree is still taken when the log reaches its size limit', async () => {
@@ -366,3 +383,12 @@ test('across repeated power losses, acknowledged writes survive and the tree mat
     { numRuns: 300 },
   );
 });
+
+async function updatesUntilSnapshot(database: Database): Promise<number> {
+  let updates = 0;
+  for (const count = snapshots().length; snapshots().length === count; updates++) {
+    updateFirstNode(database, MEGABYTE);
+    await simulation.runUntilIdle();
+  }
+  return updates;
+}

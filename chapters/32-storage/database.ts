@@ -85,9 +85,9 @@ export interface DatabaseSettings
 /** Up to this size, a snapshot is so cheap that `snapCount` alone decides when one is due. */
 const SMALL_SNAPSHOT_BYTES = 0x100_0000;
 /** Replaying a byte of log takes about this many times as long as loading a byte of snapshot. */
-const REPLAY_COST_FACTOR = 2;
+const REPLAY_COST_FACTOR = 1.5;
 /** The snapshot of a large tree is due when it would save this fraction of the time that it takes to load. */
-const MIN_SNAPSHOT_SAVING = 0.5;
+const MIN_SNAPSHOT_SAVING = 0.4;
 /** Bounds on the limit that `snapshotSizeFactor` sets. */
 const MIN_HISTORY_BYTES = 0x10_0000;
 const MAX_HISTORY_BYTES = 0x400_0000;
