@@ -51,7 +51,7 @@ describeWithPeers([peers.apacheServer], 'members that are killed while clients w
 });
 
 describeWithPeers([peers.apacheServer], 'our leader that has lost its quorum', () => {
-  test("gets replies to its probes from Apache's servers, whether they are looking or have a leader", async () => {
+  test("forms a quorum with Apache's servers again, whether they are looking or have a leader", async () => {
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], SETTINGS);
     const stepDowns = () => zoo.logText(3).split('lost the quorum').length - 1;
     const killApache = async () => {
