@@ -213,15 +213,19 @@ describeServers('a looking server', ({ name }) => {
     expect(firstVote).toMatchObject({ leader: 2n, zxid: 0n, peerEpoch: 0n });
   });
 
-  test('replies to a vote from an earlier round with its own, and does not count it', async () => {
-    proves('EL-05');
-    const looking = await startLooking();
-    const three = await looking.connectAs(3);
-    three.send(notification({ leader: 1, electionEpoch: 8n }));
-    await receiveVoteUntil(three, ({ electionEpoch }) => electionEpoch === 8n);
-    three.send(notification({ leader: 3, zxid: 99n, peerEpoch: 9n, electionEpoch: 7n }));
-    expect(await receiveVote(three)).toMatchObject({ leader: 2n, zxid: 0n, electionEpoch: 8n, state: 'looking' });
-  });
+  // Round 0 is the probe of a former leader (ED-15).
+  test.each([7n, 0n])(
+    'replies to a vote from the earlier round %s with its own, and does not count it',
+    async (round) => {
+      proves('EL-05');
+      const looking = await startLooking();
+      const three = await looking.connectAs(3);
+      three.send(notification({ leader: 1, electionEpoch: 8n }));
+      await receiveVoteUntil(three, ({ electionEpoch }) => electionEpoch === 8n);
+      three.send(notification({ leader: 3, zxid: 99n, peerEpoch: 9n, electionEpoch: round }));
+      expect(await receiveVote(three)).toMatchObject({ leader: 2n, zxid: 0n, electionEpoch: 8n, state: 'looking' });
+    },
+  );
 
   test('ignores a vote whose zxid is -1', async () => {
     proves('EL-05');
@@ -242,9 +246,11 @@ describeServers('a looking server', ({ name }) => {
     three.send(notification({ leader: 3, zxid: 5n }));
     // Send nothing until it connects, because every notification restarts Apache's finalize wait (ED-02).
     await leader.next();
-    three.send(notification({ leader: 1, electionEpoch: 9n }));
-    const reply = await receiveVoteUntil(three, ({ state }) => state !== 'looking');
-    expect(reply).toMatchObject({ leader: 3n, zxid: 5n, electionEpoch: 1n, peerEpoch: 0n, state: 'following' });
+    for (const electionEpoch of [9n, 0n]) {
+      three.send(notification({ leader: 1, electionEpoch }));
+      const reply = await receiveVoteUntil(three, ({ state }) => state !== 'looking');
+      expect(reply).toMatchObject({ leader: 3n, zxid: 5n, electionEpoch: 1n, peerEpoch: 0n, state: 'following' });
+    }
   });
 
   test('joins a leader that a quorum already follows, and adopts its round', async () => {

@@ -8,7 +8,7 @@ import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { peers } from '#testing/peers/peers.node.js';
 import { readConvergedTree } from '#testing/processes/converged-tree.node.js';
-import { EnsembleUnderTest, eventually, type Implementation } from '#testing/processes/ensemble-under-test.node.js';
+import { EnsembleUnderTest, type Implementation } from '#testing/processes/ensemble-under-test.node.js';
 import { EnsembleLoad } from '#testing/workloads/ensemble-load.node.js';
 
 const KILLS = 7;
@@ -47,32 +47,6 @@ describeWithPeers([peers.apacheServer], 'members that are killed while clients w
     await load.waitForWrites(100);
     await expectNoWriteLost(zoo, load);
     expect(await mismatches()).toEqual(before);
-  });
-});
-
-describeWithPeers([peers.apacheServer], 'our leader that has lost its quorum', () => {
-  test("forms a quorum with Apache's servers again, whether they are looking or have a leader", async () => {
-    await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], SETTINGS);
-    const stepDowns = () => zoo.logText(3).split('lost the quorum').length - 1;
-    const killApache = async () => {
-      const before = stepDowns();
-      await zoo.kill(1);
-      await eventually('server 3 steps down', () => stepDowns() > before);
-    };
-    await zoo.start(3, 'ours');
-    await zoo.start(1, 'apache');
-    expect(await zoo.waitUntilServing()).toBe(3);
-
-    await killApache();
-    await zoo.start(1, 'apache');
-    expect(await zoo.waitUntilServing()).toBe(3);
-
-    await killApache();
-    await zoo.pause(3);
-    await Promise.all([zoo.start(1, 'apache'), zoo.start(2, 'apache')]);
-    await eventually("Apache's servers have a leader", async () => (await zoo.modeOf(2)) !== null);
-    process.kill(zoo.pidOf(3), 'SIGCONT');
-    expect(await zoo.waitUntilServing()).not.toBe(3);
   });
 });
 
