@@ -27,11 +27,11 @@ export function longOf(upper: number, lower: number): bigint {
   return long[0] as bigint;
 }
 
-/** Like `Buffer.readBigInt64BE`, but several times faster. */
+/** Like `Buffer.readBigInt64BE`, but about twice as fast. */
 export const readLongAt = (bytes: Buffer, offset: number): bigint =>
   longOf(bytes.readInt32BE(offset), bytes.readInt32BE(offset + 4));
 
-/** Like `Buffer.writeBigInt64BE`, but several times faster. */
+/** Like `Buffer.writeBigInt64BE`, but about twice as fast. */
 export function writeLongAt(bytes: Buffer, offset: number, value: bigint): void {
   bytes.writeInt32BE(upperInt(value), offset);
   bytes.writeInt32BE(lowerInt(value), offset + 4);

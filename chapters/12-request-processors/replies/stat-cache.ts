@@ -1,6 +1,6 @@
 /**
  * The encoded stats of recently read nodes. A node stores its stat in a compact form, and converting it for a reply
- * takes a quarter of a pipelined read. Most clients read the same few nodes again and again.
+ * takes about a fifth of a pipelined read. Most clients read the same few nodes again and again.
  *
  * An entry is valid only until the tree applies its next transaction, so nothing ever has to invalidate one.
  *
