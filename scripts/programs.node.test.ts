@@ -14,7 +14,7 @@ test.each(['npm', 'tsc', 'biome', 'depcruise', 'vitest', 'tsx'])('Node runs %s w
 test("a package in the given directory takes precedence over the project's", () => {
   const from = mkdtempSync(join(tmpdir(), 'zoowalk-programs-'));
   onTestFinished(() => rmSync(from, { recursive: true }));
-  const home = join(from, 'node_modules', 'typescript');
+  const home = join(from, 'node_modules', 'typescript-native');
   mkdirSync(home, { recursive: true });
   writeFileSync(join(home, 'package.json'), JSON.stringify({ bin: { tsc: 'own.js' } }));
 

@@ -13,7 +13,8 @@ const PACKAGES: Readonly<Record<string, string>> = {
   biome: '@biomejs/biome',
   depcruise: 'dependency-cruiser',
   docusaurus: '@docusaurus/core',
-  tsc: 'typescript',
+  // TypeScript 7 checks five times as fast. Version 6 stays for its compiler API, which the labs and the site use.
+  tsc: 'typescript-native',
 };
 
 /**
