@@ -148,9 +148,9 @@ function startAttempt(): Attempt {
 }
 
 async function runSimulation(seed: number, run: (attempt: SimulatedAttempt) => Promise<void>): Promise<CheckOutcome> {
-  // Imported lazily: loading the server takes longer than running all unit checks.
-  const { SimulatedAttempt } = await import('./simulated-attempt.js');
   host().emit({ event: 'seed', seed, ...secrecyOf(seed) });
+  // Imported lazily, and under a run's longer time limit: loading the server takes longer than all unit checks.
+  const { SimulatedAttempt } = await import('./simulated-attempt.js');
   const attempt = new SimulatedAttempt(seed, host().selection.isReplay);
   host().setDiagramSource(() => attempt.trace().diagram);
   const error = await captureError(async () => {
@@ -197,10 +197,12 @@ function register(layer: Layer, options: CheckOptions, run: (id: string) => Prom
 const QUICK_LAYERS: readonly string[] = ['unit', 'comparison'];
 
 /** The checks without the slow ones that the request leaves out. */
-export const selectedChecks = (): Check[] =>
-  checks.filter(
-    ({ text }) => QUICK_LAYERS.includes(text.layer) || (host().selection.slowChecks?.includes(text.id) ?? true),
-  );
+export function selectedChecks(): Check[] {
+  const { slowChecks } = host().selection;
+  if (slowChecks === null) return [...checks];
+  const names = [...QUICK_LAYERS, ...slowChecks];
+  return checks.filter(({ text }) => names.includes(text.layer) || names.includes(text.id));
+}
 
 /** Runs the requested checks and emits their results as events. */
 export async function runChecks(): Promise<void> {

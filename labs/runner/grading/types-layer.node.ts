@@ -3,10 +3,14 @@
  * seconds instead of ten, and less than one on a repeat.
  */
 import { readdirSync, readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join, relative } from 'node:path';
-import ts from 'typescript';
+import type TS from 'typescript';
 import type { Lab, Workspace } from '../project.node.js';
 import type { BlockingError } from './result.js';
+
+/** With `import`, Node.js would first spend a second scanning the compiler for its exports. */
+const ts: typeof TS = createRequire(import.meta.url)('typescript');
 
 /** More errors would scroll the first one out of view. */
 const MAX_ERRORS = 3;
@@ -14,7 +18,7 @@ const MAX_ERRORS = 3;
 const DOES_NOT_COMPILE = 'Your file does not compile';
 
 /** Parsed and bound source files, reused by later checks. */
-const sourceFileCache = new Map<string, ts.SourceFile>();
+const sourceFileCache = new Map<string, TS.SourceFile>();
 
 /** @returns null if there are no errors */
 export function checkTypes(workspace: Workspace, lab: Lab, conditions: readonly string[]): BlockingError | null {
@@ -47,8 +51,10 @@ export function checkTypes(workspace: Workspace, lab: Lab, conditions: readonly 
   return missing.length === 0 ? null : missingExportsError(missing);
 }
 
-export function createCachingHost(options: ts.CompilerOptions): ts.CompilerHost {
+export function createCachingHost(options: TS.CompilerOptions): TS.CompilerHost {
   const host = ts.createCompilerHost(options);
+  // As in tsc. Comments are most of the standard library's text.
+  host.jsDocParsingMode = ts.JSDocParsingMode.ParseForTypeErrors;
   const read = host.getSourceFile;
   host.getSourceFile = (path, ...rest) => {
     const cached = sourceFileCache.get(path);
@@ -61,7 +67,7 @@ export function createCachingHost(options: ts.CompilerOptions): ts.CompilerHost 
 }
 
 /** The names of a file's exports, excluding types. */
-function valueExports(program: ts.Program, path: string): string[] {
+function valueExports(program: TS.Program, path: string): string[] {
   const checker = program.getTypeChecker();
   const source = program.getSourceFile(path);
   const module = source && checker.getSymbolAtLocation(source);
@@ -77,20 +83,20 @@ function missingExportsError(names: readonly string[]): BlockingError {
 }
 
 /** The project's compiler options, relaxed to allow unused names in unfinished code. */
-export function compilerOptionsOf(workspace: Workspace): ts.CompilerOptions {
+export function compilerOptionsOf(workspace: Workspace): TS.CompilerOptions {
   const { config } = ts.readConfigFile(workspace.path('tsconfig.json'), ts.sys.readFile);
   const { options } = ts.parseJsonConfigFileContent({ ...config, include: [], files: [] }, ts.sys, workspace.root);
   return { ...options, noUnusedLocals: false, noUnusedParameters: false };
 }
 
-export function diagnosticsOf(program: ts.Program, path: string): ts.Diagnostic[] {
+export function diagnosticsOf(program: TS.Program, path: string): TS.Diagnostic[] {
   const source = program.getSourceFile(path);
   if (source === undefined) return [];
   const syntactic = program.getSyntacticDiagnostics(source);
   return syntactic.length > 0 ? [...syntactic] : [...program.getSemanticDiagnostics(source)];
 }
 
-function toBlockingError(title: string, diagnostics: readonly ts.Diagnostic[], workspace: Workspace): BlockingError {
+function toBlockingError(title: string, diagnostics: readonly TS.Diagnostic[], workspace: Workspace): BlockingError {
   const details = diagnostics.slice(0, MAX_ERRORS).flatMap((each) => [...formatDiagnostic(each, workspace), '']);
   if (diagnostics.length > MAX_ERRORS) details.push(`… and ${diagnostics.length - MAX_ERRORS} more.`);
   else details.pop();
@@ -101,7 +107,7 @@ function toBlockingError(title: string, diagnostics: readonly ts.Diagnostic[], w
 }
 
 function formatDiagnostic(
-  { file, start = 0, length = 1, messageText, code }: ts.Diagnostic,
+  { file, start = 0, length = 1, messageText, code }: TS.Diagnostic,
   workspace: Workspace,
 ): string[] {
   const message = `${ts.flattenDiagnosticMessageText(messageText, '\n')} (TS${code})`;

@@ -18,13 +18,15 @@ import {
 } from './protocol.js';
 import { type CheckRun, RunCollector } from './run-collector.js';
 import { TypeCheckProcess } from './types-process.node.js';
-import { Watchdog } from './watchdog.node.js';
+import { type TimeLimitsMs, Watchdog } from './watchdog.node.js';
 
 export interface RunnerOptions {
   /** Default: the sources. */
   readonly program?: CheckProgram;
   /** Type-checks the learner's file. Default: in a separate process. */
   readonly checkTypes?: () => Promise<BlockingError | null>;
+  /** Overrides the CPU time after which code counts as hanging. */
+  readonly cpuLimitsMs?: Partial<TimeLimitsMs>;
 }
 
 export interface RunOptions {
@@ -131,8 +133,11 @@ export class CheckRunner {
     this.standby = null;
     this.running = process;
     const request = this.createRequest(options);
-    const watchdog = new Watchdog(process.pid, request, (event) =>
-      onEvent(event.event === 'modules' ? { ...event, paths: this.program.sourcesOf(event.paths) } : event),
+    const watchdog = new Watchdog(
+      process.pid,
+      request,
+      (event) => onEvent(event.event === 'modules' ? { ...event, paths: this.program.sourcesOf(event.paths) } : event),
+      this.options.cpuLimitsMs,
     );
     watchdog.start();
     await process.run(request);

@@ -19,7 +19,7 @@ beforeAll(async () => {
   const labs = await loadLabs();
   lab = findLab(labs, '11');
   workspace = copyWorkspace(labs);
-  runner = new CheckRunner(workspace, lab, []);
+  runner = new CheckRunner(workspace, lab, [], { cpuLimitsMs: { check: 1500, run: 10_000 } });
   answer = readFileSync(workspace.referenceFile(lab), 'utf8');
 });
 afterAll(() => {
@@ -27,9 +27,10 @@ afterAll(() => {
   workspace[Symbol.dispose]();
 });
 
-function gradeText(text: string): Promise<GradeResult> {
+/** @param slowChecks the simulated checks to run, null for all; they load the whole server */
+function gradeText(text: string, slowChecks: string[] | null = []): Promise<GradeResult> {
   writeFileSync(workspace.learnerFile(lab), text);
-  return grade(workspace, lab, { runner, withBenchmark: false });
+  return grade(workspace, lab, { runner, slowChecks, withBenchmark: false });
 }
 
 /** The answer, with the first statement of `poll` replaced. */
@@ -42,23 +43,23 @@ function withPoll(code: string): string {
 const lineOf = (text: string, part: string): number => text.split('\n').findIndex((line) => line.includes(part)) + 1;
 
 test('the answer passes, and the result names the file that ran', async () => {
-  const result = await gradeText(answer);
+  const result = await gradeText(answer, null);
   expect([result.state, result.ran]).toEqual(['passed', 'labs/11-session-buckets/expiry-queue.ts']);
   expect(result.modules).toContain(workspace.learnerFile(lab));
   expect(result.modules).not.toContain(workspace.referenceFile(lab));
 });
 
 test('a differential test may exceed the time limit of a single check', async () => {
-  // Burns eight seconds of CPU time in 100 ms slices, on a value that only the differential test uses.
+  // Burns 2.4 seconds of CPU time in 100 ms slices, on a value that only the differential test uses.
   const slow = `
-    if (timeoutMs === 999.75 && slowCalls++ < 80) {
+    if (timeoutMs === 999.75 && slowCalls++ < 24) {
       const before = process.cpuUsage();
       for (let used = { user: 0, system: 0 }; used.user + used.system < 100_000; used = process.cpuUsage(before)) {}
     }
     const oldBucketMs`;
   const result = await gradeText(`${answer.replace('    const oldBucketMs', slow)}let slowCalls = 0;\n`);
   expect(firstFailure(result)?.failure?.summary).toBeUndefined();
-  expect(result.state).toBe('passed');
+  expect(result.layers.comparison).toBe('passed');
 });
 
 describe('code that hangs', () => {
@@ -83,7 +84,7 @@ describe('code that hangs', () => {
       '    const oldBucketMs',
       '    while (timeoutMs === 20_000 && nowMs > 0) {}\n    const oldBucketMs',
     );
-    const failed = firstFailure(await gradeText(text));
+    const failed = firstFailure(await gradeText(text, ['s2']));
     expect([failed?.id, failed?.failure?.kind, failed?.failure?.seed]).toEqual(['s2', 'hang', 2001]);
     expect(failed?.failure?.place?.line).toBe(lineOf(text, 'while (timeoutMs === 20_000'));
     expect(failed?.failure?.diagram[0]).toMatchObject({ from: 'alice', to: 'server' });
@@ -149,6 +150,7 @@ test('an unhandled rejection fails the run', async () => {
     withPoll(
       "if (nowMs === 999) void Promise.reject(new Error('left over'));\n    if (nowMs < this.nextBucketMs) return [];",
     ),
+    null,
   );
   expect(result.state).toBe('failed');
   expect(result.obstacle?.details.join()).toContain('left over');
@@ -216,6 +218,7 @@ test.each([
 test('importing another chapter is allowed', async () => {
   const result = await gradeText(
     `import { invariant } from '#00-introduction/invariant.js';\ninvariant('it-loads', true);\n${answer}`,
+    null,
   );
   expect(result.state).toBe('passed');
 });

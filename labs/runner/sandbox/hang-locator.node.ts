@@ -25,7 +25,8 @@ const NAME_HELPER_SHIM = 'const __name = (it) => it;';
  */
 export function startHangLocator({ stuckFile, eventsFile, learnerFile }: RunRequest, hiddenUrlSuffix: string): void {
   const workerData = { stuckFile, eventsFile, learnerFile, hiddenUrlSuffix, diagnosticsKey: DIAGNOSTICS_KEY };
-  new Worker(`${NAME_HELPER_SHIM}(${locatorMain})(require)`, { eval: true, workerData }).unref();
+  // Without the process's options, which would start a second TypeScript loader.
+  new Worker(`${NAME_HELPER_SHIM}(${locatorMain})(require)`, { eval: true, execArgv: [], workerData }).unref();
 }
 
 /**

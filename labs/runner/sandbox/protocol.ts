@@ -20,7 +20,7 @@ export interface RunRequest extends CheckSelection {
 export interface CheckSelection {
   /** Run only these checks. */
   readonly only: readonly string[] | null;
-  /** Run only these simulations, searches and budgets, and the other layers as usual; null for all of them. */
+  /** The simulations, searches and budgets to run, by ID or by layer; null for all. The other layers always run. */
   readonly slowChecks: readonly string[] | null;
   /** The seeds for simulated runs; null for the checks' own. */
   readonly seeds: readonly number[] | null;

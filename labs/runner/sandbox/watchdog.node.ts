@@ -8,19 +8,16 @@ import type { RunEvent, RunRequest, TerminationReason } from './protocol.js';
 /** Includes the off-heap memory of Node and the tools. */
 const RESIDENT_LIMIT_MB = 1500;
 
-/** The maximum time between events: CPU time for code that loops, and wall time for code that waits. */
-interface TimeLimit {
-  readonly cpuMs: number;
-  readonly wallMs: number;
-}
+/** The maximum time between events: while the checks load, during a simulated run, and in any other check. */
+export type TimeLimitsMs = Readonly<Record<'load' | 'run' | 'check', number>>;
 
 /**
- * Far more than a unit check or one sequence of a differential test needs. Load on the machine increases wall time, but
- * not this process's CPU time.
+ * For code that loops. Far more than correct code needs: load on the machine increases wall time, but not this
+ * process's CPU time.
  */
-const CHECK_LIMIT: TimeLimit = { cpuMs: 5000, wallMs: 60_000 };
-const RUN_LIMIT: TimeLimit = { cpuMs: 20_000, wallMs: 120_000 };
-const LOAD_LIMIT: TimeLimit = { cpuMs: 8000, wallMs: 120_000 };
+const CPU_LIMITS_MS: TimeLimitsMs = { load: 8000, run: 20_000, check: 5000 };
+/** For code that waits. */
+const WALL_LIMITS_MS: TimeLimitsMs = { load: 120_000, run: 120_000, check: 60_000 };
 
 /** Locating a hang pauses the code a dozen times, which is slow on a busy machine. */
 const HANG_REPORT_TIMEOUT_MS = 60_000;
@@ -35,18 +32,25 @@ export class Watchdog {
   private readonly pid: number;
   private readonly request: Pick<RunRequest, 'eventsFile' | 'stuckFile'>;
   private readonly onEvent: (event: RunEvent) => void;
+  private readonly cpuLimitsMs: TimeLimitsMs;
   private timer: NodeJS.Timeout | null = null;
   private offset = 0;
-  private limit = LOAD_LIMIT;
+  private phase: keyof TimeLimitsMs = 'load';
   private lastEventMs = 0;
   private lastEventCpuMs = 0;
   private hangReportRequestedMs: number | null = null;
   private hasHangReport = false;
 
-  constructor(pid: number, request: Watchdog['request'], onEvent: (event: RunEvent) => void) {
+  constructor(
+    pid: number,
+    request: Watchdog['request'],
+    onEvent: (event: RunEvent) => void,
+    cpuLimitsMs: Partial<TimeLimitsMs> = {},
+  ) {
     this.pid = pid;
     this.request = request;
     this.onEvent = onEvent;
+    this.cpuLimitsMs = { ...CPU_LIMITS_MS, ...cpuLimitsMs };
   }
 
   start(): void {
@@ -78,13 +82,13 @@ export class Watchdog {
     const cpuMs = cpuMsOf(this.pid);
     // Fall back to wall time where CPU time is unavailable.
     const busyMs = cpuMs === null ? wallMs : cpuMs - this.lastEventCpuMs;
-    return busyMs > this.limit.cpuMs || wallMs > this.limit.wallMs;
+    return busyMs > this.cpuLimitsMs[this.phase] || wallMs > WALL_LIMITS_MS[this.phase];
   }
 
   private readEvents(): void {
     for (const line of this.readNewLines()) {
       const event = JSON.parse(line) as RunEvent;
-      this.limit = event.event === 'seed' ? RUN_LIMIT : CHECK_LIMIT;
+      this.phase = event.event === 'seed' ? 'run' : 'check';
       if (event.event === 'stuck') this.hasHangReport = true;
       this.recordActivity();
       this.onEvent(event);
