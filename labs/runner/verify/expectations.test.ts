@@ -79,6 +79,14 @@ test('full marks require all points, and the total must match the manifest', () 
   );
 });
 
+test('a right answer may skip checks, but must pass those that run', () => {
+  const problemWith = (...checks: CheckResult[]) => checkExpectation({ kind: 'no failure' }, result('failed', checks));
+  const [passed, skipped] = [check('u1', '11.1', 'passed'), check('s1', '11.1', 'not run')];
+  expect(problemWith(passed, skipped)).toBeNull();
+  expect(problemWith(passed, check('s1', '11.1', 'failed', 'oh'))).toBe('check s1 fails: oh');
+  expect(problemWith(skipped)).toBe('no check ran');
+});
+
 test('a wrong answer must fail the named check with the given message', () => {
   const expectation = { kind: 'caught', by: 's1', message: 'still there', gap: '11.1' } as const;
   const caught = [check('u1', '11.1', 'passed'), check('s1', '11.1', 'failed', 'it is still there')];

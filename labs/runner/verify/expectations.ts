@@ -7,8 +7,6 @@ export interface VerifyCase {
   /** The learner's file. */
   readonly text: string;
   readonly expectation: Expectation;
-  /** Grades the file as a teacher does. */
-  readonly teacherSeeds?: readonly number[];
 }
 
 export type Expectation =
@@ -17,17 +15,11 @@ export type Expectation =
   /** The gaps up to `upTo` are written: their checks pass, and the others report an unwritten gap. */
   | { readonly kind: 'on the way'; readonly upTo: string }
   | { readonly kind: 'full marks' }
+  /** A right answer that faces only some of the checks. */
+  | { readonly kind: 'no failure' }
   /** Full marks, and the checks describe the reference correctly. */
   | { readonly kind: 'reference' }
   | { readonly kind: 'caught'; readonly by: string; readonly message: string; readonly gap: string };
-
-/**
- * The slow checks that a case needs; null for all. A wrong answer needs only the one that is said to catch it, but must
- * pass all of them to reach a budget or the benchmark.
- */
-export function slowChecksFor(expectation: Expectation): readonly string[] | null {
-  return expectation.kind !== 'caught' || /^[bm]/.test(expectation.by) ? null : [expectation.by];
-}
 
 /** @returns how the result differs from the expectation; null if it matches */
 export function checkExpectation(expectation: Expectation, result: GradeResult): string | null {
@@ -39,6 +31,8 @@ export function checkExpectation(expectation: Expectation, result: GradeResult):
       return checkPartialAnswer(expectation.upTo, result);
     case 'full marks':
       return checkFullMarks(result);
+    case 'no failure':
+      return checkNoFailure(result);
     case 'reference':
       return checkFullMarks(result) ?? result.checks.map(checkReferenceFigures).find(Boolean) ?? null;
     case 'caught':
@@ -65,9 +59,15 @@ function checkPartialAnswer(upTo: string, { checks }: GradeResult): string | nul
 
 const gapNumber = (gap: string): number => Number(gap.slice(3));
 
-function checkFullMarks(result: GradeResult): string | null {
+function checkNoFailure(result: GradeResult): string | null {
   const failed = firstFailure(result);
   if (failed?.failure) return `check ${failed.id} fails: ${failed.failure.summary}`;
+  return result.checks.some(({ state }) => state === 'passed') ? null : 'no check ran';
+}
+
+function checkFullMarks(result: GradeResult): string | null {
+  const problem = checkNoFailure(result);
+  if (problem !== null) return problem;
   const sum = result.checks.reduce((total, { points }) => total + points, 0);
   if (sum !== result.of) return `the checks total ${sum} points, but lab.ts says ${result.of}`;
   return result.points === result.of && result.state === 'passed' ? null : `${result.points} of ${result.of} points`;

@@ -11,7 +11,8 @@ import { unzipSync } from 'fflate';
 import { createGradescopeZip, ZIP_PROJECT_DIR } from '../commands/autograder.node.js';
 import { ensureDir, type Lab, projectWorkspace, readText, Workspace } from '../project.node.js';
 import { readWrongAnswers } from './known-answers.node.js';
-import { TEACHER_SEEDS, type Verdict } from './verify-lab.node.js';
+import { TEACHER_SEEDS } from './select-checks.js';
+import type { Verdict } from './verify-lab.node.js';
 
 /** This answer loses data only after a power loss at the right moment, which a few seeds do not find. */
 export const SCRIPTED_LAB = '16';

@@ -6,6 +6,7 @@
  *     npm run labs:verify -- 11 --only right  verify only the answers whose name matches
  *     npm run labs:verify -- --no-cache      ignore cached results
  *     npm run labs:verify -- --no-mutants    skip mutation testing
+ *     npm run labs:verify -- --quick         what npm run test:all runs
  */
 import { availableParallelism } from 'node:os';
 import { Command, CommanderError, InvalidArgumentError } from 'commander';
@@ -19,6 +20,7 @@ import { type Verdict, verifyLab } from './verify-lab.node.js';
 interface VerifyOptions {
   readonly cache: boolean;
   readonly mutants: boolean;
+  readonly quick?: boolean;
   readonly only?: RegExp;
 }
 
@@ -28,6 +30,10 @@ const program = new Command('npm run labs:verify --')
   .option('--only <pattern>', 'verify only the answers whose name matches, such as "wrong|mutants"', parsePattern)
   .option('--no-cache', 'ignore cached results')
   .option('--no-mutants', 'skip mutation testing')
+  .option(
+    '--quick',
+    "grade every answer, but with fewer checks and seeds; skip the mutants and the autograder's script",
+  )
   .exitOverride();
 
 try {
@@ -46,7 +52,7 @@ process.exit();
 async function verify(
   labs: readonly Lab[],
   selected: readonly Lab[],
-  { cache: usesCache, mutants: withMutants, only = /^/ }: VerifyOptions,
+  { cache: usesCache, mutants: withMutants, quick = false, only = /^/ }: VerifyOptions,
 ): Promise<boolean> {
   const scriptedLab = findLab(labs, SCRIPTED_LAB);
   using workspace = unpackAutograder(labs, scriptedLab);
@@ -65,14 +71,16 @@ async function verify(
         // Save after every verdict, so that an interrupted run can resume.
         cache.save();
       };
-      await verifyLab(workspace, lab, cache, only, onVerdict);
+      await verifyLab(workspace, lab, { cache, filter: only, depth: quick ? 'quick' : 'full' }, onVerdict);
+      if (quick) continue;
       // Gradescope runs the script on Linux.
       if (lab === scriptedLab && process.platform !== 'win32' && only.test('autograder'))
         onVerdict(await verifyAutograderScript(workspace, lab));
       if (withMutants && only.test('mutants')) onVerdict(await verifyMutants(workspace, lab, cache));
     }
   };
-  await Promise.all(Array.from({ length: availableParallelism() }, worker));
+  // One more than there are cores, because a worker waits while this process type-checks for another.
+  await Promise.all(Array.from({ length: availableParallelism() + 1 }, worker));
   const cachedCount = all.filter(({ isFromCache }) => isFromCache).length;
   if (failures.length > 0) console.log(`\n${failures.join('\n')}`);
   console.log(

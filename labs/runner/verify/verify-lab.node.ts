@@ -16,8 +16,9 @@ import { CheckRunner, type RunnerOptions } from '../sandbox/check-runner.node.js
 import { dropInAnswers } from './answer-types.node.js';
 import type { VerifyCache } from './cache.node.js';
 import { bundleChecks } from './check-bundle.node.js';
-import { checkExpectation, slowChecksFor, type VerifyCase } from './expectations.js';
+import { checkExpectation, type Expectation, type VerifyCase } from './expectations.js';
 import { readRightAnswers, readWrongAnswers } from './known-answers.node.js';
+import { type Depth, selectChecks } from './select-checks.js';
 
 export interface Verdict {
   readonly name: string;
@@ -27,24 +28,29 @@ export interface Verdict {
   readonly seconds: number;
 }
 
-const REFERENCE_ANSWER = 'answer.patch';
-export const TEACHER_SEEDS = [271828, 314159, 161803];
+export interface VerifySettings {
+  readonly cache: VerifyCache;
+  /** Selects the answers by name. */
+  readonly filter: RegExp;
+  readonly depth: Depth;
+}
 
-/**
- * @param workspace a copy of the project, whose learner file is overwritten
- * @param filter selects the answers by name
- */
+const REFERENCE_ANSWER = 'answer.patch';
+
+/** @param workspace a copy of the project, whose learner file is overwritten */
 export async function verifyLab(
   workspace: Workspace,
   lab: Lab,
-  cache: VerifyCache,
-  filter: RegExp,
+  settings: VerifySettings,
   onVerdict: (verdict: Verdict) => void,
 ): Promise<void> {
+  const { cache, filter, depth } = settings;
   for (const each of staticChecks(lab)) onVerdict({ ...each, isFromCache: false, seconds: 0 });
+  const whenRight: Expectation = { kind: depth === 'full' ? 'full marks' : 'no failure' };
+  const all = [...casesOf(lab, whenRight), ...(await releasedCases(lab, whenRight))];
   const cases: VerifyCase[] = [];
-  for (const each of [...casesOf(lab), ...(await releasedCases(lab))].filter(({ name }) => filter.test(name))) {
-    if (cache.get(cacheKey(lab, each), each.text) === undefined) cases.push(each);
+  for (const each of all.filter(({ name }) => filter.test(name))) {
+    if (cache.get(cacheKey(lab, each, depth), each.text) === undefined) cases.push(each);
     else onVerdict({ name: each.name, problem: null, isFromCache: true, seconds: 0 });
   }
   if (cases.length === 0) return;
@@ -60,33 +66,29 @@ export async function verifyLab(
         ? { checkTypes: fullCheck }
         : { program, checkTypes: dropIns.has(each.text) ? async () => null : fullCheck };
     const runner = new CheckRunner(workspace, lab, [], options);
-    onVerdict(await verifyCase(each, workspace, lab, runner, cache).finally(() => runner.close()));
+    onVerdict(await verifyCase(each, workspace, lab, runner, settings).finally(() => runner.close()));
   }
 }
 
-const cacheKey = (lab: Lab, { name, expectation }: VerifyCase): string =>
-  `${lab.folder} ${name} ${JSON.stringify(expectation)}`;
+const cacheKey = (lab: Lab, { name, expectation }: VerifyCase, depth: Depth): string =>
+  `${lab.folder} ${name} ${depth} ${JSON.stringify(expectation)}`;
 
 async function verifyCase(
   testCase: VerifyCase,
   workspace: Workspace,
   lab: Lab,
   runner: CheckRunner,
-  cache: VerifyCache,
+  { cache, depth }: VerifySettings,
 ): Promise<Verdict> {
   const startedMs = performance.now();
   writeFileSync(workspace.learnerFile(lab), testCase.text);
-  const result = await grade(workspace, lab, {
-    runner,
-    slowChecks: slowChecksFor(testCase.expectation),
-    teacherSeeds: testCase.teacherSeeds ?? null,
-  });
+  const result = await grade(workspace, lab, { runner, ...selectChecks(testCase.expectation, depth) });
   const problem = checkExpectation(testCase.expectation, result);
   // A killed process reports no modules, so its dependencies are unknown and the result cannot be cached.
   if (problem === null && result.modules.length > 0) {
     const labFiles = ['lab.ts', 'grade.test.ts', 'grade.bench.ts'].map((name) => `labs/${lab.folder}/${name}`);
     cache.set(
-      cacheKey(lab, testCase),
+      cacheKey(lab, testCase, depth),
       testCase.text,
       [...sourcesOf(workspace, lab, result.modules), ...labFiles],
       true,
@@ -103,27 +105,24 @@ export function sourcesOf(workspace: Workspace, lab: Lab, modules: readonly stri
 }
 
 /** A file that earned full marks in a released edition must still earn them. */
-function releasedCases(lab: Lab): Promise<VerifyCase[]> {
+function releasedCases(lab: Lab, whenRight: Expectation): Promise<VerifyCase[]> {
   return Promise.all(
     readReleasedAnswers(lab).map(async ({ release, text }): Promise<VerifyCase> => {
       return {
         name: `released answer ${release}`,
         text: await migrateSource(lab, text),
-        expectation: { kind: 'full marks' },
+        expectation: whenRight,
       };
     }),
   );
 }
 
-function casesOf(lab: Lab): VerifyCase[] {
+function casesOf(lab: Lab, whenRight: Expectation): VerifyCase[] {
   const path = projectWorkspace.referenceFile(lab);
   const reference = readText(path);
   const starter = readText(projectWorkspace.starterFile(lab));
   const ids = lab.manifest.gaps.map(({ id }) => id);
   const answer = applyPatch(starter, readText(`${projectWorkspace.solutionDir(lab)}/answer.patch`));
-  const fullMarks = { kind: 'full marks' } as const;
-  // A teacher's run includes the student's, so one run verifies both modes.
-  const teacherSeeds = TEACHER_SEEDS;
   return [
     { name: 'starter', text: starter, expectation: { kind: 'starter' } },
     ...ids.slice(0, -1).map((upTo, index): VerifyCase => {
@@ -132,12 +131,10 @@ function casesOf(lab: Lab): VerifyCase[] {
     }),
     { name: REFERENCE_ANSWER, text: answer === false ? '' : answer, expectation: { kind: 'reference' } },
     ...readRightAnswers(projectWorkspace, lab).map(
-      ({ name, text }): VerifyCase => ({ name: `right ${name}`, text, expectation: fullMarks, teacherSeeds }),
+      ({ name, text }): VerifyCase => ({ name: `right ${name}`, text, expectation: whenRight }),
     ),
     ...readWrongAnswers(projectWorkspace, lab).map(({ name, text, caughtBy: by, message, gap }): VerifyCase => {
-      const expectation = { kind: 'caught', by, message, gap } as const;
-      // Seeds do not affect a budget or a benchmark, and more of them would only double the checks before it.
-      return { name: `wrong ${name}`, text, expectation, ...(slowChecksFor(expectation) && { teacherSeeds }) };
+      return { name: `wrong ${name}`, text, expectation: { kind: 'caught', by, message, gap } };
     }),
   ];
 }

@@ -1,0 +1,31 @@
+/** Decides which checks and seeds a known answer is graded with. */
+import type { GradeOptions } from '../grading/grade.node.js';
+import type { Expectation } from './expectations.js';
+
+export const TEACHER_SEEDS: readonly number[] = [271828, 314159, 161803];
+
+/** Both depths grade every answer. With `quick`, only the reference faces every check with all of its seeds. */
+export type Depth = 'quick' | 'full';
+
+/** Each simulated check runs once, with a seed that the lab's author did not choose. */
+const ONE_SEED: GradeOptions = { seeds: TEACHER_SEEDS.slice(0, 1) };
+
+export function selectChecks(expectation: Expectation, depth: Depth): GradeOptions {
+  switch (expectation.kind) {
+    case 'starter':
+    case 'on the way':
+    case 'reference':
+      return {};
+    case 'full marks':
+      // A teacher's run includes the student's, so one run verifies both modes.
+      return { teacherSeeds: TEACHER_SEEDS };
+    case 'no failure':
+      return { ...ONE_SEED, slowChecks: ['simulation', 'budget'], withBenchmark: false };
+    case 'caught': {
+      const { by } = expectation;
+      if (depth === 'quick') return by.startsWith('b') ? { only: [by] } : { slowChecks: [by] };
+      // A wrong answer must pass all other checks to reach a budget or the benchmark, which seeds do not affect.
+      return /^[bm]/.test(by) ? {} : { slowChecks: [by], teacherSeeds: TEACHER_SEEDS };
+    }
+  }
+}
