@@ -26,7 +26,7 @@ const hangs = async (): Promise<void> => {
 };
 const floods = async (): Promise<void> => {
   const retained: number[][] = [];
-  for (;;) retained.push(Array.from({ length: 10_000 }, Math.random));
+  for (;;) retained.push(new Array<number>(100_000).fill(0.5));
 };
 const leaks = async (): Promise<void> => {
   setImmediate(() => {

@@ -33,8 +33,11 @@ export class FuzzFailure extends Error {
   }
 }
 
-/** Collecting coverage costs as much as many inputs, so it is done once per batch. */
-const BATCH_SIZE = 500;
+/**
+ * Collecting coverage costs as much as many inputs, so it is done once per batch. A batch that reaches new code is run
+ * again several times, so batches grow only as that becomes rare.
+ */
+const batchSizeAfter = (inputs: number): number => Math.min(500, Math.ceil(Math.sqrt(inputs + 1)));
 const RECENT_INPUTS = 50;
 
 /** @throws {FuzzFailure} (as a rejection) */
@@ -71,7 +74,7 @@ export async function fuzz(target: FuzzTarget, { seed, inputs, onInput }: FuzzOp
   const covered = coverage.collect();
   let done = target.seeds.length;
   while (done < inputs) {
-    const batch = Array.from({ length: Math.min(BATCH_SIZE, inputs - done) }, () => {
+    const batch = Array.from({ length: Math.min(batchSizeAfter(done), inputs - done) }, () => {
       // Recent corpus entries are the most promising.
       const recent =
         corpus.length > RECENT_INPUTS && random.withProbability(0.5) ? corpus.slice(-RECENT_INPUTS) : corpus;

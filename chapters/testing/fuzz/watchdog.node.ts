@@ -22,6 +22,7 @@ export type WatchdogResult =
 
 /** An input normally takes well under a millisecond. */
 const DEFAULT_HANG_TIMEOUT_MS = 20_000;
+const LOAD_TIMEOUT_MS = 60_000;
 const POLL_MS = 200;
 const MAX_HEAP_MB = 512;
 const MAX_RSS_BYTES = 0x6000_0000;
@@ -94,11 +95,12 @@ export function runWithWatchdog(thread: URL, options: WatchdogOptions): Promise<
     };
     const watchdog = setInterval(() => {
       if (process.memoryUsage.rss() > MAX_RSS_BYTES) fail('memory use exceeded 1.5 GB');
+      const timeoutMs = progress.count === 0 ? LOAD_TIMEOUT_MS : hangTimeoutMs;
       if (progress.count !== lastCount) {
         lastCount = progress.count;
         idlePolls = 0;
-      } else if (++idlePolls * POLL_MS > hangTimeoutMs) {
-        fail(`no progress for ${hangTimeoutMs / 1000} s`);
+      } else if (++idlePolls * POLL_MS > timeoutMs) {
+        fail(`no progress for ${timeoutMs / 1000} s`);
       }
     }, POLL_MS);
     worker.once('message', (result: WatchdogResult) => end(result));
