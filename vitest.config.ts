@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig, type Plugin, type TestProjectInlineConfiguration } from 'vitest/config';
-import { isolatedTestFiles, LongFirstSequencer, TEST_DIRECTORIES } from './scripts/test-files.node.js';
+import { LongFirstSequencer, TEST_FILES, testFilesOf } from './scripts/test-files.node.js';
 
 /**
  * Only reports hangs, so even a slow machine stays far below it. Timeouts inside a test, which can say what they were
@@ -24,27 +24,26 @@ function project(test: NonNullable<TestProjectInlineConfiguration['test']>): Tes
       setupFiles: 'chapters/testing/harness/file-setup.node.ts',
       testTimeout: GUARD_MS,
       hookTimeout: GUARD_MS,
+      // Node.js 20 parses these certificates at every start, which can triple its startup time. Only npm needs them.
+      env: { NODE_EXTRA_CA_CERTS: '', ZOOWALK_REGISTRY_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS ?? '' },
       ...test,
     },
   };
 }
 
-const isolated = isolatedTestFiles(import.meta.dirname);
+const isolated = testFilesOf('isolated', import.meta.dirname);
+const servers = testFilesOf('servers', import.meta.dirname);
 
 export default defineConfig({
   test: {
     globalSetup: 'chapters/testing/harness/global-setup.node.ts',
     // Many files spend most of their time waiting for other processes, so one worker per core would leave cores idle.
-    maxWorkers: availableParallelism() + 1,
+    maxWorkers: availableParallelism() + 2,
     sequence: { sequencer: LongFirstSequencer },
     projects: [
       project({ name: 'isolated', include: isolated }),
-      project({
-        name: 'shared',
-        include: TEST_DIRECTORIES.map((directory) => `${directory}/**/*.test.ts`),
-        exclude: isolated,
-        isolate: false,
-      }),
+      project({ name: 'servers', include: servers, isolate: false }),
+      project({ name: 'shared', include: [TEST_FILES], exclude: [...isolated, ...servers], isolate: false }),
     ],
   },
 });

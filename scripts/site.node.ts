@@ -23,6 +23,8 @@ const ENVIRONMENT = {
 };
 
 const actions = {
+  /** Only installs the packages, as every action does first. */
+  install: async () => {},
   /** Starts the development server, with live reload. */
   start: async (extraArgs: readonly string[]) => run('docusaurus', ['start', ...extraArgs]),
   /** Builds into site/build. Fails on a broken link, an unknown symbol or a TypeDoc warning. */

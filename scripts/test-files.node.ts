@@ -1,54 +1,58 @@
-/** Decides which test files need a process of their own, and in which order Vitest runs the files. */
-import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { join, relative } from 'node:path';
+/** Decides which test files can share a process, and in which order Vitest runs the files. */
+import { readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { globSync } from 'tinyglobby';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
-import { longTests } from './test-parts.js';
+import { longTests } from './long-tests.js';
 
-export const TEST_DIRECTORIES: readonly string[] = ['chapters', 'bench', 'scripts', 'labs/runner'];
+export const TEST_FILES: string = '{chapters,bench,scripts,labs/runner}/**/*.test.ts';
 
-/** Imports that lead to real sockets, timers or processes. `chapter-text` and `facts` only read files. */
+/** The Vitest projects, in the order in which they run. Files share processes only within a group. */
+const TEST_GROUPS = ['isolated', 'servers', 'shared'] as const;
+export type TestGroup = (typeof TEST_GROUPS)[number];
+
+const SERVER_HARNESS = /['"]#testing\/harness\/describe-(?:servers|server-processes)\.js['"]/;
+const SIMULATES_OR_MOCKS = /['"]#simulator\/(?!world\/seeded-random)|\/(?:scenarios|simulation)\/|-fixture\.js|\bvi\./;
+
+/** Imports that lead to real sockets, timers or processes. `chapter-text`, `facts` and `test-seed` have none. */
 const REAL_IO_IMPORTS: readonly RegExp[] = [
-  /['"](?!#testing\/harness\/(?:chapter-text|facts)\.)[^'"\s]+\.node\.js['"]/,
-  /['"]#testing\/harness\/describe-(?:servers|server-processes)\.js['"]/,
+  /['"](?!#testing\/harness\/(?:chapter-text|facts|test-seed)\.)[^'"\s]+\.node\.js['"]/,
+  SERVER_HARNESS,
   /['"]node:(?:child_process|dgram|dns|https?|net|timers|tls|worker_threads)\b/,
 ];
 
 /**
- * Test files share worker processes, which saves loading and compiling the server for each of them. A file that does real I/O
- * is the exception: a callback that it leaves behind could fire during a later simulation and trip the determinism guard.
+ * Sharing a process saves loading and compiling the server for each file. But a callback that real I/O leaves behind could
+ * fire during a later simulation and trip the determinism guard, so the two never share one. Files that only talk to
+ * `servers` share with each other, and any other real I/O is `isolated`.
  */
-export function needsIsolation(path: string, source: string): boolean {
-  return path.endsWith('.node.test.ts') || REAL_IO_IMPORTS.some((pattern) => pattern.test(source));
+export function groupOf(path: string, source: string): TestGroup {
+  if (path.endsWith('.node.test.ts')) return 'isolated';
+  if (SERVER_HARNESS.test(source) && !SIMULATES_OR_MOCKS.test(source)) return 'servers';
+  return REAL_IO_IMPORTS.some((pattern) => pattern.test(source)) ? 'isolated' : 'shared';
 }
 
 /** @returns paths relative to `root`, with forward slashes */
-export function isolatedTestFiles(root: string): string[] {
-  return TEST_DIRECTORIES.flatMap((directory) =>
-    readdirSync(join(root, directory), { recursive: true, encoding: 'utf8' })
-      .filter((name) => name.endsWith('.test.ts'))
-      .map((name) => withSlashes(join(directory, name)))
-      .filter((path) => needsIsolation(path, readFileSync(join(root, path), 'utf8'))),
+export function testFilesOf(group: TestGroup, root: string): string[] {
+  return globSync(TEST_FILES, { cwd: root }).filter(
+    (path) => groupOf(path, readFileSync(join(root, path), 'utf8')) === group,
   );
 }
 
 /**
  * Starts long files first, so that no core idles at the end. Unlike Vitest's default order, this one does not depend on earlier
- * runs. Isolated files come before all others, because Vitest stops a shared worker when the next file is an isolated one.
+ * runs. The groups stay together, because Vitest stops a worker when the next file belongs to another one.
  */
 export class LongFirstSequencer extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const long = new Set<string>(Object.values(longTests).flat());
+    const long = new Set(globSync(Object.values(longTests).flat(), { cwd: this.ctx.config.root, absolute: true }));
     const ranked = files.map((file) => ({
       file,
-      isolated: Number(file.project.config.isolate),
-      long: Number(long.has(withSlashes(relative(this.ctx.config.root, file.moduleId)))),
+      group: TEST_GROUPS.indexOf(file.project.name as TestGroup),
+      long: Number(long.has(file.moduleId)),
       sizeBytes: statSync(file.moduleId).size,
     }));
-    ranked.sort((a, b) => b.isolated - a.isolated || b.long - a.long || b.sizeBytes - a.sizeBytes);
+    ranked.sort((a, b) => a.group - b.group || b.long - a.long || b.sizeBytes - a.sizeBytes);
     return ranked.map(({ file }) => file);
   }
-}
-
-function withSlashes(path: string): string {
-  return path.replaceAll('\\', '/');
 }

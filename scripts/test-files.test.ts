@@ -1,15 +1,22 @@
 import { expect, test } from 'vitest';
-import { needsIsolation } from './test-files.node.js';
+import { groupOf } from './test-files.node.js';
 
 test.each([
-  ['tree.test.ts', '#01-data-model/data-tree.js', false],
-  ['figures.test.ts', '#testing/harness/chapter-text.node.js', false],
-  ['tree.test.ts', 'node:buffer', false],
-  ['disk.node.test.ts', 'node:buffer', true],
-  ['conformance.test.ts', '#testing/harness/describe-servers.js', true],
-  ['kill.test.ts', '#testing/processes/zoowalk-process.node.js', true],
-  ['load.test.ts', './run-load.node.js', true],
-  ['proxy.test.ts', 'node:net', true],
-])('%s importing %s needs its own process: %s', (path, module, expected) => {
-  expect(needsIsolation(path, `import { thing } from '${module}';`)).toBe(expected);
+  ['tree.test.ts', '#01-data-model/data-tree.js', 'shared'],
+  ['figures.test.ts', '#testing/harness/chapter-text.node.js', 'shared'],
+  ['tree.test.ts', 'node:buffer', 'shared'],
+  ['disk.node.test.ts', 'node:buffer', 'isolated'],
+  ['conformance.test.ts', '#testing/harness/describe-servers.js', 'servers'],
+  ['kill.test.ts', '#testing/processes/zoowalk-process.node.js', 'isolated'],
+  ['load.test.ts', './run-load.node.js', 'isolated'],
+  ['proxy.test.ts', 'node:net', 'isolated'],
+])('%s importing %s is in the group %s', (path, module, expected) => {
+  expect(groupOf(path, `import { thing } from '${module}';`)).toBe(expected);
 });
+
+test.each(["import '#simulator/world/simulation.js';", "vi.stubEnv('A', '1');"])(
+  'a test of servers is isolated by %s',
+  (line) => {
+    expect(groupOf('a.test.ts', `import '#testing/harness/describe-servers.js';\n${line}`)).toBe('isolated');
+  },
+);

@@ -1,49 +1,68 @@
-/** Decides what an invocation of `npm test` or `npm run test:all` runs and omits. */
-import { ANSWERS, longTests, type TestPart, testParts, VITEST } from './test-parts.js';
+/** Decides what an invocation of `npm test`, `test:all` or `test:exhaustive` runs and omits. */
+import { longTests } from './long-tests.js';
+import { ANSWERS, type TestPart, testParts, VITEST } from './test-parts.js';
+
+export interface PlanOptions {
+  readonly all?: boolean;
+  readonly exhaustive?: boolean;
+  /** The names of the only parts to run. */
+  readonly only?: readonly string[];
+  /** The names of parts to leave out. */
+  readonly skip?: readonly string[];
+  /** Substrings of the paths of the only test files to run. */
+  readonly filters?: readonly string[];
+  readonly peersAreRequired?: boolean;
+}
 
 export interface TestPlan {
   readonly parts: readonly TestPart[];
   /** Whether to run the tests that need third-party programs. */
   readonly includesPeerTests: boolean;
-  /** What is omitted by default, and the command that runs it. */
+  /** What the plan leaves out without being asked to, and the command that runs it. */
   readonly omitted: { readonly descriptions: readonly string[]; readonly command: string } | null;
 }
 
-/**
- * Runs the named parts in full.
- * @param filters substrings of test file paths; empty for all files
- */
-export function planForParts(names: readonly string[], filters: readonly string[]): TestPlan {
-  const parts = testParts
-    .filter(({ name }) => names.includes(name))
-    .map((part) => (part.name === VITEST ? { ...part, args: [...part.args, ...filters] } : part));
-  return { parts, includesPeerTests: true, omitted: null };
+export function selectPlan(options: PlanOptions): TestPlan {
+  const { filters = [], skip = [] } = options;
+  const only = options.only ?? (filters.length > 0 ? [VITEST] : null);
+  const plan = basePlan(options, only !== null);
+  const parts = plan.parts.filter(({ name }) => (only?.includes(name) ?? true) && !skip.includes(name));
+  return { ...plan, parts: withArguments(parts, VITEST, filters) };
+}
+
+function basePlan({ all, exhaustive, peersAreRequired = false }: PlanOptions, hasNamedParts: boolean): TestPlan {
+  if (exhaustive) return fullPlan(['--no-cache']);
+  if (!all) return hasNamedParts ? fullPlan([]) : quickPlan(peersAreRequired);
+  const descriptions = [
+    "the labs' mutants, and their answers with every check and seed",
+    'further seeds for the slowest tests',
+  ];
+  return { ...fullPlan(['--no-cache', '--quick']), omitted: { descriptions, command: 'npm run test:exhaustive' } };
+}
+
+/** @param verifyFlags for `npm run labs:verify` */
+function fullPlan(verifyFlags: readonly string[]): TestPlan {
+  return { parts: withArguments(testParts, ANSWERS, verifyFlags), includesPeerTests: true, omitted: null };
 }
 
 /** Finishes within minutes, unless the peer tests are included. */
-export function quickPlan(includesPeerTests: boolean): TestPlan {
+function quickPlan(includesPeerTests: boolean): TestPlan {
   const descriptions = [
     ...(includesPeerTests ? [] : ['tests with Apache ZooKeeper, other clients and a browser']),
     ...Object.keys(longTests).map((subject) => `tests of ${subject}`),
     ...testParts.filter(({ isLong }) => isLong).map(({ description }) => description),
   ];
-  const excludeFlags = Object.values(longTests).flatMap((paths) => paths.map((path) => `--exclude=${path}`));
+  const quickParts = testParts.filter(({ isLong }) => !isLong);
+  const excludeFlags = Object.values(longTests).flatMap((globs) => globs.map((glob) => `--exclude=${glob}`));
   return {
-    parts: testParts
-      .filter(({ isLong }) => !isLong)
-      .map((part) => (part.name === VITEST ? { ...part, args: [...part.args, ...excludeFlags] } : part)),
+    parts: withArguments(quickParts, VITEST, excludeFlags),
     includesPeerTests,
     omitted: { descriptions, command: 'npm run test:all' },
   };
 }
 
-/** The same checks on every run: nothing depends on the date, the git history or a cache. */
-export function fullPlan(): TestPlan {
-  return {
-    parts: testParts.map((part) => (part.name === ANSWERS ? { ...part, args: [...part.args, '--no-cache'] } : part)),
-    includesPeerTests: true,
-    omitted: null,
-  };
+function withArguments(parts: readonly TestPart[], name: string, args: readonly string[]): TestPart[] {
+  return parts.map((part) => (part.name === name ? { ...part, args: [...part.args, ...args] } : part));
 }
 
 /** The stages run one after another, and the parts of a stage in parallel. */

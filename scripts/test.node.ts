@@ -1,21 +1,19 @@
-/** `npm test` and `npm run test:all`: run the checks and tests, then list what was omitted and print the totals. */
+/** `npm test`, `test:all` and `test:exhaustive`: run the checks and tests, then list what was omitted and print the totals. */
 import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { Command, InvalidArgumentError } from 'commander';
 import { missingPeersMessage, peersAreRequired } from '#testing/peers/peers.node.js';
 import { type PartResult, runPart } from './run-part.node.js';
 import { addCounts, formatCounts, ZERO_COUNTS } from './test-counts.js';
-import { type TestPart, testParts, VITEST } from './test-parts.js';
-import { fullPlan, planForParts, quickPlan, stagesOf, type TestPlan } from './test-plan.js';
+import { type TestPart, testParts } from './test-parts.js';
+import { type PlanOptions, selectPlan, stagesOf, type TestPlan } from './test-plan.js';
 
 /** Limits each failure in the summary, so that one cannot push the others off the screen. */
 const MAX_FAILURE_LINES = 40;
 const partNames = testParts.map((part) => part.name);
 const PART_ALIASES: ReadonlyMap<string, string> = new Map([['floors', 'layers']]);
 
-interface Options {
-  readonly all?: boolean;
-  readonly only?: string[];
+interface Options extends PlanOptions {
   readonly seed?: number;
 }
 
@@ -23,7 +21,9 @@ const program = new Command('npm test --')
   .description('Runs the quick checks and tests. Parts and files selected by name run in full.')
   .argument('[filters...]', 'run only the test files whose path contains one of these, and no other part')
   .option('--only <parts>', 'run only these parts (comma-separated)', parseParts)
-  .option('--all', 'run everything, as npm run test:all does')
+  .option('--skip <parts>', 'leave out these parts (comma-separated)', parseParts)
+  .option('--all', 'run every part and every test file, as npm run test:all does')
+  .option('--exhaustive', "like --all, with the labs' mutants and further seeds, as npm run test:exhaustive does")
   .option('--seed <seed>', 'run the property tests with another seed: an integer, or "random"', parseSeed)
   .addHelpText(
     'after',
@@ -31,7 +31,8 @@ const program = new Command('npm test --')
   )
   .action(async (filters: string[], options: Options) => {
     if (options.seed !== undefined) process.env.ZOOWALK_TEST_SEED = String(options.seed);
-    process.exitCode = await runPlan(selectPlan(filters, options));
+    if (options.exhaustive) process.env.ZOOWALK_EXHAUSTIVE = '1';
+    process.exitCode = await runPlan(selectPlan({ ...options, filters, peersAreRequired: peersAreRequired() }));
   });
 await program.parseAsync();
 
@@ -51,12 +52,6 @@ function parseSeed(text: string): number {
   if (!/^-?\d{1,10}$/.test(text))
     throw new InvalidArgumentError('Expected an integer of at most 10 digits, or "random".');
   return Number(text);
-}
-
-function selectPlan(filters: readonly string[], { all, only }: Options): TestPlan {
-  if (only !== undefined) return planForParts(only, filters);
-  if (filters.length > 0) return planForParts([VITEST], filters);
-  return all ? fullPlan() : quickPlan(peersAreRequired());
 }
 
 async function runPlan({ parts, includesPeerTests, omitted }: TestPlan): Promise<number> {

@@ -5,23 +5,22 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
-import { fileURLToPath, pathToFileURL } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
 import { startServer } from '#commands/server/start-server.node.js';
+import { libraryForPrograms } from '#testing/harness/current-build.node.js';
 import { runProgram, spawnManaged } from '#testing/processes/child-process.node.js';
 
 const scratch = mkdtempSync(join(tmpdir(), 'forgotten-client-'));
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
-const tsx = pathToFileURL(fileURLToPath(import.meta.resolve('tsx'))).href;
-const library = new URL('../index.node.ts', import.meta.url).href;
+const library = libraryForPrograms();
 /** Allows a session timeout longer than any test timeout. */
 const LONG_SESSION_OPTIONS = { config: { tickTime: '10000000' }, quiet: true };
 const LONG_TIMEOUT_MS = 100_000_000;
 
 function writeProgram(name: string, text: string): string {
   const path = join(scratch, name);
-  writeFileSync(path, `import { connect, startEnsemble, startServer } from '${library}';\n${text}`);
+  writeFileSync(path, `import { connect, startEnsemble, startServer } from '${library.url}';\n${text}`);
   return path;
 }
 
@@ -44,7 +43,7 @@ test.each([
       await client.${call};
     });`,
   );
-  const { exitCode, stdout, stderr } = await runProgram(process.execPath, ['--import', tsx, '--test', program]);
+  const { exitCode, stdout, stderr } = await runProgram(process.execPath, [...library.nodeArgs, '--test', program]);
   expect(exitCode).toBe(0);
   expect(`${stdout}${stderr}`.match(/session 0x/g)?.length ?? 0).toBeLessThanOrEqual(4);
 });
@@ -63,7 +62,7 @@ test('an application that closes its own server still sees its requests fail and
     await client.getData('/').catch(({ message }) => console.log(message));
     console.log(await expired);`,
   );
-  const { exitCode, stdout } = await runProgram(process.execPath, ['--import', tsx, program]);
+  const { exitCode, stdout } = await runProgram(process.execPath, [...library.nodeArgs, program]);
   const loss = 'ConnectionLoss for /: getData was sent, but no reply arrived';
   expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: `${loss}\nExpired\n` });
 });
@@ -80,7 +79,7 @@ test.each([
     ${use}
     console.log('ready');`,
   );
-  const child = spawnManaged(process.execPath, ['--import', tsx, program], { stdio: ['ignore', 'pipe', 'ignore'] });
+  const child = spawnManaged(process.execPath, [...library.nodeArgs, program], { stdio: ['ignore', 'pipe', 'ignore'] });
   const exited = once(child, 'exit');
   await once(child.stdout as Readable, 'data');
   await server.close();
@@ -96,7 +95,7 @@ test('a renewing client waits for its servers to return, and lets the process ex
   await using server = await startServer(options);
   const program = writeProgram(
     'renewing.mjs',
-    `import { retry } from '${library}';
+    `import { retry } from '${library.url}';
     const client = await connect('${server.connectString}', { sessionTimeoutMs: 1000, renewSession: true, retryDelayMs: 50 });
     console.log('ready');
     await client.until('lost');
@@ -109,7 +108,7 @@ test('a renewing client waits for its servers to return, and lets the process ex
     await client.close();
     await backingOff.catch(() => {});`,
   );
-  const child = spawnManaged(process.execPath, ['--import', tsx, program], { stdio: ['ignore', 'pipe', 'ignore'] });
+  const child = spawnManaged(process.execPath, [...library.nodeArgs, program], { stdio: ['ignore', 'pipe', 'ignore'] });
   const exited = once(child, 'exit');
   const lines = createInterface(child.stdout as Readable)[Symbol.asyncIterator]();
   expect((await lines.next()).value).toBe('ready');

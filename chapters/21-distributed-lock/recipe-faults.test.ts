@@ -8,10 +8,11 @@ import { Counter } from '#21-distributed-lock/counter.js';
 import { DoubleBarrier } from '#21-distributed-lock/double-barrier.js';
 import { Mutex } from '#21-distributed-lock/mutex.js';
 import { Queue } from '#21-distributed-lock/queue.js';
+import { isExhaustive } from '#testing/harness/test-seed.node.js';
 import { runUnderFaults } from '#testing/workloads/run-under-faults.js';
 
 const names = ['alice', 'bob', 'carol'];
-const SEEDS = [1, 2, 3];
+const SEEDS = isExhaustive ? [1, 2, 3] : [1];
 const TIMEOUT = { timeoutMs: 2000 };
 
 /** The outcome of an operation as reported to the caller. */

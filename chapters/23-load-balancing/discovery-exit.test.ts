@@ -1,9 +1,10 @@
 /** Tests that a real process exits after it closes its recipes while ZooKeeper is down. */
 import { expect, test } from 'vitest';
+import { libraryForPrograms } from '#testing/harness/current-build.node.js';
 import { runProgram } from '#testing/processes/child-process.node.js';
 
 const tsx = import.meta.resolve('tsx');
-const library = new URL('../index.node.ts', import.meta.url).href;
+const library = libraryForPrograms().url;
 const proxyModule = new URL('../testing/processes/switchable-proxy.node.ts', import.meta.url).href;
 
 /** Every later `connect` would keep trying for longer than the test may run. */

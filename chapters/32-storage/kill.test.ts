@@ -13,15 +13,15 @@ import { createNode } from '#testing/clients/requests.js';
 import { readTree } from '#testing/clients/tree-image.js';
 import type { ServerProcess } from '#testing/harness/describe-server-processes.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
-import { testSeed } from '#testing/harness/test-seed.node.js';
+import { isExhaustive, testSeed } from '#testing/harness/test-seed.node.js';
 import { startApacheServer } from '#testing/peers/apache-server.node.js';
 import { peers } from '#testing/peers/peers.node.js';
 import { type ExitStatus, startZoowalkProcess, type ZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
 import { PipelinedWriter, type WrittenNode } from '#testing/workloads/pipelined-writer.js';
 
-/** A hundred kills in total, over four data directories. */
+/** The kills per data directory. */
 const ROUNDS = 25;
-const DIRECTORY_SEEDS = [1, 2, 3, 4];
+const DIRECTORY_SEEDS = isExhaustive ? [1, 2, 3, 4] : [1];
 const WRITERS = 4;
 const DATA_BYTES = 1000;
 

@@ -123,7 +123,8 @@ async function installJest(): Promise<{ program: string; missing: string | null 
   writeFileSync(join(dir, 'package.json'), '{ "private": true }');
   // The date fixes the versions of Jest and of all its dependencies.
   const install = ['install', '--prefer-offline', '--no-audit', '--no-fund', '--before=2026-10-01', 'jest@30'];
-  const { exitCode, stderr } = await runProgram('npm', install, { cwd: dir, timeoutMs: 2 * HANG_TIMEOUT_MS });
+  const env = { NODE_EXTRA_CA_CERTS: process.env.ZOOWALK_REGISTRY_CA_CERTS ?? '' };
+  const { exitCode, stderr } = await runProgram('npm', install, { cwd: dir, env, timeoutMs: 2 * HANG_TIMEOUT_MS });
   return { program, missing: exitCode === 0 ? null : stderr };
 }
 
@@ -257,7 +258,9 @@ describe('a strict TypeScript program compiles and runs with', () => {
       writeFileSync(join(dirOf(options), `a.${extension}`), PROGRAM);
       writeFileSync(join(dirOf(options), 'tsconfig.json'), JSON.stringify(config));
     }
-    await runOrThrow(tool('tsc'), ['--build', ...cases.map(dirOf)], packed.consumer);
+    // TypeScript 6, because version 7 has no node10 resolution.
+    const tsc = join(project, 'node_modules/typescript/bin/tsc');
+    await runOrThrow(process.execPath, [tsc, '--build', ...cases.map(dirOf)], packed.consumer);
   });
 
   test.each(cases)('module $module, moduleResolution $moduleResolution: a .$extension file', async (options) => {

@@ -1,6 +1,5 @@
 import { copyFileSync, existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { NetworkError } from '#00-introduction/world.js';
 import { ANYONE_ID_UNSAFE, Perms } from '#06-network-protocol/znode/acls.js';
@@ -9,6 +8,7 @@ import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { type StartServerOptions, startServer } from '#commands/server/start-server.node.js';
 import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { libraryForPrograms } from '#testing/harness/current-build.node.js';
 import { diskPath, isWindows, temporaryDirectory } from '#testing/harness/platform.node.js';
 import { spawnManaged } from '#testing/processes/child-process.node.js';
 
@@ -224,8 +224,7 @@ test('options take precedence over zoo.cfg keys', async () => {
 });
 
 describe.skipIf(isWindows)('a program with an embedded server', () => {
-  const tsx = pathToFileURL(fileURLToPath(import.meta.resolve('tsx'))).href;
-  const source = new URL('./start-server.node.ts', import.meta.url).href;
+  const library = libraryForPrograms();
 
   /** Runs a program that starts a server and then executes `more`, and sends it the signal. */
   function runAndSignal(
@@ -233,11 +232,11 @@ describe.skipIf(isWindows)('a program with an embedded server', () => {
     more: string,
   ): Promise<{ code: number | null; signal: string | null; text: string }> {
     const program = `import { existsSync } from 'node:fs';
-      const { startServer } = await import('${source}');
+      const { startServer } = await import('${library.url}');
       const server = await startServer({ quiet: true });
       ${more}
       console.log(server.dataDir);`;
-    const args = ['--import', tsx, '--input-type=module', '-e', program];
+    const args = [...library.nodeArgs, '--input-type=module', '-e', program];
     const child = spawnManaged(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
     let text = '';
     return new Promise((resolve) => {

@@ -21,6 +21,8 @@ export const differentialConfig: Readonly<Record<string, string>> = {
   tickTime: '100',
   maxSessionTimeout: '2000000',
   maxClientCnxns: '0',
+  // No server restarts, so an fsync would only delay each write.
+  forceSync: 'no',
 };
 
 export interface Failure {

@@ -51,7 +51,12 @@ const zoowalk: ServerUnderTest = {
   has: (since) => isAtLeast(OUR_VERSION, since),
   start: async ({ properties, ...options } = {}) => {
     const { startServer } = await import('#commands/server/start-server.node.js');
-    return startServer({ port: 0, ...options, config: { ...baseConfig, ...options.config, ...properties } });
+    return startServer({
+      port: 0,
+      quiet: true,
+      ...options,
+      config: { ...baseConfig, ...options.config, ...properties },
+    });
   },
 };
 

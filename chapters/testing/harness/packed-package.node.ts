@@ -1,10 +1,11 @@
 /**
- * Installs the package as a user would get it. It is built and packed in a separate directory, which leaves the
+ * Installs the package as a user would get it. It is packed in a separate directory, which leaves the
  * checkout's dist/ untouched, and then installed offline into an empty project.
  */
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { isBuildCurrent } from '#testing/harness/current-build.node.js';
 import { type RunResult, runProgram } from '#testing/processes/child-process.node.js';
 
 export const project = fileURLToPath(new URL('../../..', import.meta.url));
@@ -28,7 +29,8 @@ export async function installPacked(scratch: string): Promise<PackedPackage> {
   const stage = join(scratch, 'stage');
   mkdirSync(stage);
   for (const name of ['package.json', 'README.md', 'LICENSE', 'NOTICE']) cpSync(join(project, name), join(stage, name));
-  await runOrThrow(process.execPath, ['--import', tsx, 'scripts/build.node.ts', join(stage, 'dist')], project);
+  if (isBuildCurrent()) cpSync(join(project, 'dist'), join(stage, 'dist'), { recursive: true });
+  else await runOrThrow(process.execPath, ['--import', tsx, 'scripts/build.node.ts', join(stage, 'dist')], project);
   const pack = await runOrThrow('npm', ['pack', '--json', '--ignore-scripts', '--pack-destination', scratch], stage);
   const [tarball] = JSON.parse(pack.stdout) as [{ filename: string; files: { path: string }[] }];
 

@@ -5,6 +5,9 @@ const DEFAULT_SEED = 1;
 /** Set ZOOWALK_TEST_SEED to explore other inputs. */
 export const testSeed: number = parseSeed(process.env.ZOOWALK_TEST_SEED);
 
+/** Set by `npm run test:exhaustive`. An expensive test then adds its further seeds or variants. */
+export const isExhaustive: boolean = process.env.ZOOWALK_EXHAUSTIVE === '1';
+
 /** @throws {Error} if the string is not an integer */
 function parseSeed(text: string | undefined): number {
   if (!text) return DEFAULT_SEED;

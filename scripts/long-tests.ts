@@ -1,0 +1,65 @@
+/**
+ * The test files that `npm test` leaves to `npm run test:all`, as glob patterns by subject. A file that takes more than
+ * about two seconds belongs here, and so does one that only runs with a peer.
+ */
+export const longTests: Readonly<Record<string, readonly string[]>> = {
+  "compatibility with Apache's servers and tools, Curator and kazoo": [
+    'chapters/**/apache-*.test.ts',
+    'chapters/**/*-interop.test.ts',
+    'chapters/*/recipes-page.test.ts',
+    'chapters/07-standalone-startup/kazoo.test.ts',
+    'chapters/12-request-processors/differential.test.ts',
+    'chapters/13-curator/examples/examples.node.test.ts',
+    'chapters/17-leader/client-failover.test.ts',
+    'chapters/21-distributed-lock/recipe-waiters.test.ts',
+  ],
+  'crashes, power loss, stalls and corrupted input': [
+    'chapters/**/*-faults.test.ts',
+    'chapters/08-cluster-startup/dns-outage.node.test.ts',
+    'chapters/16-leader-follower-sync/slow-transfer.node.test.ts',
+    'chapters/17-leader/{blocking-io.node,stalls}.test.ts',
+    'chapters/20-data-files/torn-sector.test.ts',
+    'chapters/21-distributed-lock/recipe-renewal.test.ts',
+    'chapters/32-storage/{corruption,crash-points,kill}.test.ts',
+  ],
+  'simulations with many seeds or large data': [
+    'chapters/01-data-model/path-map.test.ts',
+    'chapters/13-curator/tree-cache.test.ts',
+    'chapters/29-zab/{member/ensemble-restore,scenarios/bugs/bug-scenarios}.test.ts',
+    'chapters/32-storage/{backup,database,snapshot-task}.test.ts',
+    'chapters/33-outlook/raft.test.ts',
+    'chapters/simulator/cluster/election/simulated-election.test.ts',
+    'chapters/simulator/cluster/ensemble/{coverage-marks,ensemble-defects,simulated-ensemble}.test.ts',
+    'chapters/simulator/cluster/server/back-pressure.test.ts',
+    'chapters/simulator/cluster/server/simulated-{connections,determinism.node,durability,limits,replies}.test.ts',
+    'chapters/simulator/player/{ensemble-run,scenario-run,handlers/step-handlers.node}.test.ts',
+  ],
+  "the chapters' figures": ['chapters/*/*figures.test.ts'],
+  'separate processes and real timeouts': [
+    'chapters/{08,09,10,15}-*/conformance.test.ts',
+    'chapters/08-cluster-startup/peer-process.node.test.ts',
+    'chapters/10-client-cnxn/process-keep-alive.test.ts',
+    'chapters/23-load-balancing/discovery-exit.test.ts',
+    'chapters/25-production-ensemble/{restarts.node,rolling-restart}.test.ts',
+    'chapters/26-monitoring/{admin/admin-server,memory/memory-monitor}.node.test.ts',
+    'chapters/27-log-purging/backup-commands.node.test.ts',
+    'chapters/commands/{main,files/bounded-memory,shell/max-buffer}.node.test.ts',
+    'chapters/commands/server/{data-dir-lock,purge-command,start-ensemble,start-server}.node.test.ts',
+    'chapters/commands/server/{ensemble/ensemble-command,test-mode/other-languages,test-mode/test-mode}.node.test.ts',
+  ],
+  'key stores, logins and secured ensembles': [
+    'chapters/10-client-cnxn/session/sasl-client-login.test.ts',
+    'chapters/25-production-ensemble/{quorum-certificates,secured-ensemble}.node.test.ts',
+    'chapters/26-monitoring/admin/admin-tls.node.test.ts',
+    'chapters/security/tls/{key-store,pkcs12}.node.test.ts',
+  ],
+  'the npm package and the files in deploy/': [
+    'chapters/commands/{package-loaders,packaging}.test.ts',
+    'scripts/deploy.test.ts',
+  ],
+  "the lab runner's processes and files": ['labs/runner/**/*.node.test.ts'],
+  'the fuzzer, the benchmarks, the lint rules and the test harness': [
+    '{bench,chapters/testing}/**/*.test.ts',
+    'scripts/{lint-rules,programs.node}.test.ts',
+  ],
+};
