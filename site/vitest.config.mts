@@ -10,7 +10,7 @@ export default defineConfig({
     testTimeout: GUARD_MS,
     hookTimeout: GUARD_MS,
     expect: { poll: { timeout: GUARD_MS } },
-    // The tests share two cores with the browser that they drive.
-    fileParallelism: false,
+    // A worker and its browser take turns, so together they use about one core.
+    maxWorkers: '100%',
   },
 });

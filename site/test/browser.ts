@@ -137,12 +137,16 @@ export async function revealPredictions(page: Page): Promise<void> {
   while ((await closed.count()) > 0) await closed.first().click();
 }
 
-/** Returns axe's WCAG 2.1 AA violations, one line per element. */
-export async function accessibilityProblems(page: Page): Promise<string[]> {
+/**
+ * Returns axe's WCAG 2.1 AA violations, one line per element.
+ * @param excluded selectors of the parts of the page to skip
+ */
+export async function accessibilityProblems(page: Page, excluded: string[] = []): Promise<string[]> {
   if (!(await page.evaluate(() => 'axe' in window))) await page.addScriptTag({ path: axeFile });
-  return page.evaluate(async () => {
+  return page.evaluate(async (exclude) => {
     const { axe } = window as unknown as { axe: typeof import('axe-core') };
-    const { violations } = await axe.run(document, {
+    const context = { exclude };
+    const { violations } = await axe.run(context, {
       runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'best-practice'],
       // Every rule still runs. This only skips computing a selector for each element that passed.
       resultTypes: ['violations'],
@@ -152,5 +156,5 @@ export async function accessibilityProblems(page: Page): Promise<string[]> {
     return violations.flatMap(({ id, help, nodes }) =>
       nodes.map(({ target }) => `${id}: ${help}: ${target.join(' ')}`),
     );
-  });
+  }, excluded);
 }
