@@ -13,25 +13,34 @@ vi.setConfig({ testTimeout: 600_000, hookTimeout: 600_000 });
 let lab: Lab;
 let workspace: Workspace & Disposable;
 let runner: CheckRunner;
+/** Reports a hang sooner. */
+let impatientRunner: CheckRunner;
 let answer: string;
 
 beforeAll(async () => {
   const labs = await loadLabs();
   lab = findLab(labs, '11');
   workspace = copyWorkspace(labs);
-  runner = new CheckRunner(workspace, lab, [], { cpuLimitsMs: { check: 1500, run: 10_000 } });
+  runner = new CheckRunner(workspace, lab, []);
+  impatientRunner = new CheckRunner(workspace, lab, [], {
+    checkTypes: () => runner.checkTypes(),
+    cpuLimitsMs: { check: 2000, run: 12_000 },
+  });
   answer = readFileSync(workspace.referenceFile(lab), 'utf8');
 });
 afterAll(() => {
   runner.close();
+  impatientRunner.close();
   workspace[Symbol.dispose]();
 });
 
 /** @param slowChecks the simulated checks to run, null for all; they load the whole server */
-function gradeText(text: string, slowChecks: string[] | null = []): Promise<GradeResult> {
+function gradeText(text: string, slowChecks: string[] | null = [], withRunner = runner): Promise<GradeResult> {
   writeFileSync(workspace.learnerFile(lab), text);
-  return grade(workspace, lab, { runner, slowChecks, withBenchmark: false });
+  return grade(workspace, lab, { runner: withRunner, slowChecks, withBenchmark: false });
 }
+
+const gradeSlow = (text: string, slowChecks: string[] = []) => gradeText(text, slowChecks, impatientRunner);
 
 /** The answer, with the first statement of `poll` replaced. */
 function withPoll(code: string): string {
@@ -50,14 +59,14 @@ test('the answer passes, and the result names the file that ran', async () => {
 });
 
 test('a differential test may exceed the time limit of a single check', async () => {
-  // Burns 2.4 seconds of CPU time in 100 ms slices, on a value that only the differential test uses.
+  // Burns three seconds of CPU time in 100 ms slices, on a value that only the differential test uses.
   const slow = `
-    if (timeoutMs === 999.75 && slowCalls++ < 24) {
+    if (timeoutMs === 999.75 && slowCalls++ < 30) {
       const before = process.cpuUsage();
       for (let used = { user: 0, system: 0 }; used.user + used.system < 100_000; used = process.cpuUsage(before)) {}
     }
     const oldBucketMs`;
-  const result = await gradeText(`${answer.replace('    const oldBucketMs', slow)}let slowCalls = 0;\n`);
+  const result = await gradeSlow(`${answer.replace('    const oldBucketMs', slow)}let slowCalls = 0;\n`);
   expect(firstFailure(result)?.failure?.summary).toBeUndefined();
   expect(result.layers.comparison).toBe('passed');
 });
@@ -65,7 +74,7 @@ test('a differential test may exceed the time limit of a single check', async ()
 describe('code that hangs', () => {
   test('in a gap', async () => {
     const text = withPoll("console.log('here');\n    while (this.intervalMs > 0) {}");
-    const failed = firstFailure(await gradeText(text));
+    const failed = firstFailure(await gradeSlow(text));
     expect([failed?.id, failed?.failure?.kind]).toEqual(['u9', 'hang']);
     expect(failed?.failure?.sent.at(-1)).toBe('queue.poll(999)');
     expect(failed?.failure?.place?.line).toBe(lineOf(text, 'while (this.intervalMs > 0)'));
@@ -74,7 +83,7 @@ describe('code that hangs', () => {
 
   test('in a loop that calls other functions, is located at the loop', async () => {
     const text = answer.replace('while (this.waitMs(nowMs) === 0)', 'while (this.waitMs(nowMs) >= 0)');
-    const failed = firstFailure(await gradeText(text));
+    const failed = firstFailure(await gradeSlow(text));
     expect([failed?.id, failed?.failure?.kind]).toEqual(['u11', 'hang']);
     expect(failed?.failure?.place?.line).toBe(lineOf(text, 'while (this.waitMs(nowMs) >= 0)'));
   });
@@ -84,7 +93,7 @@ describe('code that hangs', () => {
       '    const oldBucketMs',
       '    while (timeoutMs === 20_000 && nowMs > 0) {}\n    const oldBucketMs',
     );
-    const failed = firstFailure(await gradeText(text, ['s2']));
+    const failed = firstFailure(await gradeSlow(text, ['s2']));
     expect([failed?.id, failed?.failure?.kind, failed?.failure?.seed]).toEqual(['s2', 'hang', 2001]);
     expect(failed?.failure?.place?.line).toBe(lineOf(text, 'while (timeoutMs === 20_000'));
     expect(failed?.failure?.diagram[0]).toMatchObject({ from: 'alice', to: 'server' });
@@ -92,20 +101,20 @@ describe('code that hangs', () => {
 
   test('in the differential test, is not accused of loading the reference', async () => {
     const text = answer.replace('    const oldBucketMs', '    while (timeoutMs === 999.75) {}\n    const oldBucketMs');
-    const { obstacle, checks } = await gradeText(text);
+    const { obstacle, checks } = await gradeSlow(text);
     expect(obstacle).toBeNull();
     const failed = checks.find(({ state }) => state === 'failed');
     expect([failed?.id, failed?.failure?.kind]).toEqual(['c1', 'hang']);
   });
 
   test('while printing endlessly', async () => {
-    const failed = firstFailure(await gradeText(withPoll("while (this.intervalMs > 0) console.log('flood');")));
+    const failed = firstFailure(await gradeSlow(withPoll("while (this.intervalMs > 0) console.log('flood');")));
     expect([failed?.id, failed?.failure?.kind]).toEqual(['u9', 'hang']);
   });
 
   test('while loading', async () => {
     const text = `${answer}while (Number(1) > 0) {}\n`;
-    const { obstacle } = await gradeText(text);
+    const { obstacle } = await gradeSlow(text);
     expect(obstacle?.summary).toBe(
       'Your file hangs while loading: it never returns: your code loops or waits ' +
         `forever (line ${lineOf(text, 'while (Number(1) > 0)')})`,

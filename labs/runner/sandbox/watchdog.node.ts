@@ -88,7 +88,8 @@ export class Watchdog {
   private readEvents(): void {
     for (const line of this.readNewLines()) {
       const event = JSON.parse(line) as RunEvent;
-      this.phase = event.event === 'seed' ? 'run' : 'check';
+      // An unhandled error can surface in the middle of a run.
+      if (event.event !== 'stray') this.phase = event.event === 'seed' ? 'run' : 'check';
       if (event.event === 'stuck') this.hasHangReport = true;
       this.recordActivity();
       this.onEvent(event);
