@@ -12,7 +12,8 @@ import { isExhaustive } from '#testing/harness/test-seed.node.js';
 import { runUnderFaults } from '#testing/workloads/run-under-faults.js';
 
 const names = ['alice', 'bob', 'carol'];
-const SEEDS = isExhaustive ? [1, 2, 3] : [1];
+/** Seed 1 takes longer than the others together, and causes no ambiguous outcome. */
+const SEEDS = isExhaustive ? [1, 2, 3] : [2, 3];
 const TIMEOUT = { timeoutMs: 2000 };
 
 /** The outcome of an operation as reported to the caller. */
