@@ -99,3 +99,182 @@ describeSite('every kind of page', (site) => {
     });
   }
 });
+
+describeSite('navigation', (site) => {
+  /** The box becomes a combobox once the index is loaded, and loses the focus for a moment when it does. */
+  const focusSearch = async (page: Page): Promise<void> => {
+    await page.getByPlaceholder('Search').focus();
+    await page.locator('.navbar__search-input[role="combobox"]:focus').waitFor();
+  };
+
+  /** The link below the suggestions contains their query, which distinguishes them from stale suggestions. */
+  const suggestionsShown = (page: Page, query: string): Promise<void> =>
+    page.locator(`[class*="hitFooter_"] a[href$="?${new URLSearchParams({ q: query })}"]`).waitFor();
+
+  /** Returns the page path of each search suggestion. */
+  const suggestionsFor = async (page: Page, query: string): Promise<string[]> => {
+    await page.getByPlaceholder('Search').fill(query);
+    await suggestionsShown(page, query);
+    return page.locator('[class*="hitPath_"]').allTextContents();
+  };
+
+  test('search covers chapters and the API, ranks chapters first, and tolerates a typo', async () => {
+    await site.visit('/', {}, async (page) => {
+      await focusSearch(page);
+      for (const query of ['session timeout', 'split brain', 'fencing token', 'ephemerel znode', 'leader electoin']) {
+        expect((await suggestionsFor(page, query))[0], query).toMatch(/^Book/);
+      }
+      expect(await suggestionsFor(page, 'startServer')).toContainEqual(expect.stringMatching(/Embedded server$/));
+    });
+  });
+
+  test.each([
+    ['FR-02', /^Reference|^Facts/, '/chapters/06-network-protocol/facts/', 'FR-02'],
+    ['fencing token', /Glossary$/, '/glossary/', 'fencing-token'],
+    ['deleteRecursive', /The ZooKeeper class$/, '/api/zoowalk/client/', 'deleterecursive'],
+    ['FrameParser', /^API/, '/api/06-network-protocol/framing/', 'frameparser'],
+    ['Lab 05', /^Labs$/, '/labs/05-jute/', ''],
+    ['use it in your tests', /^API$/, '/use-it-in-your-tests/', ''],
+  ])('a search for "%s" suggests the place that defines it', async (query, location, path, anchor) => {
+    await site.visit('/', {}, async (page) => {
+      const expected = `${new URL(page.url()).pathname}${path.slice(1)}${anchor && '#'}${anchor}`;
+      await focusSearch(page);
+      const index = (await suggestionsFor(page, query)).findIndex((suggestion) => location.test(suggestion));
+      expect(index).not.toBe(-1);
+      await page.locator('[class*="hitPath_"]').nth(index).click();
+      await page.waitForURL(/highlight=/);
+      const { pathname, hash } = new URL(page.url());
+      expect(pathname + hash).toBe(expected);
+    });
+  });
+
+  test("the package's overview has an anchor for each export, which links to its declaration", async () => {
+    await site.visit('/api/zoowalk/#startserver', {}, async (page) => {
+      expect(await page.locator('a[data-named]').textContent()).toBe('startServer');
+      const { names, headings } = await page
+        .locator('article a[id]')
+        .evaluateAll(async (links: HTMLAnchorElement[]) => {
+          const headingAt = async ({ href, hash }: HTMLAnchorElement): Promise<string | undefined> => {
+            const target = new DOMParser().parseFromString(await (await fetch(href)).text(), 'text/html');
+            return target.querySelector(`h2${hash}`)?.textContent?.replace(/\W/g, '');
+          };
+          return { names: links.map((link) => link.textContent), headings: await Promise.all(links.map(headingAt)) };
+        });
+      expect(names).toEqual(expect.arrayContaining(Object.keys(await import('../../chapters/index.node.js'))));
+      expect(headings).toEqual(names);
+    });
+  });
+
+  test('a keyboard search leads to a page that contains the term', async () => {
+    await site.visit('/', {}, async (page) => {
+      await focusSearch(page);
+      await page.keyboard.type('NodeExists');
+      await suggestionsShown(page, 'NodeExists');
+      await page.keyboard.press('ArrowDown');
+      await page.keyboard.press('Enter');
+      await page.waitForURL(/highlight=nodeexists/);
+      await page.locator('article', { hasText: 'NodeExists' }).waitFor();
+    });
+  });
+
+  test('the color mode can be toggled and survives a reload', async () => {
+    await site.visit('/chapters/00-introduction', {}, async (page) => {
+      const theme = () => page.evaluate(() => document.documentElement.dataset.theme);
+      const backgroundColor = () => page.evaluate(() => getComputedStyle(document.documentElement).backgroundColor);
+      const toggle = page.getByRole('button', { name: /dark and light mode|Switch between/ });
+      const before = await backgroundColor();
+      for (let clicks = 0; (await theme()) !== 'dark' && clicks < 3; clicks++) await toggle.click();
+      expect(await theme()).toBe('dark');
+      expect(await backgroundColor()).not.toBe(before);
+      await page.reload();
+      await pageReady(page);
+      expect(await theme()).toBe('dark');
+    });
+  });
+
+  test('the sidebar lists all 34 chapters in five parts, and Next opens the following chapter', async () => {
+    await site.visit('/chapters/06-network-protocol', {}, async (page) => {
+      const links = page.locator('.theme-doc-sidebar-menu a[href*="/chapters/"]');
+      const labels = await links.allTextContents();
+      expect(labels.map((label) => label.slice(0, 2))).toEqual(
+        Array.from({ length: 34 }, (_, i) => String(i).padStart(2, '0')),
+      );
+      expect(await page.locator('.theme-doc-sidebar-item-category-level-1').count()).toBe(5);
+      await page.locator('.pagination-nav__link--next').click();
+      await page.waitForURL('**/chapters/07-standalone-startup/');
+    });
+  });
+
+  test('a fact reference shows a tooltip on keyboard focus and links to its row', async () => {
+    await site.visit('/chapters/06-network-protocol', {}, async (page) => {
+      const ref = page.locator('main a', { hasText: /^FR-02$/ }).first();
+      await ref.focus();
+      const hint = page.getByRole('tooltip');
+      await hint.waitFor();
+      expect(await hint.textContent()).toMatch(/jute\.maxbuffer/);
+      await page.keyboard.press('Escape');
+      await hint.waitFor({ state: 'detached' });
+      await ref.click();
+      await page.waitForURL(/facts\/#FR-02$/);
+      expect(await page.locator('[data-named]').textContent()).toMatch(/^FR-02/);
+    });
+  });
+
+  test('the first Tab skips to the content', async () => {
+    await site.visit('/chapters/00-introduction', {}, async (page) => {
+      await page.keyboard.press('Tab');
+      expect(await page.evaluate(() => document.activeElement?.textContent)).toBe('Skip to main content');
+    });
+  });
+
+  test('the phone menu opens and lists the chapters', async () => {
+    await site.visit('/chapters/00-introduction', { viewport: NARROW }, async (page) => {
+      await page.getByRole('button', { name: 'Toggle navigation bar' }).click();
+      await page
+        .locator('.navbar-sidebar')
+        .getByRole('link', { name: /^29 Zab/ })
+        .click();
+      await page.waitForURL(/29-zab/);
+    });
+  });
+
+  test.skipIf(repositoryUrl !== null)('a snippet links to its line in the source file', async () => {
+    await site.visit('/chapters/06-network-protocol', {}, async (page) => {
+      const snippet = page.locator('figure', { has: page.locator('figcaption') }).first();
+      const firstLine = await snippet.locator('.token-line').first().textContent();
+      await snippet.locator('figcaption a').click();
+      await page.waitForURL(/\/source\/chapters\/06-network-protocol\/.*\.ts\/#L\d+$/);
+      expect(await page.locator('code[data-named]').textContent()).toContain(firstLine?.trim());
+    });
+  });
+
+  test('lab answers are shown until the reader hides them, for the whole site', async () => {
+    await site.visit('/chapters/17-leader', {}, async (page) => {
+      const listing = page.locator('figure[data-lab-answer]').first();
+      const gap = listing.getByText('// You write this in lab');
+      expect(await listing.textContent()).toContain('this.outstanding.push(proposal)');
+      await page.getByLabel('I am doing the labs: hide the answers').check();
+      await gap.waitFor();
+      expect(await listing.textContent()).not.toContain('this.outstanding.push(proposal)');
+
+      await page.goto(page.url().replace('17-leader', '15-fast-leader-election'));
+      await gap.waitFor();
+      await listing.getByRole('button', { name: 'Show the answer to lab 15.' }).click();
+      await gap.waitFor({ state: 'detached' });
+      expect(await page.getByText('// You write this in lab').count()).toBeGreaterThan(0);
+
+      await page.getByLabel('I am doing the labs: hide the answers').uncheck();
+      await page.getByText('// You write this in lab').first().waitFor({ state: 'detached' });
+    });
+  });
+
+  test("a tour stop links to Apache's source and to ours", async () => {
+    await site.visit('/chapters/17-leader', {}, async (page) => {
+      const links = page.locator('.tour > li', { hasText: /^\s*Leader\.tryToCommit/ }).getByRole('link');
+      expect(await links.evaluateAll((all) => all.map((link) => link.getAttribute('href')))).toEqual([
+        expect.stringMatching(/\/apache\/zookeeper\/blob\/release-3\.9\.5\/.*\/Leader\.java#L\d+$/),
+        expect.stringMatching(/\/chapters\/17-leader\/proposals\.ts\/?#L\d+/),
+      ]);
+    });
+  });
+});
