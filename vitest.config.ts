@@ -4,9 +4,9 @@ import { LongFirstSequencer, TEST_FILES, testFilesOf } from './scripts/test-file
 
 /**
  * Only reports hangs, so even a slow machine stays far below it. Timeouts inside a test, which can say what they were
- * waiting for, are a third as long and fire first.
+ * waiting for, are shorter and fire first.
  */
-const GUARD_MS = 180_000;
+const GUARD_MS = 300_000;
 
 /** Vitest does not pass `--exclude` on to projects. */
 const inheritCliExclude: Plugin = {

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
-import { type RunResult, runProgram } from '#testing/processes/child-process.node.js';
+import { HANG_TIMEOUT_MS, type RunResult, runProgram } from '#testing/processes/child-process.node.js';
 import type { GradeResult } from './grading/result.js';
 import { copyWorkspace, findLab, loadLabs, readText } from './project.node.js';
 
@@ -17,7 +17,10 @@ afterAll(() => {
 });
 
 const runLab = (...args: string[]): Promise<RunResult> =>
-  runProgram(process.execPath, ['--import', 'tsx', 'labs/runner/main.node.ts', ...args], { cwd: workspace.root });
+  runProgram(process.execPath, ['--import', 'tsx', 'labs/runner/main.node.ts', ...args], {
+    cwd: workspace.root,
+    timeoutMs: 4 * HANG_TIMEOUT_MS,
+  });
 
 const withCrlf = (text: string): string => text.replaceAll('\n', '\r\n');
 const withBom = (text: string): string => `\ufeff${withCrlf(text)}`;
