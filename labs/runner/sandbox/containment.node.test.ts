@@ -34,13 +34,12 @@ afterAll(() => {
   workspace[Symbol.dispose]();
 });
 
-/** @param slowChecks the simulated checks to run, null for all; they load the whole server */
-function gradeText(text: string, slowChecks: string[] | null = [], withRunner = runner): Promise<GradeResult> {
+function gradeText(text: string, withRunner = runner): Promise<GradeResult> {
   writeFileSync(workspace.learnerFile(lab), text);
-  return grade(workspace, lab, { runner: withRunner, slowChecks, withBenchmark: false });
+  return grade(workspace, lab, { runner: withRunner, withBenchmark: false });
 }
 
-const gradeSlow = (text: string, slowChecks: string[] = []) => gradeText(text, slowChecks, impatientRunner);
+const gradeSlow = (text: string) => gradeText(text, impatientRunner);
 
 /** The answer, with the first statement of `poll` replaced. */
 function withPoll(code: string): string {
@@ -52,7 +51,7 @@ function withPoll(code: string): string {
 const lineOf = (text: string, part: string): number => text.split('\n').findIndex((line) => line.includes(part)) + 1;
 
 test('the answer passes, and the result names the file that ran', async () => {
-  const result = await gradeText(answer, null);
+  const result = await gradeText(answer);
   expect([result.state, result.ran]).toEqual(['passed', 'labs/11-session-buckets/expiry-queue.ts']);
   expect(result.modules).toContain(workspace.learnerFile(lab));
   expect(result.modules).not.toContain(workspace.referenceFile(lab));
@@ -68,7 +67,7 @@ test('a differential test may exceed the time limit of a single check', async ()
     const oldBucketMs`;
   const result = await gradeSlow(`${answer.replace('    const oldBucketMs', slow)}let slowCalls = 0;\n`);
   expect(firstFailure(result)?.failure?.summary).toBeUndefined();
-  expect(result.layers.comparison).toBe('passed');
+  expect(result.state).toBe('passed');
 });
 
 describe('code that hangs', () => {
@@ -93,7 +92,7 @@ describe('code that hangs', () => {
       '    const oldBucketMs',
       '    while (timeoutMs === 20_000 && nowMs > 0) {}\n    const oldBucketMs',
     );
-    const failed = firstFailure(await gradeSlow(text, ['s2']));
+    const failed = firstFailure(await gradeSlow(text));
     expect([failed?.id, failed?.failure?.kind, failed?.failure?.seed]).toEqual(['s2', 'hang', 2001]);
     expect(failed?.failure?.place?.line).toBe(lineOf(text, 'while (timeoutMs === 20_000'));
     expect(failed?.failure?.diagram[0]).toMatchObject({ from: 'alice', to: 'server' });
@@ -159,7 +158,6 @@ test('an unhandled rejection fails the run', async () => {
     withPoll(
       "if (nowMs === 999) void Promise.reject(new Error('left over'));\n    if (nowMs < this.nextBucketMs) return [];",
     ),
-    null,
   );
   expect(result.state).toBe('failed');
   expect(result.obstacle?.details.join()).toContain('left over');
@@ -227,7 +225,6 @@ test.each([
 test('importing another chapter is allowed', async () => {
   const result = await gradeText(
     `import { invariant } from '#00-introduction/invariant.js';\ninvariant('it-loads', true);\n${answer}`,
-    null,
   );
   expect(result.state).toBe('passed');
 });
