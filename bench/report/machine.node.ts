@@ -1,9 +1,10 @@
 /** Describes the hardware and software that a benchmark ran on. */
-import { execFileSync, type StdioOptions, spawnSync } from 'node:child_process';
+import { execFileSync, type StdioOptions } from 'node:child_process';
 import { closeSync, fdatasyncSync, openSync, rmSync, writeSync } from 'node:fs';
 import { cpus, release, totalmem, type } from 'node:os';
 import { join } from 'node:path';
-import { apacheVersion, javaBinary } from '#testing/peers/peers.node.js';
+import { javaVersion } from '#testing/peers/jdk.node.js';
+import { apacheVersion } from '#testing/peers/peers.node.js';
 import { repositoryRoot } from '../repository.node.js';
 import type { Machine } from '../results.js';
 import { createScratchDir } from '../scratch-dir.node.js';
@@ -35,11 +36,6 @@ export function currentCommit(): string | null {
   } catch {
     return null;
   }
-}
-
-function javaVersion(): string | null {
-  const { stderr } = spawnSync(javaBinary, ['-version'], { encoding: 'utf8' });
-  return /"(.+?)"/.exec(stderr ?? '')?.[1] ?? null;
 }
 
 /** Measures the disk that holds the servers' data directories. */

@@ -69,7 +69,7 @@ export function findMissingPrerequisite(kind: Competitor): string | null {
   const { bundle } = OUR_PROGRAM;
   if (kind === 'ours' && !existsSync(bundle)) return `${bundle} does not exist; build it with: npm run build`;
   if (kind === 'apache' && !isApacheServerInstalled()) {
-    return 'Apache ZooKeeper is not installed; install it with: npm run setup:peers (Debian, as root)';
+    return 'Apache ZooKeeper is not installed; install it with: npm run setup:peers';
   }
   return null;
 }

@@ -3,7 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
-import { javaBinary, zookeeperJar } from '#testing/peers/peers.node.js';
+import { classPathOptions } from '#testing/peers/java.node.js';
+import { javaBinary } from '#testing/peers/peers.node.js';
 import type { ToolResult } from '../results.js';
 import { type Competitor, type Program, programOf } from '../servers/competitors.node.js';
 
@@ -14,7 +15,7 @@ export function measureTools(kind: Competitor, dir: string): Record<string, Tool
   const snapshot = join(dir, sortSnapshotNames(names)[0]?.name ?? '');
   const { nodePath, bundle } = programOf(kind);
   const ours = [nodePath, bundle, 'files'];
-  const apache = [javaBinary, '-Xmx4g', '-cp', zookeeperJar];
+  const apache = [javaBinary, '-Xmx4g', ...classPathOptions()];
   const server = 'org.apache.zookeeper.server';
   if (kind === 'apache') {
     return {

@@ -200,7 +200,7 @@ describeServers('SASL authentication', (server) => {
         file,
         'Client { org.apache.zookeeper.server.auth.DigestLoginModule required username="bob" password="secret"; };\n',
       );
-      const properties = { 'java.security.auth.login.config': file };
+      const properties = { 'java.security.auth.login.config': file, 'zookeeper.fips-mode': 'false' };
       const commands = ['create /of-the-shell', 'setAcl /of-the-shell auth::cdrwa', 'getAcl /of-the-shell'];
       const { stdout } = await runZkCli({ port: running.port, properties }, commands);
       expect(stdout).toContain("'sasl,'bob\n: cdrwa\n");

@@ -15,8 +15,8 @@ import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 import { openCClient } from '#testing/peers/c-client.node.js';
 import { openNodeClient } from '#testing/peers/node-client.node.js';
-import { peers, systemPython, zkCliScript } from '#testing/peers/peers.node.js';
-import { zkCliEnvironment } from '#testing/peers/zk-cli.node.js';
+import { peers, systemPython } from '#testing/peers/peers.node.js';
+import { spawnZkCli } from '#testing/peers/zk-cli.node.js';
 import { type InteractiveProcess, spawnInteractive } from '#testing/processes/interactive-process.node.js';
 import { startSwitchableProxy } from '#testing/processes/switchable-proxy.node.js';
 
@@ -155,7 +155,7 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
   describeServerProcesses('zkCli.sh with', (server) => {
     test('keeps its session, ephemeral node and watch across a restart', async () => {
       await using running = await startBehindProxy(server);
-      await using shell = spawnInteractive(zkCliScript, ['-server', `127.0.0.1:${running.port}`], zkCliEnvironment());
+      await using shell = spawnZkCli(`127.0.0.1:${running.port}`);
       await shell.waitFor(/state:SyncConnected type:None/);
       shell.sendLine('create -e /mine before');
       shell.sendLine('get -s -w /mine');

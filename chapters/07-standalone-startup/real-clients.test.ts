@@ -14,9 +14,8 @@ import { describeWithPeers, useSharedServer } from '#testing/harness/describe-se
 import { proves } from '#testing/harness/proves.js';
 import { type CClient, openCClient, runCClient } from '#testing/peers/c-client.node.js';
 import { type NodeClientError, openNodeClient } from '#testing/peers/node-client.node.js';
-import { peers, zkCliScript } from '#testing/peers/peers.node.js';
-import { runZkCli, runZkCliCommand, zkCliEnvironment } from '#testing/peers/zk-cli.node.js';
-import { spawnInteractive } from '#testing/processes/interactive-process.node.js';
+import { peers } from '#testing/peers/peers.node.js';
+import { runZkCli, runZkCliCommand, spawnZkCli } from '#testing/peers/zk-cli.node.js';
 
 describeWithPeers([peers.zkCli], "Apache's shell", () => {
   describeServerProcesses('zkCli.sh with', (server) => {
@@ -180,8 +179,8 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
       const file = join(dir, 'jaas.conf');
       const module = 'org.apache.zookeeper.server.auth.DigestLoginModule';
       writeFileSync(file, `Client { ${module} required username="alice" password="secret"; };\n`);
-      const env = zkCliEnvironment({ 'java.security.auth.login.config': file });
-      await using client = spawnInteractive(zkCliScript, ['-server', `127.0.0.1:${running.port}`], env);
+      const properties = { 'java.security.auth.login.config': file, 'zookeeper.fips-mode': 'false' };
+      await using client = spawnZkCli(`127.0.0.1:${running.port}`, { properties });
       const states = (await client.waitFor(/state:AuthFailed/)).match(/state:\w+/g);
       expect(states).toEqual(['state:SyncConnected', 'state:AuthFailed']);
       client.sendLine('ls /');

@@ -7,8 +7,8 @@ import { connect } from '#10-client-cnxn/connect.node.js';
 import { startEnsemble } from '#commands/server/start-ensemble.node.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { openNodeClient } from '#testing/peers/node-client.node.js';
-import { cClientBinary, peers, systemPython, zkCliScript } from '#testing/peers/peers.node.js';
-import { zkCliEnvironment } from '#testing/peers/zk-cli.node.js';
+import { cClientBinary, peers, systemPython } from '#testing/peers/peers.node.js';
+import { spawnZkCli } from '#testing/peers/zk-cli.node.js';
 import { spawnInteractive } from '#testing/processes/interactive-process.node.js';
 
 /** The ephemeral nodes that kazoo, cli_mt, zkCli.sh and node-zookeeper-client create. */
@@ -31,7 +31,7 @@ describeWithPeers([peers.kazoo, peers.cClient, peers.zkCli], 'third-party client
     await cClient.waitFor(/name = \/c\n/);
     cClient.sendLine('get /c');
     await cClient.waitFor(/ephemeralOwner.*\n/);
-    await using shell = spawnInteractive(zkCliScript, ['-server', zoo.connectString], zkCliEnvironment());
+    await using shell = spawnZkCli(zoo.connectString);
     await shell.waitFor(/state:SyncConnected type:None/);
     shell.sendLine('create -e /shell before');
     shell.sendLine('get -s -w /shell');

@@ -15,7 +15,7 @@ const MODULE = 'org.apache.zookeeper.server.auth.DigestLoginModule';
 
 describeWithPeers([peers.apacheServer], "SASL between Apache's servers and ours", () => {
   test('either implementation can lead, and writes replicate to all servers', async () => {
-    const properties = { 'java.security.auth.login.config': join(dir, 'jaas.conf') };
+    const properties = { 'java.security.auth.login.config': join(dir, 'jaas.conf'), 'zookeeper.fips-mode': 'false' };
     writeFileSync(
       join(dir, 'jaas.conf'),
       `QuorumServer { ${MODULE} required user_zoo="secret"; };

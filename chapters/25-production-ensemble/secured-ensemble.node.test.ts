@@ -40,6 +40,7 @@ QuorumLearner { ${DIGEST_MODULE} required username="zoo" password="zoo-secret"; 
 );
 const PROPERTIES = {
   'java.security.auth.login.config': join(dir, 'jaas.conf'),
+  'zookeeper.fips-mode': 'false',
   'zookeeper.sessionRequireClientSASLAuth': 'true',
   'zookeeper.superUser': 'admin',
 };

@@ -85,7 +85,7 @@ async function runOurs(kind: 'log' | 'snapshot', file: string): Promise<readonly
 
 /** Runs one of Apache's tools, and rejects if it fails or reports corruption. */
 async function runApacheTool(tool: string, ...args: string[]): Promise<string> {
-  const java = [...jvmOptions(['/usr/share/java/slf4j-nop.jar']), `org.apache.zookeeper.server.${tool}`];
+  const java = [...jvmOptions(), `org.apache.zookeeper.server.${tool}`];
   const { exitCode, stdout, stderr } = await runProgram(javaBinary, [...java, ...args]);
   const succeeded = exitCode === 0 && stderr === '' && !/CRC ERROR|Exception|corrupt/i.test(stdout);
   if (!succeeded) throw new Error(`${tool} ${args.join(' ')} exited with ${exitCode}:\n${stdout}\n${stderr}`);

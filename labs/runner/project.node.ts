@@ -112,6 +112,7 @@ async function loadLab(root: string, folder: string): Promise<Lab> {
 
 /** Everything that a copy needs to run a lab. */
 const COPIED_PATHS = ['chapters', 'labs', 'package.json', 'tsconfig.json'] as const;
+const LINKED_PATHS = ['node_modules', '.peers'] as const;
 
 /** The directory in labs/ that stores the learner's progress. */
 export const PROGRESS_DIR = '.progress';
@@ -131,7 +132,9 @@ export function copyWorkspace(labs: readonly Lab[], from = projectRoot): Workspa
       filter: (path) => !learnerFiles.has(path) && basename(path) !== PROGRESS_DIR,
     });
   }
-  symlinkSync(join(from, 'node_modules'), join(root, 'node_modules'), 'junction');
+  for (const name of LINKED_PATHS) {
+    if (existsSync(join(from, name))) symlinkSync(join(from, name), join(root, name), 'junction');
+  }
   return Object.assign(new Workspace(root), {
     [Symbol.dispose]: () => rmSync(root, { recursive: true, force: true }),
   });

@@ -16,7 +16,7 @@ const stateOf = (tests: readonly { fullName: string; status: string }[], part: s
 test('skips tests whose peer is missing, with the reason in their name', async () => {
   const { tests } = await runVitestOn(sample, { ZOOWALK_REQUIRE_PEERS: '' });
   expect(stateOf(tests, 'nobody')).toEqual([
-    'skipped: beside nobody: Nobody not installed, install with: npm run setup:peers (Debian, as root) runs',
+    'skipped: beside nobody: Nobody not installed, install with: npm run setup:peers runs',
   ]);
 });
 

@@ -61,7 +61,7 @@ const zoowalk: ServerUnderTest = {
 };
 
 function apache(): ServerUnderTest {
-  const version = apacheVersion() ?? '3.8.0';
+  const version = apacheVersion() ?? OUR_VERSION;
   return {
     name: 'apache',
     version,

@@ -1,5 +1,5 @@
 /**
- * Runs Debian's Apache ZooKeeper as a child process, with a temporary zoo.cfg and data directory, a free port, no admin
+ * Runs Apache ZooKeeper as a child process, with a temporary zoo.cfg and data directory, a free port, no admin
  * server and all four-letter words enabled.
  */
 
@@ -9,11 +9,14 @@ import { join } from 'node:path';
 import { formatProperties } from '#07-standalone-startup/config/properties-writer.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
-import { jvmOptions } from '#testing/peers/java.node.js';
-import { assertInstalled, javaBinary, peers, zookeeperClassPath } from '#testing/peers/peers.node.js';
+import { mainJars, oldestJars } from '#testing/peers/jars.node.js';
+import { classPathOptions, FAST_STARTUP_OPTIONS, jvmOptions, propertyOptions } from '#testing/peers/java.node.js';
+import { assertInstalled, javaBinary, peers } from '#testing/peers/peers.node.js';
 import { HANG_TIMEOUT_MS, spawnManaged } from '#testing/processes/child-process.node.js';
 
 export interface ApacheServerOptions {
+  /** Which of the two releases in pom.xml to run. Default: `main`. */
+  readonly release?: 'main' | 'oldest';
   /** The client port. Default: a free port. */
   readonly port?: number;
   /** Default: a temporary directory that is deleted on disposal. A given directory is kept. */
@@ -66,7 +69,7 @@ export const isApacheServerInstalled = (): boolean => peers.apacheServer.isInsta
  * @throws {Error} (as a rejection) if it is not installed or exits first; the message includes its log
  */
 export async function startApacheServer(options: ApacheServerOptions = {}): Promise<ApacheServer> {
-  assertInstalled(peers.apacheServer);
+  assertInstalled(options.release === 'oldest' ? peers.oldestApacheServer : peers.apacheServer);
   for (let attempt = 1; ; attempt++) {
     try {
       return await startOnce(options, options.port ?? (await freePort()));
@@ -142,8 +145,6 @@ function writeConfigFiles(
   writeFileSync(target.configFile, formatProperties(config));
 }
 
-const LOGGER_JAR = '/usr/share/java/slf4j-simple.jar';
-
 function javaArguments(options: ApacheServerOptions, configFile: string): string[] {
   const properties: Record<string, string> = {
     'org.slf4j.simpleLogger.defaultLogLevel': options.logLevel ?? 'error',
@@ -151,17 +152,20 @@ function javaArguments(options: ApacheServerOptions, configFile: string): string
     'zookeeper.jmx.log4j.disable': 'true',
     ...options.properties,
   };
-  const classPath = [LOGGER_JAR, ...(options.classPath ?? [])];
   return [
     `-Xmx${options.heapMb ?? 256}m`,
-    ...(options.javaOptions
-      ? [...options.javaOptions, '-cp', [zookeeperClassPath, ...classPath].join(':')]
-      : jvmOptions(classPath)),
-    ...Object.entries(properties).map(([key, value]) => `-D${key}=${value}`),
+    ...runtimeOptions(options),
+    ...propertyOptions(properties),
     // This class also runs a standalone server if the configuration has no ensemble.
     'org.apache.zookeeper.server.quorum.QuorumPeerMain',
     configFile,
   ];
+}
+
+function runtimeOptions({ release = 'main', javaOptions, classPath = [] }: ApacheServerOptions): string[] {
+  if (release === 'main' && javaOptions === undefined) return jvmOptions(classPath);
+  const jars = release === 'main' ? mainJars() : oldestJars();
+  return [...(javaOptions ?? FAST_STARTUP_OPTIONS), ...classPathOptions([...jars, ...classPath])];
 }
 
 /** If probed before its database is loaded, 3.8.0 fails internally and leaves the connection open without replying. */

@@ -3,18 +3,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
 import { jvmOptions, runJava } from '#testing/peers/java.node.js';
-import {
-  assertInstalled,
-  curatorDiscoveryJar,
-  curatorRecipesJar,
-  javaBinary,
-  peers,
-} from '#testing/peers/peers.node.js';
+import { assertInstalled, javaBinary, peers } from '#testing/peers/peers.node.js';
 import { type RunResult, runProgram } from '#testing/processes/child-process.node.js';
 import { type InteractiveProcess, spawnInteractive } from '#testing/processes/interactive-process.node.js';
-
-/** The jars' manifests list all their dependencies except a logger. */
-const JARS = [curatorRecipesJar, curatorDiscoveryJar, '/usr/share/java/slf4j-nop.jar'];
 
 /** Compiled programs. Disposal deletes their class files. */
 export interface CuratorPrograms extends Disposable {
@@ -32,7 +23,7 @@ export function spawnCurator(servers: number | string, body: string): Interactiv
   const directory = createTempDirectory();
   const file = join(directory, 'Program.java');
   writeFileSync(file, javaSource(typeof servers === 'number' ? `127.0.0.1:${servers}` : servers, body));
-  const child = spawnInteractive(javaBinary, [...jvmOptions(JARS), file]);
+  const child = spawnInteractive(javaBinary, [...jvmOptions(), file]);
   return {
     ...child,
     [Symbol.asyncDispose]: async () => {
@@ -50,14 +41,14 @@ export async function compileCuratorPrograms(sourceFiles: readonly string[]): Pr
   assertInstalled(peers.curator);
   const directory = createTempDirectory();
   // Unlike the javac command, the compiler's main class can use the class archive.
-  const compiler = ['com.sun.tools.javac.Main', '-cp', JARS.join(':'), '-d', directory];
+  const compiler = ['com.sun.tools.javac.Main', '-d', directory];
   const { exitCode, stderr } = await runJava([...compiler, ...sourceFiles]);
   if (exitCode !== 0) {
     removeTempDirectory(directory);
     throw new Error(`javac failed:\n${stderr}`);
   }
   return {
-    run: (mainClass, ...args) => runProgram(javaBinary, [...jvmOptions([...JARS, directory]), mainClass, ...args]),
+    run: (mainClass, ...args) => runProgram(javaBinary, [...jvmOptions([directory]), mainClass, ...args]),
     [Symbol.dispose]: () => removeTempDirectory(directory),
   };
 }

@@ -1,29 +1,27 @@
 /**
  * The third-party programs ("peers") that tests run against, such as Apache's server and clients, kazoo, Curator,
- * Chromium, collectd and etcd. They come from Debian packages. If one is missing, its tests are skipped with a notice,
- * or fail with ZOOWALK_REQUIRE_PEERS=1. ZOOWALK_SKIP_PEERS=1 skips them even if they are installed.
+ * Chromium, collectd and etcd. The Java peers come from pom.xml, and the others from Debian packages. If one is missing,
+ * its tests are skipped with a notice, or fail with ZOOWALK_REQUIRE_PEERS=1. ZOOWALK_SKIP_PEERS=1 skips them even if they
+ * are installed.
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
+import { artifactVersion, mainJars, oldestJars } from '#testing/peers/jars.node.js';
+import { findJdkTool, javaVersion } from '#testing/peers/jdk.node.js';
 
 export interface Peer {
   /** The display name. */
   readonly title: string;
-  readonly debianPackage: string;
+  /** Absent if the peer comes from Maven. */
+  readonly debianPackage?: string;
   isInstalled(): boolean;
+  /** Absent if the version is that of the Debian package. */
+  version?(): string | null;
 }
 
-export const zookeeperJar = '/usr/share/java/zookeeper.jar';
-/** The jar's manifest lists its dependencies, except two that Netty needs for TLS. */
-export const zookeeperClassPath = `${zookeeperJar}:/usr/share/java/netty-codec.jar:/usr/share/java/netty-resolver.jar`;
-export const zkCliScript = '/usr/share/zookeeper/bin/zkCli.sh';
 export const cClientBinary = '/usr/lib/zookeeper/bin/cli_mt';
 /** An absolute path, because another python3 earlier in PATH would not see Debian's packages. */
 export const systemPython = '/usr/bin/python3';
-export const curatorRecipesJar = '/usr/share/java/curator-recipes.jar';
-export const curatorDiscoveryJar = '/usr/share/java/curator-x-discovery.jar';
-export const junitConsoleJar = '/usr/share/java/junit-platform-console-standalone.jar';
-export const jacksonJar = '/usr/share/java/jackson-databind.jar';
 export const chromiumBinary = '/usr/bin/chromium';
 
 export const collectdBinary = '/usr/sbin/collectd';
@@ -35,20 +33,21 @@ export const etcdBinary = '/usr/bin/etcd';
 export const etcdctlBinary = '/usr/bin/etcdctl';
 export const h2loadBinary = '/usr/bin/h2load';
 
-export const javaBinary = '/usr/bin/java';
-/** Java needs the compiler to run a program from source. */
-const javaCompiler = '/usr/bin/javac';
+export const javaBinary: string = findJdkTool('java') ?? 'java';
 
 export const peers = {
-  apacheServer: {
-    title: 'Apache ZooKeeper',
-    debianPackage: 'zookeeper',
-    isInstalled: () => existsSync(zookeeperJar) && existsSync(javaBinary),
-  },
-  zkCli: {
-    title: "zkCli, Apache ZooKeeper's CLI",
-    debianPackage: 'zookeeper',
-    isInstalled: () => existsSync(zkCliScript) && existsSync(javaBinary),
+  apacheServer: javaPeer('Apache ZooKeeper', 'zookeeper', 'java'),
+  oldestApacheServer: javaPeer('the oldest tested Apache ZooKeeper', 'zookeeper', 'java', oldestJars),
+  zkCli: javaPeer("zkCli, Apache ZooKeeper's CLI", 'zookeeper', 'java'),
+  curator: javaPeer('Curator, the fluent Java client', 'curator-recipes', 'javac'),
+  curatorDiscovery: javaPeer("Curator's service discovery", 'curator-x-discovery', 'javac'),
+  junit: javaPeer("JUnit's console launcher", 'junit-platform-console-standalone', 'javac'),
+  jackson: javaPeer('Jackson, a JSON parser for Java', 'jackson-databind', 'javac'),
+  jdk: {
+    title: 'the JDK',
+    debianPackage: 'default-jdk-headless',
+    isInstalled: () => findJdkTool('javac') !== null,
+    version: javaVersion,
   },
   cClient: {
     title: "ZooKeeper's C client",
@@ -64,31 +63,6 @@ export const peers = {
     title: 'pytest',
     debianPackage: 'python3-pytest',
     isInstalled: () => existsSync(systemPython) && existsSync('/usr/lib/python3/dist-packages/pytest'),
-  },
-  junit: {
-    title: 'JUnit 5',
-    debianPackage: 'junit5',
-    isInstalled: () => existsSync(junitConsoleJar),
-  },
-  jackson: {
-    title: 'Jackson, a JSON parser for Java',
-    debianPackage: 'libjackson2-databind-java',
-    isInstalled: () => existsSync(jacksonJar),
-  },
-  jdk: {
-    title: 'the Java compiler',
-    debianPackage: 'default-jdk-headless',
-    isInstalled: () => existsSync(javaCompiler),
-  },
-  curator: {
-    title: 'Curator, the fluent Java client',
-    debianPackage: 'libcurator-recipes-java',
-    isInstalled: () => existsSync(curatorRecipesJar) && existsSync(javaCompiler),
-  },
-  curatorDiscovery: {
-    title: "Curator's service discovery",
-    debianPackage: 'libcurator-discovery-java',
-    isInstalled: () => existsSync(curatorDiscoveryJar) && existsSync(javaCompiler),
   },
   chromium: {
     title: 'Chromium',
@@ -127,7 +101,7 @@ export const peers = {
   },
 } as const satisfies Record<string, Peer>;
 
-export const PEER_INSTALL_HINT = 'install with: npm run setup:peers (Debian, as root)';
+export const PEER_INSTALL_HINT = 'install with: npm run setup:peers';
 
 /** Whether a missing peer is a failure, as it is in CI. */
 export const peersAreRequired = (): boolean => process.env.ZOOWALK_REQUIRE_PEERS === '1';
@@ -146,14 +120,14 @@ export function missingPeers(): Peer[] {
 export function missingPeersMessage(): string | null {
   const missing = peersAreSkipped() ? [] : missingPeers();
   if (missing.length === 0) return null;
-  const names = missing.map((peer) => `${peer.title} (package ${peer.debianPackage})`).join(', ');
+  const names = missing.map((peer) => `${peer.title}${packageNote(peer)}`).join(', ');
   return `Tests were skipped because these programs are not installed: ${names}; ${PEER_INSTALL_HINT}`;
 }
 
 /** @throws {Error} if the peer is missing; the message says how to install it */
 export function assertInstalled(peer: Peer): void {
   if (!peer.isInstalled()) {
-    throw new Error(`${peer.title} is not installed (package ${peer.debianPackage}); ${PEER_INSTALL_HINT}`);
+    throw new Error(`${peer.title} is not installed${packageNote(peer)}; ${PEER_INSTALL_HINT}`);
   }
 }
 
@@ -163,15 +137,17 @@ export function etcdVersion(): string | null {
   return /^etcd Version: (\S+)$/m.exec(stdout ?? '')?.[1] ?? null;
 }
 
-/**
- * Returns the version of Apache's server, from its jar's file name.
- * @returns null if the version cannot be determined
- */
+/** @returns null if Apache's server is not installed */
 export function apacheVersion(): string | null {
-  if (!peers.apacheServer.isInstalled()) return null;
-  for (const name of readdirSync('/usr/share/java')) {
-    const version = /^zookeeper-(\d+\.\d+\.\d+)\.jar$/.exec(name)?.[1];
-    if (version !== undefined) return version;
-  }
-  return null;
+  return artifactVersion('zookeeper');
+}
+
+/** @param tool `javac` for a library, whose test programs are compiled from source */
+function javaPeer(title: string, artifact: string, tool: 'java' | 'javac', jars: () => string[] = mainJars): Peer {
+  const version = (): string | null => artifactVersion(artifact, jars());
+  return { title, version, isInstalled: () => version() !== null && findJdkTool(tool) !== null };
+}
+
+function packageNote({ debianPackage }: Peer): string {
+  return debianPackage === undefined ? '' : ` (package ${debianPackage})`;
 }

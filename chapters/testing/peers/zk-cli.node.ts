@@ -1,7 +1,7 @@
-/** Runs Apache's CLI, zkCli.sh, against any server, with a script on stdin or a single command. */
+/** Runs Apache's CLI, the class behind zkCli.sh, against any server, with a script on stdin or a single command. */
 
-import { jvmOptions } from '#testing/peers/java.node.js';
-import { assertInstalled, peers, zkCliScript } from '#testing/peers/peers.node.js';
+import { jvmOptions, propertyOptions } from '#testing/peers/java.node.js';
+import { assertInstalled, javaBinary, peers } from '#testing/peers/peers.node.js';
 import { type RunResult, runProgram } from '#testing/processes/child-process.node.js';
 import { type InteractiveProcess, spawnInteractive } from '#testing/processes/interactive-process.node.js';
 
@@ -34,28 +34,20 @@ export function runZkCliCommand(options: ZkCliOptions, ...command: string[]): Pr
  * Starts zkCli interactively.
  * @param servers a connect string
  */
-export function spawnZkCli(servers: string): InteractiveProcess {
-  assertInstalled(peers.zkCli);
-  return spawnInteractive(zkCliScript, ['-server', servers, '-waitforconnection'], zkCliEnvironment());
+export function spawnZkCli(
+  servers: string,
+  { options = [], properties }: Pick<ZkCliOptions, 'options' | 'properties'> = {},
+): InteractiveProcess {
+  return spawnInteractive(javaBinary, [...javaArguments(servers, properties), ...options]);
 }
 
 async function run(options: ZkCliOptions, command: readonly string[], stdin: string): Promise<RunResult> {
-  assertInstalled(peers.zkCli);
   const { host = '127.0.0.1', port, properties } = options;
-  const args = ['-server', `${host}:${port}`, '-waitforconnection', ...(options.options ?? []), ...command];
-  const result = await runProgram(zkCliScript, args, { stdin, env: zkCliEnvironment(properties) });
-  // Debian's package has no logger binding, so SLF4J prints warnings.
-  return { ...result, stderr: result.stderr.replaceAll(/^SLF4J: .*\n/gm, '') };
+  const args = ['-waitforconnection', ...(options.options ?? []), ...command];
+  return runProgram(javaBinary, [...javaArguments(`${host}:${port}`, properties), ...args], { stdin });
 }
 
-/** The environment for zkCli.sh. @param properties system properties, without `-D` */
-export function zkCliEnvironment(properties: Readonly<Record<string, string>> = {}): {
-  readonly CLIENT_JVMFLAGS: string;
-} {
-  const flags = [
-    // The script splits its flags at spaces, so it cannot use a class archive whose path contains one.
-    ...jvmOptions(['/etc/zookeeper/conf']).filter((option) => !/\s/.test(option)),
-    ...Object.entries(properties).map(([key, value]) => `-D${key}=${value}`),
-  ];
-  return { CLIENT_JVMFLAGS: flags.join(' ') };
+function javaArguments(servers: string, properties: ZkCliOptions['properties']): string[] {
+  assertInstalled(peers.zkCli);
+  return [...jvmOptions(), ...propertyOptions(properties), 'org.apache.zookeeper.ZooKeeperMain', '-server', servers];
 }

@@ -6,7 +6,7 @@ import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-dir
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { siteExample } from '#testing/harness/site-example.node.js';
 import { jvmOptions } from '#testing/peers/java.node.js';
-import { jacksonJar, javaBinary, junitConsoleJar, peers, systemPython } from '#testing/peers/peers.node.js';
+import { javaBinary, peers, systemPython } from '#testing/peers/peers.node.js';
 import { runProgram } from '#testing/processes/child-process.node.js';
 
 /** Creates the project, and returns a function that runs a program in it and returns its standard output. */
@@ -34,10 +34,9 @@ describeWithPeers([peers.apacheServer, peers.jdk, peers.junit, peers.jackson], '
   test('the JUnit example passes', async () => {
     const sources = ['Zoowalk.java', 'LeaderTest.java'];
     const run = createProject(sources);
-    const jacksonParts = ['core', 'annotations'].map((part) => jacksonJar.replace('databind', part));
-    const jvm = jvmOptions([junitConsoleJar, jacksonJar, ...jacksonParts, '.']);
+    const jvm = jvmOptions(['.']);
     await run(javaBinary, [...jvm, 'com.sun.tools.javac.Main', ...sources]);
-    const launcher = ['org.junit.platform.console.ConsoleLauncher', '--select-class', 'LeaderTest'];
+    const launcher = ['org.junit.platform.console.ConsoleLauncher', 'execute', '--select-class', 'LeaderTest'];
     expect(await run(javaBinary, [...jvm, ...launcher])).toContain(' 2 tests successful');
   });
 });

@@ -1,0 +1,49 @@
+/** `npm run setup:peers`: installs the third-party programs that the tests, demos and benchmarks run against. */
+import { Command } from 'commander';
+import { isPomResolved } from '#testing/peers/jars.node.js';
+import { missingPeers, type Peer, peers } from '#testing/peers/peers.node.js';
+import { debianVersion, installDebianPackages } from './debian.node.js';
+import { isMavenInstalled, resolveJavaPeers } from './maven.node.js';
+
+new Command('npm run setup:peers --')
+  .description(
+    'Installs the programs that Zoowalk is compared with, and prints their versions.\n\n' +
+      'Maven downloads Apache ZooKeeper and Curator into .peers/. That works on any system with Maven and JDK 17 or later. ' +
+      'Run as root on Debian, this command also installs Maven, a JDK and the other peers, such as kazoo and the C client.',
+  )
+  .addHelpText(
+    'after',
+    `
+Environment:
+  JAVA_HOME            the JDK to use (default: the one on the PATH)
+  ZOOWALK_APACHE_HOME  an unpacked Apache ZooKeeper distribution to use instead`,
+  )
+  .parse();
+
+// A failed step does not stop the later ones: the Java peers are useful even if a Debian package is unavailable.
+const errors = new Set<string>();
+for (const step of [installMissingPackages, resolveJavaPeers, printVersions]) {
+  try {
+    step();
+  } catch (error) {
+    errors.add(error instanceof Error ? error.message : String(error));
+  }
+}
+for (const message of errors) console.error(`setup:peers: ${message}`);
+process.exitCode = errors.size === 0 ? 0 : 1;
+
+function installMissingPackages(): void {
+  const packages = missingPeers().flatMap(({ debianPackage }) => debianPackage ?? []);
+  installDebianPackages(!isPomResolved() && !isMavenInstalled() ? [...packages, 'maven'] : packages);
+}
+
+function printVersions(): void {
+  const all = Object.values<Peer>(peers);
+  const width = Math.max(...all.map(({ title }) => title.length));
+  console.log(['Peers:', ...all.map((peer) => `  ${peer.title.padEnd(width)}  ${describeVersion(peer)}`)].join('\n'));
+}
+
+function describeVersion(peer: Peer): string {
+  if (!peer.isInstalled()) return 'not installed';
+  return peer.version?.() ?? (peer.debianPackage && debianVersion(peer.debianPackage)) ?? 'unknown version';
+}
