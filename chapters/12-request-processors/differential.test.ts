@@ -6,6 +6,7 @@
 import { expect, test } from 'vitest';
 import { startServer } from '#commands/server/start-server.node.js';
 import {
+  COMPARABLE_SINCE,
   DifferentialRunner,
   differentialConfig,
   differentialProperties,
@@ -16,7 +17,7 @@ import { formatDifferentialReport } from '#testing/differential/report.js';
 import { explainFailure } from '#testing/differential/transcript.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { startApacheServer } from '#testing/peers/apache-server.node.js';
-import { apacheVersion, peers } from '#testing/peers/peers.node.js';
+import { apacheHas, peers } from '#testing/peers/peers.node.js';
 
 const SEQUENCES = 60;
 const STEPS = 150;
@@ -24,12 +25,12 @@ const STEPS = 150;
 const WITH_EXPIRATIONS = 6;
 
 describeWithPeers([peers.apacheServer], 'random requests', () => {
-  test(`${SEQUENCES} sequences of ${STEPS} steps give the same results on both servers`, async (context) => {
+  const testIfComparable = test.runIf(apacheHas(COMPARABLE_SINCE));
+  testIfComparable(`${SEQUENCES} sequences of ${STEPS} steps give the same results on both`, async (context) => {
     const properties = differentialProperties;
     await using apache = await startApacheServer({ config: differentialConfig, properties });
     await using zoowalk = await startServer({ config: { ...differentialConfig, ...properties }, quiet: true });
-    const version = apacheVersion() ?? '3.8.0';
-    await using runner = await DifferentialRunner.start({ port: apache.port, version }, zoowalk);
+    await using runner = await DifferentialRunner.start(apache, zoowalk);
     for (let seed = 0; seed < SEQUENCES; seed++) {
       const expirations = seed < WITH_EXPIRATIONS ? 1 : 0;
       const sequence = generateSequence(seed, { steps: STEPS, sessions: 3, expirations });

@@ -62,8 +62,8 @@ function normalizeStep(step: MultiStep): MultiStep {
     case OpCode.create:
     case OpCode.create2:
     case OpCode.createContainer: {
-      const { flags } = step.record;
-      if (!isCreateMode(flags) || isTtl(flags)) throw KeeperException.of(ErrorCode.MarshallingError);
+      const { flags, acl } = step.record;
+      if (acl === null || !isCreateMode(flags) || isTtl(flags)) throw KeeperException.of(ErrorCode.MarshallingError);
       return isContainer(flags) ? { type: OpCode.createContainer, record: step.record } : step;
     }
     case OpCode.createTTL: {

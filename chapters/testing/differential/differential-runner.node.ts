@@ -6,7 +6,9 @@ import { type NormalizationCounts, Normalizer, TxnTimes } from '#testing/differe
 import type { Fields, Observation, Value } from '#testing/differential/observation.js';
 import { SequenceExecutor } from '#testing/differential/sequence-executor.node.js';
 import type { Slot, Step } from '#testing/differential/step.js';
-import { isAtLeast, OUR_VERSION } from '#testing/peers/versions.js';
+
+/** Earlier releases of Apache ZooKeeper answer some of the generated requests differently (DV-01 to DV-05). */
+export const COMPARABLE_SINCE = '3.9.3';
 
 /** Settings for both servers: ticks short enough to wait for session expiration, and no background deletions. */
 export const differentialProperties: Readonly<Record<string, string>> = {
@@ -37,7 +39,6 @@ export type ReplyCounts = Map<string, { readonly succeeded: number; readonly fai
 
 export interface ServerInfo {
   readonly port: number;
-  readonly version: string;
 }
 
 export class DifferentialRunner implements AsyncDisposable {
@@ -46,7 +47,7 @@ export class DifferentialRunner implements AsyncDisposable {
   steps = 0;
   /** Success and failure counts per operation. */
   readonly replyCounts: ReplyCounts = new Map();
-  private readonly comparator: ObservationComparator;
+  private readonly comparator: ObservationComparator = new ObservationComparator();
   private readonly apache: Side;
   private readonly zoowalk: Side;
   private sequences = 0;
@@ -54,12 +55,11 @@ export class DifferentialRunner implements AsyncDisposable {
   private constructor(apache: Side, zoowalk: Side) {
     this.apache = apache;
     this.zoowalk = zoowalk;
-    this.comparator = new ObservationComparator(apache.version);
   }
 
   /** Sequences run under `/d1`, `/d2` and so on, so no other run may use those paths on these servers. */
-  static async start(apache: ServerInfo, zoowalk: { readonly port: number }): Promise<DifferentialRunner> {
-    const sides = await Promise.all([connectAdmin(apache), connectAdmin({ ...zoowalk, version: OUR_VERSION })]);
+  static async start(apache: ServerInfo, zoowalk: ServerInfo): Promise<DifferentialRunner> {
+    const sides = await Promise.all([connectAdmin(apache), connectAdmin(zoowalk)]);
     return new DifferentialRunner(...sides);
   }
 
@@ -84,11 +84,8 @@ export class DifferentialRunner implements AsyncDisposable {
       const [theirs, ours] = await Promise.all([executeStep(apache), executeStep(zoowalk)]);
       this.steps++;
       if (step?.kind === 'requests') this.countReplies(step.slot, ours);
-      const { difference, resyncSteps } = this.comparator.compare(step, theirs, ours);
+      const difference = this.comparator.compare(theirs, ours);
       if (difference) return { stepIndex, difference, history };
-      for (const correction of resyncSteps) {
-        await Promise.all([apache.executor.execute(correction), zoowalk.executor.execute(correction)]);
-      }
       history.push(ours);
     }
     return null;
@@ -117,7 +114,6 @@ export class DifferentialRunner implements AsyncDisposable {
       counts: this.normalizationCounts,
       baseZxid: executor.baseZxid,
       times: side.times,
-      eventsHaveZxid: isAtLeast(side.version, '3.9.0'),
     });
     return { executor, normalizer };
   }
@@ -138,5 +134,5 @@ interface SequenceContext {
 async function connectAdmin(server: ServerInfo): Promise<Side> {
   const admin = await openSession(server.port, { timeoutMs: 2_000_000 });
   await admin.call('auth', { type: 0, scheme: 'digest', auth: Buffer.from('super:super') });
-  return { ...server, admin, times: new TxnTimes(Date.now) };
+  return { port: server.port, admin, times: new TxnTimes(Date.now) };
 }

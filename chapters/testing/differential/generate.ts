@@ -2,17 +2,15 @@
  * Generates step sequences from a seed. Paths and sessions come from small pools so that requests interact: nodes exist
  * or not, versions match or not, and watches fire.
  *
- * These cases are excluded because a 3.8.0 quirk or timing would decide the outcome:
- * - a top-level `check`, which 3.8.0 never answers (DV-03); createSession and deleteContainer from a client, which
- *   3.8.0 accepts and parses at the wrong offset (OP-20);
- * - createTTL with non-TTL flags and a negative TTL, which crashes a 3.8.0 server; createContainer with ephemeral
+ * These cases are excluded because a bug in Apache's server or timing would decide the outcome:
+ * - createSession and deleteContainer from a client, which Apache accepts (OP-20);
+ * - createTTL with non-TTL flags and a negative TTL, which crashes Apache's server; createContainer with ephemeral
  *   flags, whose change record counts as ephemeral until the transaction is applied (CM-5);
- * - a multi or multiRead operation with a null path: for multi, 3.8.0 consumes a zxid without a transaction (FR-08),
- *   and for multiRead it sends results after the error (MU-8); invalid or mismatched flags in a multi (CM-8);
+ * - a multiRead operation with a null path, where Apache sends results after the error (MU-11);
+ * - a truncated write other than a multi, and a create with a null ACL in a multi, which Apache logs under the zxid of
+ *   the previous transaction (FR-08);
  * - getAllChildrenNumber for the path "", where Apache also counts the root (OP-27);
  * - watches with a null path, which Apache registers under null and Zoowalk does not (WE-4);
- * - different watch modes on one connection and path, and watcher types 4 and 5 (DV-05): a session uses one mode per
- *   path for the whole sequence;
  * - auth packets pipelined with other requests: they take effect immediately, out of order;
  * - setACL pipelined with other requests: Apache checks those against the old ACL until it is applied (AL-16);
  * - quotas with pipelined requests: usage is read from the tree, which may not reflect outstanding requests yet;
@@ -45,22 +43,19 @@ export function generateSequence(seed: number | string, shape: SequenceShape): S
   return new SequenceGenerator(new SeededRandom(seed), shape).sequence();
 }
 
-type WatchMode = 'standard' | 'persistent' | 'recursive';
-type WeightedRequestFactories = readonly (readonly [weight: number, factory: (slot: Slot) => RequestSpec])[];
+type WeightedRequestFactories = readonly (readonly [weight: number, factory: () => RequestSpec])[];
 
 class SequenceGenerator {
   private readonly random: SeededRandom;
   private readonly shape: SequenceShape;
   /** A sequence uses either quotas or pipelined requests, never both. */
   private readonly hasQuotas: boolean;
-  private readonly modesSeed: number;
   private readonly factories: WeightedRequestFactories;
 
   constructor(random: SeededRandom, shape: SequenceShape) {
     this.random = random;
     this.shape = shape;
     this.hasQuotas = random.withProbability(0.3);
-    this.modesSeed = random.integer(1_000_000);
     this.factories = this.requestFactories();
   }
 
@@ -91,7 +86,7 @@ class SequenceGenerator {
     if (roll < 80) return [singleRequestStep(slot, this.auth()), ...(this.coinFlip() ? [this.reconnect(slot)] : [])];
     if (roll < 100 && this.hasQuotas) return this.quotaNodes();
     if (roll < 160 && !this.hasQuotas) return this.burst(slot);
-    return [singleRequestStep(slot, this.request(slot))];
+    return [singleRequestStep(slot, this.request())];
   }
 
   private open(slot: Slot): Step {
@@ -112,24 +107,24 @@ class SequenceGenerator {
     if (this.random.withProbability(0.5)) steps.push({ kind: 'drop', slot });
     for (let i = this.random.integer(4); i > 0; i--) {
       const other = this.slot();
-      if (other !== slot) steps.push(singleRequestStep(other, this.request(other)));
+      if (other !== slot) steps.push(singleRequestStep(other, this.request()));
     }
     steps.push(this.reconnect(slot), this.reconnect(slot));
-    if (this.random.withProbability(0.7)) steps.push(singleRequestStep(slot, this.setWatches(slot)));
+    if (this.random.withProbability(0.7)) steps.push(singleRequestStep(slot, this.setWatches()));
     return steps;
   }
 
   private burst(slot: Slot): Step[] {
-    const requests = Array.from({ length: 2 + this.random.integer(7) }, () => this.request(slot));
+    const requests = Array.from({ length: 2 + this.random.integer(7) }, () => this.request());
     return [{ kind: 'requests', slot, requests: requests.filter(({ operation }) => operation !== 'setACL') }];
   }
 
   // -------------------------------------------------------------------------------------- requests
 
-  private request(slot: Slot): RequestSpec {
+  private request(): RequestSpec {
     let roll = this.random.integer(this.factories.reduce((sum, [weight]) => sum + weight, 0));
     for (const [weight, factory] of this.factories) {
-      if (roll < weight) return factory(slot);
+      if (roll < weight) return factory();
       roll -= weight;
     }
     throw new Error('no request factory matches the weighted roll');
@@ -145,19 +140,19 @@ class SequenceGenerator {
       [14, () => requestSpec('setData', { path: this.path(), data: this.data(), version: this.version() })],
       [4, () => requestSpec('setACL', { path: this.aclTargetPath(), acl: this.acl(), version: this.version() })],
       [4, () => requestSpec('getACL', { path: this.path() })],
-      [8, (slot) => this.readRequest('exists', slot)],
-      [8, (slot) => this.readRequest('getData', slot)],
-      [6, (slot) => this.readRequest('getChildren', slot)],
-      [6, (slot) => this.readRequest('getChildren2', slot)],
+      [8, () => this.readRequest('exists')],
+      [8, () => this.readRequest('getData')],
+      [6, () => this.readRequest('getChildren')],
+      [6, () => this.readRequest('getChildren2')],
       [2, () => requestSpec('getAllChildrenNumber', { path: this.path() || '/' })],
       [3, () => requestSpec('getEphemerals', { prefixPath: this.pick(prefixes) })],
       [2, () => requestSpec('sync', { path: this.path() })],
       [10, () => requestSpec('multi', this.multi())],
       [3, () => requestSpec('multiRead', this.multiRead())],
-      [2, (slot) => this.setWatches(slot)],
-      [6, (slot) => this.addWatch(slot)],
+      [2, () => this.setWatches()],
+      [6, () => this.addWatch()],
       [4, () => requestSpec('checkWatches', { path: this.nonNullPath(), type: this.watcherType() })],
-      [5, (slot) => this.removeWatches(slot)],
+      [5, () => requestSpec('removeWatches', { path: this.nonNullPath(), type: this.watcherType() })],
       [2, () => requestSpec('whoAmI', null)],
       [1, () => requestSpec('ping', null)],
     ];
@@ -169,8 +164,7 @@ class SequenceGenerator {
 
   private multi(): MultiStep[] {
     if (this.coinFlip()) return this.likelyMulti();
-    const steps = Array.from({ length: this.random.integer(6) }, () => this.multiStep());
-    return steps.filter(({ record }) => record.path !== null);
+    return Array.from({ length: this.random.integer(6) }, () => this.multiStep());
   }
 
   /** Generates operations that depend on each other and usually succeed. */
@@ -195,7 +189,7 @@ class SequenceGenerator {
 
   private multiStep(): MultiStep {
     const roll = this.random.integer(20);
-    const create = { ...this.create(), flags: this.commonFlags() };
+    const create = { ...this.create(), acl: this.acl() ?? [] };
     if (roll < 6) return { type: OpCode.create, record: create };
     if (roll < 7) return { type: OpCode.create2, record: create };
     if (roll < 8) {
@@ -219,51 +213,42 @@ class SequenceGenerator {
     return steps.filter(({ record }) => record.path !== null);
   }
 
-  private readRequest(operation: 'exists' | 'getData' | 'getChildren' | 'getChildren2', slot: Slot): RequestSpec {
+  private readRequest(operation: 'exists' | 'getData' | 'getChildren' | 'getChildren2'): RequestSpec {
     const path = this.path();
-    return requestSpec(operation, { path, watch: this.shouldWatch(slot, path) });
+    return requestSpec(operation, { path, watch: path !== null && this.coinFlip() });
   }
 
-  private shouldWatch(slot: Slot, path: string | null): boolean {
-    return this.random.withProbability(0.6) && this.watchMode(slot, path) === 'standard';
-  }
-
-  private setWatches(slot: Slot): RequestSpec {
-    const samplePaths = (mode: WatchMode) =>
-      hotPaths.filter((path) => this.watchMode(slot, path) === mode && this.coinFlip());
+  private setWatches(): RequestSpec {
+    const samplePaths = (): string[] => hotPaths.filter(() => this.random.withProbability(0.2));
     const standard = {
       relativeZxid: { zxidBack: this.random.integer(6) },
-      dataWatches: samplePaths('standard'),
-      existWatches: samplePaths('standard'),
-      childWatches: samplePaths('standard'),
+      dataWatches: samplePaths(),
+      existWatches: samplePaths(),
+      childWatches: samplePaths(),
     };
     if (this.coinFlip()) return requestSpec('setWatches', standard);
     return requestSpec('setWatches2', {
       ...standard,
-      persistentWatches: samplePaths('persistent'),
-      persistentRecursiveWatches: samplePaths('recursive'),
+      persistentWatches: samplePaths(),
+      persistentRecursiveWatches: samplePaths(),
     });
   }
 
-  private addWatch(slot: Slot): RequestSpec {
-    const path = this.nonNullPath();
-    const mode = this.watchMode(slot, path);
-    if (mode === 'standard') return requestSpec('addWatch', { path, mode: this.pick([-1, 2]) });
-    return requestSpec('addWatch', { path, mode: mode === 'persistent' ? 0 : 1 });
+  private addWatch(): RequestSpec {
+    const mode = this.pick(this.random.withProbability(0.9) ? [0, 1] : [-1, 2]);
+    return requestSpec('addWatch', { path: this.nonNullPath(), mode });
   }
 
-  private removeWatches(slot: Slot): RequestSpec {
-    const path = this.nonNullPath();
-    const type = this.watchMode(slot, path) === 'standard' ? this.watcherType() : ANY_WATCHER;
-    return requestSpec('removeWatches', { path, type });
-  }
-
-  /** Generates an unknown opcode or a truncated body. */
+  /** Generates an unknown opcode, a `check` outside a multi, or a truncated body. */
   private malformedRequest(): RequestSpec {
     if (this.random.withProbability(0.3)) {
-      return { operation: null, opcode: this.pick([0, 10, 23, 99, 108, -1, -3, 2 ** 31 - 1]), body: Buffer.alloc(0) };
+      return {
+        operation: null,
+        opcode: this.pick([0, 10, 13, 23, 99, 108, -1, -3, 2 ** 31 - 1]),
+        body: Buffer.alloc(0),
+      };
     }
-    const opcode = this.pick([1, 2, 3, 4, 5, 6, 7, 8, 9, 12, 14, 15, 17, 18, 19, 21, 22, 101, 103, 104, 105, 106]);
+    const opcode = this.pick([3, 4, 6, 8, 9, 12, 14, 17, 18, 22, 101, 103, 104, 105, 106]);
     const bytes = Array.from({ length: this.random.integer(12) }, () => this.random.integer(256));
     return { operation: null, opcode, body: Buffer.from(bytes) };
   }
@@ -360,14 +345,7 @@ class SequenceGenerator {
   }
 
   private watcherType(): number {
-    return this.random.withProbability(0.95) ? 1 + this.random.integer(3) : this.pick([0, -1, 6]);
-  }
-
-  /** The mode is fixed for each session and path. */
-  private watchMode(slot: Slot, path: string | null): WatchMode {
-    const roll = new SeededRandom(`${this.modesSeed}/${slot}/${path}`).integer(10);
-    if (roll < 6) return 'standard';
-    return roll < 8 ? 'persistent' : 'recursive';
+    return this.random.withProbability(0.95) ? 1 + this.random.integer(5) : this.pick([0, -1, 6]);
   }
 
   private coinFlip(): boolean {
@@ -381,5 +359,4 @@ class SequenceGenerator {
 
 const singleRequestStep = (slot: Slot, request: RequestSpec): Step => ({ kind: 'requests', slot, requests: [request] });
 
-const ANY_WATCHER = 3;
 const OPEN_ACL: readonly ACL[] = [{ perms: 31, id: { scheme: 'world', id: 'anyone' } }];

@@ -5,6 +5,7 @@
 import { Command, InvalidArgumentError } from 'commander';
 import { startServer } from '#commands/server/start-server.node.js';
 import {
+  COMPARABLE_SINCE,
   DifferentialRunner,
   differentialConfig,
   differentialProperties,
@@ -13,7 +14,7 @@ import { generateSequence, type SequenceShape } from '#testing/differential/gene
 import { formatDifferentialReport } from '#testing/differential/report.js';
 import { explainFailure } from '#testing/differential/transcript.js';
 import { startApacheServer } from '#testing/peers/apache-server.node.js';
-import { apacheVersion } from '#testing/peers/peers.node.js';
+import { apacheHas, apacheVersion } from '#testing/peers/peers.node.js';
 
 interface Options extends SequenceShape {
   readonly seed: number;
@@ -32,7 +33,12 @@ const program = new Command('npm run diff --')
   .option('--steps <number>', 'steps per sequence', parseCount, 200)
   .option('--sessions <number>', 'sessions per sequence', parseCount, 3)
   .option('--expirations <number>', 'session expirations per sequence', parseCount, 0)
-  .action(async (options: Options) => {
+  .action(async (options: Options, command: Command) => {
+    if (!apacheHas(COMPARABLE_SINCE)) {
+      command.error(
+        `ZOOWALK_APACHE_HOME has version ${apacheVersion()}; the comparison needs ${COMPARABLE_SINCE} or later.`,
+      );
+    }
     process.exitCode = await runAll(options);
   });
 await program.parseAsync();
@@ -47,8 +53,7 @@ async function runAll({ seed, sequences, ...shape }: Options): Promise<number> {
   const properties = differentialProperties;
   await using apache = await startApacheServer({ config: differentialConfig, properties });
   await using zoowalk = await startServer({ config: { ...differentialConfig, ...properties }, quiet: true });
-  const version = apacheVersion() ?? '3.8.0';
-  await using runner = await DifferentialRunner.start({ port: apache.port, version }, zoowalk);
+  await using runner = await DifferentialRunner.start(apache, zoowalk);
   for (let i = 0; i < sequences; i++) {
     const sequence = generateSequence(seed + i, shape);
     const failure = await runner.run(sequence);

@@ -14,8 +14,6 @@ import { type Step, slotName } from '#testing/differential/step.js';
 /** What each rule does and why it is needed. */
 export const normalizationRules = {
   zxid: 'relative to the start of the sequence: a server may have run its own transactions earlier',
-  'event-zxid':
-    'replaced by "of its transaction" if valid: 3.8.0 sends -1 in every notification, 3.9.0 and later the zxid (DV-01)',
   'session-id': "replaced by the session's name: a server derives session IDs from its start time (SE-01)",
   password: 'replaced by "of its session" if it is the password derived from the session ID (SE-06)',
   time: 'replaced by "of its transaction": clocks differ, but each transaction has a single timestamp (ST-11)',
@@ -37,8 +35,6 @@ export interface NormalizerOptions {
   readonly baseZxid: bigint;
   /** The server's transaction timestamps, shared by all sequences on that server. */
   readonly times: TxnTimes;
-  /** Whether notifications carry the zxid of their transaction (3.9.0). */
-  readonly eventsHaveZxid: boolean;
 }
 
 /** Records the timestamp that the server reports for each transaction. */
@@ -64,26 +60,13 @@ export class TxnTimes {
 export class Normalizer {
   private readonly options: NormalizerOptions;
   private readonly sessionNames = new Map<bigint, string>();
-  private lastZxid: bigint;
-  /** The current step's transactions have higher zxids than this. */
-  private stepBaseZxid: bigint;
-  /** Events that a client missed while disconnected are delivered without a zxid. */
-  private mayLackZxid = false;
 
   constructor(options: NormalizerOptions) {
     this.options = options;
-    this.lastZxid = options.baseZxid;
-    this.stepBaseZxid = options.baseZxid;
   }
 
   /** @param observations all observations of the step, in per-session order */
   normalizeStep(normalizeStep: Step | null, observations: readonly Observation[]): Observation[] {
-    this.stepBaseZxid = this.lastZxid;
-    this.mayLackZxid = isSetWatchesStep(normalizeStep);
-    for (const { kind, fields } of observations) {
-      if (kind === 'reply' && typeof fields.zxid === 'bigint' && fields.zxid > this.lastZxid)
-        this.lastZxid = fields.zxid;
-    }
     const normalized = observations.map((observation) => this.observation(observation));
     return endsSessions(normalizeStep) ? this.sortEvents(normalized) : normalized;
   }
@@ -91,7 +74,6 @@ export class Normalizer {
   private observation(observation: Observation): Observation {
     const { kind, slot, fields } = observation;
     if (kind === 'connected') return { ...observation, fields: this.connected(slot, fields) };
-    if (kind === 'event') return { ...observation, fields: { ...fields, zxid: this.eventZxid(fields.zxid) } };
     return { ...observation, fields: this.value('', fields) as Fields };
   }
 
@@ -170,13 +152,6 @@ export class Normalizer {
     return `base ${value >= this.options.baseZxid ? '+' : ''}${value - this.options.baseZxid}`;
   }
 
-  private eventZxid(value: Value | undefined): Value {
-    this.count('event-zxid');
-    if (!this.options.eventsHaveZxid) return value === -1n ? 'of its transaction' : (value as Value);
-    const isInStepRange = typeof value === 'bigint' && value > this.stepBaseZxid && value <= this.lastZxid;
-    return isInStepRange || (value === -1n && this.mayLackZxid) ? 'of its transaction' : (value as Value);
-  }
-
   private sessionName(id: bigint): Value {
     this.count('session-id');
     return this.sessionNames.get(id) ?? `unknown session 0x${id.toString(16)}`;
@@ -226,11 +201,6 @@ const UNORDERED_FIELDS: Readonly<Record<string, NormalizationRule>> = {
 function endsSessions(step: Step | null): boolean {
   if (step === null || step.kind === 'expire') return true;
   return step.kind === 'requests' && step.requests.some(({ operation }) => operation === 'closeSession');
-}
-
-function isSetWatchesStep(step: Step | null): boolean {
-  if (step?.kind !== 'requests') return false;
-  return step.requests.some(({ operation }) => operation === 'setWatches' || operation === 'setWatches2');
 }
 
 /** Returns the permissions of a getACL or tree image entry that may have been expanded from `auth`, otherwise null. */

@@ -19,7 +19,6 @@ import { SequenceExecutor } from '#testing/differential/sequence-executor.node.j
 import { requestSpec, type Step } from '#testing/differential/step.js';
 import { explainFailure } from '#testing/differential/transcript.js';
 import { readFacts } from '#testing/harness/facts.node.js';
-import { OUR_VERSION } from '#testing/peers/versions.js';
 
 const start = (config: Readonly<Record<string, string>> = {}) =>
   startServer({ quiet: true, config: { ...differentialConfig, ...differentialProperties, ...config } });
@@ -69,7 +68,7 @@ describe('the comparison', () => {
   test('finds no difference between two Zoowalk servers, and applies every normalization rule', async () => {
     await using one = await start();
     await using two = await start();
-    await using runner = await DifferentialRunner.start({ port: one.port, version: OUR_VERSION }, two);
+    await using runner = await DifferentialRunner.start(one, two);
     for (let seed = 0; seed < 20; seed++) {
       const sequence = generateSequence(`alike ${seed}`, { steps: 100, sessions: 3, expirations: 0 });
       const failure = await runner.run(sequence);
@@ -110,7 +109,7 @@ describe('a misbehaving server', () => {
         quiet: true,
         config: { ...differentialConfig, ...withoutPrefix(differentialProperties), ...config },
       });
-      await using runner = await DifferentialRunner.start({ port: right.port, version: OUR_VERSION }, wrong);
+      await using runner = await DifferentialRunner.start(right, wrong);
       for (let seed = 0; seed < 100; seed++) {
         const sequence = generateSequence(`faults ${seed}`, { steps: 150, sessions: 3, expirations: 0 });
         const failure = await runner.run(sequence);
@@ -179,18 +178,18 @@ function differ(
   one: readonly (readonly Observation[])[],
   two: readonly (readonly Observation[])[],
 ): boolean {
-  const comparator = new ObservationComparator(OUR_VERSION);
+  const comparator = new ObservationComparator();
   const [first, second] = [normalizer(baseZxid), normalizer(baseZxid)];
   return [...steps, null].some((step, i) => {
     const [ours, theirs] = [first.normalizeStep(step, one[i] ?? []), second.normalizeStep(step, two[i] ?? [])];
-    return comparator.compare(step, ours, theirs).difference !== null;
+    return comparator.compare(ours, theirs) !== null;
   });
 }
 
 function normalizer(baseZxid: bigint): Normalizer {
   // Treats the current time as the start of the run.
   const times = new TxnTimes(Date.now);
-  return new Normalizer({ counts: new Map(), baseZxid, times, eventsHaveZxid: true });
+  return new Normalizer({ counts: new Map(), baseZxid, times });
 }
 
 /** Yields each field's name with a copy of the observation in which only that field is changed. */

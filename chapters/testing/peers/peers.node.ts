@@ -8,6 +8,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { artifactVersion, mainJars, oldestJars } from '#testing/peers/jars.node.js';
 import { findJdkTool, javaVersion } from '#testing/peers/jdk.node.js';
+import { isAtLeast, OUR_VERSION } from '#testing/peers/versions.js';
 
 export interface Peer {
   /** The display name. */
@@ -140,6 +141,11 @@ export function etcdVersion(): string | null {
 /** @returns null if Apache's server is not installed */
 export function apacheVersion(): string | null {
   return artifactVersion('zookeeper');
+}
+
+/** Whether Apache's server has the behavior of a release. Only one from ZOOWALK_APACHE_HOME can be too old. */
+export function apacheHas(since: string): boolean {
+  return isAtLeast(apacheVersion() ?? OUR_VERSION, since);
 }
 
 /** @param tool `javac` for a library, whose test programs are compiled from source */
