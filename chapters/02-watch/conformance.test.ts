@@ -18,7 +18,7 @@ import {
   setData,
   setDataRequest,
 } from '#testing/clients/requests.js';
-import { describeServers, useSharedServer } from '#testing/harness/describe-servers.js';
+import { describeReleases, describeServers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 
 const { NodeCreated, NodeDeleted, NodeDataChanged, NodeChildrenChanged } = EventType;
@@ -335,7 +335,7 @@ describeServers('a standard watch', (server) => {
   });
 });
 
-describeServers('addWatch', (server) => {
+describeReleases('addWatch', (server) => {
   const running = useSharedServer(server);
 
   test('a persistent watch fires on every change to the node or its list of children', async () => {
@@ -412,16 +412,15 @@ describeServers('addWatch', (server) => {
     const allButRead = [{ perms: 31 & ~1, id: { scheme: 'world', id: 'anyone' } }];
     await createNode(other, '/secret', { acl: allButRead });
     await setData(other, '/secret', 'x');
-    expect(await drainEvents(watcher)).toEqual([]);
-    // The fix is in 3.8.4 and 3.9.2, and Debian's 3.8.0 backports it.
-    proves('WE-6', 'DV-02');
+    const leaked = [NodeCreated, NodeDataChanged].map((type) => [type, '/secret']);
+    expect(await drainEvents(watcher)).toEqual(server.has('3.8.4/3.9.2') ? [] : leaked);
+    proves('WE-6', 'WE-7', 'DV-02');
   });
 
   test('exists requires READ permission', async () => {
     using session = await openSession(running.port);
     await createNode(session, '/no-read', { acl: [{ perms: 31 & ~1, id: { scheme: 'world', id: 'anyone' } }] });
     const { err } = await session.call('exists', { path: '/no-read', watch: false });
-    // Debian's 3.8.0 does not backport this fix.
     expect(err).toBe(server.has('3.8.4/3.9.2') ? -102 : 0);
     proves('AL-05', 'DV-02');
   });

@@ -20,7 +20,7 @@ import {
   setDataRequest,
   statOf,
 } from '#testing/clients/requests.js';
-import { describeServers, useSharedServer } from '#testing/harness/describe-servers.js';
+import { describeReleases, describeServers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { readFacts } from '#testing/harness/facts.node.js';
 import { proves } from '#testing/harness/proves.js';
 
@@ -268,7 +268,7 @@ describeServers('headers', (server) => {
   }
 });
 
-describeServers('operations', (server) => {
+describeReleases('operations', (server) => {
   const running = useSharedServer(server, { config: { extendedTypesEnabled: 'true' } });
 
   test('every node operation returns its response record', async () => {
@@ -446,7 +446,7 @@ describeServers('TTL nodes without extendedTypesEnabled', (server) => {
   });
 });
 
-describeServers('multi', (server) => {
+describeReleases('multi', (server) => {
   const running = useSharedServer(server);
   const create = (path: string, flags = 0): MultiStep => ({
     type: OpCode.create,
@@ -579,6 +579,8 @@ describeServers('multi', (server) => {
     if (server.has('3.9.0')) {
       const unknown: MultiStep[] = [{ type: OpCode.create, record: { ...plain, flags: 7 } }];
       expect((await session.call('multi', unknown)).err).toBe(-5);
+      const nullAcl: MultiStep[] = [{ type: OpCode.create, record: { ...plain, flags: 0, acl: null } }];
+      expect((await session.call('multi', nullAcl)).err).toBe(-5);
     }
     proves('CM-8');
   });

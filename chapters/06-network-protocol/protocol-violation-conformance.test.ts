@@ -185,6 +185,7 @@ describeServers('a client that violates the protocol', (server) => {
     });
   }
 
+  const missingContainer = server.has('3.9.0') ? '-101' : '-8';
   // Internal opcodes are treated as unknown when a client sends them; see facts.md.
   const unknown: readonly Case[] = [
     ['notification', OpCode.notification, '', '-6, closed'],
@@ -192,7 +193,7 @@ describeServers('a client that violates the protocol', (server) => {
     ['10 (unassigned)', 10, '', '-6, closed'],
     ['2^31 - 1', 0x7fffffff, '', '-6, closed'],
     ['-100', -100, '', '-6, closed'],
-    ['deleteContainer', OpCode.deleteContainer, string('/there'), isZoowalk ? '-6, closed' : '-8'],
+    ['deleteContainer', OpCode.deleteContainer, string('/missing'), isZoowalk ? '-6, closed' : missingContainer],
     ['createSession', OpCode.createSession, int(5000), isZoowalk ? '-6, closed' : 'a reply to 0'],
     ['sasl without a token', OpCode.sasl, NULL, isZoowalk ? '0' : 'closed'],
     ['sasl with a truncated token', OpCode.sasl, int(5), 'closed'],

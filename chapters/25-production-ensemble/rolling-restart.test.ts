@@ -15,18 +15,18 @@ async function syncedFollowers(zoo: EnsembleUnderTest, leader: number): Promise<
   return /^zk_synced_followers\t(\d+)/m.exec(report)?.[1];
 }
 
-describeWithPeers([peers.apacheServer], 'an Apache ensemble', () => {
-  test('migrates to Zoowalk and back by rolling restarts, leader last, without losing a write', async () => {
+describeWithPeers([peers.apacheServer, peers.oldestApacheServer], 'an Apache ensemble', () => {
+  test.each(['main', 'oldest'] as const)('of the %s release migrates to Zoowalk and back', async (release) => {
     const ids = [1, 2, 3];
     await using zoo = await EnsembleUnderTest.plan(ids, [], SETTINGS);
-    await Promise.all(ids.map((id) => zoo.startApache(id)));
+    await Promise.all(ids.map((id) => zoo.startApache(id, { release })));
     const load = await zoo.waitUntilServing().then(() => EnsembleLoad.start(zoo.connectString, '/load'));
     for (const implementation of ['ours', 'apache'] as const) {
       const first = await zoo.waitUntilServing();
       for (const id of [...ids.filter((other) => other !== first), first]) {
         await load.waitForWrites(50);
         await zoo.stop(id);
-        await load.pauseWhile(zoo.start(id, implementation));
+        await load.pauseWhile(implementation === 'ours' ? zoo.startZoowalk(id) : zoo.startApache(id, { release }));
         const leader = await zoo.waitUntilServing();
         await eventually('both followers are synced', async () => (await syncedFollowers(zoo, leader)) === '2');
       }

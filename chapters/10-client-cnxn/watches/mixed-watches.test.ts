@@ -4,7 +4,7 @@ import { connect } from '#10-client-cnxn/connect.node.js';
 import type { WatchedEvent, Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
-import { describeServers, useSharedServer } from '#testing/harness/describe-servers.js';
+import { describeReleases, useSharedServer } from '#testing/harness/describe-servers.js';
 import { startSwitchableProxy } from '#testing/processes/switchable-proxy.node.js';
 
 /** For each kind: how to set it, its type in `removeWatches`, and the events that `write` must produce. */
@@ -95,7 +95,7 @@ class Mix {
   }
 }
 
-describeServers('watches of different kinds on one path', (server) => {
+describeReleases('watches of different kinds on one path', (server) => {
   const running = useSharedServer(server);
 
   async function open(port = running.port): Promise<ZooKeeper> {

@@ -7,7 +7,6 @@ import { afterAll, beforeAll, beforeEach, describe, test } from 'vitest';
 import type {} from '#testing/harness/proves.js';
 import { startApacheServer } from '#testing/peers/apache-server.node.js';
 import {
-  apacheVersion,
   assertInstalled,
   PEER_INSTALL_HINT,
   type Peer,
@@ -60,34 +59,49 @@ const zoowalk: ServerUnderTest = {
   },
 };
 
-function apache(): ServerUnderTest {
-  const version = apacheVersion() ?? OUR_VERSION;
+const APACHE_PEERS = { main: peers.apacheServer, oldest: peers.oldestApacheServer } as const;
+
+/** Declares the tests once per server, with the server's name in the title. */
+export function describeServers(title: string, tests: (server: ServerUnderTest) => void): void {
+  describeServer(zoowalk, null, `${title} [zoowalk]`, tests);
+  describeServer(apache('main'), APACHE_PEERS.main, `${title} [apache]`, tests);
+}
+
+/** Like `describeServers`, but adds the oldest tested release of Apache's server, for behavior that has changed since. */
+export function describeReleases(title: string, tests: (server: ServerUnderTest) => void): void {
+  describeServers(title, tests);
+  describeServer(apache('oldest'), APACHE_PEERS.oldest, `${title} [apache, oldest]`, tests);
+}
+
+function apache(release: keyof typeof APACHE_PEERS): ServerUnderTest {
+  const version = APACHE_PEERS[release].version?.() ?? OUR_VERSION;
   return {
     name: 'apache',
     version,
     has: (since) => isAtLeast(version, since),
-    start: (options = {}) => startApacheServer({ ...options, config: { ...baseConfig, ...options.config } }),
+    start: (options = {}) => startApacheServer({ ...options, release, config: { ...baseConfig, ...options.config } }),
   };
 }
 
-/** Declares the tests once per server, with the server's name in the title. */
-export function describeServers(title: string, tests: (server: ServerUnderTest) => void): void {
-  for (const server of [zoowalk, apache()]) {
-    const fullTitle = `${title} [${server.name}]`;
-    const only = process.env.ZOOWALK_SERVERS;
-    if (only !== undefined && !only.split(',').includes(server.name)) {
-      describe.skip(`${fullTitle}: excluded by ZOOWALK_SERVERS=${only}`, () => tests(server));
-      continue;
-    }
-    const body = () => {
-      beforeEach((context) => {
-        context.task.meta.server = server.name;
-      });
-      tests(server);
-    };
-    if (server.name === 'apache') describeWithPeers([peers.apacheServer], fullTitle, body);
-    else describe(fullTitle, body);
+function describeServer(
+  server: ServerUnderTest,
+  peer: Peer | null,
+  title: string,
+  tests: (server: ServerUnderTest) => void,
+): void {
+  const only = process.env.ZOOWALK_SERVERS;
+  if (only !== undefined && !only.split(',').includes(server.name)) {
+    describe.skip(`${title}: excluded by ZOOWALK_SERVERS=${only}`, () => tests(server));
+    return;
   }
+  const body = (): void => {
+    beforeEach((context) => {
+      context.task.meta.server = server.name;
+    });
+    tests(server);
+  };
+  if (peer === null) describe(title, body);
+  else describeWithPeers([peer], title, body);
 }
 
 /** Shares one server among all tests in a `describe`. It starts before the first test and stops after the last. */
