@@ -58,7 +58,7 @@ export interface MonitoredServer {
 
 export type MonitoredDatabase = Pick<
   Database,
-  'commitTimes' | 'commitSizes' | 'snapshotTimes' | 'loadTimes' | 'replayedTxns' | 'digestMismatches'
+  'commitTimes' | 'commitSizes' | 'snapshotTimes' | 'loadTimes' | 'replayedTxns' | 'digestMismatches' | 'slowFsyncs'
 >;
 
 export type MonitoredTree = Pick<

@@ -173,6 +173,7 @@ describe('a slow fsync', () => {
     expect(warnings()).toEqual([
       'fsync of the transaction log took 30 ms, which can delay writes; check for other I/O on this disk, or put dataLogDir on a dedicated device',
     ]);
+    expect(database.slowFsyncs).toBe(1);
   });
 
   test('causes a warning in a blocking commit too', async () => {

@@ -206,6 +206,8 @@ export class Database {
 
   /** The duration of each group commit in milliseconds, and its number of transactions. */
   readonly commitTimes = Summary.spread();
+  /** The number of commits that exceeded the warning threshold. */
+  slowFsyncs = 0;
   readonly commitSizes = new Summary();
   /** The duration of each snapshot in milliseconds. */
   readonly snapshotTimes = Summary.spread();
@@ -602,6 +604,7 @@ export class Database {
     const elapsedMs = nowMs - startMs;
     this.commitTimes.add(elapsedMs, nowMs);
     if (elapsedMs <= this.settings.fsyncWarningThresholdMs) return;
+    this.slowFsyncs++;
     this.log.warn(
       `fsync of the transaction log took ${Math.round(elapsedMs)} ms, which can delay writes; check for other I/O on this disk, or put dataLogDir on a dedicated device`,
     );

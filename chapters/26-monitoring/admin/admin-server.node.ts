@@ -38,6 +38,8 @@ const MAX_CONNECTIONS = 100;
 /** The time limit for receiving a whole request, long enough to upload a large snapshot. */
 const MAX_REQUEST_MS = 3_600_000;
 const CHUNK_BYTES = 0x1_0000;
+/** One day, as on Apache's server (AD-30). */
+const HSTS_POLICY = 'max-age=86400; includeSubDomains';
 
 /** The page may not load external resources or be embedded in a frame. */
 const PAGE_HEADERS = {
@@ -184,8 +186,10 @@ export class AdminServer {
 
   private async handleRequest(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const [path = '', query = ''] = (request.url ?? '').split('?', 2);
+    if ('encrypted' in request.socket) response.setHeader('Strict-Transport-Security', HSTS_POLICY);
     try {
-      if (path === this.root || path === `${this.root}/`) {
+      if (request.method === 'TRACE') response.writeHead(403).end();
+      else if (path === this.root || path === `${this.root}/`) {
         response.writeHead(200, { 'Content-Type': 'text/html' }).end(this.renderCommandLinks());
       } else if (path.startsWith(`${this.root}/`)) {
         await this.serveCommand(path.slice(this.root.length + 1), new URLSearchParams(query), request, response);

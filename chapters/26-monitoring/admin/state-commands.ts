@@ -102,6 +102,11 @@ async function serverStats(server: MonitoredServer): Promise<Fields> {
   const { dataBytes, logBytes } = await directorySizes(server);
   const { stats, tree, world, mode, outstanding } = server;
   const { min, average, max } = stats.latencies;
+  const clientResponse = {
+    last_buffer_size: stats.lastResponseBytes,
+    min_buffer_size: stats.minResponseBytes,
+    max_buffer_size: stats.maxResponseBytes,
+  };
   return {
     version: FULL_VERSION,
     read_only: server.isReadOnly,
@@ -118,12 +123,12 @@ async function serverStats(server: MonitoredServer): Promise<Fields> {
       server_state: mode,
       num_alive_client_connections: server.connections.length,
       uptime: Math.floor(world.clock.monotonicMs() - server.startedMs),
+      auth_failed_count: stats.authFailures,
+      fsync_threshold_exceed_count: server.database.slowFsyncs,
+      client_response_stats: clientResponse,
+      provider_null: false,
     },
-    client_response: {
-      last_buffer_size: stats.lastResponseBytes,
-      min_buffer_size: stats.minResponseBytes,
-      max_buffer_size: stats.maxResponseBytes,
-    },
+    client_response: clientResponse,
     ...(mode === 'leader' && { proposal_stats: proposalStats(server) }),
     node_count: tree.nodeCount,
   };

@@ -15,8 +15,7 @@ describeServers('monitoring tools', (server) => {
 
   test('srvr matches the patterns of go-zookeeper and Metricbeat', async () => {
     const text = await sendFourLetterWord(running.port, 'srvr');
-    // Debian's package has a literal `${mvngit.commit.id}` where Apache's builds have the commit hash.
-    expect(text.replace(/\$\{[a-z.]+\}/, '0')).toMatch(
+    expect(text).toMatch(
       /^Zookeeper version: [A-Za-z0-9.-]+, built on \d{4}-\d\d-\d\d \d\d:\d\d [A-Z]{3}\nLatency min\/avg\/max: \d+\/[0-9.]+\/\d+\nReceived: \d+\nSent: \d+\nConnections: \d+\nOutstanding: \d+\nZxid: 0x[0-9a-f]+\nMode: \w+\nNode count: \d+\n$/,
     );
   });
