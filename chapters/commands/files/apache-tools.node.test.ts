@@ -12,7 +12,7 @@ import { sampleLog } from '#testing/fixtures/sample-log.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 import { runJava } from '#testing/peers/java.node.js';
-import { peers } from '#testing/peers/peers.node.js';
+import { apacheHas, peers } from '#testing/peers/peers.node.js';
 
 const golden = (name: string): string => fileURLToPath(new URL(`../../20-data-files/golden/${name}`, import.meta.url));
 
@@ -73,6 +73,18 @@ describeWithPeers([peers.apacheServer], "compatibility with Apache's tools", () 
     const sections = (output: string): string[] => output.split('----\n').sort();
     expect(sections(text)).toEqual(sections(expected));
     proves('FI-8');
+  });
+
+  test.runIf(apacheHas('3.9.0'))('the recursive summary has the same subtrees', async () => {
+    const args = [golden('snapshot.1b'), '/', '2'];
+    const subtrees = (output: string): string[] =>
+      output
+        .trimEnd()
+        .split(/\n(?=-* \/)/)
+        .sort();
+    const expected = subtrees(await runApacheTool('SnapshotRecursiveSummary', args));
+    expect(subtrees(await runOurTool(['summary', ...args]))).toEqual(expected);
+    proves('FI-10');
   });
 
   test('the ncdu export has the same sizes', async () => {

@@ -2,13 +2,23 @@
 import { expect, test } from 'vitest';
 import { describeServers, describeWithPeers } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
-import { peers } from '#testing/peers/peers.node.js';
+import { apacheHas, peers } from '#testing/peers/peers.node.js';
 import { runZkCli, runZkCliCommand } from '#testing/peers/zk-cli.node.js';
 import { type RunResult, runProgram } from '#testing/processes/child-process.node.js';
 import { programArguments } from '#testing/processes/zoowalk-process.node.js';
 
 const runOurs = (port: number, words: readonly string[], stdin = ''): Promise<RunResult> =>
   runProgram(process.execPath, [...programArguments(), 'cli', '-server', `127.0.0.1:${port}`, ...words], { stdin });
+
+const OPTIONS_SINCE_3_9 = [
+  'get -x /zookeeper',
+  'get -x /zk_test',
+  'set -b /zk_test AAFiaW5hcnksIGFuZCBsb25nZXIgdGhhbiBhIHJvd/8=',
+  'get -b /zk_test',
+  'get -x /zk_test',
+  'removewatches /zk_test -p',
+  'removewatches /zk_test -r',
+];
 
 /** The commands in Apache's documentation, including their error cases. */
 const SESSION = [
@@ -26,6 +36,7 @@ const SESSION = [
   'set -v 7 /zk_test x',
   'set /nothing x',
   'get /zk_test',
+  ...(apacheHas('3.9.3') ? OPTIONS_SINCE_3_9 : []),
   'create -e /zk_test/e x',
   'create /zk_test/e/below',
   'create -s /zk_test/s- x',

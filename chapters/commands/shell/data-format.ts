@@ -14,15 +14,21 @@ export const dataFromJson = (data: JsonData): Buffer | string | null =>
   typeof data === 'object' && data !== null ? Buffer.from(data.base64, 'base64') : data;
 
 const ROW_BYTES = 16;
+const HEX_DUMP_HEADER = [
+  '         +-------------------------------------------------+',
+  '         |  0  1  2  3  4  5  6  7  8  9  a  b  c  d  e  f |',
+] as const;
+const HEX_DUMP_RULE = '+--------+-------------------------------------------------+----------------+';
 
-/** Formats 16 bytes per row: the offset, the bytes in hex, and the printable characters. */
+/** Formats a table like zkCli's, with 16 bytes per row: the offset, the bytes in hex, and the printable characters. */
 export function hexDump(data: Buffer): string {
   const rows: string[] = [];
   for (let offset = 0; offset < data.length; offset += ROW_BYTES) {
     const row = [...data.subarray(offset, offset + ROW_BYTES)];
     const bytes = row.map((byte) => byte.toString(16).padStart(2, '0')).join(' ');
     const characters = row.map((byte) => (byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte) : '.')).join('');
-    rows.push(`${offset.toString(16).padStart(8, '0')}  ${bytes.padEnd(3 * ROW_BYTES - 1)}  ${characters}`);
+    const address = offset.toString(16).padStart(8, '0');
+    rows.push(`|${address}| ${bytes.padEnd(3 * ROW_BYTES)}|${characters.padEnd(ROW_BYTES)}|`);
   }
-  return rows.join('\n');
+  return rows.length === 0 ? '' : [...HEX_DUMP_HEADER, HEX_DUMP_RULE, ...rows, HEX_DUMP_RULE].join('\n');
 }

@@ -52,13 +52,11 @@ function formatEntry(
   try {
     const { header, body: txn } = decodeTransaction(body);
     const ids = `session 0x${hex(header.clientId)} cxid 0x${hex(BigInt(header.cxid))} zxid 0x${hex(header.zxid)}`;
-    return `${formatTime(header.time)} ${ids} ${nameOf(txn)} ${formatTxn(txn)}`;
+    return `${formatTime(header.time)} ${ids} ${opCodeName(txn.type)} ${formatTxn(txn)}`;
   } catch (error) {
     throw toUnreadableTxnError(error, path, startBytes);
   }
 }
-
-const nameOf = ({ type }: TxnBody): string => (type === OpCode.createTTL ? 'createTtl' : opCodeName(type));
 
 function formatTxn(txn: TxnBody): string {
   const { type, record } = txn;
@@ -79,7 +77,7 @@ function formatTxn(txn: TxnBody): string {
     case OpCode.closeSession:
       return csvVector(record.paths2Delete, csvString);
     case OpCode.multi:
-      return record.steps.map((step) => `${nameOf(step)}:${formatTxn(step)}`).join(';');
+      return record.steps.map((step) => `${opCodeName(step.type)}:${formatTxn(step)}`).join(';');
     case OpCode.check:
       return `${csvString(record.path)},${record.version}`;
     case OpCode.delete:
