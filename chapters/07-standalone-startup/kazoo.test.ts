@@ -149,7 +149,7 @@ out['ruok'] = client.command(b'ruok')
 out['version'] = list(client.server_version())
 out['stat'] = 'Mode: standalone' in client.command(b'stat')
 out['synced'] = client.sync('/whatever')`);
-      const version = server.name === 'apache' ? server.version : '3.9.4';
+      const { version } = server;
       expect(out).toEqual({
         ruok: 'imok',
         version: version.split('.').map(Number),
