@@ -45,6 +45,8 @@ const options = {
   config: { 'authProvider.1': 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider' },
   properties: {
     'java.security.auth.login.config': jaasFile,
+    // It restricts only the side that logs in (AL-11).
+    'zookeeper.fips-mode': 'true',
     'alice.password': 'wonderland',
     'zookeeper.superUser.1': 'chief',
     'zookeeper.superUser.2': 'admin',
@@ -206,6 +208,7 @@ describeServers('SASL authentication', (server) => {
       expect(stdout).toContain("'sasl,'bob\n: cdrwa\n");
       using anonymous = await openSession(running.port);
       expect(await read(anonymous, '/of-the-shell')).toBe(NO_AUTH);
+      proves('AL-11');
     });
   });
 

@@ -80,12 +80,6 @@ describe('the server fails to start', () => {
       { 'zookeeper.sasl.serverconfig': 'Srever' },
       'no client can authenticate with SASL: /etc/jaas.conf has no section "Srever" with user_NAME="password"',
     ],
-    [
-      'in FIPS mode, which disables DIGEST-MD5',
-      `${PROVIDER}fips-mode=true\n`,
-      {},
-      'fips-mode is true, which disables the DIGEST-MD5 authentication configured in /etc/jaas.conf; set fips-mode to false',
-    ],
   ])('%s', (_, lines, properties, message) => expect(errorOf(lines, properties)).toBe(message));
 
   test('if the JAAS file is malformed or uses Kerberos', () => {
@@ -100,6 +94,7 @@ describe('the server fails to start', () => {
 describe('the server warns', () => {
   test.each([
     ['if no client can authenticate', PROVIDER, {}, 'no client can authenticate with SASL: '],
+    ['that FIPS mode does not stop DIGEST-MD5 logins', `${PROVIDER}fips-mode=true\n`, WITH_FILE, 'despite fips-mode'],
     [
       'if ACLs cannot refer to SASL users',
       '',

@@ -74,15 +74,11 @@ export function readSaslUsers(config: ServerConfig, entries: ConfigEntries, file
   const users = new Map(section && rethrowAsConfigError(() => usersOf(section)));
   const isSaslEnabled = authenticationSchemes(config).includes(SASL_SCHEME);
   if (users.size > 0) {
-    if (fipsMode) {
-      throw new ConfigError(
-        `fips-mode is true, which disables the DIGEST-MD5 authentication configured in ${file?.name}; set fips-mode to false`,
-      );
-    }
     if (saslSuperPassword !== '' && users.has('super')) users.set('super', saslSuperPassword);
     const warnings = isSaslEnabled
       ? []
       : [`ACLs cannot refer to the users in ${file?.name}; set ${SASL_PROVIDER_LINE}`];
+    if (fipsMode) warnings.push(`despite fips-mode, the users in ${file?.name} can log in with DIGEST-MD5`);
     return { users, warnings };
   }
   const missing =

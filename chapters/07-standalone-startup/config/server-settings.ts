@@ -461,7 +461,7 @@ export const SERVER_SETTINGS: SettingsTable<SettableConfig> = {
     'fips-mode',
     trueOrFalse,
     'false',
-    'Whether to disable DIGEST-MD5, and therefore SASL. Apache ZooKeeper 3.9 defaults to true.',
+    'Whether to disable DIGEST-MD5, and therefore SASL, between servers. Apache ZooKeeper 3.9 defaults to true.',
   ),
   sessionRequireClientSaslAuth: keyOrProperty(
     'sessionRequireClientSASLAuth',

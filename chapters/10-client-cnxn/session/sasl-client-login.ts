@@ -53,5 +53,5 @@ export class SaslClientLogin {
 }
 
 const MECHANISM_UNAVAILABLE_MESSAGE =
-  'the server does not offer SASL DIGEST-MD5; it needs a JAAS file that defines users and, on Apache ZooKeeper 3.9, fips-mode=false';
+  'the server does not offer SASL DIGEST-MD5; it needs a JAAS file that defines users';
 const BAD_CREDENTIALS_MESSAGE = 'unknown user or wrong password';
