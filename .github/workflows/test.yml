@@ -32,7 +32,7 @@ jobs:
 
   full:
     runs-on: ubuntu-latest
-    # Apache ZooKeeper and the other peers come from Debian's packages.
+    # Maven, the JDK and the peers that are not written in Java come from Debian's packages.
     container:
       image: node:20-bookworm
       options: --init

@@ -27,5 +27,5 @@ git -C "$tests" checkout --quiet "$commit"
 echo "Excluded: ${left_out[*]} (see scripts/kazoo/run.sh)"
 cd "$tests"
 expression=$(printf ' and not %s' "${left_out[@]}")
-export PATH="$here:$PATH" ZOOKEEPER_CLASSPATH=none ZOOKEEPER_VERSION=3.8.0 ZOOKEEPER_CLUSTER_SIZE=$size
+export PATH="$here:$PATH" ZOOKEEPER_CLASSPATH=none ZOOKEEPER_VERSION=3.9.5 ZOOKEEPER_CLUSTER_SIZE=$size
 exec "$python" -m pytest --override-ini=log_cli=false --quiet -k "${expression# and }" "$@"

@@ -21,7 +21,8 @@ export function resolveJavaPeers(): void {
     throw new Error(`there is no JDK ${place}. Install JDK 17 or later, and set JAVA_HOME to its directory.`);
   }
   if (isPomResolved()) return;
-  if (!isMavenInstalled()) throw new Error('cannot run mvn. Install Apache Maven, and add its bin directory to the PATH.');
+  if (!isMavenInstalled())
+    throw new Error('cannot run mvn. Install Apache Maven, and add its bin directory to the PATH.');
   console.log(`Downloading the Java peers into ${PEERS_DIRECTORY}`);
   rmSync(PEERS_DIRECTORY, { recursive: true, force: true });
   // Without --update-snapshots, Maven would remember a missing artifact for a day.

@@ -27,7 +27,7 @@ export function startOnDataDir(
 export const SNAP_COUNT = 40;
 
 /**
- * High enough that no snapshot is taken. Apache 3.8.0 may fail to start, with "Failed to fetch acls", from a snapshot
+ * High enough that no snapshot is taken. Before 3.9.4, Apache may fail to start, with "Failed to fetch acls", from a snapshot
  * taken while ACLs were added and removed (ZOOKEEPER-4846). Zoowalk is not affected.
  */
 export const NO_SNAPSHOTS = 100_000;

@@ -113,5 +113,5 @@ function checkZkCli(): Finding {
   const path = findZkCli();
   return path !== null
     ? good('zkCli.sh', `${path} can connect to \`serve\``)
-    : note('zkCli.sh', 'not found; any ZooKeeper client can connect to `serve` (Debian: apt-get install zookeeper)');
+    : note('zkCli.sh', 'not found; any ZooKeeper client can connect to `serve`, such as `npm run cli`');
 }

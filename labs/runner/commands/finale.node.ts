@@ -141,7 +141,7 @@ function formatResult({ writes, nodes }: FailoverResult, theme: Theme): string[]
 function formatNextSteps(labs: readonly Lab[], theme: Theme): string[] {
   if (labs.length === 0) return ['This run used only reference code. Solve a lab to add your own:  npm run lab'];
   const installHint =
-    'No third-party client is installed. To have kazoo, zkCli and Curator write too, install their Debian packages: npm run setup:peers';
+    'No third-party client is installed. To have kazoo, zkCli and Curator write too, install them: npm run setup:peers';
   const unverified = labs
     .filter((lab) => !isCurrentFilePassing(projectWorkspace, lab))
     .map(({ number }) => Number(number));

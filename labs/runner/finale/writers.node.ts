@@ -147,7 +147,9 @@ export const hasThirdPartyClients = (): boolean =>
 export function startThirdPartyClients(servers: string): Writer[] {
   return [
     ...(peers.kazoo.isInstalled() ? [new Writer('kazoo', spawnKazoo(servers, KAZOO_PROGRAM))] : []),
-    ...(peers.zkCli.isInstalled() ? [new ZkCliWriter('zkCli', spawnZkCli(servers, { options: ['-waitforconnection'] }))] : []),
+    ...(peers.zkCli.isInstalled()
+      ? [new ZkCliWriter('zkCli', spawnZkCli(servers, { options: ['-waitforconnection'] }))]
+      : []),
     ...(peers.curator.isInstalled() ? [new Writer('Curator', spawnCurator(servers, CURATOR_PROGRAM))] : []),
   ];
 }
