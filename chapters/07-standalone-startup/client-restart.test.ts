@@ -165,7 +165,7 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
       expect(states).toEqual(['state:Disconnected', 'state:SyncConnected']);
       expect(await ownerOf(running.port, '/mine')).toBe(session);
       await setFromOtherSession(running.port, '/mine', 'after');
-      await shell.waitFor(/state:SyncConnected type:NodeDataChanged path:\/mine\n/);
+      await shell.waitFor(/state:SyncConnected type:NodeDataChanged path:\/mine\s/);
       shell.sendLine('get /mine');
       await shell.waitFor(/after\n/);
       proves('SE-20');

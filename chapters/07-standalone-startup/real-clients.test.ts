@@ -30,7 +30,7 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
       const isWatchOutput = (line: string) => /^(WATCHER::|WatchedEvent .*|)$/.test(line);
       return {
         printed: lines.filter((line) => !isWatchOutput(line)),
-        events: lines.flatMap((line) => /type:(Node\w+ path:.*)/.exec(line)?.[1] ?? []),
+        events: lines.flatMap((line) => /type:(Node\w+ path:\S+)/.exec(line)?.[1] ?? []),
         errors: stderr.split('\n').filter((line) => line !== ''),
       };
     }

@@ -57,7 +57,7 @@ describeWithPeers([peers.kazoo, peers.cClient, peers.zkCli], 'third-party client
     for (const path of NODES) await verifier.setData(path, 'after');
     await kazoo.waitFor(/data after\n/);
     await cClient.waitFor(/CHANGED_EVENT state = CONNECTED_STATE for path \/c\n/);
-    await shell.waitFor(/state:SyncConnected type:NodeDataChanged path:\/shell\n/);
+    await shell.waitFor(/state:SyncConnected type:NodeDataChanged path:\/shell\s/);
     expect(await event).toBe('NODE_DATA_CHANGED[3]@/node');
     await verifier.close();
   });
