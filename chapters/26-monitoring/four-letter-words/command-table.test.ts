@@ -53,6 +53,7 @@ function monitored(overrides: Partial<MonitoredServer> = {}): MonitoredServer {
       loadTimes: new Summary(),
       replayedTxns: new Summary(),
       digestMismatches: 0,
+      slowFsyncs: 0,
     },
     tree: DataTree.fresh({ extendedTypes: false }),
     watches: new TreeWatches(),
