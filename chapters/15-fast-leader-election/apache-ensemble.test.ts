@@ -162,18 +162,16 @@ async function advanceRound(zoo: EnsembleUnderTest, observer: number, electionEp
   const { electionPort } = zoo.member(3);
   const leader = serverId(3n);
   const vote = { leader, zxid: zxid(0n), peerEpoch: 0n, electionEpoch, state: 'looking', version: 2 } as const;
-  let connectionCount = 0;
   // The observer has the higher ID, so it connects back.
   const server = createServer((socket) => {
-    connectionCount++;
     socket.on('error', () => {});
     socket.end(framed(encodeNotification({ vote, config: '' })));
   });
   await new Promise<void>((resolve) => server.listen(electionPort, host, resolve));
-  await eventually('the observer has connected back', async () => {
+  await eventually('the observer has received the vote', async () => {
     const connection = await connectRaw(zoo.member(observer).electionPort).catch(() => null);
     connection?.sendBytes(encodeInitialMessage(leader, [{ host, port: electionPort }], false));
-    return connectionCount > 0;
+    return zoo.logText(observer).includes(`n.round:0x${electionEpoch.toString(16)},`);
   });
   server.close();
 }
