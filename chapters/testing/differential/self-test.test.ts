@@ -93,7 +93,8 @@ describe('the comparison', () => {
 
 describe('a misbehaving server', () => {
   const faults = [
-    { description: 'skips ACL checks', config: { skipACL: 'yes' }, expected: /NoAuth|-102/ },
+    // It either allows a request, or sends an event about a node that the client cannot read.
+    { description: 'skips ACL checks', config: { skipACL: 'yes' }, expected: /NoAuth|-102|Zoowalk +"event"/ },
     { description: 'does not enforce quotas', config: { enforceQuota: 'false' }, expected: /QuotaExceeded|-125/ },
     { description: 'does not support TTL nodes', config: { extendedTypesEnabled: 'false' }, expected: /createTTL/ },
     {
