@@ -1,7 +1,11 @@
 /** The checks of lab 08, in the order of the chapter. Each unit check depends only on its own gap and earlier ones. */
 
 import { DiskError } from '#00-introduction/world.js';
-import { QUORUM_PORT, SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import {
+  QUORUM_PORT,
+  SimulatedEnsemble,
+  type SimulatedMember,
+} from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { compared, explored, simulated, unit } from '../runner/checks/checks.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
@@ -206,11 +210,15 @@ async function expectAgreement(attempt: SimulatedAttempt, zoo: SimulatedEnsemble
   attempt.assert(zoo.isAgreed(), 'that all running servers agree on one leader', states.join(', '));
 }
 
-/** The times at which a machine logged a matching line. */
-function loggedMs(zoo: SimulatedEnsemble, machine: string, pattern: RegExp): number[] {
-  return zoo.transcript.entries.flatMap((entry) =>
-    entry.kind === 'log' && entry.machine === machine && pattern.test(entry.text) ? [entry.atMs] : [],
-  );
+/**
+ * How long a server waited between the first role that ended after `sinceMs` and its next election, or has waited so far.
+ * @returns NaN if no role has ended
+ */
+function waitedMs(zoo: SimulatedEnsemble, { events }: SimulatedMember, sinceMs: number): number {
+  const end = events.find(({ kind, atMs }) => kind === 'role-end' && atMs >= sinceMs);
+  if (end === undefined) return Number.NaN;
+  const start = events.find(({ kind, atMs }) => kind === 'election-start' && atMs >= sinceMs);
+  return (start?.atMs ?? zoo.simulation.nowMs) - end.atMs;
 }
 
 simulated(
@@ -283,9 +291,9 @@ simulated(
       await zoo.simulation.runFor(5 * ENSEMBLE_TICK_MS);
     }
     await expectAgreement(attempt, zoo);
-    for (const { machine } of zoo.members) {
-      const failed = loggedMs(zoo, machine.name, /has failed/).length;
-      attempt.assert(failed === 0, `that no role of ${machine.name} fails`, `${failed} failures in its log`);
+    for (const { machine, events } of zoo.members) {
+      const failed = events.filter(({ kind }) => kind === 'role-failure').length;
+      attempt.assert(failed === 0, `that no role of ${machine.name} fails`, `${failed} failures`);
     }
   },
 );
@@ -305,16 +313,11 @@ simulated(
     const leader = zoo.leader;
     const others = zoo.members.filter((member) => member !== leader);
     attempt.record(`${leader?.machine.name} crashes`);
+    const crashMs = zoo.simulation.nowMs;
     leader?.crash();
     await zoo.simulation.runFor(ENSEMBLE_TICK_MS / 4);
     const waitsMs = (role: string): number[] =>
-      others
-        .filter(({ peer }) => peer?.role === role)
-        .map(
-          ({ machine: { name } }) =>
-            (loggedMs(zoo, name, /looking for a leader, round \d+: voting/)[1] ?? 0) -
-            (loggedMs(zoo, name, /stopped (following|observing): /)[0] ?? 0),
-        );
+      others.filter(({ peer }) => peer?.role === role).map((member) => waitedMs(zoo, member, crashMs));
     attempt.equal(waitsMs('participant'), [0, 0], 'how long the followers waited');
     const observers = waitsMs('observer');
     attempt.assert(
@@ -335,7 +338,12 @@ simulated(
     seeds: 6,
   },
   async (attempt) => {
-    const zoo = await ensemble(attempt, { participants: 3, observers: 1 });
+    const zoo = attempt.observe(new SimulatedEnsemble({ seed: attempt.seed, participants: 3, observers: 1 }));
+    const failedToBind: string[] = [];
+    zoo.simulation.onEvent((event) => {
+      if (event.kind === 'bind-failure') failedToBind.push(event.machine);
+    });
+    await zoo.settle(zoo.startAll());
     for (let round = 0; round < 5; round++) {
       await zoo.simulation.runFor(attempt.random.integer(round === 0 ? 300 : 20_000));
       const member = zoo.members[attempt.random.integer(4)];
@@ -345,7 +353,7 @@ simulated(
     }
     await expectAgreement(attempt, zoo);
     for (const { machine } of zoo.members) {
-      const bindFailures = loggedMs(zoo, machine.name, /cannot bind the election port|cannot listen on/).length;
+      const bindFailures = failedToBind.filter((name) => name === machine.name).length;
       attempt.assert(
         bindFailures === 0,
         `that the ports of ${machine.name} are free when it starts`,

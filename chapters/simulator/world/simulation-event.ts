@@ -21,7 +21,7 @@ export type SimulationEventDetails =
     };
 
 export type NetworkEvent =
-  | { readonly kind: 'listen'; readonly machine: string; readonly port: number }
+  | { readonly kind: 'listen' | 'bind-failure'; readonly machine: string; readonly port: number }
   /** `from` attempts to connect. It is followed by `open` or `refused`. */
   | ({ readonly kind: 'connect' | 'refused'; readonly port: number } & Link)
   /** `to` accepted the connection. */

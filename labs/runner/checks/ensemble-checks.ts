@@ -92,9 +92,11 @@ const withMachineNames = (details: string): string => details.replace(/\bserver 
  * A server stops on an invariant violation. After any other error in a role, it logs the error and starts an election.
  */
 function findRoleError({ zoo }: EnsembleFaultRun): unknown {
-  const causes = zoo.members.flatMap(({ machine, failure }) => [
+  const causes = zoo.members.flatMap(({ events, failure }) => [
     failure,
-    ...machine.logEntries.filter(({ message }) => message.endsWith(' has failed')).map(({ cause }) => cause),
+    ...events.flatMap((event) =>
+      event.kind === 'role-failure' && !(event.error instanceof InvariantViolation) ? [event.error] : [],
+    ),
   ]);
   return causes.find((cause) => cause && !(cause instanceof DiskError));
 }

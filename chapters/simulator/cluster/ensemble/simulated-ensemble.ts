@@ -18,7 +18,7 @@ import type { ServerConfig } from '#07-standalone-startup/config/server-config.j
 import { withDefaults } from '#07-standalone-startup/config/server-settings.js';
 import type { PeerConfiguration } from '#08-cluster-startup/config/configuration.js';
 import { type PeerConfig, peerConfig } from '#08-cluster-startup/config/peer-config.js';
-import { QuorumPeer, type QuorumPeerOptions } from '#08-cluster-startup/quorum-peer.js';
+import { createServerRoles, QuorumPeer, type QuorumPeerOptions } from '#08-cluster-startup/quorum-peer.js';
 import { type ConnectOptions, connect } from '#10-client-cnxn/connect.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
@@ -28,6 +28,7 @@ import type { PeerState } from '#14-leader-election/vote.js';
 import { createFourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
 import { ElectionTranscript } from '#simulator/cluster/election/election-transcript.js';
 import { loadConfigurationFromDisk } from '#simulator/cluster/ensemble/config-on-disk.js';
+import { instrumentPeer, type TimedPeerEvent } from '#simulator/cluster/ensemble/peer-event.js';
 import type { NetworkConditions } from '#simulator/world/network/network-conditions.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { type RunLimits, Simulation } from '#simulator/world/simulation.js';
@@ -173,12 +174,16 @@ export class SimulatedEnsemble {
 export class SimulatedMember {
   readonly id: ServerId;
   readonly machine: SimulatedMachine;
+  /** The events of all its processes, oldest first. */
+  readonly events: TimedPeerEvent[] = [];
+  private readonly simulation: Simulation;
   private readonly configuration: PeerConfiguration;
   private readonly roles: QuorumPeerOptions['roles'];
   private process: QuorumPeer | null = null;
   private stopReason: Error | null = null;
 
   constructor(simulation: Simulation, configuration: PeerConfiguration, roles?: QuorumPeerOptions['roles']) {
+    this.simulation = simulation;
     this.roles = roles;
     this.id = configuration.myId;
     this.configuration = configuration;
@@ -218,7 +223,11 @@ export class SimulatedMember {
     const { world } = this.machine;
     const peer = new QuorumPeer(world, this.loadConfiguration(world), {
       words: createFourLetterWords(),
-      ...(this.roles && { roles: this.roles }),
+      ...instrumentPeer(this.roles ?? createServerRoles, (event) => {
+        // A crash during a disk call unwinds the stack of a process that no longer exists.
+        const isAlive = this.machine.isRunning && this.machine.world === world;
+        if (isAlive) this.events.push({ ...event, atMs: this.simulation.nowMs });
+      }),
     });
     this.process = peer;
     this.stopReason = null;

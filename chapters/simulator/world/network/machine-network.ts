@@ -31,6 +31,7 @@ export class MachineNetwork implements Network {
     const entry: SimulatedListener = { incarnation, accept };
     if (!isLocal || !network.bind(port, entry)) {
       const code = isLocal ? 'EADDRINUSE' : 'EADDRNOTAVAIL';
+      network.timeline.emit({ kind: 'bind-failure', machine: incarnation.name, port });
       return Promise.reject(networkError(code, `cannot listen on ${formatAddress(address)}`));
     }
     if (network.timeline.hasListeners) network.timeline.emit({ kind: 'listen', machine: incarnation.name, port });

@@ -265,6 +265,10 @@ describe('listening', () => {
     expect(listener.address).toEqual({ host: 'a', port: 5 });
     await expect(network.listen({ host: 'a', port: 5 }, () => {})).rejects.toMatchObject({ code: 'EADDRINUSE' });
     await expect(network.listen({ host: 'b', port: 6 }, () => {})).rejects.toMatchObject({ code: 'EADDRNOTAVAIL' });
+    expect(events.filter(({ kind }) => kind === 'bind-failure')).toMatchObject([
+      { machine: 'a', port: 5 },
+      { machine: 'a', port: 6 },
+    ]);
     await listener.close();
     await (await network.listen({ host: 'a', port: 5 }, () => {})).close();
   });
