@@ -44,9 +44,10 @@ export class PayoutHarness {
   /** Like `create`, but uses the attempt's seed and records a diagram of the election. */
   static simulate(attempt: SimulatedAttempt, names: readonly string[]): Promise<PayoutHarness> {
     const zoo = new SimulatedServer({ seed: attempt.seed });
+    const expirations = recordExpirations(zoo);
     const transcript = {
       get entries() {
-        return zoo.transcript.entries.flatMap(simplifyEntry);
+        return [...zoo.transcript.entries.flatMap(simplifyEntry), ...expirations].sort((a, b) => a.atMs - b.atMs);
       },
     };
     attempt.observe({ simulation: zoo.simulation, transcript });
@@ -244,10 +245,19 @@ export class PayoutHarness {
   }
 }
 
-/** Reduces the transcript to the election's requests, replies and session expirations, simplified for a beginner. */
+/** @returns a list that gains a diagram entry whenever the server expires a session */
+function recordExpirations(zoo: SimulatedServer): readonly TranscriptEntry[] {
+  const entries: TranscriptEntry[] = [];
+  const text = "expires the worker's session after 10 s and deletes its znodes";
+  zoo.simulation.onEvent(({ atMs }) => {
+    while (entries.length < (zoo.server?.stats.sessionsExpired ?? 0))
+      entries.push({ kind: 'log', atMs, machine: zoo.machine.name, to: null, text });
+  });
+  return entries;
+}
+
+/** Reduces the transcript to the election's requests and replies, simplified for a beginner. */
 function simplifyEntry(entry: TranscriptEntry): TranscriptEntry[] {
   const match = /^create .*leader.*|(?<=^reply #\d+ create )(ok(?= \/payout\/leader)|NodeExists)/.exec(entry.text);
-  if (match !== null) return [{ ...entry, text: match[0] }];
-  const isExpiration = entry.text.includes('expired');
-  return isExpiration ? [{ ...entry, text: "expires the worker's session after 10 s and deletes its znodes" }] : [];
+  return match === null ? [] : [{ ...entry, text: match[0] }];
 }

@@ -343,12 +343,13 @@ simulated(
     await zoo.settle(alice.create('/guarded', '', { acl: [{ perms: 1, id: { scheme: 'digest', id: longId } }] }));
     attempt.record('the server stops and restarts');
     await zoo.settle(zoo.stop());
-    const before = zoo.transcript.entries.length;
+    const warnings: string[] = [];
+    zoo.simulation.onEvent((event) => {
+      if (event.kind === 'log' && event.level === 'warn' && event.machine === zoo.machine.name)
+        warnings.push(event.cause === null ? event.message : `${event.message} (${event.cause})`);
+    });
     await zoo.settle(zoo.restart());
-    const warning = zoo.transcript.entries
-      .slice(before)
-      .find((entry) => entry.kind === 'log' && entry.machine === 'server' && entry.text.startsWith(WARNING));
-    attempt.assert(!warning, 'a recovery without warnings', `a warning: ${warning?.text.slice(WARNING.length)}`);
+    attempt.assert(warnings.length === 0, 'a recovery without warnings', `a warning: ${warnings[0]}`);
     for (const [index, data] of payloads.entries()) {
       const path = `/payout-${'x'.repeat(index)}`;
       const actual = zoo.server?.tree.get(path)?.data;
@@ -410,6 +411,5 @@ budget(
   measureAllocations,
 );
 
-const WARNING = 'log warn: ';
 /** Returns the name of the reply's error code, which is more readable than the number. */
 const outcomeOf = (reply: Reply | undefined): string => (reply ? errorCodeName(reply.error) : 'none');

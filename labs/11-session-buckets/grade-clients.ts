@@ -67,16 +67,15 @@ export async function connectAndExpire(attempt: SimulatedAttempt, name: string):
   await expectExpiresOnTime(attempt, name, 3000);
 }
 
-/** Expects the server to have logged exactly `count` session expiries. */
+/** Expects the server to have expired exactly `count` sessions since it started. */
 export function expectExpired(attempt: SimulatedAttempt, count: number): void {
-  const { zoo } = attempt;
-  const expiryLogEntries = zoo.transcript.entries.filter(
-    (entry) => entry.kind === 'log' && /session 0x\w+ expired/.test(entry.text),
-  );
+  // A server that has stopped has no count, and its error is the better report.
+  attempt.checkServers();
+  const expired = attempt.zoo.server?.stats.sessionsExpired;
   attempt.assert(
-    expiryLogEntries.length === count,
+    expired === count,
     `${count} ${count === 1 ? 'session has' : 'sessions have'} expired`,
-    `${expiryLogEntries.length} expired`,
+    `${expired} expired`,
   );
 }
 

@@ -6,6 +6,7 @@
 import { Buffer } from 'node:buffer';
 import type { Stat } from '#05-jute/records/data.js';
 import { errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
+import { hex } from '#06-network-protocol/ids.js';
 import { OPEN_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
 import { CreateMode, isSequential } from '#06-network-protocol/znode/create-mode.js';
 import { MultiException } from '#10-client-cnxn/client-errors.js';
@@ -15,6 +16,7 @@ import { toFileViews } from '#simulator/cluster/server/data-views.js';
 import type { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
+import { findDigestMismatch } from './grade-digests.js';
 
 /** Generates a random request. */
 export type RequestGenerator = (random: SeededRandom) => GeneratedRequest;
@@ -257,9 +259,9 @@ async function restart(attempt: SimulatedAttempt): Promise<void> {
   zoo.crash();
   await zoo.settle(zoo.restart());
   expectSameNodes(attempt, before, describeSubtree(zoo, '/hasty'), 'after the restart');
-  const other = zoo.transcript.entries.find(({ kind, text }) => kind === 'log' && text.includes('digest mismatch'));
-  if (other !== undefined) {
-    const id = /digest mismatch at zxid (0x\w+)/.exec(other.text)?.[1] ?? '';
+  const mismatch = zoo.server && findDigestMismatch(zoo.server);
+  if (mismatch !== null) {
+    const id = `0x${hex(mismatch)}`;
     const lines = toFileViews(zoo.machine.disk, '/data/version-2').flatMap((file) => file.lines);
     const line = lines.find((each) => each.includes(`  ${id}  `)) ?? '';
     attempt.record(`in the log: ${id}${/ {2}cxid \d+( {2}.*?) {2}digest/.exec(line)?.[1] ?? ''}`);

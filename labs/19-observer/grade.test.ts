@@ -151,7 +151,7 @@ const MAX_ENSEMBLES = 3;
 interface VoterLoad {
   readonly name: string;
   readonly isLeader: boolean;
-  /** How many observers it has synchronized. */
+  /** How many observers replicate from it. */
   readonly count: number;
 }
 
@@ -163,10 +163,10 @@ async function countObservers(zoo: SimulatedEnsemble): Promise<VoterLoad[]> {
   await zoo.settle(zoo.startAll());
   await zoo.untilAgreed();
   await zoo.simulation.runUntil(() => zoo.members.every(({ peer }) => peer?.report.isServing));
-  return zoo.members.slice(0, 3).map(({ machine, state }) => ({
+  return zoo.members.slice(0, 3).map(({ machine, state, peer }) => ({
     name: machine.name,
     isLeader: state === 'leading',
-    count: machine.logEntries.filter(({ message }) => /^synchronizing observer/.test(message)).length,
+    count: peer?.server?.report?.observers?.length ?? 0,
   }));
 }
 
