@@ -205,7 +205,7 @@ async function recoverFromFiles({ module, attempt }: Fixture, step: Step): Promi
   try {
     const result = source.recover(module.recover, deleted, corrupt, settings);
     if (result.isNew) reach(SITUATIONS.newServer);
-    if (!result.isComplete) reach(SITUATIONS.incomplete);
+    if (!result.isComplete && result.warnsOfIncompleteSnapshot) reach(SITUATIONS.incomplete);
     if (result.warnsOfMismatch) reach(SITUATIONS.mismatch);
     return result;
   } catch (error) {

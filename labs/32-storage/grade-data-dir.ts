@@ -2,6 +2,7 @@
 
 import type { Disk, DiskFile, Log } from '#00-introduction/world.js';
 import { DataTree } from '#01-data-model/data-tree.js';
+import { INCOMPLETE_SNAPSHOT_PHRASE, MISMATCH_PHRASE } from '#01-data-model/digest/digest-verifier.js';
 import { DIGEST_VERSION } from '#01-data-model/digest/tree-digest.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
 import type { RecoverySettings } from '#32-storage/data-files.js';
@@ -112,8 +113,8 @@ export class StoredDataDir {
       data: formatData(recovered),
       replayed,
       // An answer may log further warnings of its own.
-      warnsOfMismatch: warnings.some((message) => message.includes('digest mismatch at')),
-      warnsOfIncompleteSnapshot: warnings.some((message) => message.includes('the snapshot was completed at')),
+      warnsOfMismatch: warnings.some((message) => message.includes(MISMATCH_PHRASE)),
+      warnsOfIncompleteSnapshot: warnings.some((message) => message.includes(INCOMPLETE_SNAPSHOT_PHRASE)),
       isNew,
       isComplete,
       lastTimeMs,

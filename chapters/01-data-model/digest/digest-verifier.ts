@@ -15,6 +15,10 @@ import { DIGEST_VERSION, type ZxidDigest } from '#01-data-model/digest/tree-dige
 import type { TxnDigest } from '#05-jute/records/txn.js';
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
 
+/** The phrases that identify two warnings. Lab 32's checks look for them in what a student's `recover` logs. */
+export const MISMATCH_PHRASE = 'digest mismatch at';
+export const INCOMPLETE_SNAPSHOT_PHRASE = 'the snapshot was completed at';
+
 export class DigestVerifier {
   /** The number of digests compared so far. */
   compared = 0;
@@ -69,7 +73,7 @@ export class DigestVerifier {
       return;
     }
     this.warn(
-      `the snapshot was completed at zxid 0x${hex(snapshotDigest.zxid)}, but the log ends at ` +
+      `${INCOMPLETE_SNAPSHOT_PHRASE} zxid 0x${hex(snapshotDigest.zxid)}, but the log ends at ` +
         `0x${hex(this.tree.lastProcessedZxid)}: transactions are missing, and may be partially applied to the tree`,
     );
   }
@@ -88,7 +92,7 @@ export class DigestVerifier {
     this.mismatches++;
     if (this.mismatches > 1) return;
     this.warn(
-      `${source}: digest mismatch at zxid 0x${hex(zxid)}: the tree has 0x${hex(actual)}, expected 0x${hex(expected)}. ` +
+      `${source}: ${MISMATCH_PHRASE} zxid 0x${hex(zxid)}: the tree has 0x${hex(actual)}, expected 0x${hex(expected)}. ` +
         "This server's data has diverged from that of the server that wrote the transaction. Compare it with the rest " +
         'of the ensemble. To resync it from the leader, stop it and move its version-2 directories away.',
     );
