@@ -279,3 +279,10 @@ test('across many runs with crashes and partitions, two leaders never both have 
   }
   expect(elections).toBeGreaterThan(120);
 });
+
+test("a leader's report lists its observers as soon as they serve, which lab 19 relies on", async () => {
+  const zoo = new SimulatedEnsemble({ seed: 1, observers: 1 });
+  await zoo.settle(zoo.startAll());
+  await zoo.simulation.runUntil(() => zoo.members.every(({ peer }) => peer?.report.isServing));
+  expect(zoo.leader?.peer?.server?.report?.observers?.map(({ id }) => id)).toEqual([4n]);
+});
