@@ -87,6 +87,10 @@ export function counters({ stats, database, report }: MonitoredServer): Metrics 
     ['ensemble_auth_fail', stats.ensembleAuth.fail],
     ['ensemble_auth_skip', stats.ensembleAuth.skip],
     ['digest_mismatches_count', database.digestMismatches],
+    ['snapshot_error_count', stats.backupFailures.snapshot.error],
+    ['snapshot_rate_limited_count', stats.backupFailures.snapshot.rateLimited],
+    ['restore_error_count', stats.backupFailures.restore.error],
+    ['restore_rate_limited_count', stats.backupFailures.restore.rateLimited],
     // Always 0, because the server exits on the first unrecoverable error.
     ['unrecoverable_error_count', 0],
     ...(report?.counters ?? []),

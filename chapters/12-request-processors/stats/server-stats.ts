@@ -35,6 +35,8 @@ export class ServerStats {
   authFailures = 0;
   /** Auth requests of the `ensemble` scheme, by outcome. */
   readonly ensembleAuth = { success: 0, fail: 0, skip: 0 };
+  /** Calls of the admin server's backup commands that did not succeed. */
+  readonly backupFailures = { snapshot: { error: 0, rateLimited: 0 }, restore: { error: 0, rateLimited: 0 } };
   /** Connect requests rejected by the connection throttle. */
   connectionsThrottled = 0;
   /** Connections rejected because of `maxClientCnxns` or `maxCnxns`. */

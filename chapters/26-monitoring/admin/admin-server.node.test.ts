@@ -158,6 +158,7 @@ test('rate-limited, disabled, unknown and wrong-method requests get the matching
   const { send } = await start({ 'admin.rateLimiterIntervalInMS': 300_000, 'admin.restore.enabled': false });
   expect((await send('/commands/snapshot')).status).toBe(200);
   expect((await send('/commands/snapshot')).status).toBe(429);
+  expect((await send('/commands/monitor')).json).toMatchObject({ snapshot_rate_limited_count: 1 });
   expect((await send('/commands/restore', restore(Buffer.alloc(1)))).status).toBe(503);
   expect((await send('/commands/restore')).status).toBe(405);
   expect((await send('/commands/no-such')).json).toEqual({ command: 'no-such', error: 'Unknown command: no-such' });

@@ -174,10 +174,17 @@ describeServers('over HTTP', (server) => {
 
       await setData(session, '/payout', 'batch=8');
       expect((await restore(body.subarray(0, 100))).status).toBe(500);
+      const metrics = String((await send({ port: ports.metrics, path: '/metrics' })).body);
+      expect(metrics.match(/^(snapshot|restore)_\w+_count \d+/gm)?.sort()).toEqual([
+        'restore_error_count 1',
+        'restore_rate_limited_count 0',
+        'snapshot_error_count 0',
+        'snapshot_rate_limited_count 0',
+      ]);
       expect(await readPayout(running.port)).toBe('batch=8');
       expect(json(await restore(body))).toEqual({ last_zxid: expect.any(Number), command: 'restore', error: null });
       expect(await readPayout(running.port)).toBe('batch=7');
-      proves('FI-11', 'AD-26', 'AD-27', 'SN-05');
+      proves('FI-11', 'AD-26', 'AD-27', 'SN-05', 'ME-09');
     });
 
     test('moves data to another Zoowalk server and back', async () => {

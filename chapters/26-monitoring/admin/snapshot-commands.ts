@@ -43,13 +43,16 @@ export function snapshotCommands(settings: Settings, clock: Clock, restorable: R
       if (settings.serializeLastProcessedZxid) return run(server, request);
       return { status: 500, error: 'This command requires serializeLastProcessedZxid.enabled=true' };
     };
-  const restore = rateLimited(clock, intervalMs, createRestoreHandler(restorable));
+  const restore = countingFailures('restore', rateLimited(clock, intervalMs, createRestoreHandler(restorable)));
   return [
     {
       names: ['snapshot', 'snap'],
       method: 'GET',
       requiresAuth: true,
-      run: whenEnabled(adminSnapshotEnabled, rateLimited(clock, intervalMs, takeSnapshot)),
+      run: whenEnabled(
+        adminSnapshotEnabled,
+        countingFailures('snapshot', rateLimited(clock, intervalMs, takeSnapshot)),
+      ),
     },
     {
       names: ['restore', 'rest'],
@@ -62,6 +65,21 @@ export function snapshotCommands(settings: Settings, clock: Clock, restorable: R
       ),
     },
   ];
+}
+
+function countingFailures(command: 'snapshot' | 'restore', run: AdminCommand['run']): AdminCommand['run'] {
+  return async (server, request) => {
+    const failures = server.stats.backupFailures[command];
+    try {
+      const response = await run(server, request);
+      if (response.status === 429) failures.rateLimited++;
+      if (response.status === 500) failures.error++;
+      return response;
+    } catch (error) {
+      failures.error++;
+      throw error;
+    }
+  };
 }
 
 /** Responds with 429 if the previous call is still running or started less than `intervalMs` ago. */
