@@ -15,7 +15,7 @@ import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 import { openCClient } from '#testing/peers/c-client.node.js';
 import { openNodeClient } from '#testing/peers/node-client.node.js';
-import { peers, systemPython } from '#testing/peers/peers.node.js';
+import { apacheHas, peers, systemPython } from '#testing/peers/peers.node.js';
 import { spawnZkCli } from '#testing/peers/zk-cli.node.js';
 import { type InteractiveProcess, spawnInteractive } from '#testing/processes/interactive-process.node.js';
 import { startSwitchableProxy } from '#testing/processes/switchable-proxy.node.js';
@@ -169,6 +169,16 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
       shell.sendLine('get /mine');
       await shell.waitFor(/after\n/);
       proves('SE-20');
+    });
+
+    test.runIf(apacheHas('3.9.3'))('expires its own session if no server answers', async () => {
+      await using running = await server.start({ config: { maxSessionTimeout: '4000' } });
+      await using shell = spawnZkCli(`127.0.0.1:${running.port}`);
+      await shell.waitFor(/state:SyncConnected type:None/);
+      await running.kill();
+      const states = (await shell.waitFor(/state:Expired/)).match(/state:\w+/g);
+      expect(states).toEqual(['state:Disconnected', 'state:Expired']);
+      proves('CL-09', 'DV-13');
     });
   });
 });
