@@ -47,7 +47,7 @@ import { SaslClientLogin } from '#10-client-cnxn/session/sasl-client-login.js';
 import { WritableServerSearch } from '#10-client-cnxn/session/writable-server-search.js';
 import { SessionExpiry } from '#10-client-cnxn/session-expiry.js';
 import { ClientWatchRegistry, type WatchKind } from '#10-client-cnxn/watches/client-watch-registry.js';
-import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
+import { nodeEvent, type Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import { formatAddress } from '#runtime/network-error.js';
 import { SaslError } from '#security/sasl/digest-md5.js';
 
@@ -442,7 +442,7 @@ export class ClientCnxn {
         else this.terminate('authFailed');
         return;
       case Xid.notification:
-        this.receiveEvent(WatcherEvent.read(archive));
+        this.receiveEvent(WatcherEvent.read(archive), header.zxid);
         return;
       default: {
         const { request } = this.requests.receive(header, archive);
@@ -455,16 +455,16 @@ export class ClientCnxn {
     }
   }
 
-  private receiveEvent(event: WatcherEvent): void {
+  private receiveEvent(event: WatcherEvent, zxid: Zxid): void {
     const type = eventTypeName(event.type);
     if (type === undefined || type === 'None' || event.path === null) {
       throw new ProtocolError(`received an invalid watch event of type ${event.type}`);
     }
-    for (const notification of this.watches.dispatch(type, event.path)) this.notifyWatchers(...notification);
+    for (const notification of this.watches.dispatch(type, event.path)) this.notifyWatchers(...notification, zxid);
   }
 
-  private notifyWatchers(type: EventTypeName, path: string, watchers: ReadonlySet<Watcher>): void {
-    this.deliveries.queueEvent({ type, state: 'SyncConnected', path: this.chroot.toClient(path) }, watchers);
+  private notifyWatchers(type: EventTypeName, path: string, watchers: ReadonlySet<Watcher>, zxid?: Zxid): void {
+    this.deliveries.queueEvent(nodeEvent(type, this.chroot.toClient(path), zxid), watchers);
   }
 
   // ------------------------------------------------------------------------------------------- disconnecting

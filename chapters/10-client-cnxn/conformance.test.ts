@@ -320,6 +320,18 @@ describeServers('watches', (server) => {
     proves('CL-13');
   });
 
+  test('an event has the zxid of its transaction, and can still be logged as JSON', async () => {
+    const zk = await open(serverAddress());
+    const seen: unknown[] = [];
+    await zk.create('/zxid');
+    await zk.getData('/zxid', { watch: (event) => void seen.push(event.zxid, JSON.stringify(event)) });
+    const { mzxid } = await zk.setData('/zxid', '');
+    await zk.sync();
+    const json = '{"type":"NodeDataChanged","state":"SyncConnected","path":"/zxid"}';
+    expect(seen).toEqual([server.has('3.9.0') ? mzxid : undefined, json]);
+    proves('DV-01');
+  });
+
   test('a failed read sets no watch', async () => {
     const zk = await open(serverAddress());
     const events = new EventRecorder();

@@ -1,5 +1,6 @@
 /** The types of watch events and watchers. */
 import type { EventTypeName, KeeperStateName } from '#06-network-protocol/event-types.js';
+import type { Zxid } from '#06-network-protocol/ids.js';
 
 /**
  * A change to a watched node, or to the state of the session.
@@ -13,6 +14,17 @@ export interface WatchedEvent {
   readonly state: KeeperStateName;
   /** The node's path, relative to the client's chroot. Null when `type` is `None`. */
   readonly path: string | null;
+  /**
+   * The transaction that triggered a node event, if the server names it, as ZooKeeper 3.9 does. It is not enumerable,
+   * because `JSON.stringify` rejects a bigint.
+   */
+  readonly zxid?: Zxid;
+}
+
+/** @param zxid from the notification's header, where -1 means unknown */
+export function nodeEvent(type: EventTypeName, path: string, zxid?: Zxid): WatchedEvent {
+  const event: WatchedEvent = { type, state: 'SyncConnected', path };
+  return zxid === undefined || zxid === -1n ? event : Object.defineProperty(event, 'zxid', { value: zxid });
 }
 
 /**

@@ -154,7 +154,8 @@ test.each(['{"path":"/else/a","data":""}', '{"path":"/w2/a","data":"","acl":7}',
 test('ls -R -w watches every node that it lists', async () => {
   const shell = await open({ printWatches: true });
   const output = await execute(shell, 'create /r', 'create /r/a', 'ls -R -w /r', 'create /r/a/x');
-  expect(output).toContain('WatchedEvent state:SyncConnected type:NodeChildrenChanged path:/r/a');
+  const [, zxid] = /cZxid = (\w+)/.exec((await execute(shell, 'stat /r/a/x')).join()) ?? [];
+  expect(output).toContain(`WatchedEvent state:SyncConnected type:NodeChildrenChanged path:/r/a zxid: ${Number(zxid)}`);
 });
 
 test('watch streams the changes in a subtree until it is interrupted', async () => {
@@ -175,9 +176,9 @@ test('watch streams the changes in a subtree until it is interrupted', async () 
 test('printwatches and removewatches control which watch events are printed', async () => {
   const shell = await open({ printWatches: true });
   await execute(shell, 'create /e x', 'get -w /e', 'addWatch /e');
-  const event = 'WatchedEvent state:SyncConnected type:NodeDataChanged path:/e';
+  const event = 'WatchedEvent state:SyncConnected type:NodeDataChanged path:/e zxid: ';
   await shell.executeLine('set /e y');
-  await vi.waitFor(() => expect(stdout.filter((line) => line === event)).toHaveLength(2), {
+  await vi.waitFor(() => expect(stdout.filter((line) => line.startsWith(event))).toHaveLength(2), {
     timeout: HANG_TIMEOUT_MS,
   });
   expect(await execute(shell, 'printwatches off', 'printwatches', 'set /e z', 'sync /e')).toEqual([

@@ -213,11 +213,11 @@ export class Shell {
     });
   }
 
-  private printEvent({ state, type, path }: WatchedEvent): void {
+  private printEvent({ state, type, path, zxid }: WatchedEvent): void {
     if (!this.printWatches) return;
     const { json, print, printStderr } = this.options;
     if (json) printStderr(JSON.stringify({ state, type, path }));
-    else print(`\nWATCHER::\n\nWatchedEvent state:${state} type:${type} path:${path}`);
+    else print(`\nWATCHER::\n\nWatchedEvent state:${state} type:${type} path:${path} zxid: ${zxid ?? -1}`);
   }
 
   /**
