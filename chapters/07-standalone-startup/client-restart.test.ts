@@ -172,7 +172,7 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
     });
 
     test.runIf(apacheHas('3.9.3'))('expires its own session if no server answers', async () => {
-      await using running = await server.start({ config: { maxSessionTimeout: '4000' } });
+      await using running = await server.start({ config: { tickTime: '200' } });
       await using shell = spawnZkCli(`127.0.0.1:${running.port}`);
       await shell.waitFor(/state:SyncConnected type:None/);
       await running.kill();

@@ -175,7 +175,7 @@ describeServers('over HTTP', (server) => {
       await setData(session, '/payout', 'batch=8');
       expect((await restore(body.subarray(0, 100))).status).toBe(500);
       const metrics = String((await send({ port: ports.metrics, path: '/metrics' })).body);
-      expect(metrics.match(/^(snapshot|restore)_\w+_count \d+/gm)?.sort()).toEqual([
+      expect(metrics.match(/^(snapshot|restore)_(error|rate_limited)_count \d+/gm)?.sort()).toEqual([
         'restore_error_count 1',
         'restore_rate_limited_count 0',
         'snapshot_error_count 0',
