@@ -206,9 +206,9 @@ export class Database {
 
   /** The duration of each group commit in milliseconds, and its number of transactions. */
   readonly commitTimes = Summary.spread();
+  readonly commitSizes = new Summary();
   /** The number of commits that exceeded the warning threshold. */
   slowFsyncs = 0;
-  readonly commitSizes = new Summary();
   /** The duration of each snapshot in milliseconds. */
   readonly snapshotTimes = Summary.spread();
   /** The duration of recovery in milliseconds, and the number of transactions that it replayed. */
