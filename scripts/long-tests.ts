@@ -43,6 +43,7 @@ export const longTests: Readonly<Record<string, readonly string[]>> = {
     'chapters/25-production-ensemble/{restarts.node,rolling-restart}.test.ts',
     'chapters/26-monitoring/{admin/admin-server,memory/memory-monitor}.node.test.ts',
     'chapters/27-log-purging/backup-commands.node.test.ts',
+    'chapters/32-storage/operator-procedures.node.test.ts',
     'chapters/commands/{main,files/bounded-memory,shell/max-buffer}.node.test.ts',
     'chapters/commands/server/{data-dir-lock,purge-command,start-ensemble,start-server}.node.test.ts',
     'chapters/commands/server/{ensemble/ensemble-command,test-mode/other-languages,test-mode/test-mode}.node.test.ts',

@@ -182,6 +182,8 @@ export interface Disk {
   removeAsync(path: string): Promise<void>;
   syncDirectoryAsync(directory: string): Promise<void>;
 
+  /** The space that is available in a directory. Absent on a disk that cannot tell. */
+  freeBytes?(directory: string): Promise<number>;
   /** Whether a file is a symbolic link, a mount point or read-only. Absent on a disk that has no such files. */
   isExternallyManaged?(path: string): Promise<boolean>;
 

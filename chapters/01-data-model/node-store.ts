@@ -27,10 +27,12 @@ import { OPEN_ACL_UNSAFE, READ_ACL_UNSAFE } from '#06-network-protocol/znode/acl
 
 const NO_PATHS: ReadonlySet<string> = new Set();
 
-/** Iterates over all nodes, and tolerates insertions and deletions during the iteration. */
+/** Iterates over the nodes that existed when it was opened, except those that are deleted before it reaches them. */
 export interface NodeCursor {
   /** @returns undefined after the last node */
   next(): DataNode | undefined;
+  /** Whether a node of the tree was created after the cursor was opened. */
+  isNew(node: DataNode): boolean;
   /** Releases the cursor. Call this when the iteration finishes or is abandoned. */
   end(): void;
 }
@@ -103,7 +105,11 @@ export class NodeStore {
     const walk = nodes.openCursor();
     // The root is stored under both '' and '/'. Skip the first entry.
     nodes.next(walk);
-    return { next: () => nodes.next(walk), end: () => nodes.closeCursor(walk) };
+    return {
+      next: () => nodes.next(walk, walk.firstNewIndex),
+      isNew: ({ path }) => !nodes.predates(path, walk),
+      end: () => nodes.closeCursor(walk),
+    };
   }
 
   /** The node's ACL. Null means the open ACL. */

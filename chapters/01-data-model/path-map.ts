@@ -34,6 +34,8 @@ const ENTRY_BYTES = 128;
 /** The position of a long-running iteration. It stays valid while entries are added and deleted. */
 export interface Cursor {
   nextIndex: number;
+  /** The entries from this index on were added after the cursor was opened. */
+  firstNewIndex: number;
 }
 
 export class PathMap<V extends object> {
@@ -119,18 +121,24 @@ export class PathMap<V extends object> {
 
   /** Iterates about twice as fast as the iterator. Call `next` until it returns undefined, then `closeCursor`. */
   openCursor(): Cursor {
-    const cursor: Cursor = { nextIndex: 1 };
+    const cursor: Cursor = { nextIndex: 1, firstNewIndex: this.paths.length };
     this.cursors.add(cursor);
     return cursor;
   }
 
   /** @returns undefined after the last entry */
-  next(cursor: Cursor): V | undefined {
-    while (cursor.nextIndex < this.paths.length) {
+  next(cursor: Cursor, endIndex: number = this.paths.length): V | undefined {
+    while (cursor.nextIndex < endIndex) {
       const value = this.valuesByIndex[cursor.nextIndex++];
       if (value !== undefined) return value;
     }
     return undefined;
+  }
+
+  /** Whether the path has been in the map ever since the cursor was opened. */
+  predates(path: string, cursor: Cursor): boolean {
+    const index = this.indexAt(this.slotOf(path), path);
+    return index !== FREE && index < cursor.firstNewIndex;
   }
 
   closeCursor(cursor: Cursor): void {
@@ -221,7 +229,10 @@ export class PathMap<V extends object> {
       liveValues.push(valuesByIndex[index]);
     }
     for (let probe = 1; probe < slots.length; probe += 2) slots[probe] = newIndexes[slots[probe] as number] as number;
-    for (const cursor of this.cursors) cursor.nextIndex = newIndexes[cursor.nextIndex] as number;
+    for (const cursor of this.cursors) {
+      cursor.nextIndex = newIndexes[cursor.nextIndex] as number;
+      cursor.firstNewIndex = newIndexes[cursor.firstNewIndex] as number;
+    }
     this.paths = livePaths;
     this.valuesByIndex = liveValues;
   }

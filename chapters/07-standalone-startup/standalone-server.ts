@@ -84,7 +84,7 @@ export class StandaloneServer {
       const address = await cnxns.open();
       const database = await openDatabase(world, { ...config, maxElementBytes: maxElementBytes(config) });
       this.database = database;
-      if (!database.isComplete) throw incompleteFuzzySnapshotError(database.directories);
+      if (database.isLogTailMissing) throw incompleteFuzzySnapshotError(database.directories);
       if (!database.isNew) await database.persistRecoveredState();
       this.startServing(database);
       auditServerEvent(world.log, config, 'serverStart', 'success');
@@ -122,7 +122,8 @@ export class StandaloneServer {
   async restore(snapshot: SnapshotFileName): Promise<Zxid> {
     const { database, zkServer, syncProcessor, cnxns } = this;
     if (database === null || zkServer === null || this.stopping) throw new Error('the server is not running');
-    const data = database.readReplacement(snapshot);
+    const data = await database.readReplacement(snapshot);
+    if (this.stopping) throw new Error('the server has stopped');
     zkServer.stop();
     syncProcessor?.stop();
     cnxns.stopServing();

@@ -54,7 +54,7 @@ export class MemberRestore {
   async run(snapshot: SnapshotFileName): Promise<Zxid> {
     const { peer } = this;
     this.requireLeading();
-    const data = await peer.database.readReplacementAsync(snapshot);
+    const data = await peer.database.readReplacement(snapshot);
     // The state may have changed during the read.
     this.requireLeading();
     const restore = new EnsembleRestore(data);

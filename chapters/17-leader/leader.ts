@@ -196,6 +196,8 @@ export class Leader implements Role, LearnerMaster {
       this.resolveRestored();
     }
     await this.newEpoch.waitForNewLeaderAck(id);
+    // The history is committed now, so no later leader can truncate it.
+    if (this.phase !== 'ended') await database.snapshotIfChanged();
   }
 
   /** Steps down when no quorum has formed within `initLimit`. The time starts over while a follower is receiving data. */

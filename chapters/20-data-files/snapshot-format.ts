@@ -28,8 +28,7 @@
  *
  * The table assumes that digests are enabled, which is the default. With `digest.enabled=false`, 3.8 reads neither
  * section, and 3.9 reads the first section as the last zxid, so it rejects a file with a digest and accepts one
- * without. Our writer therefore writes a last zxid only after a digest. If necessary that is an empty digest (zxid 0),
- * which every reader ignores.
+ * without. With digests disabled, Zoowalk therefore writes neither section, except for the last zxid of a backup.
  *
  * @apache server.persistence.FileSnap, server.persistence.SnapStream
  */
@@ -80,7 +79,7 @@ export function isPlausibleSnapshot(file: SizedSource, compression: SnapshotComp
 const MIN_SNAPSHOT_BYTES = 10;
 /** The last five bytes of a seal. */
 export const SNAPSHOT_TAIL = Buffer.from([0, 0, 0, 1, 0x2f]);
-const GZIP_MAGIC = Buffer.from([0x1f, 0x8b]);
+export const GZIP_MAGIC = Buffer.from([0x1f, 0x8b]);
 export const SNAPPY_MAGIC = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0]);
 
 function hasBytesAt(file: SizedSource, expected: Buffer, positionBytes: number): boolean {

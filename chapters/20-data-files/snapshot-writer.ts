@@ -26,7 +26,7 @@ import { DATA_FILE_VERSION } from '#20-data-files/txn-log-format.js';
 export interface SnapshotTrailer {
   /** Use `EMPTY_DIGEST` if no digest is available. Omit it if digests are disabled. */
   readonly digest?: ZxidDigest;
-  /** Requires `digest`; snapshot-format.ts explains why. */
+  /** Without `digest`, only some of Apache's readers accept it: see snapshot-format.ts. */
   readonly lastProcessedZxid?: Zxid;
 }
 
@@ -66,10 +66,6 @@ export class SnapshotWriter {
   /** Writes the terminator and the trailer. Call `drain` once more afterward. */
   finish(trailer: SnapshotTrailer = {}): void {
     invariant('snapshot-is-finished-once', this.phase === 'nodes');
-    invariant(
-      'snapshot-last-zxid-follows-a-digest',
-      trailer.lastProcessedZxid === undefined || trailer.digest !== undefined,
-    );
     invariant(
       'snapshot-digest-has-a-current-version',
       trailer.digest === undefined || trailer.digest.version >= DIGEST_VERSION,

@@ -127,11 +127,12 @@ export async function purge(
 ): Promise<PurgeDecision['file'][]> {
   const validSnapshots = await findNewestValidSnapshots(dirs, retainCount);
   const removed: PurgeDecision['file'][] = [];
-  while (!isStopped()) {
-    const next = planPurge(dirs, validSnapshots, retainCount).find(({ reason }) => reason === 'outdated');
-    if (next === undefined) break;
-    await dirs.remove(next.file);
-    removed.push(next.file);
+  for (const { file, reason } of planPurge(dirs, validSnapshots, retainCount)) {
+    if (reason !== 'outdated') continue;
+    const isPlanValid = validSnapshots.every((valid) => dirs.snapshots.some(({ name }) => name === valid.name));
+    if (!isPlanValid || isStopped()) break;
+    await dirs.remove(file);
+    removed.push(file);
   }
   return removed;
 }
@@ -161,10 +162,6 @@ export class Autopurge {
     this.dirs = dirs;
     this.retainCount = snapRetainCount;
     this.intervalMs = purgeIntervalMs;
-  }
-
-  start(): void {
-    if (this.intervalMs > 0) void this.run();
   }
 
   /** A deletion in progress completes, but no further one starts. */

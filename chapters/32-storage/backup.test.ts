@@ -91,7 +91,9 @@ describe.each([
   test('denies access to the node after a restore, and after the next restart', async () => {
     const database = await open();
     writeFuzzySnapshot('uploaded');
-    const data = database.readReplacement({ name: 'uploaded', zxid: NO_ZXID, compression: 'none' });
+    const data = await fixture.simulation.settle(
+      database.readReplacement({ name: 'uploaded', zxid: NO_ZXID, compression: 'none' }),
+    );
     await fixture.simulation.settle(database.replaceWith(data));
     expect(aclsIn(database.tree)).toEqual([null, DENY_ALL]);
     expect(aclsIn(fixture.recoverAfterCrash().tree)).toEqual([null, DENY_ALL]);

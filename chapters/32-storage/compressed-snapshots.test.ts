@@ -70,7 +70,9 @@ test('restoring a fuzzy snapshot logs a warning', async () => {
   const database = await open(fixture, 'none');
   await write(fixture, database, 1, 30);
   const exact = { name: 'snapshot.1e', zxid: zxid(30n), compression: 'none' } as const;
-  expect(database.readReplacement(exact).tree.nodeCount).toBe(database.tree.nodeCount);
+  expect((await fixture.simulation.settle(database.readReplacement(exact))).tree.nodeCount).toBe(
+    database.tree.nodeCount,
+  );
   expect(fixture.warnings).toEqual([]);
 
   const snapshotDone = database.takeSnapshot();
@@ -81,6 +83,6 @@ test('restoring a fuzzy snapshot logs a warning', async () => {
   database.apply(late);
   await fixture.simulation.settle(snapshotDone);
   // The zxid continues from the last transaction, even though the snapshot does not contain it.
-  expect(database.readReplacement(exact).tree.lastProcessedZxid).toBe(31n);
+  expect((await fixture.simulation.settle(database.readReplacement(exact))).tree.lastProcessedZxid).toBe(31n);
   expect(fixture.warnings).toEqual([expect.stringContaining('snapshot.1e is a fuzzy snapshot')]);
 });

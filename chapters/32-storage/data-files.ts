@@ -44,6 +44,8 @@ export const maxStoredBytes = ({ maxElementBytes }: Pick<RecoverySettings, 'maxE
 export interface LoadedSnapshot extends TreeAndSessions {
   /** The tree's zxid and digest when the last node was written. Null if the snapshot has no digest. */
   readonly digest: ZxidDigest | null;
+  /** The last zxid that the file itself records, as ZooKeeper 3.9's files do. The tree's comes from the file's name. */
+  readonly recordedZxid?: Zxid | null;
   /** The latest mtime of any node, in milliseconds since the Unix epoch, or 0. */
   readonly lastTimeMs: number;
 }
@@ -199,7 +201,7 @@ function loadSnapshot(
   tree.acls.purgeUnused();
   tree.lastProcessedZxid = zxid;
   if (tree.digest !== null && sections.digest !== null) tree.digest.fuzzyUntilZxid = sections.digest.zxid;
-  return { tree, sessionTimeoutsMs, digest: sections.digest, lastTimeMs };
+  return { tree, sessionTimeoutsMs, digest: sections.digest, recordedZxid: sections.lastProcessedZxid, lastTimeMs };
 }
 
 /** The checksum is verified only at the end of the file, so the node may be corrupt. */

@@ -150,6 +150,35 @@ describe('openDatabase', () => {
     expect((await open()).tree.lastProcessedZxid).toBe(20n);
   });
 
+  test('purges before it writes, so that it can start on a full disk', async () => {
+    const database = await open({ snapCount: 2 });
+    for (let i = 0; i < 12; i++) await writeAndSettle(database, 1000);
+    await simulation.settle(database.close());
+    const sizes = [SNAPSHOTS, LOGS].flatMap((dir) =>
+      disk()
+        .list(dir)
+        .map((name) => disk().readFile(`${dir}/${name}`).length),
+    );
+    machine.disk.faults.limitBytes = sizes.reduce((a, b) => a + b);
+    await expect(open()).rejects.toMatchObject({ code: 'ENOSPC' });
+    expect((await open({ purgeIntervalMs: 3_600_000 })).tree.lastProcessedZxid).toBe(12n);
+  });
+
+  test('needs no log from before the roll, even if transactions were in flight at that time', async () => {
+    const database = await open({ snapCount: 2 });
+    const inFlight = [1, 2, 3].map(() => createNode(++lastZxid, null, null));
+    for (const transaction of inFlight) database.append(transaction);
+    database.commitNow();
+    for (const transaction of inFlight) {
+      database.apply(transaction);
+      database.snapshotIfDue();
+    }
+    write(database);
+    await simulation.settle(database.close());
+    disk().remove(`${LOGS}/log.1`);
+    expect((await open()).tree.lastProcessedZxid).toBe(4n);
+  });
+
   test('removes unfinished snapshots', async () => {
     await open();
     disk().open(`${SNAPSHOTS}/unfinished.snapshot.7`, 'create').close();

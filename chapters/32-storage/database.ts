@@ -7,7 +7,6 @@
 import { type Clock, type Disk, DiskError, type Log, type Random, type World } from '#00-introduction/world.js';
 import type { TxnResult } from '#01-data-model/apply-txn.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
-import { DIGEST_VERSION } from '#01-data-model/digest/tree-digest.js';
 import type { NodeStoreOptions } from '#01-data-model/node-store.js';
 import { hex, NO_ZXID, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
@@ -20,13 +19,14 @@ import {
   VERSION_DIR,
 } from '#20-data-files/file-names.js';
 import { TxnLogError } from '#20-data-files/txn-log-error.js';
-import { AsyncDataDirs } from '#27-log-purging/async-data-dirs.js';
-import { Autopurge, type AutopurgeSettings } from '#27-log-purging/purge.js';
+import type { Autopurge, AutopurgeSettings } from '#27-log-purging/purge.js';
 import { CommittedLog, type LoggedTxn } from '#32-storage/committed-log.js';
-import { DataFiles, type LoadedSnapshot, maxStoredBytes, type RecoverySettings } from '#32-storage/data-files.js';
+import { DataFiles, maxStoredBytes, type RecoverySettings } from '#32-storage/data-files.js';
 import { compareHistories } from '#32-storage/discarded/history-relation.js';
 import { DivergenceCheck } from '#32-storage/divergence-check.js';
 import { type RecoveryResult, recover } from '#32-storage/recovery.js';
+import { assignFirstZxid, isCopiedBackup } from '#32-storage/restore/copied-backup.js';
+import { readBackup } from '#32-storage/restore/read-backup.js';
 import {
   approximateSnapshotBytes,
   removeUnfinishedSnapshots,
@@ -36,6 +36,7 @@ import {
 import { SnapshotThrottle } from '#32-storage/snapshot-throttle.js';
 import { lockNodesWithLostAcl } from '#32-storage/startup/lost-acls.js';
 import { RecoveryError } from '#32-storage/startup/recovery-error.js';
+import { startAutopurge } from '#32-storage/startup/start-autopurge.js';
 import { StartupProgress } from '#32-storage/startup/startup-progress.js';
 import { applyTransaction, recordSessionId, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 import {
@@ -45,9 +46,11 @@ import {
   REPLACEMENT_PREFIX,
   truncateLog,
 } from '#32-storage/truncate-log.js';
+import { epochBoundariesOf } from '#32-storage/txn-log/epoch-boundaries.js';
 import { type HistorySources, TxnHistory } from '#32-storage/txn-log/txn-history.js';
 import { rewriteNewestLog, TxnLog, type TxnLogSettings } from '#32-storage/txn-log.js';
 import { parentDirectory } from '#runtime/disk-path.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 import { Summary } from '#runtime/summary.js';
 
 export { applyTransaction, type TreeAndSessions };
@@ -82,17 +85,16 @@ export interface DatabaseSettings
   readonly fsyncWarningThresholdMs: number;
 }
 
-/** Up to this size, a snapshot is so cheap that `snapCount` alone decides when one is due. */
+/** Up to this size, a snapshot is so quick that it delays neither startup nor recovery. */
 const SMALL_SNAPSHOT_BYTES = 0x100_0000;
 /** Replaying a byte of log takes about this many times as long as loading a byte of snapshot. */
 const REPLAY_COST_FACTOR = 1.5;
-/** The snapshot of a large tree is due when it would save this fraction of the time that it takes to load. */
-const MIN_SNAPSHOT_SAVING = 0.4;
+/** A snapshot should finish before a new one would save this fraction of the time that it takes to load. */
+const MAX_SNAPSHOT_SAVING = 0.4;
 /** Bounds on the limit that `snapshotSizeFactor` sets. */
 const MIN_HISTORY_BYTES = 0x10_0000;
 const MAX_HISTORY_BYTES = 0x400_0000;
 const DEFAULT_SNAPSHOT_SIZE_FACTOR = 0.33;
-const SILENT_LOG: Log = { info() {}, warn() {}, error() {} };
 
 /**
  * Recovers the database from disk, or creates an empty one.
@@ -115,16 +117,34 @@ export async function openDatabase(
     extendedTypes: settings.extendedTypesEnabled,
     digest: settings.digestEnabled,
   };
+  // The purge comes first, because a server that has filled its disk cannot start without it.
+  const autopurge = await startAutopurge(world, recovery, settings);
+  try {
+    return await loadDatabase(world, settings, recovery, autopurge);
+  } catch (error) {
+    autopurge.stop();
+    throw error;
+  }
+}
+
+async function loadDatabase(
+  world: Pick<World, 'clock' | 'disk' | 'log' | 'random'>,
+  settings: DatabaseSettings,
+  recovery: RecoverySettings,
+  autopurge: Autopurge,
+): Promise<Database> {
+  const { disk, log } = world;
   const startMs = world.clock.monotonicMs();
   const progress = new StartupProgress(world.clock, log);
   const recovered = recover(disk, log, { ...recovery, progress });
   progress.finish(`${recovered.tree.nodeCount} nodes and ${recovered.replayed} transactions after the snapshot`);
   if (mayLackLog(recovered)) lockNodesWithLostAcl(recovered.tree, log);
-  const database = new Database(world, settings, recovery, recovered);
+  const hasNewZxid = assignFirstZxid(recovered.tree);
+  const database = new Database(world, settings, recovery, recovered, autopurge);
   database.loadTimes.add(world.clock.monotonicMs() - startMs);
   // Recovery treats logs without a snapshot as data loss, and `trustEmptySnapshot` is meant for one startup only.
-  if (sortSnapshotNames(disk.list(snapshotDirectory)).length === 0) await database.takeSnapshot();
-  database.autopurge.start();
+  const hasSnapshot = sortSnapshotNames(disk.list(recovery.snapshotDirectory)).length > 0;
+  if (!hasSnapshot || hasNewZxid) await database.takeSnapshot();
   return database;
 }
 
@@ -196,6 +216,8 @@ export class Database {
   readonly isNew: boolean;
   /** False if the log ended before the fuzzy snapshot did. Only a leader can supply the missing transactions. */
   readonly isComplete: boolean;
+  /** Whether the data is incomplete although the snapshot belongs with the log, unlike a backup that was copied alone. */
+  readonly isLogTailMissing: boolean;
   /** The most recent committed transactions, which a leader uses to sync learners. Empty on a standalone server. */
   readonly committedLog: CommittedLog;
   readonly history: TxnHistory;
@@ -224,7 +246,10 @@ export class Database {
   private readonly recovery: RecoverySettings;
   private txnLog: TxnLog;
   private lastLogged: Zxid;
-  private readonly hasReplayed: boolean;
+  /** The zxid of the newest snapshot; null if recovery replayed a log, and no snapshot has been taken since. */
+  private lastSnapshotZxid: Zxid | null;
+  /** The last zxid of the previous log, from a roll until its snapshot begins. */
+  private rolledAtZxid: Zxid | null = null;
   private txnsSinceSnapshot = 0;
   private uncommittedTxns = 0;
   private snapshotAfterTxns = 0;
@@ -242,6 +267,7 @@ export class Database {
     settings: DatabaseSettings,
     recovery: RecoverySettings,
     recovered: RecoveryResult,
+    autopurge: Autopurge,
   ) {
     const { clock, disk, log, random } = world;
     this.clock = clock;
@@ -254,15 +280,15 @@ export class Database {
     this.history = new TxnHistory(this.committedLog, () => this.historySources());
     this.isNew = recovered.isNew;
     this.isComplete = recovered.isComplete;
-    this.hasReplayed = recovered.replayed > 0;
+    this.isLogTailMissing = !recovered.isComplete && !isCopiedBackup(new DataFiles(disk, log, recovery));
+    this.lastSnapshotZxid = recovered.replayed > 0 ? null : recovered.tree.lastProcessedZxid;
     this.divergence = new DivergenceCheck(clock, log);
     this.divergence.mismatches = recovered.digestMismatches;
     this.replayedTxns.add(recovered.replayed);
     this.data = recovered;
     this.lastLogged = recovered.tree.lastProcessedZxid;
     this.txnLog = new TxnLog(disk, recovery.logDirectory, settings);
-    const dirs = new AsyncDataDirs(world, recovery);
-    this.autopurge = new Autopurge({ clock: dirs.purgeClock, log }, dirs, settings);
+    this.autopurge = autopurge;
     this.resetSnapshotThresholds();
   }
 
@@ -362,8 +388,38 @@ export class Database {
 
   /** Starts a background snapshot if enough transactions have been logged since the last one. */
   snapshotIfDue(): void {
-    if (this.isClosed || this.snapshot || !this.isSnapshotDue()) return;
-    this.beginSnapshot();
+    if (this.isClosed || this.snapshot) return;
+    if (this.rolledAtZxid === null) {
+      if (!this.isSnapshotDue()) return;
+      this.resetSnapshotThresholds();
+      this.txnLog.roll();
+      this.rolledAtZxid = this.lastLogged;
+    }
+    // Once the tree has all of the previous log, recovery from this snapshot will not have to read that log.
+    if (this.tree.lastProcessedZxid < this.rolledAtZxid) return;
+    this.rolledAtZxid = null;
+    void this.trySnapshot(() => this.takeThrottledSnapshot());
+  }
+
+  /** Takes a snapshot unless the newest one is current. Everything in the tree must be committed. */
+  async snapshotIfChanged(): Promise<void> {
+    if (this.lastSnapshotZxid !== this.tree.lastProcessedZxid) await this.trySnapshot(() => this.takeSnapshot());
+  }
+
+  /**
+   * Starts a background snapshot if recovery replayed a log. Every start begins a new log, so recovery would otherwise
+   * need more files after each one. Everything in the tree must be committed.
+   */
+  snapshotIfReplayed(): void {
+    if (this.lastSnapshotZxid === null && !this.snapshot) void this.trySnapshot(() => this.takeThrottledSnapshot());
+  }
+
+  /** Starts over with a new log and a snapshot if an operator has moved the files away. */
+  async snapshotIfMissing(): Promise<void> {
+    if (sortSnapshotNames(await this.disk.listAsync(this.recovery.snapshotDirectory)).length > 0) return;
+    this.txnsSinceSnapshot = this.snapshotAfterTxns;
+    this.snapshotIfDue();
+    await this.snapshot;
   }
 
   /**
@@ -372,27 +428,23 @@ export class Database {
    * @throws {DiskError} (as a rejection)
    */
   async persistRecoveredState(): Promise<void> {
-    if (approximateSnapshotBytes(this.tree) <= SMALL_SNAPSHOT_BYTES) {
+    if (!this.isComplete || approximateSnapshotBytes(this.tree) <= SMALL_SNAPSHOT_BYTES) {
       await this.takeSnapshot();
       return;
     }
     await this.makeDurable();
-    if (this.hasReplayed) this.beginSnapshot();
+    this.snapshotIfReplayed();
   }
 
-  private beginSnapshot(): void {
-    this.resetSnapshotThresholds();
-    this.txnLog.roll();
-    this.snapshot = this.takeThrottledSnapshot()
-      .catch((error) =>
-        this.log.error(
-          'snapshot failed; no data is lost because the transaction log is intact, and another snapshot will be attempted later',
-          error,
-        ),
-      )
-      .finally(() => {
-        this.snapshot = null;
-      });
+  private async trySnapshot(take: () => Promise<string>): Promise<void> {
+    try {
+      await this.snapshotExclusively(take);
+    } catch (error) {
+      this.log.error(
+        'snapshot failed; no data is lost because the transaction log is intact, and another snapshot will be attempted later',
+        error,
+      );
+    }
   }
 
   /**
@@ -404,9 +456,13 @@ export class Database {
   }
 
   /** Takes a point-in-time snapshot, which is a backup without any log. It waits for a snapshot in progress. */
-  async takePointInTimeSnapshot(): Promise<string> {
+  takePointInTimeSnapshot(): Promise<string> {
+    return this.snapshotExclusively(() => this.takeThrottledSnapshot({ isPointInTime: true }));
+  }
+
+  private async snapshotExclusively(take: () => Promise<string>): Promise<string> {
     while (this.snapshot) await this.snapshot;
-    const result = this.takeThrottledSnapshot({ isPointInTime: true });
+    const result = take();
     this.snapshot = result
       .catch(() => {})
       .finally(() => {
@@ -430,7 +486,9 @@ export class Database {
     const startMs = clock.monotonicMs();
     const { serializeLastProcessedZxid: lastZxid, snapshotCompression: compression = 'none' } = settings;
     const snapshot = { lastZxid, compression, ...options };
+    const { lastProcessedZxid } = tree;
     const path = await takeSnapshot(disk, recovery.snapshotDirectory, tree, sessionTimeoutsMs, snapshot);
+    this.lastSnapshotZxid = lastProcessedZxid;
     const nowMs = clock.monotonicMs();
     this.snapshotTimes.add(nowMs - startMs, nowMs);
     return path;
@@ -460,9 +518,9 @@ export class Database {
 
   private historySources(): HistorySources {
     const { disk, tree, recovery, txnLog } = this;
-    const { logDirectory, snapshotDirectory } = recovery;
+    const log = { logDirectory: recovery.logDirectory, index: txnLog.index, epochBoundaries: epochBoundariesOf(tree) };
     const limits = { maxEntryBytes: maxStoredBytes(recovery), maxBytes: this.maxHistoryBytes() };
-    return { disk, logDirectory, snapshotDirectory, index: txnLog.index, lastZxid: tree.lastProcessedZxid, ...limits };
+    return { disk, lastZxid: tree.lastProcessedZxid, ...log, ...limits };
   }
 
   /** The limit on log bytes read to sync a learner. Negative if the log must not be read. */
@@ -501,6 +559,7 @@ export class Database {
     this.txnLog.close();
     truncateLog(this.disk, this.log, this.recovery, last, maxStoredBytes(this.recovery));
     this.installData(earlier);
+    this.lastSnapshotZxid = earlier.replayed > 0 ? null : last;
     return true;
   }
 
@@ -536,34 +595,11 @@ export class Database {
    * Reads a snapshot for a restore. Its last zxid is set to the highest one in the snapshot or in the current log,
    * because a server rejects clients that have seen a higher zxid than its own.
    * @param file a file of any name in the snapshot directory
-   * @throws {RecoveryError} if the snapshot is corrupt
+   * @throws {RecoveryError} (as a rejection) if the snapshot is corrupt
    */
-  readReplacement(file: SnapshotFileName): TreeAndSessions {
-    return this.prepareReplacement(file, new DataFiles(this.disk, this.log, this.recovery).load(file));
-  }
-
-  /** Like `readReplacement`, but without blocking on the disk. The file is held in memory until it has been parsed. */
-  async readReplacementAsync(file: SnapshotFileName): Promise<TreeAndSessions> {
-    return this.prepareReplacement(file, await new DataFiles(this.disk, this.log, this.recovery).loadAsync(file));
-  }
-
-  private prepareReplacement(file: SnapshotFileName, data: LoadedSnapshot): TreeAndSessions {
-    const { digest, tree } = data;
-    if (digest?.version === DIGEST_VERSION && digest.zxid !== NO_ZXID && tree.digest?.value !== digest.digest) {
-      this.log.warn(
-        `${file.name} is a fuzzy snapshot, taken during writes: without its transaction log, the restored state may be inconsistent`,
-      );
-    }
-    lockNodesWithLostAcl(tree, this.log);
-    // No log follows, so this state is the one that later transactions build on.
-    if (tree.digest !== null) tree.digest.fuzzyUntilZxid = NO_ZXID;
-    let last = this.lastLogged;
-    const nodes = tree.walk();
-    for (let node = nodes.next(); node !== undefined; node = nodes.next()) {
-      for (const zxid of [node.czxid, node.mzxid, node.pzxid]) if (zxid > last) last = zxid;
-    }
-    nodes.end();
-    tree.lastProcessedZxid = last;
+  async readReplacement(file: SnapshotFileName): Promise<TreeAndSessions> {
+    const data = await readBackup(new DataFiles(this.disk, this.log, this.recovery), file, this.log);
+    if (data.tree.lastProcessedZxid < this.lastLogged) data.tree.lastProcessedZxid = this.lastLogged;
     return data;
   }
 
@@ -581,6 +617,7 @@ export class Database {
     this.lastLogged = data.tree.lastProcessedZxid;
     this.txnLog = new TxnLog(this.disk, this.recovery.logDirectory, this.settings);
     this.committedLog.clear();
+    this.rolledAtZxid = null;
     this.resetSnapshotThresholds();
   }
 
@@ -610,11 +647,9 @@ export class Database {
     );
   }
 
-  /** The snapshot of a large tree is expensive, so it also waits until it would shorten recovery substantially. */
   private isSnapshotDue(): boolean {
     if (this.settings.snapSizeLimitBytes > 0 && this.txnLog.sizeBytes >= this.snapshotAfterBytes) return true;
-    if (this.txnsSinceSnapshot < this.snapshotAfterTxns) return false;
-    return approximateSnapshotBytes(this.tree) <= SMALL_SNAPSHOT_BYTES || this.snapshotSaving() >= MIN_SNAPSHOT_SAVING;
+    return this.txnsSinceSnapshot >= this.snapshotAfterTxns;
   }
 
   /** How much recovery time a new snapshot would save, as a fraction of the time that it would take to load. */
@@ -623,10 +658,10 @@ export class Database {
     return recoveryCost / approximateSnapshotBytes(this.tree) - 1;
   }
 
-  /** Whether, at the current pace, the next snapshot will be due before the one in progress is finished. */
+  /** Whether, at the current pace, the log will have grown too long by the time that the snapshot is finished. */
   private isSnapshotBehind(writtenBytes: number): boolean {
     if (this.lastSnapshotBytes <= SMALL_SNAPSHOT_BYTES) return false;
-    return writtenBytes / this.lastSnapshotBytes < this.snapshotSaving() / MIN_SNAPSHOT_SAVING;
+    return writtenBytes / this.lastSnapshotBytes < this.snapshotSaving() / MAX_SNAPSHOT_SAVING;
   }
 
   /** The thresholds are random, so that the servers of an ensemble do not all take a snapshot at once. */

@@ -27,7 +27,7 @@ const NODE_OVERHEAD_BYTES = 76;
 export const UNFINISHED_PREFIX = 'unfinished.';
 
 export interface SnapshotSettings {
-  /** Whether to record the last zxid, as ZooKeeper 3.9 does. Applies only if digests are enabled. */
+  /** Whether to record the last zxid, as ZooKeeper 3.9 does. With digests disabled, only a backup does. */
   readonly lastZxid: boolean;
   /** Default: no compression. */
   readonly compression?: SnapshotCompression;
@@ -159,9 +159,10 @@ function writeSlice(writer: TreeWriter, view: TreeView): boolean {
  * the log up to that zxid yields exactly this tree. With digests disabled there is no trailer, so that every ZooKeeper
  * version can read the file: see snapshot-format.ts.
  */
-function trailerOf(tree: DataTree, { lastZxid }: SnapshotSettings): SnapshotTrailer {
-  if (tree.digest === null) return {};
+function trailerOf(tree: DataTree, { lastZxid, isPointInTime }: SnapshotSettings): SnapshotTrailer {
   const zxid = tree.lastProcessedZxid;
+  // A backup loses its name, so only the trailer can carry its zxid.
+  if (tree.digest === null) return lastZxid && isPointInTime ? { lastProcessedZxid: zxid } : {};
   const digest = zxid === NO_ZXID ? EMPTY_DIGEST : { zxid, version: DIGEST_VERSION, digest: tree.digest.value };
   return lastZxid ? { digest, lastProcessedZxid: zxid } : { digest };
 }

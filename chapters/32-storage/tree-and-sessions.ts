@@ -1,9 +1,11 @@
 /** The state that transactions modify: the tree and the open sessions. */
+
 import { applyTxn, type TxnResult } from '#01-data-model/apply-txn.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
 import type { SessionId } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
+import { recordEpochBoundary } from '#32-storage/txn-log/epoch-boundaries.js';
 
 /** A tree, and the timeouts of the sessions that were open at the same zxid. */
 export interface TreeAndSessions {
@@ -18,6 +20,7 @@ export function applyTransaction(
 ): TxnResult {
   if (body.type === OpCode.createSession) sessionTimeoutsMs.set(header.clientId, body.record.timeOut);
   else if (body.type === OpCode.closeSession) sessionTimeoutsMs.delete(header.clientId);
+  recordEpochBoundary(tree, header.zxid);
   return applyTxn(tree, header, body);
 }
 

@@ -11,7 +11,6 @@ import type { DataTree } from '#01-data-model/data-tree.js';
 import type { NodeCursor, NodeObserver } from '#01-data-model/node-store.js';
 import { OPEN_UNSAFE_ACL_ID } from '#03-acl/acl-cache.js';
 import type { ACL, StatPersisted } from '#05-jute/records/data.js';
-import type { Zxid } from '#06-network-protocol/ids.js';
 
 /** The state of a node: the live node itself, or a copy made before it changed. */
 export interface NodeImage extends StatPersisted {
@@ -24,13 +23,14 @@ export abstract class TreeView implements NodeObserver {
   /** The ACL table as it was when the view was opened. */
   readonly acls: Map<bigint, readonly ACL[]> = new Map();
   protected readonly aclIds: Map<number, bigint> = new Map([[OPEN_UNSAFE_ACL_ID, BigInt(OPEN_UNSAFE_ACL_ID)]]);
-  protected readonly startZxid: Zxid;
+  /** Also tells which nodes are new. Their zxids cannot: a restored node may have a higher zxid than its tree. */
+  protected readonly walk: NodeCursor;
   private readonly copies: Map<DataNode, NodeImage> = new Map();
   private readonly tree: DataTree;
 
   constructor(tree: DataTree) {
     this.tree = tree;
-    this.startZxid = tree.lastProcessedZxid;
+    this.walk = tree.walk();
     for (const { id, acl } of tree.acls.entries()) {
       this.acls.set(BigInt(id), acl);
       this.aclIds.set(id, BigInt(id));
@@ -56,6 +56,7 @@ export abstract class TreeView implements NodeObserver {
 
   close(): void {
     this.tree.observers.delete(this);
+    this.walk.end();
   }
 
   abstract beforeChange(node: DataNode): void;
@@ -67,7 +68,7 @@ export abstract class TreeView implements NodeObserver {
    * modified.
    */
   protected preserve(node: DataNode): void {
-    if (node.czxid > this.startZxid || this.copies.has(node)) return;
+    if (this.copies.has(node) || this.walk.isNew(node)) return;
     const { path, data, aclId, czxid, mzxid, pzxid, ctime, mtime, version, cversion, aversion, ephemeralOwner } = node;
     const stat: StatPersisted = { czxid, mzxid, pzxid, ctime, mtime, version, cversion, aversion, ephemeralOwner };
     this.copies.set(node, { path, data, aclId, ...stat });
@@ -81,28 +82,14 @@ export abstract class TreeView implements NodeObserver {
  * any substitute could expose data to clients that were never allowed to read it.
  */
 export class FuzzyView extends TreeView {
-  private readonly walk: NodeCursor;
-
-  constructor(tree: DataTree) {
-    super(tree);
-    this.walk = tree.walk();
-  }
-
   beforeChange(): void {}
 
   beforeAclChange(node: DataNode, newAclId: number): void {
     if (!this.aclIds.has(newAclId)) this.preserve(node);
   }
 
-  override close(): void {
-    super.close();
-    this.walk.end();
-  }
-
   protected nextNode(): DataNode | undefined {
-    let node = this.walk.next();
-    while (node !== undefined && node.czxid > this.startZxid) node = this.walk.next();
-    return node;
+    return this.walk.next();
   }
 }
 
@@ -122,9 +109,8 @@ export class PointInTimeView extends TreeView {
   constructor(tree: DataTree) {
     super(tree);
     this.nodes = new Array(tree.nodeCount);
-    const walk = tree.walk();
+    const { walk } = this;
     for (let i = 0, node = walk.next(); node !== undefined; node = walk.next()) this.nodes[i++] = node;
-    walk.end();
   }
 
   beforeChange(node: DataNode): void {

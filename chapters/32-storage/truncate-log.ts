@@ -23,6 +23,7 @@ import {
   type DiscardedSet,
   type DiscardKind,
   formatSetLocation,
+  INCOMPLETE_MARKER,
   listDiscardedFiles,
   prefixOf,
 } from '#32-storage/discarded/discarded-history.js';
@@ -72,10 +73,6 @@ export function truncateLog(
 
 /** The name prefix of a snapshot that will replace all other logs and snapshots. */
 export const REPLACEMENT_PREFIX = 'replacement.';
-/**
- * An empty marker file that exists while files are moved into a set, so that startup after a crash continues that set.
- */
-const INCOMPLETE_MARKER = 'incomplete';
 
 const REPLACEMENT_REASONS: Readonly<Partial<Record<DiscardKind, string>>> = {
   superseded: 'The new data appears to be a later state of the same history',

@@ -25,6 +25,9 @@ import { PendingEntries } from '#32-storage/txn-log/pending-entries.js';
 /** The largest preallocation step, small enough not to delay the concurrent fsync. */
 const ZEROES = Buffer.alloc(0x2_0000);
 
+/** Far more than one group commit and the padding after it. A log can be gigabytes long. */
+const MAX_REWRITTEN_BYTES = 0x1000_0000;
+
 /** Writes to other files that must be durable before any further transaction is. */
 export interface WriteBarrier {
   /** Settles when the writes that are queued now are durable, and rejects if one has failed; null when there are none. */
@@ -281,12 +284,13 @@ export async function rewriteNewestLog(disk: Disk, directory: string): Promise<v
   const file = disk.open(`${directory}/${newest.name}`, 'write');
   try {
     const chunk = Buffer.alloc(ZEROES.length);
-    for (let at = 0, count = file.read(chunk, 0); count > 0; at += count, count = file.read(chunk, at)) {
+    const sizeBytes = file.sizeBytes();
+    const startBytes = Math.max(0, sizeBytes - MAX_REWRITTEN_BYTES);
+    for (let at = startBytes, count = file.read(chunk, at); count > 0; at += count, count = file.read(chunk, at)) {
       const bytes = chunk.subarray(0, count);
       if (!bytes.equals(ZEROES.subarray(0, count))) file.writeNow(bytes, at);
     }
     // An earlier truncation may not be durable either, so dirty the file size too.
-    const sizeBytes = file.sizeBytes();
     for (const length of [sizeBytes + 1, sizeBytes]) file.truncate(length);
     await file.sync();
   } finally {

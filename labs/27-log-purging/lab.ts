@@ -46,8 +46,8 @@ export default defineLab({
       id: '27.5',
       title: 'Deleting outdated files',
       hints: [
-        'Find the valid snapshots once. Then call `planPurge`, delete the first outdated file, and plan again.',
-        'The server keeps running during a deletion, so a plan made before it may be stale afterward.',
+        'Find the valid snapshots once. Then call `planPurge`, and delete the outdated files in its order.',
+        'The server keeps running during a deletion, and a plan holds only while its retained snapshots exist.',
         'Check `isStopped` before every deletion, including the first.',
       ],
     },

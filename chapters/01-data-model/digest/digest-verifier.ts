@@ -10,7 +10,9 @@
  *
  * @apache server.DataTree#compareDigest, server.DataTree#compareSnapshotDigests
  */
+
 import type { DataTree } from '#01-data-model/data-tree.js';
+import { explainByPathCharset } from '#01-data-model/digest/path-charset.js';
 import { DIGEST_VERSION, type ZxidDigest } from '#01-data-model/digest/tree-digest.js';
 import type { TxnDigest } from '#05-jute/records/txn.js';
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
@@ -29,6 +31,8 @@ export class DigestVerifier {
   private snapshotDigest: ZxidDigest | null;
   /** True until the transaction named by the snapshot's digest has been applied. */
   private isSnapshotTxnMissing: boolean;
+  /** Set once the digests turn out to encode paths in another charset. */
+  private isIncomparable = false;
 
   /**
    * @param loaded the digest stored in the snapshot that the tree was loaded from, or null if there is none
@@ -85,10 +89,16 @@ export class DigestVerifier {
   }
 
   private compare(zxid: Zxid, version: number, expected: bigint, source: string): void {
-    if (version !== DIGEST_VERSION || this.tree.digest === null) return;
+    if (version !== DIGEST_VERSION || this.tree.digest === null || this.isIncomparable) return;
     this.compared++;
     const actual = this.tree.digest.value;
     if (actual === expected) return;
+    const explanation = this.mismatches === 0 ? explainByPathCharset(this.tree, expected) : null;
+    if (explanation !== null) {
+      this.isIncomparable = true;
+      this.warn(`${source}: not comparing digests after zxid 0x${hex(zxid)}: ${explanation}`);
+      return;
+    }
     this.mismatches++;
     if (this.mismatches > 1) return;
     this.warn(

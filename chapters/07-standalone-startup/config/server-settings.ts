@@ -155,8 +155,8 @@ export const SERVER_SETTINGS: SettingsTable<SettableConfig> = {
   txnLogSizeLimitBytes: keyOrProperty(
     'txnLogSizeLimitInKb',
     kilobytes(javaInteger),
-    '16384',
-    'Roll the transaction log when it reaches this size, which bounds how much older log a restart reads; with 0 or less, it rolls only after a snapshot.',
+    '-1',
+    'Roll the transaction log when it reaches this size; with 0 or less, it rolls only at a snapshot.',
   ),
   snapRetainCount: {
     ...fileKey(

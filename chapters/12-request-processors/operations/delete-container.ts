@@ -1,7 +1,7 @@
 import { parentPath } from '#01-data-model/node-path.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { deletionRecord } from '#12-request-processors/operations/delete.js';
+import { recordDeletion } from '#12-request-processors/operations/delete.js';
 import type { WriteOperation } from '#12-request-processors/operations/operation.js';
 
 /**
@@ -20,8 +20,7 @@ export const deleteContainer: WriteOperation<{ readonly path: string }> = {
     const kind = state.tree.kind(node.ephemeralOwner);
     if (kind !== 'container' && kind !== 'ttl') throw KeeperException.of(ErrorCode.BadVersion);
     const parent = state.changes.require(parentPath(path));
-    state.changes.addToChildCount(parent, zxid, -1);
-    state.changes.add(deletionRecord(node, zxid));
+    recordDeletion(state.changes, parent, node, zxid);
     return { type: OpCode.deleteContainer, record: { path } };
   },
   writeReply() {},

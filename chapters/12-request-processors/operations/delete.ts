@@ -8,6 +8,7 @@ import { Perms } from '#06-network-protocol/znode/acls.js';
 import type { WriteOperation } from '#12-request-processors/operations/operation.js';
 import { requirePath } from '#12-request-processors/operations/request-path.js';
 import { nextVersion } from '#12-request-processors/operations/versions.js';
+import type { OutstandingChanges } from '#12-request-processors/outstanding-changes.js';
 import { type ChangeRecord, nextRecord } from '#12-request-processors/outstanding-changes.js';
 
 export const deleteNode: WriteOperation<DeleteRequest> = {
@@ -21,12 +22,25 @@ export const deleteNode: WriteOperation<DeleteRequest> = {
     const node = state.changes.require(path);
     nextVersion(node.version, request.version);
     if (node.childCount > 0) throw KeeperException.of(ErrorCode.NotEmpty);
-    state.changes.addToChildCount(parent, zxid, -1);
-    state.changes.add(deletionRecord(node, zxid));
+    recordDeletion(state.changes, parent, node, zxid);
     return { type: OpCode.delete, record: { path } };
   },
   writeReply() {},
 };
+
+/** Adds the outstanding changes of a deletion. */
+export function recordDeletion(
+  changes: OutstandingChanges,
+  parent: Readonly<ChangeRecord>,
+  node: Readonly<ChangeRecord>,
+  zxid: Zxid,
+): void {
+  const { pzxid } = parent;
+  changes.addToChildCount(parent, zxid, -1);
+  // A parent from a backup can be ahead of this zxid. The tree then keeps its pzxid, so the predicted digest must too.
+  if (pzxid > zxid) (changes.require(parent.path) as ChangeRecord).pzxid = pzxid;
+  changes.add(deletionRecord(node, zxid));
+}
 
 /** Creates the change record for a node that the transaction `zxid` deletes. */
 export function deletionRecord(node: Readonly<ChangeRecord>, zxid: Zxid): ChangeRecord {

@@ -2,7 +2,7 @@ import { Buffer } from 'node:buffer';
 import { parentPath } from '#01-data-model/node-path.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { deletionRecord } from '#12-request-processors/operations/delete.js';
+import { recordDeletion } from '#12-request-processors/operations/delete.js';
 import type { WriteOperation } from '#12-request-processors/operations/operation.js';
 
 /**
@@ -19,8 +19,7 @@ export const closeSession: WriteOperation<null> = {
     const paths = state.changes.ephemerals(session.id);
     for (const path of paths) {
       const parent = state.changes.require(parentPath(path));
-      state.changes.addToChildCount(parent, zxid, -1);
-      state.changes.add(deletionRecord(state.changes.require(path), zxid));
+      recordDeletion(state.changes, parent, state.changes.require(path), zxid);
     }
     state.sessions.setClosing(session.id);
     // Servers before 3.6 cannot read the list, and no Apache server can read a very long one. Without it, each server

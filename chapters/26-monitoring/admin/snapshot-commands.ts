@@ -9,15 +9,14 @@
  *
  * @apache server.admin.Commands.SnapshotCommand, server.admin.Commands.RestoreCommand
  */
-import { type Clock, type Disk, DiskError } from '#00-introduction/world.js';
+import { type Clock, DiskError } from '#00-introduction/world.js';
 import { hex, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import { parseSnapshotName, type SnapshotFileName, VERSION_DIR } from '#20-data-files/file-names.js';
-import { PrefetchedFile } from '#20-data-files/io/prefetched-file.js';
-import { isPlausibleSnapshot } from '#20-data-files/snapshot-format.js';
 import type { AdminCommand, AdminRequest, CommandResponse } from '#26-monitoring/admin/admin-command.js';
 import { RestoreError } from '#29-zab/member/ensemble-restore.js';
+import { saveUpload, UploadError } from '#32-storage/restore/save-upload.js';
 import { UNFINISHED_PREFIX } from '#32-storage/snapshot-task.js';
 import { RecoveryError } from '#32-storage/startup/recovery-error.js';
 import { ignoreMissingFile } from '#runtime/missing-file.js';
@@ -58,11 +57,13 @@ export function snapshotCommands(settings: Settings, clock: Clock, restorable: R
       names: ['restore', 'rest'],
       method: 'POST',
       requiresAuth: true,
-      run: whenEnabled(adminRestoreEnabled, (server, request) =>
-        restorable.restoreRejectionReason
-          ? { status: 409, error: restorable.restoreRejectionReason }
-          : restore(server, request),
-      ),
+      run: whenEnabled(adminRestoreEnabled, async (server, request) => {
+        const error = restorable.restoreRejectionReason;
+        if (!error) return restore(server, request);
+        // Apache's procedure moves each server's files away before it sends that server the snapshot.
+        await server.database.snapshotIfMissing();
+        return { status: 409, error };
+      }),
     },
   ];
 }
@@ -122,14 +123,12 @@ const createRestoreHandler =
     const name = `${UNFINISHED_PREFIX}restore`;
     const path = `${config.dataDir}/${VERSION_DIR}/${name}`;
     try {
-      await saveUpload(disk, path, body);
-      const compression = await detectCompression(disk, path);
-      if (compression === undefined)
-        return { status: 500, error: `The request body is not a complete snapshot; ${UNCHANGED}` };
+      const compression = await saveUpload(disk, path, body);
       const last = await restorable.restore({ name, zxid: zxid(0n), compression });
       log.info(`restore complete: replaced all data with an uploaded snapshot, last zxid is 0x${hex(last)}`);
       return { fields: { last_zxid: Number(last) } };
     } catch (error) {
+      if (error instanceof UploadError) return { status: 500, error: `${error.message}; ${UNCHANGED}` };
       if (!(error instanceof RecoveryError || error instanceof RestoreError || error instanceof DiskError)) throw error;
       log.warn('restore from an uploaded snapshot failed', error);
       const isCorrupt = error instanceof RecoveryError;
@@ -140,28 +139,3 @@ const createRestoreHandler =
   };
 
 const UNCHANGED = 'nothing has changed';
-
-async function saveUpload(disk: Disk, path: string, body: AsyncIterable<Uint8Array>): Promise<void> {
-  const file = await disk.openAsync(path, 'create');
-  try {
-    let offset = 0;
-    for await (const chunk of body) {
-      await file.write(chunk, offset);
-      offset += chunk.length;
-    }
-  } finally {
-    file.close();
-  }
-}
-
-/** A downloaded snapshot has the compression of the server that wrote it. Returns undefined if no format matches. */
-async function detectCompression(disk: Disk, path: string): Promise<SnapshotFileName['compression'] | undefined> {
-  const file = await disk.openAsync(path, 'read');
-  try {
-    const prefetched = new PrefetchedFile(file);
-    await prefetched.prefetch(1);
-    return (['gz', 'snappy', 'none'] as const).find((compression) => isPlausibleSnapshot(prefetched, compression));
-  } finally {
-    file.close();
-  }
-}

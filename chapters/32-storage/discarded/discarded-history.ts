@@ -6,7 +6,7 @@
  *     discarded.1.unrelated.snapshot.0  discarded.1.unrelated.log.1  discarded.2.truncated.log.200000007
  *
  * The files with one prefix form a set. Each kind of set has its own limit, so routine synchronization never evicts the
- * rare set that matters.
+ * rare set that matters. A purge also applies the operator's retain count to them: see purge-discarded.ts.
  */
 import type { Disk, Log } from '#00-introduction/world.js';
 import type { HistoryRelation } from '#32-storage/discarded/history-relation.js';
@@ -31,6 +31,9 @@ const RETENTION: Readonly<Record<DiscardKind, { readonly oldest: number; readonl
 
 const DISCARDED_NAME = /^discarded\.([1-9]\d{0,14})\.(superseded|diverged|unrelated|truncated)\.(.+)$/;
 
+/** An empty file that exists while files are moved into a set, so that startup after a crash continues that set. */
+export const INCOMPLETE_MARKER = 'incomplete';
+
 export interface DiscardedSet {
   /** Counts up from 1. */
   readonly number: number;
@@ -49,16 +52,19 @@ export const distinctDirectories = ({ snapshotDirectory, logDirectory }: DataDir
   ...new Set([logDirectory, snapshotDirectory]),
 ];
 
+/** Returns the discarded files among the entries of a directory. */
+export function parseDiscardedNames(directory: string, names: readonly string[]): DiscardedFile[] {
+  return names.flatMap((name) => {
+    const [, number, kind, originalName] = DISCARDED_NAME.exec(name) ?? [];
+    return originalName ? [{ number: Number(number), kind: kind as DiscardKind, directory, originalName }] : [];
+  });
+}
+
 /** Lists the discarded files, oldest set first. */
 export function listDiscardedFiles(disk: Disk, directories: DataDirectories): DiscardedFile[] {
-  const files: DiscardedFile[] = [];
-  for (const directory of distinctDirectories(directories)) {
-    for (const name of disk.list(directory)) {
-      const [, number, kind, originalName] = DISCARDED_NAME.exec(name) ?? [];
-      if (originalName) files.push({ number: Number(number), kind: kind as DiscardKind, directory, originalName });
-    }
-  }
-  return files.sort((a, b) => a.number - b.number);
+  return distinctDirectories(directories)
+    .flatMap((directory) => parseDiscardedNames(directory, disk.list(directory)))
+    .sort((a, b) => a.number - b.number);
 }
 
 /** Names a new set, and makes room for it by removing the sets of its kind that would exceed the limit. */

@@ -4,9 +4,12 @@ import { expect, test, vi } from 'vitest';
 import { hex, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { encodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
 import { CommittedLog, type LoggedTxn } from '#32-storage/committed-log.js';
+import { applyTransaction } from '#32-storage/tree-and-sessions.js';
+import { epochBoundariesOf } from '#32-storage/txn-log/epoch-boundaries.js';
 import { readHistory, TxnHistory } from '#32-storage/txn-log/txn-history.js';
 import { TxnLog } from '#32-storage/txn-log.js';
 import { Simulation } from '#simulator/world/simulation.js';
+import { newTree } from '#testing/fixtures/data-dir-fixture.js';
 import { createNode, sampleLog } from '#testing/fixtures/sample-log.js';
 
 function txn(epoch: number, counter: number, data: Buffer = Buffer.from('x')): Transaction {
@@ -26,16 +29,20 @@ function sourcesOf(files: Record<string, Buffer>) {
   const { disk } = new Simulation({ seed: 1 }).machine('leader').world;
   disk.makeDirectories('/data');
   for (const [name, bytes] of Object.entries(files)) disk.open(`/data/${name}`, 'create').writeNow(bytes, 0);
-  return { disk, logDirectory: '/data', snapshotDirectory: '/data', maxEntryBytes: 0x20_0000 };
+  return { disk, logDirectory: '/data', epochBoundaries: new Map(), maxEntryBytes: 0x20_0000 };
 }
 
 async function history(
   files: Record<string, Buffer>,
   from: Transaction,
   last: Transaction,
+  applied: readonly Transaction[] = [],
   maxBytes = 0x10_0000,
 ): Promise<LoggedTxn[] | null> {
-  const txns = await readHistory(sourcesOf(files), from.header.zxid, last.header.zxid, maxBytes);
+  const data = { tree: newTree(), sessionTimeoutsMs: new Map() };
+  for (const each of applied) applyTransaction(data, each);
+  const sources = { ...sourcesOf(files), epochBoundaries: epochBoundariesOf(data.tree) };
+  const txns = await readHistory(sources, from.header.zxid, last.header.zxid, maxBytes);
   return txns?.map((each) => ({ zxid: each.zxid, bytes: each.bytes })) ?? null;
 }
 
@@ -57,8 +64,10 @@ test('the limit counts exactly the missing transactions, across log files and ep
       const [from, last] = [wanted[0], wanted.at(-1)] as [Transaction, Transaction];
       const missingBytes = sizeOf(wanted.slice(1));
       const text = (txns: LoggedTxn[] | null) => txns?.map((each) => [each.zxid, each.bytes.toString('base64')]);
-      expect(text(await history(logFiles(...logs), from, last, missingBytes))).toEqual(text(wanted.map(logged)));
-      expect(await history(logFiles(...logs), from, last, missingBytes - 1)).toBeNull();
+      expect(text(await history(logFiles(...logs), from, last, wanted, missingBytes))).toEqual(
+        text(wanted.map(logged)),
+      );
+      expect(await history(logFiles(...logs), from, last, wanted, missingBytes - 1)).toBeNull();
     }),
     { numRuns: 60 },
   );
@@ -74,7 +83,7 @@ test('the end of a long log is found through the index, without reading what com
   await simulation.settle(log.commit());
 
   const reads = vi.spyOn(disk, 'readFileAsync');
-  const sources = { disk, logDirectory: '/data', snapshotDirectory: '/data', maxEntryBytes: 0x20_0000 };
+  const sources = { disk, logDirectory: '/data', epochBoundaries: new Map(), maxEntryBytes: 0x20_0000 };
   const read = async (missing: number, index?: TxnLog['index']): Promise<number> => {
     reads.mockClear();
     const wanted = txns.slice(-1 - missing).map((each) => each.zxid);
@@ -129,17 +138,21 @@ test('a corrupt byte never yields a wrong or incomplete history', async () => {
   for (let at = 16; at < (boundaries.at(-1) as number); at++) {
     for (const value of [0, 0xff]) {
       const files = { ...logFiles(newer), 'log.100000001': Buffer.from(bytes).fill(value, at, at + 1) };
-      expect([null, expected], `byte ${at}`).toContainEqual(await history(files, txn(1, 2), txn(2, 1)));
+      expect([null, expected], `byte ${at}`).toContainEqual(
+        await history(files, txn(1, 2), txn(2, 1), [...older, ...newer]),
+      );
     }
   }
 });
 
 test.each([
-  ['snapshot.100000003', false],
-  ['snapshot.100000002', true],
-  ['snapshot.200000000', true],
-  ['snapshot.200000001', true],
-])('with %s, a log that goes from 0x100000002 to 0x200000001 is complete: %s', async (snapshot, isComplete) => {
-  const files = { ...logFiles([txn(1, 1), txn(1, 2)], [txn(2, 1)]), [snapshot]: Buffer.alloc(1) };
-  expect((await history(files, txn(1, 1), txn(2, 1))) !== null).toBe(isComplete);
+  ['took the same step', [txn(1, 2), txn(3, 1)], true],
+  ['had more of the first epoch', [txn(1, 3), txn(3, 1)], false],
+  ['never had the last entry of the first epoch', [txn(1, 1), txn(3, 1)], false],
+  ['had an epoch in between', [txn(1, 2), txn(2, 1), txn(3, 1)], false],
+  ["came from an idle leader's snapshot", [txn(3, 0), txn(3, 1)], false],
+  ['came from a later snapshot', [], false],
+])('a log that goes from 0x100000002 to 0x300000001, when the tree %s', async (_, applied, isUsable) => {
+  const files = logFiles([txn(1, 1), txn(1, 2)], [txn(3, 1)]);
+  expect((await history(files, txn(1, 1), txn(3, 1), applied)) !== null).toBe(isUsable);
 });

@@ -6,9 +6,8 @@
  */
 import type { ByteRange, Disk } from '#00-introduction/world.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
-import { logsFrom, type SnapshotFileName, sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
+import { logsFrom, sortLogNames } from '#20-data-files/file-names.js';
 import { readEntries, TxnLogCursor } from '#20-data-files/io/txn-log-cursor.js';
-import { expectedNextZxid } from '#20-data-files/next-zxid.js';
 import type { CommittedLog, LoggedTxn } from '#32-storage/committed-log.js';
 import type { LogIndex } from '#32-storage/txn-log/log-index.js';
 import { isMissingFile } from '#runtime/missing-file.js';
@@ -16,7 +15,8 @@ import { isMissingFile } from '#runtime/missing-file.js';
 export interface LogSources {
   readonly disk: Disk;
   readonly logDirectory: string;
-  readonly snapshotDirectory: string;
+  /** The zxid before the first one of each epoch, where it is known. */
+  readonly epochBoundaries: ReadonlyMap<Zxid, Zxid>;
   readonly maxEntryBytes: number;
   /** Default: a log is scanned from its start. */
   readonly index?: LogIndex;
@@ -113,10 +113,8 @@ export async function readHistory(
   maxBytes: number,
 ): Promise<LoggedTxn[] | null> {
   if (maxBytes < 0) return null;
-  const { disk, snapshotDirectory } = sources;
+  const { disk, epochBoundaries } = sources;
   try {
-    // List the snapshots first, because a purge may remove the one that reveals a gap.
-    const snapshots = sortSnapshotNames(await disk.listAsync(snapshotDirectory));
     const ranges = await locateRanges(sources, from, until, maxBytes);
     if (ranges === null) return null;
     const txns: LoggedTxn[] = [];
@@ -125,7 +123,7 @@ export async function readHistory(
       if (entries === null) return null;
       for (const entry of entries) txns.push(entry);
     }
-    return hasGap(snapshots, txns) ? null : txns;
+    return isContiguous(txns, epochBoundaries) ? txns : null;
   } catch (error) {
     // A concurrent purge removed the log.
     if (isMissingFile(error)) return null;
@@ -167,16 +165,10 @@ async function locateRanges(
   return null;
 }
 
-/**
- * After a power failure, a snapshot can contain transactions that the log lacks. Within an epoch, the zxids reveal such a
- * gap. At the end of an epoch only the snapshot does: its zxid falls between two adjacent log entries.
- */
-function hasGap(snapshots: readonly SnapshotFileName[], txns: readonly LoggedTxn[]): boolean {
-  return txns.some(({ zxid: next }, index) => {
-    const last = txns[index - 1]?.zxid;
-    if (last === undefined || next === last + 1n) return false;
-    if (next !== expectedNextZxid(last, next)) return true;
-    // A counter of 0 marks the start of an epoch, not a transaction.
-    return snapshots.some(({ zxid }) => zxid > last && zxid < next && (zxid & 0xffff_ffffn) !== 0n);
+/** Zxids prove that nothing is missing only within an epoch. */
+function isContiguous(txns: readonly LoggedTxn[], epochBoundaries: ReadonlyMap<Zxid, Zxid>): boolean {
+  return txns.every(({ zxid }, index) => {
+    const previous = txns[index - 1]?.zxid;
+    return previous === undefined || zxid === previous + 1n || epochBoundaries.get(zxid) === previous;
   });
 }

@@ -5,9 +5,10 @@ import type { Zxid } from '#06-network-protocol/ids.js';
 import { formatHex } from '#20-data-files/dump/format-record.js';
 import { EpochFileError } from '#20-data-files/epoch-file.js';
 import { Epochs } from '#29-zab/epochs.js';
-import type { RecoverySettings } from '#32-storage/data-files.js';
+import { DataFiles, type RecoverySettings } from '#32-storage/data-files.js';
 import { prepareDirectories } from '#32-storage/database.js';
 import { recover } from '#32-storage/recovery.js';
+import { isCopiedBackup } from '#32-storage/restore/copied-backup.js';
 import { incompleteFuzzySnapshotError } from '#32-storage/startup/recovery-error.js';
 import { type CommandContext, FilesError, type Terminal, warnIfNoLog } from '#commands/files/command-context.node.js';
 import { DryRunDisk } from '#runtime/dry-run-disk.js';
@@ -56,6 +57,11 @@ function check(settings: RecoverySettings, json: boolean, terminal: Terminal): Z
       ? JSON.stringify({ nodes, lastZxid, transactions: replayed, isWhole: isComplete, digestMismatches })
       : `Startup would recover ${nodes} nodes at zxid ${lastZxid}; ${replayed} transactions replayed from the log.`,
   );
+  if (!isComplete && isCopiedBackup(new DataFiles(disk, log, settings))) {
+    throw new FilesError(
+      'A server would start, but the snapshot is newer than its name and lacks its log. It is consistent only if it is a renamed point-in-time backup.',
+    );
+  }
   if (!isComplete) {
     throw new FilesError(
       `Only an ensemble member can start from these files, and it must sync the rest from its leader. ${incompleteFuzzySnapshotError(settings).message}`,

@@ -4,6 +4,7 @@
  *
  * @apache zkCleanup.sh
  */
+
 import { Command, InvalidArgumentError } from 'commander';
 import { DiskError } from '#00-introduction/world.js';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
@@ -15,6 +16,7 @@ import {
   planPurge,
   purge,
 } from '#27-log-purging/purge.js';
+import { purgeDiscarded } from '#32-storage/discarded/purge-discarded.js';
 import { resolveDataDirectories } from '#commands/data-directories.node.js';
 import { ExitCode } from '#commands/exit-code.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
@@ -67,13 +69,15 @@ async function runPurge(data: string, logs: string | undefined, { retain, dryRun
   try {
     const directories = resolveDataDirectories(world.disk, data, logs);
     const dirs = new DataDirs(world, directories);
+    const discarded = await purgeDiscarded(world, directories, retain, { isDryRun: dryRun === true });
     if (dryRun) {
+      for (const name of discarded) process.stdout.write(`${name}  ${REASONS.outdated}\n`);
       const decisions = planPurge(dirs, await findNewestValidSnapshots(dirs, retain), retain);
       for (const { file, reason } of decisions) process.stdout.write(`${file.name}  ${REASONS[reason]}\n`);
-      if (decisions.length === 0) process.stdout.write(formatTooFewSnapshots(retain));
+      if (decisions.length + discarded.length === 0) process.stdout.write(formatTooFewSnapshots(retain));
     } else {
-      const removed = await purge(dirs, retain);
-      for (const { name } of removed) process.stdout.write(`removed ${name}\n`);
+      const removed = discarded.concat((await purge(dirs, retain)).map(({ name }) => name));
+      for (const name of removed) process.stdout.write(`removed ${name}\n`);
       if (removed.length === 0) process.stdout.write('Nothing to remove. Run with --dry-run to see why.\n');
     }
     return ExitCode.success;

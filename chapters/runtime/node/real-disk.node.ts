@@ -78,6 +78,14 @@ export class RealDisk implements Disk {
     return withDiskErrorAsync('look up', path, async () => (await fs.promises.stat(path)).size);
   }
 
+  freeBytes(directory: string): Promise<number> {
+    return withDiskErrorAsync('look up', directory, async () => {
+      const { blocks, bavail, bsize } = await fs.promises.statfs(directory);
+      // A file system without a fixed size reports no blocks.
+      return blocks === 0 ? Number.POSITIVE_INFINITY : bavail * bsize;
+    });
+  }
+
   readFileAsync(path: string, range?: ByteRange): Promise<Buffer> {
     return withDiskErrorAsync('read', path, () => (range ? readRange(path, range) : fs.promises.readFile(path)));
   }

@@ -140,10 +140,6 @@ export class Autopurge {
     this.intervalMs = purgeIntervalMs;
   }
 
-  start(): void {
-    if (this.intervalMs > 0) void this.run();
-  }
-
   /** A deletion in progress completes, but no further one starts. */
   stop(): void {
     this.isStopped = true;

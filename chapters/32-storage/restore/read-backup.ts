@@ -1,0 +1,37 @@
+/** Reads an uploaded snapshot as a complete state, which no log follows. */
+import type { Log } from '#00-introduction/world.js';
+import { DIGEST_VERSION } from '#01-data-model/digest/tree-digest.js';
+import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
+import type { SnapshotFileName } from '#20-data-files/file-names.js';
+import type { DataFiles, LoadedSnapshot } from '#32-storage/data-files.js';
+import { lockNodesWithLostAcl } from '#32-storage/startup/lost-acls.js';
+import type { TreeAndSessions } from '#32-storage/tree-and-sessions.js';
+
+/**
+ * The tree gets the highest zxid that the file mentions, because the clients of its source may have seen that zxid.
+ * @throws {RecoveryError} (as a rejection) if the snapshot is corrupt
+ */
+export async function readBackup(files: DataFiles, file: SnapshotFileName, log: Log): Promise<TreeAndSessions> {
+  const data = await files.loadAsync(file);
+  const { digest, tree } = data;
+  if (digest?.version === DIGEST_VERSION && digest.zxid !== NO_ZXID && tree.digest?.value !== digest.digest) {
+    log.warn(
+      `${file.name} is a fuzzy snapshot, taken during writes: without its transaction log, the restored state may be inconsistent`,
+    );
+  }
+  lockNodesWithLostAcl(tree, log);
+  // No log follows, so this state is the one that later transactions build on.
+  if (tree.digest !== null) tree.digest.fuzzyUntilZxid = NO_ZXID;
+  tree.lastProcessedZxid = highestZxid(data);
+  return data;
+}
+
+function highestZxid({ tree, digest, recordedZxid }: LoadedSnapshot): Zxid {
+  let highest = recordedZxid ?? digest?.zxid ?? NO_ZXID;
+  const nodes = tree.walk();
+  for (let node = nodes.next(); node !== undefined; node = nodes.next()) {
+    for (const zxid of [node.czxid, node.mzxid, node.pzxid]) if (zxid > highest) highest = zxid;
+  }
+  nodes.end();
+  return highest;
+}
