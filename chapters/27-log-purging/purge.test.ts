@@ -1,6 +1,6 @@
 /** Tests of purging on a simulated disk: whatever happens during a purge, recovery finds every acknowledged write. */
 import { Buffer } from 'node:buffer';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { DataDirs } from '#27-log-purging/data-dirs.js';
 import { findNewestValidSnapshots, planPurge, purge } from '#27-log-purging/purge.js';
 import { corruptSnapshot, findGap } from '#27-log-purging/simulation/log-gap-check.js';
@@ -8,7 +8,13 @@ import { type Database, type DatabaseSettings, openDatabase } from '#32-storage/
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { Simulation } from '#simulator/world/simulation.js';
-import { DATABASE_SETTINGS } from '#testing/fixtures/data-dir-fixture.js';
+import {
+  DATABASE_SETTINGS,
+  DataDirFixture,
+  LOG_DIR,
+  newTree,
+  SNAPSHOT_DIR,
+} from '#testing/fixtures/data-dir-fixture.js';
 import { createNode } from '#testing/fixtures/sample-log.js';
 import { proves } from '#testing/harness/proves.js';
 
@@ -166,5 +172,31 @@ describe('a server that purges while it writes', () => {
     await fixture.simulation.runFor(1000);
     expect(fixture.names).toEqual(remaining);
     proves('FI-6');
+  });
+});
+
+describe('a purge of many files', () => {
+  async function withManyFiles() {
+    const fixture = new DataDirFixture();
+    const bytes = fixture.disk.readFile(await fixture.writeSnapshot(newTree()));
+    for (let zxid = 1; zxid <= 100; zxid++) {
+      fixture.disk.open(`${SNAPSHOT_DIR}/snapshot.${zxid}`, 'create').writeNow(bytes, 0);
+      fixture.disk.open(`${LOG_DIR}/log.${zxid}`, 'create').close();
+    }
+    const dirs = new DataDirs(fixture.machine.world, DIRECTORIES);
+    return { disk: fixture.disk, run: () => fixture.simulation.settle(purge(dirs, 3)) };
+  }
+
+  test('does not list the directories for each of them', async () => {
+    const { disk, run } = await withManyFiles();
+    const listings = [vi.spyOn(disk, 'list'), vi.spyOn(disk, 'listAsync')];
+    expect(await run()).toHaveLength(195);
+    for (const { mock } of listings) expect(mock.calls.length).toBeLessThan(10);
+  });
+
+  test('stops when a retained snapshot disappears', async () => {
+    const { disk, run } = await withManyFiles();
+    vi.spyOn(disk, 'syncDirectoryAsync').mockImplementationOnce(async () => disk.remove(`${SNAPSHOT_DIR}/snapshot.99`));
+    expect(await run()).toHaveLength(1);
   });
 });

@@ -43,12 +43,7 @@ export const fuzzySnapshot: Scenario = {
     zoo.crash();
     zoo.machine.restart();
     if (choice('transaction log') === 'deleted') removeLogs(zoo);
-    try {
-      await zoo.start();
-    } catch (error) {
-      narrate('server', (error as Error).message);
-      return 'the server refuses to start';
-    }
+    await zoo.start();
     const w2 = await connect('w2');
     const [first, second] = await Promise.all(NODES.map((path) => w2.getData(path)));
     narrate('w2', `reads ${first?.data} and ${second?.data}`);

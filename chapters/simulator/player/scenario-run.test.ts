@@ -61,11 +61,11 @@ describe('scenario outcomes', () => {
     ]);
   });
 
-  test('a fuzzy snapshot restores the exact state with the log, and is unusable without it', async () => {
+  test('a fuzzy snapshot restores the exact state with the log, and one that never existed without it', async () => {
     const withLog = await outcomes('fuzzy-snapshot');
     expect([...withLog.keys()]).toEqual(['w1 has 40 orders, w2 has 60']);
     const without = await outcomes('fuzzy-snapshot', { 'transaction log': 'deleted' });
-    expect([...without.keys()]).toEqual(['the server refuses to start']);
+    expect([...without.keys()]).toEqual(['w1 has 100 orders, w2 has 60']);
   });
 
   test('an unacknowledged write may or may not survive', async () => {
