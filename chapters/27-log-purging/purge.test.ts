@@ -57,8 +57,10 @@ class PurgeFixture {
       for (const transaction of batch) database.append(transaction);
       database.commitNow();
       this.acknowledged += size;
-      database.snapshotIfDue();
+      // As in Apache's server, the log before a snapshot may then hold transactions that the snapshot lacks.
+      if (this.random.integer(3) === 0) void database.snapshotIfChanged();
       for (const transaction of batch) database.apply(transaction);
+      database.snapshotIfDue();
       await this.simulation.runFor(this.random.integer(3));
     }
   }

@@ -257,24 +257,12 @@ describe('a snapshot', () => {
     expect(logs()).toEqual(['log.1', `log.${lastZxid.toString(16)}`]);
   });
 
-  test('of a large tree waits until it would shorten recovery by more than a quarter', async () => {
-    const database = await open({ snapCount: 2 });
-    for (let i = 0; i < 17; i++) await writeAndSettle(database, MEGABYTE);
-    const early = snapshots();
-    // With only creates, the snapshot grows as fast as the log.
-    for (let i = 0; i < 11; i++) await writeAndSettle(database, MEGABYTE);
-    expect(snapshots()).toEqual(early);
-    await updatesUntilSnapshot(database);
-    // The first n for which 28 + 1.5 × n is at least 1.4 × 28, in megabytes.
-    expect(await updatesUntilSnapshot(database)).toBe(8);
-  });
-
-  test('of a large tree stops pausing when the log outruns it', async () => {
+  test('of a large tree follows snapCount too, and stops pausing when the log outruns it', async () => {
     const pausesDuringSnapshot = async (updates: number): Promise<number> => {
       const pause = vi.spyOn(SnapshotThrottle.prototype, 'sliceElapsedMs', 'get').mockReturnValue(1);
       const schedule = vi.spyOn(machine.world.clock, 'schedule');
       const count = snapshots().length;
-      for (let i = 0; i < 8 + updates; i++) updateFirstNode(database, MEGABYTE);
+      for (let i = 0; i < 1 + updates; i++) updateFirstNode(database, MEGABYTE);
       await simulation.runUntilIdle();
       expect(snapshots()).toHaveLength(count + 1);
       const pauses = schedule.mock.calls.filter(([delayMs]) => delayMs === 9).length;
@@ -282,17 +270,11 @@ describe('a snapshot', () => {
       return pauses;
     };
     const database = await open({ snapCount: 2 });
-    for (let i = 0; i < 28; i++) await writeAndSettle(database, MEGABYTE);
-    await updatesUntilSnapshot(database);
+    for (let i = 0; i < 28; i++) write(database, MEGABYTE);
+    await simulation.runUntilIdle();
     expect(await pausesDuringSnapshot(0)).toBeGreaterThan(25);
-    // Half of the log that makes the next snapshot due, so only the second half of this one is throttled.
+    // Half of the log that a snapshot may fall behind by, so only its second half is throttled.
     expect(await pausesDuringSnapshot(4)).toBeCloseTo(13, -0.7);
-  });
-
-  test('of a large tree is still taken when the log reaches its size limit', async () => {
-    const database = await open({ snapCount: 2, snapSizeLimitBytes: 40 * MEGABYTE });
-    for (let i = 0; i < 17; i++) await writeAndSettle(database, MEGABYTE);
-    expect(await untilSnapshot(database, MEGABYTE)).toBeLessThan(41);
   });
 
   test('does not start while another is in progress', async () => {

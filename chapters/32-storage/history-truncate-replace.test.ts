@@ -113,9 +113,10 @@ describe('the history for a lagging learner', () => {
   });
 
   test.each([
-    ['crosses into an epoch whose first transaction is in the log', 0x2_0000_0001, [2, 0x2_0000_0001]],
-    ['is unavailable if the start of an epoch is only in a snapshot', 0x2_0000_0008, undefined],
-  ])('%s', async (_name, next, expected) => {
+    ['crosses into an epoch that recovery has replayed', 0x2_0000_0001, false, [2, 0x2_0000_0001]],
+    ['does not cross into an epoch that began before the loaded snapshot', 0x2_0000_0001, true, undefined],
+    ['is unavailable if the start of an epoch is only in a snapshot', 0x2_0000_0008, true, undefined],
+  ])('%s', async (_name, next, takesSnapshot, expected) => {
     const database = await open();
     write(database, 1, 2);
     const { header, ...rest } = transaction(3);
@@ -123,7 +124,7 @@ describe('the history for a lagging learner', () => {
     database.append(later);
     database.commitNow();
     database.apply(later);
-    await simulation.settle(database.takeSnapshot());
+    if (takesSnapshot) await simulation.settle(database.takeSnapshot());
     expect(await history(await reopen(), 2)).toEqual(expected);
   });
 

@@ -205,7 +205,7 @@ test('autopurge removes the history that an old leader has discarded', async () 
 describeWithPeers([peers.apacheServer], "after and beside Apache's server", () => {
   test('a leader sends no DIFF across the gap that a SNAP left in its log', async () => {
     await using zoo = await operate({}, [4]);
-    await zoo.startAll([1, 2], 'apache');
+    await zoo.startAll([1, 2]);
     await zoo.startAll([3, 4]);
     await create(zoo.port(3), 'early', 10);
     await countZnodes(zoo.port(4));
@@ -215,8 +215,12 @@ describeWithPeers([peers.apacheServer], "after and beside Apache's server", () =
     await zoo.stop(3);
     await create(zoo.port(1), 'missed', 600);
     await zoo.killAll([1, 2]);
-    await zoo.startAll([1, 2], 'apache');
     zoo.settingsFor = () => ({});
+    // As with a long log, the leader sends a snapshot instead of reading it.
+    await Promise.all(
+      [1, 2].map((id) => zoo.startApache(id, { properties: { 'zookeeper.snapshotSizeFactor': '-1' } })),
+    );
+    await zoo.waitUntilServing();
     await zoo.startAll([3], 'apache');
     await countZnodes(zoo.port(3));
     expect(readdirSync(zoo.dir(3))).toEqual(expect.arrayContaining(['log.100000001', 'snapshot.200000000']));
