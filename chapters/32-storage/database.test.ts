@@ -395,12 +395,3 @@ test('across repeated power losses, acknowledged writes survive and the tree mat
     { numRuns: 300 },
   );
 });
-
-async function updatesUntilSnapshot(database: Database): Promise<number> {
-  let updates = 0;
-  for (const count = snapshots().length; snapshots().length === count; updates++) {
-    updateFirstNode(database, MEGABYTE);
-    await simulation.runUntilIdle();
-  }
-  return updates;
-}
