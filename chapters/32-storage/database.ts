@@ -8,10 +8,11 @@ import { type Clock, type Disk, DiskError, type Log, type Random, type World } f
 import type { TxnResult } from '#01-data-model/apply-txn.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
 import type { NodeStoreOptions } from '#01-data-model/node-store.js';
-import { hex, NO_ZXID, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
+import { hex, NO_ZXID, type SessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { decodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
 import {
+  logsFrom,
   type SnapshotCompression,
   type SnapshotFileName,
   sortLogNames,
@@ -246,6 +247,7 @@ export class Database {
   private readonly recovery: RecoverySettings;
   private txnLog: TxnLog;
   private lastLogged: Zxid;
+  private readonly hasReplayedManyLogs: boolean;
   /** The zxid of the newest snapshot; null if recovery replayed a log, and no snapshot has been taken since. */
   private lastSnapshotZxid: Zxid | null;
   /** The last zxid of the previous log, from a roll until its snapshot begins. */
@@ -280,7 +282,9 @@ export class Database {
     this.history = new TxnHistory(this.committedLog, () => this.historySources());
     this.isNew = recovered.isNew;
     this.isComplete = recovered.isComplete;
-    this.isLogTailMissing = !recovered.isComplete && !isCopiedBackup(new DataFiles(disk, log, recovery));
+    const { logs, snapshots } = new DataFiles(disk, log, recovery);
+    this.isLogTailMissing = !recovered.isComplete && !isCopiedBackup({ logs, snapshots });
+    this.hasReplayedManyLogs = logsFrom(logs, zxid((snapshots[0]?.zxid ?? NO_ZXID) + 1n)).length > 1;
     this.lastSnapshotZxid = recovered.replayed > 0 ? null : recovered.tree.lastProcessedZxid;
     this.divergence = new DivergenceCheck(clock, log);
     this.divergence.mismatches = recovered.digestMismatches;
@@ -398,7 +402,7 @@ export class Database {
     // Once the tree has all of the previous log, recovery from this snapshot will not have to read that log.
     if (this.tree.lastProcessedZxid < this.rolledAtZxid) return;
     this.rolledAtZxid = null;
-    void this.trySnapshot(() => this.takeThrottledSnapshot());
+    this.beginSnapshot();
   }
 
   /** Takes a snapshot unless the newest one is current. Everything in the tree must be committed. */
@@ -407,11 +411,11 @@ export class Database {
   }
 
   /**
-   * Starts a background snapshot if recovery replayed a log. Every start begins a new log, so recovery would otherwise
-   * need more files after each one. Everything in the tree must be committed.
+   * Starts a background snapshot if recovery needed several logs. Every start adds one, and cleanup jobs commonly keep
+   * only three. Everything in the tree must be committed.
    */
-  snapshotIfReplayed(): void {
-    if (this.lastSnapshotZxid === null && !this.snapshot) void this.trySnapshot(() => this.takeThrottledSnapshot());
+  snapshotIfManyLogs(): void {
+    if (this.hasReplayedManyLogs && this.lastSnapshotZxid === null) this.beginSnapshot();
   }
 
   /** Starts over with a new log and a snapshot if an operator has moved the files away. */
@@ -433,7 +437,11 @@ export class Database {
       return;
     }
     await this.makeDurable();
-    this.snapshotIfReplayed();
+    if (this.lastSnapshotZxid === null) this.beginSnapshot();
+  }
+
+  private beginSnapshot(): void {
+    if (!this.snapshot) void this.trySnapshot(() => this.takeThrottledSnapshot());
   }
 
   private async trySnapshot(take: () => Promise<string>): Promise<void> {
