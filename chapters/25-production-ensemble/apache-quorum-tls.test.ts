@@ -22,7 +22,7 @@ describeWithPeers([peers.apacheServer], "TLS between Apache's servers and ours",
     for (const id of [1, 2, 3]) {
       const common = ['-alias', `host${id}`, '-storepass', PASSWORD, '-noprompt'];
       await keytool('-genkeypair', '-keyalg', 'RSA', '-dname', 'cn=127.0.0.1', '-keystore', keyStoreOf(id), ...common);
-      writeFileSync(join(dir, 'host.cer'), loadKeyStore(keyStoreOf(id), PASSWORD).cert);
+      writeFileSync(join(dir, 'host.cer'), loadKeyStore(keyStoreOf(id), PASSWORD)[0].cert);
       await keytool('-importcert', '-file', join(dir, 'host.cer'), '-keystore', trustStore, ...common);
     }
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], {

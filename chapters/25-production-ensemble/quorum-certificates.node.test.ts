@@ -13,9 +13,11 @@ afterAll(() => removeTempDirectory(dir));
 const authority = new CertificateAuthority();
 writeFileSync(join(dir, 'ca.pem'), authority.cert);
 
+/** The store starts with last year's key, which the server must pass over. */
 function keyStoreFor(host: string): string {
   const { key, cert } = authority.issue('CN=a server', { hosts: [host] });
-  writeFileSync(join(dir, `${host}.pem`), key + cert);
+  const old = authority.issue('CN=a server', { hosts: [host], isExpired: true });
+  writeFileSync(join(dir, `${host}.pem`), old.key + old.cert + key + cert);
   return join(dir, `${host}.pem`);
 }
 

@@ -58,7 +58,7 @@ const SETTINGS = {
 };
 const PROFILES: readonly CertManagerProfile[] = ['LegacyRC2', 'LegacyDES', 'Modern2023', 'LegacyRC2'];
 const CLIENT_TLS = {
-  ...loadKeyStore(certManagerKeyStore('LegacyRC2'), CERT_MANAGER_PASSWORD),
+  ...loadKeyStore(certManagerKeyStore('LegacyRC2'), CERT_MANAGER_PASSWORD)[0],
   ca: loadTrustStore(certManagerTrustStore('LegacyRC2'), CERT_MANAGER_PASSWORD),
 };
 

@@ -46,7 +46,7 @@ export function readJks(bytes: Buffer, password: string): KeyStoreContents {
     const encrypted = reader.block(reader.readInt());
     const chain: Buffer[] = [];
     for (let chainLength = reader.readInt(); chainLength > 0; chainLength--) chain.push(certificate());
-    keys.push({ open: () => decryptKey(encrypted, secret), chain });
+    keys.push({ open: () => decryptKey(encrypted, secret), chains: chain.length > 0 ? [chain] : [] });
   }
   return { keys, trusted };
 }

@@ -37,7 +37,7 @@ describe('a PEM file', () => {
       passphrase: PASSWORD,
     });
     writeFileSync(pathOf('zoo1.pem'), `${zoo1.cert}${encrypted}${authority.cert}`);
-    const keyStore = loadKeyStore(pathOf('zoo1.pem'), PASSWORD);
+    const keyStore = loadKeyStore(pathOf('zoo1.pem'), PASSWORD)[0];
     expectKeyOf(keyStore, 'CN=zoo1,O=Example');
     expect(keyStore.cert).toBe(zoo1.cert + authority.cert);
     expect(() => loadKeyStore(pathOf('zoo1.pem'), 'wrong')).toThrow(
@@ -78,7 +78,7 @@ describeWithPeers([peers.apacheServer], 'a Java key store', () => {
   });
 
   test.each(TYPES)('in %s format yields its private key', (type) => {
-    expectKeyOf(loadKeyStore(pathOf(`${type}.keys`), PASSWORD), 'CN=zoo2,O=Example\\, Inc.,C=DE');
+    expectKeyOf(loadKeyStore(pathOf(`${type}.keys`), PASSWORD)[0], 'CN=zoo2,O=Example\\, Inc.,C=DE');
     expect(() => loadKeyStore(pathOf(`${type}.keys`), 'wrong')).toThrow(`${pathOf(`${type}.keys`)}: wrong password`);
     expect(() => loadTrustStore(pathOf(`${type}.keys`), PASSWORD)).toThrow(
       'the trust store has no trusted certificate',
@@ -91,6 +91,15 @@ describeWithPeers([peers.apacheServer], 'a Java key store', () => {
       `${pathOf(`${type}.trust`)}: wrong password`,
     );
     expect(() => loadKeyStore(pathOf(`${type}.trust`), PASSWORD)).toThrow('the key store has no private key');
+  });
+
+  test.each(TYPES)('in %s format yields all of its keys', async (type) => {
+    const path = pathOf(`${type}.two`);
+    writeFileSync(path, readFileSync(pathOf(`${type}.keys`)));
+    const store = ['-keystore', path, '-storepass', PASSWORD, '-keypass', PASSWORD];
+    await keytool('-genkeypair', '-alias', 'next', '-dname', 'CN=next', '-keyalg', 'EC', ...store);
+    const names = loadKeyStore(path, PASSWORD).map(({ cert }) => new X509Certificate(cert).toLegacyObject().subject.CN);
+    expect(names.sort()).toEqual(['next', 'zoo2']);
   });
 
   test('written by OpenSSL yields the whole certificate chain', async () => {
@@ -106,7 +115,7 @@ describeWithPeers([peers.apacheServer], 'a Java key store', () => {
       `pass:${PASSWORD}`,
     ];
     expect(await runProgram('/usr/bin/openssl', args)).toMatchObject({ exitCode: 0 });
-    const keyStore = loadKeyStore(pathOf('zoo1.p12'), PASSWORD);
+    const keyStore = loadKeyStore(pathOf('zoo1.p12'), PASSWORD)[0];
     expectKeyOf(keyStore, 'CN=zoo1,O=Example');
     expect(keyStore.cert).toBe(zoo1.cert + authority.cert);
     expect(createPublicKey(keyStore.key).equals(createPublicKey(zoo1.key))).toBe(true);

@@ -5,21 +5,27 @@
  * @apache common.FileKeyStoreLoader
  */
 import type { Buffer } from 'node:buffer';
-import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { buildChains } from '#security/tls/certificate-chains.node.js';
 import { isJks, readJks } from '#security/tls/jks.node.js';
-import { type KeyStoreContents, KeyStoreError } from '#security/tls/key-store-contents.js';
+import {
+  type CertifiedKey,
+  type KeyEntry,
+  type KeyStoreContents,
+  KeyStoreError,
+  usableKeys,
+} from '#security/tls/key-store-contents.js';
 import { isPkcs12, readPkcs12 } from '#security/tls/pkcs12.node.js';
 
 /** @throws {KeyStoreError} if the file has no usable key; the message names the file and the reason */
-export function loadKeyStore(path: string, password: string): { readonly key: string; readonly cert: string } {
-  return withKeyStoreError(path, () => {
-    const [first] = readStore(path, password).keys;
-    if (first === undefined) throw new KeyStoreError('the key store has no private key');
-    const { chain } = first;
-    if (chain.length === 0) throw new KeyStoreError('the key store has no certificate for its private key');
-    return { key: first.open(), cert: chain.map(toPem).join('') };
-  });
+export function loadKeyStore(path: string, password: string): [CertifiedKey, ...CertifiedKey[]] {
+  return withKeyStoreError(path, () =>
+    usableKeys(readStore(path, password).keys, ({ open, chains }) => {
+      if (chains.length === 0) throw new KeyStoreError('the key store has no certificate for its private key');
+      return chains.map((chain) => ({ key: open(), cert: chain.map(toPem).join('') }));
+    }),
+  );
 }
 
 /**
@@ -47,21 +53,32 @@ function readStore(path: string, password: string): KeyStoreContents {
   );
 }
 
-const PEM_KEY = /-----BEGIN ((?:\w+ )*PRIVATE KEY)-----[\s\S]*?-----END \1-----/;
+const PEM_KEY = /-----BEGIN ((?:\w+ )*PRIVATE KEY)-----[\s\S]*?-----END \1-----/g;
 const PEM_CERTIFICATE = /-----BEGIN CERTIFICATE-----[\s\S]*?-----END CERTIFICATE-----/g;
 
 function readPem(text: string, password: string): KeyStoreContents {
   const certificates = (text.match(PEM_CERTIFICATE) ?? []).map((pem) => new X509Certificate(pem).raw);
-  const key = PEM_KEY.exec(text)?.[0];
-  const open = (): string => {
-    try {
-      const privateKey = createPrivateKey({ key: key ?? '', passphrase: password });
-      return privateKey.export({ format: 'pem', type: 'pkcs8' }) as string;
-    } catch {
-      throw new KeyStoreError('cannot read the private key; check the password');
-    }
-  };
-  return { keys: key === undefined ? [] : [{ open, chain: certificates }], trusted: certificates };
+  const blocks = text.match(PEM_KEY) ?? [];
+  const keys = blocks.map(
+    (block): KeyEntry => ({
+      open: () => readPemKey(block, password).export({ format: 'pem', type: 'pkcs8' }) as string,
+      get chains() {
+        const chains = buildChains(readPemKey(block, password), certificates);
+        // A file with a single chain is sent as written, because it may include cross-signed certificates.
+        const isSingleChain = blocks.length === 1 && chains.length <= 1 && certificates.length > 0;
+        return isSingleChain ? [certificates] : chains;
+      },
+    }),
+  );
+  return { keys, trusted: certificates };
+}
+
+function readPemKey(key: string, passphrase: string): KeyObject {
+  try {
+    return createPrivateKey({ key, passphrase });
+  } catch {
+    throw new KeyStoreError('cannot read the private key; check the password');
+  }
 }
 
 const toPem = (certificate: Buffer): string => new X509Certificate(certificate).toString();

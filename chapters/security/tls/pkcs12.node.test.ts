@@ -41,7 +41,7 @@ describe.each(CERT_MANAGER_PROFILES)("cert-manager's profile %s", (profile) => {
   const [keyStore, trustStore] = [certManagerKeyStore(profile), certManagerTrustStore(profile)];
 
   test('yields the key, its chain and the trusted root', () => {
-    const { key, cert } = loadKeyStore(keyStore, PASSWORD);
+    const { key, cert } = loadKeyStore(keyStore, PASSWORD)[0];
     expect(new X509Certificate(cert).checkPrivateKey(createPrivateKey(key))).toBe(true);
     expect(subjectsOf(cert)).toEqual([`CN=${profile}`, 'CN=test issuer', 'CN=test root']);
     expect(loadTrustStore(trustStore, PASSWORD).flatMap(subjectsOf)).toEqual(['CN=test root']);
@@ -75,7 +75,7 @@ test('a BER file with indefinite lengths and segmented strings, as Bouncy Castle
   // The MAC would no longer match.
   const withoutMac = childrenOf(readDer(readFileSync(original))).slice(0, 2);
   const path = fileWith(indefinite(0x30, withoutMac.map(toBer)));
-  expect(loadKeyStore(path, PASSWORD)).toEqual(loadKeyStore(original, PASSWORD));
+  expect(loadKeyStore(path, PASSWORD)[0]).toEqual(loadKeyStore(original, PASSWORD)[0]);
 });
 
 test('a corrupt file yields the original certificates or an error that names the file', () => {
@@ -155,15 +155,15 @@ describeWithPeers([peers.apacheServer], 'a PKCS12 file', () => {
   ])('from openssl pkcs12 -export %s loads with its password only', async (options) => {
     for (const password of [PASSWORD, '', 'pässwörd 密码 🔑', 'long'.repeat(40)]) {
       const path = await exportWithOpenSsl(options, password);
-      expect(loadKeyStore(path, password), password).toEqual(expected);
+      expect(loadKeyStore(path, password)[0], password).toEqual(expected);
       expect(() => loadKeyStore(path, 'wrong')).toThrow(`${path}: ${WRONG_PASSWORD}`);
     }
   });
 
   test.each(['-legacy', '-nomac'])('(%s) loads when one side has read a UTF-8 password as Latin-1', async (options) => {
     const [password, misread] = ['pässwörd', Buffer.from('pässwörd').toString('latin1')];
-    expect(loadKeyStore(await exportWithOpenSsl(options, password), misread)).toEqual(expected);
-    expect(loadKeyStore(await exportWithOpenSsl(options, misread), password)).toEqual(expected);
+    expect(loadKeyStore(await exportWithOpenSsl(options, password), misread)[0]).toEqual(expected);
+    expect(loadKeyStore(await exportWithOpenSsl(options, misread), password)[0]).toEqual(expected);
   });
 
   test('with RC4 is refused with the command that converts it', async () => {
@@ -173,7 +173,7 @@ describeWithPeers([peers.apacheServer], 'a PKCS12 file', () => {
 
   test("leaves a certificate that only shares the issuer's name out of the chain", async () => {
     const pem = own.key + own.cert + new CertificateAuthority('CN=issuer').cert + issuer.cert + root.cert;
-    expect(loadKeyStore(await exportWithOpenSsl('-legacy', PASSWORD, pem), PASSWORD)).toEqual(expected);
+    expect(loadKeyStore(await exportWithOpenSsl('-legacy', PASSWORD, pem), PASSWORD)[0]).toEqual(expected);
   });
 
   test("in the format of Java 8's keytool can be both key store and trust store", async () => {
@@ -182,7 +182,7 @@ describeWithPeers([peers.apacheServer], 'a PKCS12 file', () => {
     await keytool('-genkeypair', '-alias', 'own', '-dname', 'CN=zoo1', '-keyalg', 'EC', ...store);
     await keytool('-importcert', '-alias', 'ca', '-file', fileWith(root.cert), ...store);
     expect(contentOf(childAt(readDer(readFileSync(path)), 2, 0, 1)), 'the MAC uses SHA-1').toHaveLength(20);
-    expect(subjectsOf(loadKeyStore(path, PASSWORD).cert)).toEqual(['CN=zoo1']);
+    expect(subjectsOf(loadKeyStore(path, PASSWORD)[0].cert)).toEqual(['CN=zoo1']);
     expect(loadTrustStore(path, PASSWORD)).toEqual([root.cert]);
   });
 });

@@ -4,7 +4,8 @@
  * a private key, so it cannot read a trust store, it trusts every other certificate in the file, and it lacks RC2.
  */
 import type { Buffer } from 'node:buffer';
-import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+import { createPrivateKey, type KeyObject } from 'node:crypto';
+import { buildChains } from '#security/tls/certificate-chains.node.js';
 import { childAt, childrenOf, contentOf, type DerValue, encodingOf, objectIdOf, readDer } from '#security/tls/der.js';
 import { type KeyEntry, type KeyStoreContents, KeyStoreError } from '#security/tls/key-store-contents.js';
 import { Pkcs12Password } from '#security/tls/pkcs12-password.node.js';
@@ -76,25 +77,10 @@ function keyEntry(decrypt: () => KeyObject, certificates: readonly Buffer[]): Ke
   const privateKey = (): KeyObject => (cached ??= decrypt());
   return {
     open: () => privateKey().export({ format: 'pem', type: 'pkcs8' }) as string,
-    get chain() {
-      return buildChain(
-        privateKey(),
-        certificates.map((certificate) => new X509Certificate(certificate)),
-      );
+    get chains() {
+      return buildChains(privateKey(), certificates);
     },
   };
-}
-
-/** Orders the certificates from leaf to root; the file may hold them in any order, and subjects need not be unique. */
-function buildChain(key: KeyObject, certificates: readonly X509Certificate[]): Buffer[] {
-  const chain: X509Certificate[] = [];
-  let link = certificates.find((certificate) => certificate.checkPrivateKey(key));
-  while (link !== undefined && !chain.includes(link)) {
-    chain.push(link);
-    const subject = link;
-    link = certificates.find((issuer) => subject.checkIssued(issuer) && subject.verify(issuer.publicKey));
-  }
-  return chain.map(({ raw }) => raw);
 }
 
 const bagTypeOf = (bag: DerValue): string => objectIdOf(childAt(bag, 0));

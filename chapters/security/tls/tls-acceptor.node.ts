@@ -15,6 +15,7 @@ import { RealClock } from '#runtime/node/real-clock.node.js';
 import { normalizeHost } from '#runtime/node/real-network.node.js';
 import { PendingHandshakes } from '#runtime/pending-handshakes.js';
 import type { TlsConfig } from '#security/tls/tls-config.js';
+import type { TlsKeys } from '#security/tls/tls-keys.node.js';
 
 const HANDSHAKE_BYTE = 0x16;
 const DEFAULT_MAX_HANDSHAKES = 256;
@@ -32,7 +33,7 @@ export interface TlsPolicy extends Pick<TlsConfig, 'clientAuth' | 'verifiesClien
 
 export interface TlsAcceptorOptions {
   /** Read for each connection, because certificates can be reloaded. */
-  readonly keys: { readonly current: tls.SecureContextOptions };
+  readonly keys: Pick<TlsKeys, 'current'> & Partial<Pick<TlsKeys, 'forClient' | 'forHost'>>;
   readonly rules: TlsPolicy;
 }
 
@@ -48,12 +49,19 @@ export function createTlsAcceptor(
   const { maxHandshakes = 0, isOpen = () => true } = rules;
   const pending = trackHandshakes(rules.handshakeTimeoutMs, maxHandshakes);
   let activeOptions = keys.current;
+  const hostContexts = new WeakMap<tls.SecureContextOptions, tls.SecureContext>();
   const server = tls.createServer({
     ...activeOptions,
     ...NO_RENEGOTIATION,
     requestCert: rules.clientAuth !== 'none',
     // Node would reject silently; `rejectionReason` lets us log the client and the reason.
     rejectUnauthorized: false,
+    SNICallback(host, done) {
+      const options = keys.forHost?.(host) ?? activeOptions;
+      if (options === activeOptions) return done(null);
+      if (!hostContexts.has(options)) hostContexts.set(options, tls.createSecureContext(options));
+      done(null, hostContexts.get(options));
+    },
   });
   applyPartialTrustChain(server, activeOptions);
   server.on('secureConnection', (socket) => {

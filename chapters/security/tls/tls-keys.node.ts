@@ -8,16 +8,20 @@ import { readFileSync, statSync } from 'node:fs';
 import tls from 'node:tls';
 import type { Log } from '#00-introduction/world.js';
 import { printable } from '#runtime/printable.js';
+import { KeyManager, type TlsRole } from '#security/tls/key-manager.node.js';
 import { loadKeyStore, loadTrustStore } from '#security/tls/key-store.node.js';
-import { KeyStoreError } from '#security/tls/key-store-contents.js';
+import { type CertifiedKey, KeyStoreError, usableKeys } from '#security/tls/key-store-contents.js';
 import type { StoreFile, TlsConfig } from '#security/tls/tls-config.js';
 
 type KeysConfig = Pick<TlsConfig, 'keyStore' | 'trustStore' | 'protocols' | 'cipherSuites' | 'isReloaded'>;
 
+/** Returns the same object for as long as the same keys are chosen. */
+type OptionsSupplier = (role: TlsRole, host?: string) => tls.SecureContextOptions;
+
 export class TlsKeys {
   private readonly config: KeysConfig;
   private readonly log: Log;
-  private secureOptions: tls.SecureContextOptions;
+  private secureOptions: OptionsSupplier;
   private fingerprint: string;
 
   /** @throws {KeyStoreError} if a store cannot be used or all cipher suites are unknown */
@@ -31,8 +35,22 @@ export class TlsKeys {
       log.warn(`skipping the cipher suites that Node.js does not support: ${printable(skipped.join())}`);
   }
 
-  /** Returns a new object after a reload, so callers can detect one by identity. */
+  /** The options for a server. Callers can detect a reload or a change of keys by the object's identity. */
   get current(): tls.SecureContextOptions {
+    return this.reloadIfChanged()('server');
+  }
+
+  /** The options for an outgoing connection. */
+  get forClient(): tls.SecureContextOptions {
+    return this.reloadIfChanged()('client');
+  }
+
+  /** The options for a server whose client has asked for a host name. */
+  forHost(host: string): tls.SecureContextOptions {
+    return this.secureOptions('server', host);
+  }
+
+  private reloadIfChanged(): OptionsSupplier {
     if (!this.config.isReloaded) return this.secureOptions;
     const fingerprint = this.computeFingerprint();
     if (fingerprint === this.fingerprint) return this.secureOptions;
@@ -71,8 +89,51 @@ function fileFingerprint(path: string): string {
 }
 
 /** @throws {KeyStoreError} */
-function readOptions(config: KeysConfig): tls.SecureContextOptions {
-  const { keyStore, trustStore, cipherSuites } = config;
+function readOptions(config: KeysConfig): OptionsSupplier {
+  const { keyStore, trustStore } = config;
+  const protocolOptions = toProtocolOptions(config);
+  const keys = keyStore.path === '' ? [] : readUsableKeys(keyStore, protocolOptions);
+  const trusted = trustStore.path === '' ? [] : loadTrustStore(trustStore.path, readPassword(trustStore));
+  const common: tls.SecureContextOptions = {
+    ...protocolOptions,
+    // Without partial chains, OpenSSL compares a self-signed certificate only with the first trusted one that has its subject.
+    ...(trusted.length > 0 && { ca: trusted.map(toTrustAnchor), allowPartialTrustChain: true }),
+  };
+  if (keys.length <= 1) {
+    const options = { ...common, ...keys[0] };
+    return () => options;
+  }
+  const manager = new KeyManager(keys, trusted);
+  const byChoice = new Map<string, tls.SecureContextOptions>();
+  return (role, host) => {
+    const indexes = manager.choose(role, Date.now(), host);
+    const chosen = keys.filter((_, i) => indexes.includes(i));
+    const options = byChoice.get(indexes.join()) ?? {
+      ...common,
+      key: chosen.map(({ key }) => key),
+      cert: chosen.map(({ cert }) => cert),
+    };
+    byChoice.set(indexes.join(), options);
+    return options;
+  };
+}
+
+/** @throws {KeyStoreError} */
+function readUsableKeys(keyStore: StoreFile, protocolOptions: tls.SecureContextOptions): CertifiedKey[] {
+  return usableKeys(loadKeyStore(keyStore.path, readPassword(keyStore)), (key) => {
+    try {
+      tls.createSecureContext({ ...protocolOptions, ...key });
+      return [key];
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      throw new KeyStoreError(`${keyStore.path}: cannot use the private key for TLS (${code})`);
+    }
+  });
+}
+
+/** @throws {KeyStoreError} */
+function toProtocolOptions(config: KeysConfig): tls.SecureContextOptions {
+  const { cipherSuites } = config;
   const ciphers = cipherSuites.map(toOpenSslCipherName).filter((name) => name !== null);
   if (ciphers.length === 0 && cipherSuites.length > 0) {
     throw new KeyStoreError(
@@ -90,23 +151,7 @@ function readOptions(config: KeysConfig): tls.SecureContextOptions {
       'no usable TLS version: the enabled protocols are insecure or support none of the configured cipher suites',
     );
   }
-  const options: tls.SecureContextOptions = {
-    ...(keyStore.path !== '' && loadKeyStore(keyStore.path, readPassword(keyStore))),
-    ...(trustStore.path !== '' && { ca: loadTrustStore(trustStore.path, readPassword(trustStore)).map(toTrustAnchor) }),
-    // Without this, OpenSSL compares a self-signed certificate only with the first trusted one that has its subject.
-    ...(trustStore.path !== '' && { allowPartialTrustChain: true }),
-    ...(ciphers.length > 0 && { ciphers: ciphers.join(':') }),
-    minVersion: lowest,
-    maxVersion: highest,
-  };
-  try {
-    tls.createSecureContext(options);
-  } catch (error) {
-    throw new KeyStoreError(
-      `${keyStore.path}: cannot use the private key for TLS (${(error as NodeJS.ErrnoException).code})`,
-    );
-  }
-  return options;
+  return { ...(ciphers.length > 0 && { ciphers: ciphers.join(':') }), minVersion: lowest, maxVersion: highest };
 }
 
 /** The trust settings that `openssl x509 -addtrust anyExtendedKeyUsage` appends to a certificate. */

@@ -35,7 +35,7 @@ export class TlsNetwork extends RealNetwork {
     const { keys, options } = this.config;
     const socket = tls.connect({
       ...(isIP(host) === 0 && { servername: host }),
-      ...keys.current,
+      ...(keys.forClient ?? keys.current),
       ...options,
       ...target,
     });
