@@ -3,7 +3,7 @@
  * must be applied atomically and in order, or not at all. Also tests graceful shutdown.
  */
 import { mkdtempSync, readdirSync, rmSync, statSync, watch, writeFileSync } from 'node:fs';
-import { hostname, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { parseLogName, parseSnapshotName } from '#20-data-files/file-names.js';
@@ -173,7 +173,7 @@ describe('a second server', () => {
     await expect(startZoowalkProcess({ dataDir, port: first.port })).rejects.toThrow(
       new Error(
         'the server did not start: the process exited with 3\n' +
-          `${dataDir} is in use by another server, process ${first.pid} on ${hostname()}; stop that server or choose a different dataDir\n`,
+          `${dataDir} is in use by another server; stop that server or choose a different dataDir\n`,
       ),
     );
     expect(filesAndSizes()).toEqual(before);

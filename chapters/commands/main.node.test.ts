@@ -3,7 +3,6 @@
 import type { ChildProcess } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
@@ -87,7 +86,7 @@ describe('zoowalk server', { timeout: HANG_TIMEOUT_MS }, () => {
     expect(second).toEqual({
       exitCode: 3,
       stdout: '',
-      stderr: `${diskPath(dir, 'zoowalk-data')} is in use by another server, process ${first.child.pid} on ${hostname()}; stop that server or choose a different dataDir\n`,
+      stderr: `${diskPath(dir, 'zoowalk-data')} is in use by another server; stop that server or choose a different dataDir\n`,
     });
     first.child.kill('SIGKILL');
     await first.exitCode;

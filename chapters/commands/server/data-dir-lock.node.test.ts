@@ -1,13 +1,12 @@
 /** Tests the data directory lock, and that a locked directory can still be copied. */
 
-import { cpSync, existsSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { hostname } from 'node:os';
+import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { type StartServerOptions, startServer } from '#commands/server/start-server.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
 import { diskPath, temporaryDirectory } from '#testing/harness/platform.node.js';
-import { startZoowalkProcess, type ZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
+import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
 
 let dir: string;
 beforeEach(() => {
@@ -16,15 +15,15 @@ beforeEach(() => {
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 const start = (options: StartServerOptions) => startServer({ quiet: true, ...options });
-const inUse = (path: string, pid: number): string =>
-  `${path} is in use by another server, process ${pid} on ${hostname()}; stop that server or choose a different dataDir`;
+const inUse = (path: string): string =>
+  `${path} is in use by another server; stop that server or choose a different dataDir`;
 
 describe('a second server', () => {
   test('is rejected, even with a very long path', async () => {
     const dataDir = diskPath(dir, 'x'.repeat(200));
     {
       await using _ = await start({ dataDir });
-      await expect(start({ dataDir })).rejects.toThrow(inUse(dataDir, process.pid));
+      await expect(start({ dataDir })).rejects.toThrow(inUse(dataDir));
     }
     await using restarted = await start({ dataDir });
     expect(restarted.dataDir).toBe(dataDir);
@@ -34,10 +33,10 @@ describe('a second server', () => {
     const dataLogDir = diskPath(dir, 'logs');
     await using _ = await start({ dataDir: diskPath(dir, 'one'), config: { dataLogDir } });
     const sameLogs = start({ dataDir: diskPath(dir, 'two'), config: { dataLogDir } });
-    await expect(sameLogs).rejects.toThrow(inUse(dataLogDir, process.pid));
+    await expect(sameLogs).rejects.toThrow(inUse(dataLogDir));
     expect(existsSync(diskPath(dir, 'two'))).toBe(false);
     symlinkSync(diskPath(dir, 'one'), diskPath(dir, 'link'), 'junction');
-    await expect(start({ dataDir: diskPath(dir, 'link') })).rejects.toThrow(inUse(diskPath(dir, 'link'), process.pid));
+    await expect(start({ dataDir: diskPath(dir, 'link') })).rejects.toThrow(inUse(diskPath(dir, 'link')));
   });
 
   test('one server may use two paths to the same directory', async () => {
@@ -55,8 +54,7 @@ describe('a second server', () => {
       const running = starts.filter((one) => one.status === 'fulfilled').map(({ value }) => value);
       try {
         expect(running).toHaveLength(1);
-        const { pid } = running[0] as ZoowalkProcess;
-        const refused = `the server did not start: the process exited with 3\n${inUse(dataDir, pid)}\n`;
+        const refused = `the server did not start: the process exited with 3\n${inUse(dataDir)}\n`;
         const messages = starts.flatMap((one) => (one.status === 'rejected' ? [(one.reason as Error).message] : []));
         expect(messages).toEqual([refused, refused, refused, refused]);
       } finally {
@@ -107,9 +105,12 @@ describe('a data directory', () => {
     }
   });
 
-  test('is cleared of the socket left by an earlier version', async () => {
+  test('holds only the files that Apache writes, even after an earlier version was killed', async () => {
+    mkdirSync(diskPath(dir, 'version-2'));
+    writeFileSync(diskPath(dir, 'version-2', 'in-use-by'), '');
     writeFileSync(diskPath(dir, 'zoowalk.sock'), '');
     await using _ = await start({ dataDir: dir });
     expect(readdirSync(dir)).toEqual(['version-2']);
+    expect(readdirSync(diskPath(dir, 'version-2'))).toEqual(['snapshot.0']);
   });
 });

@@ -2,14 +2,12 @@
  * Locks a server's data directories. Two servers that shared a directory would both acknowledge writes that the next
  * recovery could not find. (Apache's server has no such lock.)
  *
- * Each locked directory also gets an owner file, which is used only for error messages. A stale one from a killed
- * server is harmless, and the next startup replaces it.
+ * The lock adds no file, because operators' scripts list, copy and clean these directories.
  */
 
-import { existsSync, readFileSync, realpathSync, rmdirSync, rmSync } from 'node:fs';
-import { hostname } from 'node:os';
+import { existsSync, realpathSync, rmdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { type Address, type Clock, type Disk, DiskError, type World } from '#00-introduction/world.js';
+import { type Address, DiskError, type World } from '#00-introduction/world.js';
 import { VERSION_DIR } from '#20-data-files/file-names.js';
 import { type DatabaseSettings, ensureDirectory } from '#32-storage/database.js';
 import { lockDirectory, type Unlock } from '#commands/server/directory-lock.node.js';
@@ -59,10 +57,9 @@ async function lockDataDirs(
       if (existsSync(dir) && locked.has(realpathSync(dir))) continue;
       cleanups.push(await createAndLock(world, parent, autocreateDataDir));
       locked.add(realpathSync(dir));
-      cleanups.push(writeOwnerFile(world.disk, dir));
-      // Earlier versions used a socket as the lock. A killed server leaves it behind, and it breaks tools that copy the
-      // directory.
+      // A killed server of an earlier version leaves these behind.
       rmSync(join(parent, 'zoowalk.sock'), { force: true });
+      rmSync(join(dir, 'in-use-by'), { force: true });
     }
     return unlock;
   } catch (error) {
@@ -92,7 +89,10 @@ async function createAndLock(world: World, parent: string, autocreate: boolean):
     );
     unlock = () => {};
   }
-  if (unlock === null) throw createInUseError(parent, await readOwner(world.clock, dir));
+  if (unlock === null) {
+    const message = `${parent} is in use by another server; stop that server or choose a different dataDir`;
+    throw new DiskError('EBUSY', parent, message);
+  }
   return () => {
     missing.forEach(removeIfEmpty);
     unlock();
@@ -108,59 +108,4 @@ function removeIfEmpty(dir: string): void {
   try {
     rmdirSync(dir);
   } catch {}
-}
-
-function createInUseError(parent: string, owner: string | null): DiskError {
-  const ownerSuffix = owner === null ? '' : `, ${owner}`;
-  const message = `${parent} is in use by another server${ownerSuffix}; stop that server or choose a different dataDir`;
-  return new DiskError('EBUSY', parent, message);
-}
-
-// ------------------------------------------------------------------------------------------------ owner file
-
-const OWNER_FILE = 'in-use-by';
-const OWNER_PATTERN = /^process (\d+) on ([\w.-]{1,255})$/m;
-
-function writeOwnerFile(disk: Disk, dir: string): Unlock {
-  const path = `${dir}/${OWNER_FILE}`;
-  // Remove it instead of overwriting it, because it may belong to another user.
-  if (disk.exists(path)) disk.remove(path);
-  const file = disk.open(path, 'create');
-  file.writeNow(Buffer.from(`process ${process.pid} on ${hostname()}\n`), 0);
-  file.close();
-  return () => rmSync(path, { force: true });
-}
-
-const OWNER_READ_ATTEMPTS = 50;
-const OWNER_RETRY_MS = 20;
-
-/**
- * Polls until the owner file names a running process, because a server that has just acquired the lock may not have
- * written it yet. Processes in another container, which has its own host name, are not visible; in that case the last
- * value read is returned.
- */
-async function readOwner(clock: Clock, dir: string): Promise<string | null> {
-  let match: RegExpExecArray | null = null;
-  for (let i = 0; i < OWNER_READ_ATTEMPTS; i++) {
-    match = OWNER_PATTERN.exec(readIfExists(join(dir, OWNER_FILE)));
-    if (match && match[2] === hostname() && isRunning(Number(match[1]))) break;
-    await new Promise<void>((resolve) => clock.schedule(OWNER_RETRY_MS, resolve));
-  }
-  return match?.[0] ?? null;
-}
-
-function readIfExists(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
-}
-
-function isRunning(pid: number): boolean {
-  try {
-    return process.kill(pid, 0);
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EPERM';
-  }
 }
