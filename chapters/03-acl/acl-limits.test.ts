@@ -1,7 +1,5 @@
 import { expect, test } from 'vitest';
-import { MAX_ACL_ENTRIES } from '#03-acl/bounded-access-control.js';
 import type { ACL } from '#05-jute/records/data.js';
-import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 
@@ -11,14 +9,11 @@ const aclOf = (length: number): ACL[] =>
     id: i === 0 ? { scheme: 'world', id: 'anyone' } : { scheme: 'ip', id: `10.0.${i >> 8}.${i & 0xff}` },
   }));
 
-test('a server accepts an ACL at the limit and rejects a longer one', async () => {
+test('a server accepts an ACL with thousands of entries', async () => {
   const zoo = new SimulatedEnsemble({ seed: 1 });
   await zoo.settle(zoo.startAll());
   await zoo.untilAgreed();
   const client = await zoo.settle(zoo.connect('client', { to: 1 }));
-  await zoo.settle(client.create('/full', null, { acl: aclOf(MAX_ACL_ENTRIES) }));
-  const acl = aclOf(MAX_ACL_ENTRIES + 1);
-  const invalid = { code: ErrorCode.InvalidACL };
-  await expect(zoo.settle(client.create('/over', null, { acl }))).rejects.toMatchObject(invalid);
-  await expect(zoo.settle(client.setACL('/full', acl))).rejects.toMatchObject(invalid);
+  await zoo.settle(client.create('/full', null, { acl: aclOf(3000) }));
+  expect((await zoo.settle(client.getACL('/full'))).acl).toHaveLength(3000);
 });

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import { AccessControl, type AccessSettings } from '#03-acl/access-control.js';
 import { type AuthProvider, ipProvider, saslProvider } from '#03-acl/auth-providers.js';
-import { BoundedAccessControl, MAX_ACL_ENTRIES } from '#03-acl/bounded-access-control.js';
+import { BoundedAccessControl } from '#03-acl/bounded-access-control.js';
 import type { ACL, Id } from '#05-jute/records/data.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { zxid } from '#06-network-protocol/ids.js';
@@ -104,16 +104,10 @@ describe('a permission check', () => {
 describe('a new ACL', () => {
   const access = new BoundedAccessControl(settingsWith());
 
-  test('over the limit is rejected before its entries are validated', () => {
-    expect(access.normalize(readers(MAX_ACL_ENTRIES, host), [])).toHaveLength(MAX_ACL_ENTRIES);
-    using isValid = vi.spyOn(ipProvider, 'isValid');
-    expect(() => access.normalize(readers(MAX_ACL_ENTRIES + 1, host), [])).toThrow(INVALID_ACL);
-    expect(isValid.mock.calls.length).toBe(0);
-  });
-
-  test('is also limited after auth is expanded', () => {
-    expect(access.normalize(listOf(20, auth), listOf(50, user))).toHaveLength(MAX_ACL_ENTRIES);
-    expect(() => access.normalize(listOf(21, auth), listOf(50, user))).toThrow(INVALID_ACL);
+  test('is limited only by its size, also after auth is expanded', () => {
+    expect(access.normalize(readers(5000, host), [])).toHaveLength(5000);
+    expect(access.normalize(listOf(21, auth), listOf(50, user))).toHaveLength(1050);
+    expect(() => access.normalize(listOf(5000, auth), listOf(50, user))).toThrow(INVALID_ACL);
   });
 
   test('expands a repeated auth entry once', () => {

@@ -2,18 +2,14 @@
  * Access control at a bounded cost. A plain check compares every ACL entry with every identity of the client, and one
  * request can contain tens of thousands of checks. Clients choose all three numbers, and the product runs on the event loop.
  *
- * New ACLs are therefore limited in length. Longer ones can still come from disk or from an Apache leader, so checks do not
- * rely on that limit: they go through an index, and are not repeated within a request.
+ * Checks therefore go through an index, and are not repeated within a request.
  */
 import { AccessControl, type AccessSettings, type Identities } from '#03-acl/access-control.js';
 import { AclIndex } from '#03-acl/acl-index.js';
 import { type AuthProvider, digestProvider, x509Provider } from '#03-acl/auth-providers.js';
 import type { ACL } from '#05-jute/records/data.js';
-import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { ANYONE_ID_UNSAFE } from '#06-network-protocol/znode/acls.js';
 
-/** Applies to the list that a client sends, and to the list that results from expanding `auth`. */
-export const MAX_ACL_ENTRIES = 1000;
 /** Up to these sizes, a scan is as fast as a lookup. */
 const MAX_SCANNED_ENTRIES = 4;
 const MAX_SCANNED_IDENTITIES = 4;
@@ -50,12 +46,8 @@ export class BoundedAccessControl extends AccessControl {
     return isPermitted;
   }
 
-  /** @throws {KeeperException} InvalidACL: the list has more than `MAX_ACL_ENTRIES` entries, or is invalid */
   override normalize(acl: readonly ACL[] | null, identities: Identities): ACL[] {
-    requireWithinLimit(acl);
-    const normalized = super.normalize(acl && withoutRepeatedAuth(acl), identities);
-    requireWithinLimit(normalized);
-    return normalized;
+    return super.normalize(acl && withoutRepeatedAuth(acl), identities);
   }
 
   private narrow(acl: readonly ACL[], identities: Identities): readonly ACL[] {
@@ -79,10 +71,6 @@ export class BoundedAccessControl extends AccessControl {
 /** A scan parses the network of every `ip` entry, which an index does only once. */
 const isCheapToScan = (acl: readonly ACL[]): boolean =>
   acl.length <= MAX_SCANNED_ENTRIES && !acl.some(({ id }) => id.scheme === 'ip');
-
-function requireWithinLimit(acl: readonly ACL[] | null): void {
-  if (acl !== null && acl.length > MAX_ACL_ENTRIES) throw KeeperException.of(ErrorCode.InvalidACL);
-}
 
 /** Each repetition would expand to all of the client's identities, only to be discarded as a duplicate. */
 function withoutRepeatedAuth(acl: readonly ACL[]): readonly ACL[] {

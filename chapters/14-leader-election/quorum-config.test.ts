@@ -76,6 +76,10 @@ describe('a configuration with groups', () => {
     proves('EL-19', 'RC-03');
   });
 
+  test('ignores the weight of an observer or an unlisted server that is in no group', () => {
+    expect(parse(`${GROUPS}weight.4=1\nweight.9=1`).toText()).toBe(parse(GROUPS).toText());
+  });
+
   test('rejects a weight when no groups are defined', () => {
     expect(errorOf(`${THREE}weight.2=3`)).toBe('servers, line 1: server.1 is in no group');
   });

@@ -75,6 +75,9 @@ export function readQuorum(entries: Iterable<ConfigEntry>, options: QuorumOption
   if (options.askOracle) return new QuorumOracleMaj(servers.values(), version, options.askOracle);
   if (groups.size + weights.size === 0) return new QuorumMaj(servers.values(), version);
 
+  // A weight that was left behind when its server was removed or became an observer affects no quorum.
+  const grouped = new Set([...groups.values()].flat());
+  for (const id of weights.keys()) if (!grouped.has(id)) weights.delete(id);
   const quorum = new QuorumHierarchical(servers.values(), { groups, weights }, version);
   // An ensemble without voters is a different error, which the caller reports.
   const error =
