@@ -76,7 +76,7 @@ export class ServerCnxnFactory {
    * Binds the configured client ports. Until `setZooKeeperServer` is called, new connections are closed and clients
    * retry.
    *
-   * @returns the bound address of the plaintext port, or of the TLS port if there is no plaintext port
+   * @returns the bound address of the plaintext port, or else of the TLS port; `NO_PORT` if there is neither
    * @throws {NetworkError} (as a rejection) if an address cannot be bound
    */
   async open(): Promise<Address> {
@@ -84,8 +84,8 @@ export class ServerCnxnFactory {
     if (secureClientPort !== NO_PORT) {
       const address = { host: secureClientPortAddress, port: secureClientPort };
       this.secureListener = await this.listenOn(this.networks.secure, address);
-      if (clientPort === NO_PORT) return this.secureListener.address;
     }
+    if (clientPort === NO_PORT) return this.secureListener?.address ?? { host: '', port: NO_PORT };
     return this.listen({ host: clientPortAddress, port: clientPort });
   }
 

@@ -5,6 +5,7 @@ import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { formatProperties } from '#07-standalone-startup/config/properties-writer.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { exitStatusAfter } from '#testing/harness/platform.node.js';
@@ -26,6 +27,16 @@ async function ensembleOf(count: number): Promise<Record<string, string>> {
 
 const start = (config: Record<string, string>, myId: number): Promise<ZoowalkProcess> =>
   startZoowalkProcess({ config, myId, dataDir: join(dir, `data${myId}`) });
+
+test('a member without a client port votes', async () => {
+  const config = await ensembleOf(2);
+  const configFile = join(dir, 'zoo.cfg');
+  writeFileSync(configFile, formatProperties({ ...config, dataDir: dir }));
+  await using voter = await startZoowalkProcess({ configFile, dataDir: dir, myId: 2 });
+  await using other = await start(config, 1);
+  await other.waitForLog(/serving clients as follower/);
+  expect(voter.logText()).toContain('Clients: none, because clientPort is not set.');
+});
 
 describe('three processes', () => {
   test('elect a leader, report their modes, fail over when the leader is killed, and stop on SIGTERM', async () => {

@@ -42,6 +42,11 @@ test('flags for Java are ignored silently, and zoo.cfg keys with a warning', () 
   ]);
 });
 
+test("a flag that restricts Java's own TLS causes a warning", () => {
+  const { warnings } = read({ JVMFLAGS: '-Djdk.tls.server.protocols=TLSv1.3' });
+  expect(warnings).toEqual([expect.stringContaining('-Djdk.tls.server.protocols has no effect')]);
+});
+
 test('an error names the variable', () => {
   expect(() => read({ KAFKA_OPTS: '-Djava.security.auth.login.config=/none' })).toThrow(
     'KAFKA_OPTS: -Djava.security.auth.login.config is "/none", but the file does not exist',

@@ -81,9 +81,15 @@ export function unusedKeyWarnings(
   ].filter((text) => text !== null);
 }
 
-/** Most JVM flags are meant for Java, so only one that is named after a zoo.cfg key causes a warning. */
+/** With these, an operator restricts Java's own TLS or names a JAAS file indirectly. */
+const JAVA_SECURITY_PROPERTY = /^jdk\.tls\.|^java\.security\.properties$/;
+
+/** Most JVM flags are meant for Java, so only one that is named after a zoo.cfg key or protects causes a warning. */
 function jvmFlagWarning(entry: ConfigEntry, { settings, effectiveEntries }: KnownSettings): string | null {
   if (isZooKeeperProperty(entry.key) || effectiveEntries.has(entry)) return null;
+  if (JAVA_SECURITY_PROPERTY.test(entry.key)) {
+    return `${entry.label} has no effect: it configures Java; use the ssl.* keys and -Djava.security.auth.login.config`;
+  }
   const setting = settings.find(({ key }) => key === entry.key);
   const advice = setting && (setting.property === null ? 'set it in zoo.cfg' : `write -D${setting.property}`);
   const reason = advice ?? MISLEADING_KEYS.get(entry.key);

@@ -65,8 +65,9 @@ export function readServerConfig(
     values.clientPort = clientAddress.port;
     values.clientPortAddress = isWildcard(clientAddress.host) ? '' : clientAddress.host;
   }
-  // The plaintext port is optional if there is a TLS port.
-  if (values.clientPort === undefined && (values.secureClientPort ?? NO_PORT) !== NO_PORT) values.clientPort = NO_PORT;
+  // The plaintext port is optional if there is a TLS port, and a member may exist only to vote.
+  const isVoteOnly = isMember && values.clientPortAddress === undefined;
+  if (isVoteOnly || (values.secureClientPort ?? NO_PORT) !== NO_PORT) values.clientPort ??= NO_PORT;
   checkRequiredSettings(values, entries.name);
   const resolved = withDefaults(values as PartialServerConfig);
   const providers = readAuthProviderConfig(entries);

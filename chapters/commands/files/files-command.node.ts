@@ -72,7 +72,7 @@ function jvmPropertiesOf(configFile: string): JvmProperties {
   try {
     return loadServerJvmProperties({ environment: process.env, configFile, overridden: [] }, { warn() {} });
   } catch (error) {
-    // A security setting that needs a shell has no bearing on the data files.
+    // A security setting that a script fails to compute has no bearing on the data files.
     if (error instanceof ConfigError) return readJvmProperties(process.env, SERVER_FLAG_VARIABLES);
     throw error;
   }

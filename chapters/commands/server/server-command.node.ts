@@ -30,6 +30,7 @@ import { startMetricsServer } from '#26-monitoring/prometheus/metrics-server.nod
 import { ExitCode } from '#commands/exit-code.js';
 import { loadServerJvmProperties } from '#commands/jvm-environment.node.js';
 import { startWithDataDirLock } from '#commands/server/data-dir-lock.node.js';
+import { reportOnSignal } from '#commands/server/diagnostic-signal.node.js';
 import { createMemberRoles } from '#commands/server/ensemble/member-roles.js';
 import { waitForNpmExit } from '#commands/server/npm-parent.node.js';
 import { type Properties, propertyOption } from '#commands/server/property-option.node.js';
@@ -70,7 +71,7 @@ export function serverCommand(exit: (code: number) => void): Command {
   return new Command('server')
     .summary('run a server')
     .description(
-      `Runs a server until it receives SIGINT or SIGTERM.\n\nWithout a zoo.cfg, it listens on port ${DEFAULT_PORT} and stores its data in ./${DEFAULT_DATA_DIR}.\n\nExcept with --test, it also reads -D system properties from SERVER_JVMFLAGS, JVMFLAGS and KAFKA_OPTS, and from java.env next to zoo.cfg.`,
+      `Runs a server until it receives SIGINT or SIGTERM. On SIGQUIT, it logs a diagnostic report.\n\nWithout a zoo.cfg, it listens on port ${DEFAULT_PORT} and stores its data in ./${DEFAULT_DATA_DIR}.\n\nExcept with --test, it also reads -D system properties from SERVER_JVMFLAGS, JVMFLAGS and KAFKA_OPTS, and from java.env next to zoo.cfg, which it runs in bash.`,
     )
     .argument('[zoo.cfg]', 'configuration file, in Apache ZooKeeper format')
     .addOption(propertyOption('set a configuration key (repeatable)'))
@@ -122,6 +123,7 @@ async function runServer(
   const log = new RealLog({ format });
   const world = realWorld({ log });
   const { printBanner, printError } = createStartupReporter(log, format);
+  const addToReports = reportOnSignal(log);
   const npmExited = waitForNpmExit();
   // During startup, the default signal action may kill the process at any point. PID 1 in a container has no default
   // action, so it needs a handler from the start.
@@ -147,6 +149,7 @@ async function runServer(
     });
     const { address, unlock } = await startWithDataDirLock(server, world, configuration.server);
     process.on('exit', unlock);
+    addToReports(server);
     await startAdminServer(world, configuration, server);
     await startMetricsServer(world, configuration.server, server);
     shutdownSignal = earlyShutdownSignal ?? waitForShutdownSignal();
@@ -199,7 +202,12 @@ async function loadConfiguration(
   properties: Properties,
 ): Promise<Configuration> {
   const jvmProperties = loadServerJvmProperties(
-    { environment: process.env, configFile: path ?? null, overridden: Object.keys(properties) },
+    {
+      environment: process.env,
+      configFile: path ?? null,
+      overridden: Object.keys(properties),
+      setUmask: process.umask,
+    },
     world.log,
   );
   const sources =
@@ -241,10 +249,14 @@ function formatBanner(address: Address, configuration: Configuration): string {
     );
   }
   const { myId, quorum } = configuration;
+  const clients =
+    address.port === NO_PORT
+      ? 'none, because clientPort is not set'
+      : `${clientAddress}${suffix}, once a leader is elected`;
   const others = [...quorum.allMembers.keys()].filter((id) => id !== myId);
   return (
     `Server ${myId} is starting leader election (${others.length === 0 ? 'no peers' : `peers: ${others.join(', ')}`}).\n` +
-    `Clients: ${clientAddress}${suffix}, once a leader is elected.\n${data}Stop: Ctrl-C\n`
+    `Clients: ${clients}.\n${data}Stop: Ctrl-C\n`
   );
 }
 

@@ -9,12 +9,7 @@ import { resolve } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
 import { Properties } from 'properties-file/parser';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
-import {
-  CLIENT_FLAG_VARIABLES,
-  type Environment,
-  type JvmProperties,
-  type JvmProperty,
-} from '#07-standalone-startup/config/jvm-flags.js';
+import type { Environment, JvmProperties, JvmProperty } from '#07-standalone-startup/config/jvm-flags.js';
 import { JAVA_REVOCATION_PROPERTIES } from '#07-standalone-startup/config/unsupported-protections.js';
 import { javaInteger } from '#07-standalone-startup/config/value-types.js';
 import type { NodeConnectOptions } from '#10-client-cnxn/connect.node.js';
@@ -57,7 +52,7 @@ export function readClientConfiguration(
 
 function readEnvironment(environment: Environment, overridden: readonly string[], warn: Warn): JvmProperties {
   try {
-    return loadJvmProperties({ environment, variables: CLIENT_FLAG_VARIABLES, configDir: null, overridden }, { warn });
+    return loadJvmProperties({ environment, program: 'client', configDir: null, overridden }, { warn });
   } catch (error) {
     if (error instanceof ConfigError) throw new CommandLineError(error.message);
     throw error;
@@ -124,7 +119,7 @@ function readTls(values: PropertyMap, warn: Warn): ConnectionOptions | false {
     (protocol) => requestedProtocols.length === 0 || requestedProtocols.includes(protocol),
   );
   try {
-    const { current } = new TlsKeys(
+    const { forClient } = new TlsKeys(
       {
         keyStore: store('keyStore'),
         trustStore: getPath('ssl.trustStore.location') === '' ? javaTrustStore(values) : store('trustStore'),
@@ -135,7 +130,7 @@ function readTls(values: PropertyMap, warn: Warn): ConnectionOptions | false {
       { info() {}, warn, error: warn },
     );
     const verifyHostname = getBoolean('ssl.hostnameVerification', true);
-    return { ...current, ...(!verifyHostname && { checkServerIdentity: () => undefined }) };
+    return { ...forClient, ...(!verifyHostname && { checkServerIdentity: () => undefined }) };
   } catch (error) {
     if (error instanceof KeyStoreError) throw new CommandLineError(error.message);
     throw error;

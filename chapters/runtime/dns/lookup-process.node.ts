@@ -21,6 +21,8 @@ const IDLE_TIMEOUT_MS = 60_000;
 /** The child kills itself with SIGKILL when its parent exits, because a normal exit would wait for hanging lookups. */
 const CHILD_SCRIPT = `
 process.title = 'zoowalk-dns';
+// systemctl kill signals every process of a service.
+if (process.platform !== 'win32') process.on('SIGQUIT', () => {}).on('SIGUSR1', () => {});
 const send = (message) => process.send(message, () => {});
 process.on('disconnect', () => process.kill(process.pid, 'SIGKILL'));
 process.on('message', ({ id, host, hints }) => {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import { ExitCode } from '#commands/exit-code.js';
+import { reportOnSignal } from '#commands/server/diagnostic-signal.node.js';
 import { runEnsembleConsole } from '#commands/server/ensemble/ensemble-console.node.js';
 import { allocatePorts, createEnsembleLayout, HOST } from '#commands/server/ensemble/ensemble-layout.node.js';
 import { LocalEnsemble } from '#commands/server/ensemble/local-ensemble.node.js';
@@ -72,6 +73,7 @@ function integerInRange(min: number, max: number): (text: string) => number {
 async function runEnsemble(count: number, { port, data, D: config = {} }: EnsembleOptions): Promise<number> {
   const dir = absolutePath(data);
   const stopSignal = waitForShutdownSignal();
+  reportOnSignal(new RealLog());
   const isNew = !existsSync(dir);
   const ports = await allocatePorts(count, port, true);
   let ensemble: LocalEnsemble;

@@ -21,6 +21,7 @@ import { monitorMemory } from '#26-monitoring/memory/memory-monitor.node.js';
 import { processView } from '#26-monitoring/process-view.node.js';
 import { startMetricsServer } from '#26-monitoring/prometheus/metrics-server.node.js';
 import { startWithDataDirLock } from '#commands/server/data-dir-lock.node.js';
+import { reportOnSignal } from '#commands/server/diagnostic-signal.node.js';
 import { createMemberRoles } from '#commands/server/ensemble/member-roles.js';
 import { absolutePath } from '#runtime/node/real-disk.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
@@ -56,6 +57,7 @@ async function runMember(path: string): Promise<void> {
   // The parent may have exited while this process was loading.
   if (process.connected === false) return;
   const world = realWorld();
+  const addToReports = reportOnSignal(world.log);
   const file = { name: path, text: decodeConfigFile(world.disk.readFile(absolutePath(path))) };
   const sources = { file, properties: systemPropertiesOf(file) };
   const authProviders = await loadAuthSchemes(sources, world);
@@ -71,6 +73,7 @@ async function runMember(path: string): Promise<void> {
   monitorMemory(world, { isEnsembleMember: true, isServing: () => peer.server !== null, exit: () => process.exit(1) });
   const { unlock } = await startWithDataDirLock(peer, world, configuration.server);
   process.on('exit', unlock);
+  addToReports(peer);
   await startAdminServer(world, configuration, peer);
   await startMetricsServer(world, configuration.server, peer);
 

@@ -6,6 +6,7 @@
  */
 import type { Log } from '#00-introduction/world.js';
 import { ExitCode } from '#commands/exit-code.js';
+import { reportOnSignal } from '#commands/server/diagnostic-signal.node.js';
 import { waitForNpmExit } from '#commands/server/npm-parent.node.js';
 import { waitForShutdownSignal } from '#commands/server/shutdown-signal.node.js';
 import type { RunningEnsemble } from '#commands/server/start-ensemble.node.js';
@@ -30,6 +31,7 @@ ${commands}`;
  * @throws (as a rejection) whatever `start` throws
  */
 export async function runTestMode(start: () => Promise<RunningServer | RunningEnsemble>, log: Log): Promise<number> {
+  reportOnSignal(log);
   const stopRequests = [waitForShutdownSignal(), waitForNpmExit()];
   const servers = await start();
   const isEnsemble = 'members' in servers;
