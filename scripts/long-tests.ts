@@ -36,7 +36,7 @@ export const longTests: Readonly<Record<string, readonly string[]>> = {
   ],
   "the chapters' figures": ['chapters/*/*figures.test.ts'],
   'separate processes and real timeouts': [
-    'chapters/{08,09,10,15}-*/conformance.test.ts',
+    'chapters/{08,09,10,15,16,25}-*/conformance.test.ts',
     'chapters/08-cluster-startup/peer-process.node.test.ts',
     'chapters/10-client-cnxn/process-keep-alive.test.ts',
     'chapters/23-load-balancing/discovery-exit.test.ts',

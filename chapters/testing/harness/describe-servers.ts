@@ -33,6 +33,8 @@ export interface RunningServer extends AsyncDisposable {
 
 export interface ServerUnderTest {
   readonly name: 'zoowalk' | 'apache';
+  /** For a test that starts Apache's server itself. */
+  readonly release: 'main' | 'oldest';
   /** The Apache ZooKeeper version whose behavior the server has. */
   readonly version: string;
   /** Whether the server has the behavior introduced in a release, written as in the facts: `3.9.0`, `3.8.4/3.9.2`. */
@@ -46,6 +48,7 @@ const baseConfig = { '4lw.commands.whitelist': '*', 'admin.enableServer': 'false
 
 const zoowalk: ServerUnderTest = {
   name: 'zoowalk',
+  release: 'main',
   version: OUR_VERSION,
   has: (since) => isAtLeast(OUR_VERSION, since),
   start: async ({ properties, ...options } = {}) => {
@@ -77,6 +80,7 @@ function apache(release: keyof typeof APACHE_PEERS): ServerUnderTest {
   const version = APACHE_PEERS[release].version?.() ?? OUR_VERSION;
   return {
     name: 'apache',
+    release,
     version,
     has: (since) => isAtLeast(version, since),
     start: (options = {}) => startApacheServer({ ...options, release, config: { ...baseConfig, ...options.config } }),
