@@ -5,6 +5,7 @@ import { QuorumPeer } from '#08-cluster-startup/quorum-peer.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import { QuorumChannel } from '#29-zab/quorum-channel.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
+import type { PeerEvent } from '#simulator/cluster/ensemble/peer-event.js';
 import { QUORUM_PORT, SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { encodeLearnerInfo, encodeRawPacket } from '#testing/fixtures/raw-packets.js';
 import { proves } from '#testing/harness/proves.js';
@@ -34,8 +35,14 @@ async function startClone(zoo: SimulatedEnsemble, id: number, host: string): Pro
   return clone;
 }
 
-const logOf = (zoo: SimulatedEnsemble, ...ids: number[]): string =>
-  ids.flatMap((id) => zoo.member(id).machine.logEntries.map(({ message }) => message)).join('\n');
+const logOf = (zoo: SimulatedEnsemble, id: number): string =>
+  zoo
+    .member(id)
+    .machine.logEntries.map(({ message }) => message)
+    .join('\n');
+
+const endedRoles = (zoo: SimulatedEnsemble): PeerEvent[] =>
+  zoo.members.flatMap(({ events }) => events.filter(({ kind }) => kind !== 'election-start'));
 
 describe.each([
   [1, 'zoo1'],
@@ -48,7 +55,7 @@ describe.each([
     const zoo = await start();
     const clone = await startClone(zoo, id, host);
     await zoo.simulation.runFor(60_000);
-    expect(logOf(zoo, 1, 3)).not.toContain('stopped following');
+    expect(endedRoles(zoo)).toEqual([]);
     expect(clone.state).toBe('looking');
     expect(logOf(zoo, 2)).toMatch(new RegExp(`clone:.* claims to be server ${id}.*two servers may have the same myid`));
     proves('ED-14');
@@ -77,7 +84,7 @@ test.each([1, 2, 3])('the quorum port refuses a second server %i', async (id) =>
   await zoo.settle(channel.connect(network, { host: 'zoo2', port: QUORUM_PORT }));
   channel.send(encodeRawPacket(PacketType.followerInfo, zxid(0n), encodeLearnerInfo(BigInt(id), 0n)));
   await expect(zoo.settle(channel.readPacket())).rejects.toThrow();
-  expect(logOf(zoo, 1, 3)).not.toContain('stopped following');
+  expect(endedRoles(zoo)).toEqual([]);
   expect(logOf(zoo, 2)).toMatch(new RegExp(`claims to be server ${id}, which is .*two servers may have the same myid`));
 });
 

@@ -155,10 +155,10 @@ test('an observer can be stopped during its reconnect delay', async () => {
   const waiting = new SimulatedEnsemble({ seed: 3, observers: 1, peer: { observerReconnectDelayMs: 60_000 } });
   await waiting.settle(waiting.startAll());
   await waiting.untilAgreed();
-  const { machine, peer } = waiting.member(4);
+  const { events, peer } = waiting.member(4);
   expect(peer?.report.isServing).toBe(false);
   await waiting.settle(waiting.member(4).stop());
-  expect(machine.logEntries.filter(({ message }) => message.endsWith('has failed'))).toEqual([]);
+  expect(events.map(({ kind }) => kind)).toEqual(['election-start', 'role-end']);
   await waiting.settle(waiting.member(4).start());
   await waiting.simulation.runUntil(() => waiting.member(4).peer?.report.isServing === true);
 });

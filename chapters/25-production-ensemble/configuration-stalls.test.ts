@@ -80,9 +80,8 @@ test('the followers commit a change while the disk of the leader is stalled, and
   await zoo.settle(client.setData('/a', 'during'));
   expect(zoo.simulation.nowMs).toBeLessThan(stallEndMs);
   await zoo.simulation.runFor(15_000);
-  expect(leader.machine.logEntries.map(({ message }) => message).join('\n')).not.toMatch(
-    /expired|stopped leading|is disconnected/,
-  );
+  for (const { events } of zoo.members) expect(events.map(({ kind }) => kind)).toEqual(['election-start']);
+  for (const session of [admin, client]) await zoo.settle(session.setData('/a', 'after'));
 });
 
 test.each(['leader', 'follower'] as const)('a sync through the %s does not overtake a waiting change', async (role) => {

@@ -15,6 +15,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { formatProperties } from '#07-standalone-startup/config/properties-writer.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { freePort } from '#runtime/node/free-port.node.js';
+import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { isWindows } from '#testing/harness/platform.node.js';
 import { EnsembleUnderTest, eventually, GENEROUS_LIMITS } from '#testing/processes/ensemble-under-test.node.js';
 import { startZoowalkProcess, type ZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
@@ -138,17 +139,30 @@ test('one run with snapshot.trust.empty is enough, for members and for a standal
   }
 });
 
+/** How many elections each server has entered. Fails if one is not serving. */
+function electionCounts(zoo: EnsembleUnderTest): Promise<number[]> {
+  return Promise.all(
+    IDS.map(async (id) => {
+      const metrics = await sendFourLetterWord(zoo.member(id).clientPort, 'mntr');
+      const count = Number(/^zk_looking_count\t(\d+)/m.exec(metrics)?.[1]);
+      expect(count, metrics).toBeGreaterThan(0);
+      return count;
+    }),
+  );
+}
+
 test('a second server with the same myid is reported, and does not displace the real one', async () => {
   await using zoo = await EnsembleUnderTest.plan(IDS, [], GENEROUS_LIMITS);
   const [, leader] = await Promise.all([zoo.startZoowalk(1), zoo.startZoowalk(2)]);
   expect(await zoo.waitUntilServing()).toBe(2);
   await zoo.startZoowalk(3);
   await zoo.waitUntilServing();
+  const elections = await electionCounts(zoo);
   for (const id of [1, 3]) {
     const config = { ...zoo.configOf(id), [`server.${id}`]: `127.0.0.1:${await freePort()}:${await freePort()}` };
     await using clone = await startZoowalkProcess({ myId: id, config });
     await clone.waitForLog(/no leader yet|following: round/, 3);
-    expect(zoo.logText()).not.toContain('stopped following');
+    expect(await electionCounts(zoo)).toEqual(elections);
     await leader.waitForLog(new RegExp(`claims to be server ${id}.*two servers may have the same myid`));
   }
 });
