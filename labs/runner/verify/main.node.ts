@@ -68,15 +68,16 @@ async function verify(
         all.push(verdict);
         console.log(formatVerdict(number, verdict));
         if (verdict.problem !== null) failures.push(formatVerdict(number, verdict));
-        // Save after every verdict, so that an interrupted run can resume.
-        cache.save();
       };
       await verifyLab(workspace, lab, { cache, filter: only, depth: quick ? 'quick' : 'full' }, onVerdict);
+      // An interrupted run can resume from here. The file is too large to rewrite after every verdict.
+      cache.save();
       if (quick) continue;
       // Gradescope runs the script on Linux.
       if (lab === scriptedLab && process.platform !== 'win32' && only.test('autograder'))
         onVerdict(await verifyAutograderScript(workspace, lab));
       if (withMutants && only.test('mutants')) onVerdict(await verifyMutants(workspace, lab, cache));
+      cache.save();
     }
   };
   // One more than there are cores, because a worker waits while this process type-checks for another.
