@@ -31,7 +31,7 @@ async function run(request: RunRequest): Promise<void> {
   }
   // Unhandled rejections are reported only on the next turn of the event loop.
   await new Promise((resolve) => setImmediate(resolve));
-  emitEvent({ event: 'modules', paths: loadedFiles() });
+  emitEvent({ event: 'modules', paths: request.isTrusted ? [request.learnerFile] : loadedFiles() });
   exitProcess();
 }
 

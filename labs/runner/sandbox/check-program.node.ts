@@ -11,6 +11,8 @@ export interface CheckProgram {
   /** check-child.node.ts, or its compiled form. */
   readonly entryPoint: string;
   readonly execArgv: readonly string[];
+  /** Added to the grader's environment. */
+  readonly env?: Readonly<Record<string, string>>;
   /** Called before each run, because the learner's file may have changed. */
   currentFiles(): ProgramFiles;
   /** Maps the files that a run loaded to the sources they came from. */

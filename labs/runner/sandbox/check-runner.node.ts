@@ -27,6 +27,8 @@ export interface RunnerOptions {
   readonly checkTypes?: () => Promise<BlockingError | null>;
   /** Overrides the CPU time after which code counts as hanging. */
   readonly cpuLimitsMs?: Partial<TimeLimitsMs>;
+  /** As in `RunRequest`. Default: false. */
+  readonly isTrusted?: boolean;
 }
 
 export interface RunOptions {
@@ -182,6 +184,7 @@ export class CheckRunner {
       isReplay,
       keepGoing,
       mutants,
+      isTrusted: this.options.isTrusted ?? false,
     };
   }
 }
@@ -195,9 +198,10 @@ class CheckProcess {
   private readonly child: ChildProcess;
   private readonly exited: Promise<void>;
 
-  constructor(workspace: Workspace, { entryPoint, execArgv }: CheckProgram) {
+  constructor(workspace: Workspace, { entryPoint, execArgv, env }: CheckProgram) {
     this.child = fork(entryPoint, {
       cwd: workspace.root,
+      env: { ...process.env, ...env },
       execArgv: [`--max-old-space-size=${MEMORY_LIMIT_MB}`, ...execArgv],
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     });

@@ -35,7 +35,7 @@ export function initRun(runRequest: RunRequest): void {
   process.on('uncaughtException', reportStrayError);
   process.on('unhandledRejection', reportStrayError);
   setDiagramSource(() => []);
-  startHangLocator(runRequest, REFERENCE_URL_SUFFIX);
+  if (!runRequest.isTrusted) startHangLocator(runRequest, REFERENCE_URL_SUFFIX);
 }
 
 export function emitEvent(event: RunEvent): void {

@@ -1,5 +1,6 @@
 /** The host of the checks in the check process. */
 import { readdirSync, readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { CheckHost } from '../checks/host.js';
@@ -27,8 +28,9 @@ export const createNodeHost = (request: RunRequest): CheckHost => ({
     return Object.fromEntries(files.map(({ name }) => [name, readFileSync(join(path, name), 'utf8')]));
   },
   async transpile(source) {
-    // Imported lazily, because loading TypeScript takes longer than running all the unit checks.
-    const { default: ts } = await import('typescript');
+    // Loaded lazily, because loading TypeScript takes longer than running all the unit checks.
+    // With `import`, Node.js would also scan it for its exports.
+    const ts: typeof import('typescript') = createRequire(import.meta.url)('typescript');
     const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022 };
     return ts.transpileModule(source, { compilerOptions }).outputText;
   },

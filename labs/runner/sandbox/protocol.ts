@@ -14,6 +14,11 @@ export interface RunRequest extends CheckSelection {
   readonly referenceFile: string;
   /** Run the checks once for each of these mutants in the instrumented learner's file. */
   readonly mutants: readonly string[] | null;
+  /**
+   * The file is one of the lab's own answers, which neither loop nor cheat. The process then does without the debugger that
+   * locates a hang and lists the loaded files, which costs more than the unit checks.
+   */
+  readonly isTrusted: boolean;
 }
 
 /** Which checks run, and with which seeds. */

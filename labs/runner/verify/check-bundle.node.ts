@@ -49,6 +49,8 @@ export async function bundleChecks(workspace: Workspace, lab: Lab, answers: read
     entryPoint: join(dir, 'child.js'),
     // In runs this short, inlining costs V8 more time than it saves.
     execArgv: ['--no-turbo-inlining'],
+    // Node.js 22 and later then compile the bundle only once. The checks need no certificates, which are slow to load.
+    env: { NODE_COMPILE_CACHE: join(dir, 'compile-cache'), NODE_EXTRA_CA_CERTS: '' },
     currentFiles: () => {
       compile(workspace.learnerFile(lab), files.learnerFile);
       return files;

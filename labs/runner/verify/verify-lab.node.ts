@@ -64,7 +64,7 @@ export async function verifyLab(
     const options: RunnerOptions =
       each.name === REFERENCE_ANSWER
         ? { checkTypes: fullCheck }
-        : { program, checkTypes: dropIns.has(each.text) ? async () => null : fullCheck };
+        : { program, isTrusted: depth === 'quick', checkTypes: dropIns.has(each.text) ? async () => null : fullCheck };
     const runner = new CheckRunner(workspace, lab, [], options);
     onVerdict(await verifyCase(each, workspace, lab, runner, settings).finally(() => runner.close()));
   }
