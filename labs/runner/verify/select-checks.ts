@@ -20,7 +20,7 @@ export function selectChecks(expectation: Expectation, depth: Depth): GradeOptio
       // A teacher's run includes the student's, so one run verifies both modes.
       return { teacherSeeds: TEACHER_SEEDS };
     case 'no failure':
-      return { ...ONE_SEED, slowChecks: ['simulation', 'budget'], withBenchmark: false };
+      return { ...ONE_SEED, slowChecks: expectation.slowChecks ?? ['simulation', 'budget'], withBenchmark: false };
     case 'caught': {
       const { by } = expectation;
       if (depth === 'quick') return by.startsWith('b') ? { only: [by] } : { slowChecks: [by] };

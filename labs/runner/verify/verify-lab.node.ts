@@ -47,7 +47,9 @@ export async function verifyLab(
   const { cache, filter, depth } = settings;
   for (const each of staticChecks(lab)) onVerdict({ ...each, isFromCache: false, seconds: 0 });
   const whenRight: Expectation = { kind: depth === 'full' ? 'full marks' : 'no failure' };
-  const all = [...casesOf(lab, whenRight), ...(await releasedCases(lab, whenRight))];
+  // An alternative answer tests the lab's checks, which rarely change. A released one tests the chapters around it.
+  const whenAlternative: Expectation = depth === 'full' ? whenRight : { kind: 'no failure', slowChecks: ['s1'] };
+  const all = [...casesOf(lab, whenAlternative), ...(await releasedCases(lab, whenRight))];
   const cases: VerifyCase[] = [];
   for (const each of all.filter(({ name }) => filter.test(name))) {
     if (cache.get(cacheKey(lab, each, depth), each.text) === undefined) cases.push(each);
