@@ -51,6 +51,10 @@ test('named parts run in full, and nothing else runs', () => {
   expect(argsOf(selectPlan({ only: ['answers'] }), 'answers')?.at(-1)).toBe('--');
 });
 
+test('--skip-portable leaves out one Vitest project', () => {
+  expect(argsOf(selectPlan({ all: true, skipPortable: true }), VITEST)).toEqual(['run', '--project=!shared']);
+});
+
 test('the build ends before Vitest starts, and Vitest before the site', () => {
   const stages = stagesOf(selectPlan({ only: ['site', 'faults', VITEST, 'build', 'style'] }).parts);
   expect(stages.map((stage) => stage.map(({ name }) => name))).toEqual([

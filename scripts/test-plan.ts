@@ -9,6 +9,8 @@ export interface PlanOptions {
   readonly only?: readonly string[];
   /** The names of parts to leave out. */
   readonly skip?: readonly string[];
+  /** Leaves out the test files that use no real sockets, timers or processes. */
+  readonly skipPortable?: boolean;
   /** Substrings of the paths of the only test files to run. */
   readonly filters?: readonly string[];
   readonly peersAreRequired?: boolean;
@@ -27,7 +29,8 @@ export function selectPlan(options: PlanOptions): TestPlan {
   const only = options.only ?? (filters.length > 0 ? [VITEST] : null);
   const plan = basePlan(options, only !== null);
   const parts = plan.parts.filter(({ name }) => (only?.includes(name) ?? true) && !skip.includes(name));
-  return { ...plan, parts: withArguments(parts, VITEST, filters) };
+  const projectFlags = options.skipPortable ? ['--project=!shared'] : [];
+  return { ...plan, parts: withArguments(parts, VITEST, [...projectFlags, ...filters]) };
 }
 
 function basePlan({ all, exhaustive, peersAreRequired = false }: PlanOptions, hasNamedParts: boolean): TestPlan {
