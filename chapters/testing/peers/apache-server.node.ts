@@ -162,10 +162,13 @@ function javaArguments(options: ApacheServerOptions, configFile: string): string
   ];
 }
 
+/** A test's server handles few requests, so most of the code that the JVM would compile never pays that back. */
+const COMPILE_LATER = '-XX:CompileThresholdScaling=5';
+
 function runtimeOptions({ release = 'main', javaOptions, classPath = [] }: ApacheServerOptions): string[] {
-  if (release === 'main' && javaOptions === undefined) return jvmOptions(classPath);
+  if (release === 'main' && javaOptions === undefined) return [COMPILE_LATER, ...jvmOptions(classPath)];
   const jars = release === 'main' ? mainJars() : oldestJars();
-  return [...(javaOptions ?? FAST_STARTUP_OPTIONS), ...classPathOptions([...jars, ...classPath])];
+  return [...(javaOptions ?? [COMPILE_LATER, ...FAST_STARTUP_OPTIONS]), ...classPathOptions([...jars, ...classPath])];
 }
 
 /** If probed before its database is loaded, 3.8.0 fails internally and leaves the connection open without replying. */
