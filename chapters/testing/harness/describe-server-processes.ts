@@ -17,14 +17,14 @@ export interface ServerProcessOptions {
   readonly config?: Readonly<Record<string, string>>;
 }
 
-export interface ServerLauncher extends Pick<ServerUnderTest, 'name' | 'version' | 'has'> {
+export interface ServerLauncher extends Pick<ServerUnderTest, 'name' | 'release' | 'version' | 'has'> {
   /** Starts a server and waits until it serves clients. Use `await using`. */
   start(options?: ServerProcessOptions): Promise<ServerProcess>;
 }
 
 /** Declares the tests once per server, with the server's name in the title. */
 export function describeServerProcesses(title: string, tests: (server: ServerLauncher) => void): void {
-  describeServers(title, ({ name, version, has }) => {
-    tests({ name, version, has, start: name === 'apache' ? startApacheServer : startZoowalkProcess });
+  describeServers(title, ({ name, release, version, has }) => {
+    tests({ name, release, version, has, start: name === 'apache' ? startApacheServer : startZoowalkProcess });
   });
 }
