@@ -126,7 +126,7 @@ describe('the Kubernetes manifest', () => {
       const root = join(scratch, `pod-${ordinal}`);
       for (const folder of ['data', 'conf']) mkdirSync(join(root, folder), { recursive: true });
       const atRoot = (text: string): string => text.replace(/\/(data|conf)\b/g, `${root}/$1`);
-      writeFileSync(join(root, 'conf/zoo.cfg'), atRoot(zooCfg));
+      writeFileSync(join(root, 'conf/zoo.cfg'), `${atRoot(zooCfg)}admin.enableServer=false\n`);
       // Read-only mode must not count as ready.
       const readOnlyCommand = 'zoowalk server -Dreadonlymode.enabled=true';
       const [program, ...args] = [...container.command, ...container.args].map((text) =>

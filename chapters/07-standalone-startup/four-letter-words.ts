@@ -7,6 +7,7 @@
  *
  * @apache server.command.FourLetterCommands
  */
+import type { Buffer } from 'node:buffer';
 import type { Address, World } from '#00-introduction/world.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
 import type { Watcher, WatchManager } from '#02-watch/watch-manager.js';
@@ -22,8 +23,11 @@ import type { Database } from '#32-storage/database.js';
 /** Commands by name. */
 export type FourLetterWords = ReadonlyMap<string, FourLetterWord>;
 
-/** @param server null while the server is not serving clients */
-export type FourLetterWord = (server: MonitoredServer | null) => FourLetterResponse;
+/**
+ * @param server null while the server is not serving clients
+ * @param argument the bytes that arrived with the word
+ */
+export type FourLetterWord = (server: MonitoredServer | null, argument?: Buffer) => FourLetterResponse;
 
 /** A promise if the command needs disk I/O. */
 export type FourLetterResponse = string | Promise<string>;
@@ -46,12 +50,13 @@ export interface MonitoredServer {
   readonly connectionThrottle: Pick<ConnectionThrottle, 'dropProbability'>;
   /** Requests received but not yet answered. */
   readonly outstanding: number;
-  readonly database: MonitoredDatabase;
+  readonly database: MonitoredDatabase & Pick<Database, 'sessionTimeoutsMs'>;
   readonly tree: MonitoredTree;
   readonly watches: MonitoredWatches;
   readonly sessions: Pick<SessionTracker, 'buckets' | 'count'>;
   /** Sessions that exist only on this server. */
   readonly localSessionCount: number;
+  readonly localSessions?: MonitoredServer['sessions'] | undefined;
   /** Role-specific statistics of an ensemble member. */
   readonly report?: RoleReport | undefined;
 }
@@ -114,11 +119,12 @@ export function runFourLetterWord(
   whitelist: readonly string[],
   name: string,
   server: MonitoredServer | null,
+  argument?: Buffer,
 ): FourLetterResponse | null {
   const command = commands.get(name);
   if (!command) return null;
   if (!whitelist.includes(name) && !whitelist.includes('*')) {
     return `${name} is not executed because it is not in the whitelist.\n`;
   }
-  return command(server);
+  return command(server, argument);
 }

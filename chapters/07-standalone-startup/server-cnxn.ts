@@ -86,7 +86,7 @@ export interface CnxnServer {
   /** @returns false if a request of this size would exceed `largeRequestMaxBytes` */
   checkRequestSize(frameBytes: number): boolean;
   /** @returns null if there is no such command */
-  executeFourLetterWord(command: string): FourLetterResponse | null;
+  executeFourLetterWord(command: string, argument?: Buffer): FourLetterResponse | null;
 
   /** Asks the server to call the connection's `flush` before the current event loop turn ends. */
   scheduleFlush(cnxn: ServerCnxn): void;
@@ -364,7 +364,10 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   /** A failing monitoring command must not bring down the server. */
   private tryFourLetterWord(command: string): FourLetterResponse | null {
     try {
-      return this.server.executeFourLetterWord(command);
+      // If the parser has joined several chunks, only the start of its buffer is filled.
+      const { buffer, bufferedBytes } = this.parser;
+      const argument = buffer.subarray(FOUR_LETTER_WORD_BYTES, bufferedBytes || buffer.length);
+      return this.server.executeFourLetterWord(command, argument);
     } catch (error) {
       this.server.log.warn(`four-letter word ${command} failed`, error);
       return null;

@@ -107,6 +107,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     this.connectionThrottle = new ConnectionThrottle(world, config);
     const { clock, watches, access, stats, inProcess } = this;
     const audit = config.auditEnabled ? new AuditLog(this.log, access) : undefined;
+    if (audit) database.onSessionClose = (id) => audit.logSessionClose(id, database.tree.ephemerals(id));
     const { tree } = database;
     this.state = { clock, tree, statCache: new StatCache(tree), watches, access, stats, inProcess, audit };
     this.chain = dependencies.createChain(this);
@@ -205,7 +206,8 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
 
   /** The global sessions whose end this server has not applied yet, and its own local sessions. */
   get sessionIds(): SessionId[] {
-    const tracked = this.sessions.buckets().flatMap(([, sessions]) => [...sessions].map(({ id }) => id));
+    const buckets = [...(this.localSessions?.buckets() ?? []), ...this.sessions.buckets()];
+    const tracked = buckets.flatMap(([, sessions]) => [...sessions].map(({ id }) => id));
     return [...new Set([...this.database.sessionTimeoutsMs.keys(), ...tracked])];
   }
 
@@ -377,8 +379,8 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     this.watches.removeWatcher(cnxn);
   }
 
-  executeFourLetterWord(word: string): FourLetterResponse | null {
-    return runFourLetterWord(this.dependencies.words, this.config.fourLetterWordsWhitelist, word, this);
+  executeFourLetterWord(word: string, argument?: Buffer): FourLetterResponse | null {
+    return runFourLetterWord(this.dependencies.words, this.config.fourLetterWordsWhitelist, word, this, argument);
   }
 
   // ----------------------------------------------------------------------------- for four-letter words
@@ -417,6 +419,10 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
 
   get sessions(): MonitoredServer['sessions'] {
     return this.chain.sessions;
+  }
+
+  get localSessions(): MonitoredServer['localSessions'] {
+    return this.chain.localSessions;
   }
 
   get localSessionCount(): number {

@@ -2,6 +2,7 @@
  * Handles the client port while a peer is not serving, that is, until it has found a leader and synced with it. It
  * closes client connections, so that clients try another server, but still answers four-letter words.
  */
+import type { Buffer } from 'node:buffer';
 import type { Clock, Log, World } from '#00-introduction/world.js';
 import { AccessControl } from '#03-acl/access-control.js';
 import { SASL_DISABLED, type SaslResult } from '#03-acl/sasl-login.js';
@@ -52,8 +53,8 @@ export class NotServingServer implements CnxnServer {
     cnxn.close();
   }
 
-  executeFourLetterWord(word: string): FourLetterResponse | null {
-    return runFourLetterWord(this.words, this.config.fourLetterWordsWhitelist, word, null);
+  executeFourLetterWord(word: string, argument?: Buffer): FourLetterResponse | null {
+    return runFourLetterWord(this.words, this.config.fourLetterWordsWhitelist, word, null, argument);
   }
 
   onClosed(cnxn: ServerCnxn): void {

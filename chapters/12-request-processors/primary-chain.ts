@@ -204,10 +204,6 @@ export class PrimaryChain implements RequestChain {
 
   private apply(transaction: Transaction): TxnResult {
     const { database } = this.dependencies;
-    const { header, body } = transaction;
-    if (body.type === OpCode.closeSession) {
-      this.state.audit?.logSessionClose(header.clientId, database.tree.ephemerals(header.clientId));
-    }
     const result = database.apply(transaction);
     onTxnApplied(this.state, transaction);
     return result;

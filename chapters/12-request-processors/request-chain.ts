@@ -22,7 +22,7 @@ export interface RequestChain {
   /** The sessions whose timeouts this server tracks, for monitoring. */
   readonly sessions: Pick<SessionTracker, 'buckets' | 'count'>;
   /** The sessions that exist only on this server, if local sessions are enabled. */
-  readonly localSessions?: Pick<SessionTracker, 'count'>;
+  readonly localSessions?: Pick<SessionTracker, 'buckets' | 'count'>;
 
   start(): void;
   /** Stops all processing. No further replies or callbacks follow. */
@@ -68,6 +68,7 @@ export interface RoleReport {
   readonly summaries?: readonly NamedSummary[];
   /** Lines at the end of `srvr` and `stat`. */
   readonly statistics?: readonly string[];
+  readonly resetStatistics?: (() => void) | undefined;
   /** Lines at the end of `conf`. */
   readonly configuration?: readonly string[];
   /** The synchronized observers that replicate from this server. */
@@ -79,10 +80,14 @@ export interface LearnerStats {
   readonly id: bigint | null;
   /** Wall-clock time. */
   readonly establishedMs: number;
-  readonly channel: { readonly remoteText: string; readonly packetsSent: number; readonly unsentBytes: number };
+  readonly channel: {
+    readonly remoteText: string;
+    readonly packetsSent: number;
+    readonly unsentBytes: number;
+    readonly queuedPackets: number;
+  };
   readonly packetsReceived: number;
   readonly requestsReceived: number;
-  readonly lastInformedZxid: bigint | null;
   resetStats(): void;
 }
 

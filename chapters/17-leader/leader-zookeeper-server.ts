@@ -289,6 +289,7 @@ export class LeaderZooKeeperServer {
         })),
       ],
       statistics: [`Proposal sizes last/min/max: ${sizes.join('/')}`],
+      resetStatistics: () => this.proposalSizes.reset(),
     });
   }
 

@@ -74,8 +74,6 @@ export class LearnerHandler {
   /** Counted in the broadcast phase, for monitoring (chapter 26). */
   packetsReceived = 0;
   requestsReceived = 0;
-  /** The last INFORM that an observer was sent. */
-  lastInformedZxid: Zxid | null = null;
   private readonly learnerMaster: LearnerMaster;
   private currentPhase: ZabPhase = 'discovery';
   private learnerId: ServerId | null = null;
@@ -126,7 +124,6 @@ export class LearnerHandler {
     this.channel.packetsSent = 0;
     this.packetsReceived = 0;
     this.requestsReceived = 0;
-    this.lastInformedZxid = null;
   }
 
   // ---------------------------------------------------------------------------------------------------- discovery

@@ -13,7 +13,7 @@ import { acceptClaim } from '#15-fast-leader-election/connections/peer-identity.
 import { isResponding, isSilent } from '#17-leader/health/duplicate-learner.js';
 import type { LearnerCounts, LearnerSet } from '#17-leader/leader-zookeeper-server.js';
 import { LearnerHandler, type LearnerMaster } from '#17-leader/learner-handler.js';
-import { encodePacket, peekRecord } from '#29-zab/packet-codec.js';
+import { encodePacket } from '#29-zab/packet-codec.js';
 import { ChannelError, QuorumChannel } from '#29-zab/quorum-channel.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
 
@@ -187,13 +187,7 @@ export class LearnerRegistry implements LearnerSet {
   }
 
   sendToObservers(packet: Buffer): void {
-    let zxid: LearnerHandler['lastInformedZxid'] = null;
-    for (const learner of this.forwarding) {
-      if (learner.isFollower) continue;
-      learner.channel.send(packet);
-      zxid ??= peekRecord(packet).zxid;
-      learner.lastInformedZxid = zxid;
-    }
+    for (const { isFollower, channel } of this.forwarding) if (!isFollower) channel.send(packet);
   }
 
   get syncedFollowerIds(): ReadonlySet<ServerId> {

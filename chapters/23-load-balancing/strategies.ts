@@ -32,7 +32,7 @@ export const strategies = {
   },
 
   leastLoaded: (random) => (candidates) => {
-    const minLoad = Math.min(...candidates.map(({ underWay }) => underWay));
+    const minLoad = candidates.reduce((min, { underWay }) => Math.min(min, underWay), Infinity);
     return pickRandom(
       candidates.filter(({ underWay }) => underWay === minLoad),
       random,
@@ -112,7 +112,7 @@ function smoothWeightedRoundRobin(): Strategy {
     lineup = currentLineup;
 
     credits = weights.map((weight, index) => (credits[index] ?? 0) + weight);
-    const highest = Math.max(...credits);
+    const highest = credits.reduce((max, credit) => Math.max(max, credit), -Infinity);
     const winner = credits.indexOf(highest);
     credits[winner] = highest - sum(weights);
     return candidateAt(candidates, winner);

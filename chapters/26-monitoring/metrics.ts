@@ -131,6 +131,6 @@ function flattenSummary({ name: family, key, summary }: NamedSummary, nowMs: num
     [`max_${name}`, Math.ceil(max)],
     [`cnt_${name}`, count],
     [`sum_${name}`, Math.round(sum)],
-    ...percentiles.map((value, index) => [`${PERCENTILES[index]?.[0]}_${name}`, formatDecimal(value || 0)] as const),
+    ...percentiles.map((value, index) => [`${PERCENTILES[index]?.[0]}_${name}`, Math.round(value || 0)] as const),
   ];
 }

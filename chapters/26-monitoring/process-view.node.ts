@@ -3,34 +3,42 @@
  *
  * @apache Environment, server.util.OSMXBean
  */
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
-import { arch, freemem, homedir, hostname, platform, release, tmpdir, totalmem, userInfo } from 'node:os';
+import { arch, homedir, hostname, release, tmpdir, type, userInfo } from 'node:os';
+import { getHeapStatistics } from 'node:v8';
 import type { ProcessView } from '#26-monitoring/four-letter-words/command-table.js';
+import { TraceMask } from '#26-monitoring/four-letter-words/trace-mask.js';
 import { memoryMetrics } from '#26-monitoring/memory/memory-monitor.node.js';
 
 const MEBIBYTE = 0x10_0000;
+const JAVA_ARCHITECTURES: Readonly<Record<string, string>> = { x64: 'amd64', arm64: 'aarch64' };
 
 export const processView: ProcessView = {
   environment,
   metrics: () => new Map([...fileDescriptorMetrics(), ...memoryMetrics()]),
   modifiedMs: async (path) => (await stat(path).catch(() => undefined))?.mtimeMs,
+  timeZone: () => new Intl.DateTimeFormat().resolvedOptions().timeZone,
+  traceMask: new TraceMask(),
 };
 
 function environment(): ReadonlyMap<string, string> {
   const formatMebibytes = (bytes: number): string => `${Math.round(bytes / MEBIBYTE)}MB`;
+  const heap = getHeapStatistics();
   return new Map([
     ['host.name', hostname()],
     ['node.version', process.version],
-    ['os.name', platform()],
-    ['os.arch', arch()],
+    ['os.name', type()],
+    ['os.arch', JAVA_ARCHITECTURES[arch()] ?? arch()],
     ['os.version', release()],
     ['os.tmpdir', tmpdir()],
     ['user.name', tryOrNull(() => userInfo().username) ?? String(process.getuid?.() ?? 'unknown')],
     ['user.home', tryOrNull(homedir) ?? 'unknown'],
     ['user.dir', process.cwd()],
-    ['os.memory.free', formatMebibytes(freemem())],
-    ['os.memory.total', formatMebibytes(totalmem())],
+    ['os.memory.free', formatMebibytes(heap.total_heap_size - heap.used_heap_size)],
+    ['os.memory.max', formatMebibytes(heap.heap_size_limit)],
+    ['os.memory.total', formatMebibytes(heap.total_heap_size)],
   ]);
 }
 

@@ -15,9 +15,16 @@ import { Fifo } from '#runtime/fifo.js';
 export const CHUNK_BYTES = 0x4_0000;
 const INITIAL_TAIL_BYTES = 0x1000;
 
+interface Chunk {
+  readonly bytes: Buffer;
+  readonly packets: number;
+}
+
 export class PacketQueue {
-  private readonly chunks = new Fifo<Buffer>();
+  private readonly chunks = new Fifo<Chunk>();
   private sealedBytes = 0;
+  private sealedPackets = 0;
+  private tailPackets = 0;
   /** The chunk that is being filled. It is reused for as long as the socket takes everything at once. */
   private tail = new BinaryOutputArchive(INITIAL_TAIL_BYTES);
 
@@ -25,10 +32,15 @@ export class PacketQueue {
     return this.sealedBytes + this.tail.position;
   }
 
+  get packetCount(): number {
+    return this.sealedPackets + this.tailPackets;
+  }
+
   /** @param bytes copied at once */
   push(bytes: Uint8Array): void {
     if (this.tail.position + bytes.length > CHUNK_BYTES) this.sealTail();
     this.tail.writeRaw(bytes);
+    this.tailPackets++;
   }
 
   /** Moves the contents of another queue to the end of this one, without copying them. */
@@ -42,27 +54,31 @@ export class PacketQueue {
   writeTo(connection: Connection): void {
     if (connection.unsentBytes > 0) return;
     for (let chunk = this.shiftChunk(); chunk; chunk = this.shiftChunk()) {
-      if (!connection.write(chunk)) return;
+      if (!connection.write(chunk.bytes)) return;
     }
     if (this.tail.position === 0) return;
+    this.tailPackets = 0;
     if (connection.write(this.tail.bytes())) this.tail.reset();
     else this.tail = new BinaryOutputArchive(INITIAL_TAIL_BYTES);
   }
 
   private sealTail(): void {
     if (this.tail.position === 0) return;
-    this.pushChunk(this.tail.bytes());
+    this.pushChunk({ bytes: this.tail.bytes(), packets: this.tailPackets });
+    this.tailPackets = 0;
     this.tail = new BinaryOutputArchive(INITIAL_TAIL_BYTES);
   }
 
-  private pushChunk(chunk: Buffer): void {
+  private pushChunk(chunk: Chunk): void {
     this.chunks.push(chunk);
-    this.sealedBytes += chunk.length;
+    this.sealedBytes += chunk.bytes.length;
+    this.sealedPackets += chunk.packets;
   }
 
-  private shiftChunk(): Buffer | undefined {
+  private shiftChunk(): Chunk | undefined {
     const chunk = this.chunks.shift();
-    this.sealedBytes -= chunk?.length ?? 0;
+    this.sealedBytes -= chunk?.bytes.length ?? 0;
+    this.sealedPackets -= chunk?.packets ?? 0;
     return chunk;
   }
 }

@@ -128,6 +128,10 @@ export class QuorumChannel implements ConnectionHandler {
     return this.output.sizeBytes + (this.connection?.unsentBytes ?? 0);
   }
 
+  get queuedPackets(): number {
+    return this.output.packetCount;
+  }
+
   get isClosed(): boolean {
     return this.failure !== null;
   }

@@ -110,7 +110,7 @@ export class MultiPaxos implements ProtocolNode<MultiPaxosMessage> {
       const current = latest.get(slot);
       if (current === undefined || proposal.ballot > current.ballot) latest.set(slot, proposal);
     }
-    const last = Math.max(0, ...latest.keys());
+    const last = [...latest.keys()].reduce((max, slot) => Math.max(max, slot), 0);
     this.nextSlot = last + 1;
     for (let slot = 1; slot <= last; slot++) this.proposeInSlot(slot, latest.get(slot)?.value ?? NO_OP);
   }

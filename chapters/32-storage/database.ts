@@ -201,6 +201,8 @@ export class Database {
   readonly history: TxnHistory;
   /** Runs from `openDatabase` to `close`. */
   readonly autopurge: Autopurge;
+  /** Called before a session's close is applied, while its ephemeral nodes still exist. */
+  onSessionClose: ((id: SessionId) => void) | null = null;
 
   private data: TreeAndSessions & Pick<RecoveryResult, 'lastTimeMs' | 'lastSessions'>;
 
@@ -349,6 +351,7 @@ export class Database {
     // The next session tracker that uses this database must not reuse the ID.
     if (transaction.body.type === OpCode.createSession)
       recordSessionId(this.data.lastSessions, transaction.header.clientId);
+    if (transaction.body.type === OpCode.closeSession) this.onSessionClose?.(transaction.header.clientId);
     return applyTransaction(this.data, transaction);
   }
 

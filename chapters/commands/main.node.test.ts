@@ -62,9 +62,21 @@ describe('zoowalk server', { timeout: HANG_TIMEOUT_MS }, () => {
     expect(await exitCode).toBe(exitStatusAfter('SIGTERM').exitCode);
   });
 
+  test('with a zoo.cfg, tries to start the admin server on port 8080, and serves clients either way', async () => {
+    writeFileSync(join(dir, 'zoo.cfg'), 'dataDir=data\nclientPort=0\nclientPortAddress=127.0.0.1\n');
+    const { child, banner, exitCode } = await startZoowalk('zoo.cfg');
+    child.kill();
+    await exitCode;
+    expect(banner).toMatch(/admin server .* on port 8080\b/);
+  });
+
   test('reads a zoo.cfg as ISO 8859-1', async () => {
     const file = join(dir, 'zoo.cfg');
-    writeFileSync(file, `dataDir=d\\u00e4t\xe4\nclientPort=0\nclientPortAddress=127.0.0.1\n`, 'latin1');
+    writeFileSync(
+      file,
+      `dataDir=d\\u00e4t\xe4\nclientPort=0\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n`,
+      'latin1',
+    );
     const { child, banner, exitCode } = await startZoowalk(file);
     expect(banner).toContain('Serving ZooKeeper clients on 127.0.0.1:');
     expect(existsSync(join(dir, 'dätä'))).toBe(true);
@@ -105,7 +117,7 @@ describe('zoowalk server', { timeout: HANG_TIMEOUT_MS }, () => {
   });
 
   test('warns about unknown configuration keys', async () => {
-    writeFileSync(join(dir, 'zoo.cfg'), 'dataDir=data\nclientPort=0\nticktime=5\n');
+    writeFileSync(join(dir, 'zoo.cfg'), 'dataDir=data\nclientPort=0\nticktime=5\nadmin.enableServer=false\n');
     const { child, banner, exitCode } = await startZoowalk('zoo.cfg');
     expect(banner).toMatch(/WARN {2}zoo\.cfg, line 3: ticktime has no effect: unknown or unsupported key\n/);
     child.kill('SIGTERM');

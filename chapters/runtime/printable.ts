@@ -15,7 +15,7 @@ export function printable(text: string): string {
 /**
  * Like `JSON.stringify`, but also escapes the control characters that JSON allows. The result parses to the same value.
  */
-export function printableJson(value: object): string {
+export function printableJson(value: object | string): string {
   return JSON.stringify(value).replace(UNPRINTABLE, unicodeEscape);
 }
 

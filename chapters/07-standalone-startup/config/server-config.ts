@@ -66,7 +66,7 @@ export interface ServerConfig
   readonly readOnlyModeEnabled: boolean;
   readonly fourLetterWordsWhitelist: readonly string[];
 
-  /** If null, the admin server is enabled when its port is set. */
+  /** If null, the admin server is enabled when its port is set or the server runs from a zoo.cfg. */
   readonly adminEnableServer: boolean | null;
   /** -1 if unset. */
   readonly adminServerPort: number;

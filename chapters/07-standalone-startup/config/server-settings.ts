@@ -533,7 +533,7 @@ export const SERVER_SETTINGS: SettingsTable<SettableConfig> = {
       'admin.enableServer',
       trueFalseOrUnset,
       '',
-      'Whether to start the HTTP admin server. Default: true if admin.serverPort is set.',
+      'Whether to start the HTTP admin server. Default: true with a zoo.cfg, or if admin.serverPort is set.',
     ),
     fallback: 'false',
   },

@@ -108,7 +108,7 @@ test('audit logging is disabled by default', async () => {
   expect(lines.join('')).not.toContain('AUDIT');
 });
 
-test("in an ensemble, each server logs its own clients' writes, and the leader logs ephemeral node deletions", async () => {
+test("in an ensemble, each server logs its own clients' writes, and all log ephemeral node deletions", async () => {
   const zoo = new SimulatedEnsemble({ seed: 1, server: { auditEnabled: true } });
   await zoo.settle(zoo.startAll());
   await zoo.untilAgreed();
@@ -123,6 +123,7 @@ test("in an ensemble, each server logs its own clients' writes, and the leader l
     'serverStart\tresult=success',
     'create\tznode=/w1\tznode_type=ephemeral\tresult=success',
     'delete\tznode=/nobody\tresult=failure',
+    'ephemeralZNodeDeletionOnSessionCloseOrExpire\tznode=/w1\tresult=success',
   ]);
   expect(auditEntries(zoo.leader ?? undefined)).toEqual([
     'serverStart\tresult=success',

@@ -71,8 +71,7 @@ export class LocalSessions implements RequestChain {
   }
 
   get sessions(): RequestChain['sessions'] {
-    const { sessions } = this.chain;
-    return { count: sessions.count, buckets: () => [...this.localSessions.buckets(), ...sessions.buckets()] };
+    return this.chain.sessions;
   }
 
   start(): void {

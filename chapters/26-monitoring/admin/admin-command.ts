@@ -2,15 +2,18 @@
  * The admin server's command interface, and the dispatch and authorization that all commands share.
  *
  *     GET /commands/snapshot?streaming=false     Authorization: digest root:secret
- *     { "command": "snapshot", "error": null }
+ *     { "command" : "snapshot", "error" : null }
  *
  * @apache server.admin.Commands
  */
+
 import { Buffer } from 'node:buffer';
 import type { DiskFile } from '#00-introduction/world.js';
+import type { Identities } from '#03-acl/access-control.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
 import type { MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
+import { NOT_SERVING } from '#26-monitoring/four-letter-words/command-table.js';
 
 export interface AdminCommand {
   /** The primary name, which appears in the response, followed by its aliases. */
@@ -20,7 +23,7 @@ export interface AdminCommand {
   readonly requiresAuth?: boolean;
   run(server: ZooKeeperServer, request: AdminRequest): CommandResponse | Promise<CommandResponse>;
   /** Replaces `run` while the server is not serving, without an authorization check. Default: an error response. */
-  readonly runWhenNotServing?: () => CommandResponse;
+  readonly runWhenNotServing?: (request: AdminRequest) => CommandResponse;
 }
 
 export interface AdminRequest {
@@ -30,6 +33,8 @@ export interface AdminRequest {
   readonly authorization: string | null;
   /** The caller's IP address. */
   readonly host: string;
+  /** Whether the caller is on this machine's loopback interface. */
+  readonly isLocal: boolean;
   /** The caller's verified TLS client certificate, if any. */
   readonly certificate: Buffer | null;
   readonly body: AsyncIterable<Uint8Array>;
@@ -41,7 +46,7 @@ export interface CommandResponse {
   readonly headers?: Readonly<Record<string, string>>;
   /** The error message. Default: null, which means success. */
   readonly error?: string | null;
-  /** The other fields of the JSON response, such as `last_zxid`. */
+  /** The other fields of the JSON response, such as `last_zxid`. An `error` among them keeps its position. */
   readonly fields?: Fields;
   /** Streamed as the body instead of JSON, and then closed. */
   readonly file?: DiskFile;
@@ -74,19 +79,19 @@ export async function runCommand(
   const command = commands.find(({ names }) => names.includes(name));
   if (!command) return { command: name, error: `Unknown command: ${name}` };
   const run = server === null ? command.runWhenNotServing : () => command.run(server, request);
-  if (!run) return { command: name, error: 'This ZooKeeper instance is not currently serving requests' };
+  if (!run) return { command: name, error: NOT_SERVING };
   const authError = server !== null && command.requiresAuth ? await checkAuthorization(server, request) : null;
   if (authError !== null) return { command: name, ...authError };
   const [primary] = command.names;
-  if (command.method !== request.method) {
+  if (command.method !== (request.method === 'HEAD' ? 'GET' : request.method)) {
     return {
       command: primary,
       status: 405,
-      headers: { Allow: command.method },
+      headers: { Allow: command.method === 'GET' ? 'GET, HEAD' : 'POST' },
       error: `This command requires ${command.method}`,
     };
   }
-  return { command: primary, ...(await run()) };
+  return { command: primary, ...(await run(request)) };
 }
 
 /** Checked one at a time, because a different entry of the root's ACL may grant each. */
@@ -94,7 +99,7 @@ const ALL_PERMS = [Perms.read, Perms.write, Perms.create, Perms.delete, Perms.ad
 
 /** Returns an error response, or null if the caller has ALL permissions on the root node. */
 async function checkAuthorization(
-  { access, tree }: ZooKeeperServer,
+  server: ZooKeeperServer,
   { authorization, host, certificate: peerCertificate }: AdminRequest,
 ): Promise<CommandResponse | null> {
   if (authorization === null) return { status: 401, error: 'Auth info is missing for the command' };
@@ -102,12 +107,16 @@ async function checkAuthorization(
   const identities =
     extra.length > 0
       ? null
-      : await access.authenticate(scheme, credentials === undefined ? null : Buffer.from(credentials), {
+      : await server.access.authenticate(scheme, credentials === undefined ? null : Buffer.from(credentials), {
           remote: { host },
           peerCertificate,
         });
   if (identities === null) return { status: 401, error: 'Not authenticated' };
+  return ownsRoot(server, identities) ? null : { status: 403, error: 'Not authorized' };
+}
+
+/** Whether the identities have ALL permissions on the root node. */
+export function ownsRoot({ access, tree }: ZooKeeperServer, identities: Identities): boolean {
   const acl = tree.acls.list(tree.require('/').aclId);
-  if (ALL_PERMS.every((perm) => access.permits(acl, perm, identities))) return null;
-  return { status: 403, error: 'Not authorized' };
+  return ALL_PERMS.every((perm) => access.permits(acl, perm, identities));
 }

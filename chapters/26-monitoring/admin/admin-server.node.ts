@@ -1,26 +1,27 @@
 /**
  * The admin server: an HTTP interface on a separate port.
  *
- * It is off unless zoo.cfg enables it, because several servers often share a machine, especially in tests, and an
- * unauthenticated port should be opened deliberately.
- *
  *     /            an HTML status page for the whole ensemble
  *     /commands    the JSON commands of Apache's AdminServer
  *     /ready       a readiness probe for load balancers: 200, or 503 if clients should go elsewhere
  *
  * @apache server.admin.JettyAdminServer
  */
+
 import { createHash } from 'node:crypto';
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { DiskFile, Log, World } from '#00-introduction/world.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
+import { defaultAddress, requestedAddress } from '#26-monitoring/admin/admin-address.js';
 import { type AdminCommand, runCommand } from '#26-monitoring/admin/admin-command.js';
+import { restrictRemoteCallers } from '#26-monitoring/admin/default-access.js';
 import { ensembleCommands, type QuorumPeerView } from '#26-monitoring/admin/ensemble-commands.js';
 import { renderEnsemblePage, SCRIPT, STYLE } from '#26-monitoring/admin/ensemble-page.js';
 import { formatJson } from '#26-monitoring/admin/format-json.js';
+import { parseRequestTarget, type RequestTarget } from '#26-monitoring/admin/request-target.js';
 import { type Restorable, snapshotCommands } from '#26-monitoring/admin/snapshot-commands.js';
 import { stateCommands } from '#26-monitoring/admin/state-commands.js';
 import { EnsembleView, type LocalMember } from '#26-monitoring/ensemble-view.js';
@@ -28,12 +29,13 @@ import { createFourLetterWords } from '#26-monitoring/four-letter-words/command-
 import { HttpListener } from '#26-monitoring/http/http-listener.node.js';
 import type { MetricsSource } from '#26-monitoring/metrics.js';
 import { processView } from '#26-monitoring/process-view.node.js';
+import { isLoopback } from '#runtime/network-error.js';
+import { printable } from '#runtime/printable.js';
 import { KeyStoreError } from '#security/tls/key-store-contents.js';
 import { certificateOf, createTlsAcceptor, type TlsAcceptorOptions } from '#security/tls/tls-acceptor.node.js';
 import type { TlsConfig } from '#security/tls/tls-config.js';
 import { TlsKeys } from '#security/tls/tls-keys.node.js';
 
-const DEFAULT_PORT = 8080;
 const MAX_CONNECTIONS = 100;
 /** The time limit for receiving a whole request, long enough to upload a large snapshot. */
 const MAX_REQUEST_MS = 3_600_000;
@@ -63,17 +65,20 @@ export interface AdminConfiguration {
 /**
  * Starts the admin server if the configuration enables it. A failure is logged and does not stop the server from
  * serving clients.
+ * @param defaultPort where to listen if the configuration neither enables nor disables it; null to stay off
  * @returns null if the admin server is disabled or failed to start
  */
 export async function startAdminServer(
   world: World,
   { server: config, adminTls }: AdminConfiguration,
   target: AdminTarget & Restorable,
+  defaultPort: number | null = null,
 ): Promise<AdminServer | null> {
   const { clock, log } = world;
-  const { adminEnableServer, adminServerPort, adminServerAddress } = config;
-  if (!(adminEnableServer ?? adminServerPort !== -1)) return null;
-  const port = adminServerPort === -1 ? DEFAULT_PORT : adminServerPort;
+  const isRequested = config.adminEnableServer ?? config.adminServerPort !== -1;
+  const address = isRequested ? requestedAddress(config) : defaultAddress(config, target, defaultPort);
+  if (address === null) return null;
+  const { host, port } = address;
   try {
     const tls = createAdminTls(config, adminTls ?? null, log);
     const server = new AdminServer({
@@ -85,10 +90,10 @@ export async function startAdminServer(
         ...stateCommands(processView, target),
         ...ensembleCommands(target),
         ...snapshotCommands(config, clock, target),
-      ],
+      ].map((command) => (isRequested ? command : restrictRemoteCallers(command, config.fourLetterWordsWhitelist))),
       view: new EnsembleView(world, target, { words: createFourLetterWords(), clientPort: config.clientPort }),
     });
-    await server.listen(port, adminServerAddress);
+    await server.listen(port, host);
     const tlsSuffix = tls === null ? '' : ' with TLS';
     log.info(
       `admin server listening on port ${port}${tlsSuffix}: status page at /, commands at ${config.adminCommandUrl}`,
@@ -96,6 +101,10 @@ export async function startAdminServer(
     return server;
   } catch (error) {
     if (error instanceof KeyStoreError) log.error(`admin server not started: ${error.message}`);
+    else if (!isRequested)
+      log.warn(
+        `admin server not started: cannot listen on port ${port}; set admin.serverPort, or admin.enableServer=false`,
+      );
     else
       log.error(
         `admin server not started: cannot listen on port ${port}; check admin.serverPort and admin.serverAddress`,
@@ -185,29 +194,43 @@ export class AdminServer {
   }
 
   private async handleRequest(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const [path = '', query = ''] = (request.url ?? '').split('?', 2);
+    const target = parseRequestTarget(request.url ?? '');
     if ('encrypted' in request.socket) response.setHeader('Strict-Transport-Security', HSTS_POLICY);
     try {
-      if (request.method === 'TRACE') response.writeHead(403).end();
-      else if (path === this.root || path === `${this.root}/`) {
-        response.writeHead(200, { 'Content-Type': 'text/html' }).end(this.renderCommandLinks());
-      } else if (path.startsWith(`${this.root}/`)) {
-        await this.serveCommand(path.slice(this.root.length + 1), new URLSearchParams(query), request, response);
-      } else if (request.method !== 'GET' && request.method !== 'HEAD') response.writeHead(404).end();
-      else if (path === '/') await this.serveEnsemblePage(response);
-      else if (path === '/ready') this.serveReadiness(response);
-      else response.writeHead(404).end();
+      if (target === null) reply(response, 400);
+      else if (request.method === 'TRACE') reply(response, 403);
+      else if (`${target.path}/`.startsWith(`${this.root}/`)) await this.serveCommandUrl(target, request, response);
+      else if (request.method !== 'GET' && request.method !== 'HEAD') reply(response, 404);
+      else if (target.path === '/') await this.serveEnsemblePage(response);
+      else if (target.path === '/ready') this.serveReadiness(response);
+      else reply(response, 404);
     } catch (error) {
       // A client that disconnected is not worth a warning.
-      if (!request.socket.destroyed) this.dependencies.log.warn(`admin server request for ${path} failed`, error);
+      if (!request.socket.destroyed)
+        this.dependencies.log.warn(`admin server request for ${printable(target?.path ?? '')} failed`, error);
       if (!response.headersSent) response.writeHead(500);
       response.end();
     }
   }
 
+  /** Answers each method as a Java servlet does. */
+  private async serveCommandUrl(
+    { path, parameters }: RequestTarget,
+    request: IncomingMessage,
+    response: ServerResponse,
+  ): Promise<void> {
+    const { method } = request;
+    const name = path.slice(this.root.length + 1);
+    if (method === 'OPTIONS') reply(response, 200, { Allow: 'GET, HEAD, POST, TRACE, OPTIONS' });
+    else if (method === 'PUT' || method === 'DELETE') reply(response, 405);
+    else if (method !== 'GET' && method !== 'HEAD' && method !== 'POST') reply(response, 501);
+    else if (name === '') reply(response, 200, {}, this.renderCommandLinks());
+    else await this.serveCommand(name, parameters, request, response);
+  }
+
   private async serveEnsemblePage(response: ServerResponse): Promise<void> {
     const members = await this.dependencies.view.members();
-    response.writeHead(200, PAGE_HEADERS).end(renderEnsemblePage({ members, commandUrl: this.root }));
+    reply(response, 200, PAGE_HEADERS, renderEnsemblePage({ members, commandUrl: this.root }));
   }
 
   /** A read-only server is not ready: it rejects writes and is not part of a quorum. */
@@ -215,7 +238,7 @@ export class AdminServer {
     const { server } = this.dependencies.target;
     const isReady = server !== null && !server.isReadOnly;
     const headers = { 'Content-Type': 'text/plain; charset=utf-8', 'Cache-Control': 'no-store' };
-    response.writeHead(isReady ? 200 : 503, headers).end(`${server?.mode ?? 'not serving'}\n`);
+    reply(response, isReady ? 200 : 503, headers, `${server?.mode ?? 'not serving'}\n`);
   }
 
   /** Behind a proxy, every request has the proxy's address, which an `ip` ACL on the root may match. */
@@ -232,27 +255,47 @@ export class AdminServer {
   ): Promise<void> {
     const { method = '', headers: requestHeaders, socket } = request;
     const commandRequest = { method, parameters, authorization: requestHeaders.authorization ?? null, body: request };
+    const host = this.clientHostOf(request);
+    // The caller chooses a forwarded address, so that alone proves nothing.
+    const isLocal = [host, socket.remoteAddress ?? ''].every((each) => isLoopback(each.replace(/^::ffff:/, '')));
     this.busy.add(socket);
-    const { command, status, headers, error, fields, file } = await runCommand(
-      this.dependencies.commands,
-      name,
-      this.dependencies.target.server,
-      { ...commandRequest, host: this.clientHostOf(request), certificate: certificateOf(socket) },
-    ).finally(() => this.busy.delete(socket));
+    const {
+      command,
+      status = 200,
+      headers,
+      error = null,
+      fields,
+      file,
+    } = await runCommand(this.dependencies.commands, name, this.dependencies.target.server, {
+      ...commandRequest,
+      host,
+      isLocal,
+      certificate: certificateOf(socket),
+    }).finally(() => this.busy.delete(socket));
     // The rest of the request body will not be read, so the connection cannot be reused.
     if (!request.complete) response.shouldKeepAlive = false;
-    const contentHeaders = file
-      ? { 'Content-Type': 'application/octet-stream', 'Content-Length': file.sizeBytes() }
-      : { 'Content-Type': 'application/json' };
-    response.writeHead(status ?? 200, { ...headers, ...contentHeaders });
-    if (file) await sendFile(file, response);
-    else response.end(`${formatJson({ ...fields, command, error: error ?? null })}\n`);
+    if (file) {
+      response.writeHead(status, {
+        ...headers,
+        'Content-Type': 'application/octet-stream',
+        'Content-Length': file.sizeBytes(),
+      });
+      await sendFile(file, response);
+    } else {
+      const json = formatJson({ ...fields, command, error: fields?.error ?? error });
+      reply(response, status, { ...headers, 'Content-Type': 'application/json' }, json);
+    }
   }
 
   private renderCommandLinks(): string {
     const names = this.dependencies.commands.map(({ names: [name] }) => name).sort();
     return names.map((name) => `<a href="${this.root}/${name}">${name}</a>\n<br/>\n`).join('');
   }
+}
+
+/** States the length, so that a script on a raw socket sees no chunk sizes, and HEAD has the headers of GET. */
+function reply(response: ServerResponse, status: number, headers: OutgoingHttpHeaders = {}, body = ''): void {
+  response.writeHead(status, { ...headers, 'Content-Length': Buffer.byteLength(body) }).end(body);
 }
 
 /** Streams the file and closes it, even if the client disconnects. */

@@ -4,6 +4,7 @@
  *
  * @apache server.admin.Commands
  */
+
 import type { Address } from '#00-introduction/world.js';
 import { hex } from '#06-network-protocol/ids.js';
 import { NO_PORT } from '#07-standalone-startup/config/server-config.js';
@@ -14,6 +15,7 @@ import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { serverId } from '#14-leader-election/server-id.js';
 import type { Vote } from '#14-leader-election/vote.js';
 import { type AdminCommand, type CommandResponse, command, type Fields } from '#26-monitoring/admin/admin-command.js';
+import { formatJavaAddress } from '#26-monitoring/text-format.js';
 import { epochOf } from '#29-zab/epochs.js';
 
 /** Both fields are absent on a standalone server. */
@@ -29,14 +31,17 @@ const EMPTY_ZAB_STATE = { voting: false, zabstate: '' };
 export function ensembleCommands(member: QuorumPeerView): readonly AdminCommand[] {
   return [
     { names: ['leader', 'lead'], method: 'GET', run: (server) => leader(server, member) },
-    command(['voting_view'], () => votingView(member)),
+    command(['voting_view'], (server) => votingView(server, member)),
     {
       ...command(['zabstate'], (server) => zabState(server, member)),
       runWhenNotServing: () => ({ fields: EMPTY_ZAB_STATE }),
     },
-    command(['observers', 'obsr'], ({ report }) => {
+    command(['observers', 'obsr'], ({ report, tree }) => {
       const observers = report?.observers ?? [];
-      return { synced_observers: observers.length, observers: observers.map(observerFields) };
+      return {
+        synced_observers: observers.length,
+        observers: observers.map((observer) => observerFields(observer, tree.lastProcessedZxid)),
+      };
     }),
     command(['observer_connection_stat_reset', 'orst'], ({ report }) => {
       for (const observer of report?.observers ?? []) observer.resetStats();
@@ -46,17 +51,27 @@ export function ensembleCommands(member: QuorumPeerView): readonly AdminCommand[
 }
 
 function leader({ mode, report }: MonitoredServer, { verifier, currentVote }: QuorumPeerView): CommandResponse {
-  if (!verifier || !currentVote) return { error: 'server is not initialized' };
+  if (!verifier || !currentVote) return { fields: { error: 'server is not initialized' } };
   // An observer reports the server that it syncs from, which may be a follower (its observer master).
   const id = serverId(BigInt(report?.metrics?.get('observer_master_id') ?? currentVote.leader));
   const hosts = verifier.allMembers.get(id)?.addresses.map(({ quorum }) => quorum.host) ?? [];
   return { fields: { is_leader: mode === 'leader', leader_id: id, leader_ip: [...new Set(hosts)].join('|') } };
 }
 
-function votingView({ verifier, currentVote }: QuorumPeerView): Fields {
+function votingView(server: MonitoredServer, { verifier, currentVote }: QuorumPeerView): Fields {
   const voters = verifier && currentVote ? [...verifier.votingMembers.values()] : [];
-  return { current_config: Object.fromEntries(voters.map((voter) => [voter.id, voterFields(voter)])) };
+  const describe = (voter: QuorumServer): Fields =>
+    voterFields(
+      voter.id === server.serverId
+        ? { ...voter, clientAddress: voter.clientAddress ?? staticClientAddress(server) }
+        : voter,
+    );
+  return { current_config: new Map(voters.map((voter) => [voter.id, describe(voter)])) };
 }
+
+/** The address from the `clientPort` and `clientPortAddress` keys. */
+const staticClientAddress = ({ config, clientPort: port }: MonitoredServer): Address | null =>
+  port === NO_PORT ? null : { host: config.clientPortAddress || '0.0.0.0', port };
 
 const voterFields = ({ addresses, clientAddress, role }: QuorumServer): Fields => ({
   server_addresses: addresses.map(({ quorum }) => formatAddress(quorum)),
@@ -67,17 +82,17 @@ const voterFields = ({ addresses, clientAddress, role }: QuorumServer): Fields =
 
 function zabState(server: MonitoredServer, { verifier, currentVote }: QuorumPeerView): Fields {
   if (!verifier || !currentVote) return EMPTY_ZAB_STATE;
-  const { config, clientPort: port, mode, tree } = server;
+  const { mode, tree } = server;
   const id = serverId(server.serverId);
   // A server that a reconfiguration has removed has no entry.
   const { addresses = [], clientAddress } = verifier.allMembers.get(id) ?? {};
-  const client = clientAddress ?? { host: config.clientPortAddress, port };
+  const client = clientAddress ?? staticClientAddress(server);
   return {
     myid: id,
     is_leader: mode === 'leader',
     quorum_address: addressFields(addresses.map(({ quorum }) => quorum)),
     election_address: addressFields(addresses.map(({ election }) => election)),
-    client_address: client.port === NO_PORT ? null : formatAddress(client),
+    client_address: client && formatJavaAddress(client),
     voting: verifier.votingMembers.has(id),
     last_zxid: `0x${hex(tree.lastProcessedZxid)}`,
     zab_epoch: epochOf(tree.lastProcessedZxid),
@@ -87,24 +102,38 @@ function zabState(server: MonitoredServer, { verifier, currentVote }: QuorumPeer
   };
 }
 
-/** @apache server.quorum.MultipleAddresses */
-const addressFields = (all: readonly Address[]): Fields => ({
-  empty: all.length === 0,
-  one: all.map(formatAddress)[0] ?? null,
-  all_addresses: all.map(formatAddress),
-  all_host_strings: [...new Set(all.map(({ host }) => host))],
-  all_ports: [...new Set(all.map(({ port }) => port))],
-  wildcard_addresses: [...new Set(all.map(({ port }) => `0.0.0.0:${port}`))],
-});
+/**
+ * These are the member's own addresses, so all count as reachable.
+ *
+ * @apache server.quorum.MultipleAddresses
+ */
+function addressFields(all: readonly Address[]): Fields {
+  const texts = all.map(formatJavaAddress);
+  const [one = null] = texts;
+  return {
+    empty: all.length === 0,
+    reachable_or_one: one,
+    all_addresses: texts,
+    all_host_strings: [...new Set(all.map(({ host }) => host))],
+    all_ports: [...new Set(all.map(({ port }) => port))],
+    all_reachable_addresses_or_all: texts,
+    wildcard_addresses: [...new Set(all.map(({ port }) => `0.0.0.0:${port}`))],
+    reachable_address: one,
+    all_reachable_addresses: texts,
+    one,
+  };
+}
 
 /** @apache server.quorum.LearnerHandler#getLearnerHandlerInfo */
-const observerFields = (observer: LearnerStats): Fields => ({
+const observerFields = (observer: LearnerStats, lastZxid: bigint): Fields => ({
   remote_socket_address: `/${observer.channel.remoteText}`,
   sid: observer.id,
   established: Math.floor(observer.establishedMs),
+  queued_packets: observer.channel.queuedPackets,
   queued_packets_size: observer.channel.unsentBytes,
   packets_received: observer.packetsReceived,
   packets_sent: observer.channel.packetsSent,
   requests: observer.requestsReceived,
-  last_zxid: observer.lastInformedZxid ?? -1,
+  // Every commit is forwarded to a synchronized observer at once.
+  last_zxid: lastZxid,
 });

@@ -8,7 +8,14 @@ import { hex, NO_SESSION } from '#06-network-protocol/ids.js';
 import type { MonitoredConnection, MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
 import { FULL_VERSION } from '#07-standalone-startup/version.js';
 import { sortSnapshotNames } from '#20-data-files/file-names.js';
-import { type AdminCommand, type CommandResponse, command, type Fields } from '#26-monitoring/admin/admin-command.js';
+import {
+  type AdminCommand,
+  type AdminRequest,
+  type CommandResponse,
+  command,
+  type Fields,
+} from '#26-monitoring/admin/admin-command.js';
+import { Decimal } from '#26-monitoring/admin/format-json.js';
 import {
   type ProcessView,
   resetConnectionStats,
@@ -16,15 +23,17 @@ import {
 } from '#26-monitoring/four-letter-words/command-table.js';
 import { interestOps, operationName } from '#26-monitoring/four-letter-words/connection-commands.js';
 import { dataDirs, directorySizes } from '#26-monitoring/four-letter-words/server-commands.js';
+import { TraceMask } from '#26-monitoring/four-letter-words/trace-mask.js';
 import { watches } from '#26-monitoring/four-letter-words/watch-commands.js';
 import { type MetricsSource, memberMetrics, metrics } from '#26-monitoring/metrics.js';
-import { formatAddress } from '#runtime/network-error.js';
+import { formatJavaAddress } from '#26-monitoring/text-format.js';
+import { groupByKey } from '#runtime/group-by-key.js';
 
 const EXPOSES_PASSWORDS_ERROR =
   'Not supported, because it would expose passwords without authentication: use the configuration command instead';
-const NO_TRACING_ERROR = 'Not supported: this server has no trace logging, so the trace mask is always 0';
 
 export function stateCommands(process: ProcessView, source: MetricsSource): readonly AdminCommand[] {
+  const { traceMask = new TraceMask() } = process;
   return [
     command(['ruok'], () => ({})),
     command(['is_read_only', 'isro'], ({ isReadOnly }) => ({ read_only: isReadOnly })),
@@ -58,9 +67,9 @@ export function stateCommands(process: ProcessView, source: MetricsSource): read
       num_total_watches: data.watchCount,
     })),
     command(['watches', 'wchc'], (server) => ({
-      session_id_to_watched_paths: groupByKey([...watches(server)].map(([path, session]) => [String(session), path])),
+      session_id_to_watched_paths: groupByKey([...watches(server)].map(([path, session]) => [session, path] as const)),
     })),
-    command(['watches_by_path', 'wchp'], (server) => ({ path_to_session_ids: groupByKey([...watches(server)]) })),
+    command(['watches_by_path', 'wchp'], (server) => ({ path_to_session_ids: groupByKey(watches(server)) })),
     command(['connection_stat_reset', 'crst'], (server) => {
       resetConnectionStats(server);
       return {};
@@ -69,20 +78,31 @@ export function stateCommands(process: ProcessView, source: MetricsSource): read
       resetServerStats(server);
       return {};
     }),
-    alwaysAvailable(['get_trace_mask', 'gtmk'], () => ({ fields: { tracemask: 0 } })),
-    alwaysAvailable(['set_trace_mask', 'stmk'], () => ({ error: NO_TRACING_ERROR })),
+    alwaysAvailable(['get_trace_mask', 'gtmk'], () => ({ fields: { tracemask: traceMask.value } })),
+    alwaysAvailable(['set_trace_mask', 'stmk'], ({ parameters }) => ({
+      fields: setTraceMask(traceMask, parameters.get('traceMask')),
+    })),
     alwaysAvailable(['initial_configuration', 'icfg'], () => ({ error: EXPOSES_PASSWORDS_ERROR })),
     alwaysAvailable(['system_properties', 'sysp'], () => ({ error: EXPOSES_PASSWORDS_ERROR })),
   ];
 }
 
 /** Defines a command that also works while the server is not serving. */
-const alwaysAvailable = (names: AdminCommand['names'], run: () => CommandResponse): AdminCommand => ({
+const alwaysAvailable = (
+  names: AdminCommand['names'],
+  run: (request: AdminRequest) => CommandResponse,
+): AdminCommand => ({
   names,
   method: 'GET',
-  run,
+  run: (_, request) => run(request),
   runWhenNotServing: run,
 });
+
+function setTraceMask(mask: TraceMask, text: string | null): Fields {
+  const error = 'setTraceMask requires long traceMask argument';
+  if (text === null) return { error };
+  return mask.setFromText(text) ? { tracemask: mask.value } : { error: `${error}, got ${text}` };
+}
 
 function monitor({ server, metrics: peerMetrics }: MetricsSource, process: ProcessView): Fields {
   const processMetrics = process.metrics?.();
@@ -93,10 +113,12 @@ function monitor({ server, metrics: peerMetrics }: MetricsSource, process: Proce
 }
 
 /** Converts decimals, which `metrics` formats as strings for text output, back to JSON numbers. */
-const toNumericEntry = ([name, value]: readonly [string, string | number]): [string, string | number] => [
+const toNumericEntry = ([name, value]: readonly [string, string | number]): [string, unknown] => [
   name,
-  typeof value === 'string' && value.trim() !== '' && !Number.isNaN(Number(value)) ? Number(value) : value,
+  typeof value === 'string' && /^-?\d+(\.\d+)?$/.test(value) ? parseNumber(value) : value,
 ];
+
+const parseNumber = (text: string): Decimal | bigint => (text.includes('.') ? new Decimal(Number(text)) : BigInt(text));
 
 async function serverStats(server: MonitoredServer): Promise<Fields> {
   const { dataBytes, logBytes } = await directorySizes(server);
@@ -113,19 +135,22 @@ async function serverStats(server: MonitoredServer): Promise<Fields> {
     server_stats: {
       packets_sent: stats.packetsSent,
       packets_received: stats.packetsReceived,
-      min_latency: Math.floor(min),
-      avg_latency: Number(average.toFixed(4)),
-      max_latency: Math.ceil(max),
+      fsync_threshold_exceed_count: server.database.slowFsyncs,
+      client_response_stats: clientResponse,
       outstanding_requests: outstanding,
-      last_processed_zxid: tree.lastProcessedZxid,
+      min_latency: Math.floor(min),
+      avg_latency: new Decimal(average),
+      max_latency: Math.ceil(max),
+      auth_failed_count: stats.authFailures,
+      // As with Apache's default connection factory; only the one for Netty counts these.
+      non_mtlslocal_conn_count: 0,
+      non_mtlsremote_conn_count: 0,
       data_dir_size: dataBytes,
       log_dir_size: logBytes,
+      last_processed_zxid: tree.lastProcessedZxid,
       server_state: mode,
       num_alive_client_connections: server.connections.length,
       uptime: Math.floor(world.clock.monotonicMs() - server.startedMs),
-      auth_failed_count: stats.authFailures,
-      fsync_threshold_exceed_count: server.database.slowFsyncs,
-      client_response_stats: clientResponse,
       provider_null: false,
     },
     client_response: clientResponse,
@@ -177,7 +202,7 @@ function connections(server: MonitoredServer, describe: (connection: MonitoredCo
 }
 
 const briefConnectionFields = (connection: MonitoredConnection): Fields => ({
-  remote_socket_address: formatAddress(connection.remote),
+  remote_socket_address: formatJavaAddress(connection.remote),
   interest_ops: interestOps(connection),
   outstanding_requests: connection.outstanding,
   packets_received: connection.packetsReceived,
@@ -202,22 +227,12 @@ function fullConnectionFields(connection: MonitoredConnection): Fields {
   };
 }
 
-function dump({ sessions, tree, world: { clock } }: MonitoredServer): Fields {
-  const wallMs = (monotonicMs: number): number => Math.floor(clock.wallMs() + monotonicMs - clock.monotonicMs());
-  const expiring = sessions.buckets().map(([dueMs, due]) => [wallMs(dueMs), [...due].map(({ id }) => id)]);
-  const owners = [...tree.ephemeralOwners()].map((owner) => [String(owner), [...tree.ephemerals(owner)]]);
-  return {
-    expiry_time_to_session_ids: Object.fromEntries(expiring),
-    session_id_to_ephemeral_paths: Object.fromEntries(owners),
-  };
-}
-
-function groupByKey(pairs: readonly (readonly [group: string, member: unknown])[]): Fields {
-  const groups = new Map<string, unknown[]>();
-  for (const [group, member] of pairs) {
-    const members = groups.get(group);
-    if (members) members.push(member);
-    else groups.set(group, [member]);
-  }
-  return Object.fromEntries(groups);
+function dump({ sessions, localSessions, tree, world: { clock } }: MonitoredServer): Fields {
+  const originMs = clock.wallMs() - clock.monotonicMs();
+  const buckets = [...(localSessions?.buckets() ?? []), ...sessions.buckets()].sort(([a], [b]) => a - b);
+  const expiring = buckets.flatMap(([dueMs, due]) =>
+    [...due].map(({ id }) => [Math.floor(originMs + dueMs), id] as const),
+  );
+  const owners = [...tree.ephemeralOwners()].map((owner) => [owner, [...tree.ephemerals(owner)]] as const);
+  return { expiry_time_to_session_ids: groupByKey(expiring), session_id_to_ephemeral_paths: new Map(owners) };
 }

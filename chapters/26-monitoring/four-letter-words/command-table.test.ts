@@ -54,6 +54,7 @@ function monitored(overrides: Partial<MonitoredServer> = {}): MonitoredServer {
       replayedTxns: new Summary(),
       digestMismatches: 0,
       slowFsyncs: 0,
+      sessionTimeoutsMs: new Map(),
     },
     tree: DataTree.fresh({ extendedTypes: false }),
     watches: new TreeWatches(),
@@ -180,15 +181,41 @@ describe('runFourLetterWord', () => {
   test('only ruok, envi, isro, gtmk and stmk work while the server is not serving', () => {
     const words = createFourLetterWords();
     const answers = [...words.keys()].map((word) => [word, runFourLetterWord(words, ['*'], word, null)]);
-    const others = answers.filter(([, text]) => text !== 'This ZooKeeper instance is not currently serving requests\n');
+    const others = answers.filter(
+      ([, text]) => !String(text).startsWith('This ZooKeeper instance is not currently serving'),
+    );
     expect(others).toEqual([
       ['ruok', 'imok'],
       ['envi', `Environment:\nzookeeper.version=${FULL_VERSION}\n`],
       ['isro', 'null'],
-      ['gtmk', '0'],
-      ['stmk', '0'],
+      ['gtmk', '306'],
+      ['stmk', '306'],
     ]);
     expect(answers).toHaveLength(18);
+  });
+
+  /** A session with an ephemeral node and a watch at each path. */
+  function withPaths(paths: readonly string[]): Partial<MonitoredServer> {
+    const { tree, watches } = monitored();
+    const watchers = new Map([[connection(), 1]]);
+    Object.assign(tree, { ephemeralOwners: () => [1n], ephemerals: () => paths });
+    watches.data.entries = () => paths.map((path) => [path, watchers]);
+    return { tree, watches };
+  }
+
+  test.each(['dump', 'wchc', 'wchp'])('%s lists more paths than a call can have arguments', (word) => {
+    const paths = Array.from({ length: 150_000 }, (_, i) => `/w${i}`);
+    expect(String(run(word, withPaths(paths))).match(/\/w\d+$/gm)?.length).toBe(paths.length);
+  });
+
+  test.each(['dump', 'wchc', 'wchp'])('%s escapes control characters in a path', (word) => {
+    expect(run(word, withPaths(['/a\n\t0x1\x1b[2J']))).toContain('/a\\x0a\\x090x1\\x1b[2J\n');
+  });
+
+  test('dump has Java’s IPv6 addresses and the local time', () => {
+    const server = monitored({ connections: [connection({ remote: { host: 'fd00::1', port: 1000 } })] });
+    const dump = createFourLetterWords({ timeZone: () => 'Pacific/Honolulu' }).get('dump');
+    expect(dump?.(server)).toMatch(/ HST \d{4}:\n\tip: \/\[fd00:0:0:0:0:0:0:1\]:1000 /);
   });
 
   test('envi lists the environment properties in order', () => {

@@ -3,6 +3,7 @@
  *
  * @apache server.command.CommandExecutor
  */
+
 import type {
   FourLetterResponse,
   FourLetterWord,
@@ -18,6 +19,7 @@ import {
   formatDirectorySizes,
   formatServerStats,
 } from '#26-monitoring/four-letter-words/server-commands.js';
+import { TraceMask } from '#26-monitoring/four-letter-words/trace-mask.js';
 import {
   formatWatchesByPath,
   formatWatchesBySession,
@@ -25,6 +27,7 @@ import {
 } from '#26-monitoring/four-letter-words/watch-commands.js';
 import { metrics } from '#26-monitoring/metrics.js';
 import { joinLines } from '#26-monitoring/text-format.js';
+import { printable } from '#runtime/printable.js';
 
 /** Information about the process and its host. The functions are called for every request. */
 export interface ProcessView {
@@ -34,9 +37,16 @@ export interface ProcessView {
   readonly metrics?: () => ReadonlyMap<string, number>;
   /** A file's modification time, or undefined if it does not exist. `Disk` does not track times. */
   readonly modifiedMs?: (path: string) => Promise<number | undefined>;
+  /** The time zone of the dates in `dump`. Default: UTC. */
+  readonly timeZone?: () => string;
+  /** Shared by the four-letter words and the admin server. */
+  readonly traceMask?: TraceMask;
 }
 
+export const NOT_SERVING = 'This ZooKeeper instance is not currently serving requests';
+
 export function createFourLetterWords(process: ProcessView = {}): FourLetterWords {
+  const { traceMask = new TraceMask() } = process;
   return new Map<string, FourLetterWord>([
     ['ruok', () => 'imok'],
     ['srvr', whenServing((server) => formatServerStats(server))],
@@ -44,31 +54,29 @@ export function createFourLetterWords(process: ProcessView = {}): FourLetterWord
     ['conf', whenServing(formatConfiguration)],
     ['cons', whenServing(connections)],
     ['crst', whenServing(resetConnectionStats)],
-    ['srst', whenServing(resetServerStats)],
+    ['srst', whenServing(resetServerAndRoleStats)],
     ['dirs', whenServing(formatDirectorySizes)],
-    ['dump', whenServing(formatDump)],
+    ['dump', whenServing((server) => formatDump(server, process.timeZone?.()))],
     ['envi', () => environment(process)],
-    ['hash', whenServing(formatDigests)],
+    ['hash', (server) => (server === null ? NOT_SERVING : formatDigests(server))],
     ['isro', (server) => (server === null ? 'null' : server.isReadOnly ? 'ro' : 'rw')],
     ['mntr', whenServing((server) => formatMntr(server, process))],
     ['wchs', whenServing(formatWatchSummary)],
     ['wchp', whenServing(formatWatchesByPath)],
     ['wchc', whenServing(formatWatchesBySession)],
-    // Zoowalk has no trace logging, so the trace mask is always 0.
-    ['gtmk', () => '0'],
-    ['stmk', () => '0'],
+    ['gtmk', () => String(traceMask.value)],
+    ['stmk', (_, argument) => String(traceMask.setFromBytes(argument))],
   ]);
 }
 
 /** Wraps a command that needs a serving server, which a member without a leader does not have. */
 function whenServing(handler: (server: MonitoredServer) => FourLetterResponse): FourLetterWord {
-  return (server) =>
-    server === null ? 'This ZooKeeper instance is not currently serving requests\n' : handler(server);
+  return (server) => (server === null ? `${NOT_SERVING}\n` : handler(server));
 }
 
 function environment({ environment: entries }: ProcessView): string {
   const all = [['zookeeper.version', FULL_VERSION], ...(entries?.() ?? [])];
-  return joinLines('Environment:', ...all.map(([name, value]) => `${name}=${value}`));
+  return joinLines(['Environment:', ...all.map(([name, value]) => printable(`${name}=${value}`))]);
 }
 
 /** The most widely used metrics come first, because collectd reads only the first 4096 bytes. */
@@ -79,12 +87,18 @@ function formatMntr(server: MonitoredServer, process: ProcessView): string {
     ...(server.report?.metrics ?? []),
     ...metrics(server, process.metrics?.()),
   ];
-  return joinLines(...all.map(([name, value]) => `zk_${name}\t${value}`));
+  return joinLines(all.map(([name, value]) => `zk_${printable(String(name))}\t${value}`));
 }
 
 export function resetConnectionStats(server: MonitoredServer): string {
   for (const connection of server.connections) connection.resetStats();
   return 'Connection stats reset.\n';
+}
+
+/** Unlike the admin command, the four-letter word also resets the leader's proposal sizes. */
+function resetServerAndRoleStats(server: MonitoredServer): string {
+  server.report?.resetStatistics?.();
+  return resetServerStats(server);
 }
 
 export function resetServerStats({ stats, database }: MonitoredServer): string {

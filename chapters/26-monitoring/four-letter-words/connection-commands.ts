@@ -8,25 +8,24 @@ import { hex } from '#06-network-protocol/ids.js';
 import { OpCode, opCodeName } from '#06-network-protocol/opcodes.js';
 import type { MonitoredConnection, MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
-import { joinLines } from '#26-monitoring/text-format.js';
-import { formatAddress } from '#runtime/network-error.js';
+import { formatJavaAddress, joinLines } from '#26-monitoring/text-format.js';
 
 export function connections({ connections: all }: MonitoredServer): string {
   const texts = all.map((connection) => {
     const { session } = connection;
     return ` ${formatConnectionPrefix(connection)}${session === null ? '' : `,${formatSessionInfo(connection, session)}`})`;
   });
-  return joinLines(...texts, '');
+  return joinLines([...texts, '']);
 }
 
 export function formatBriefConnections({ connections: all }: MonitoredServer): string {
-  return joinLines(...all.map((connection) => ` ${formatConnectionPrefix(connection)})`), '');
+  return joinLines([...all.map((connection) => ` ${formatConnectionPrefix(connection)})`), '']);
 }
 
 function formatConnectionPrefix(connection: MonitoredConnection): string {
   const { remote, outstanding, packetsReceived, packetsSent } = connection;
   const counts = `queued=${outstanding},recved=${packetsReceived},sent=${packetsSent}`;
-  return `/${formatAddress(remote)}[${interestOps(connection)}](${counts}`;
+  return `/${formatJavaAddress(remote)}[${interestOps(connection)}](${counts}`;
 }
 
 /** The interest set of a Java `SelectionKey`: 1 is OP_READ, and 4 is OP_WRITE. */

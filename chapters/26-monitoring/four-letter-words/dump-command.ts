@@ -5,70 +5,73 @@
  */
 
 import { hex, NO_SESSION } from '#06-network-protocol/ids.js';
-import type { MonitoredConnection, MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
-import type { Session } from '#11-session-buckets/session-tracker.js';
-import { formatJavaDate, joinLines } from '#26-monitoring/text-format.js';
-import { formatAddress } from '#runtime/network-error.js';
+import type { MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
+import { formatJavaAddress, formatJavaDate, joinLines } from '#26-monitoring/text-format.js';
+import { groupByKey } from '#runtime/group-by-key.js';
+import { printable } from '#runtime/printable.js';
 
-export function formatDump(server: MonitoredServer): string {
-  const sessions = server.sessions.buckets();
-  const { clock } = server.world;
-  const wallMs = (monotonicMs: number): number => clock.wallMs() + monotonicMs - clock.monotonicMs();
-  return (
-    'SessionTracker dump:\n' +
-    formatExpirySets('Session', groupByExpiryDate(sessions, wallMs), ({ id }) => `0x${hex(id)}`) +
-    `ephemeral nodes dump:\n${formatEphemerals(server)}` +
-    'Connections dump:\n' +
-    formatExpirySets(
-      'Connections',
-      connectionSets(server, wallMs),
-      ({ remote, session }) => `ip: /${formatAddress(remote)} sessionId: 0x${hex(session?.id ?? NO_SESSION)}`,
-    )
-  );
+/** Lines grouped by their expiry time, on the monotonic clock. */
+type ExpirySets = readonly (readonly [dueMs: number, lines: readonly string[]])[];
+
+export function formatDump(server: MonitoredServer, timeZone = 'UTC'): string {
+  const {
+    sessions,
+    localSessions,
+    mode,
+    world: { clock },
+  } = server;
+  const formatDate = (dueMs: number): string => formatJavaDate(clock.wallMs() + dueMs - clock.monotonicMs(), timeZone);
+  // Only the leader knows when a global session expires.
+  const isLearner = mode === 'follower' || mode === 'observer';
+  return [
+    'SessionTracker dump:\n',
+    localSessions ? formatExpirySets('Local Session', sessionSets(localSessions), formatDate) : '',
+    isLearner
+      ? formatSessionTimeouts(server)
+      : formatExpirySets(localSessions ? 'Global Session' : 'Session', sessionSets(sessions), formatDate),
+    'ephemeral nodes dump:\n',
+    formatEphemerals(server),
+    'Connections dump:\n',
+    formatExpirySets('Connections', connectionSets(server), formatDate),
+  ].join('');
 }
 
-/** Elements grouped by their formatted expiry time. */
-type ExpirySets<T> = readonly (readonly [date: string, elements: readonly T[]])[];
+function formatExpirySets(label: string, sets: ExpirySets, formatDate: (dueMs: number) => string): string {
+  const count = sets.reduce((sum, [, lines]) => sum + lines.length, 0);
+  const texts = sets.map(([dueMs, lines]) =>
+    [`${lines.length} expire at ${formatDate(dueMs)}:`, ...lines].join('\n\t'),
+  );
+  return joinLines([`${label} Sets (${sets.length})/(${count}):`, ...texts]);
+}
 
-function formatExpirySets<T>(label: string, sets: ExpirySets<T>, format: (element: T) => string): string {
-  const count = sets.reduce((sum, [, set]) => sum + set.length, 0);
-  const texts = sets.flatMap(([date, set]) => [
-    `${set.length} expire at ${date}:`,
-    ...set.map((element) => `\t${format(element)}`),
+const sessionSets = (sessions: MonitoredServer['sessions']): ExpirySets =>
+  sessions.buckets().map(([dueMs, due]) => [dueMs, [...due].map(({ id }) => `0x${hex(id)}`)]);
+
+/** @apache server.quorum.LearnerSessionTracker#dumpSessions */
+function formatSessionTimeouts({ database }: MonitoredServer): string {
+  const sessions = [...database.sessionTimeoutsMs].sort(([a], [b]) => (a < b ? -1 : 1));
+  return joinLines([
+    `Global Sessions(${sessions.length}):`,
+    ...sessions.map(([id, timeoutMs]) => `0x${hex(id)}\t${timeoutMs}ms`),
   ]);
-  return joinLines(`${label} Sets (${sets.length})/(${count}):`, ...texts);
 }
 
-const groupByExpiryDate = (
-  buckets: [number, ReadonlySet<Session>][],
-  wallMs: (monotonicMs: number) => number,
-): ExpirySets<Session> => buckets.map(([dueMs, sessions]) => [formatJavaDate(wallMs(dueMs)), [...sessions]]);
-
-/** A connection expires with its session or, if it has none, after the sessionless connection timeout. */
-function connectionSets(
-  server: MonitoredServer,
-  wallMs: (monotonicMs: number) => number,
-): ExpirySets<MonitoredConnection> {
-  const expiryBySession = new Map(
-    server.sessions.buckets().flatMap(([ms, all]) => [...all].map((session) => [session, ms])),
-  );
-  const sets = new Map<string, MonitoredConnection[]>();
-  for (const connection of server.connections) {
-    const due = connection.session === null ? undefined : expiryBySession.get(connection.session);
-    const sessionlessExpiryMs = connection.establishedMs + server.config.sessionlessConnectionTimeoutMs;
-    const date = formatJavaDate(due === undefined ? sessionlessExpiryMs : wallMs(due));
-    const set = sets.get(date);
-    if (set) set.push(connection);
-    else sets.set(date, [connection]);
-  }
-  return [...sets];
+/** A connection expires when it has been idle for its session's timeout, or for the sessionless connection timeout. */
+function connectionSets({ connections, config, world: { clock } }: MonitoredServer): ExpirySets {
+  const entries = connections.map(({ remote, session, establishedMs, latencies }) => {
+    const activeMs = Math.max(latencies.lastReplyMs, establishedMs - clock.wallMs() + clock.monotonicMs());
+    const dueMs = activeMs + (session?.timeoutMs ?? config.sessionlessConnectionTimeoutMs);
+    const line = `ip: /${formatJavaAddress(remote)} sessionId: 0x${hex(session?.id ?? NO_SESSION)}`;
+    return [Math.ceil(dueMs / 1000) * 1000, line] as const;
+  });
+  return [...groupByKey(entries)].sort(([a], [b]) => a - b);
 }
 
 function formatEphemerals({ tree }: MonitoredServer): string {
   const owners = [...tree.ephemeralOwners()];
   const texts = owners.flatMap((owner) => [
     `0x${hex(owner)}:`,
-    ...[...tree.ephemerals(owner)].map((path) => `\t${path}`),
+    ...[...tree.ephemerals(owner)].map((path) => `\t${printable(path)}`),
   ]);
-  return joinLines(`Sessions with Ephemerals (${owners.length}):`, ...texts);
+  return joinLines([`Sessions with Ephemerals (${owners.length}):`, ...texts]);
 }

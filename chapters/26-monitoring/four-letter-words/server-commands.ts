@@ -1,4 +1,5 @@
 /** The four-letter words for server statistics, configuration, disk usage and digests. */
+
 import type { Disk } from '#00-introduction/world.js';
 import { hex } from '#06-network-protocol/ids.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
@@ -8,6 +9,7 @@ import { VERSION_DIR } from '#20-data-files/file-names.js';
 import { formatBriefConnections } from '#26-monitoring/four-letter-words/connection-commands.js';
 import { formatDecimal, joinLines } from '#26-monitoring/text-format.js';
 import { isMissingFile } from '#runtime/missing-file.js';
+import { printable } from '#runtime/printable.js';
 
 /**
  * Formats the reply to `srvr`, or with `withClients` to `stat`.
@@ -18,10 +20,10 @@ export function formatServerStats(server: MonitoredServer, { withClients = false
   const { stats, connections, outstanding, tree, mode, report } = server;
   const { min, average, max } = stats.latencies;
   return (
-    joinLines(`Zookeeper version: ${FULL_VERSION}`) +
-    (server.isReadOnly ? joinLines('READ-ONLY mode; serving only read-only clients') : '') +
+    joinLines([`Zookeeper version: ${FULL_VERSION}`]) +
+    (server.isReadOnly ? joinLines(['READ-ONLY mode; serving only read-only clients']) : '') +
     (withClients ? `Clients:\n${formatBriefConnections(server)}` : '') +
-    joinLines(
+    joinLines([
       `Latency min/avg/max: ${Math.floor(min)}/${formatDecimal(average)}/${Math.ceil(max)}`,
       `Received: ${stats.packetsReceived}`,
       `Sent: ${stats.packetsSent}`,
@@ -31,7 +33,7 @@ export function formatServerStats(server: MonitoredServer, { withClients = false
       `Mode: ${mode}`,
       `Node count: ${tree.nodeCount}`,
       ...(report?.statistics ?? []),
-    )
+    ])
   );
 }
 
@@ -42,12 +44,12 @@ export async function formatConfiguration(server: MonitoredServer): Promise<stri
   const { dataBytes, logBytes } = await directorySizes(server);
   // A standalone server reports ID 0, although its session IDs use server ID 1.
   const serverId = mode === 'standalone' ? 0 : server.serverId;
-  return joinLines(
+  const settings = joinLines([
     `clientPort=${clientPort}`,
     `secureClientPort=${secureClientPort}`,
-    `dataDir=${data}`,
+    `dataDir=${printable(data)}`,
     `dataDirSize=${dataBytes}`,
-    `dataLogDir=${log}`,
+    `dataLogDir=${printable(log)}`,
     `dataLogSize=${logBytes}`,
     `tickTime=${config.tickTimeMs}`,
     `maxClientCnxns=${config.maxClientCnxns}`,
@@ -55,14 +57,15 @@ export async function formatConfiguration(server: MonitoredServer): Promise<stri
     `maxSessionTimeout=${config.maxSessionTimeoutMs}`,
     `clientPortListenBacklog=${config.clientPortListenBacklog}`,
     `serverId=${serverId}`,
-    ...(report?.configuration ?? []),
-  );
+  ]);
+  // Apache ends the membership without a newline.
+  return settings + (report?.configuration ?? []).join('\n');
 }
 
 /** @apache server.command.DirsCommand */
 export async function formatDirectorySizes(server: MonitoredServer): Promise<string> {
   const { dataBytes, logBytes } = await directorySizes(server);
-  return joinLines(`datadir_size: ${dataBytes}`, `logdir_size: ${logBytes}`);
+  return joinLines([`datadir_size: ${dataBytes}`, `logdir_size: ${logBytes}`]);
 }
 
 /**
@@ -72,7 +75,7 @@ export async function formatDirectorySizes(server: MonitoredServer): Promise<str
  */
 export function formatDigests({ tree }: MonitoredServer): string {
   const history = tree.digest?.history ?? [];
-  return joinLines(...history.map(({ zxid, digest }) => `${hex(zxid)}: ${BigInt.asIntN(64, digest)}`));
+  return joinLines(history.map(({ zxid, digest }) => `${hex(zxid)}: ${BigInt.asIntN(64, digest)}`));
 }
 
 export const dataDirs = ({ dataDir, dataLogDir }: ServerConfig) => ({

@@ -4,16 +4,19 @@
  *
  * @apache server.command.WatchCommand
  */
+
 import type { Watcher } from '#02-watch/watch-manager.js';
 import { hex, NO_SESSION, type SessionId } from '#06-network-protocol/ids.js';
 import type { MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
 import { joinLines } from '#26-monitoring/text-format.js';
+import { groupByKey } from '#runtime/group-by-key.js';
+import { printable } from '#runtime/printable.js';
 
 export function formatWatchSummary({ watches: { data } }: MonitoredServer): string {
-  return joinLines(
+  return joinLines([
     `${data.watcherCount} connections watching ${data.pathCount} paths`,
     `Total watches:${data.watchCount}`,
-  );
+  ]);
 }
 
 export function formatWatchesByPath(server: MonitoredServer): string {
@@ -35,12 +38,8 @@ export function* watches({
   }
 }
 
+/** A watch's path is not validated, so it can contain line breaks. */
 function formatGroups(pairs: readonly (readonly [group: string, member: string])[]): string {
-  const membersOf = new Map<string, string[]>();
-  for (const [group, member] of pairs) {
-    const members = membersOf.get(group);
-    if (members) members.push(`\t${member}`);
-    else membersOf.set(group, [`\t${member}`]);
-  }
-  return joinLines(...[...membersOf].flat(2), '');
+  const groups = [...groupByKey(pairs)].map(([group, members]) => [group, ...members].map(printable).join('\n\t'));
+  return joinLines([...groups, '']);
 }

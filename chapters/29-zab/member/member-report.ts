@@ -8,6 +8,7 @@ export interface RoleStats {
   readonly state: 'looking' | 'leading' | 'following' | 'observing';
   readonly metrics?: readonly (readonly [name: string, value: number | string])[];
   readonly statistics?: readonly string[];
+  readonly resetStatistics?: () => void;
   readonly counters?: RoleReport['counters'];
   readonly summaries?: readonly NamedSummary[];
   readonly observers?: RoleReport['observers'];
@@ -16,7 +17,7 @@ export interface RoleStats {
 /** @apache server.quorum.QuorumZooKeeperServer#dumpConf */
 export function createMemberReport(
   member: EnsembleMember,
-  { state, metrics = [], statistics = [], counters = [], summaries = [], observers = [] }: RoleStats,
+  { state, metrics = [], statistics = [], resetStatistics, counters = [], summaries = [], observers = [] }: RoleStats,
 ): RoleReport {
   const { id, verifier, quorumConfig, metrics: memberMetrics } = member;
   const self = verifier.allMembers.get(id);
@@ -31,6 +32,7 @@ export function createMemberReport(
       ...metrics,
     ]),
     statistics,
+    resetStatistics,
     observers: relayedObservers ?? observers,
     counters: [...counters, ...memberMetrics.counters],
     summaries: [...summaries, ...memberMetrics.summaries],

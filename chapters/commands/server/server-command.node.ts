@@ -22,6 +22,7 @@ import { createClientNetworks } from '#08-cluster-startup/network/secure-network
 import { createSecuredPeer } from '#08-cluster-startup/network/secured-peer.node.js';
 import type { QuorumPeer } from '#08-cluster-startup/quorum-peer.js';
 import { isQuorumKey } from '#14-leader-election/quorum-config.js';
+import { DEFAULT_ADMIN_PORT } from '#26-monitoring/admin/admin-address.js';
 import { startAdminServer } from '#26-monitoring/admin/admin-server.node.js';
 import { createFourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
 import { monitorMemory } from '#26-monitoring/memory/memory-monitor.node.js';
@@ -147,8 +148,9 @@ async function runServer(
     });
     const { address, unlock } = await startWithDataDirLock(server, world, configuration.server);
     process.on('exit', unlock);
-    await startAdminServer(world, configuration, server);
     await startMetricsServer(world, configuration.server, server);
+    // It starts last, so that its default port never displaces a configured one.
+    await startAdminServer(world, configuration, server, path === undefined ? null : DEFAULT_ADMIN_PORT);
     shutdownSignal = earlyShutdownSignal ?? waitForShutdownSignal();
     // Wait until startup has succeeded, so that a failed one leaves nothing behind.
     if (isNewDataDir && path === undefined && properties.dataDir === undefined) writeGitignore(dataDir);

@@ -33,18 +33,15 @@ export function parseArgs(words: readonly string[], optionSpec: string): ParsedA
   const takesValue = new Map(optionSpec.split(' ').map((name) => [name.replace(':', ''), name.endsWith(':')]));
   const flags = new Map<string, string>();
   const positionals: string[] = [];
-  const rest = [...words];
-  for (let token = rest.shift(); token !== undefined; token = rest.shift()) {
-    if (token === '--') {
-      positionals.push(...rest);
-      break;
-    }
+  const rest = words.values();
+  for (const token of rest) {
+    if (token === '--') return { flags, args: [...positionals, ...rest] };
     if (!/^-./.test(token) || /^-\d+$/.test(token)) positionals.push(token);
     else readOption(token, rest);
   }
   return { flags, args: positionals };
 
-  function readOption(token: string, remaining: string[]): void {
+  function readOption(token: string, remaining: Iterator<string, undefined>): void {
     const [, name = '', inlineValue] = /^--?([^=]*)(?:=(.*))?$/s.exec(token) ?? [];
     if (!takesValue.has(name)) {
       // Single-letter flags can be combined, as in -se.
@@ -55,7 +52,7 @@ export function parseArgs(words: readonly string[], optionSpec: string): ParsedA
       for (const letter of letters) flags.set(letter, '');
       return;
     }
-    const value = takesValue.get(name) ? (inlineValue ?? remaining.shift()) : '';
+    const value = takesValue.get(name) ? (inlineValue ?? remaining.next().value) : '';
     if (value === undefined) throw new CommandLineError(`Option ${token} requires a value.`);
     flags.set(name, value);
   }

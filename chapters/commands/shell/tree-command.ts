@@ -14,16 +14,16 @@ export const tree: ShellCommand = {
     const nodes: { path: string; data: JsonData }[] = [];
     /** For each depth, whether the current node at that depth has a later sibling. */
     const hasNextSibling: boolean[] = [];
-    const pending: string[][] = [];
+    const unvisitedCounts = [1];
     const unreadablePaths = new Set<string>();
     for await (const node of walkSubtree(client, path, {
       onUnreadable: (unreadable) => unreadablePaths.add(unreadable),
     })) {
       const data = unreadablePaths.has(node.path) ? null : ((await getDataOrNull(client, node.path))?.data ?? null);
-      const siblings = pending[node.depth - 1];
-      siblings?.shift();
-      hasNextSibling[node.depth] = (siblings?.length ?? 0) > 0;
-      pending[node.depth] = [...node.children];
+      const laterSiblings = (unvisitedCounts[node.depth] ?? 0) - 1;
+      unvisitedCounts[node.depth] = laterSiblings;
+      unvisitedCounts[node.depth + 1] = node.children.length;
+      hasNextSibling[node.depth] = laterSiblings > 0;
       const indents = hasNextSibling.slice(1, node.depth).map((isOpen) => (isOpen ? '│  ' : '   '));
       const branch = node.depth === 0 ? '' : `${indents.join('')}${hasNextSibling[node.depth] ? '├─ ' : '└─ '}`;
       const name = node.depth === 0 ? node.path : node.path.slice(node.path.lastIndexOf('/') + 1);

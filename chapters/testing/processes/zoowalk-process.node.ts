@@ -91,7 +91,11 @@ export async function startZoowalkProcess(options: ZoowalkProcessOptions = {}): 
   };
   const { configFile } = options;
   if (configFile !== undefined && !existsSync(configFile)) {
-    writeFileSync(configFile, formatProperties(config));
+    // With a zoo.cfg, the admin server would take port 8080.
+    writeFileSync(
+      configFile,
+      formatProperties({ 'admin.enableServer': String('admin.serverPort' in config), ...config }),
+    );
   }
   const properties =
     configFile === undefined ? Object.entries(config).map(([key, value]) => `-D${key}=${value}`) : [configFile];
