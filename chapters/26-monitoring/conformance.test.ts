@@ -221,8 +221,10 @@ describeServers('four-letter words', (server) => {
 
   test('isro reports read-write mode, and gtmk and stmk return the trace mask', async () => {
     expect(await send('isro')).toBe('rw');
-    expect(await send('gtmk')).toMatch(/^\d+$/);
+    expect(await send('gtmk')).toBe('306');
     expect(await send(`stmk${'\0'.repeat(8)}`)).toBe('0');
+    // The mask belongs to the process, so restore it.
+    expect(await send(`stmk${'\0'.repeat(6)}\x01\x32`)).toBe('306');
     proves('FL-07', 'FL-08', 'FL-16');
   });
 });

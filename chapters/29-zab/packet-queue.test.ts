@@ -49,7 +49,7 @@ test('bytes leave in order and unchanged, whenever the socket fills up and drain
     }
     connection.drain();
     queue.writeTo(socket);
-    expect(queue.sizeBytes).toBe(0);
+    expect([queue.sizeBytes, queue.packetCount]).toEqual([0, 0]);
     expect(Buffer.concat(received).equals(Buffer.concat(sent))).toBe(true);
   });
   fc.assert(property, { numRuns: 60 });
@@ -63,6 +63,7 @@ test('small packets that wait for the socket are packed into full chunks', () =>
     queue.push(Buffer.alloc(32));
     queue.writeTo(socket);
   }
+  expect(queue.packetCount).toBe((2 * CHUNK_BYTES) / 32);
   connection.drain();
   queue.writeTo(socket);
   expect(received.map(({ length }) => length)).toEqual([32, CHUNK_BYTES, CHUNK_BYTES]);

@@ -103,6 +103,7 @@ test.each([
     observers: [
       {
         ...identity,
+        queued_packets: 0,
         queued_packets_size: 0,
         packets_received: atLeastTwo,
         packets_sent: atLeastTwo,
@@ -141,8 +142,8 @@ test('a member without a leader answers the commands that do not need one', asyn
   expect(metrics).not.toHaveProperty('znode_count');
   expect(await send(member, 'environment')).toMatchObject({ 'node.version': process.version });
   expect(await send(member, 'zabstate')).toEqual({ voting: false, zabstate: '', command: 'zabstate', error: null });
-  expect(await send(member, 'gtmk')).toMatchObject({ tracemask: 0 });
-  expect((await send(member, 'stmk')).error).toContain('no trace logging');
+  expect(await send(member, 'gtmk')).toMatchObject({ tracemask: 306 });
+  expect((await send(member, 'stmk')).error).toContain('requires long traceMask');
   expect((await send(member, 'sysp')).error).toContain('passwords');
   for (const name of ['ruok', 'leader', 'voting_view', 'observers', 'snapshot']) {
     expect((await send(member, name)).error).toContain('not currently serving');

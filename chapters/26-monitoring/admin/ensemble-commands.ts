@@ -134,6 +134,6 @@ const observerFields = (observer: LearnerStats, lastZxid: bigint): Fields => ({
   packets_received: observer.packetsReceived,
   packets_sent: observer.channel.packetsSent,
   requests: observer.requestsReceived,
-  // Every commit is forwarded to a synchronized observer at once.
-  last_zxid: lastZxid,
+  // Every commit is forwarded to a synchronized observer at once, and pings repeat the zxid.
+  last_zxid: observer.channel.packetsSent === 0 ? -1 : lastZxid,
 });

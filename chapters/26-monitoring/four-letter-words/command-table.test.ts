@@ -150,7 +150,7 @@ describe('runFourLetterWord', () => {
       `Zookeeper version: ${FULL_VERSION}\nClients:\n` +
         ' /10.0.0.1:1000[1](queued=1,recved=5,sent=4)\n' +
         ' /10.0.0.2:2000[0](queued=1,recved=5,sent=4)\n' +
-        ` /[::1]:3000[5](queued=1,recved=5,sent=4)\n\n${numbers}`,
+        ` /[0:0:0:0:0:0:0:1]:3000[5](queued=1,recved=5,sent=4)\n\n${numbers}`,
     );
   });
 
@@ -167,7 +167,7 @@ describe('runFourLetterWord', () => {
     expect(run('mntr', leader)).toContain('\nzk_server_state\tleader\nzk_synced_followers\t2\nzk_avg_latency\t0.0\n');
     world.disk.makeDirectories('/data/version-2');
     expect(await run('conf', leader)).toMatch(
-      /^clientPort=2181\n[\s\S]*\nserverId=3\ninitLimit=10\nmembership: \nserver\.1=a:2888:3888:participant\n$/,
+      /^clientPort=2181\n[\s\S]*\nserverId=3\ninitLimit=10\nmembership: \nserver\.1=a:2888:3888:participant$/,
     );
   });
 
@@ -357,10 +357,9 @@ describeWithPeers([peers.apacheServer], "compared with Apache's server", () => {
       'java.io.tmpdir',
       'java.compiler',
       // The JVM's heap limit. Our memory properties describe the whole machine.
-      'os.memory.max',
     ]);
     const inBoth = apacheKeys.filter((key) => ourKeys.includes(key));
-    expect(inBoth).toHaveLength(12);
+    expect(inBoth).toHaveLength(13);
     expect(ourKeys.filter((key) => apacheKeys.includes(key))).toEqual(inBoth);
     proves('FL-06');
   });

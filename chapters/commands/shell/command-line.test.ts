@@ -55,3 +55,7 @@ test('control characters in node data are escaped', () => {
     '\\u001b]0;title\\u0007 \\u009b2J \\u000d \\u202e',
   );
 });
+
+test('parses more words than a call can have arguments', () => {
+  expect(parseArgs(tokenize(`--${' a'.repeat(150_000)}`), '').args.length).toBe(150_000);
+});
