@@ -83,6 +83,8 @@ test('the admin server does not start unless enabled, or if HTTPS has no key sto
       await startAdminServer(realWorld(), { server: withDefaults({ ...baseConfig, ...config }) }, idleTarget),
     ).toBeNull();
   }
+  const observerMaster = { server: withDefaults(baseConfig), peer: { observerMasterPort: port } };
+  expect(await startAdminServer(realWorld(), observerMaster, idleTarget, port)).toBeNull();
 });
 
 test('restoring a downloaded snapshot replaces all data', async () => {

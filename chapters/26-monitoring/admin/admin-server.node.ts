@@ -60,6 +60,7 @@ export interface AdminConfiguration {
   readonly server: ServerConfig;
   /** Null or absent if TLS is not configured. */
   readonly adminTls?: TlsConfig | null;
+  readonly peer?: { readonly observerMasterPort: number };
 }
 
 /**
@@ -70,13 +71,15 @@ export interface AdminConfiguration {
  */
 export async function startAdminServer(
   world: World,
-  { server: config, adminTls }: AdminConfiguration,
+  { server: config, adminTls, peer }: AdminConfiguration,
   target: AdminTarget & Restorable,
   defaultPort: number | null = null,
 ): Promise<AdminServer | null> {
   const { clock, log } = world;
   const isRequested = config.adminEnableServer ?? config.adminServerPort !== -1;
-  const address = isRequested ? requestedAddress(config) : defaultAddress(config, target, defaultPort);
+  // An observer master binds its port only once it follows.
+  const unusedPort = defaultPort === peer?.observerMasterPort ? null : defaultPort;
+  const address = isRequested ? requestedAddress(config) : defaultAddress(config, target, unusedPort);
   if (address === null) return null;
   const { host, port } = address;
   try {
