@@ -1,5 +1,7 @@
 /** Restores, cleanup jobs and migrations that are safe on Apache ZooKeeper, on real processes. */
+import { once } from 'node:events';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
@@ -171,6 +173,25 @@ test.each(['true', 'false'])("a restore continues after the backup's last zxid (
   await zoo.killAll([1, 2]);
   await zoo.startAll([follower, 3]);
   expect(await countZnodes(zoo.port(3))).toBe(5);
+});
+
+test('an upload of text is refused from its first bytes, and its sender can still finish', async () => {
+  const port = await freePort();
+  await using server = await startZoowalkProcess({
+    config: { 'admin.serverPort': String(port), 'admin.serverAddress': '127.0.0.1' },
+  });
+  const rest = 'text'.repeat(5_000_000);
+  const socket = connect(port, '127.0.0.1');
+  socket.write(
+    `POST /commands/restore HTTP/1.1\r\nHost: zoo\r\nAuthorization: digest root:secret\r\nContent-Length: ${rest.length + 8}\r\n\r\ntexttext`,
+  );
+  expect(String(await once(socket, 'data'))).toMatch(/^HTTP\/1.1 500 .*not a complete snapshot/s);
+  const [writeError] = await Promise.all([
+    new Promise((resolve) => socket.write(rest, resolve)),
+    once(socket, 'close'),
+  ]);
+  expect(writeError).toBeFalsy();
+  expect(await countZnodes(server.port)).toBe(0);
 });
 
 test('autopurge removes the history that an old leader has discarded', async () => {

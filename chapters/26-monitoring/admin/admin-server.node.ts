@@ -11,13 +11,13 @@
 import { createHash } from 'node:crypto';
 import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import { Readable } from 'node:stream';
+import { finished, Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { DiskFile, Log, World } from '#00-introduction/world.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import { defaultAddress, requestedAddress } from '#26-monitoring/admin/admin-address.js';
 import { type AdminCommand, runCommand } from '#26-monitoring/admin/admin-command.js';
-import { restrictRemoteCallers } from '#26-monitoring/admin/default-access.js';
+import { restrictByDefault } from '#26-monitoring/admin/default-access.js';
 import { ensembleCommands, type QuorumPeerView } from '#26-monitoring/admin/ensemble-commands.js';
 import { renderEnsemblePage, SCRIPT, STYLE } from '#26-monitoring/admin/ensemble-page.js';
 import { formatJson } from '#26-monitoring/admin/format-json.js';
@@ -93,7 +93,7 @@ export async function startAdminServer(
         ...stateCommands(processView, target),
         ...ensembleCommands(target),
         ...snapshotCommands(config, clock, target),
-      ].map((command) => (isRequested ? command : restrictRemoteCallers(command, config.fourLetterWordsWhitelist))),
+      ].map((command) => (isRequested ? command : restrictByDefault(command, config.fourLetterWordsWhitelist))),
       view: new EnsembleView(world, target, { words: createFourLetterWords(), clientPort: config.clientPort }),
     });
     await server.listen(port, host);
@@ -298,7 +298,18 @@ export class AdminServer {
 
 /** States the length, so that a script on a raw socket sees no chunk sizes, and HEAD has the headers of GET. */
 function reply(response: ServerResponse, status: number, headers: OutgoingHttpHeaders = {}, body = ''): void {
-  response.writeHead(status, { ...headers, 'Content-Length': Buffer.byteLength(body) }).end(body);
+  response.writeHead(status, { ...headers, 'Content-Length': Buffer.byteLength(body) });
+  const { req: request } = response;
+  if (request.complete || !request.readableDidRead) response.end(body);
+  else response.write(body, () => endAfterUpload(response));
+}
+
+const LINGER_MS = 10_000;
+
+/** Discards the rest of a refused upload. Closing now would reset the connection before many clients read the reply. */
+function endAfterUpload(response: ServerResponse): void {
+  const upload = response.req.removeAllListeners('readable').on('data', () => {});
+  finished(upload, { signal: AbortSignal.timeout(LINGER_MS) }, () => response.end());
 }
 
 /** Streams the file and closes it, even if the client disconnects. */

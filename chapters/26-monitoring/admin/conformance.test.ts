@@ -172,7 +172,8 @@ describeServers('over HTTP', (server) => {
       const sealBytes = 13;
       expect(body.readBigInt64BE(body.length - sealBytes - 8)).toBe(mzxid);
 
-      await setData(session, '/payout', 'batch=8');
+      using later = await openSession(running.port);
+      await setData(later, '/payout', 'batch=8');
       expect((await restore(body.subarray(0, 100))).status).toBe(500);
       const metrics = String((await send({ port: ports.metrics, path: '/metrics' })).body);
       expect(metrics.match(/^(snapshot|restore)_(error|rate_limited)_count \d+/gm)?.sort()).toEqual([
@@ -184,7 +185,9 @@ describeServers('over HTTP', (server) => {
       expect(await readPayout(running.port)).toBe('batch=8');
       expect(json(await restore(body))).toEqual({ last_zxid: expect.any(Number), command: 'restore', error: null });
       expect(await readPayout(running.port)).toBe('batch=7');
-      proves('FI-11', 'AD-26', 'AD-27', 'SN-05', 'ME-09');
+      const tracked = String((await run('dump')).body);
+      expect([session, later].map(({ id }) => tracked.includes(String(id)))).toEqual([true, false]);
+      proves('FI-11', 'FI-12', 'AD-26', 'AD-27', 'SN-05', 'ME-09');
     });
 
     test('moves data to another Zoowalk server and back', async () => {

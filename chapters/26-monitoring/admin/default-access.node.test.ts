@@ -55,7 +55,7 @@ async function refusedCommands(port: number, caller: string): Promise<string[]> 
 test('other hosts can probe, but cannot bypass the whitelist or use an open root ACL', async () => {
   const port = await freePort();
   const { clientPort } = await start(port, { fourLetterWordsWhitelist: ['wchc'] });
-  expect(await refusedCommands(port, LOCAL)).toEqual([]);
+  expect(await refusedCommands(port, LOCAL)).toEqual(['snapshot', 'restore']);
   expect(await refusedCommands(port, REMOTE)).toEqual(['dump', 'stat_reset', 'snapshot', 'restore']);
 
   using session = await openSession(clientPort);

@@ -19,8 +19,14 @@ const REFUSAL: CommandResponse = {
   error: 'This command is available only from localhost: set admin.enableServer=true to allow other hosts',
 };
 
+/** Applies to local callers too: a sidecar proxy makes every caller look local. */
+const OPEN_ROOT_REFUSAL: CommandResponse = {
+  status: 403,
+  error: 'The ACL of / would let anyone run this command: restrict that ACL, or set admin.enableServer=true',
+};
+
 /** @param whitelist the four-letter words that anyone can send to the client port */
-export function restrictRemoteCallers(command: AdminCommand, whitelist: readonly string[]): AdminCommand {
+export function restrictByDefault(command: AdminCommand, whitelist: readonly string[]): AdminCommand {
   const { names, requiresAuth = false, runWhenNotServing } = command;
   const isSensitive =
     !whitelist.includes('*') && names.some((name) => SENSITIVE_WORDS.includes(name) && !whitelist.includes(name));
@@ -28,8 +34,10 @@ export function restrictRemoteCallers(command: AdminCommand, whitelist: readonly
   const isUnprotected = (server: ZooKeeperServer): boolean => requiresAuth && ownsRoot(server, []);
   return {
     ...command,
-    run: (server, request) =>
-      !request.isLocal && (isSensitive || isUnprotected(server)) ? REFUSAL : command.run(server, request),
+    run: (server, request) => {
+      if (isUnprotected(server)) return OPEN_ROOT_REFUSAL;
+      return !request.isLocal && isSensitive ? REFUSAL : command.run(server, request);
+    },
     ...(runWhenNotServing && {
       runWhenNotServing: (request: AdminRequest) =>
         !request.isLocal && isSensitive ? REFUSAL : runWhenNotServing(request),
