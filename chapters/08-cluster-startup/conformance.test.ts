@@ -2,10 +2,11 @@
  * Conformance tests for an ensemble member without a leader (Zoowalk and Apache), and for a Zoowalk peer in an Apache
  * ensemble.
  */
+
 import { afterEach, expect, test } from 'vitest';
-import type { Log } from '#00-introduction/world.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { freePort } from '#runtime/node/free-port.node.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { describeServers, describeWithPeers } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
@@ -14,7 +15,6 @@ import { peers } from '#testing/peers/peers.node.js';
 import { eventually } from '#testing/processes/ensemble-under-test.node.js';
 import { startZoowalkProcess, type ZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
 
-const SILENT: Log = { info() {}, warn() {}, error() {} };
 const started: AsyncDisposable[] = [];
 afterEach(async () => {
   for (const server of started.splice(0)) await server[Symbol.asyncDispose]();
@@ -89,7 +89,7 @@ describeServers('a member without a quorum', ({ name }) => {
 
   test('rejects client connections', async () => {
     const port = await startMember();
-    const connecting = connect(`127.0.0.1:${port}`, { sessionTimeoutMs: 4000, log: SILENT });
+    const connecting = connect(`127.0.0.1:${port}`, { sessionTimeoutMs: 4000, log: SILENT_LOG });
     await expect(connecting).rejects.toThrow();
     proves('HS-4', 'PE-06');
   });

@@ -1,10 +1,12 @@
 /** Checks that the stack trace of a library error includes the application frame that awaited the call. */
+
 import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import { sessionId } from '#06-network-protocol/ids.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { startServer } from '#commands/server/start-server.node.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 
 const calls: [string, (zk: ZooKeeper, port: number) => Promise<unknown>][] = [
   ['NoNode', (zk) => zk.getData('/none')],
@@ -17,11 +19,10 @@ const calls: [string, (zk: ZooKeeper, port: number) => Promise<unknown>][] = [
   ['address already in use', (_, port) => startServer({ port, quiet: true })],
 ];
 const UNKNOWN_SESSION = { id: sessionId(1n), password: Buffer.alloc(16) };
-const SILENT = { info() {}, warn() {}, error() {} };
 
 test.each(calls)('%s', async (message, call) => {
   await using server = await startServer({ quiet: true });
-  await using zk = await connect(server.connectString, { log: SILENT });
+  await using zk = await connect(server.connectString, { log: SILENT_LOG });
   async function applicationCaller(): Promise<void> {
     await call(zk, server.port);
   }

@@ -1,4 +1,5 @@
 /** Tests session renewal, default ACLs, parent creation, error details and tracing against real servers. */
+
 import assert from 'node:assert';
 import { subscribe, tracingChannel, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
@@ -15,10 +16,10 @@ import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { protectedCreate } from '#13-curator/protected-create.js';
 import { retry } from '#13-curator/retry.js';
 import { formatAddress } from '#runtime/network-error.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 import { CertificateAuthority } from '#testing/fixtures/certificates.node.js';
 import { describeServers, useSharedServer } from '#testing/harness/describe-servers.js';
 
-const SILENT_LOG = { info: () => {}, warn: () => {}, error: () => {} };
 const ALICE = { auth: [{ scheme: 'digest', auth: 'alice:secret' }] };
 
 describeServers('the client', (server) => {

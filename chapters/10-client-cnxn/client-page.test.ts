@@ -1,13 +1,14 @@
 /** Runs the examples in site/the-client.md. The first one gets a fresh server. */
+
 import { tracingChannel } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { afterEach, expect, test } from 'vitest';
 import { connect, type NodeConnectOptions } from '#10-client-cnxn/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 import { describeServers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { pageExamples, runExample } from '#testing/harness/page-examples.node.js';
 
-const SILENT_LOG = { info: () => {}, warn: () => {}, error: () => {} };
 const examples = pageExamples('site/the-client.md');
 
 describeServers("the client page's example", (server) => {

@@ -1,7 +1,9 @@
 /** Members with addresses in two networks, either of which may fail. */
+
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { freePort } from '#runtime/node/free-port.node.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 import { peers } from '#testing/peers/peers.node.js';
@@ -16,7 +18,6 @@ import {
 import { type SwitchableProxy, startSwitchableProxy } from '#testing/processes/switchable-proxy.node.js';
 
 const MULTI_ADDRESS = { 'multiAddress.enabled': 'true' };
-const SILENT = { info() {}, warn() {}, error() {} };
 
 /** One address per member. Its ports are proxied to the member, and refuse connections while the network is down. */
 class SwitchableNetwork implements AsyncDisposable {
@@ -92,7 +93,7 @@ describeWithPeers([peers.apacheServer], 'members with two addresses each', () =>
       const liveNetworks = [network, ...apacheNetworks];
       await Promise.all(liveNetworks.map((live) => live.up()));
       await zoo.waitUntilServing();
-      const client = await connect(zoo.connectString, { log: SILENT });
+      const client = await connect(zoo.connectString, { log: SILENT_LOG });
       expect(await client.create(`/${name}`)).toBe(`/${name}`);
       await client.close();
       await Promise.all(liveNetworks.map((live) => live.down()));

@@ -1,7 +1,9 @@
 /** Local sessions and read-only mode in mixed ensembles of our servers and Apache's. */
+
 import { expect, test } from 'vitest';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { connect } from '#10-client-cnxn/connect.node.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
@@ -14,7 +16,6 @@ import {
 } from '#testing/processes/ensemble-under-test.node.js';
 
 const SETTINGS = { ...GENEROUS_LIMITS, localSessionsEnabled: 'true', localSessionsUpgradingEnabled: 'true' };
-const SILENT = { info() {}, warn() {}, error() {} };
 
 describeWithPeers([peers.apacheServer], 'local sessions in a mixed ensemble', () => {
   // The highest server id becomes the leader.
@@ -31,7 +32,7 @@ describeWithPeers([peers.apacheServer], 'local sessions in a mixed ensemble', ()
         /^zk_global_sessions\t(\d+)$/m.exec(await sendFourLetterWord(zoo.member(id).clientPort, 'mntr'))?.[1];
       const clients = [];
       for (const { id, clientPort } of zoo.members.values()) {
-        const client = await connect(`127.0.0.1:${clientPort}`, { log: SILENT });
+        const client = await connect(`127.0.0.1:${clientPort}`, { log: SILENT_LOG });
         clients.push(client);
         expect(await client.create(`/plain${id}`)).toBe(`/plain${id}`);
         expect(await globalSessions(id)).toBe(String(id - 1));
@@ -62,11 +63,11 @@ describeWithPeers([peers.apacheServer], 'a member that has lost its quorum', () 
       };
       await Promise.all([1, 2, 3].map(start));
       await zoo.waitUntilServing();
-      const writer = await connect(zoo.connectString, { log: SILENT });
+      const writer = await connect(zoo.connectString, { log: SILENT_LOG });
       await writer.create('/payout', 'batch=7');
       await writer.close();
       await eventually('server 1 has the node', async () => {
-        const client = await connect(`127.0.0.1:${zoo.member(1).clientPort}`, { log: SILENT });
+        const client = await connect(`127.0.0.1:${zoo.member(1).clientPort}`, { log: SILENT_LOG });
         const stat = await client.exists('/payout');
         await client.close();
         return stat !== null;
@@ -76,7 +77,7 @@ describeWithPeers([peers.apacheServer], 'a member that has lost its quorum', () 
         const answer = await sendFourLetterWord(zoo.member(1).clientPort, 'srvr').catch(() => '');
         return answer.includes('\nMode: read-only\n');
       });
-      const reader = await connect(zoo.connectString, { canBeReadOnly: true, log: SILENT });
+      const reader = await connect(zoo.connectString, { canBeReadOnly: true, log: SILENT_LOG });
       expect(reader.state).toBe('ConnectedReadOnly');
       expect((await reader.getData('/payout')).data?.toString()).toBe('batch=7');
       await expect(reader.setData('/payout', '')).rejects.toThrow('NotReadOnly');

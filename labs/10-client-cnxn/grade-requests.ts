@@ -1,4 +1,5 @@
 /** The test harness of lab 10. It drives the learner's `OutstandingRequests` and records its behavior as strings. */
+
 import { Buffer } from 'node:buffer';
 import type { Clock } from '#00-introduction/world.js';
 import { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
@@ -11,6 +12,7 @@ import { DeliveryQueue } from '#10-client-cnxn/delivery-queue.js';
 import type { OutstandingRequests, RequestSocket } from '#10-client-cnxn/outstanding-requests.js';
 import { Packet } from '#10-client-cnxn/requests/client-request.js';
 import { ClientWatchRegistry } from '#10-client-cnxn/watches/client-watch-registry.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { fingerprintOf } from '../runner/checks/search.js';
 
@@ -20,7 +22,6 @@ const MAX_FRAME_BYTES = 1024 * 1024;
 /** 66 kB in UTF-8. With paths this long, each watch needs its own SetWatches request. */
 const PADDING = '…'.repeat(22_000);
 const UNSENT_REQUEST: SentRequest = { name: 'a request that was never sent', xid: 1, restores: null };
-const SILENT_LOG = { info: () => {}, warn: () => {}, error: () => {} };
 
 export interface SentRequest {
   readonly name: string;

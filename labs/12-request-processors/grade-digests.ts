@@ -1,11 +1,10 @@
 /** Locates a digest mismatch for the report. The server only counts them. */
-import type { Log } from '#00-introduction/world.js';
+
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import { recover } from '#32-storage/recovery.js';
 import { DryRunDisk } from '#runtime/dry-run-disk.js';
-
-const SILENT_LOG: Log = { info: () => {}, warn: () => {}, error: () => {} };
+import { SILENT_LOG } from '#runtime/silent-log.js';
 
 /**
  * Finds the first transaction whose logged digest is wrong, by a binary search over prefixes of the log.

@@ -6,12 +6,13 @@ import { serverId } from '#14-leader-election/server-id.js';
 import type { MasterAddress } from '#18-follower/leader-connector.js';
 import { Membership } from '#25-production-ensemble/membership.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
 import { serversUpTo } from '../runner/checks/quorum-kinds.js';
 import { reach } from '../runner/checks/situations.js';
-import { type ObserverModule, SILENT_LOG } from './grade-observer.js';
+import type { ObserverModule } from './grade-observer.js';
 
 export const MASTER_SITUATIONS = {
   soleVoter: 'observerMasterPort with no followers',

@@ -1,6 +1,6 @@
 /** Wraps the `Observer` under test, and records its input and effects as text. */
+
 import { Buffer } from 'node:buffer';
-import type { Log } from '#00-introduction/world.js';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import type { LearnerContext } from '#18-follower/learner-role.js';
 import type { Observer } from '#19-observer/observer.js';
@@ -9,6 +9,7 @@ import { ChannelError } from '#29-zab/quorum-channel.js';
 import { type InformAndActivatePacket, PacketType, packetName } from '#29-zab/quorum-packets.js';
 import { OutOfOrderError, PendingTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 
 export type ObserverModule = typeof import('#19-observer/observer.js');
@@ -19,7 +20,6 @@ const EPOCH_ZXID = 2n << 32n;
 /** The counter of the observer's last transaction at the start. */
 export const LAST_COUNTER = 5;
 export const MAX_BACKLOG_BYTES = 0x400_0000;
-export const SILENT_LOG: Log = { info: () => {}, warn: () => {}, error: () => {} };
 const ZEROS = Buffer.alloc(MAX_BACKLOG_BYTES);
 
 /** The first eight bytes of these two packets are the designated leader. */

@@ -3,7 +3,7 @@
  * the watch registry and the order of delivery above it are the real ones.
  */
 
-import type { Clock, Log, World } from '#00-introduction/world.js';
+import type { Clock, World } from '#00-introduction/world.js';
 import { ErrorCode, errorCodeName } from '#06-network-protocol/error-codes.js';
 import type { EventTypeName, KeeperStateName } from '#06-network-protocol/event-types.js';
 import { sessionId } from '#06-network-protocol/ids.js';
@@ -15,13 +15,13 @@ import { type ClientRequest, Packet } from '#10-client-cnxn/requests/client-requ
 import { ClientWatchRegistry, type WatchKind, watchKinds } from '#10-client-cnxn/watches/client-watch-registry.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 import { queueMacrotask } from '#simulator/world/macrotask.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { FakeServer, Tree } from './grade-fake-server.js';
 
 /** Timers up to this long, such as the backoff of `withRetry`, fire within the step that sets them. */
 const SHORT_TIMER_MS = 100;
-const SILENT_LOG: Log = { info: () => {}, warn: () => {}, error: () => {} };
 
 export class FakeCnxn {
   readonly chroot = new Chroot('');

@@ -1,12 +1,12 @@
 /** Tests of one-shot watchers that set their next watch after an `await`, which only Node.js can follow. */
+
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import { retry } from '#13-curator/retry.js';
 import { startServer } from '#commands/server/start-server.node.js';
-
-const SILENT_LOG = { info: () => {}, warn: () => {}, error: () => {} };
+import { SILENT_LOG } from '#runtime/silent-log.js';
 
 test.each(['getData', 'exists', 'getChildren'] as const)(
   'each of two watchers that call %s again after an await is called once per change',

@@ -1,4 +1,5 @@
 /** `zoowalk files check`: runs the server's startup recovery as a dry run, without writing to disk. */
+
 import { Command } from 'commander';
 import type { Log } from '#00-introduction/world.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
@@ -13,6 +14,7 @@ import { incompleteFuzzySnapshotError } from '#32-storage/startup/recovery-error
 import { type CommandContext, FilesError, type Terminal, warnIfNoLog } from '#commands/files/command-context.node.js';
 import { DryRunDisk } from '#runtime/dry-run-disk.js';
 import { RealDisk } from '#runtime/node/real-disk.node.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 
 /** Permissive settings that can read the files of any server. */
 const TOOL_SETTINGS = { extendedTypes: true, digest: true, maxElementBytes: 0 };
@@ -73,9 +75,8 @@ function check(settings: RecoverySettings, json: boolean, terminal: Terminal): Z
 }
 
 function checkEpochs(directory: string, lastZxid: Zxid): void {
-  const log: Log = { info() {}, warn() {}, error() {} };
   try {
-    Epochs.load({ disk: new DryRunDisk(new RealDisk()), log }, directory, lastZxid);
+    Epochs.load({ disk: new DryRunDisk(new RealDisk()), log: SILENT_LOG }, directory, lastZxid);
   } catch (error) {
     if (!(error instanceof EpochFileError)) throw error;
     throw new FilesError(

@@ -33,6 +33,7 @@ import {
   type OptionSchema,
   type OptionValidator,
 } from '#runtime/option-validation.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 
 /** The options of `startServer`. */
 export interface StartServerOptions {
@@ -205,5 +206,3 @@ function toProperties(
     dataDir,
   };
 }
-
-const SILENT_LOG: Log = { info() {}, warn() {}, error() {} };

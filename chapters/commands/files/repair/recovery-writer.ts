@@ -2,6 +2,7 @@
  * Writes the result of a recovery plan into new directories. The snapshot is written last, under a temporary name until
  * it is complete, so a server cannot mistake an interrupted repair for a finished one.
  */
+
 import type { Disk, DiskFile } from '#00-introduction/world.js';
 import { DataTree } from '#01-data-model/data-tree.js';
 import { writeEpochFile } from '#20-data-files/epoch-file.js';
@@ -19,6 +20,7 @@ import { writeReadableNodes } from '#commands/files/repair/corrupt-snapshot.js';
 import type { LogSegment } from '#commands/files/repair/recoverable-log.js';
 import { type BaseState, type RecoveryPlan, withFile } from '#commands/files/repair/recovery-plan.js';
 import { zeroFillReadErrors } from '#commands/files/repair/zero-fill-source.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 
 const UNFINISHED_PREFIX = 'unfinished.';
 
@@ -51,9 +53,8 @@ export async function writeRecoveredData(
 
 /** Startup refuses to replay across a gap, so this replays the logs itself and saves the result as a new snapshot. */
 async function writeFinalSnapshot(disk: Disk, into: DataDirectories): Promise<void> {
-  const silent = { info() {}, warn() {}, error() {} };
   const settings = { extendedTypes: true, digest: false, maxElementBytes: MAX_STORED_BYTES, trustEmptySnapshot: true };
-  const files = new DataFiles(disk, silent, { ...into, ...settings });
+  const files = new DataFiles(disk, SILENT_LOG, { ...into, ...settings });
   const [snapshot] = files.snapshots;
   if (snapshot === undefined) return;
   const data = files.load(snapshot);
@@ -62,7 +63,7 @@ async function writeFinalSnapshot(disk: Disk, into: DataDirectories): Promise<vo
       if (transaction.header.zxid > snapshot.zxid) applyTransaction(data, transaction);
     });
   }
-  lockNodesWithLostAcl(data.tree, silent);
+  lockNodesWithLostAcl(data.tree, SILENT_LOG);
   await takeSnapshot(disk, into.snapshotDirectory, data.tree, data.sessionTimeoutsMs, { lastZxid: false });
 }
 

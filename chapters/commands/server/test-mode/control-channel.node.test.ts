@@ -1,8 +1,8 @@
 import { Readable } from 'node:stream';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { type ControlCommands, serveCommands } from '#commands/server/test-mode/control-channel.node.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 
-const SILENT_LOG = { info() {}, warn() {}, error() {} };
 const COMMANDS: ControlCommands = {
   ping: { run: async () => {} },
   echo: { argument: 'TEXT', run: async (text) => ({ text }) },
