@@ -71,6 +71,13 @@ export const testParts: readonly TestPart[] = [
     isLong: true,
   },
   {
+    name: 'operations',
+    description: 'data survives backups, restores, cleanup jobs and a migration',
+    command: 'npm',
+    args: ['run', '--silent', 'operations', '--', '--short'],
+    isLong: true,
+  },
+  {
     name: ANSWERS,
     description: 'labs accept right answers and reject wrong ones',
     command: 'npm',

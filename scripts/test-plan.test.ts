@@ -10,7 +10,7 @@ const argsOf = ({ parts }: TestPlan, part: string) => parts.find(({ name }) => n
 test('the quick plan lists everything that it omits, and the command that runs it', () => {
   const plan = selectPlan({});
   const missing = testParts.filter(({ name }) => !namesOf(plan).includes(name));
-  expect(missing.map(({ name }) => name)).toEqual(['site', 'faults', 'answers', 'bugs']);
+  expect(missing.map(({ name }) => name)).toEqual(['site', 'faults', 'operations', 'answers', 'bugs']);
   for (const { description } of missing) expect(plan.omitted?.descriptions).toContain(description);
   for (const [subject, globs] of Object.entries(longTests)) {
     expect(plan.omitted?.descriptions).toContain(`tests of ${subject}`);

@@ -27,7 +27,7 @@ const program = new Command('npm test --')
   .option('--seed <seed>', 'run the property tests with another seed: an integer, or "random"', parseSeed)
   .addHelpText(
     'after',
-    `\nParts:\n${testParts.map((part) => `  ${part.name.padEnd(10)}${part.description}`).join('\n')}`,
+    `\nParts:\n${testParts.map((part) => `  ${part.name.padEnd(12)}${part.description}`).join('\n')}`,
   )
   .action(async (filters: string[], options: Options) => {
     if (options.seed !== undefined) process.env.ZOOWALK_TEST_SEED = String(options.seed);
@@ -63,7 +63,7 @@ async function runPlan({ parts, includesPeerTests, omitted }: TestPlan): Promise
   for (const failure of results.flatMap(({ failures }) => failures)) console.log(`\nfailed: ${truncateLines(failure)}`);
   console.log('');
   for (const { part, counts, seconds } of results) {
-    console.log(`${part.name.padEnd(10)}${formatCounts(counts)} in ${seconds.toFixed(1)} s`);
+    console.log(`${part.name.padEnd(12)}${formatCounts(counts)} in ${seconds.toFixed(1)} s`);
   }
   const missing = missingPeersMessage();
   if (missing) console.log(`\n${missing}`);

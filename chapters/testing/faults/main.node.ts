@@ -3,14 +3,13 @@
  *
  * Exit codes: 0 passed, 1 a check failed, 2 wrong usage.
  */
-import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { ProgressLine } from '#runtime/node/progress-line.node.js';
 import { FAULT_NAMES, FAULTS, type FaultName } from '#testing/faults/faults.node.js';
 import { failureOf, formatProgress, formatReport } from '#testing/faults/report.js';
 import { type RoundProgress, type RoundResult, runRound } from '#testing/faults/round.node.js';
+import { parseFile, parseSeconds, parseSeed } from '#testing/harness/option-parsers.node.js';
 import { programArguments } from '#testing/processes/zoowalk-process.node.js';
 
 interface Options {
@@ -21,7 +20,6 @@ interface Options {
 }
 
 const OUTPUT_DIRECTORY = fileURLToPath(new URL('../../../.scratch/faults', import.meta.url));
-const SECONDS_PER_UNIT: Readonly<Record<string, number>> = { '': 1, s: 1, m: 60, h: 3600 };
 
 const faultList = FAULT_NAMES.map((name) => `  ${name.padEnd(23)}${FAULTS[name].summary}`).join('\n');
 
@@ -79,26 +77,10 @@ async function run({ seed = Date.now() % 1_000_000, duration, faults, server }: 
   return 1;
 }
 
-function parseSeed(text: string): number {
-  if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError('Expected a whole number of at most 15 digits.');
-  return Number(text);
-}
-
-function parseSeconds(text: string): number {
-  const [, count, unit = ''] = /^(\d{1,9})([smh]?)$/.exec(text) ?? [];
-  if (count === undefined) throw new InvalidArgumentError('Expected seconds, minutes or hours: 600, 10m or 2h.');
-  return Number(count) * (SECONDS_PER_UNIT[unit] as number);
-}
-
 function parseFaults(text: string): FaultName[] {
   const prefixes = text.split(',');
   const matches = (name: string, prefix: string): boolean => name === prefix || name.startsWith(`${prefix}-`);
   const unknown = prefixes.find((prefix) => !FAULT_NAMES.some((name) => matches(name, prefix)));
   if (unknown !== undefined) throw new InvalidArgumentError(`No fault is named "${unknown}"; --help lists them.`);
   return FAULT_NAMES.filter((name) => prefixes.some((prefix) => matches(name, prefix)));
-}
-
-function parseFile(path: string): string {
-  if (!existsSync(path)) throw new InvalidArgumentError('No such file. Name the dist/zoowalk.js of a build.');
-  return resolve(path);
 }

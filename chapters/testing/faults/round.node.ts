@@ -17,6 +17,7 @@ import { LogCollector } from '#testing/faults/log-collector.node.js';
 import { RecordedClients } from '#testing/faults/recorded-clients.node.js';
 import { Violation, waitUntilResolved, withDeadline } from '#testing/faults/violation.node.js';
 import { Workload } from '#testing/faults/workload.node.js';
+import { shuffled } from '#testing/harness/shuffled.js';
 import { readConvergedTree } from '#testing/processes/converged-tree.node.js';
 
 export interface RoundPlan {
@@ -188,9 +189,4 @@ class Round {
     const violation = this.cluster.ensemble.violation ?? workload.violation;
     if (violation) throw violation;
   }
-}
-
-function shuffled<T>(items: readonly T[], random: SeededRandom): T[] {
-  const remaining = [...items];
-  return items.flatMap(() => remaining.splice(random.integer(remaining.length), 1));
 }
