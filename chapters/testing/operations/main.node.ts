@@ -31,6 +31,7 @@ interface Options {
 const OUTPUT_DIRECTORY = fileURLToPath(new URL('../../../.scratch/operations', import.meta.url));
 /** A message can end with a server's whole log, which is also saved. */
 const MAX_DETAIL_LINES = 6;
+const STACK_FRAME = /^\s+at /;
 
 const STEPS_HELP = `
 Members 1 to 3 vote, and 4 is an observer. At first, all are stopped and set to run Zoowalk.
@@ -130,7 +131,7 @@ async function runAndReport(name: string, steps: readonly Step[], program: Progr
 function describeOutcome({ acknowledgedWrites, refusedRestores, failure }: Outcome): string[] {
   const refusals = refusedRestores === 0 ? [] : [`Restores that were refused, and so not tested: ${refusedRestores}`];
   if (failure === null) return [`survived, with ${acknowledgedWrites} acknowledged writes`, ...refusals];
-  const [summary, ...details] = failure.message.trimEnd().split('\n');
+  const [summary, ...details] = failure.message.split('\n').filter((line) => line !== '' && !STACK_FRAME.test(line));
   return [
     `failed at ${summary}`,
     ...details.slice(-MAX_DETAIL_LINES),
