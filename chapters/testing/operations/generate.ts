@@ -35,6 +35,7 @@ class SequenceBuilder {
   /** Each start begins a log, and a follower takes no snapshot when it starts. */
   private readonly logsSinceSnapshot = new Map<number, number>();
   private lastBackup: StepName | null = null;
+  private snapCount: number | null = null;
   private isLoadOn = false;
 
   constructor(seed: number) {
@@ -71,7 +72,10 @@ class SequenceBuilder {
 
   private setUp(): void {
     if (this.chance(0.35)) this.emit('separate-logs');
-    if (this.chance(0.3)) this.emit('set', `snapCount=${this.pick([100, 400])}`);
+    if (this.chance(0.3)) {
+      this.snapCount = this.pick([100, 400]);
+      this.emit('set', `snapCount=${this.snapCount}`);
+    }
     if (this.chance(0.2)) this.emit('set', 'autopurge.purgeInterval=1');
     if (this.chance(0.3)) this.emit('set', 'reconfigEnabled=true');
     if (this.chance(0.25)) this.swap(this.chance(0.5) ? VOTERS : this.some(this.members));
@@ -157,7 +161,11 @@ class SequenceBuilder {
     for (const id of order) this.logsSinceSnapshot.set(id, Number.POSITIVE_INFINITY);
     if (this.chance(0.4)) return;
     this.emit('check');
-    if (this.chance(0.7)) this.snapshot(this.running);
+    if (this.chance(0.7)) {
+      // A periodic snapshot is fuzzy, so zxids that have gone back affect it differently than a requested one.
+      if (way === 'restore-zero' && this.snapCount !== null) this.emit('write', this.snapCount);
+      else this.snapshot(this.running);
+    }
     this.restartAll();
   }
 

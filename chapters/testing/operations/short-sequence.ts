@@ -13,7 +13,7 @@ export const SHORT_SEQUENCE: readonly Step[] = [
   'write:20 stop:1,2,3,4 start:1,2 backup-newest:leader restore-files:1,2 start:1,2,3 check',
   // A cron job counts files.
   'load:on large:60 keep-newest:1,2,3 restart:leader check',
-  // The restored znodes are newer than the snapshot's name says. They must reach an empty member, and the next snapshot.
-  'backup-download:1 load:off restore-zero:1,2 start:1,2,3 check snapshot:1,2,3 restart:1,2,3 check',
+  // The restored znodes are newer than the snapshot's name says. They must reach an empty member, and survive a restart.
+  'backup-download:1 load:off restore-zero:1,2 start:1,2,3 check restart:1,2,3 check',
   'load:on purge:1 kill:1 wipe:1 start:1 check',
 ].flatMap(parseSteps);
