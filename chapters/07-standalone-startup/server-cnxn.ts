@@ -28,7 +28,7 @@ import {
 } from '#05-jute/records/proto.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { KeeperState } from '#06-network-protocol/event-types.js';
-import { FrameLengthError, FrameParser } from '#06-network-protocol/framing.js';
+import { FrameLengthError } from '#06-network-protocol/framing.js';
 import { readConnectRequest, writeConnectResponse } from '#06-network-protocol/handshake.js';
 import { hex, NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
@@ -36,6 +36,8 @@ import { Xid } from '#06-network-protocol/xids.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
 import type { BackloggedConnection, BacklogLimit } from '#07-standalone-startup/back-pressure/backlog-limit.js';
 import { ReplyBudget } from '#07-standalone-startup/back-pressure/reply-budget.js';
+import type { RequestBudget } from '#07-standalone-startup/back-pressure/request-budget.js';
+import { RequestParser } from '#07-standalone-startup/back-pressure/request-parser.js';
 import { SendQueue } from '#07-standalone-startup/back-pressure/send-queue.js';
 import type { FourLetterResponse, MonitoredConnection } from '#07-standalone-startup/four-letter-words.js';
 import type { OutputPool } from '#07-standalone-startup/output-pool.js';
@@ -60,6 +62,8 @@ export interface CnxnServer {
   readonly maxElementBytes: number;
   /** Too many requests are outstanding: connections that are waiting for a reply should stop reading. */
   readonly isOverloaded: boolean;
+  /** Absent on a server that accepts no sessions. */
+  readonly requestBudget?: RequestBudget;
   /** Whether the server serves only reads. Reported to clients in the ConnectResponse. */
   readonly isReadOnly: boolean;
 
@@ -139,7 +143,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
 
   private readonly server: CnxnServer;
   private readonly connection: Connection;
-  private readonly parser: FrameParser;
+  private readonly parser: RequestParser;
   private readonly input: BinaryInputArchive;
   private readonly outputPool: OutputPool;
   private readonly backlogLimit: BacklogLimit;
@@ -171,7 +175,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     this.establishedMs = server.clock.wallMs();
     // The TLS handshake has already verified the client certificate, if any.
     this.identities = server.access.identitiesOf(connection);
-    this.parser = new FrameParser(server.maxFrameBytes);
+    this.parser = new RequestParser(this, server.maxFrameBytes);
     this.input = new BinaryInputArchive(NO_BYTES, 0, 0, server.maxElementBytes);
   }
 
@@ -242,7 +246,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   }
 
   private readFrame(): void {
-    const { buffer, start, end } = this.parser;
+    const { buffer, start, end } = this.parser.frame;
     if (!this.server.checkRequestSize(end - start)) throw new TooManyLargeRequestsError(end - start);
     this.input.reset(buffer, start, end);
     this.countReceived(LENGTH_BYTES + end - start);
@@ -260,7 +264,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
 
   /** Copies the current request from `start` to its end, so that it can outlive the parser's buffer. */
   copyBody(start: number): Buffer {
-    return Buffer.from(this.parser.buffer.subarray(start, this.parser.end));
+    return Buffer.from(this.parser.frame.buffer.subarray(start, this.parser.frame.end));
   }
 
   /** The new identities apply to all later requests and to no earlier ones. */
@@ -336,7 +340,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   private checkFourLetterWord(): boolean {
     this.countReceived(FOUR_LETTER_WORD_BYTES);
     this.isClosing = true;
-    const command = this.parser.buffer.toString('latin1', 0, FOUR_LETTER_WORD_BYTES);
+    const command = this.parser.frame.buffer.toString('latin1', 0, FOUR_LETTER_WORD_BYTES);
     const response = this.tryFourLetterWord(command);
     if (response === null) return false;
     if (typeof response === 'string') this.sendText(response);
@@ -434,6 +438,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     if (this.isClosing) return;
     this.isAwaitingHandshake = false;
     this.session = session;
+    this.parser.budget = this.server.requestBudget ?? null;
     this.writeConnectResponse(session);
     this.resumeIfReady();
   }
@@ -570,7 +575,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   }
 
   private mustPause(): boolean {
-    if (this.isAwaitingHandshake || this.isFull) return true;
+    if (this.isAwaitingHandshake || this.isFull || this.parser.isWaitingForRoom) return true;
     return this.outstanding > 0 && this.server.isOverloaded;
   }
 }

@@ -20,6 +20,7 @@ import type { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import type { AuthPacket, ConnectRequest } from '#05-jute/records/proto.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { hex, NO_SESSION, type SessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
+import { RequestBudget } from '#07-standalone-startup/back-pressure/request-budget.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import {
   type FourLetterResponse,
@@ -37,7 +38,7 @@ import type { Operation } from '#12-request-processors/operations/operation.js';
 import { type DecodedRequest, decodeRequest } from '#12-request-processors/operations/operation-table.js';
 import { createSession } from '#12-request-processors/operations/session.js';
 import { StatCache } from '#12-request-processors/replies/stat-cache.js';
-import type { RawRequest, Request, Reservation } from '#12-request-processors/request.js';
+import { forwardedSizeBytes, type RawRequest, type Request, type Reservation } from '#12-request-processors/request.js';
 import type { ChainOwner, RequestChain, RoleReport } from '#12-request-processors/request-chain.js';
 import { RequestThrottler } from '#12-request-processors/request-throttler.js';
 import type { ServerState } from '#12-request-processors/server-state.js';
@@ -91,6 +92,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
   private readonly inProcess = new RequestsInProcess();
   private readonly throttler: RequestThrottler;
   readonly connectionThrottle: ConnectionThrottle;
+  readonly requestBudget: RequestBudget;
   private isStopped = false;
 
   constructor(dependencies: ServerDependencies) {
@@ -106,6 +108,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     this.access = new BoundedAccessControl(config);
     this.connectionThrottle = new ConnectionThrottle(world, config);
     const { clock, watches, access, stats, inProcess } = this;
+    this.requestBudget = new RequestBudget(clock, inProcess, () => this.cnxns.resumePaused());
     const audit = config.auditEnabled ? new AuditLog(this.log, access) : undefined;
     const { tree } = database;
     this.state = { clock, tree, statCache: new StatCache(tree), watches, access, stats, inProcess, audit };
@@ -277,10 +280,10 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     const { operation, record } = decoded;
     const isForwarded = this.chain.forwardsWrites && (operation.kind === 'write' || operation.awaitsLeader);
     const raw = isForwarded ? { opcode, body: cnxn.copyBody(bodyStart) } : null;
-    const largeBytes = this.isLarge(frameBytes) ? frameBytes : 0;
-    this.inProcess.largeBytes += largeBytes;
     const reservation = this.reserve(cnxn, session, decoded, frameBytes);
-    this.throttler.submit(this.newRequest(session, operation, record, cnxn, xid, largeBytes, raw, reservation));
+    const request = this.newRequest(session, operation, record, cnxn, xid, frameBytes, raw, reservation);
+    this.inProcess.onRead(request);
+    this.throttler.submit(request);
   }
 
   /** A read with nothing ahead of it needs no reservation: its reply is counted before the next request is read. */
@@ -305,7 +308,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     record: unknown,
     requester: ServerCnxn,
     xid: number,
-    largeBytes: number,
+    frameBytes: number,
     raw: RawRequest | null,
     reservation: Reservation | null,
   ): Request {
@@ -319,7 +322,8 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
       owner: this.dependencies.serverId,
       raw,
       receivedMs: requester.receivedMs,
-      largeBytes,
+      largeBytes: this.isLarge(frameBytes) ? frameBytes : 0,
+      sizeBytes: raw === null ? frameBytes : forwardedSizeBytes(frameBytes, requester.identities),
       reservation,
       awaitsCommit: operation.kind === 'write' || (this.chain.isReplicated && operation.awaitsLeader === true),
       txn: null,
@@ -374,6 +378,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
   onClosed(cnxn: ServerCnxn): void {
     this.stats.connectionsClosed++;
     this.cnxns.remove(cnxn);
+    this.requestBudget.release(cnxn);
     this.watches.removeWatcher(cnxn);
   }
 

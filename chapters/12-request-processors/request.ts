@@ -53,6 +53,8 @@ export interface Request {
   readonly receivedMs: number;
   /** The frame length if this is a large request, otherwise 0. */
   readonly largeBytes: number;
+  /** What the byte budgets count for it. A leader raises this if the transaction turns out to be larger. */
+  sizeBytes: number;
   /** Its share of the connection's reply budget, released when it is answered. */
   readonly reservation?: Reservation | null;
 
@@ -67,7 +69,14 @@ export function createInternalRequest(
   fields: Pick<Request, 'owner' | 'receivedMs' | 'session' | 'operation' | 'record'>,
 ): Request {
   const withoutClient = { requester: null, identities: NO_IDENTITIES, raw: null } as const;
-  return { ...fields, ...withoutClient, xid: 0, largeBytes: 0, awaitsCommit: true, txn: null };
+  return { ...fields, ...withoutClient, xid: 0, largeBytes: 0, sizeBytes: 0, awaitsCommit: true, txn: null };
+}
+
+/** A forwarded request carries a copy of its client's identities, which can be much longer than its body. */
+export function forwardedSizeBytes(bodyBytes: number, identities: Identities): number {
+  let sizeBytes = bodyBytes;
+  for (const { id } of identities) sizeBytes += id?.length ?? 0;
+  return sizeBytes;
 }
 
 export interface Reservation {

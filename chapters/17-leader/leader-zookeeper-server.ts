@@ -19,7 +19,7 @@ import { decodeRequest, unimplementedWrite } from '#12-request-processors/operat
 import { closeSession, createSession } from '#12-request-processors/operations/session.js';
 import type { RequestProcessor } from '#12-request-processors/prep-request-processor.js';
 import { PrimaryChain, type PrimaryChainDependencies } from '#12-request-processors/primary-chain.js';
-import type { Request } from '#12-request-processors/request.js';
+import { forwardedSizeBytes, type Request } from '#12-request-processors/request.js';
 import type { ChainOwner, LearnerStats, RoleReport } from '#12-request-processors/request-chain.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { AckLatencyTracker } from '#17-leader/health/ack-latency-tracker.js';
@@ -68,6 +68,8 @@ export interface LeaderZooKeeperServerDependencies {
   readonly stepDown: (reason: string) => void;
   /** Called when the server can no longer acknowledge writes. */
   readonly onFailure: (error: unknown) => void;
+  /** Called after `forwardedBytes` may have dropped. */
+  readonly onCommit?: () => void;
   /** Lets the capstone lab substitute its own broadcast. */
   readonly createProposals?: (sink: ProposalSink<Proposal>) => Proposals<Proposal>;
 }
@@ -80,6 +82,8 @@ export class LeaderZooKeeperServer {
   lastProposedZxid = NO_ZXID;
   /** The size of the proposals that are not committed yet. */
   outstandingBytes = 0;
+  /** The size of the uncommitted writes that do not come from this server's clients. */
+  forwardedBytes = 0;
   private readonly dependencies: LeaderZooKeeperServerDependencies;
   /** Null unless `reconfigEnabled` is set. */
   private readonly reconfig: ReconfigCoordinator | null;
@@ -120,11 +124,14 @@ export class LeaderZooKeeperServer {
   /** Passes a write that a learner has forwarded to the request processors. */
   submitLearnerRequest(learnerId: ServerId, packet: RequestPacket): void {
     const { session, operation, record } = this.decodeLearnerRequest(learnerId, packet);
+    const identities = packet.identities ?? [];
+    const sizeBytes = forwardedSizeBytes(packet.body.length, identities);
+    this.forwardedBytes += sizeBytes;
     // The same fields in the same order as in a client's request, so that V8 optimizes the chain for one shape.
     this.chain.submit({
       requester: null,
       session,
-      identities: packet.identities ?? [],
+      identities,
       xid: packet.xid,
       operation,
       record,
@@ -132,6 +139,7 @@ export class LeaderZooKeeperServer {
       raw: null,
       receivedMs: this.dependencies.member.world.clock.monotonicMs(),
       largeBytes: 0,
+      sizeBytes,
       reservation: null,
       awaitsCommit: true,
       txn: null,
@@ -297,7 +305,7 @@ export class LeaderZooKeeperServer {
     invariant('only-transactions-are-proposed', txn !== null);
     const bytes = encodeTransaction(txn);
     this.ackLatencies.onProposal(txn.header.zxid);
-    this.outstandingBytes += bytes.length;
+    this.countOutstanding(request, bytes.length);
     if (!this.proposals.propose({ zxid: txn.header.zxid, bytes, request })) {
       this.dependencies.stepDown(`epoch ${this.dependencies.epoch} has run out of zxids`);
       return;
@@ -311,10 +319,25 @@ export class LeaderZooKeeperServer {
     invariant('commits-are-consecutive', this.commitCount === 0 || proposal.zxid === this.lastCommittedZxid + 1n);
     this.lastCommittedZxid = proposal.zxid;
     this.commitCount++;
-    this.outstandingBytes -= proposal.bytes.length;
+    this.countCommitted(proposal);
     this.ackLatencies.onCommit(proposal.zxid);
     this.dependencies.member.database.committedLog.add(proposal);
     this.reconfig?.onCommit(proposal.zxid);
     this.finalProcessor.process(proposal.request);
+  }
+
+  /** A transaction can be far larger than its request, as when an `auth` ACL expands. The budgets count the larger. */
+  private countOutstanding(request: Request, txnBytes: number): void {
+    const growthBytes = Math.max(0, txnBytes - request.sizeBytes);
+    this.outstandingBytes += txnBytes;
+    request.sizeBytes += growthBytes;
+    if (request.requester === null) this.forwardedBytes += growthBytes;
+    else this.zkServer.state.inProcess.sizeBytes += growthBytes;
+  }
+
+  private countCommitted({ request, bytes }: Proposal): void {
+    this.outstandingBytes -= bytes.length;
+    if (request.requester === null) this.forwardedBytes -= request.sizeBytes;
+    this.dependencies.onCommit?.();
   }
 }

@@ -20,6 +20,7 @@ import { QuorumOracleMaj } from '#14-leader-election/quorum-oracle-maj.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { AckQuorumCheck } from '#17-leader/health/ack-quorum-check.js';
+import { LearnerThrottle } from '#17-leader/health/learner-throttle.js';
 import { LeaderZooKeeperServer } from '#17-leader/leader-zookeeper-server.js';
 import { listenForLearners } from '#17-leader/learner-cnx-acceptor.js';
 import type { LearnerHandler, LearnerLink, LearnerMaster } from '#17-leader/learner-handler.js';
@@ -51,6 +52,7 @@ export class Leader implements Role, LearnerMaster {
   /** Resolves when the broadcast phase starts. */
   readonly serving: Promise<void>;
   readonly restored: Promise<void> | null;
+  readonly throttle: LearnerThrottle;
   /** Only ever advances. The role can end in any phase. */
   private phase: ZabPhase | 'ended' = 'discovery';
   /** Null before the broadcast phase. */
@@ -73,6 +75,7 @@ export class Leader implements Role, LearnerMaster {
     this.initialConfiguration = member.membership.committed;
     this.newEpoch = new NewEpoch(member);
     this.ackQuorumCheck = new AckQuorumCheck(member);
+    this.throttle = new LearnerThrottle(member.world.clock, this);
     this.learners = new LearnerRegistry(this, {
       onDisconnect: (id) => {
         this.broadcast?.server.removeLearner(id);
@@ -239,6 +242,7 @@ export class Leader implements Role, LearnerMaster {
       epoch,
       learners: this.learners,
       expiryHorizonMs: (nowMs) => pingRounds.expiryHorizonMs(nowMs, this.learners.syncedIds),
+      onCommit: () => this.throttle.onCommit(),
       stepDown: (reason) => this.stepDown(reason),
       onFailure: (error) => this.fail(error),
     });
@@ -296,13 +300,17 @@ export class Leader implements Role, LearnerMaster {
     return this.broadcast?.server.outstandingBytes ?? 0;
   }
 
+  get forwardedBytes(): number {
+    return this.broadcast?.server.forwardedBytes ?? 0;
+  }
+
   /** Runs twice per tick: pings the learners, and steps down unless a quorum of them is still connected. */
   private checkQuorum(broadcast: BroadcastState): void {
     if (this.phase !== 'broadcast') return;
     const { id, world, serverConfig, verifier, membership } = this.member;
     const { server, pingRounds } = broadcast;
     this.learners.disconnectLaggingFollowers(server.lastProposedZxid);
-    pingRounds.startRound(world.clock.monotonicMs());
+    pingRounds.startRound(world.clock.monotonicMs(), this.throttle.isThrottling);
     this.learners.ping(server.proposals.pingZxid);
     const syncedIds = new Set([id, ...this.learners.syncedIds]);
     if (membership.committed instanceof QuorumOracleMaj) {

@@ -16,6 +16,7 @@ import { hex, NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { PROGRESS_INTERVAL_BYTES, withProgressRequest } from '#16-leader-follower-sync/sync-progress.js';
 import { syncFollower } from '#16-leader-follower-sync/synchronization.js';
+import type { LearnerThrottle } from '#17-leader/health/learner-throttle.js';
 import { SyncLimitCheck } from '#17-leader/health/sync-limit-check.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { MAX_LAG_BYTES } from '#29-zab/member/member-log.js';
@@ -38,6 +39,8 @@ export interface LearnerMaster {
   readonly serving: Promise<void>;
   /** The size of the proposals that are not committed yet. A follower may be that far behind without lagging. */
   readonly outstandingBytes?: number;
+  /** Decides when a packet reaches `processPacket`. Default: at once. */
+  readonly throttle?: Pick<LearnerThrottle, 'submit' | 'remove'>;
   /** Admits a learner that has identified itself. @returns its id, which is assigned if it has none @throws {ChannelError} */
   registerLearner(learner: LearnerHandler, id: ServerId | null): ServerId | Promise<ServerId>;
   /**
@@ -235,20 +238,23 @@ export class LearnerHandler {
     );
     channel.setReadTimeoutMs(quorumConfig.syncLimitTicks * serverConfig.tickTimeMs);
     const link: LearnerLink = { id, send: (packet) => channel.send(packet) };
+    const process = (packet: LearnerPacket): void => learnerMaster.processPacket(link, packet);
     await channel.readPackets(
-      (record) => this.onPacket(link, decodePacket(record, 'learner')),
+      (record) => this.onPacket(decodePacket(record, 'learner'), process),
       () => learnerMaster.onBatchDone(),
     );
   }
 
-  private onPacket(link: LearnerLink, packet: LearnerPacket): void {
+  private onPacket(packet: LearnerPacket, process: (packet: LearnerPacket) => void): void {
     this.packetsReceived++;
     if (packet.type === PacketType.request) this.requestsReceived++;
     if (packet.type === PacketType.ack && this.isFollower) {
       this.syncLimitCheck ??= new SyncLimitCheck(this.learnerMaster.member.quorumConfig.syncLimitTicks);
       if (packet.zxid > this.lastAckedZxid) this.lastAckedZxid = packet.zxid;
     }
-    this.learnerMaster.processPacket(link, packet);
+    const { throttle } = this.learnerMaster;
+    if (throttle) throttle.submit(this, packet, process);
+    else process(packet);
   }
 
   /** Disconnects a follower that has left a proposal unacknowledged for `syncLimit`. Call this once per ping round. */

@@ -124,6 +124,7 @@ export class LearnerRegistry implements LearnerSet {
     channel.close();
     this.handlers.delete(learner);
     this.forwarding.delete(learner);
+    this.learnerMaster.throttle?.remove(learner);
     const isReplaced = [...this.handlers].some((other) => other.id === id);
     if (id !== null && !isReplaced) this.callbacks.onDisconnect(id);
     if (this.isClosed) return;

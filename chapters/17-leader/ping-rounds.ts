@@ -28,9 +28,12 @@ export class PingRounds {
     this.previousRoundMs = nowMs;
   }
 
-  /** The leader pings its learners. */
-  startRound(nowMs: number): void {
-    if (this.isRoundOverdue(nowMs)) this.stallEndMs = nowMs;
+  /**
+   * The leader pings its learners.
+   * @param areRepliesDelayed whether replies may be stuck behind throttled requests, which counts as a stall
+   */
+  startRound(nowMs: number, areRepliesDelayed = false): void {
+    if (areRepliesDelayed || this.isRoundOverdue(nowMs)) this.stallEndMs = nowMs;
     this.previousRoundMs = this.latestRoundMs;
     this.latestRoundMs = nowMs;
   }

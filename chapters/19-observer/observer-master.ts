@@ -17,6 +17,7 @@ import type { Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { isReconfigTxn } from '#06-network-protocol/txn.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
+import { FORWARDED_BUDGET_BYTES } from '#17-leader/health/learner-throttle.js';
 import { listenForLearners } from '#17-leader/learner-cnx-acceptor.js';
 import type { LearnerHandler, LearnerLink, LearnerMaster } from '#17-leader/learner-handler.js';
 import { LearnerRegistry } from '#17-leader/learner-registry.js';
@@ -48,6 +49,7 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster {
   private readonly context: LearnerContext;
   private readonly observers: LearnerRegistry;
   private readonly listeners: Promise<readonly Listener[]>;
+  private isThrottling = false;
   private timer: Timer | null = null;
   /** Who is waiting for each outstanding reply from the leader, oldest first. Null stands for this server. */
   private readonly pendingReplies = {
@@ -85,6 +87,7 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster {
 
   private ping(): void {
     const { world, serverConfig, database } = this.member;
+    this.throttleObservers();
     this.observers.ping(database.tree.lastProcessedZxid);
     this.timer = world.clock.schedule(serverConfig.tickTimeMs / 2, () => this.ping());
   }
@@ -181,7 +184,18 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster {
     }
   }
 
-  onBatchDone(): void {}
+  onBatchDone(): void {
+    this.throttleObservers();
+  }
+
+  /** Passes the leader's back-pressure on to the observers. They send no ACKs, so no commit waits for them. */
+  private throttleObservers(): void {
+    const { channel } = this.context.upstream;
+    const isBacklogged = channel.unsentBytes > FORWARDED_BUDGET_BYTES;
+    if (!isBacklogged && !this.isThrottling) return;
+    this.isThrottling = isBacklogged;
+    for (const observer of this.observers.syncedObservers) observer.channel.setThrottled(isBacklogged);
+  }
 
   // ----------------------------------------------------------------------------------------- routing replies
 

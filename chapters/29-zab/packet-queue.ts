@@ -1,13 +1,13 @@
 /**
  * The bytes that a quorum connection has not handed to its socket yet, kept in chunks.
  *
- * The socket gets one chunk at a time. A backlog therefore takes no more memory than its length, however small its
+ * The socket gets one chunk at a time. A backlog therefore takes little more memory than its length, however small its
  * packets are, and each chunk that the socket accepts shows that the peer is still reading. A client's `SendQueue`
  * makes the opposite choice: it holds views of large znode data in order not to copy it.
  *
  * @apache server.quorum.LearnerHandler#queuedPackets
  */
-import type { Buffer } from 'node:buffer';
+import { Buffer } from 'node:buffer';
 import type { Connection } from '#00-introduction/world.js';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { Fifo } from '#runtime/fifo.js';
@@ -51,7 +51,9 @@ export class PacketQueue {
 
   private sealTail(): void {
     if (this.tail.position === 0) return;
-    this.pushChunk(this.tail.bytes());
+    const bytes = this.tail.bytes();
+    // An archive grows by doubling, and the limits on a backlog do not count the unused part.
+    this.pushChunk(this.tail.capacityBytes - bytes.length > CHUNK_BYTES / 16 ? Buffer.from(bytes) : bytes);
     this.tail = new BinaryOutputArchive(INITIAL_TAIL_BYTES);
   }
 

@@ -71,6 +71,7 @@ export class QuorumChannel implements ConnectionHandler {
   private failure: ChannelError | null = null;
   private readTimer: Timer | null = null;
   private isPaused = false;
+  private isThrottled = false;
   /** The unread bytes are `buffer` from `start` to `end`. */
   private buffer = Buffer.alloc(0);
   private start = 0;
@@ -292,7 +293,7 @@ export class QuorumChannel implements ConnectionHandler {
     const scheduleTimeout = (): void => {
       const timer = this.clock.schedule(remainingMs(), () => {
         // A paused socket receives nothing, which is not the peer's fault.
-        if (this.isPaused) this.lastReceivedMs = this.clock.monotonicMs();
+        if (this.isPaused || this.isThrottled) this.lastReceivedMs = this.clock.monotonicMs();
         if (remainingMs() > 0) scheduleTimeout();
         // If it was this server that stalled, the peer's packets are waiting in the socket: read them first.
         else this.clock.atEndOfTurn(() => onTimeout(timer));
@@ -306,6 +307,15 @@ export class QuorumChannel implements ConnectionHandler {
     };
     this.lastReceivedMs = this.clock.monotonicMs();
     scheduleTimeout();
+  }
+
+  /** Stops or resumes reading from the socket during `readPackets`. What has already arrived is still delivered. */
+  setThrottled(isThrottled: boolean): void {
+    if (isThrottled === this.isThrottled || this.failure) return;
+    this.isThrottled = isThrottled;
+    this.lastReceivedMs = this.clock.monotonicMs();
+    if (isThrottled) this.connection?.pause();
+    else this.connection?.resume();
   }
 
   private startReading(reader: Reader): void {

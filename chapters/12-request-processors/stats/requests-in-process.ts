@@ -1,5 +1,5 @@
 /**
- * Counts the client requests in the request processors, and the bytes of large requests. Internal requests are not
+ * Counts the client requests in the request processors, and their bytes. Internal requests are not
  * counted, so that no limit can block the server's own work.
  *
  * @apache server.ZooKeeperServer#getInProcess, server.ZooKeeperServer#getLargeRequestBytes
@@ -8,6 +8,7 @@
 interface CountedRequest {
   readonly requester: object | null;
   readonly largeBytes: number;
+  readonly sizeBytes: number;
 }
 
 export class RequestsInProcess {
@@ -17,18 +18,27 @@ export class RequestsInProcess {
    * The total size of large requests that have been read but not yet answered, including those in the throttler queue.
    */
   largeBytes = 0;
+  /** The same total for requests of any size. */
+  sizeBytes = 0;
+
+  onRead(request: CountedRequest): void {
+    this.largeBytes += request.largeBytes;
+    this.sizeBytes += request.sizeBytes;
+  }
 
   onStarted({ requester }: CountedRequest): void {
     if (requester !== null) this.count++;
   }
 
   onFinished(request: CountedRequest): void {
-    if (request.requester !== null) this.count--;
-    this.largeBytes -= request.largeBytes;
+    if (request.requester === null) return;
+    this.count--;
+    this.onDropped(request);
   }
 
   /** Called for a request that was read but dropped before it started. */
   onDropped(request: CountedRequest): void {
     this.largeBytes -= request.largeBytes;
+    this.sizeBytes -= request.sizeBytes;
   }
 }
