@@ -84,13 +84,23 @@ export class Quotas {
 
   /** Registers the quotas in a loaded snapshot and recomputes their usage. */
   restore(): void {
+    for (const limited of this.limitedPaths()) {
+      this.limited.add(limited);
+      this.recount(limited);
+    }
+  }
+
+  /** All quotas, for monitoring. */
+  *list(): Generator<{ path: string; limits: StatsTrack | null; usage: StatsTrack | null }> {
+    for (const path of this.limitedPaths())
+      yield { path, limits: this.read(path, LIMIT_NODE), usage: this.read(path, STAT_NODE) };
+  }
+
+  private *limitedPaths(): Generator<string> {
     const stack = [QUOTA_PATH];
     for (let nodePath = stack.pop(); nodePath !== undefined; nodePath = stack.pop()) {
       const limited = quotaTargetOf(nodePath, LIMIT_NODE);
-      if (limited !== null) {
-        this.limited.add(limited);
-        this.recount(limited);
-      }
+      if (limited !== null) yield limited;
       for (const name of this.nodes.get(nodePath)?.children ?? []) stack.push(`${nodePath}/${name}`);
     }
   }

@@ -70,6 +70,7 @@ export type MonitoredTree = Pick<
   | 'ephemeralOwners'
   | 'ephemerals'
   | 'digest'
+  | 'quotas'
 >;
 
 export interface MonitoredWatches {

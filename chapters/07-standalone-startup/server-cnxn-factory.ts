@@ -19,7 +19,9 @@ import { NO_PORT, type ServerConfig } from '#07-standalone-startup/config/server
 import { OutputPool } from '#07-standalone-startup/output-pool.js';
 import { type CnxnServer, ServerCnxn } from '#07-standalone-startup/server-cnxn.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
-import { formatAddress, isWildcard } from '#runtime/network-error.js';
+import { ServerStats } from '#12-request-processors/stats/server-stats.js';
+import { formatAddress, isLoopback, isWildcard } from '#runtime/network-error.js';
+import type { HandshakeStats } from '#security/tls/handshake-stats.js';
 
 /** The transports on which the server accepts clients. */
 export interface ClientNetworks {
@@ -31,12 +33,16 @@ export interface ClientNetworks {
    * Kept open while a server is serving, so that the transport can drop connections before the TLS handshake otherwise.
    */
   readonly gate?: { isOpen: boolean };
+  /** Absent without TLS. */
+  readonly handshakes?: HandshakeStats;
 }
 
 const REJECTED_HANDLER: ConnectionHandler = { data: () => {}, closed: () => {} };
 
 /** @apache server.ServerCnxnFactory */
 export class ServerCnxnFactory {
+  /** Kept here because the factory outlives the servers of a member's successive roles. */
+  readonly stats: ServerStats;
   private readonly clock: World['clock'];
   private readonly networks: ClientNetworks;
   private readonly log: Log;
@@ -68,6 +74,7 @@ export class ServerCnxnFactory {
   ) {
     this.clock = clock;
     this.networks = networks ?? { plain: network, secure: network };
+    this.stats = new ServerStats(networks?.handshakes);
     this.log = log;
     this.config = config;
   }
@@ -250,13 +257,20 @@ export class ServerCnxnFactory {
       this.log.warn(
         `rejecting connection from ${formatAddress(connection.remote)}: too many connections (${exceededLimit})`,
       );
-      this.server.stats.connectionsRejected++;
-      connection.destroy();
+      this.stats.connectionsRejected++;
+      cnxn.close();
       return;
     }
     this.cnxns.add(cnxn);
     this.countByHost.set(host, hostCount + 1);
+    this.countNonMtls(cnxn);
     this.startSessionlessTimer(cnxn);
+  }
+
+  /** Shows which clients have yet to migrate to TLS. */
+  private countNonMtls({ localPort, peerCertificate, remote }: ServerCnxn): void {
+    if (!this.networks.handshakes || localPort === this.securePort || peerCertificate !== null) return;
+    this.stats.nonMtlsConnections[isLoopback(remote.host) ? 'local' : 'remote']++;
   }
 
   /** Limits how long a connection stays open before it has a session, or while it is closing. */
@@ -266,7 +280,7 @@ export class ServerCnxnFactory {
     this.sessionless.set(
       cnxn,
       this.clock.schedule(sessionlessConnectionTimeoutMs, () => {
-        if (this.server !== null) this.server.stats.sessionlessExpired++;
+        this.stats.sessionlessExpired++;
         cnxn.close();
       }),
     );

@@ -235,6 +235,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   }
 
   closed(): void {
+    if (!this.isClosing) this.server.stats.connectionsDropped++;
     this.isClosed = true;
     this.isClosing = true;
     this.discardQueued();
@@ -396,7 +397,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     return output;
   }
 
-  endReply(zxid: Zxid, error: ErrorCode): void {
+  endReply(zxid: Zxid, error: ErrorCode, isWatchEvent = false): void {
     const { frameStart, lengthBeforeFrameBytes } = this;
     const output = this.openOutput();
     if (error !== ErrorCode.OK) {
@@ -404,7 +405,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
       output.patchInt(frameStart + ERROR_OFFSET, error);
     }
     output.patchLong(frameStart + 8, zxid);
-    this.server.stats.recordResponseSize(output.lengthBytes - lengthBeforeFrameBytes - LENGTH_BYTES);
+    this.server.stats.recordResponseSize(output.lengthBytes - lengthBeforeFrameBytes - LENGTH_BYTES, isWatchEvent);
     this.endFrame(output);
   }
 
@@ -431,7 +432,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     this.server.stats.watchEvents.record(type, path, zxid);
     const reply = this.beginReply(Xid.notification);
     WatcherEvent.write(reply, { type, state: KeeperState.SyncConnected, path });
-    this.endReply(zxid, ErrorCode.OK);
+    this.endReply(zxid, ErrorCode.OK, true);
   }
 
   finishSessionInit(session: Session): void {

@@ -43,7 +43,7 @@ import type { ChainOwner, RequestChain, RoleReport } from '#12-request-processor
 import { RequestThrottler } from '#12-request-processors/request-throttler.js';
 import type { ServerState } from '#12-request-processors/server-state.js';
 import { RequestsInProcess } from '#12-request-processors/stats/requests-in-process.js';
-import { ServerStats } from '#12-request-processors/stats/server-stats.js';
+import type { ServerStats } from '#12-request-processors/stats/server-stats.js';
 import type { Database } from '#32-storage/database.js';
 import { formatAddress } from '#runtime/network-error.js';
 
@@ -76,7 +76,7 @@ export interface ServerDependencies {
 export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner {
   readonly log: Log;
   readonly clock: Clock;
-  readonly stats = new ServerStats();
+  readonly stats: ServerStats;
   startedMs = 0;
   readonly maxFrameBytes: number;
   readonly maxElementBytes: number;
@@ -101,6 +101,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     this.world = world;
     this.config = config;
     this.cnxns = dependencies.cnxns;
+    this.stats = this.cnxns.stats;
     this.log = world.log;
     this.clock = world.clock;
     this.maxFrameBytes = config.juteMaxBufferBytes;
@@ -123,7 +124,8 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
 
   /** Starts serving clients. Throws if the request processor chain cannot start. */
   start(): void {
-    this.tree.listener = this.watches;
+    this.stats.onStartServing();
+    this.tree.listener = this.stats.namespaces.recordWrites(this.tree, this.watches);
     this.chain.start();
     this.startedMs = this.clock.monotonicMs();
     this.cnxns.setZooKeeperServer(this);
@@ -153,6 +155,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
       return;
     }
     this.stats.connectRequests++;
+    this.stats.tokenDeficits.add(this.connectionThrottle.deficit);
     const isReadOnly = this.requiresQuorum(request);
     const { lastZxid } = this;
     const { minSessionTimeoutMs, maxSessionTimeoutMs } = this.config;
@@ -376,7 +379,6 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
   }
 
   onClosed(cnxn: ServerCnxn): void {
-    this.stats.connectionsClosed++;
     this.cnxns.remove(cnxn);
     this.requestBudget.release(cnxn);
     this.watches.removeWatcher(cnxn);

@@ -13,12 +13,12 @@ import {
 } from '#07-standalone-startup/four-letter-words.js';
 import type { CnxnServer, ServerCnxn } from '#07-standalone-startup/server-cnxn.js';
 import type { ServerCnxnFactory } from '#07-standalone-startup/server-cnxn-factory.js';
-import { ServerStats } from '#12-request-processors/stats/server-stats.js';
+import type { ServerStats } from '#12-request-processors/stats/server-stats.js';
 
 export class NotServingServer implements CnxnServer {
   readonly log: Log;
   readonly clock: Clock;
-  readonly stats = new ServerStats();
+  readonly stats: ServerStats;
   readonly access: AccessControl;
   readonly maxFrameBytes: number;
   readonly maxElementBytes: number;
@@ -41,6 +41,7 @@ export class NotServingServer implements CnxnServer {
     this.clock = clock;
     this.config = config;
     this.cnxns = cnxns;
+    this.stats = cnxns.stats;
     this.words = words;
     this.onFailure = onFailure;
     this.access = new AccessControl(config);

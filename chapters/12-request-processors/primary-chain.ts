@@ -72,7 +72,7 @@ export class PrimaryChain implements RequestChain {
   private readonly expiredSessions: ExpiredSessions;
 
   constructor(dependencies: PrimaryChainDependencies) {
-    const { mode, serverId, clock, log, settings, database, lastZxid, owner, next } = dependencies;
+    const { mode, serverId, clock, settings, database, lastZxid, owner, next } = dependencies;
     const { tree } = database;
     this.dependencies = dependencies;
     this.mode = mode;
@@ -89,7 +89,7 @@ export class PrimaryChain implements RequestChain {
       closeSessionTxnEnabled: settings.closeSessionTxnEnabled,
       reconfigure: dependencies.reconfigure,
       checkQuota: (path, countDiff, bytesDiff) => {
-        if (settings.enforceQuota) tree.quotas.check(path, countDiff, bytesDiff, (message) => log.warn(message));
+        if (settings.enforceQuota) this.checkQuota(path, countDiff, bytesDiff);
       },
     };
     this.state = state;
@@ -202,6 +202,17 @@ export class PrimaryChain implements RequestChain {
 
   // ------------------------------------------------------------------------------------- transactions
 
+  /** @throws {KeeperException} QuotaExceeded */
+  private checkQuota(path: string, countDiff: number, bytesDiff: number): void {
+    const { tree, stats } = this.state;
+    try {
+      tree.quotas.check(path, countDiff, bytesDiff, (message) => this.dependencies.log.warn(message));
+    } catch (error) {
+      stats.namespaces.quotaErrors.add(path, 1);
+      throw error;
+    }
+  }
+
   private apply(transaction: Transaction): TxnResult {
     const { database } = this.dependencies;
     const { header, body } = transaction;
@@ -210,6 +221,7 @@ export class PrimaryChain implements RequestChain {
     }
     const result = database.apply(transaction);
     onTxnApplied(this.state, transaction);
+    this.state.stats.propagationLatencies.record(header.time, this.state.clock);
     return result;
   }
 

@@ -54,7 +54,7 @@ export interface RequestChain {
 /** A summary metric, under the name that Apache's server uses. */
 export interface NamedSummary {
   readonly name: string;
-  /** Identifies the server, for metrics that are kept per server. */
+  /** The server ID or the namespace, for a metric that is kept for each. */
   readonly key?: string;
   readonly summary: Summary;
 }
@@ -66,6 +66,10 @@ export interface RoleReport {
   /** Cumulative counts. */
   readonly counters?: readonly (readonly [name: string, count: number])[];
   readonly summaries?: readonly NamedSummary[];
+  /** Resets `counters`. */
+  readonly resetCounters?: () => void;
+  /** Resets what `statistics` shows. */
+  readonly resetStatistics?: (() => void) | undefined;
   /** Lines at the end of `srvr` and `stat`. */
   readonly statistics?: readonly string[];
   /** Lines at the end of `conf`. */

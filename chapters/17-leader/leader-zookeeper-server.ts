@@ -12,7 +12,7 @@ import { invariant } from '#00-introduction/invariant.js';
 import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import { NO_ZXID, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { encodeTransaction } from '#06-network-protocol/txn.js';
+import { encodeTransaction, peekTxnTimeMs } from '#06-network-protocol/txn.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import { serverIdOf } from '#09-session-creation/session-handshake.js';
 import { decodeRequest, unimplementedWrite } from '#12-request-processors/operations/operation-table.js';
@@ -95,7 +95,6 @@ export class LeaderZooKeeperServer {
   private readonly ackLatencies: AckLatencyTracker;
   private readonly proposalSizes = new Summary();
   private lastProposalBytes = -1;
-  private commitCount = 0;
 
   constructor(dependencies: LeaderZooKeeperServerDependencies) {
     const { member, epoch, learners, onFailure } = dependencies;
@@ -115,7 +114,10 @@ export class LeaderZooKeeperServer {
     });
     this.zkServer = createQuorumZooKeeperServer(member, (owner) => this.setupRequestProcessors(owner), onFailure);
     this.log = new MemberLog(member, member.serverConfig, {
-      onLogged: ({ zxid }) => this.processAck(member.id, zxid),
+      onLogged: ({ zxid, bytes }) => {
+        member.metrics.ackCreationLatencies.record(peekTxnTimeMs(bytes), member.world.clock);
+        this.processAck(member.id, zxid);
+      },
       onBatchDone: () => this.zkServer.onBatchDone(),
       onFailure,
     });
@@ -179,7 +181,6 @@ export class LeaderZooKeeperServer {
 
   /** Moves a session to the learner to which its client has reconnected. @returns whether the session is still open */
   revalidateSession(learnerId: ServerId, { sessionId, timeoutMs }: RevalidatePacket): boolean {
-    this.dependencies.member.metrics.sessionsRevalidated++;
     const session = this.chain.findSession(sessionId);
     if (session === undefined || session.isClosing) return false;
     this.chain.onSessionMoved(session, timeoutMs, learnerId);
@@ -284,18 +285,12 @@ export class LeaderZooKeeperServer {
         ['min_proposal_size', sizes[1] as number],
         ['max_proposal_size', sizes[2] as number],
       ],
-      counters: [
-        ['proposal_count', count],
-        ['commit_count', this.commitCount],
-      ],
-      summaries: [
-        { name: 'quorum_ack_latency', summary: this.ackLatencies.quorumLatency },
-        ...this.ackLatencies.serverLatencies.map(([id, summary]) => ({
-          name: 'ack_latency',
-          key: String(id),
-          summary,
-        })),
-      ],
+      summaries: this.ackLatencies.serverLatencies.map(([id, summary]) => ({
+        name: 'ack_latency',
+        key: String(id),
+        summary,
+      })),
+      resetStatistics: () => this.proposalSizes.reset(),
       statistics: [`Proposal sizes last/min/max: ${sizes.join('/')}`],
     });
   }
@@ -313,14 +308,16 @@ export class LeaderZooKeeperServer {
     this.lastProposedZxid = txn.header.zxid;
     this.lastProposalBytes = bytes.length;
     this.proposalSizes.add(bytes.length);
+    this.dependencies.member.metrics.proposalCount++;
   }
 
   private apply(proposal: Proposal): void {
-    invariant('commits-are-consecutive', this.commitCount === 0 || proposal.zxid === this.lastCommittedZxid + 1n);
+    invariant(
+      'commits-are-consecutive',
+      this.lastCommittedZxid === NO_ZXID || proposal.zxid === this.lastCommittedZxid + 1n,
+    );
     this.lastCommittedZxid = proposal.zxid;
-    this.commitCount++;
     this.countCommitted(proposal);
-    this.ackLatencies.onCommit(proposal.zxid);
     this.dependencies.member.database.committedLog.add(proposal);
     this.reconfig?.onCommit(proposal.zxid);
     this.finalProcessor.process(proposal.request);
@@ -336,6 +333,9 @@ export class LeaderZooKeeperServer {
   }
 
   private countCommitted({ request, bytes }: Proposal): void {
+    const { metrics, world } = this.dependencies.member;
+    metrics.commitCount++;
+    metrics.quorumAckLatencies.record(peekTxnTimeMs(bytes), world.clock);
     this.outstandingBytes -= bytes.length;
     if (request.requester === null) this.forwardedBytes -= request.sizeBytes;
     this.dependencies.onCommit?.();

@@ -248,6 +248,7 @@ export class LearnerHandler {
   private onPacket(packet: LearnerPacket, process: (packet: LearnerPacket) => void): void {
     this.packetsReceived++;
     if (packet.type === PacketType.request) this.requestsReceived++;
+    if (packet.type === PacketType.revalidate) this.learnerMaster.member.metrics.sessionsRevalidated++;
     if (packet.type === PacketType.ack && this.isFollower) {
       this.syncLimitCheck ??= new SyncLimitCheck(this.learnerMaster.member.quorumConfig.syncLimitTicks);
       if (packet.zxid > this.lastAckedZxid) this.lastAckedZxid = packet.zxid;

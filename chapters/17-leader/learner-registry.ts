@@ -181,6 +181,8 @@ export class LearnerRegistry implements LearnerSet {
       );
     }
     this.forwarding.add(learner);
+    const { inflightSnaps, inflightDiffs } = this.learnerMaster.member.metrics;
+    (learner.needsSnapshot ? inflightSnaps : inflightDiffs).add(syncing.length + 1);
   }
 
   sendToFollowers(packet: Uint8Array): void {

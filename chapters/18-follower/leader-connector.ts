@@ -124,7 +124,8 @@ export class LeaderConnector {
     if (candidates.length === 0) throw new ChannelError('is not in the configuration');
     const startMs = clock.monotonicMs();
     const delaysMs = candidates.map(({ delayMs }) => delayMs);
-    const deadlineMs = startMs + Math.max(...delaysMs) + quorumConfig.initLimitTicks * serverConfig.tickTimeMs;
+    const limitTicks = quorumConfig.connectToLearnerMasterLimitTicks || quorumConfig.initLimitTicks;
+    const deadlineMs = startMs + Math.max(...delaysMs) + limitTicks * serverConfig.tickTimeMs;
     // One of several networks may be down, so the other addresses must get their turn within the leader's initLimit.
     const replyTimeoutMs =
       (Math.min(quorumConfig.syncLimitTicks, quorumConfig.initLimitTicks / 2) * serverConfig.tickTimeMs) /

@@ -17,6 +17,7 @@ import { createQuorumZooKeeperServer } from '#29-zab/member/quorum-zookeeper-ser
 import { ChannelError } from '#29-zab/quorum-channel.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
 
+const TXN_HEADER_BYTES = 32;
 const COMMIT_TYPES: readonly number[] = [
   PacketType.commit,
   PacketType.commitAndActivate,
@@ -52,7 +53,11 @@ export class LearnerZooKeeperServer {
     );
     const settings = { ...member.serverConfig, ...learnerType.batchSettings?.(member) };
     this.log = new MemberLog(member, settings, {
-      onLogged: (txn) => this.role.onLogged(txn),
+      onLogged: (txn) => {
+        if (learnerType.mode === 'follower')
+          member.metrics.ackCreationLatencies.record(peekTxnTimeMs(txn.bytes), member.world.clock);
+        this.role.onLogged(txn);
+      },
       onFailure,
     });
     this.role = learnerType.createRole({ member, upstream, chain, log: this.log });
@@ -70,11 +75,10 @@ export class LearnerZooKeeperServer {
       channel.setReadTimeoutMs(member.quorumConfig.syncLimitTicks * member.serverConfig.tickTimeMs);
       await channel.readPackets(
         (packet) => {
-          this.countPacket(packet);
           role.processPacket(packet);
+          this.recordMetrics(packet);
         },
         () => {
-          this.recordPropagationLatency();
           zkServer.onBatchDone();
           this.checkLogStall();
           // After `onBatchDone`, so that the client that requested a reconfig gets its reply.
@@ -99,21 +103,24 @@ export class LearnerZooKeeperServer {
     if (stallReason !== null) throw new LogStalledError(stallReason);
   }
 
-  private countPacket({ type }: QuorumPacket): void {
-    const { metrics } = this.member;
-    if (type === PacketType.proposal) metrics.proposalsReceived++;
-    else if (COMMIT_TYPES.includes(type)) metrics.commitsReceived++;
+  private recordMetrics({ type, data }: QuorumPacket): void {
+    const { metrics, world } = this.member;
+    if (type === PacketType.proposal) {
+      metrics.proposalsReceived++;
+      if (data !== null && data.length >= TXN_HEADER_BYTES)
+        metrics.proposalLatencies.record(peekTxnTimeMs(data), world.clock);
+    } else if (COMMIT_TYPES.includes(type)) this.recordCommit();
   }
 
-  /** Samples only the last transaction of each batch. */
-  private recordPropagationLatency(): void {
+  /** No queue separates a COMMIT from applying it, so both latencies end here. */
+  private recordCommit(): void {
     const { database, metrics, world } = this.member;
+    metrics.commitsReceived++;
     const { last } = database.committedLog;
     if (last === undefined || last.zxid === this.lastMeasuredZxid) return;
     this.lastMeasuredZxid = last.zxid;
-    metrics.propagationLatencies.add(
-      Math.max(0, world.clock.wallMs() - peekTxnTimeMs(last.bytes)),
-      world.clock.monotonicMs(),
-    );
+    const txnTimeMs = peekTxnTimeMs(last.bytes);
+    metrics.commitLatencies.record(txnTimeMs, world.clock);
+    this.zkServer.stats.propagationLatencies.record(txnTimeMs, world.clock);
   }
 }

@@ -4,10 +4,13 @@
  *
  * @apache server.ZooKeeperServer#registerMetrics, server.ServerMetrics
  */
+
+import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import type { MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
-import type { NamedSummary } from '#12-request-processors/request-chain.js';
+import type { NamedSummary, RoleReport } from '#12-request-processors/request-chain.js';
+import { namespaceSummaries, quotaMetrics } from '#26-monitoring/namespace-metrics.js';
 import { formatDecimal } from '#26-monitoring/text-format.js';
-import type { MemberMetrics } from '#29-zab/member/member-metrics.js';
+import { MemberMetrics } from '#29-zab/member/member-metrics.js';
 
 /** A standalone server or ensemble member that has metrics. */
 export interface MetricsSource {
@@ -29,18 +32,20 @@ const PERCENTILES = [
 
 /** Returns all metrics of a serving server, plus `processMetrics`, which the server cannot measure itself. */
 export function metrics(server: MonitoredServer, processMetrics: ReadonlyMap<string, number> = new Map()): Metrics {
-  const nowMs = server.world.clock.monotonicMs();
   return [
     ...gauges(server),
     ...processMetrics,
     ...counters(server),
-    ...summaries(server).flatMap((summary) => flattenSummary(summary, nowMs)),
+    ...summaries(server).flatMap(flattenSummary),
+    ...quotaMetrics(server).flatMap(({ name, values }) =>
+      values.map(([key, value]) => [keyedName(key, name), value] as const),
+    ),
   ];
 }
 
 /** Returns the metrics that remain available while a member is not serving. */
-export function memberMetrics({ counters, summaries, clock }: MemberMetrics): Metrics {
-  return [...counters, ...summaries.flatMap((summary) => flattenSummary(summary, clock.monotonicMs()))];
+export function memberMetrics({ counters, summaries }: MemberMetrics): Metrics {
+  return [...counters, ...summaries.flatMap(flattenSummary)];
 }
 
 /** Metrics that describe the current state. */
@@ -64,6 +69,9 @@ export function gauges(server: MonitoredServer): Metrics {
     ['uptime', Math.floor(world.clock.monotonicMs() - server.startedMs)],
     ['connection_drop_probability', formatDecimal(server.connectionThrottle.dropProbability)],
     ['auth_failed_count', stats.authFailures],
+    ['outstanding_tls_handshake', stats.handshakes.outstanding],
+    ['non_mtls_remote_conn_count', stats.nonMtlsConnections.remote],
+    ['non_mtls_local_conn_count', stats.nonMtlsConnections.local],
     ['last_client_response_size', stats.lastResponseBytes],
     ['max_client_response_size', stats.maxResponseBytes],
     ['min_client_response_size', stats.minResponseBytes],
@@ -71,13 +79,19 @@ export function gauges(server: MonitoredServer): Metrics {
 }
 
 /** Metrics that count events. */
-export function counters({ stats, database, report }: MonitoredServer): Metrics {
+export function counters(server: MonitoredServer): Metrics {
+  const { stats, database } = server;
   return [
     ['bytes_received_count', stats.bytesReceived],
+    ['response_bytes', stats.responseBytes],
+    ['watch_bytes', stats.watchBytes],
     ['connection_request_count', stats.connectRequests],
     ['connection_revalidate_count', stats.sessionsResumed],
-    ['connection_drop_count', stats.connectionsClosed],
+    ['connection_drop_count', stats.connectionsDropped],
     ['connection_rejected', stats.connectionsRejected + stats.connectionsThrottled],
+    ['unsuccessful_handshake', stats.handshakes.failed],
+    ['tls_handshake_exceeded', stats.handshakes.overLimit],
+    ['cnxn_closed_without_zk_server_running', stats.handshakes.droppedEarly],
     ['sessionless_connections_expired', stats.sessionlessExpired],
     ['stale_sessions_expired', stats.sessionsExpired],
     ['stale_requests_dropped', stats.staleRequestsDropped],
@@ -86,19 +100,20 @@ export function counters({ stats, database, report }: MonitoredServer): Metrics 
     ['ensemble_auth_success', stats.ensembleAuth.success],
     ['ensemble_auth_fail', stats.ensembleAuth.fail],
     ['ensemble_auth_skip', stats.ensembleAuth.skip],
-    ['digest_mismatches_count', database.digestMismatches],
+    ['digest_mismatches_count', database.digestMismatches - stats.clearedDigestMismatches],
     ['snapshot_error_count', stats.backupFailures.snapshot.error],
     ['snapshot_rate_limited_count', stats.backupFailures.snapshot.rateLimited],
     ['restore_error_count', stats.backupFailures.restore.error],
     ['restore_rate_limited_count', stats.backupFailures.restore.rateLimited],
     // Always 0, because the server exits on the first unrecoverable error.
     ['unrecoverable_error_count', 0],
-    ...(report?.counters ?? []),
+    ...(quorumMetrics(server).counters ?? []),
   ];
 }
 
 /** Distributions of durations (in milliseconds) and of counts. */
-export function summaries({ stats, database, report }: MonitoredServer): readonly NamedSummary[] {
+export function summaries(server: MonitoredServer): readonly NamedSummary[] {
+  const { stats, database } = server;
   const { watchEvents } = stats;
   watchEvents.flush();
   return [
@@ -113,18 +128,40 @@ export function summaries({ stats, database, report }: MonitoredServer): readonl
     { name: 'node_deleted_watch_count', summary: watchEvents.deleted },
     { name: 'node_changed_watch_count', summary: watchEvents.changed },
     { name: 'node_children_watch_count', summary: watchEvents.children },
-    ...(report?.summaries ?? []),
+    { name: 'propagation_latency', summary: stats.propagationLatencies },
+    { name: 'connection_token_deficit', summary: stats.tokenDeficits },
+    { name: 'restore_time', summary: stats.restoreTimes },
+    ...(quorumMetrics(server).summaries ?? []),
+    ...namespaceSummaries(server),
   ];
 }
 
-function flattenSummary({ name: family, key, summary }: NamedSummary, nowMs: number): Metrics {
+export const usesPrometheus = ({ metricsProviderClass }: ServerConfig): boolean =>
+  metricsProviderClass.endsWith('PrometheusMetricsProvider');
+
+/** Implements `srst`. With Prometheus, counters and summaries keep their values, because rates are computed from them. */
+export function resetMetrics(server: MonitoredServer): void {
+  const { stats, database, report, config } = server;
+  stats.resetTraffic();
+  report?.resetStatistics?.();
+  if (usesPrometheus(config)) return;
+  for (const { summary } of summaries(server)) summary.reset();
+  report?.resetCounters?.();
+  stats.reset();
+  stats.clearedDigestMismatches = database.digestMismatches;
+}
+
+/** Monitors expect the same names from a standalone server, where nothing of the kind has happened. */
+const quorumMetrics = ({ report, world }: MonitoredServer): Pick<RoleReport, 'counters' | 'summaries'> =>
+  report ?? new MemberMetrics(world.clock);
+
+/** A key can be part of a client's path, and scripts split these lines at white space. */
+const keyedName = (key: string, name: string): string => `${key.replace(/[\s\p{Cc}%]/gu, encodeURIComponent)}_${name}`;
+
+function flattenSummary({ name: family, key, summary }: NamedSummary): Metrics {
   const { average, min, max, count, sum, spread } = summary;
-  const name = key === undefined ? family : `${key}_${family}`;
-  const percentiles =
-    spread?.percentiles(
-      PERCENTILES.map(([, percent]) => percent),
-      nowMs,
-    ) ?? [];
+  const name = key === undefined ? family : keyedName(key, family);
+  const percentiles = spread?.cumulativePercentiles(PERCENTILES.map(([, percent]) => percent)) ?? [];
   return [
     [`avg_${name}`, formatDecimal(average)],
     [`min_${name}`, Math.floor(min)],

@@ -1,6 +1,6 @@
 /**
  * A histogram of the last five to ten minutes. Percentiles should reflect current behavior, and a bad hour would be
- * invisible in months of data.
+ * invisible in months of data. Older values are kept apart, for reports that cover the time since startup.
  *
  * Recording a value takes constant time, and memory use is bounded.
  */
@@ -12,6 +12,7 @@ export class SlidingWindowHistogram {
   /** The histograms of the current and previous periods; null for a period without values. */
   private current: LatencyHistogram | null = null;
   private previous: LatencyHistogram | null = null;
+  private expired: LatencyHistogram | null = null;
   private endMs = Number.NEGATIVE_INFINITY;
 
   /**
@@ -30,19 +31,37 @@ export class SlidingWindowHistogram {
    */
   percentiles(percents: readonly number[], nowMs: number): number[] {
     if (nowMs >= this.endMs) this.rotate(nowMs);
-    const merged = new LatencyHistogram();
-    for (const part of [this.current, this.previous]) if (part) merged.add(part);
-    return percents.map((percent) => (merged.count === 0 ? Number.NaN : merged.percentileUs(percent) / 1000));
+    return percentilesOf([this.current, this.previous], percents);
+  }
+
+  /** Like `percentiles`, for all values since the last reset. */
+  cumulativePercentiles(percents: readonly number[]): number[] {
+    return percentilesOf([this.current, this.previous, this.expired], percents);
   }
 
   reset(): void {
+    this.expired = null;
     this.current = null;
     this.previous = null;
   }
 
   private rotate(nowMs: number): void {
-    this.previous = nowMs < this.endMs + PERIOD_MS ? this.current : null;
+    const isRecent = nowMs < this.endMs + PERIOD_MS;
+    this.expire(this.previous);
+    if (!isRecent) this.expire(this.current);
+    this.previous = isRecent ? this.current : null;
     this.current = null;
     this.endMs = nowMs + PERIOD_MS;
   }
+
+  private expire(period: LatencyHistogram | null): void {
+    if (this.expired === null) this.expired = period;
+    else if (period) this.expired.add(period);
+  }
+}
+
+function percentilesOf(parts: readonly (LatencyHistogram | null)[], percents: readonly number[]): number[] {
+  const merged = new LatencyHistogram();
+  for (const part of parts) if (part) merged.add(part);
+  return percents.map((percent) => (merged.count === 0 ? Number.NaN : merged.percentileUs(percent) / 1000));
 }

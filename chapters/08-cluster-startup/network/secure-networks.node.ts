@@ -8,6 +8,7 @@ import { type MemberSupplier, MembersOnlyNetwork } from '#08-cluster-startup/net
 import { SaslNetwork } from '#08-cluster-startup/network/sasl-network.js';
 import { withKeepAlive } from '#runtime/keep-alive-network.js';
 import { CertificateNames } from '#security/tls/certificate-names.node.js';
+import { HandshakeStats } from '#security/tls/handshake-stats.js';
 import { KeyStoreError } from '#security/tls/key-store-contents.js';
 import type { TlsPolicy } from '#security/tls/tls-acceptor.node.js';
 import type { TlsConfig } from '#security/tls/tls-config.js';
@@ -29,13 +30,15 @@ export function createClientNetworks(
   if (!clientTls) return { plain, secure: plain };
   const keys = readKeys(clientTls, log);
   const { maxHandshakes, earlyDropsHandshakes } = server;
+  const handshakes = new HandshakeStats();
   const withRules = (overrides: Pick<TlsPolicy, 'allowsPlaintext' | 'isOpen'>): Network =>
-    withOptions(new TlsNetwork(log, { keys, rules: { ...clientTls, maxHandshakes, ...overrides } }));
+    withOptions(new TlsNetwork(log, { keys, rules: { ...clientTls, maxHandshakes, stats: handshakes, ...overrides } }));
   const gate = { isOpen: false };
   return {
     plain: server.clientPortUnification ? withRules({ allowsPlaintext: true }) : plain,
     secure: withRules({ allowsPlaintext: false, isOpen: () => gate.isOpen || !earlyDropsHandshakes }),
     gate,
+    handshakes,
   };
 }
 

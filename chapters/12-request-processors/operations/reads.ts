@@ -39,7 +39,7 @@ export const exists: ReadOperation<ExistsRequest> = {
   kind: 'read',
   opcode: OpCode.exists,
   decode: ExistsRequest.read,
-  writeReply({ tree, statCache, watches, access }, request, reply, { identities, watcher }) {
+  writeReply({ tree, statCache, watches, access, stats }, request, reply, { identities, watcher }) {
     const path = requirePath(request.path);
     if (path.includes('\0')) throw KeeperException.of(ErrorCode.BadArguments);
     const node = tree.get(path);
@@ -47,6 +47,7 @@ export const exists: ReadOperation<ExistsRequest> = {
     if (request.watch) watches.data.add(path, watcher);
     if (!node) throw KeeperException.of(ErrorCode.NoNode);
     statCache.write(reply, node);
+    stats.namespaces.recordRead(path, 0);
   },
 };
 
@@ -60,6 +61,7 @@ export const getData: ReadOperation<GetDataRequest> = {
     if (request.watch) state.watches.data.add(path, watcher);
     reply.writeBuffer(node.data);
     state.statCache.write(reply, node);
+    state.stats.namespaces.recordRead(path, node.dataLength);
   },
 };
 
@@ -72,6 +74,7 @@ export const getChildren: ReadOperation<GetChildrenRequest> = {
     const node = requireReadableNode(state, path, identities);
     if (request.watch) state.watches.children.add(path, watcher);
     writeChildren(reply, node);
+    state.stats.namespaces.recordRead(path, node.childNameCharacters);
   },
 };
 
@@ -85,6 +88,7 @@ export const getChildren2: ReadOperation<GetChildren2Request> = {
     if (request.watch) state.watches.children.add(path, watcher);
     writeChildren(reply, node);
     state.statCache.write(reply, node);
+    state.stats.namespaces.recordRead(path, node.childNameCharacters);
   },
 };
 
@@ -146,6 +150,8 @@ export const multiRead: ReadOperation<MultiStep[]> = {
       sizeBytes += sizeBytesOf(result);
       if (sizeBytes > MAX_MULTI_READ_BYTES) throw KeeperException.of(ErrorCode.MarshallingError);
       results.push(result);
+      if (result.type !== OpCode.error)
+        state.stats.namespaces.recordRead(requirePath(step.record.path), sizeBytesOf(result));
     }
     const errorOf = (result: StepResult): number => (result.type === OpCode.error ? result.error : ErrorCode.OK);
     writeSteps(reply, results, errorOf, (result) => writeStepResult(state, reply, result));

@@ -5,6 +5,7 @@
  */
 
 import type { Clock } from '#00-introduction/world.js';
+import type { SlidingWindowHistogram } from '#runtime/sliding-window-histogram.js';
 import { Summary } from '#runtime/summary.js';
 
 export class Latencies extends Summary {
@@ -25,6 +26,13 @@ export class Latencies extends Summary {
   private readonly arrivalTimesMs: number[] = [];
   private readonly arrivalCounts: number[] = [];
   private arrivals = 0;
+  private readonly total: Summary | null;
+
+  /** @param total also receives every sample */
+  constructor(spread: SlidingWindowHistogram | null = null, total: Summary | null = null) {
+    super(spread);
+    this.total = total;
+  }
 
   /**
    * Registers a reply, whose latency is recorded by the next `onRepliesFlushed`.
@@ -56,12 +64,10 @@ export class Latencies extends Summary {
     const nowMs = clock.monotonicMs();
     this.lastMs = nowMs - this.latestReceivedMs;
     this.lastReplyMs = nowMs;
-    this.addAll(
-      this.pendingCount,
-      this.pendingCount * nowMs - this.receivedSumMs,
-      this.lastMs,
-      nowMs - this.earliestReceivedMs,
-    );
+    const sumMs = this.pendingCount * nowMs - this.receivedSumMs;
+    const maxMs = nowMs - this.earliestReceivedMs;
+    this.addAll(this.pendingCount, sumMs, this.lastMs, maxMs);
+    this.total?.addAll(this.pendingCount, sumMs, this.lastMs, maxMs);
     this.pendingCount = 0;
     this.receivedSumMs = 0;
     for (let index = 0; index < this.arrivals; index++) {

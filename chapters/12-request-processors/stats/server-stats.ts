@@ -1,19 +1,26 @@
 /**
- * The server's counters and latency statistics, for monitoring.
+ * The server's counters and latency statistics, for monitoring. They last as long as the process, across elections,
+ * except for those that `onStartServing` resets.
  *
- * @apache server.ServerStats
+ * @apache server.ServerStats, server.ServerMetrics
  */
 
 import type { Clock } from '#00-introduction/world.js';
 import { Latencies } from '#12-request-processors/stats/latencies.js';
+import { NamespaceStats } from '#12-request-processors/stats/namespace-stats.js';
+import { TxnLatencies } from '#12-request-processors/stats/txn-latencies.js';
 import { WatchEventStats } from '#12-request-processors/stats/watch-event-stats.js';
 import { SlidingWindowHistogram } from '#runtime/sliding-window-histogram.js';
 import { Summary } from '#runtime/summary.js';
+import { HandshakeStats } from '#security/tls/handshake-stats.js';
 
 export class ServerStats {
   packetsReceived = 0;
   packetsSent = 0;
   bytesReceived = 0;
+  /** The total size of replies, and of watch events. */
+  responseBytes = 0;
+  watchBytes = 0;
   /** Sizes of replies and watch events, or -1 before the first one. */
   lastResponseBytes = -1;
   minResponseBytes = -1;
@@ -43,13 +50,32 @@ export class ServerStats {
   connectionsRejected = 0;
   /** Connections closed because they were without a session for too long. */
   sessionlessExpired = 0;
-  /** Connections closed by either side. */
-  connectionsClosed = 0;
+  /** Connections that ended without a `closeSession`, and not because the server closed them. */
+  connectionsDropped = 0;
+  /** Connections to the plaintext port of a server that offers TLS. */
+  readonly nonMtlsConnections = { local: 0, remote: 0 };
+  /** The database's count of digest mismatches at the last reset. */
+  clearedDigestMismatches = 0;
+  readonly handshakes: HandshakeStats;
+  readonly namespaces = new NamespaceStats();
   readonly watchEvents = new WatchEventStats();
-  readonly readLatencies = new Latencies(new SlidingWindowHistogram());
-  readonly updateLatencies = new Latencies(new SlidingWindowHistogram());
+  /** The tokens missing from the connection throttle, at each connect request. */
+  readonly tokenDeficits = new Summary();
+  readonly restoreTimes = new Summary();
+  /** Reads and writes combined, in milliseconds. */
+  readonly latencies = new Summary();
+  readonly readLatencies = new Latencies(new SlidingWindowHistogram(), this.latencies);
+  readonly updateLatencies = new Latencies(new SlidingWindowHistogram(), this.latencies);
+  /** Until a transaction is applied here. */
+  readonly propagationLatencies = new TxnLatencies();
 
-  recordResponseSize(bytes: number): void {
+  constructor(handshakes = new HandshakeStats()) {
+    this.handshakes = handshakes;
+  }
+
+  recordResponseSize(bytes: number, isWatchEvent = false): void {
+    if (isWatchEvent) this.watchBytes += bytes;
+    else this.responseBytes += bytes;
     this.lastResponseBytes = bytes;
     if (bytes < this.minResponseBytes || this.minResponseBytes === -1) this.minResponseBytes = bytes;
     if (bytes > this.maxResponseBytes) this.maxResponseBytes = bytes;
@@ -60,14 +86,28 @@ export class ServerStats {
     this.updateLatencies.onRepliesFlushed(clock);
   }
 
-  /** Reads and writes combined, in milliseconds. */
-  get latencies(): Summary {
-    const all = new Summary();
-    for (const { count, sum, min, max } of [this.readLatencies, this.updateLatencies]) all.addAll(count, sum, min, max);
-    return all;
+  onStartServing(): void {
+    this.resetTraffic();
+    this.authFailures = 0;
+    this.nonMtlsConnections.local = 0;
+    this.nonMtlsConnections.remote = 0;
   }
 
+  /** Resets the packet counts, response sizes and overall latency. */
+  resetTraffic(): void {
+    this.packetsReceived = 0;
+    this.packetsSent = 0;
+    this.lastResponseBytes = -1;
+    this.minResponseBytes = -1;
+    this.maxResponseBytes = -1;
+    this.latencies.reset();
+  }
+
+  /** Apache's server exports the counts of failed logins and plaintext connections as gauges, which a reset leaves alone. */
   reset(): void {
-    Object.assign(this, new ServerStats());
+    const { handshakes, namespaces, authFailures, nonMtlsConnections } = this;
+    handshakes.reset();
+    namespaces.reset();
+    Object.assign(this, new ServerStats(handshakes), { namespaces, authFailures, nonMtlsConnections });
   }
 }

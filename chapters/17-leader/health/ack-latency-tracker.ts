@@ -1,8 +1,8 @@
 /**
- * Measures the time from a proposal to its ACK, for each server and for the quorum. Each measurement samples one
+ * Measures the time from a proposal to its ACK, for each server. Each measurement samples one
  * proposal at a time, so the cost does not depend on how many are in flight.
  *
- * @apache server.ServerMetrics#ACK_LATENCY, server.ServerMetrics#QUORUM_ACK_LATENCY
+ * @apache server.ServerMetrics#ACK_LATENCY
  */
 
 import type { Clock } from '#00-introduction/world.js';
@@ -10,7 +10,7 @@ import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { Summary } from '#runtime/summary.js';
 
-/** The measurement for one server, or for the quorum. */
+/** The measurement for one server. */
 class LatencyProbe {
   readonly latencies = Summary.spread();
   zxid = NO_ZXID;
@@ -19,10 +19,9 @@ class LatencyProbe {
 
 export class AckLatencyTracker {
   private readonly clock: Clock;
-  private readonly quorumProbe = new LatencyProbe();
   private readonly serverProbes = new Map<ServerId, LatencyProbe>();
   /** The probes that will sample the next proposal. */
-  private idleProbes: LatencyProbe[] = [this.quorumProbe];
+  private idleProbes: LatencyProbe[] = [];
 
   constructor(clock: Clock) {
     this.clock = clock;
@@ -49,19 +48,11 @@ export class AckLatencyTracker {
     }
   }
 
-  onCommit(lastZxid: Zxid): void {
-    this.recordLatency(this.quorumProbe, lastZxid);
-  }
-
   /** Discards a disconnected server's measurements. They start over when it reconnects. */
   removeServer(id: ServerId): void {
     const serverProbe = this.serverProbes.get(id);
     this.serverProbes.delete(id);
     this.idleProbes = this.idleProbes.filter((probe) => probe !== serverProbe);
-  }
-
-  get quorumLatency(): Summary {
-    return this.quorumProbe.latencies;
   }
 
   get serverLatencies(): readonly (readonly [id: ServerId, latencies: Summary])[] {

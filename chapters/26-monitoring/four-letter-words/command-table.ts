@@ -23,7 +23,7 @@ import {
   formatWatchesBySession,
   formatWatchSummary,
 } from '#26-monitoring/four-letter-words/watch-commands.js';
-import { metrics } from '#26-monitoring/metrics.js';
+import { metrics, resetMetrics } from '#26-monitoring/metrics.js';
 import { joinLines } from '#26-monitoring/text-format.js';
 
 /** Information about the process and its host. The functions are called for every request. */
@@ -87,8 +87,7 @@ export function resetConnectionStats(server: MonitoredServer): string {
   return 'Connection stats reset.\n';
 }
 
-export function resetServerStats({ stats, database }: MonitoredServer): string {
-  stats.reset();
-  for (const summary of [database.commitTimes, database.commitSizes, database.snapshotTimes]) summary.reset();
+export function resetServerStats(server: MonitoredServer): string {
+  resetMetrics(server);
   return 'Server stats reset.\n';
 }

@@ -3,7 +3,8 @@ import { Buffer } from 'node:buffer';
 import { type Address, NetworkError, type World } from '#00-introduction/world.js';
 
 /** Larger than any reply to the commands that we send. */
-const MAX_RESPONSE_BYTES = 0x1_0000;
+/** `mntr` has ten lines for each namespace. */
+const MAX_RESPONSE_BYTES = 0x80_0000;
 
 /**
  * Sends the command and resolves to the reply.

@@ -10,6 +10,7 @@ import type { Log } from '#00-introduction/world.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import type { AdminTarget } from '#26-monitoring/admin/admin-server.node.js';
 import { HttpListener } from '#26-monitoring/http/http-listener.node.js';
+import { usesPrometheus } from '#26-monitoring/metrics.js';
 import { processView } from '#26-monitoring/process-view.node.js';
 import { formatPrometheus } from '#26-monitoring/prometheus/prometheus-format.js';
 
@@ -22,10 +23,11 @@ const IDLE_TIMEOUT_MS = 30_000;
  */
 export async function startMetricsServer(
   { log }: { readonly log: Log },
-  { metricsProviderClass, metricsHttpHost, metricsHttpPort }: ServerConfig,
+  config: ServerConfig,
   source: AdminTarget,
 ): Promise<MetricsServer | null> {
-  if (!metricsProviderClass.endsWith('PrometheusMetricsProvider')) return null;
+  if (!usesPrometheus(config)) return null;
+  const { metricsHttpHost, metricsHttpPort } = config;
   const server = new MetricsServer(source);
   try {
     await server.listen(metricsHttpPort, metricsHttpHost);

@@ -12,6 +12,7 @@
  */
 import type { NamedSummary } from '#12-request-processors/request-chain.js';
 import { counters, gauges, type MetricsSource, summaries } from '#26-monitoring/metrics.js';
+import { type KeyedMetric, quotaMetrics } from '#26-monitoring/namespace-metrics.js';
 import type { MemberMetrics } from '#29-zab/member/member-metrics.js';
 
 const QUANTILES = [0.5, 0.9, 0.99];
@@ -33,6 +34,7 @@ export function formatPrometheus(
     ...numericGauges.map((metric) => formatFamily(metric[0], 'gauge', [metric])),
     ...counters(server).map((metric) => formatFamily(metric[0], 'counter', [metric])),
     ...summaryFamilies(summaries(server), server.world.clock.monotonicMs()),
+    ...quotaMetrics(server).map(keyedFamily),
     ...families,
   ].join('');
 }
@@ -43,7 +45,17 @@ const memberFamilies = (member: MemberMetrics): string[] => [
   ...summaryFamilies(member.summaries, member.clock.monotonicMs()),
 ];
 
-/** Groups summaries with the same name into one family. The `key` label holds the server ID. */
+const keyedFamily = ({ name, type, values }: KeyedMetric): string =>
+  formatFamily(
+    name,
+    type,
+    values.map(([key, value]) => [`${name}{${keyLabel(key)}}`, value]),
+  );
+
+/** A key can be part of a client's path, and one unescaped quote would make Prometheus reject the whole scrape. */
+const keyLabel = (key: string): string => `key="${key.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n')}"`;
+
+/** Groups summaries with the same name into one family. The `key` label holds the server ID or the namespace. */
 function summaryFamilies(all: readonly NamedSummary[], nowMs: number): string[] {
   const names = [...new Set(all.map(({ name }) => name))];
   return names.map((name) => {
@@ -54,7 +66,7 @@ function summaryFamilies(all: readonly NamedSummary[], nowMs: number): string[] 
 
 function samplesOf({ name, key, summary }: NamedSummary, nowMs: number): Sample[] {
   const { spread, count, sum } = summary;
-  const keyLabels = key === undefined ? [] : [`key="${key}"`];
+  const keyLabels = key === undefined ? [] : [keyLabel(key)];
   const formatLabels = (...labels: string[]): string => (labels.length === 0 ? '' : `{${labels.join()}}`);
   const values = spread?.percentiles(
     QUANTILES.map((quantile) => quantile * 100),

@@ -67,6 +67,8 @@ export interface QuorumConfig {
   readonly standaloneEnabled: boolean;
   /** How long a new leader and its followers may take to connect and synchronize. */
   readonly initLimitTicks: number;
+  /** How long a learner tries to connect. Default: `initLimitTicks`. */
+  readonly connectToLearnerMasterLimitTicks?: number;
   /** How long either side may be silent after that. */
   readonly syncLimitTicks: number;
   readonly quorumListenOnAllIps: boolean;

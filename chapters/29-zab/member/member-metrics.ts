@@ -1,26 +1,35 @@
 /**
- * The metrics of an ensemble member since it started, across all its roles. The metrics of its `ZooKeeperServer` are
- * reset with each role.
+ * The metrics of an ensemble member since it started, across all its roles.
  *
  * @apache server.ServerMetrics
  */
 
 import type { Clock } from '#00-introduction/world.js';
 import type { LearnerStats, RoleReport } from '#12-request-processors/request-chain.js';
+import { TxnLatencies } from '#12-request-processors/stats/txn-latencies.js';
 import { Summary } from '#runtime/summary.js';
 
 export class MemberMetrics {
   /** As a learner: how long synchronization with the leader took. */
   readonly followerSyncTimes = Summary.spread();
   readonly observerSyncTimes = Summary.spread();
-  /** The time from a transaction's creation, by the leader's clock, until it was applied here. */
-  readonly propagationLatencies = Summary.spread();
+  /** Until a PROPOSAL arrives, until this server has logged it, until a quorum has, and until its COMMIT arrives. */
+  readonly proposalLatencies = new TxnLatencies();
+  readonly ackCreationLatencies = new TxnLatencies();
+  readonly quorumAckLatencies = new TxnLatencies();
+  readonly commitLatencies = new TxnLatencies();
+  /** As a leader: transactions proposed and committed. */
+  proposalCount = 0;
+  commitCount = 0;
   /** As a learner: packets received from the leader. */
   proposalsReceived = 0;
   commitsReceived = 0;
   /** As a leader: synchronizations by SNAP, and by DIFF or TRUNC. */
   snapCount = 0;
   diffCount = 0;
+  /** How many of the same kind were in progress as each one began. */
+  readonly inflightSnaps = new Summary();
+  readonly inflightDiffs = new Summary();
   /** REVALIDATE requests, for sessions that reconnected through a learner. */
   sessionsRevalidated = 0;
 
@@ -64,8 +73,21 @@ export class MemberMetrics {
     if (sinceMs !== null) summary.add(nowMs - sinceMs, nowMs);
   }
 
+  resetCounters(): void {
+    this.proposalCount = 0;
+    this.commitCount = 0;
+    this.lookingCount = 0;
+    this.proposalsReceived = 0;
+    this.commitsReceived = 0;
+    this.snapCount = 0;
+    this.diffCount = 0;
+    this.sessionsRevalidated = 0;
+  }
+
   get counters(): NonNullable<RoleReport['counters']> {
     return [
+      ['proposal_count', this.proposalCount],
+      ['commit_count', this.commitCount],
       ['looking_count', this.lookingCount],
       ['learner_proposal_received_count', this.proposalsReceived],
       ['learner_commit_received_count', this.commitsReceived],
@@ -82,7 +104,12 @@ export class MemberMetrics {
       { name: 'leader_unavailable_time', summary: this.leaderUnavailableTimes },
       { name: 'follower_sync_time', summary: this.followerSyncTimes },
       { name: 'observer_sync_time', summary: this.observerSyncTimes },
-      { name: 'propagation_latency', summary: this.propagationLatencies },
+      { name: 'proposal_latency', summary: this.proposalLatencies },
+      { name: 'proposal_ack_creation_latency', summary: this.ackCreationLatencies },
+      { name: 'quorum_ack_latency', summary: this.quorumAckLatencies },
+      { name: 'commit_propagation_latency', summary: this.commitLatencies },
+      { name: 'inflight_snap_count', summary: this.inflightSnaps },
+      { name: 'inflight_diff_count', summary: this.inflightDiffs },
     ];
   }
 }

@@ -8,7 +8,7 @@ export interface RoleStats {
   readonly state: 'looking' | 'leading' | 'following' | 'observing';
   readonly metrics?: readonly (readonly [name: string, value: number | string])[];
   readonly statistics?: readonly string[];
-  readonly counters?: RoleReport['counters'];
+  readonly resetStatistics?: () => void;
   readonly summaries?: readonly NamedSummary[];
   readonly observers?: RoleReport['observers'];
 }
@@ -16,7 +16,7 @@ export interface RoleStats {
 /** @apache server.quorum.QuorumZooKeeperServer#dumpConf */
 export function createMemberReport(
   member: EnsembleMember,
-  { state, metrics = [], statistics = [], counters = [], summaries = [], observers = [] }: RoleStats,
+  { state, metrics = [], statistics = [], resetStatistics, summaries = [], observers = [] }: RoleStats,
 ): RoleReport {
   const { id, verifier, quorumConfig, metrics: memberMetrics } = member;
   const self = verifier.allMembers.get(id);
@@ -32,7 +32,9 @@ export function createMemberReport(
     ]),
     statistics,
     observers: relayedObservers ?? observers,
-    counters: [...counters, ...memberMetrics.counters],
+    counters: memberMetrics.counters,
+    resetCounters: () => memberMetrics.resetCounters(),
+    resetStatistics,
     summaries: [...summaries, ...memberMetrics.summaries],
     configuration: [
       `initLimit=${quorumConfig.initLimitTicks}`,

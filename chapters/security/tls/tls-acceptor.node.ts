@@ -14,6 +14,7 @@ import { formatAddress } from '#runtime/network-error.js';
 import { RealClock } from '#runtime/node/real-clock.node.js';
 import { normalizeHost } from '#runtime/node/real-network.node.js';
 import { PendingHandshakes } from '#runtime/pending-handshakes.js';
+import { HandshakeStats } from '#security/tls/handshake-stats.js';
 import type { TlsConfig } from '#security/tls/tls-config.js';
 
 const HANDSHAKE_BYTE = 0x16;
@@ -28,6 +29,7 @@ export interface TlsPolicy extends Pick<TlsConfig, 'clientAuth' | 'verifiesClien
   readonly maxHandshakes?: number;
   /** Checked first for each connection; false closes it before the handshake. By default the port is always open. */
   readonly isOpen?: () => boolean;
+  readonly stats?: HandshakeStats;
 }
 
 export interface TlsAcceptorOptions {
@@ -45,8 +47,8 @@ export function createTlsAcceptor(
   { keys, rules }: TlsAcceptorOptions,
   onAccepted: (socket: net.Socket) => void,
 ): (socket: net.Socket) => void {
-  const { maxHandshakes = 0, isOpen = () => true } = rules;
-  const pending = trackHandshakes(rules.handshakeTimeoutMs, maxHandshakes);
+  const { maxHandshakes = 0, isOpen = () => true, stats = new HandshakeStats() } = rules;
+  const pending = trackHandshakes(rules.handshakeTimeoutMs, maxHandshakes, stats);
   let activeOptions = keys.current;
   const server = tls.createServer({
     ...activeOptions,
@@ -60,9 +62,13 @@ export function createTlsAcceptor(
     pending.complete(socket);
     const rejection = rejectionReason(socket, rules);
     if (rejection === null) onAccepted(socket);
-    else reject(log, socket, rejection);
+    else {
+      stats.failed++;
+      reject(log, socket, rejection);
+    }
   });
   server.on('tlsClientError', (error: NodeJS.ErrnoException, socket) => {
+    stats.failed++;
     // Health checks connect and disconnect at once, which is not worth a log line.
     if (error.code === 'ECONNRESET') socket.destroy();
     else reject(log, socket, error.code ?? error.message);
@@ -79,8 +85,10 @@ export function createTlsAcceptor(
   return (socket) => {
     // The socket has no other error listener yet, and an unhandled error would end the process.
     socket.on('error', () => {});
-    if (!isOpen()) socket.destroy();
-    else if (!pending.tryAdd(socket))
+    if (!isOpen()) {
+      stats.droppedEarly++;
+      socket.destroy();
+    } else if (!pending.tryAdd(socket))
       reject(log, socket, `too many pending handshakes (the limit is ${maxHandshakes})`);
     else if (!rules.allowsPlaintext) startHandshake(socket);
     else {
@@ -113,19 +121,27 @@ interface HandshakeTracker {
  * By default a new connection evicts the oldest pending one. When thousands of clients reconnect at once, that evicts
  * handshakes that are nearly done, so a configured `limit` (above 0) rejects the new connection instead.
  */
-function trackHandshakes(timeoutMs: number, limit: number): HandshakeTracker {
+function trackHandshakes(timeoutMs: number, limit: number, stats: HandshakeStats): HandshakeTracker {
   const pending = new PendingHandshakes(new RealClock(), timeoutMs, limit > 0 ? limit : DEFAULT_MAX_HANDSHAKES);
   // Node has no public link from a TLS socket to its TCP socket, but both have the same remote address.
   const byAddress = new Map<string, net.Socket>();
   const addressOf = ({ remoteAddress, remotePort }: net.Socket): string => `${remoteAddress} ${remotePort}`;
+  const counted = new WeakSet<net.Socket>();
+  const remove = (socket: net.Socket): void => {
+    pending.remove(socket);
+    if (counted.delete(socket)) stats.outstanding--;
+  };
   return {
     tryAdd(socket) {
+      if (pending.isFull) stats.overLimit++;
       if (limit > 0 && pending.isFull) return false;
       const address = addressOf(socket);
       pending.add(socket);
+      counted.add(socket);
+      stats.outstanding++;
       byAddress.set(address, socket);
       socket.once('close', () => {
-        pending.remove(socket);
+        remove(socket);
         // A newer connection may have reused the address.
         if (byAddress.get(address) === socket) byAddress.delete(address);
       });
@@ -133,7 +149,7 @@ function trackHandshakes(timeoutMs: number, limit: number): HandshakeTracker {
     },
     complete(socket) {
       const address = addressOf(socket);
-      pending.remove(byAddress.get(address) ?? socket);
+      remove(byAddress.get(address) ?? socket);
       byAddress.delete(address);
     },
   };
