@@ -17,7 +17,7 @@ export const longTests: Readonly<Record<string, readonly string[]>> = {
     'chapters/**/*-faults.test.ts',
     'chapters/08-cluster-startup/dns-outage.node.test.ts',
     'chapters/16-leader-follower-sync/slow-transfer.node.test.ts',
-    'chapters/17-leader/{blocking-io.node,stalls}.test.ts',
+    'chapters/17-leader/{back-pressure,blocking-io.node,stalls}.test.ts',
     'chapters/20-data-files/torn-sector.test.ts',
     'chapters/21-distributed-lock/recipe-renewal.test.ts',
     'chapters/32-storage/{corruption,crash-points,kill}.test.ts',

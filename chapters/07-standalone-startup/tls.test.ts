@@ -14,12 +14,15 @@ import { createClientNetworks } from '#08-cluster-startup/network/secure-network
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { type StartServerOptions, startServer } from '#commands/server/start-server.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
+import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
+import { connectRaw } from '#testing/clients/raw-connection.node.js';
 import { CertificateAuthority, type KeyAndCert } from '#testing/fixtures/certificates.node.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { isWindows } from '#testing/harness/platform.node.js';
 import { proves } from '#testing/harness/proves.js';
 import { peers } from '#testing/peers/peers.node.js';
 import { runProgram } from '#testing/processes/child-process.node.js';
+import { eventually } from '#testing/processes/ensemble-under-test.node.js';
 import { programArguments } from '#testing/processes/zoowalk-process.node.js';
 
 const authority = new CertificateAuthority();
@@ -189,6 +192,7 @@ describe('a TLS client', () => {
     const cnxns = new ServerCnxnFactory(world, configuration.server, createClientNetworks(world, configuration));
     await cnxns.open();
     await expect(serverCommonName(cnxns.securePort)).rejects.toThrow();
+    expect(cnxns.stats.handshakes.droppedEarly).toBe(1);
     await cnxns.close();
     await using server = await start({ [earlyDropKey]: true });
     expect(await serverCommonName(server.securePort)).toBe('zoo1');
@@ -202,6 +206,20 @@ describe('a TLS client', () => {
       'tls must be true, false, or an options object',
     );
   });
+});
+
+test('mntr counts pending, refused and failed handshakes, and plaintext connections', async () => {
+  await using server = await start({ 'netty.server.outstandingHandshake.limit': 1 });
+  const mntr = () => sendFourLetterWord(server.port, 'mntr');
+  const shows = (line: string) => eventually(line, async () => (await mntr()).includes(`zk_${line}\n`));
+  expect(await mntr()).toContain('zk_non_mtls_local_conn_count\t1\n');
+  using pending = await connectRaw(server.securePort);
+  await shows('outstanding_tls_handshake\t1');
+  using _refused = await connectRaw(server.securePort);
+  await shows('tls_handshake_exceeded\t1');
+  pending.sendBytes(new TextEncoder().encode('this is not TLS'));
+  await shows('unsuccessful_handshake\t1');
+  await shows('outstanding_tls_handshake\t0');
 });
 
 describe('the server fails to start', () => {

@@ -304,6 +304,10 @@ export class Leader implements Role, LearnerMaster {
     return this.broadcast?.server.forwardedBytes ?? 0;
   }
 
+  get isLogBehind(): boolean {
+    return this.broadcast?.server.zkServer.requestBudget.isLogBehind ?? false;
+  }
+
   /** Runs twice per tick: pings the learners, and steps down unless a quorum of them is still connected. */
   private checkQuorum(broadcast: BroadcastState): void {
     if (this.phase !== 'broadcast') return;

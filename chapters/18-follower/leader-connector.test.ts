@@ -93,6 +93,15 @@ describe.each(Object.entries(DROPS))('behind a proxy that %s', (_, behave) => {
 });
 
 describe('behind a proxy that stays silent', () => {
+  test('a follower returns to the election after connectToLearnerMasterLimit', async () => {
+    const zoo = ensemble({ participants: 2, observers: 0, peer: { connectToLearnerMasterLimitTicks: 2 } });
+    const acceptedMs = await intercept(zoo, QUORUM_PORT, Number.POSITIVE_INFINITY, staysSilent);
+    await zoo.settle(zoo.startAll());
+    await zoo.simulation.runUntil(() => warningsOf(zoo).length > 0);
+    expect(zoo.simulation.nowMs - (acceptedMs[0] as number)).toBeCloseTo(4000, -2);
+    proves('CF-38');
+  });
+
   test('learners reconnect before the leader reaches initLimit', async () => {
     const zoo = ensemble();
     await intercept(zoo, QUORUM_PORT, 1, staysSilent);

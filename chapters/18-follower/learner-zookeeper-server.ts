@@ -79,6 +79,7 @@ export class LearnerZooKeeperServer {
           this.recordMetrics(packet);
         },
         () => {
+          zkServer.requestBudget.isLogBehind = log.isBehind(pendingTxns.sizeBytes);
           zkServer.onBatchDone();
           this.checkLogStall();
           // After `onBatchDone`, so that the client that requested a reconfig gets its reply.

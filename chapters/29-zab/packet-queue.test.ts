@@ -67,3 +67,16 @@ test('small packets that wait for the socket are packed into full chunks', () =>
   queue.writeTo(socket);
   expect(received.map(({ length }) => length)).toEqual([32, CHUNK_BYTES, CHUNK_BYTES]);
 });
+
+test('a backlog of proposals and commits retains about as much memory as it counts', () => {
+  const queue = new PacketQueue();
+  for (let i = 0; i < 50; i++) for (const length of [200_000, 20]) queue.push(Buffer.alloc(length));
+  const countedBytes = queue.sizeBytes;
+  let retainedBytes = 0;
+  const write = ({ buffer }: Uint8Array): boolean => {
+    retainedBytes += buffer.byteLength;
+    return true;
+  };
+  queue.writeTo({ unsentBytes: 0, write } as unknown as Connection);
+  expect(retainedBytes / countedBytes).toBeCloseTo(1, 1);
+});

@@ -257,7 +257,7 @@ export class Database {
     this.hasReplayed = recovered.replayed > 0;
     this.divergence = new DivergenceCheck(clock, log);
     this.divergence.mismatches = recovered.digestMismatches;
-    this.replayedTxns.add(recovered.replayed);
+    if (!recovered.isNew) this.replayedTxns.add(recovered.replayed);
     this.data = recovered;
     this.lastLogged = recovered.tree.lastProcessedZxid;
     this.txnLog = new TxnLog(disk, recovery.logDirectory, settings);

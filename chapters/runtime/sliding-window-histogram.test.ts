@@ -19,6 +19,9 @@ test('percentiles reflect only the last few minutes', () => {
   expect(max).toBe(30);
   // After an idle period the window is empty.
   expect(histogram.percentiles([50], 60 * MINUTE_MS)).toEqual([Number.NaN]);
+  expect(histogram.cumulativePercentiles([47, 48]).map(Math.round)).toEqual([1, 1000]);
+  histogram.reset();
+  expect(histogram.cumulativePercentiles([50])).toEqual([Number.NaN]);
 });
 
 test('reset empties the window', () => {

@@ -10,6 +10,8 @@ import type { Clock, Timer } from '#00-introduction/world.js';
 import type { RequestsInProcess } from '#12-request-processors/stats/requests-in-process.js';
 
 export const REQUEST_BUDGET_BYTES = 0x100_0000;
+/** While this server's log is catching up. The quorum then commits in small batches, and no longer outruns it. */
+export const CATCH_UP_BUDGET_BYTES = 0x8_0000;
 const MAX_SMALL_REQUEST_BYTES = 0x1000;
 /** A client that takes longer to send its request gives up its room, so that a few slow ones cannot block the rest. */
 const RESERVATION_MS = 1000;
@@ -20,6 +22,8 @@ export interface RequestSender {
 }
 
 export class RequestBudget {
+  /** Set by an ensemble member, whose clients' writes can commit without its own disk. */
+  isLogBehind = false;
   private readonly clock: Clock;
   private readonly inProcess: Pick<RequestsInProcess, 'sizeBytes'>;
   private readonly onRoom: () => void;
@@ -36,7 +40,7 @@ export class RequestBudget {
   }
 
   admits(sender: RequestSender, frameBytes: number): boolean {
-    const roomBytes = REQUEST_BUDGET_BYTES - this.inProcess.sizeBytes;
+    const roomBytes = (this.isLogBehind ? CATCH_UP_BUDGET_BYTES : REQUEST_BUDGET_BYTES) - this.inProcess.sizeBytes;
     if (frameBytes <= MAX_SMALL_REQUEST_BYTES) return roomBytes > 0 || sender.outstanding === 0;
     if (roomBytes > this.reservedBytes || this.reservations.has(sender)) return true;
     this.hasRefused = true;

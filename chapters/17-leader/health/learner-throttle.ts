@@ -8,6 +8,7 @@
  * Invariant: a learner's REQUEST and REVALIDATE packets keep their order. Only ACKs and PINGs overtake them.
  */
 import type { Clock, Timer } from '#00-introduction/world.js';
+import { CATCH_UP_BUDGET_BYTES } from '#07-standalone-startup/back-pressure/request-budget.js';
 import { forwardedSizeBytes } from '#12-request-processors/request.js';
 import type { QuorumChannel } from '#29-zab/quorum-channel.js';
 import { type LearnerPacket, PacketType } from '#29-zab/quorum-packets.js';
@@ -28,6 +29,8 @@ export interface ThrottledLearner {
 interface ThrottleOwner {
   /** The size of the forwarded writes that have been submitted and are not committed yet. */
   readonly forwardedBytes: number;
+  /** Changes only with a commit. */
+  readonly isLogBehind: boolean;
 }
 
 interface LearnerQueue {
@@ -80,7 +83,7 @@ export class LearnerThrottle {
   }
 
   private get isFull(): boolean {
-    return this.owner.forwardedBytes >= FORWARDED_BUDGET_BYTES;
+    return this.owner.forwardedBytes >= (this.owner.isLogBehind ? CATCH_UP_BUDGET_BYTES : FORWARDED_BUDGET_BYTES);
   }
 
   private mustWait(learner: ThrottledLearner, { type }: LearnerPacket): boolean {

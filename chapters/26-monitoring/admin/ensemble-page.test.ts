@@ -114,12 +114,12 @@ test('another member’s reply is HTML-escaped and limited in size', async () =>
 
   let sentBytes = 0;
   await replaceWithFake(zoo, 2, (connection) => {
-    for (let chunk = 0; chunk < 100; chunk++) connection.write(Buffer.alloc(0x1000, 'x'));
-    sentBytes += 100 * 0x1000;
+    for (let chunk = 0; chunk < 100; chunk++) connection.write(Buffer.alloc(0x1_8000, 'x'));
+    sentBytes += 100 * 0x1_8000;
   });
   const [, endless] = await viewFrom(zoo, 3);
   expect(sentBytes).toBeGreaterThan(0);
-  expect([endless?.mode, endless?.unavailableReason]).toEqual([null, 'response is larger than 65536 bytes']);
+  expect([endless?.mode, endless?.unavailableReason]).toEqual([null, 'response is larger than 8388608 bytes']);
 });
 
 describeWithPeers([peers.chromium], 'Chromium', () => {

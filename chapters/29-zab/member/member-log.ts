@@ -66,6 +66,11 @@ export class MemberLog {
     this.syncProcessor.process(txn);
   }
 
+  /** Whether writes should slow down, so that a burst does not take this log to `MAX_LAG_BYTES`. */
+  isBehind(uncommittedBytes: number): boolean {
+    return this.unloggedBytes - uncommittedBytes > MAX_LAG_BYTES / 16;
+  }
+
   /**
    * Why this server should leave the ensemble because of its disk; null while the log keeps up.
    * @param uncommittedBytes the size of the transactions that were added and are not committed yet
