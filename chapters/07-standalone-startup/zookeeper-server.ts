@@ -111,6 +111,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     const { clock, watches, access, stats, inProcess } = this;
     this.requestBudget = new RequestBudget(clock, inProcess, () => this.cnxns.resumePaused());
     const audit = config.auditEnabled ? new AuditLog(this.log, access) : undefined;
+    if (audit) database.onSessionClose = (id) => audit.logSessionClose(id, database.tree.ephemerals(id));
     const { tree } = database;
     this.state = { clock, tree, statCache: new StatCache(tree), watches, access, stats, inProcess, audit };
     this.chain = dependencies.createChain(this);
@@ -211,7 +212,8 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
 
   /** The global sessions whose end this server has not applied yet, and its own local sessions. */
   get sessionIds(): SessionId[] {
-    const tracked = this.sessions.buckets().flatMap(([, sessions]) => [...sessions].map(({ id }) => id));
+    const buckets = [...(this.localSessions?.buckets() ?? []), ...this.sessions.buckets()];
+    const tracked = buckets.flatMap(([, sessions]) => [...sessions].map(({ id }) => id));
     return [...new Set([...this.database.sessionTimeoutsMs.keys(), ...tracked])];
   }
 
@@ -384,8 +386,8 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     this.watches.removeWatcher(cnxn);
   }
 
-  executeFourLetterWord(word: string): FourLetterResponse | null {
-    return runFourLetterWord(this.dependencies.words, this.config.fourLetterWordsWhitelist, word, this);
+  executeFourLetterWord(word: string, argument?: Buffer): FourLetterResponse | null {
+    return runFourLetterWord(this.dependencies.words, this.config.fourLetterWordsWhitelist, word, this, argument);
   }
 
   // ----------------------------------------------------------------------------- for four-letter words
@@ -424,6 +426,10 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
 
   get sessions(): MonitoredServer['sessions'] {
     return this.chain.sessions;
+  }
+
+  get localSessions(): MonitoredServer['localSessions'] {
+    return this.chain.localSessions;
   }
 
   get localSessionCount(): number {

@@ -215,13 +215,9 @@ export class PrimaryChain implements RequestChain {
 
   private apply(transaction: Transaction): TxnResult {
     const { database } = this.dependencies;
-    const { header, body } = transaction;
-    if (body.type === OpCode.closeSession) {
-      this.state.audit?.logSessionClose(header.clientId, database.tree.ephemerals(header.clientId));
-    }
     const result = database.apply(transaction);
     onTxnApplied(this.state, transaction);
-    this.state.stats.propagationLatencies.record(header.time, this.state.clock);
+    this.state.stats.propagationLatencies.record(transaction.header.time, this.state.clock);
     return result;
   }
 

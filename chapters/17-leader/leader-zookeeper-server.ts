@@ -290,8 +290,8 @@ export class LeaderZooKeeperServer {
         key: String(id),
         summary,
       })),
-      resetStatistics: () => this.proposalSizes.reset(),
       statistics: [`Proposal sizes last/min/max: ${sizes.join('/')}`],
+      resetStatistics: () => this.proposalSizes.reset(),
     });
   }
 

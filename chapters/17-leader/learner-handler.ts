@@ -77,8 +77,6 @@ export class LearnerHandler {
   /** Counted in the broadcast phase, for monitoring (chapter 26). */
   packetsReceived = 0;
   requestsReceived = 0;
-  /** The last INFORM that an observer was sent. */
-  lastInformedZxid: Zxid | null = null;
   private readonly learnerMaster: LearnerMaster;
   private currentPhase: ZabPhase = 'discovery';
   private learnerId: ServerId | null = null;
@@ -129,7 +127,6 @@ export class LearnerHandler {
     this.channel.packetsSent = 0;
     this.packetsReceived = 0;
     this.requestsReceived = 0;
-    this.lastInformedZxid = null;
   }
 
   // ---------------------------------------------------------------------------------------------------- discovery

@@ -40,12 +40,11 @@ test('every transaction is timed, and counters survive an election', async () =>
   expect(metricsOf(follower)).toMatchObject({ ...following, looking_count: 2, packets_received: 0 });
 });
 
-test('srst resets a leader’s quorum metrics and proposal sizes', async () => {
+test('srst resets a leader’s quorum metrics', async () => {
   const { leader } = await afterWrites();
   resetMetrics(serverOf(leader));
   const counts = metrics(serverOf(leader)).filter(([name, value]) => /^cnt_|_count$/.test(name) && Number(value) !== 0);
   expect(counts.map(([name]) => name)).toEqual(['znode_count']);
-  expect(serverOf(leader).report?.statistics).toEqual(['Proposal sizes last/min/max: -1/-1/-1']);
 });
 
 test('the number and length of namespaces are bounded, and no sample is lost', () => {

@@ -143,7 +143,6 @@ export const usesPrometheus = ({ metricsProviderClass }: ServerConfig): boolean 
 export function resetMetrics(server: MonitoredServer): void {
   const { stats, database, report, config } = server;
   stats.resetTraffic();
-  report?.resetStatistics?.();
   if (usesPrometheus(config)) return;
   for (const { summary } of summaries(server)) summary.reset();
   report?.resetCounters?.();
@@ -168,6 +167,6 @@ function flattenSummary({ name: family, key, summary }: NamedSummary): Metrics {
     [`max_${name}`, Math.ceil(max)],
     [`cnt_${name}`, count],
     [`sum_${name}`, Math.round(sum)],
-    ...percentiles.map((value, index) => [`${PERCENTILES[index]?.[0]}_${name}`, formatDecimal(value || 0)] as const),
+    ...percentiles.map((value, index) => [`${PERCENTILES[index]?.[0]}_${name}`, Math.round(value || 0)] as const),
   ];
 }

@@ -31,10 +31,10 @@ export function createMemberReport(
       ...metrics,
     ]),
     statistics,
+    resetStatistics,
     observers: relayedObservers ?? observers,
     counters: memberMetrics.counters,
     resetCounters: () => memberMetrics.resetCounters(),
-    resetStatistics,
     summaries: [...summaries, ...memberMetrics.summaries],
     configuration: [
       `initLimit=${quorumConfig.initLimitTicks}`,
