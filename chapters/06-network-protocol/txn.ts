@@ -196,7 +196,8 @@ export const peekTxnZxid = (bytes: Buffer): bigint | null =>
   bytes.length >= TIME_OFFSET ? readLongAt(bytes, ZXID_OFFSET) : null;
 
 /** The wall-clock time of an encoded transaction, read without decoding the rest. */
-export const peekTxnTimeMs = (bytes: Buffer): number => Number(bytes.readBigInt64BE(TIME_OFFSET));
+export const peekTxnTimeMs = (bytes: Buffer): number =>
+  bytes.readInt32BE(TIME_OFFSET) * 2 ** 32 + bytes.readUInt32BE(TIME_OFFSET + 4);
 
 /** Whether an encoded transaction is a reconfiguration, read without decoding the rest. */
 export const isReconfigTxn = (bytes: Buffer): boolean =>

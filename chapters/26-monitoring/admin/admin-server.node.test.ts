@@ -314,7 +314,7 @@ test('/metrics exports the names that dashboards for Apache ZooKeeper use', asyn
   // Prometheus rejects the whole scrape if one line is malformed.
   for (const line of lines) {
     expect(line).toMatch(
-      /^(# TYPE \w+ (gauge|counter|summary)|\w+(\{quantile="0\.\d+"\})? (NaN|-?[\d.]+(e[-+]?\d+)?))$/,
+      /^(# TYPE \w+ (gauge|counter|summary)|\w+(\{(quantile="0\.\d+"|key="payout")\})? (NaN|-?[\d.]+(e[-+]?\d+)?))$/,
     );
   }
   expect(lines).toContain('num_alive_connections 1');
