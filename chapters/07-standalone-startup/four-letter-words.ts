@@ -75,6 +75,7 @@ export type MonitoredTree = Pick<
   | 'ephemeralOwners'
   | 'ephemerals'
   | 'digest'
+  | 'quotas'
 >;
 
 export interface MonitoredWatches {

@@ -28,7 +28,7 @@ import {
 } from '#05-jute/records/proto.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { KeeperState } from '#06-network-protocol/event-types.js';
-import { FrameLengthError, FrameParser } from '#06-network-protocol/framing.js';
+import { FrameLengthError } from '#06-network-protocol/framing.js';
 import { readConnectRequest, writeConnectResponse } from '#06-network-protocol/handshake.js';
 import { hex, NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
@@ -36,6 +36,8 @@ import { Xid } from '#06-network-protocol/xids.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
 import type { BackloggedConnection, BacklogLimit } from '#07-standalone-startup/back-pressure/backlog-limit.js';
 import { ReplyBudget } from '#07-standalone-startup/back-pressure/reply-budget.js';
+import type { RequestBudget } from '#07-standalone-startup/back-pressure/request-budget.js';
+import { RequestParser } from '#07-standalone-startup/back-pressure/request-parser.js';
 import { SendQueue } from '#07-standalone-startup/back-pressure/send-queue.js';
 import type { FourLetterResponse, MonitoredConnection } from '#07-standalone-startup/four-letter-words.js';
 import type { OutputPool } from '#07-standalone-startup/output-pool.js';
@@ -60,6 +62,8 @@ export interface CnxnServer {
   readonly maxElementBytes: number;
   /** Too many requests are outstanding: connections that are waiting for a reply should stop reading. */
   readonly isOverloaded: boolean;
+  /** Absent on a server that accepts no sessions. */
+  readonly requestBudget?: RequestBudget;
   /** Whether the server serves only reads. Reported to clients in the ConnectResponse. */
   readonly isReadOnly: boolean;
 
@@ -139,7 +143,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
 
   private readonly server: CnxnServer;
   private readonly connection: Connection;
-  private readonly parser: FrameParser;
+  private readonly parser: RequestParser;
   private readonly input: BinaryInputArchive;
   private readonly outputPool: OutputPool;
   private readonly backlogLimit: BacklogLimit;
@@ -171,7 +175,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     this.establishedMs = server.clock.wallMs();
     // The TLS handshake has already verified the client certificate, if any.
     this.identities = server.access.identitiesOf(connection);
-    this.parser = new FrameParser(server.maxFrameBytes);
+    this.parser = new RequestParser(this, server.maxFrameBytes);
     this.input = new BinaryInputArchive(NO_BYTES, 0, 0, server.maxElementBytes);
   }
 
@@ -231,6 +235,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   }
 
   closed(): void {
+    if (!this.isClosing) this.server.stats.connectionsDropped++;
     this.isClosed = true;
     this.isClosing = true;
     this.discardQueued();
@@ -242,7 +247,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   }
 
   private readFrame(): void {
-    const { buffer, start, end } = this.parser;
+    const { buffer, start, end } = this.parser.frame;
     if (!this.server.checkRequestSize(end - start)) throw new TooManyLargeRequestsError(end - start);
     this.input.reset(buffer, start, end);
     this.countReceived(LENGTH_BYTES + end - start);
@@ -260,7 +265,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
 
   /** Copies the current request from `start` to its end, so that it can outlive the parser's buffer. */
   copyBody(start: number): Buffer {
-    return Buffer.from(this.parser.buffer.subarray(start, this.parser.end));
+    return Buffer.from(this.parser.frame.buffer.subarray(start, this.parser.frame.end));
   }
 
   /** The new identities apply to all later requests and to no earlier ones. */
@@ -336,7 +341,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   private checkFourLetterWord(): boolean {
     this.countReceived(FOUR_LETTER_WORD_BYTES);
     this.isClosing = true;
-    const command = this.parser.buffer.toString('latin1', 0, FOUR_LETTER_WORD_BYTES);
+    const command = this.parser.frame.buffer.toString('latin1', 0, FOUR_LETTER_WORD_BYTES);
     const response = this.tryFourLetterWord(command);
     if (response === null) return false;
     if (typeof response === 'string') this.sendText(response);
@@ -365,8 +370,8 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   private tryFourLetterWord(command: string): FourLetterResponse | null {
     try {
       // If the parser has joined several chunks, only the start of its buffer is filled.
-      const { buffer, bufferedBytes } = this.parser;
-      const argument = buffer.subarray(FOUR_LETTER_WORD_BYTES, bufferedBytes || buffer.length);
+      const { frame, bufferedBytes } = this.parser;
+      const argument = frame.buffer.subarray(FOUR_LETTER_WORD_BYTES, bufferedBytes || frame.buffer.length);
       return this.server.executeFourLetterWord(command, argument);
     } catch (error) {
       this.server.log.warn(`four-letter word ${command} failed`, error);
@@ -395,7 +400,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     return output;
   }
 
-  endReply(zxid: Zxid, error: ErrorCode): void {
+  endReply(zxid: Zxid, error: ErrorCode, isWatchEvent = false): void {
     const { frameStart, lengthBeforeFrameBytes } = this;
     const output = this.openOutput();
     if (error !== ErrorCode.OK) {
@@ -403,7 +408,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
       output.patchInt(frameStart + ERROR_OFFSET, error);
     }
     output.patchLong(frameStart + 8, zxid);
-    this.server.stats.recordResponseSize(output.lengthBytes - lengthBeforeFrameBytes - LENGTH_BYTES);
+    this.server.stats.recordResponseSize(output.lengthBytes - lengthBeforeFrameBytes - LENGTH_BYTES, isWatchEvent);
     this.endFrame(output);
   }
 
@@ -430,13 +435,14 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     this.server.stats.watchEvents.record(type, path, zxid);
     const reply = this.beginReply(Xid.notification);
     WatcherEvent.write(reply, { type, state: KeeperState.SyncConnected, path });
-    this.endReply(zxid, ErrorCode.OK);
+    this.endReply(zxid, ErrorCode.OK, true);
   }
 
   finishSessionInit(session: Session): void {
     if (this.isClosing) return;
     this.isAwaitingHandshake = false;
     this.session = session;
+    this.parser.budget = this.server.requestBudget ?? null;
     this.writeConnectResponse(session);
     this.resumeIfReady();
   }
@@ -573,7 +579,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   }
 
   private mustPause(): boolean {
-    if (this.isAwaitingHandshake || this.isFull) return true;
+    if (this.isAwaitingHandshake || this.isFull || this.parser.isWaitingForRoom) return true;
     return this.outstanding > 0 && this.server.isOverloaded;
   }
 }

@@ -20,6 +20,7 @@ import type { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import type { AuthPacket, ConnectRequest } from '#05-jute/records/proto.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { hex, NO_SESSION, type SessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
+import { RequestBudget } from '#07-standalone-startup/back-pressure/request-budget.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import {
   type FourLetterResponse,
@@ -37,12 +38,12 @@ import type { Operation } from '#12-request-processors/operations/operation.js';
 import { type DecodedRequest, decodeRequest } from '#12-request-processors/operations/operation-table.js';
 import { createSession } from '#12-request-processors/operations/session.js';
 import { StatCache } from '#12-request-processors/replies/stat-cache.js';
-import type { RawRequest, Request, Reservation } from '#12-request-processors/request.js';
+import { forwardedSizeBytes, type RawRequest, type Request, type Reservation } from '#12-request-processors/request.js';
 import type { ChainOwner, RequestChain, RoleReport } from '#12-request-processors/request-chain.js';
 import { RequestThrottler } from '#12-request-processors/request-throttler.js';
 import type { ServerState } from '#12-request-processors/server-state.js';
 import { RequestsInProcess } from '#12-request-processors/stats/requests-in-process.js';
-import { ServerStats } from '#12-request-processors/stats/server-stats.js';
+import type { ServerStats } from '#12-request-processors/stats/server-stats.js';
 import type { Database } from '#32-storage/database.js';
 import { formatAddress } from '#runtime/network-error.js';
 
@@ -75,7 +76,7 @@ export interface ServerDependencies {
 export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner {
   readonly log: Log;
   readonly clock: Clock;
-  readonly stats = new ServerStats();
+  readonly stats: ServerStats;
   startedMs = 0;
   readonly maxFrameBytes: number;
   readonly maxElementBytes: number;
@@ -91,6 +92,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
   private readonly inProcess = new RequestsInProcess();
   private readonly throttler: RequestThrottler;
   readonly connectionThrottle: ConnectionThrottle;
+  readonly requestBudget: RequestBudget;
   private isStopped = false;
 
   constructor(dependencies: ServerDependencies) {
@@ -99,6 +101,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     this.world = world;
     this.config = config;
     this.cnxns = dependencies.cnxns;
+    this.stats = this.cnxns.stats;
     this.log = world.log;
     this.clock = world.clock;
     this.maxFrameBytes = config.juteMaxBufferBytes;
@@ -106,6 +109,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     this.access = new BoundedAccessControl(config);
     this.connectionThrottle = new ConnectionThrottle(world, config);
     const { clock, watches, access, stats, inProcess } = this;
+    this.requestBudget = new RequestBudget(clock, inProcess, () => this.cnxns.resumePaused());
     const audit = config.auditEnabled ? new AuditLog(this.log, access) : undefined;
     if (audit) database.onSessionClose = (id) => audit.logSessionClose(id, database.tree.ephemerals(id));
     const { tree } = database;
@@ -121,7 +125,8 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
 
   /** Starts serving clients. Throws if the request processor chain cannot start. */
   start(): void {
-    this.tree.listener = this.watches;
+    this.stats.onStartServing();
+    this.tree.listener = this.stats.namespaces.recordWrites(this.tree, this.watches);
     this.chain.start();
     this.startedMs = this.clock.monotonicMs();
     this.cnxns.setZooKeeperServer(this);
@@ -151,6 +156,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
       return;
     }
     this.stats.connectRequests++;
+    this.stats.tokenDeficits.add(this.connectionThrottle.deficit);
     const isReadOnly = this.requiresQuorum(request);
     const { lastZxid } = this;
     const { minSessionTimeoutMs, maxSessionTimeoutMs } = this.config;
@@ -279,10 +285,10 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     const { operation, record } = decoded;
     const isForwarded = this.chain.forwardsWrites && (operation.kind === 'write' || operation.awaitsLeader);
     const raw = isForwarded ? { opcode, body: cnxn.copyBody(bodyStart) } : null;
-    const largeBytes = this.isLarge(frameBytes) ? frameBytes : 0;
-    this.inProcess.largeBytes += largeBytes;
     const reservation = this.reserve(cnxn, session, decoded, frameBytes);
-    this.throttler.submit(this.newRequest(session, operation, record, cnxn, xid, largeBytes, raw, reservation));
+    const request = this.newRequest(session, operation, record, cnxn, xid, frameBytes, raw, reservation);
+    this.inProcess.onRead(request);
+    this.throttler.submit(request);
   }
 
   /** A read with nothing ahead of it needs no reservation: its reply is counted before the next request is read. */
@@ -307,7 +313,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     record: unknown,
     requester: ServerCnxn,
     xid: number,
-    largeBytes: number,
+    frameBytes: number,
     raw: RawRequest | null,
     reservation: Reservation | null,
   ): Request {
@@ -321,7 +327,8 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
       owner: this.dependencies.serverId,
       raw,
       receivedMs: requester.receivedMs,
-      largeBytes,
+      largeBytes: this.isLarge(frameBytes) ? frameBytes : 0,
+      sizeBytes: raw === null ? frameBytes : forwardedSizeBytes(frameBytes, requester.identities),
       reservation,
       awaitsCommit: operation.kind === 'write' || (this.chain.isReplicated && operation.awaitsLeader === true),
       txn: null,
@@ -374,8 +381,8 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
   }
 
   onClosed(cnxn: ServerCnxn): void {
-    this.stats.connectionsClosed++;
     this.cnxns.remove(cnxn);
+    this.requestBudget.release(cnxn);
     this.watches.removeWatcher(cnxn);
   }
 

@@ -12,14 +12,14 @@ import { invariant } from '#00-introduction/invariant.js';
 import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import { NO_ZXID, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { encodeTransaction } from '#06-network-protocol/txn.js';
+import { encodeTransaction, peekTxnTimeMs } from '#06-network-protocol/txn.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import { serverIdOf } from '#09-session-creation/session-handshake.js';
 import { decodeRequest, unimplementedWrite } from '#12-request-processors/operations/operation-table.js';
 import { closeSession, createSession } from '#12-request-processors/operations/session.js';
 import type { RequestProcessor } from '#12-request-processors/prep-request-processor.js';
 import { PrimaryChain, type PrimaryChainDependencies } from '#12-request-processors/primary-chain.js';
-import type { Request } from '#12-request-processors/request.js';
+import { forwardedSizeBytes, type Request } from '#12-request-processors/request.js';
 import type { ChainOwner, LearnerStats, RoleReport } from '#12-request-processors/request-chain.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { AckLatencyTracker } from '#17-leader/health/ack-latency-tracker.js';
@@ -68,6 +68,8 @@ export interface LeaderZooKeeperServerDependencies {
   readonly stepDown: (reason: string) => void;
   /** Called when the server can no longer acknowledge writes. */
   readonly onFailure: (error: unknown) => void;
+  /** Called after `forwardedBytes` may have dropped. */
+  readonly onCommit?: () => void;
   /** Lets the capstone lab substitute its own broadcast. */
   readonly createProposals?: (sink: ProposalSink<Proposal>) => Proposals<Proposal>;
 }
@@ -80,6 +82,8 @@ export class LeaderZooKeeperServer {
   lastProposedZxid = NO_ZXID;
   /** The size of the proposals that are not committed yet. */
   outstandingBytes = 0;
+  /** The size of the uncommitted writes that do not come from this server's clients. */
+  forwardedBytes = 0;
   private readonly dependencies: LeaderZooKeeperServerDependencies;
   /** Null unless `reconfigEnabled` is set. */
   private readonly reconfig: ReconfigCoordinator | null;
@@ -91,7 +95,6 @@ export class LeaderZooKeeperServer {
   private readonly ackLatencies: AckLatencyTracker;
   private readonly proposalSizes = new Summary();
   private lastProposalBytes = -1;
-  private commitCount = 0;
 
   constructor(dependencies: LeaderZooKeeperServerDependencies) {
     const { member, epoch, learners, onFailure } = dependencies;
@@ -111,7 +114,10 @@ export class LeaderZooKeeperServer {
     });
     this.zkServer = createQuorumZooKeeperServer(member, (owner) => this.setupRequestProcessors(owner), onFailure);
     this.log = new MemberLog(member, member.serverConfig, {
-      onLogged: ({ zxid }) => this.processAck(member.id, zxid),
+      onLogged: ({ zxid, bytes }) => {
+        member.metrics.ackCreationLatencies.record(peekTxnTimeMs(bytes), member.world.clock);
+        this.processAck(member.id, zxid);
+      },
       onBatchDone: () => this.zkServer.onBatchDone(),
       onFailure,
     });
@@ -120,11 +126,14 @@ export class LeaderZooKeeperServer {
   /** Passes a write that a learner has forwarded to the request processors. */
   submitLearnerRequest(learnerId: ServerId, packet: RequestPacket): void {
     const { session, operation, record } = this.decodeLearnerRequest(learnerId, packet);
+    const identities = packet.identities ?? [];
+    const sizeBytes = forwardedSizeBytes(packet.body.length, identities);
+    this.forwardedBytes += sizeBytes;
     // The same fields in the same order as in a client's request, so that V8 optimizes the chain for one shape.
     this.chain.submit({
       requester: null,
       session,
-      identities: packet.identities ?? [],
+      identities,
       xid: packet.xid,
       operation,
       record,
@@ -132,6 +141,7 @@ export class LeaderZooKeeperServer {
       raw: null,
       receivedMs: this.dependencies.member.world.clock.monotonicMs(),
       largeBytes: 0,
+      sizeBytes,
       reservation: null,
       awaitsCommit: true,
       txn: null,
@@ -171,7 +181,6 @@ export class LeaderZooKeeperServer {
 
   /** Moves a session to the learner to which its client has reconnected. @returns whether the session is still open */
   revalidateSession(learnerId: ServerId, { sessionId, timeoutMs }: RevalidatePacket): boolean {
-    this.dependencies.member.metrics.sessionsRevalidated++;
     const session = this.chain.findSession(sessionId);
     if (session === undefined || session.isClosing) return false;
     this.chain.onSessionMoved(session, timeoutMs, learnerId);
@@ -276,18 +285,11 @@ export class LeaderZooKeeperServer {
         ['min_proposal_size', sizes[1] as number],
         ['max_proposal_size', sizes[2] as number],
       ],
-      counters: [
-        ['proposal_count', count],
-        ['commit_count', this.commitCount],
-      ],
-      summaries: [
-        { name: 'quorum_ack_latency', summary: this.ackLatencies.quorumLatency },
-        ...this.ackLatencies.serverLatencies.map(([id, summary]) => ({
-          name: 'ack_latency',
-          key: String(id),
-          summary,
-        })),
-      ],
+      summaries: this.ackLatencies.serverLatencies.map(([id, summary]) => ({
+        name: 'ack_latency',
+        key: String(id),
+        summary,
+      })),
       statistics: [`Proposal sizes last/min/max: ${sizes.join('/')}`],
       resetStatistics: () => this.proposalSizes.reset(),
     });
@@ -298,7 +300,7 @@ export class LeaderZooKeeperServer {
     invariant('only-transactions-are-proposed', txn !== null);
     const bytes = encodeTransaction(txn);
     this.ackLatencies.onProposal(txn.header.zxid);
-    this.outstandingBytes += bytes.length;
+    this.countOutstanding(request, bytes.length);
     if (!this.proposals.propose({ zxid: txn.header.zxid, bytes, request })) {
       this.dependencies.stepDown(`epoch ${this.dependencies.epoch} has run out of zxids`);
       return;
@@ -306,16 +308,37 @@ export class LeaderZooKeeperServer {
     this.lastProposedZxid = txn.header.zxid;
     this.lastProposalBytes = bytes.length;
     this.proposalSizes.add(bytes.length);
+    this.dependencies.member.metrics.proposalCount++;
   }
 
   private apply(proposal: Proposal): void {
-    invariant('commits-are-consecutive', this.commitCount === 0 || proposal.zxid === this.lastCommittedZxid + 1n);
+    invariant(
+      'commits-are-consecutive',
+      this.lastCommittedZxid === NO_ZXID || proposal.zxid === this.lastCommittedZxid + 1n,
+    );
     this.lastCommittedZxid = proposal.zxid;
-    this.commitCount++;
-    this.outstandingBytes -= proposal.bytes.length;
-    this.ackLatencies.onCommit(proposal.zxid);
+    this.countCommitted(proposal);
     this.dependencies.member.database.committedLog.add(proposal);
     this.reconfig?.onCommit(proposal.zxid);
     this.finalProcessor.process(proposal.request);
+  }
+
+  /** A transaction can be far larger than its request, as when an `auth` ACL expands. The budgets count the larger. */
+  private countOutstanding(request: Request, txnBytes: number): void {
+    const growthBytes = Math.max(0, txnBytes - request.sizeBytes);
+    this.outstandingBytes += txnBytes;
+    request.sizeBytes += growthBytes;
+    if (request.requester === null) this.forwardedBytes += growthBytes;
+    else this.zkServer.state.inProcess.sizeBytes += growthBytes;
+  }
+
+  private countCommitted({ request, bytes }: Proposal): void {
+    const { metrics, world } = this.dependencies.member;
+    metrics.commitCount++;
+    metrics.quorumAckLatencies.record(peekTxnTimeMs(bytes), world.clock);
+    this.outstandingBytes -= bytes.length;
+    if (request.requester === null) this.forwardedBytes -= request.sizeBytes;
+    this.zkServer.requestBudget.isLogBehind = this.log.isBehind(this.outstandingBytes);
+    this.dependencies.onCommit?.();
   }
 }

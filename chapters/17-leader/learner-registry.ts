@@ -124,6 +124,7 @@ export class LearnerRegistry implements LearnerSet {
     channel.close();
     this.handlers.delete(learner);
     this.forwarding.delete(learner);
+    this.learnerMaster.throttle?.remove(learner);
     const isReplaced = [...this.handlers].some((other) => other.id === id);
     if (id !== null && !isReplaced) this.callbacks.onDisconnect(id);
     if (this.isClosed) return;
@@ -180,6 +181,8 @@ export class LearnerRegistry implements LearnerSet {
       );
     }
     this.forwarding.add(learner);
+    const { inflightSnaps, inflightDiffs } = this.learnerMaster.member.metrics;
+    (learner.needsSnapshot ? inflightSnaps : inflightDiffs).add(syncing.length + 1);
   }
 
   sendToFollowers(packet: Uint8Array): void {

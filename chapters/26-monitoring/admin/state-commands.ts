@@ -142,9 +142,8 @@ async function serverStats(server: MonitoredServer): Promise<Fields> {
       avg_latency: new Decimal(average),
       max_latency: Math.ceil(max),
       auth_failed_count: stats.authFailures,
-      // As with Apache's default connection factory; only the one for Netty counts these.
-      non_mtlslocal_conn_count: 0,
-      non_mtlsremote_conn_count: 0,
+      non_mtlslocal_conn_count: stats.nonMtlsConnections.local,
+      non_mtlsremote_conn_count: stats.nonMtlsConnections.remote,
       data_dir_size: dataBytes,
       log_dir_size: logBytes,
       last_processed_zxid: tree.lastProcessedZxid,

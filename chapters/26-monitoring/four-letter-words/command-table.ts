@@ -25,7 +25,7 @@ import {
   formatWatchesBySession,
   formatWatchSummary,
 } from '#26-monitoring/four-letter-words/watch-commands.js';
-import { metrics } from '#26-monitoring/metrics.js';
+import { metrics, resetMetrics } from '#26-monitoring/metrics.js';
 import { joinLines } from '#26-monitoring/text-format.js';
 import { printable } from '#runtime/printable.js';
 
@@ -101,8 +101,7 @@ function resetServerAndRoleStats(server: MonitoredServer): string {
   return resetServerStats(server);
 }
 
-export function resetServerStats({ stats, database }: MonitoredServer): string {
-  stats.reset();
-  for (const summary of [database.commitTimes, database.commitSizes, database.snapshotTimes]) summary.reset();
+export function resetServerStats(server: MonitoredServer): string {
+  resetMetrics(server);
   return 'Server stats reset.\n';
 }

@@ -9,7 +9,6 @@ export interface RoleStats {
   readonly metrics?: readonly (readonly [name: string, value: number | string])[];
   readonly statistics?: readonly string[];
   readonly resetStatistics?: () => void;
-  readonly counters?: RoleReport['counters'];
   readonly summaries?: readonly NamedSummary[];
   readonly observers?: RoleReport['observers'];
 }
@@ -17,7 +16,7 @@ export interface RoleStats {
 /** @apache server.quorum.QuorumZooKeeperServer#dumpConf */
 export function createMemberReport(
   member: EnsembleMember,
-  { state, metrics = [], statistics = [], resetStatistics, counters = [], summaries = [], observers = [] }: RoleStats,
+  { state, metrics = [], statistics = [], resetStatistics, summaries = [], observers = [] }: RoleStats,
 ): RoleReport {
   const { id, verifier, quorumConfig, metrics: memberMetrics } = member;
   const self = verifier.allMembers.get(id);
@@ -34,7 +33,8 @@ export function createMemberReport(
     statistics,
     resetStatistics,
     observers: relayedObservers ?? observers,
-    counters: [...counters, ...memberMetrics.counters],
+    counters: memberMetrics.counters,
+    resetCounters: () => memberMetrics.resetCounters(),
     summaries: [...summaries, ...memberMetrics.summaries],
     configuration: [
       `initLimit=${quorumConfig.initLimitTicks}`,
