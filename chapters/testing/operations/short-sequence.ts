@@ -7,7 +7,8 @@ import { parseSteps, type Step } from '#testing/operations/steps.js';
 export const SHORT_SEQUENCE: readonly Step[] = [
   'separate-logs start:1,2,3,4 write:20',
   // An idle Apache leader sends its follower a snapshot, which leaves a gap in its logs. Zoowalk then leads from those files.
-  'stop:4 stop:3 write:600 stop:1,2 swap:2,3 start:1,2,3',
+  // The first restart begins a second log: from a single one, Apache would send a DIFF.
+  'stop:4 stop:3 restart:2 write:600 stop:1,2 swap:2,3 start:1,2,3',
   'stop:1 write:10 stop:2,3 swap:2,3 start:3,1,2,4 check',
   // A migration copies the snapshot of a newly elected leader.
   'write:20 stop:1,2,3,4 start:1,2 backup-newest:leader restore-files:1,2 start:1,2,3 check',
