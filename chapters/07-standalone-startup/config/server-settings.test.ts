@@ -42,7 +42,7 @@ describe('withDefaults', () => {
       maxSessionTimeoutMs: 60_000,
       snapCount: 100_000,
       snapSizeLimitBytes: 4 * 1024 ** 3,
-      txnLogSizeLimitBytes: -1024,
+      txnLogSizeLimitBytes: 0,
       snapRetainCount: 3,
       snapshotCompression: 'none',
       adminEnableServer: null,

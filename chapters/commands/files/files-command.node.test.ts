@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { escapeProperty } from '#07-standalone-startup/config/properties-writer.js';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
+import { txnLogHeader } from '#20-data-files/txn-log-format.js';
 import { readTxnLog, type TxnLogEntry } from '#20-data-files/txn-log-reader.js';
 import { runFilesCommand } from '#testing/fixtures/run-files-command.node.js';
 import { createNode, sampleLog } from '#testing/fixtures/sample-log.js';
@@ -191,8 +192,11 @@ describe('zoowalk files check', () => {
     expect(readFileSync(path)).toEqual(torn);
   });
 
-  test('fails, like startup, if the logs end before the fuzzy snapshot was finished', async () => {
+  test('fails if the logs end before the fuzzy snapshot was finished', async () => {
     copyFileSync(golden('snapshot.1b'), join(dir, 'version-2', 'snapshot.10'));
+    const alone = await runFilesCommand(['check', dir]);
+    expect([alone.status, alone.errors.at(-1)]).toEqual([1, expect.stringContaining('A server would start, but')]);
+    writeFileSync(join(dir, 'version-2', 'log.1'), txnLogHeader());
     const { status, errors } = await runFilesCommand(['check', dir]);
     expect([status, errors.at(-1)]).toEqual([1, expect.stringContaining('the end of the transaction log is missing')]);
   });
