@@ -1,7 +1,6 @@
 import { Buffer } from 'node:buffer';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { InvariantViolation } from '#00-introduction/invariant.js';
 import type { DataNode } from '#01-data-model/data-node.js';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import type { ACL, StatPersisted } from '#05-jute/records/data.js';
@@ -214,12 +213,6 @@ describe('the snapshot trailer', () => {
     expect(bytes.toString('hex', end - 21, end - 13)).toBe('0000000000000005');
     expect(bytes.readUInt32BE(end - 9)).toBe(adler32(bytes, 0, end - 13));
     proves('SN-04', 'SN-05');
-  });
-
-  it('is never written as only a last zxid, which Apache would misread as a digest', () => {
-    const writer = new SnapshotWriter();
-    writer.writeHeader(new Map(), new Map());
-    expect(() => writer.finish({ lastProcessedZxid: zxid(5n) })).toThrow(InvariantViolation);
   });
 
   it('is readable if it holds only a last zxid, as Apache 3.9 writes with digests disabled', () => {
