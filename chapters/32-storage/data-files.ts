@@ -236,7 +236,7 @@ function backUpTail(disk: Disk, log: Log, file: DiskFile, fromBytes: number): vo
   disk.syncDirectory(directory);
   log.warn(
     `saved the discarded part of the log as ${path}, because it contains complete transactions. After a power loss this is ` +
-      'expected: they were never acknowledged, and you can delete the file. Otherwise the disk has lost data: keep the file ' +
-      'and restore from a backup.',
+      'expected: they were never acknowledged, and you can delete the file. Otherwise the disk has lost data: copy the file ' +
+      'elsewhere before a purge deletes it, and restore from a backup.',
   );
 }

@@ -156,7 +156,7 @@ function writeSlice(writer: TreeWriter, view: TreeView): boolean {
 
 /**
  * The digest describes the tree as it is now, after the last transaction whose effects may be in the file. Replaying
- * the log up to that zxid yields exactly this tree. With digests disabled there is no trailer, so that every ZooKeeper
+ * the log up to that zxid yields exactly this tree. With digests disabled a periodic snapshot has no trailer, so that every ZooKeeper
  * version can read the file: see snapshot-format.ts.
  */
 function trailerOf(tree: DataTree, { lastZxid, isPointInTime }: SnapshotSettings): SnapshotTrailer {

@@ -28,3 +28,14 @@ test.each([
   expect(await simulation.settle(purgeDiscarded(machine.world, directories, 3))).toEqual(planned);
   expect([...disk.list(LOG_DIR), ...disk.list(SNAPSHOT_DIR)].sort()).toEqual(namesWith(after));
 });
+
+test('the copy of a torn write expires with its log', async () => {
+  const fixture = new DataDirFixture();
+  const { disk, simulation, machine } = fixture;
+  const bytes = disk.readFile(await fixture.writeSnapshot(newTree()));
+  for (const zxid of [7, 8, 9]) disk.open(`${SNAPSHOT_DIR}/snapshot.${zxid}`, 'create').writeNow(bytes, 0);
+  for (const name of ['log.1', 'log.5', 'cut-off.log.1.from-99', 'cut-off.log.5.from-99'])
+    disk.open(`${LOG_DIR}/${name}`, 'create');
+  await simulation.settle(purgeDiscarded(machine.world, { snapshotDirectory: SNAPSHOT_DIR, logDirectory: LOG_DIR }, 3));
+  expect(disk.list(LOG_DIR)).toEqual(['cut-off.log.5.from-99', 'log.1', 'log.5']);
+});

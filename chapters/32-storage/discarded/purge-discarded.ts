@@ -3,7 +3,7 @@
  * Until then it keeps only its last state. An `unrelated` set never expires, because it may be the only copy of a tree.
  */
 import type { World } from '#00-introduction/world.js';
-import type { LogFileName, SnapshotFileName } from '#20-data-files/file-names.js';
+import { type LogFileName, logsFrom, parseLogName, type SnapshotFileName } from '#20-data-files/file-names.js';
 import { DataDirs } from '#27-log-purging/data-dirs.js';
 import { findNewestValidSnapshots, planPurge } from '#27-log-purging/purge.js';
 import {
@@ -29,7 +29,8 @@ export async function purgeDiscarded(
 ): Promise<string[]> {
   // The sets are listed first, so that none is judged by the live snapshots that it has just taken over.
   const sets = await listCompleteSets(world, directories);
-  if (sets.size === 0) return [];
+  const tails = await listCutOffTails(world, directories);
+  if (sets.size + tails.length === 0) return [];
   const live = new DataDirs(world, directories);
   await live.refresh();
   const oldestRetained = (await findNewestValidSnapshots(live, retainCount))[retainCount - 1];
@@ -42,7 +43,20 @@ export async function purgeDiscarded(
       names.push(prefix + file.name);
     }
   }
+  const [firstNeededLog] = oldestRetained ? logsFrom(live.logs, oldestRetained.zxid) : [];
+  for (const tail of tails.filter(({ zxid }) => firstNeededLog && zxid < firstNeededLog.zxid)) {
+    if (!isDryRun) await live.remove(tail);
+    names.push(tail.name);
+  }
   return names;
+}
+
+/** The copies that recovery makes of a torn write, each with the zxid of its log. They expire with that log. */
+async function listCutOffTails({ disk }: Dependencies, { logDirectory }: DataDirectories): Promise<LogFileName[]> {
+  return (await disk.listAsync(logDirectory)).flatMap((name) => {
+    const log = parseLogName(/^cut-off\.(.+)\.from-\d+$/.exec(name)?.[1] ?? '');
+    return log ? [{ name, zxid: log.zxid }] : [];
+  });
 }
 
 /** @returns the kind of each set, by prefix */
