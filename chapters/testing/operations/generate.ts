@@ -32,7 +32,7 @@ class SequenceBuilder {
   private readonly members: number[] = [...VOTERS, OBSERVER];
   private readonly stopped = new Set<number>(this.members);
   private readonly onApache = new Set<number>();
-  /** Each start begins a log, and a follower takes no snapshot when it starts. */
+  /** Each start begins a log, and Apache's follower takes no snapshot when it starts. */
   private readonly logsSinceSnapshot = new Map<number, number>();
   private lastBackup: StepName | null = null;
   private snapCount: number | null = null;
@@ -80,7 +80,7 @@ class SequenceBuilder {
     if (this.chance(0.3)) this.emit('set', 'reconfigEnabled=true');
     if (this.chance(0.25)) this.swap(this.chance(0.5) ? VOTERS : this.some(this.members));
     this.start(this.members);
-    // Zoowalk schedules the snapshots of a tree above 16 MiB differently.
+    // Zoowalk throttles the snapshots of a tree above 16 MiB differently.
     if (this.chance(0.08)) this.emit('grow', 18);
   }
 
