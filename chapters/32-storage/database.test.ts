@@ -161,6 +161,11 @@ describe('openDatabase', () => {
     );
     machine.disk.faults.limitBytes = sizes.reduce((a, b) => a + b);
     await expect(open()).rejects.toMatchObject({ code: 'ENOSPC' });
+    // A purge that merely ran beside the startup would be too late.
+    vi.spyOn(disk(), 'removeAsync').mockImplementation(async (path) => {
+      await new Promise<void>((resolve) => machine.world.clock.schedule(1000, resolve));
+      disk().remove(path);
+    });
     expect((await open({ purgeIntervalMs: 3_600_000 })).tree.lastProcessedZxid).toBe(12n);
   });
 
