@@ -66,7 +66,14 @@ async function recordEnsemble(implementation: Implementation): Promise<Replies> 
   const replies = await recordReplies('looking', ports(2));
   // Apache's server fails with a NullPointerException.
   delete replies['looking: GET /commands/monitor'];
-  await Promise.all([start(1), start(3)]);
+  await start(1);
+  await zoo.waitUntilServing();
+  // The observer joins after a write, so that it always receives a snapshot, which `last_snapshot` shows.
+  {
+    using session = await openSession(ports(1).client, { timeoutMs: SESSION_TIMEOUT_MS });
+    await session.close();
+  }
+  await start(3);
   expect(await zoo.waitUntilServing()).toBe(2);
   for (const [role, id] of Object.entries({ leader: 2, follower: 1, observer: 3 })) {
     using session = await startWorker(ports(id));
