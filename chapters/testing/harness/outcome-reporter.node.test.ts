@@ -22,7 +22,7 @@ test('reports failed tests, failed hooks and errors outside any test, with their
     passed: 2,
     skipped: 2,
     failures: [
-      expect.stringMatching(/^.*sample\.test\.ts > fails\n.*expected 1 to be 2/),
+      expect.stringMatching(/^.*sample\.test\.ts > fails\n.*expected 1 to be 2[\s\S]*- 2.*\n.*\+ 1/),
       expect.stringMatching(/^.*sample\.test\.ts > a server\n.*does not start/),
       expect.stringMatching(/^outside any test\n.*of nobody/),
     ],

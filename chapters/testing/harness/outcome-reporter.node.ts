@@ -47,6 +47,10 @@ const fileOf = (task: TestCase | TestSuite | TestModule): string =>
 const nameOf = (suite: TestSuite | TestModule): string => (suite.type === 'module' ? 'the file' : suite.fullName);
 
 function formatFailure(location: string, errors: readonly SerializedError[] = []): string {
-  // The stack of a timeout does not contain its message.
-  return [location, ...errors.map(({ stack, message }) => (stack?.includes(message) ? stack : message))].join('\n');
+  // The stack of a timeout does not contain its message, and the message of an assertion abbreviates large values.
+  const details = errors.flatMap(({ stack, message, diff }) => [
+    stack?.includes(message) ? stack : message,
+    diff ?? [],
+  ]);
+  return [location, ...details.flat()].join('\n');
 }
