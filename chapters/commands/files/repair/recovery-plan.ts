@@ -192,8 +192,8 @@ function readLatestZxid(source: ByteSource): Zxid {
     },
     { maxElementBytes: MAX_STORED_BYTES },
   );
-  for (const id of [digest?.zxid, lastProcessedZxid]) if (id && id > latest) latest = id;
-  return latest;
+  // The znodes are the last resort, because restored ones keep the zxids of another history.
+  return lastProcessedZxid || digest?.zxid || latest;
 }
 
 function findReadableSnapshot(

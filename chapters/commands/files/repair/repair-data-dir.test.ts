@@ -98,6 +98,13 @@ describe('repairing a data directory', () => {
     ]);
   });
 
+  test('does not take the zxid of a restored znode for missing history', async () => {
+    const restored = applyAll(treeUpTo(16), [createNode(0x9999, null, null)]);
+    restored.lastProcessedZxid = zxid(16n);
+    await stored.writeSnapshot(restored);
+    expect((await repair()).log.missing).toEqual([]);
+  });
+
   test('stops at the first gap and reports the transactions after it', async () => {
     const { startBytes, endBytes } = corruptTransaction(THIRD, 3);
     const { tree, report } = await repair();
