@@ -63,8 +63,8 @@ export interface MonitoredServer {
 
 export type MonitoredDatabase = Pick<
   Database,
-  'commitTimes' | 'commitSizes' | 'snapshotTimes' | 'loadTimes' | 'replayedTxns' | 'digestMismatches' | 'slowFsyncs'
->;
+  'commitTimes' | 'commitSizes' | 'loadTimes' | 'replayedTxns' | 'digestMismatches' | 'slowFsyncs'
+> & { readonly snapshotter: Pick<Database['snapshotter'], 'times' | 'last'> };
 
 export type MonitoredTree = Pick<
   DataTree,

@@ -85,7 +85,7 @@ export class StandaloneServer {
       const database = await openDatabase(world, { ...config, maxElementBytes: maxElementBytes(config) });
       this.database = database;
       if (database.isLogTailMissing) throw incompleteFuzzySnapshotError(database.directories);
-      if (!database.isNew) await database.persistRecoveredState();
+      if (!database.isNew) await database.takeSnapshot();
       this.startServing(database);
       auditServerEvent(world.log, config, 'serverStart', 'success');
       return address;

@@ -340,7 +340,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     this.chain.onBatchDone();
     this.flushReplies();
     this.cnxns.resumePaused();
-    this.dependencies.database.snapshotIfDue();
+    this.dependencies.database.snapshotter.takeIfDue();
   }
 
   // ------------------------------------------------------------------------------------ for connections

@@ -5,7 +5,6 @@
 import type { Timer, World } from '#00-introduction/world.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import type { PeerConfiguration } from '#08-cluster-startup/config/configuration.js';
-import type { Role, Roles } from '#08-cluster-startup/role.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
 import type { SnapshotFileName } from '#20-data-files/file-names.js';
 import { EnsembleRestore, RestoreError } from '#29-zab/member/ensemble-restore.js';
@@ -19,27 +18,16 @@ interface Peer {
   readonly currentVote: Vote | null;
   /** Null while the peer is not serving clients. */
   readonly server: object | null;
+  quitLeading(reason: string): void;
 }
 
 export class MemberRestore {
   /** Set from the moment this server steps down until the outcome of the restore is known. */
   pending: EnsembleRestore | null = null;
   private readonly peer: Peer;
-  private leader: Role | null = null;
 
   constructor(peer: Peer) {
     this.peer = peer;
-  }
-
-  /** @returns the same roles, wrapped so that `run` can stop the leader role */
-  wrapRoles(roles: Roles): Roles {
-    return {
-      ...roles,
-      leading: (vote) => {
-        this.leader = roles.leading(vote);
-        return this.leader;
-      },
-    };
   }
 
   /** Null if this server is the leader and is serving, so it can accept a restore. */
@@ -47,7 +35,7 @@ export class MemberRestore {
     const { state, server, currentVote } = this.peer;
     if (state === 'leading' && server !== null && this.pending === null) return null;
     if (state === 'leading' || currentVote === null) return 'The ensemble has no serving leader; try again later';
-    return `Server ${currentVote.leader} is the leader: send the snapshot there to restore all servers`;
+    return `Server ${currentVote.leader} is the leader: send the snapshot there to restore all servers. If it runs Apache ZooKeeper, restore the files instead`;
   }
 
   /** @throws {RecoveryError | RestoreError} (as a rejection) */
@@ -66,9 +54,8 @@ export class MemberRestore {
         else timer = scheduleElectionTimeout();
       });
     let timer = scheduleElectionTimeout();
-    peer.world.log.info('stopped leading: the next epoch starts from an uploaded snapshot');
     this.pending = restore;
-    this.leader?.stop();
+    peer.quitLeading('the next epoch starts from an uploaded snapshot');
     try {
       return await restore.outcome;
     } finally {

@@ -16,6 +16,7 @@ import type { FourLetterWords } from '#07-standalone-startup/four-letter-words.j
 import { type ClientNetworks, ServerCnxnFactory } from '#07-standalone-startup/server-cnxn-factory.js';
 import { maxElementBytes, ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import type { PeerConfiguration } from '#08-cluster-startup/config/configuration.js';
+import { DisloyalVoterCheck } from '#08-cluster-startup/disloyal-voter-check.js';
 import { MemberRestore } from '#08-cluster-startup/member-restore.js';
 import type { MemberStatus } from '#08-cluster-startup/member-status.js';
 import { clearMissingDataMarker, detectMissingData } from '#08-cluster-startup/missing-data.js';
@@ -24,7 +25,7 @@ import { createFastLeaderElection } from '#08-cluster-startup/peer-election.js';
 import { PeerStateMachine } from '#08-cluster-startup/peer-state-machine.js';
 import { withReadOnlyMode } from '#08-cluster-startup/read-only-mode.js';
 import { ReconfigurableElection } from '#08-cluster-startup/reconfigurable-election.js';
-import type { Election, Roles } from '#08-cluster-startup/role.js';
+import type { Election, Role, Roles } from '#08-cluster-startup/role.js';
 import { auditServerEvent } from '#12-request-processors/audit/audit-log.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import type { PeerRole } from '#14-leader-election/quorum-server.js';
@@ -90,6 +91,9 @@ export class QuorumPeer implements ElectingPeer {
   private readonly cnxns: ServerCnxnFactory;
   private readonly lastVerifiedVotesMs = new Map<ServerId, number>();
   private readonly memberRestore = new MemberRestore(this);
+  private readonly disloyalVoterCheck = new DisloyalVoterCheck(this);
+  /** The most recent leader role. */
+  private leader: Role | null = null;
   /**
    * A leader's state changes only when its log is durable, and a hung disk can delay that indefinitely. Meanwhile it must not
    * tell the others that it leads, or they keep trying to follow it instead of electing a successor.
@@ -135,10 +139,19 @@ export class QuorumPeer implements ElectingPeer {
         );
         return this.election;
       },
-      roles: this.memberRestore.wrapRoles((options.roles ?? createServerRoles)(this)),
+      roles: this.createRoles(),
       tickTimeMs: configuration.server.tickTimeMs,
       observerElectionDelayMs: configuration.peer.observerElectionDelayMs,
     });
+  }
+
+  private createRoles(): Roles {
+    const roles = (this.options.roles ?? createServerRoles)(this);
+    const leading = (vote: Vote): Role => {
+      this.leader = roles.leading(vote);
+      return this.leader;
+    };
+    return { ...roles, leading };
   }
 
   // --------------------------------------------------------------------------------------- life cycle
@@ -204,6 +217,12 @@ export class QuorumPeer implements ElectingPeer {
    */
   restore(snapshot: SnapshotFileName): Promise<Zxid> {
     return this.memberRestore.run(snapshot);
+  }
+
+  /** Ends the leader role, which starts an election. */
+  quitLeading(reason: string): void {
+    this.world.log.info(`stopped leading: ${reason}`);
+    this.leader?.stop();
   }
 
   /** Stops the peer and closes its connections and files. */
@@ -317,6 +336,7 @@ export class QuorumPeer implements ElectingPeer {
         metrics.onStartServing(this.state === 'leading');
         if (this.isMissingData) clearMissingDataMarker(world.disk, serverConfig);
         this.isMissingData = false;
+        database.snapshotter.takeIfManyLogs();
       },
       onQuorumLost: () => {
         this.hasLostQuorum = true;
@@ -356,6 +376,10 @@ export class QuorumPeer implements ElectingPeer {
     this.lastVerifiedVotesMs.set(sender, this.world.clock.monotonicMs());
   }
 
+  onVoterLooking(id: ServerId): void {
+    this.disloyalVoterCheck.onVoterLooking(id);
+  }
+
   get seeksReelection(): boolean {
     return this.memberRestore.pending !== null;
   }
@@ -371,7 +395,8 @@ export class QuorumPeer implements ElectingPeer {
     this.hasSteppedDown = false;
     this.hasLostQuorum = false;
     this.metrics.onElectionEnd();
-    if (vote.leader !== this.id) this.memberRestore.abort(`Server ${vote.leader} was elected instead`);
+    if (vote.leader === this.id) this.disloyalVoterCheck.onStartLeading();
+    else this.memberRestore.abort(`Server ${vote.leader} was elected instead`);
     this.stateMachine.elected(vote);
   }
 

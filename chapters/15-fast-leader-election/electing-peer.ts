@@ -25,11 +25,8 @@ export interface ElectingPeer {
 
   /** Called when an election ends. The peer must synchronously enter the vote's state and make it the `currentVote`. */
   elected(vote: Vote): void;
-  /**
-   * Called on the leader when another server is looking. If that server was a follower, the leader can stop counting on
-   * it.
-   */
-  onPeerLooking?(id: ServerId): void;
+  /** Called on the leader when a server that voted for it is looking again. */
+  onVoterLooking?(id: ServerId): void;
   /**
    * Called during an election when another server has a newer configuration. If the peer adopts it and it differs from
    * the current one, the peer must shut down this election and create a new one.

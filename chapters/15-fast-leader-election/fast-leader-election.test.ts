@@ -74,7 +74,7 @@ class Fixture implements ElectingPeer, ElectionConnections {
   elected(vote: Vote): void {
     this.currentVote = vote;
   }
-  onPeerLooking(id: ServerId): void {
+  onVoterLooking(id: ServerId): void {
     this.looking.push(id);
   }
   processNewerConfig(config: string): void {
@@ -465,10 +465,11 @@ describe('a reply', () => {
     expect(peer.sent).toMatchObject([
       { to: 2n, vote: { leader: 3n, state: 'leading', electionEpoch: 1n, peerEpoch: 2n } },
     ]);
-    expect(peer.looking).toEqual([sid(2)]);
+    peer.receive(1, { leader: sid(1), electionEpoch: 9n });
+    expect(peer.looking).toEqual([sid(1)]);
     peer.takeSent();
     peer.receive(2, { leader: sid(3), electionEpoch: 9n, state: 'following' });
-    expect([peer.takeSent(), peer.looking]).toEqual([[], [sid(2)]]);
+    expect([peer.takeSent(), peer.looking]).toEqual([[], [sid(1)]]);
   });
 
   test('tells a server in an earlier round the current round', () => {

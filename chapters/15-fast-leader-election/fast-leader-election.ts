@@ -98,6 +98,8 @@ export class FastLeaderElection implements QuorumCnxPeer {
   private electionEpoch: bigint;
   /** The winner of the last election. */
   private formerLeader: ServerId | null = null;
+  /** The votes at the end of the last election. */
+  private lastVotes: ReadonlyMap<ServerId, Vote> = new Map();
   private attempt: ElectionAttempt | null = null;
   private isShutDown = false;
 
@@ -376,6 +378,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
     this.attempt = null;
     this.electionEpoch = attempt.round.electionEpoch;
     this.formerLeader = vote.leader;
+    this.lastVotes = attempt.round.votes;
     // The vote may have arrived in an older format. This server reports it with its own state and version.
     const elected = { ...vote, state: this.stateForLeader(vote.leader), version: NOTIFICATION_VERSION };
     this.world.log.info(`${elected.state}: round ${vote.electionEpoch} was won by ${formatCandidate(vote)}`);
@@ -422,7 +425,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
     const hasNewerConfig = this.attempt === null && config !== null && configVersionOf(config) < peer.verifier.version;
     if (ownVote === null || !(this.isVoter(peer.id) || hasNewerConfig)) return;
     if (!this.shouldReply(ownVote, received, this.isVoter(sender))) return;
-    if (ownVote.state === 'leading') peer.onPeerLooking?.(sender);
+    if (ownVote.state === 'leading' && this.lastVotes.get(sender)?.leader === peer.id) peer.onVoterLooking?.(sender);
     this.options.onEvent('replied', ownVote, sender);
     this.sendNotification(sender, ownVote);
   }

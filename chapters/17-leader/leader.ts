@@ -200,7 +200,7 @@ export class Leader implements Role, LearnerMaster {
     }
     await this.newEpoch.waitForNewLeaderAck(id);
     // The history is committed now, so no later leader can truncate it.
-    if (this.phase !== 'ended') await database.snapshotIfChanged();
+    if (this.phase !== 'ended') await database.snapshotter.takeIfChanged();
   }
 
   /** Steps down when no quorum has formed within `initLimit`. The time starts over while a follower is receiving data. */

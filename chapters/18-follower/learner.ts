@@ -47,7 +47,6 @@ export class Learner implements Role {
       const { followerSyncTimes, observerSyncTimes } = metrics;
       (this.learnerType.mode === 'follower' ? followerSyncTimes : observerSyncTimes).add(nowMs - startMs, nowMs);
       pendingTxns = upstream.pendingTxns;
-      database.snapshotIfManyLogs();
       await new LearnerZooKeeperServer(this.member, this.learnerType, upstream).run();
     } catch (error) {
       if (error instanceof LogStalledError) {

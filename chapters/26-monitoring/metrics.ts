@@ -121,7 +121,7 @@ export function summaries(server: MonitoredServer): readonly NamedSummary[] {
     { name: 'updatelatency', summary: stats.updateLatencies },
     { name: 'fsynctime', summary: database.commitTimes },
     { name: 'sync_processor_batch_size', summary: database.commitSizes },
-    { name: 'snapshottime', summary: database.snapshotTimes },
+    { name: 'snapshottime', summary: database.snapshotter.times },
     { name: 'dbinittime', summary: database.loadTimes },
     { name: 'startup_txns_loaded', summary: database.replayedTxns },
     { name: 'node_created_watch_count', summary: watchEvents.created },

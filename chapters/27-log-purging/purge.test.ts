@@ -58,9 +58,9 @@ class PurgeFixture {
       database.commitNow();
       this.acknowledged += size;
       // As in Apache's server, the log before a snapshot may then hold transactions that the snapshot lacks.
-      if (this.random.integer(3) === 0) void database.snapshotIfChanged();
+      if (this.random.integer(3) === 0) void database.snapshotter.takeIfChanged();
       for (const transaction of batch) database.apply(transaction);
-      database.snapshotIfDue();
+      database.snapshotter.takeIfDue();
       await this.simulation.runFor(this.random.integer(3));
     }
   }

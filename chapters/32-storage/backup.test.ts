@@ -41,7 +41,7 @@ test('a backup holds exactly the state at its zxid despite concurrent writes', a
       const model = new ModelTree();
       for (const choice of [filler, ...earlier]) database.apply(model.next(choice));
       const expected = { tree: describeTree(database.tree), sessions: new Map(database.sessionTimeoutsMs) };
-      const snapshotDone = database.takePointInTimeSnapshot();
+      const snapshotDone = database.snapshotter.takePointInTime();
       for (const [choice, steps] of later) {
         database.apply(model.next(choice));
         if (steps > 0) await fixture.simulation.step();

@@ -35,6 +35,8 @@ export interface RecoverySettings {
   readonly upTo?: Zxid;
   /** Reports progress while the files are read. Default: none. */
   readonly progress?: StartupProgress;
+  /** Called by `DataFiles.load` for a usable snapshot. */
+  readonly onSnapshotLoaded?: (snapshot: SnapshotFileName) => void;
 }
 
 export const maxStoredBytes = ({ maxElementBytes }: Pick<RecoverySettings, 'maxElementBytes'>): number =>
@@ -76,7 +78,9 @@ export class DataFiles {
     let file: DiskFile | null = null;
     try {
       file = this.disk.open(`${this.settings.snapshotDirectory}/${snapshot.name}`, 'read');
-      return loadSnapshot(file, snapshot, this.settings);
+      const loaded = loadSnapshot(file, snapshot, this.settings);
+      this.settings.onSnapshotLoaded?.(snapshot);
+      return loaded;
     } catch (error) {
       throw toRecoveryError(error);
     } finally {

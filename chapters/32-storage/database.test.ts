@@ -39,7 +39,7 @@ const open = (settings: Partial<DatabaseSettings> = {}): Promise<Database> =>
 /** Opens the database as a standalone server does. */
 async function openAndSnapshot(settings: Partial<DatabaseSettings>): Promise<Database> {
   const database = await openDatabase(machine.world, { ...DATABASE_SETTINGS, ...settings });
-  if (!database.isNew) await database.persistRecoveredState();
+  if (!database.isNew) await database.takeSnapshot();
   return database;
 }
 
@@ -65,7 +65,7 @@ function apply(database: Database, transaction: Transaction): void {
   database.append(transaction);
   database.commitNow();
   database.apply(transaction);
-  database.snapshotIfDue();
+  database.snapshotter.takeIfDue();
 }
 
 const snapshots = (): string[] =>
@@ -117,25 +117,15 @@ describe('openDatabase', () => {
     proves('TL-12');
   });
 
-  test('takes a snapshot after replaying the log', async () => {
+  test('knows which snapshot it has read or written, whatever else the directory holds', async () => {
     const database = await open();
     for (let i = 0; i < 5; i++) write(database);
     await simulation.settle(database.close());
-    await open();
-    expect(snapshots()).toEqual(['snapshot.0', 'snapshot.5']);
-  });
-
-  test('takes the snapshot of a large tree in the background', async () => {
-    const database = await open();
-    for (let i = 0; i < 20; i++) write(database, MEGABYTE);
-    await simulation.settle(database.close());
-    const next = await open();
-    // The snapshot is still in progress. A later startup with nothing to replay does not take another.
-    expect(snapshots()).toEqual(['snapshot.0']);
-    await simulation.settle(next.close());
-    expect(snapshots()).toEqual(['snapshot.0', 'snapshot.14']);
-    await simulation.settle((await open()).close());
-    expect(snapshots()).toEqual(['snapshot.0', 'snapshot.14']);
+    disk().open(`${SNAPSHOTS}/snapshot.5`, 'create').close();
+    const { snapshotter } = await simulation.settle(openDatabase(machine.world, DATABASE_SETTINGS));
+    expect(snapshotter.last?.name).toBe('snapshot.0');
+    await simulation.settle(snapshotter.takeIfChanged());
+    expect(snapshotter.last?.name).toBe('snapshot.5');
   });
 
   test('makes an unsynced log durable before building on it', async () => {
@@ -176,7 +166,7 @@ describe('openDatabase', () => {
     database.commitNow();
     for (const transaction of inFlight) {
       database.apply(transaction);
-      database.snapshotIfDue();
+      database.snapshotter.takeIfDue();
     }
     write(database);
     await simulation.settle(database.close());
@@ -328,7 +318,7 @@ describe('a snapshot', () => {
       applyTxn(database.tree, transaction.header, transaction.body);
     }
     await simulation.settle(database.close());
-    database.snapshotIfDue();
+    database.snapshotter.takeIfDue();
     await simulation.runUntilIdle();
     expect(snapshots()).toEqual(['snapshot.0']);
   });
@@ -359,7 +349,7 @@ class ServerRun {
       else database.commitNow();
       this.acknowledged = transaction.header.zxid;
       database.apply(transaction);
-      database.snapshotIfDue();
+      database.snapshotter.takeIfDue();
     }
   }
 }

@@ -4,21 +4,14 @@
  * @apache server.ZKDatabase
  */
 
-import { type Clock, type Disk, DiskError, type Log, type Random, type World } from '#00-introduction/world.js';
+import { type Clock, type Disk, DiskError, type Log, type World } from '#00-introduction/world.js';
 import type { TxnResult } from '#01-data-model/apply-txn.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
 import type { NodeStoreOptions } from '#01-data-model/node-store.js';
-import { hex, NO_ZXID, type SessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
+import { hex, NO_ZXID, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { decodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
-import {
-  logsFrom,
-  type SnapshotCompression,
-  type SnapshotFileName,
-  sortLogNames,
-  sortSnapshotNames,
-  VERSION_DIR,
-} from '#20-data-files/file-names.js';
+import { type SnapshotFileName, sortLogNames, sortSnapshotNames, VERSION_DIR } from '#20-data-files/file-names.js';
 import { TxnLogError } from '#20-data-files/txn-log-error.js';
 import type { Autopurge, AutopurgeSettings } from '#27-log-purging/purge.js';
 import { CommittedLog, type LoggedTxn } from '#32-storage/committed-log.js';
@@ -28,13 +21,8 @@ import { DivergenceCheck } from '#32-storage/divergence-check.js';
 import { type RecoveryResult, recover } from '#32-storage/recovery.js';
 import { assignFirstZxid, isCopiedBackup } from '#32-storage/restore/copied-backup.js';
 import { readBackup } from '#32-storage/restore/read-backup.js';
-import {
-  approximateSnapshotBytes,
-  removeUnfinishedSnapshots,
-  type SnapshotSettings,
-  takeSnapshot,
-} from '#32-storage/snapshot-task.js';
-import { SnapshotThrottle } from '#32-storage/snapshot-throttle.js';
+import { approximateSnapshotBytes, removeUnfinishedSnapshots } from '#32-storage/snapshot-task.js';
+import { Snapshotter, type SnapshotterSettings } from '#32-storage/snapshotter.js';
 import { lockNodesWithLostAcl } from '#32-storage/startup/lost-acls.js';
 import { RecoveryError } from '#32-storage/startup/recovery-error.js';
 import { startAutopurge } from '#32-storage/startup/start-autopurge.js';
@@ -58,6 +46,7 @@ export { applyTransaction, type TreeAndSessions };
 
 export interface DatabaseSettings
   extends TxnLogSettings,
+    SnapshotterSettings,
     AutopurgeSettings,
     Pick<RecoverySettings, 'trustEmptySnapshot' | 'maxElementBytes'> {
   /** The parent of the snapshot directory. */
@@ -67,14 +56,6 @@ export interface DatabaseSettings
   readonly autocreateDataDir: boolean;
   readonly extendedTypesEnabled: boolean;
   readonly digestEnabled: boolean;
-  /** Whether a snapshot records the zxid of its last transaction. */
-  readonly serializeLastProcessedZxid: boolean;
-  /** Default: no compression. */
-  readonly snapshotCompression?: SnapshotCompression;
-  /** A snapshot is due after a random number of transactions between half of this and this. */
-  readonly snapCount: number;
-  /** Like `snapCount`, but in log bytes. 0 or less means no limit. */
-  readonly snapSizeLimitBytes: number;
   /** The number of committed transactions kept in memory for syncing learners. Default: 500. */
   readonly commitLogCount?: number;
   /**
@@ -86,12 +67,6 @@ export interface DatabaseSettings
   readonly fsyncWarningThresholdMs: number;
 }
 
-/** Up to this size, a snapshot is so quick that it delays neither startup nor recovery. */
-const SMALL_SNAPSHOT_BYTES = 0x100_0000;
-/** Replaying a byte of log takes about this many times as long as loading a byte of snapshot. */
-const REPLAY_COST_FACTOR = 1.5;
-/** A snapshot should finish before a new one would save this fraction of the time that it takes to load. */
-const MAX_SNAPSHOT_SAVING = 0.4;
 /** Bounds on the limit that `snapshotSizeFactor` sets. */
 const MIN_HISTORY_BYTES = 0x10_0000;
 const MAX_HISTORY_BYTES = 0x400_0000;
@@ -137,16 +112,28 @@ async function loadDatabase(
   const { disk, log } = world;
   const startMs = world.clock.monotonicMs();
   const progress = new StartupProgress(world.clock, log);
-  const recovered = recover(disk, log, { ...recovery, progress });
+  const recovered = recoverData(disk, log, { ...recovery, progress });
   progress.finish(`${recovered.tree.nodeCount} nodes and ${recovered.replayed} transactions after the snapshot`);
   if (mayLackLog(recovered)) lockNodesWithLostAcl(recovered.tree, log);
   const hasNewZxid = assignFirstZxid(recovered.tree);
   const database = new Database(world, settings, recovery, recovered, autopurge);
   database.loadTimes.add(world.clock.monotonicMs() - startMs);
   // Recovery treats logs without a snapshot as data loss, and `trustEmptySnapshot` is meant for one startup only.
-  const hasSnapshot = sortSnapshotNames(disk.list(recovery.snapshotDirectory)).length > 0;
-  if (!hasSnapshot || hasNewZxid) await database.takeSnapshot();
+  if (recovered.snapshot === null || hasNewZxid) await database.takeSnapshot();
   return database;
+}
+
+interface RecoveredData extends RecoveryResult {
+  /** The snapshot that recovery started from. */
+  readonly snapshot: SnapshotFileName | null;
+}
+
+function recoverData(disk: Disk, log: Log, settings: RecoverySettings): RecoveredData {
+  let snapshot: SnapshotFileName | null = null;
+  const onSnapshotLoaded = (file: SnapshotFileName): void => {
+    snapshot = file;
+  };
+  return { ...recover(disk, log, { ...settings, onSnapshotLoaded }), snapshot };
 }
 
 /** A snapshot without a digest does not say how much log it needs, so it is suspect when no log follows it. */
@@ -222,6 +209,7 @@ export class Database {
   /** The most recent committed transactions, which a leader uses to sync learners. Empty on a standalone server. */
   readonly committedLog: CommittedLog;
   readonly history: TxnHistory;
+  readonly snapshotter: Snapshotter;
   /** Runs from `openDatabase` to `close`. */
   readonly autopurge: Autopurge;
   /** Called before a session's close is applied, while its ephemeral nodes still exist. */
@@ -234,8 +222,6 @@ export class Database {
   readonly commitSizes = new Summary();
   /** The number of commits that exceeded the warning threshold. */
   slowFsyncs = 0;
-  /** The duration of each snapshot in milliseconds. */
-  readonly snapshotTimes = Summary.spread();
   /** The duration of recovery in milliseconds, and the number of transactions that it replayed. */
   readonly loadTimes = new Summary();
   readonly replayedTxns = new Summary();
@@ -244,40 +230,24 @@ export class Database {
   private readonly clock: Clock;
   private readonly disk: Disk;
   private readonly log: Log;
-  private readonly random: Random;
   private readonly settings: DatabaseSettings;
   private readonly recovery: RecoverySettings;
   private txnLog: TxnLog;
   private lastLogged: Zxid;
-  private readonly hasReplayedManyLogs: boolean;
-  /** The zxid of the newest snapshot; null if recovery replayed a log, and no snapshot has been taken since. */
-  private lastSnapshotZxid: Zxid | null;
-  /** The last zxid of the previous log, from a roll until its snapshot begins. */
-  private rolledAtZxid: Zxid | null = null;
-  private txnsSinceSnapshot = 0;
   private uncommittedTxns = 0;
-  private snapshotAfterTxns = 0;
-  private snapshotAfterBytes = 0;
-  /** The approximate size of the tree when the last snapshot began. */
-  private lastSnapshotBytes = 0;
-  private snapshot: Promise<unknown> | null = null;
-  /** The throttle of the most recent background snapshot. */
-  private throttle: SnapshotThrottle | null = null;
   private pendingCommit: Promise<void> = Promise.resolve();
-  private isClosed = false;
 
   constructor(
     world: Pick<World, 'clock' | 'disk' | 'log' | 'random'>,
     settings: DatabaseSettings,
     recovery: RecoverySettings,
-    recovered: RecoveryResult,
+    recovered: RecoveredData,
     autopurge: Autopurge,
   ) {
-    const { clock, disk, log, random } = world;
+    const { clock, disk, log } = world;
     this.clock = clock;
     this.disk = disk;
     this.log = log;
-    this.random = random;
     this.settings = settings;
     this.recovery = recovery;
     this.committedLog = new CommittedLog(settings.commitLogCount);
@@ -286,8 +256,6 @@ export class Database {
     this.isComplete = recovered.isComplete;
     const { logs, snapshots } = new DataFiles(disk, log, recovery);
     this.isLogTailMissing = !recovered.isComplete && !isCopiedBackup({ logs, snapshots });
-    this.hasReplayedManyLogs = logsFrom(logs, zxid((snapshots[0]?.zxid ?? NO_ZXID) + 1n)).length > 1;
-    this.lastSnapshotZxid = recovered.replayed > 0 ? null : recovered.tree.lastProcessedZxid;
     this.divergence = new DivergenceCheck(clock, log);
     this.divergence.mismatches = recovered.digestMismatches;
     if (!recovered.isNew) this.replayedTxns.add(recovered.replayed);
@@ -295,7 +263,9 @@ export class Database {
     this.lastLogged = recovered.tree.lastProcessedZxid;
     this.txnLog = new TxnLog(disk, recovery.logDirectory, settings);
     this.autopurge = autopurge;
-    this.resetSnapshotThresholds();
+    const source = { directories: recovery, data: () => this.data, txnLog: () => this.txnLog };
+    this.snapshotter = new Snapshotter(world, settings, source);
+    this.snapshotter.onRecovered(recovered.snapshot, logs);
   }
 
   get tree(): DataTree {
@@ -338,7 +308,7 @@ export class Database {
 
   /** Adds a transaction to the batch that the next `commit` makes durable. */
   append(transaction: Transaction): void {
-    this.txnsSinceSnapshot++;
+    this.snapshotter.onAppend(transaction.header.zxid);
     this.uncommittedTxns++;
     this.lastLogged = transaction.header.zxid;
     this.txnLog.append(transaction);
@@ -346,7 +316,7 @@ export class Database {
 
   /** Like `append`, for a transaction that is already serialized. */
   appendSerialized(txn: LoggedTxn): void {
-    this.txnsSinceSnapshot++;
+    this.snapshotter.onAppend(txn.zxid);
     this.uncommittedTxns++;
     this.lastLogged = txn.zxid;
     this.txnLog.appendSerialized(txn);
@@ -393,116 +363,9 @@ export class Database {
     return result;
   }
 
-  /** Starts a background snapshot if enough transactions have been logged since the last one. */
-  snapshotIfDue(): void {
-    if (this.isClosed || this.snapshot) return;
-    if (this.rolledAtZxid === null) {
-      if (!this.isSnapshotDue()) return;
-      this.resetSnapshotThresholds();
-      this.txnLog.roll();
-      this.rolledAtZxid = this.lastLogged;
-    }
-    // Once the tree has all of the previous log, recovery from this snapshot will not have to read that log.
-    if (this.tree.lastProcessedZxid < this.rolledAtZxid) return;
-    this.rolledAtZxid = null;
-    this.beginSnapshot();
-  }
-
-  /** Takes a snapshot unless the newest one is current. Everything in the tree must be committed. */
-  async snapshotIfChanged(): Promise<void> {
-    if (this.lastSnapshotZxid !== this.tree.lastProcessedZxid) await this.trySnapshot(() => this.takeSnapshot());
-  }
-
-  /**
-   * Starts a background snapshot if recovery needed several logs. Every start adds one, and cleanup jobs commonly keep
-   * only three. Everything in the tree must be committed.
-   */
-  snapshotIfManyLogs(): void {
-    if (this.hasReplayedManyLogs && this.lastSnapshotZxid === null) this.beginSnapshot();
-  }
-
-  /** Starts over with a new log and a snapshot if an operator has moved the files away. */
-  async snapshotIfMissing(): Promise<void> {
-    if (sortSnapshotNames(await this.disk.listAsync(this.recovery.snapshotDirectory)).length > 0) return;
-    this.txnsSinceSnapshot = this.snapshotAfterTxns;
-    this.snapshotIfDue();
-    await this.snapshot;
-  }
-
-  /**
-   * Call after recovery and before serving clients. Takes a snapshot, so that the next startup does not replay the same
-   * log. For a large tree, it only makes the log durable and takes the snapshot in the background.
-   * @throws {DiskError} (as a rejection)
-   */
-  async persistRecoveredState(): Promise<void> {
-    if (!this.isComplete || approximateSnapshotBytes(this.tree) <= SMALL_SNAPSHOT_BYTES) {
-      await this.takeSnapshot();
-      return;
-    }
-    await this.makeDurable();
-    if (this.lastSnapshotZxid === null) this.beginSnapshot();
-  }
-
-  private beginSnapshot(): void {
-    if (!this.snapshot) void this.trySnapshot(() => this.takeThrottledSnapshot());
-  }
-
-  private async trySnapshot(take: () => Promise<string>): Promise<void> {
-    try {
-      await this.snapshotExclusively(take);
-    } catch (error) {
-      this.log.error(
-        'snapshot failed; no data is lost because the transaction log is intact, and another snapshot will be attempted later',
-        error,
-      );
-    }
-  }
-
-  /**
-   * Writes a fuzzy snapshot, without throttling, and returns its path. The tree must not contain transactions that may
-   * still be rolled back.
-   */
+  /** Writes a snapshot at full speed and returns its path. Everything in the tree must be committed. */
   takeSnapshot(): Promise<string> {
-    return this.writeSnapshot(this.data);
-  }
-
-  /** Takes a point-in-time snapshot, which is a backup without any log. It waits for a snapshot in progress. */
-  takePointInTimeSnapshot(): Promise<string> {
-    return this.snapshotExclusively(() => this.takeThrottledSnapshot({ isPointInTime: true }));
-  }
-
-  private async snapshotExclusively(take: () => Promise<string>): Promise<string> {
-    while (this.snapshot) await this.snapshot;
-    const result = take();
-    this.snapshot = result
-      .catch(() => {})
-      .finally(() => {
-        this.snapshot = null;
-      });
-    return result;
-  }
-
-  /** Throttled, so that client requests take priority. */
-  private takeThrottledSnapshot(options: Pick<SnapshotSettings, 'isPointInTime'> = {}): Promise<string> {
-    this.throttle = new SnapshotThrottle(this.clock, (writtenBytes) => this.isSnapshotBehind(writtenBytes));
-    return this.writeSnapshot(this.data, { ...options, throttle: this.throttle });
-  }
-
-  private async writeSnapshot(
-    { tree, sessionTimeoutsMs }: TreeAndSessions,
-    options: Pick<SnapshotSettings, 'throttle' | 'isPointInTime'> & { readonly prefix?: string } = {},
-  ): Promise<string> {
-    const { clock, disk, recovery, settings } = this;
-    while (settings.barrier?.pending) await settings.barrier.pending;
-    const startMs = clock.monotonicMs();
-    const { serializeLastProcessedZxid: lastZxid, snapshotCompression: compression = 'none' } = settings;
-    const snapshot = { lastZxid, compression, ...options };
-    const { lastProcessedZxid } = tree;
-    const path = await takeSnapshot(disk, recovery.snapshotDirectory, tree, sessionTimeoutsMs, snapshot);
-    this.lastSnapshotZxid = lastProcessedZxid;
-    const nowMs = clock.monotonicMs();
-    this.snapshotTimes.add(nowMs - startMs, nowMs);
-    return path;
+    return this.snapshotter.write(this.data);
   }
 
   // ---------------------------------------------------------------------------------------- in an ensemble
@@ -570,13 +433,13 @@ export class Database {
     this.txnLog.close();
     truncateLog(this.disk, this.log, this.recovery, last, maxStoredBytes(this.recovery));
     this.installData(earlier);
-    this.lastSnapshotZxid = earlier.replayed > 0 ? null : last;
+    this.snapshotter.last = earlier.snapshot;
     return true;
   }
 
-  private recoverUpTo(last: Zxid): RecoveryResult | null {
+  private recoverUpTo(last: Zxid): RecoveredData | null {
     try {
-      return recover(this.disk, this.log, { ...this.recovery, upTo: last, trustEmptySnapshot: false });
+      return recoverData(this.disk, this.log, { ...this.recovery, upTo: last, trustEmptySnapshot: false });
     } catch (error) {
       if (!(error instanceof RecoveryError) && !(error instanceof TxnLogError)) throw error;
       this.log.warn(
@@ -596,7 +459,7 @@ export class Database {
     await this.quiesce();
     const pause = (): Promise<void> => new Promise((resolve) => this.clock.schedule(0, resolve));
     beginReplacement(this.disk, this.log, this.recovery, await compareHistories(this.tree, data.tree, pause));
-    await this.writeSnapshot(data, { prefix: REPLACEMENT_PREFIX });
+    await this.snapshotter.write(data, { prefix: REPLACEMENT_PREFIX });
     this.txnLog.close();
     finishReplacement(this.disk, this.log, this.recovery);
     this.installData({ ...this.data, ...data });
@@ -619,8 +482,7 @@ export class Database {
    * closed during its fsync.
    */
   private async quiesce(): Promise<void> {
-    this.throttle?.disable();
-    await Promise.allSettled([this.snapshot, this.pendingCommit]);
+    await Promise.allSettled([this.snapshotter.finish(), this.pendingCommit]);
   }
 
   private installData(data: Database['data']): void {
@@ -628,15 +490,12 @@ export class Database {
     this.lastLogged = data.tree.lastProcessedZxid;
     this.txnLog = new TxnLog(this.disk, this.recovery.logDirectory, this.settings);
     this.committedLog.clear();
-    this.rolledAtZxid = null;
-    this.resetSnapshotThresholds();
+    this.snapshotter.onNewLog();
   }
 
   async close(): Promise<void> {
-    this.isClosed = true;
     this.autopurge.stop();
-    this.throttle?.disable();
-    await this.snapshot;
+    await this.snapshotter.close();
     this.txnLog.close();
   }
 
@@ -656,36 +515,5 @@ export class Database {
     this.log.warn(
       `fsync of the transaction log took ${Math.round(elapsedMs)} ms, which can delay writes; check for other I/O on this disk, or put dataLogDir on a dedicated device`,
     );
-  }
-
-  private isSnapshotDue(): boolean {
-    if (this.settings.snapSizeLimitBytes > 0 && this.txnLog.sizeBytes >= this.snapshotAfterBytes) return true;
-    return this.txnsSinceSnapshot >= this.snapshotAfterTxns;
-  }
-
-  /** How much recovery time a new snapshot would save, as a fraction of the time that it would take to load. */
-  private snapshotSaving(): number {
-    const recoveryCost = this.lastSnapshotBytes + REPLAY_COST_FACTOR * this.txnLog.sizeBytes;
-    return recoveryCost / approximateSnapshotBytes(this.tree) - 1;
-  }
-
-  /** Whether, at the current pace, the log will have grown too long by the time that the snapshot is finished. */
-  private isSnapshotBehind(writtenBytes: number): boolean {
-    if (this.lastSnapshotBytes <= SMALL_SNAPSHOT_BYTES) return false;
-    return writtenBytes / this.lastSnapshotBytes < this.snapshotSaving() / MAX_SNAPSHOT_SAVING;
-  }
-
-  /** The thresholds are random, so that the servers of an ensemble do not all take a snapshot at once. */
-  private resetSnapshotThresholds(): void {
-    const { snapCount, snapSizeLimitBytes } = this.settings;
-    this.txnsSinceSnapshot = 0;
-    this.lastSnapshotBytes = approximateSnapshotBytes(this.tree);
-    this.snapshotAfterTxns = this.randomThreshold(snapCount);
-    this.snapshotAfterBytes = this.randomThreshold(snapSizeLimitBytes);
-  }
-
-  private randomThreshold(limit: number): number {
-    const half = Math.max(1, Math.floor(limit / 2));
-    return half + this.random.integer(Math.min(half, 2 ** 32));
   }
 }

@@ -63,7 +63,7 @@ async function operate(settings: Record<string, string> = {}, observers: number[
     command,
     /** @returns the leader */
     async startAll(ids = ALL, implementation: Implementation = 'ours') {
-      if (implementation === 'ours') for (const id of ids) adminPorts.set(id, await freePort());
+      for (const id of ids) adminPorts.set(id, await freePort());
       await Promise.all(ids.map((id) => zoo.start(id, implementation)));
       return zoo.waitUntilServing();
     },
@@ -147,6 +147,17 @@ test("after a restart, the leader's newest snapshot alone has all the data", asy
   for (const id of [1, 2]) zoo.replaceFiles(id, files);
   await zoo.startAll();
   expect(await zoo.counts()).toEqual([10, 10, 10]);
+});
+
+test('a standalone server has a current snapshot as soon as it serves, also of a large tree', async () => {
+  await using zoo = await operate();
+  const { dataDir } = zoo.member(1);
+  {
+    await using server = await startZoowalkProcess({ dataDir });
+    await create(server.port, 'large', 30, 'x'.repeat(1_000_000));
+  }
+  await using _restarted = await startZoowalkProcess({ dataDir });
+  expect(sortSnapshotNames(readdirSync(zoo.dir(1)))[0]?.zxid).toBe(31n);
 });
 
 test.each(['true', 'false'])("a restore continues after the backup's last zxid (digest.enabled=%s)", async (digest) => {
@@ -253,6 +264,35 @@ describeWithPeers([peers.apacheServer], "after and beside Apache's server", () =
     expect(await zoo.startAll([1, 3])).toBe(3);
     await zoo.startAll([4]);
     expect(await countZnodes(zoo.port(4))).toBe(613);
+  });
+
+  test.each([
+    ['ours', { afterPromotion: 11, restoreStatus: 409, afterRestore: [11, 11] }],
+    ['apache', { afterPromotion: 1, restoreStatus: 200, afterRestore: [11, 0] }],
+  ] as const)("two procedures make only Apache's replicas diverge: %s", async (implementation, expected) => {
+    await using zoo = await operate({ syncEnabled: 'false', reconfigEnabled: 'true', skipACL: 'yes' }, [4]);
+    const leader = await zoo.startAll([1, 2], implementation);
+    await countZnodes(zoo.port(leader));
+    const backup = await zoo.download(leader);
+
+    // An observer with syncEnabled=false becomes a voter, and restarts later.
+    await zoo.startAll([4], implementation);
+    await create(zoo.port(4), 'observed', 10);
+    using session = await openSession(zoo.port(leader), LONG_SESSION);
+    const change = { joiningServers: zoo.serverSpecOf(4), leavingServers: '3', newMembers: null, curConfigId: -1n };
+    await session.ok('reconfig', change);
+    await eventually('the observer follows', async () => (await zoo.modeOf(4)) === 'follower');
+    await create(zoo.port(4), 'followed', 1);
+    await zoo.stop(4);
+    await zoo.startAll([4], implementation);
+    const afterPromotion = await countZnodes(zoo.port(4));
+
+    // A restore reaches only a follower.
+    const follower = 3 - leader;
+    const { status: restoreStatus } = await zoo.command(follower, 'restore', backup);
+    const afterRestore = [await countZnodes(zoo.port(leader)), await countZnodes(zoo.port(follower))];
+    expect({ afterPromotion, restoreStatus, afterRestore }).toEqual(expected);
+    proves('FI-12');
   });
 
   test('a follower recognizes the digests of a JVM that does not use UTF-8, live and in its log', async () => {

@@ -9,6 +9,29 @@ import type { Clock, Timer } from '#00-introduction/world.js';
 const PAUSE_FACTOR = 9;
 /** Caps the pause, because a slice appears slow when the whole machine is overloaded. */
 const MAX_PAUSE_MS = 50;
+/** Up to this size, a snapshot is too quick to fall behind. */
+const SMALL_SNAPSHOT_BYTES = 0x100_0000;
+/** Replaying a byte of log takes about this many times as long as loading a byte of snapshot. */
+const REPLAY_COST_FACTOR = 1.5;
+/** A snapshot should finish before a new one would save this fraction of the time that it takes to load. */
+const MAX_SNAPSHOT_SAVING = 0.4;
+
+interface SnapshotProgress {
+  readonly writtenBytes: number;
+  /** The size of the tree when the snapshot began. */
+  readonly snapshotBytes: number;
+  /** How much has been logged since then. */
+  readonly logBytes: number;
+  /** The size of the tree now. */
+  readonly treeBytes: number;
+}
+
+/** Whether, at the current pace, the log will have grown too long by the time that the snapshot is finished. */
+export function isSnapshotBehind({ writtenBytes, snapshotBytes, logBytes, treeBytes }: SnapshotProgress): boolean {
+  if (snapshotBytes <= SMALL_SNAPSHOT_BYTES) return false;
+  const saving = (snapshotBytes + REPLAY_COST_FACTOR * logBytes) / treeBytes - 1;
+  return writtenBytes / snapshotBytes < saving / MAX_SNAPSHOT_SAVING;
+}
 
 export class SnapshotThrottle {
   private readonly clock: Clock;

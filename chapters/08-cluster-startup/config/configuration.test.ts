@@ -175,7 +175,7 @@ describe('a member of an ensemble', () => {
       'fastleader.minNotificationInterval=10\nfastleader.maxNotificationInterval=100\nobserver.election.DelayMs=0\n' +
       'localSessionsEnabled=true\nlocalSessionsUpgradingEnabled=true\ndb.autocreate=false\n' +
       'observer.reconnectDelayMs=300\nobserverMasterPort=2191\nobserverMaster.sizeLimit=1000000\nsyncEnabled=false\n' +
-      'leader.maxConcurrentSnapSyncs=2\nleader.maxConcurrentDiffSyncs=20\n' +
+      'leader.maxConcurrentSnapSyncs=2\nleader.maxConcurrentDiffSyncs=20\nleader.maxTimeToWaitForEpoch=2000\n' +
       // These are accepted because they describe what Zoowalk always does.
       'learner.asyncSending=true\nlearner.closeSocketAsync=true\nleader.closeSocketAsync=true\n';
     const { peer, warnings } = peerOf(ENSEMBLE + lines);
@@ -212,6 +212,7 @@ describe('a member of an ensemble', () => {
       observerSizeLimitBytes: 1_000_000,
       maxConcurrentSnapSyncs: 2,
       maxConcurrentDiffSyncs: 20,
+      maxTimeToWaitForEpochMs: 2000,
       syncEnabled: false,
       oraclePath: '',
       localSessionsEnabled: true,
@@ -233,6 +234,7 @@ describe('a member of an ensemble', () => {
       multiAddressReachabilityCheckTimeoutMs: 1000,
       maxConcurrentSnapSyncs: 10,
       maxConcurrentDiffSyncs: 100,
+      maxTimeToWaitForEpochMs: -1,
       minNotificationIntervalMs: 200,
       maxNotificationIntervalMs: 60_000,
       observerElectionDelayMs: 200,

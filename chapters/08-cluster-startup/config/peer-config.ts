@@ -56,6 +56,7 @@ export interface PeerConfig {
   readonly observerSizeLimitBytes: number;
   readonly maxConcurrentSnapSyncs: number;
   readonly maxConcurrentDiffSyncs: number;
+  readonly maxTimeToWaitForEpochMs: number;
   readonly syncEnabled: boolean;
   readonly oraclePath: string;
 
@@ -260,6 +261,12 @@ export const PEER_SETTINGS: SettingsTable<PeerConfig> = {
     javaInteger(1),
     '100',
     'The same limit for diff syncs, which send only the missing transactions.',
+  ),
+  maxTimeToWaitForEpochMs: keyOrProperty(
+    'leader.maxTimeToWaitForEpoch',
+    javaInteger(INT_MIN),
+    '-1',
+    'Milliseconds after which a new leader without a quorum gives up if one of its voters is looking again; -1 disables this.',
   ),
   syncEnabled: {
     ...fileKey(

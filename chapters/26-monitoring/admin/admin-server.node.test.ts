@@ -1,7 +1,7 @@
 /** Tests the admin server: authorization, command responses, and the effect of a restore on connected clients. */
 import { Buffer } from 'node:buffer';
 import { once } from 'node:events';
-import { readdirSync, utimesSync } from 'node:fs';
+import { readdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { generateDigest } from '#03-acl/auth-providers.js';
@@ -262,12 +262,13 @@ test('the state commands use Apache’s field names', async () => {
   proves('AD-02', 'AD-03', 'AD-06', 'AD-10', 'AD-13', 'AD-15', 'AD-16', 'AD-23');
 });
 
-test('last_snapshot reports the zxid and modification time of the newest snapshot', async () => {
+test('last_snapshot reports the zxid and modification time of the snapshot that was last written', async () => {
   const { server, send } = await start();
   const w1 = await client(server);
   for (let i = 0; i < 10; i++) await w1.create(`/job-${i}`);
   await send('/commands/snapshot?streaming=false');
   utimesSync(join(server.dataDir, 'version-2', 'snapshot.b'), 0, 1_700_000_000.5);
+  writeFileSync(join(server.dataDir, 'version-2', 'snapshot.ff'), 'not a snapshot');
   expect((await send('/commands/lsnp')).json).toEqual({
     zxid: 'b',
     timestamp: 1_700_000_000,

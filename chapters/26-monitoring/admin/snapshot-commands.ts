@@ -61,7 +61,7 @@ export function snapshotCommands(settings: Settings, clock: Clock, restorable: R
         const error = restorable.restoreRejectionReason;
         if (!error) return restore(server, request);
         // Apache's procedure moves each server's files away before it sends that server the snapshot.
-        await server.database.snapshotIfMissing();
+        await server.database.snapshotter.takeIfMissing();
         return { status: 409, error };
       }),
     },
@@ -110,7 +110,7 @@ async function takeSnapshot(
   { database, world }: ZooKeeperServer,
   { parameters }: AdminRequest,
 ): Promise<CommandResponse> {
-  const file = await world.disk.openAsync(await database.takePointInTimeSnapshot(), 'read');
+  const file = await world.disk.openAsync(await database.snapshotter.takePointInTime(), 'read');
   const last = parseSnapshotName(file.path.slice(file.path.lastIndexOf('/') + 1))?.zxid ?? 0n;
   const headers = { last_zxid: `0x${hex(last)}`, snapshot_size: String(file.sizeBytes()) };
   if ((parameters.get('streaming') ?? 'true').toLowerCase() === 'true') return { headers, file };

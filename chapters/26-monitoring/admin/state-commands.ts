@@ -7,7 +7,6 @@
 import { hex, NO_SESSION } from '#06-network-protocol/ids.js';
 import type { MonitoredConnection, MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
 import { FULL_VERSION } from '#07-standalone-startup/version.js';
-import { sortSnapshotNames } from '#20-data-files/file-names.js';
 import {
   type AdminCommand,
   type AdminRequest,
@@ -165,12 +164,11 @@ const proposalStats = ({ report }: MonitoredServer): Fields => ({
 });
 
 /** An unknown value is reported as -1, which for the zxid is in hex. */
-async function lastSnapshot({ config, world }: MonitoredServer, process: ProcessView): Promise<Fields> {
-  const { data } = dataDirs(config);
-  const [newest] = sortSnapshotNames(await world.disk.listAsync(data));
-  const writtenMs = newest && (await process.modifiedMs?.(`${data}/${newest.name}`));
+async function lastSnapshot({ config, database }: MonitoredServer, process: ProcessView): Promise<Fields> {
+  const { last } = database.snapshotter;
+  const writtenMs = last ? await process.modifiedMs?.(`${dataDirs(config).data}/${last.name}`) : undefined;
   return {
-    zxid: newest ? hex(newest.zxid) : 'ffffffffffffffff',
+    zxid: last ? hex(last.zxid) : 'ffffffffffffffff',
     timestamp: writtenMs === undefined ? -1 : Math.floor(writtenMs / 1000),
   };
 }

@@ -49,7 +49,7 @@ function monitored(overrides: Partial<MonitoredServer> = {}): MonitoredServer {
     database: {
       commitTimes: new Summary(),
       commitSizes: new Summary(),
-      snapshotTimes: new Summary(),
+      snapshotter: { times: new Summary(), last: null },
       loadTimes: new Summary(),
       replayedTxns: new Summary(),
       digestMismatches: 0,

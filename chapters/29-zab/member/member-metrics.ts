@@ -32,6 +32,8 @@ export class MemberMetrics {
   readonly inflightDiffs = new Summary();
   /** REVALIDATE requests, for sessions that reconnected through a learner. */
   sessionsRevalidated = 0;
+  /** How often this server stopped leading because of `leader.maxTimeToWaitForEpoch`. */
+  disloyalVoterCount = 0;
 
   /** The observers that this follower serves. Null unless it is an observer master. */
   listObservers: (() => readonly LearnerStats[]) | null = null;
@@ -82,6 +84,7 @@ export class MemberMetrics {
     this.snapCount = 0;
     this.diffCount = 0;
     this.sessionsRevalidated = 0;
+    this.disloyalVoterCount = 0;
   }
 
   get counters(): NonNullable<RoleReport['counters']> {
@@ -94,6 +97,7 @@ export class MemberMetrics {
       ['snap_count', this.snapCount],
       ['diff_count', this.diffCount],
       ['revalidate_count', this.sessionsRevalidated],
+      ['quit_leading_due_to_disloyal_voter', this.disloyalVoterCount],
     ];
   }
 
