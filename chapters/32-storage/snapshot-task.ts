@@ -19,7 +19,7 @@ import type { SnapshotThrottle } from '#32-storage/snapshot-throttle.js';
 import { FuzzyView, PointInTimeView, type TreeView } from '#32-storage/tree-view.js';
 
 const SLICE_BYTES = 0x4_0000;
-/** A single fsync at the end would keep the disk busy for long enough to stall client writes. */
+/** For a throttled snapshot. A single fsync at the end would keep the disk busy for long enough to stall client writes. */
 const FSYNC_INTERVAL_BYTES = 0x10_0000;
 /** The size of a node without its path and data: their length fields, the ACL ID and the stat. */
 const NODE_OVERHEAD_BYTES = 76;
@@ -98,7 +98,7 @@ async function writeSnapshot(
       const slice = await compress(drained);
       await file.write(slice, positionBytes);
       positionBytes += slice.length;
-      if (positionBytes - syncedBytes >= FSYNC_INTERVAL_BYTES) {
+      if (settings.throttle && positionBytes - syncedBytes >= FSYNC_INTERVAL_BYTES) {
         await file.sync();
         syncedBytes = positionBytes;
       }
