@@ -37,16 +37,26 @@ export async function* walkSubtree(
   { onUnreadable, watch = false }: WalkOptions = {},
 ): AsyncGenerator<WalkedNode, void, void> {
   const { children } = await client.getChildren(path, { watch });
-  yield* walkFrom(path, 0, children);
+  const root = { path, depth: 0, children: children.sort() };
+  yield root;
+  // A tree can be deeper than the call stack.
+  const levels = [childrenOf(root)];
+  for (let level = levels.at(-1); level !== undefined; level = levels.at(-1)) {
+    const { done, value: node } = await level.next();
+    if (done) levels.pop();
+    else {
+      yield node;
+      levels.push(childrenOf(node));
+    }
+  }
 
-  async function* walkFrom(parent: string, depth: number, names: string[]): AsyncGenerator<WalkedNode> {
-    const children = names.sort();
-    yield { path: parent, depth, children };
+  async function* childrenOf({ path: parent, depth, children }: WalkedNode): AsyncGenerator<WalkedNode, void> {
     for (let start = 0; start < children.length; start += BATCH_SIZE) {
       const paths = children.slice(start, start + BATCH_SIZE).map((name) => childPath(parent, name));
       const childLists = await Promise.all(paths.map(listChildren));
       for (const [index, grandchildren] of childLists.entries()) {
-        if (grandchildren !== null) yield* walkFrom(paths[index] as string, depth + 1, grandchildren);
+        if (grandchildren !== null)
+          yield { path: paths[index] as string, depth: depth + 1, children: grandchildren.sort() };
       }
     }
   }
