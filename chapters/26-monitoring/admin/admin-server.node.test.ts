@@ -2,7 +2,9 @@
 import { Buffer } from 'node:buffer';
 import { once } from 'node:events';
 import { readdirSync, utimesSync, writeFileSync } from 'node:fs';
+import { createConnection } from 'node:net';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
 import { generateDigest } from '#03-acl/auth-providers.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
@@ -51,12 +53,12 @@ const adminClient =
 
 async function start(
   config: Readonly<Record<string, string | number | boolean>> = {},
-): Promise<{ server: RunningServer; send: SendRequest }> {
+): Promise<{ server: RunningServer; send: SendRequest; port: number }> {
   const port = await freePort();
   const admin = { 'admin.serverPort': port, 'admin.serverAddress': '127.0.0.1', 'admin.rateLimiterIntervalInMS': 0 };
   const server = await startServer({ quiet: true, config: { ...admin, ...config } });
   onTestFinished(() => server.close());
-  return { server, send: adminClient(port) };
+  return { server, send: adminClient(port), port };
 }
 
 async function client(server: { readonly connectString: string }): Promise<ZooKeeper> {
@@ -332,7 +334,36 @@ test('/metrics exports the names that dashboards for Apache ZooKeeper use', asyn
     ]),
   );
   expect((await send('/')).status).toBe(404);
+  expect((await send('/', { method: 'OPTIONS' })).status).toBe(200);
+  expect((await send('/metrics', { method: 'POST' })).status).toBe(200);
+  expect(String((await send('/metrics?name[]=num_alive_connections&name%5B%5D=restore_time_sum')).body)).toBe(
+    '# TYPE num_alive_connections gauge\nnum_alive_connections 1\n# TYPE restore_time summary\nrestore_time_sum 0\n',
+  );
+  expect(names.has('process_open_fds')).toBe(names.has('open_file_descriptor_count'));
+  expect(names.has('process_max_fds')).toBe(names.has('max_file_descriptor_count'));
   proves('ME-11');
+});
+
+test.each(['GET /commands/srvr', 'OPTIONS /', 'OPTIONS *'])(
+  'a probe that sends %s and then closes its side, as nc does, gets status 200',
+  async (request) => {
+    const { port } = await start();
+    const socket = createConnection(port, '127.0.0.1').end(`${request} HTTP/1.0\r\n\r\n`);
+    expect(await text(socket)).toMatch(/^HTTP\/1\.1 200 /);
+  },
+);
+
+test('OPTIONS /ready does not pass for a server that is not serving', async () => {
+  const port = await freePort();
+  const server = withDefaults({
+    dataDir: '/nowhere',
+    clientPort: 0,
+    adminServerAddress: '127.0.0.1',
+    adminServerPort: port,
+  });
+  const admin = await startAdminServer(realWorld(), { server }, { server: null, restore: () => Promise.reject() });
+  onTestFinished(() => admin?.close());
+  expect((await adminClient(port)('/ready', { method: 'OPTIONS' })).status).toBe(503);
 });
 
 test('auth_failed_count counts failed authentications', async () => {

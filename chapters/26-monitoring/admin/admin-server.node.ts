@@ -26,7 +26,7 @@ import { type Restorable, snapshotCommands } from '#26-monitoring/admin/snapshot
 import { stateCommands } from '#26-monitoring/admin/state-commands.js';
 import { EnsembleView, type LocalMember } from '#26-monitoring/ensemble-view.js';
 import { createFourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
-import { HttpListener } from '#26-monitoring/http/http-listener.node.js';
+import { DEFAULT_OPTIONS, HttpListener, SERVLET_OPTIONS } from '#26-monitoring/http/http-listener.node.js';
 import type { MetricsSource } from '#26-monitoring/metrics.js';
 import { processView } from '#26-monitoring/process-view.node.js';
 import { isLoopback } from '#runtime/network-error.js';
@@ -203,9 +203,10 @@ export class AdminServer {
       if (target === null) reply(response, 400);
       else if (request.method === 'TRACE') reply(response, 403);
       else if (`${target.path}/`.startsWith(`${this.root}/`)) await this.serveCommandUrl(target, request, response);
+      else if (target.path === '/ready') this.serveReadiness(response);
+      else if (request.method === 'OPTIONS') reply(response, 200, DEFAULT_OPTIONS);
       else if (request.method !== 'GET' && request.method !== 'HEAD') reply(response, 404);
       else if (target.path === '/') await this.serveEnsemblePage(response);
-      else if (target.path === '/ready') this.serveReadiness(response);
       else reply(response, 404);
     } catch (error) {
       // A client that disconnected is not worth a warning.
@@ -224,7 +225,7 @@ export class AdminServer {
   ): Promise<void> {
     const { method } = request;
     const name = path.slice(this.root.length + 1);
-    if (method === 'OPTIONS') reply(response, 200, { Allow: 'GET, HEAD, POST, TRACE, OPTIONS' });
+    if (method === 'OPTIONS') reply(response, 200, SERVLET_OPTIONS);
     else if (method === 'PUT' || method === 'DELETE') reply(response, 405);
     else if (method !== 'GET' && method !== 'HEAD' && method !== 'POST') reply(response, 501);
     else if (name === '') reply(response, 200, {}, this.renderCommandLinks());

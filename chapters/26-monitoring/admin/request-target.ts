@@ -8,6 +8,7 @@ export interface RequestTarget {
 
 /** @returns null if the target is malformed */
 export function parseRequestTarget(target: string): RequestTarget | null {
+  if (target === '*') return { path: target, parameters: new URLSearchParams() };
   try {
     // With a base URL instead of a prefix, `//a/b` would name the host `a`.
     const { pathname, searchParams } = new URL(target.startsWith('/') ? `http://host${target}` : target);

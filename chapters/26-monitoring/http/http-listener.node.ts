@@ -7,7 +7,7 @@ import type net from 'node:net';
 
 export interface HttpLimits {
   readonly maxConnections: number;
-  /** An idle connection is closed after this time, unless `isBusy` reports a request in progress. */
+  /** An idle connection is closed after this time, unless `isBusy` reports a request and the client's side is open. */
   readonly idleTimeoutMs: number;
   /** The time limit for receiving a whole request. Default: Node's. */
   readonly requestTimeoutMs?: number;
@@ -16,6 +16,10 @@ export interface HttpLimits {
 
 /** Creates a connection listener that passes each socket that it accepts to `admit`. */
 export type SocketAcceptor = (admit: (socket: net.Socket) => void) => (socket: net.Socket) => void;
+
+/** Jetty's replies to OPTIONS, for a servlet's URL and for any other. HAProxy's default health check is `OPTIONS /`. */
+export const SERVLET_OPTIONS = { Allow: 'GET, HEAD, POST, TRACE, OPTIONS' } as const;
+export const DEFAULT_OPTIONS = { Allow: 'GET, HEAD, TRACE, OPTIONS' } as const;
 
 export class HttpListener {
   private readonly http: http.Server;
@@ -27,7 +31,8 @@ export class HttpListener {
     { maxConnections, idleTimeoutMs, requestTimeoutMs, isBusy }: HttpLimits,
     acceptor: SocketAcceptor | null = null,
   ) {
-    this.http = http.createServer(handler);
+    // A client such as `nc` closes its side after the request. By default, Node.js would drop a reply that is not ready.
+    this.http = Object.assign(http.createServer(handler), { httpAllowHalfOpen: true });
     if (acceptor !== null) this.installAcceptor(acceptor);
     this.http.prependListener('connection', (socket) => {
       this.sockets.add(socket);
@@ -36,7 +41,7 @@ export class HttpListener {
     this.http.maxConnections = maxConnections;
     if (requestTimeoutMs !== undefined) this.http.requestTimeout = requestTimeoutMs;
     this.http.setTimeout(idleTimeoutMs, (socket) => {
-      if (!isBusy?.(socket)) socket.destroy();
+      if (socket.readableEnded || !isBusy?.(socket)) socket.destroy();
     });
   }
 

@@ -9,10 +9,11 @@
 import type { Log } from '#00-introduction/world.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import type { AdminTarget } from '#26-monitoring/admin/admin-server.node.js';
-import { HttpListener } from '#26-monitoring/http/http-listener.node.js';
+import { parseRequestTarget } from '#26-monitoring/admin/request-target.js';
+import { DEFAULT_OPTIONS, HttpListener, SERVLET_OPTIONS } from '#26-monitoring/http/http-listener.node.js';
 import { usesPrometheus } from '#26-monitoring/metrics.js';
 import { processView } from '#26-monitoring/process-view.node.js';
-import { formatPrometheus } from '#26-monitoring/prometheus/prometheus-format.js';
+import { formatPrometheus, selectSamples } from '#26-monitoring/prometheus/prometheus-format.js';
 
 const MAX_CONNECTIONS = 20;
 const IDLE_TIMEOUT_MS = 30_000;
@@ -45,11 +46,16 @@ export async function startMetricsServer(
 export class MetricsServer extends HttpListener {
   constructor(source: AdminTarget) {
     const limits = { maxConnections: MAX_CONNECTIONS, idleTimeoutMs: IDLE_TIMEOUT_MS };
-    super(({ url, method }, response) => {
-      const isMetricsRequest = url?.split('?')[0] === '/metrics' && (method === 'GET' || method === 'HEAD');
-      if (!isMetricsRequest) return void response.writeHead(404).end();
+    super(({ url = '', method = '' }, response) => {
+      const target = parseRequestTarget(url);
+      const isMetrics = target?.path === '/metrics';
+      if (method === 'OPTIONS')
+        return void response.writeHead(200, isMetrics ? SERVLET_OPTIONS : DEFAULT_OPTIONS).end();
+      if (!isMetrics || !['GET', 'HEAD', 'POST'].includes(method)) return void response.writeHead(404).end();
       response.writeHead(200, { 'Content-Type': 'text/plain; version=0.0.4; charset=utf-8' });
-      response.end(formatPrometheus(source, collectProcessMetrics()));
+      const text = formatPrometheus(source, collectProcessMetrics());
+      const names = new Set(target.parameters.getAll('name[]'));
+      response.end(names.size === 0 ? text : selectSamples(text, names));
     }, limits);
   }
 }
@@ -57,10 +63,15 @@ export class MetricsServer extends HttpListener {
 /** Uses the standard names of the Prometheus client libraries. */
 function collectProcessMetrics(): ReadonlyMap<string, number> {
   const { user, system } = process.cpuUsage();
-  return new Map([
+  const metrics = new Map([
     ...(processView.metrics?.() ?? []),
     ['process_cpu_seconds_total', (user + system) / 1e6],
     ['process_resident_memory_bytes', process.memoryUsage.rss()],
     ['process_start_time_seconds', (Date.now() - process.uptime() * 1000) / 1000],
   ]);
+  for (const kind of ['open', 'max']) {
+    const count = metrics.get(`${kind}_file_descriptor_count`);
+    if (count !== undefined) metrics.set(`process_${kind}_fds`, count);
+  }
+  return metrics;
 }

@@ -13,6 +13,7 @@
 import type { NamedSummary } from '#12-request-processors/request-chain.js';
 import { counters, gauges, type MetricsSource, summaries } from '#26-monitoring/metrics.js';
 import { type KeyedMetric, quotaMetrics } from '#26-monitoring/namespace-metrics.js';
+import { joinLines } from '#26-monitoring/text-format.js';
 import type { MemberMetrics } from '#29-zab/member/member-metrics.js';
 
 const QUANTILES = [0.5, 0.9, 0.99];
@@ -37,6 +38,16 @@ export function formatPrometheus(
     ...quotaMetrics(server).map(keyedFamily),
     ...families,
   ].join('');
+}
+
+/** Reduces the output of `formatPrometheus` to the samples with these names and their TYPE lines. */
+export function selectSamples(text: string, names: ReadonlySet<string>): string {
+  const lines = text.split(/\n(?=# TYPE )/).flatMap((family) => {
+    const [type = '', ...samples] = family.trimEnd().split('\n');
+    const selected = samples.filter((sample) => names.has(sample.slice(0, sample.search(/[{ ]/))));
+    return selected.length === 0 ? [] : [type, ...selected];
+  });
+  return joinLines(lines);
 }
 
 /** Omits the tree metrics: an alert detects a member that is not serving by the absence of `znode_count`. */

@@ -29,7 +29,7 @@ const HTTP_REQUESTS = [
     ['', '/', '/none', '/restore'].map((name) => `${method} /commands${name}`),
   ),
   ...words('HEAD OPTIONS PUT DELETE PATCH TRACE').map((method) => `${method} /commands/ruok`),
-  ...['GET /none', 'HEAD /none', 'GET /commandsruok', 'gtmk'],
+  ...['GET /none', 'HEAD /none', 'OPTIONS /', 'OPTIONS *', 'GET /commandsruok', 'gtmk'],
 ];
 
 /** Records the replies that depend on the server's role and state. */
