@@ -8,7 +8,7 @@
 
 import type { Clock, Log } from '#00-introduction/world.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
-import { explainByPathCharset } from '#01-data-model/digest/path-charset.js';
+import { explainByPathCharset, pathCharsetCaveat } from '#01-data-model/digest/path-charset.js';
 import { DIGEST_VERSION } from '#01-data-model/digest/tree-digest.js';
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
@@ -53,7 +53,8 @@ export class DivergenceCheck {
       `digest mismatch at zxid 0x${hex(zxid)}: the leader's tree has digest 0x${hex(expected)}, this server's ` +
         `has 0x${hex(actual)} (mismatches so far: ${this.mismatches}). The replicas have diverged, and clients see different ` +
         "data on each. Back up both and decide which is correct. To adopt the leader's data, stop this server, move its " +
-        'version-2 directories aside and restart it.',
+        'version-2 directories aside and restart it.' +
+        pathCharsetCaveat(tree),
     );
   }
 }

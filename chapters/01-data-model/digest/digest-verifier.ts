@@ -12,7 +12,7 @@
  */
 
 import type { DataTree } from '#01-data-model/data-tree.js';
-import { explainByPathCharset } from '#01-data-model/digest/path-charset.js';
+import { explainByPathCharset, pathCharsetCaveat } from '#01-data-model/digest/path-charset.js';
 import { DIGEST_VERSION, type ZxidDigest } from '#01-data-model/digest/tree-digest.js';
 import type { TxnDigest } from '#05-jute/records/txn.js';
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
@@ -104,7 +104,8 @@ export class DigestVerifier {
     this.warn(
       `${source}: ${MISMATCH_PHRASE} zxid 0x${hex(zxid)}: the tree has 0x${hex(actual)}, expected 0x${hex(expected)}. ` +
         "This server's data has diverged from that of the server that wrote the transaction. Compare it with the rest " +
-        'of the ensemble. To resync it from the leader, stop it and move its version-2 directories away.',
+        'of the ensemble. To resync it from the leader, stop it and move its version-2 directories away.' +
+        pathCharsetCaveat(this.tree),
     );
   }
 }

@@ -23,7 +23,7 @@ export function explainByPathCharset(tree: NodeStore, expected: bigint): string 
   }));
   const nodes = tree.walk();
   for (let node = nodes.next(); node !== undefined; node = nodes.next()) {
-    if (Buffer.byteLength(node.path) === node.path.length || digest.of(node) === 0) continue;
+    if (isAscii(node.path) || digest.of(node) === 0) continue;
     for (const { unmappable, sum } of candidates) {
       const path = Buffer.from(node.path.replace(unmappable, '?'), 'latin1');
       sum.remove(digest.of(node));
@@ -39,3 +39,21 @@ export function explainByPathCharset(tree: NodeStore, expected: bigint): string 
     "non-ASCII paths differently. Start Apache's servers with -Dfile.encoding=UTF-8."
   );
 }
+
+/**
+ * Covers the charsets that `explainByPathCharset` cannot test, such as GBK. It too may visit every node.
+ * @returns text to append to the report of a mismatch; empty if all paths are ASCII
+ */
+export function pathCharsetCaveat(tree: NodeStore): string {
+  const nodes = tree.walk();
+  let node = nodes.next();
+  while (node !== undefined && isAscii(node.path)) node = nodes.next();
+  nodes.end();
+  if (node === undefined) return '';
+  return (
+    " But first rule out a false alarm: the tree has non-ASCII paths, which Apache's servers hash in the JVM's " +
+    'default charset. Start any such server with -Dfile.encoding=UTF-8.'
+  );
+}
+
+const isAscii = (path: string): boolean => Buffer.byteLength(path) === path.length;

@@ -10,6 +10,9 @@ import { AdHash, nodeDigest } from '#01-data-model/digest/tree-digest.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { NO_SESSION, sessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
+import type { Transaction } from '#06-network-protocol/txn.js';
+import { DivergenceCheck } from '#32-storage/divergence-check.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 import { proves } from '#testing/harness/proves.js';
 
 const crc = (bytes: Uint8Array, start = 0, end = bytes.length): number =>
@@ -200,6 +203,18 @@ describe('DigestVerifier', () => {
     expect([verifier.compared, verifier.mismatches, warnings.length]).toEqual([3, 2, 1]);
     expect(warnings[0]).toMatch(/^log\.1: digest mismatch at zxid 0x2: the tree has 0x\w+, expected 0x5\./);
     proves('DG-4');
+  });
+
+  test.each([
+    ['/a', false],
+    ['/中', true],
+  ])('a mismatch in a tree with %s names the charset as a possible cause, in a log and live: %s', (path, isNamed) => {
+    create(path);
+    const txn = { header: { zxid: zxid(1n) }, digest: { version: 2, treeDigest: 5n } } as Transaction;
+    createVerifier().onTxnApplied(zxid(1n), txn.digest, 'log.1');
+    const log = { ...SILENT_LOG, error: (message: string) => warnings.push(message) };
+    new DivergenceCheck({ monotonicMs: () => 0 }, log).onApplied(tree, txn);
+    expect(warnings.map((message) => message.includes('-Dfile.encoding=UTF-8'))).toEqual([isNamed, isNamed]);
   });
 
   test('skips transactions with no digest or a different digest version', () => {
