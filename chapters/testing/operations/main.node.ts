@@ -34,14 +34,14 @@ const MAX_DETAIL_LINES = 6;
 const STACK_FRAME = /^\s+at /;
 
 const STEPS_HELP = `
-Members 1 to 3 vote, and 4 is an observer. At first, all are stopped and set to run Zoowalk.
-ID is a member or "leader". IDS can also be a list, such as 3,1.
+Members 1 to 3 vote, and 4 is an observer. At first, all are stopped and set to
+run Zoowalk. ID is a member or "leader". IDS can also be a list, such as 3,1.
 
 Steps:
 ${describeSteps()}
 
 Example:
-  npm run operations -- --steps 'start:1,2,3 load:on large:60 keep-newest:1,2,3 restart:1,2,3'`;
+  npm run operations -- --steps 'start:1,2,3 large:60 keep-newest:1 restart:1'`;
 
 const command = new Command('npm run operations --')
   .description(

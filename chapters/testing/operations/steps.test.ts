@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { generateSteps } from '#testing/operations/generate.js';
-import { formatSteps, parseSteps, STEP_NAMES } from '#testing/operations/steps.js';
+import { describeSteps, formatSteps, parseSteps, STEP_NAMES } from '#testing/operations/steps.js';
 
 const sequences = Array.from({ length: 200 }, (_, seed) => generateSteps(seed));
 
@@ -23,4 +23,8 @@ test.each([
   ['check:1', 'takes no argument'],
 ])('"%s" is rejected', (text, message) => {
   expect(() => parseSteps(text)).toThrow(message);
+});
+
+test('the help for the steps fits in 80 columns', () => {
+  expect(describeSteps()).not.toMatch(/.{81}/);
 });

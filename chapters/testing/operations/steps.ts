@@ -69,7 +69,8 @@ export function formatSteps(steps: readonly Step[]): string {
 export function describeSteps(): string {
   const lines = STEP_NAMES.map((name) => {
     const [argument, summary] = STEPS[name];
-    return `  ${formatSteps([{ name, argument }]).padEnd(20)}${summary}`;
+    const wrapped = summary.replace(/^(?=.{59})(.{1,58}) /, `$1\n${' '.repeat(22)}`);
+    return `  ${formatSteps([{ name, argument }]).padEnd(20)}${wrapped}`;
   });
   return lines.join('\n');
 }
