@@ -234,8 +234,10 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     this.resumeIfReady();
   }
 
-  closed(): void {
-    if (!this.isClosing) this.server.stats.connectionsDropped++;
+  closed(error: Error | null = null): void {
+    // A load balancer's health check connects and then resets the connection.
+    const isProbe = error !== null && this.session === null;
+    if (!this.isClosing && !isProbe) this.server.stats.connectionsDropped++;
     this.isClosed = true;
     this.isClosing = true;
     this.discardQueued();

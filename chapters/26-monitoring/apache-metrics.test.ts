@@ -1,5 +1,7 @@
 /** Runs one workload on Apache's server and ours, and compares the names and values of their metrics. */
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { createConnection } from 'node:net';
 import { expect, test } from 'vitest';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { freePort } from '#runtime/node/free-port.node.js';
@@ -31,7 +33,11 @@ const VARIABLE =
   /time|^(?!cnt_).*latency(_sum)?$|^process_|descriptor|^packets_|^bytes_received|batch_size|version|server_state/;
 
 async function runWorkload(port: number): Promise<void> {
+  const probe = createConnection(port, '127.0.0.1');
+  await once(probe, 'connect');
   using session = await openSession(port);
+  // HAProxy ends a TCP health check with a reset.
+  probe.resetAndDestroy();
   for (const path of ['/app', '/app/a', '/app/b', '/apple', '/q"u\\ote', '/zookeeper/quota/app'])
     await createNode(session, path, { data: '12345' });
   await createNode(session, '/zookeeper/quota/app/zookeeper_limits', {

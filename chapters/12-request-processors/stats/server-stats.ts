@@ -50,7 +50,7 @@ export class ServerStats {
   connectionsRejected = 0;
   /** Connections closed because they were without a session for too long. */
   sessionlessExpired = 0;
-  /** Connections that ended without a `closeSession`, and not because the server closed them. */
+  /** Connections that ended without a `closeSession`, unless the server closed them or a probe reset them. */
   connectionsDropped = 0;
   /** Connections to the plaintext port of a server that offers TLS. */
   readonly nonMtlsConnections = { local: 0, remote: 0 };
