@@ -14,6 +14,7 @@ import { invariant } from '#00-introduction/invariant.js';
 import type { Connection } from '#00-introduction/world.js';
 import { hex, NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
+import { forceSnapshot } from '#16-leader-follower-sync/forced-snapshot.js';
 import { PROGRESS_INTERVAL_BYTES, withProgressRequest } from '#16-leader-follower-sync/sync-progress.js';
 import { syncFollower } from '#16-leader-follower-sync/synchronization.js';
 import type { LearnerThrottle } from '#17-leader/health/learner-throttle.js';
@@ -199,7 +200,8 @@ export class LearnerHandler {
   private startTransfer(lastZxid: Zxid): { sent: Promise<void> } {
     const { channel, learnerMaster } = this;
     const { member } = learnerMaster;
-    const { description, sent } = syncFollower(channel, member.database, lastZxid);
+    const { description, sent } =
+      forceSnapshot(channel, member, lastZxid) ?? syncFollower(channel, member.database, lastZxid);
     this.needsSnapshot = channel.isStreaming;
     if (this.needsSnapshot) member.metrics.snapCount++;
     else member.metrics.diffCount++;

@@ -191,6 +191,8 @@ function createSyncTap(channel: QuorumChannel, leaderInfo: LeaderPacket, reconfi
     onPacket: (record) => {
       const packet = decodePacket(record, 'leader');
       if (packet.type === PacketType.newLeader) progress = null;
+      // Answers to the first release of lab 16 read the record without decoding it.
+      if (packet.type === PacketType.snap) record.zxid = packet.zxid;
       reconfig.onSyncPacket(packet);
     },
   };

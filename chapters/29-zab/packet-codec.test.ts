@@ -36,6 +36,7 @@ const { diff, trunc, snap, commit, ping, revalidate } = PacketType;
 const leaderPacket: fc.Arbitrary<LeaderPacket> = fc.oneof(
   fc.record({ type: typeOf(PacketType.leaderInfo), epoch, wantsProgressReports: fc.boolean() }),
   fc.record({ type: typeOf(diff, trunc, snap, commit, ping), zxid: anyZxid }),
+  fc.record({ type: typeOf(snap), zxid: anyZxid, epochStartZxid: anyZxid }),
   fc.record({ type: typeOf(PacketType.newLeader), epoch, configuration: fc.option(fc.string({ minLength: 2 })) }),
   fc.record({ type: typeOf(PacketType.upToDate, PacketType.sync) }),
   fc.record({ type: typeOf(PacketType.proposal, PacketType.inform), txn }),

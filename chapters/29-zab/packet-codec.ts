@@ -40,7 +40,8 @@ const REQUEST_HEADER_BYTES = 16;
 const NULL_LENGTH = -1;
 /** Enough for an address and a user, so that the archive rarely has to grow. */
 const TYPICAL_IDENTITIES_BYTES = 128;
-const SERVER_ID_BYTES = 8;
+const LONG_BYTES = 8;
+const SERVER_ID_BYTES = LONG_BYTES;
 /** A session id and a timeout. */
 const SESSION_BYTES = 12;
 /** A session id and a boolean. */
@@ -63,9 +64,11 @@ export function encodePacket(packet: ZabPacket): Buffer {
     }
     case PacketType.ackEpoch:
       return encodeRecord(type, packet.lastZxid, encodeInt(Number(packet.currentEpoch ?? EPOCH_ALREADY_ACCEPTED)));
+    case PacketType.snap:
+      if (packet.epochStartZxid === undefined) return encodeRecord(type, packet.zxid);
+      return encodeRecord(type, packet.epochStartZxid, encodeLong(packet.zxid));
     case PacketType.diff:
     case PacketType.trunc:
-    case PacketType.snap:
     case PacketType.ack:
     case PacketType.commit:
       return encodeRecord(type, packet.zxid);
@@ -81,10 +84,10 @@ export function encodePacket(packet: ZabPacket): Buffer {
     case PacketType.inform:
       return encodeRecord(type, packet.txn.zxid, packet.txn.bytes);
     case PacketType.commitAndActivate:
-      return encodeRecord(type, packet.zxid, encodeServerId(packet.designatedLeaderId));
+      return encodeRecord(type, packet.zxid, encodeLong(packet.designatedLeaderId));
     case PacketType.informAndActivate: {
       const { txn, designatedLeaderId } = packet;
-      return encodeRecord(type, txn.zxid, Buffer.concat([encodeServerId(designatedLeaderId), txn.bytes]));
+      return encodeRecord(type, txn.zxid, Buffer.concat([encodeLong(designatedLeaderId), txn.bytes]));
     }
     case PacketType.ping:
       return encodeRecord(type, packet.zxid, 'sessions' in packet ? packet.sessions : null);
@@ -155,9 +158,9 @@ function encodeInt(value: number): Buffer {
   return bytes;
 }
 
-function encodeServerId(id: ServerId): Buffer {
-  const bytes = Buffer.alloc(SERVER_ID_BYTES);
-  bytes.writeBigInt64BE(id);
+function encodeLong(value: bigint): Buffer {
+  const bytes = Buffer.alloc(LONG_BYTES);
+  bytes.writeBigInt64BE(value);
   return bytes;
 }
 
@@ -189,9 +192,11 @@ function decodeFromLeader(record: QuorumPacket): LeaderPacket {
   switch (type) {
     case PacketType.leaderInfo:
       return { type, epoch: epochOf(packetZxid), wantsProgressReports: authinfo?.some(isProgressRequest) ?? false };
+    case PacketType.snap:
+      if (data?.length !== LONG_BYTES) return { type, zxid: packetZxid };
+      return { type, zxid: zxid(readLongAt(data, 0)), epochStartZxid: packetZxid };
     case PacketType.diff:
     case PacketType.trunc:
-    case PacketType.snap:
     case PacketType.commit:
     case PacketType.ping:
       return { type, zxid: packetZxid };

@@ -141,6 +141,8 @@ export interface SnapPacket {
   readonly type: typeof PacketType.snap;
   /** The snapshot includes every transaction up to this one, and possibly parts of later ones. */
   readonly zxid: Zxid;
+  /** Zoowalk only: what Apache's learners see instead of `zxid`, which then travels in a payload that they ignore. */
+  readonly epochStartZxid?: Zxid;
 }
 
 /** Leader to learner: the history is complete. Persist it, then reply with an ACK of `epochZxid(epoch)`. */

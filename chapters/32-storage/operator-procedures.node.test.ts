@@ -1,4 +1,5 @@
 /** Restores, cleanup jobs and migrations that are safe on Apache ZooKeeper, on real processes. */
+import { Buffer } from 'node:buffer';
 import { once } from 'node:events';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -84,13 +85,17 @@ async function operate(settings: Record<string, string> = {}, observers: number[
   });
 }
 
-test('a backup saved as snapshot.0 reaches an empty member, and survives snapshots and restarts', async () => {
+test('a snapshot.0 on the leader reaches members with another backup or none, and survives restarts', async () => {
   await using zoo = await operate({ snapCount: '4' });
   const leader = await zoo.startAll();
-  await create(zoo.port(leader), 'restored', 100);
+  await create(zoo.port(leader), 'restored', 99);
+  const olderFiles = { 'snapshot.0': await zoo.download(leader) };
+  await create(zoo.port(leader), 'last', 1);
   const files = { 'snapshot.0': await zoo.download(leader) };
   await zoo.killAll();
-  for (const id of ALL) zoo.replaceFiles(id, id === 3 ? {} : files);
+  zoo.replaceFiles(1, olderFiles);
+  zoo.replaceFiles(2, files);
+  zoo.replaceFiles(3);
   await zoo.startAll([1, 2]);
   await zoo.startAll([3]);
   expect(await zoo.counts()).toEqual([100, 100, 100]);
@@ -264,6 +269,23 @@ describeWithPeers([peers.apacheServer], "after and beside Apache's server", () =
     expect(await zoo.startAll([1, 3])).toBe(3);
     await zoo.startAll([4]);
     expect(await countZnodes(zoo.port(4))).toBe(613);
+  });
+
+  test('a learner that was ahead of a leader without a log does not replay the end of its own', async () => {
+    await using zoo = await operate();
+    await zoo.startAll([1, 2]);
+    await create(zoo.port(2), 'kept', 5);
+    const files = { 'snapshot.100000006': await zoo.download(2) };
+    await create(zoo.port(2), 'discarded', 1);
+    await zoo.killAll([1, 2]);
+    // What a SNAP in epoch 2 leaves behind.
+    zoo.replaceFiles(1, { ...files, currentEpoch: Buffer.from('2'), acceptedEpoch: Buffer.from('2') });
+    await zoo.startApache(2);
+    expect(await zoo.startAll([1])).toBe(1);
+    expect(await countZnodes(zoo.port(2))).toBe(5);
+    await zoo.kill(2);
+    await zoo.startAll([2]);
+    expect(await countZnodes(zoo.port(2))).toBe(5);
   });
 
   test.each([

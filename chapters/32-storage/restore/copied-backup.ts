@@ -4,12 +4,18 @@
  */
 import type { DataTree } from '#01-data-model/data-tree.js';
 import { CONFIG_PATH } from '#01-data-model/reserved-paths.js';
-import { NO_ZXID, zxid } from '#06-network-protocol/ids.js';
+import { NO_ZXID, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import type { DataFiles } from '#32-storage/data-files.js';
 
+/** The zxid that `assignFirstZxid` gives to any backup. */
+export const COPIED_BACKUP_ZXID: Zxid = zxid(1n);
+
 /** Whether the newest snapshot came without its log, so that its end says nothing about the logs in this directory. */
-export const isCopiedBackup = ({ logs, snapshots }: Pick<DataFiles, 'logs' | 'snapshots'>): boolean =>
-  logs.length === 0 || snapshots[0]?.zxid === NO_ZXID;
+export function isCopiedBackup({ logs, snapshots: [newest, next] }: Pick<DataFiles, 'logs' | 'snapshots'>): boolean {
+  if (logs.length === 0) return true;
+  // The snapshot of the first start replaces the copy, unless another compression gives it a different name.
+  return newest !== undefined && (newest.zxid <= COPIED_BACKUP_ZXID || newest.zxid === next?.zxid);
+}
 
 /**
  * Counts data at zxid 0 as the first transaction. Election and synchronization compare only zxids, and would otherwise
@@ -19,7 +25,7 @@ export const isCopiedBackup = ({ logs, snapshots }: Pick<DataFiles, 'logs' | 'sn
  */
 export function assignFirstZxid(tree: DataTree): boolean {
   if (tree.lastProcessedZxid !== NO_ZXID || !hasBeenWritten(tree)) return false;
-  tree.lastProcessedZxid = zxid(1n);
+  tree.lastProcessedZxid = COPIED_BACKUP_ZXID;
   if (tree.digest !== null) tree.digest.fuzzyUntilZxid = NO_ZXID;
   return true;
 }
