@@ -38,7 +38,13 @@ import type { Operation } from '#12-request-processors/operations/operation.js';
 import { type DecodedRequest, decodeRequest } from '#12-request-processors/operations/operation-table.js';
 import { createSession } from '#12-request-processors/operations/session.js';
 import { StatCache } from '#12-request-processors/replies/stat-cache.js';
-import { forwardedSizeBytes, type RawRequest, type Request, type Reservation } from '#12-request-processors/request.js';
+import {
+  forwardedSizeBytes,
+  type RawRequest,
+  type Request,
+  type Reservation,
+  stepOverheadBytes,
+} from '#12-request-processors/request.js';
 import type { ChainOwner, RequestChain, RoleReport } from '#12-request-processors/request-chain.js';
 import { RequestThrottler } from '#12-request-processors/request-throttler.js';
 import type { ServerState } from '#12-request-processors/server-state.js';
@@ -328,7 +334,8 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
       raw,
       receivedMs: requester.receivedMs,
       largeBytes: this.isLarge(frameBytes) ? frameBytes : 0,
-      sizeBytes: raw === null ? frameBytes : forwardedSizeBytes(frameBytes, requester.identities),
+      sizeBytes:
+        (raw === null ? frameBytes : forwardedSizeBytes(frameBytes, requester.identities)) + stepOverheadBytes(record),
       reservation,
       awaitsCommit: operation.kind === 'write' || (this.chain.isReplicated && operation.awaitsLeader === true),
       txn: null,

@@ -79,6 +79,13 @@ export function forwardedSizeBytes(bodyBytes: number, identities: Identities): n
   return sizeBytes;
 }
 
+/** The objects that a step of a multi becomes. On the wire, it can be as short as 18 bytes. */
+const STEP_OVERHEAD_BYTES = 512;
+
+/** What the byte budgets add for a decoded request that is a list of steps. */
+export const stepOverheadBytes = (record: unknown): number =>
+  Array.isArray(record) ? record.length * STEP_OVERHEAD_BYTES : 0;
+
 export interface Reservation {
   /** For a read that has to wait: the estimated length of its reply. */
   readonly replyBytes: number;

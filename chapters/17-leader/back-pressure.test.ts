@@ -1,6 +1,7 @@
 /** Large writes must wait in the clients' sockets while the ensemble cannot commit them, and all complete afterward. */
 import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
+import { OpCode } from '#06-network-protocol/opcodes.js';
 import {
   SimulatedEnsemble,
   type SimulatedEnsembleOptions,
@@ -61,6 +62,19 @@ test.each([
     await untilReplies(25);
   },
 );
+
+test.each(['leading', 'following'])('a multi through a %s server counts the memory of its steps', async (state) => {
+  const { zoo, leader, inState, connect, stallQuorum, untilReplies } = await servingEnsemble();
+  const member = inState(state)[0] as SimulatedMember;
+  const client = await connect(member);
+  stallQuorum();
+  const steps = Array.from({ length: 1000 }, () => ({ type: OpCode.check, record: { path: '/', version: -1 } }));
+  client.send('multi', steps);
+  await zoo.simulation.runUntil(() => uncommitted(leader) === 1);
+  expect(member.peer?.server?.state.inProcess.sizeBytes).toBeGreaterThan(500_000);
+  await untilReplies(1);
+  expect(member.peer?.server?.state.inProcess.sizeBytes).toBe(0);
+});
 
 test('the writes of clients that have disconnected count until they commit', async () => {
   const { zoo, leader, clients, connect, stallQuorum, untilReplies } = await servingEnsemble();

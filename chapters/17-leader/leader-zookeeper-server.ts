@@ -19,7 +19,7 @@ import { decodeRequest, unimplementedWrite } from '#12-request-processors/operat
 import { closeSession, createSession } from '#12-request-processors/operations/session.js';
 import type { RequestProcessor } from '#12-request-processors/prep-request-processor.js';
 import { PrimaryChain, type PrimaryChainDependencies } from '#12-request-processors/primary-chain.js';
-import { forwardedSizeBytes, type Request } from '#12-request-processors/request.js';
+import { forwardedSizeBytes, type Request, stepOverheadBytes } from '#12-request-processors/request.js';
 import type { ChainOwner, LearnerStats, RoleReport } from '#12-request-processors/request-chain.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { AckLatencyTracker } from '#17-leader/health/ack-latency-tracker.js';
@@ -127,7 +127,7 @@ export class LeaderZooKeeperServer {
   submitLearnerRequest(learnerId: ServerId, packet: RequestPacket): void {
     const { session, operation, record } = this.decodeLearnerRequest(learnerId, packet);
     const identities = packet.identities ?? [];
-    const sizeBytes = forwardedSizeBytes(packet.body.length, identities);
+    const sizeBytes = forwardedSizeBytes(packet.body.length, identities) + stepOverheadBytes(record);
     this.forwardedBytes += sizeBytes;
     // The same fields in the same order as in a client's request, so that V8 optimizes the chain for one shape.
     this.chain.submit({
