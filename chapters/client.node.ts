@@ -37,18 +37,29 @@ export { openDiscovery, type ServiceDiscovery } from '#23-load-balancing/service
 // Parameter, result and error types.
 
 export { type Log, NetworkError } from '#00-introduction/world.js';
-export type { ACL, ClientInfo, Id, Stat } from '#05-jute/records/data.js';
-export { ErrorCode, type ErrorCodeName, errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
+export type { ClientInfo, Stat } from '#05-jute/records/data.js';
+export { type ErrorCodeName, errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
 export type { EventTypeName, KeeperStateName } from '#06-network-protocol/event-types.js';
 export {
   ANYONE_ID_UNSAFE,
   AUTH_IDS,
   CREATOR_ALL_ACL,
   OPEN_ACL_UNSAFE,
-  Perms,
   READ_ACL_UNSAFE,
 } from '#06-network-protocol/znode/acls.js';
-export { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+export {
+  ACL,
+  AddWatchMode,
+  CreateMode,
+  ErrorCode,
+  EventType,
+  Id,
+  Ids,
+  KeeperState,
+  Perms,
+  WatcherType,
+  ZooDefs,
+} from '#10-client-cnxn/api/constants.js';
 export {
   AbortError,
   ConnectError,
@@ -108,6 +119,15 @@ export type { ServiceCache } from '#23-load-balancing/service-cache.js';
 export type { NewInstance } from '#23-load-balancing/service-discovery.js';
 export type { ServiceInstance } from '#23-load-balancing/service-instance.js';
 export type { Candidate, Strategy, StrategyName } from '#23-load-balancing/strategies.js';
+
+// The names of the constants in node-zookeeper-client.
+
+export {
+  ErrorCode as Exception,
+  EventType as Event,
+  KeeperState as State,
+  Perms as Permission,
+} from '#10-client-cnxn/api/constants.js';
 
 // Deprecated aliases.
 

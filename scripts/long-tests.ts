@@ -8,6 +8,7 @@ export const longTests: Readonly<Record<string, readonly string[]>> = {
     'chapters/**/*-interop.test.ts',
     'chapters/*/recipes-page.test.ts',
     'chapters/07-standalone-startup/kazoo.test.ts',
+    'chapters/10-client-cnxn/api/constants.test.ts',
     'chapters/12-request-processors/differential.test.ts',
     'chapters/13-curator/examples/examples.node.test.ts',
     'chapters/17-leader/client-failover.test.ts',

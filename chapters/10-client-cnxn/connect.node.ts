@@ -3,8 +3,11 @@ import { Buffer } from 'node:buffer';
 import { X509Certificate } from 'node:crypto';
 import tls from 'node:tls';
 import type { Log, Network } from '#00-introduction/world.js';
+import { checkNoExtraArguments } from '#10-client-cnxn/api/extra-arguments.js';
+import { TLS_OPTIONS } from '#10-client-cnxn/api/tls-options.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
-import { type ConnectOptions, connect as connectIn } from '#10-client-cnxn/connect.js';
+import { CONNECT_OPTIONS, type ConnectOptions, connect as connectIn } from '#10-client-cnxn/connect.js';
+import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import { NODE_DIAGNOSTICS } from '#10-client-cnxn/session/diagnostics.node.js';
 import { NODE_CALL_TRACKER } from '#10-client-cnxn/watches/call-tracker.node.js';
 import { setCallTracker } from '#10-client-cnxn/watches/rearming.js';
@@ -12,6 +15,7 @@ import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { isClosed } from '#runtime/node/closed-servers.node.js';
 import { RealLog } from '#runtime/node/real-log.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
+import { anything } from '#runtime/option-validation.js';
 import { TlsNetwork } from '#security/tls/tls-network.node.js';
 
 /** Options for `connect`. */
@@ -44,22 +48,29 @@ export interface NodeConnectOptions extends ConnectOptions {
  * @throws {KeeperException} SessionExpired if `options.session` has expired; AuthFailed if the server rejects
  * `options.sasl`
  */
-export async function connect(connectString: string, options: NodeConnectOptions = {}): Promise<ZooKeeper> {
+export async function connect(
+  connectString: string,
+  options: NodeConnectOptions = {},
+  ...extra: []
+): Promise<ZooKeeper> {
+  checkOptions('connect options', options, { ...CONNECT_OPTIONS, tls: anything });
+  checkNoExtraArguments('connect', extra);
   setCallTracker(NODE_CALL_TRACKER);
   const world = realWorld({ log: new RealLog({ level: 'warn' }) });
   const platform = { isPermanentlyClosed: isClosed, diagnostics: NODE_DIAGNOSTICS };
-  if (options?.tls === undefined) return connectIn(world, connectString, options, platform);
-  const { tls: secure, ...connectOptions } = options;
+  if (!('tls' in options)) return connectIn(world, connectString, options, platform);
+  const { tls: secure = false, ...connectOptions } = options;
   const network = secure === false ? world.network : createTlsNetwork(world.log, secure);
   return connectIn({ ...world, network }, connectString, connectOptions, { ...platform, usesTls: secure !== false });
 }
 
-/** @throws {InvalidArgumentError} if a key or certificate cannot be loaded */
+/** @throws {InvalidArgumentError} if an option is unknown, or a key or certificate cannot be loaded */
 function createTlsNetwork(log: Log, options: tls.ConnectionOptions | true): Network {
   if (options !== true && (typeof options !== 'object' || options === null)) {
     throw new InvalidArgumentError('tls must be true, false, or an options object for tls.connect');
   }
   const tlsOptions = options === true ? {} : options;
+  checkOptions('tls', tlsOptions, TLS_OPTIONS);
   try {
     // Without this, OpenSSL compares a self-signed certificate only with the first trusted one that has its subject.
     // Node also trusts the chain in `pfx`, which may have an intermediate CA.

@@ -95,7 +95,7 @@ export interface SaslOptions {
 /** The wire protocol stores a frame's length in a 32-bit signed integer. */
 const INT_MAX = 2 ** 31 - 1;
 
-const CONNECT_OPTIONS: OptionSchema<ConnectOptions> = {
+export const CONNECT_OPTIONS: OptionSchema<ConnectOptions> = {
   sessionTimeoutMs: milliseconds(1),
   connectTimeoutMs: milliseconds(1),
   signal: CALL_OPTIONS.signal,

@@ -36,6 +36,11 @@ const calls: [string, unknown[], string][] = [
   ['create', ['/a', '', { ttlMs: 5 }], 'requires a TTL mode'],
   ['create', ['/a', '', { mode: 5 }], 'must be an integer from 1'],
   ['createWithStat', ['/a', '', { toString: 1 }], 'unknown option "toString"'],
+  ['create', ['/a', '', { createParent: true }], 'Did you mean createParents?'],
+  ['create', ['/a', '', { mode: 'EPHEMERAL' }], 'EPHEMERAL is not a valid mode'],
+  ['create', ['/a', '', OPEN_ACL_UNSAFE], 'not an array; valid options are mode, acl'],
+  ['ensurePath', ['/', { mode: 'container' }], 'container is not a valid mode'],
+  ['ensurePath', ['/', { acl: [{ perm: 1 }] }], 'Did you mean perms?'],
   // Access control lists.
   [
     'create',
@@ -67,6 +72,7 @@ const calls: [string, unknown[], string][] = [
   ['delete', ['/a', -1, 500], 'delete options: expected an object, not 500'],
   ['getData', ['/a', { timeoutMs: 0 }], 'timeoutMs must be an integer number of milliseconds, at least 1, not 0'],
   ['create', ['/a', '', { signal: new AbortController() }], 'signal must be an AbortSignal, not an object'],
+  ['sync', ['/', new AbortController().signal], 'not an instance of AbortSignal; valid options are signal'],
   // Session status.
   ['until', ['SyncConnected'], 'status must be "connected", "suspended" or "lost", not a string'],
   ['until', ['lost', 500], 'until options: expected an object, not 500'],
@@ -151,6 +157,7 @@ describe('connect', () => {
     [['server', { retryDelayMs: -1 }], 'retryDelayMs must be'],
     [['server', { maxFrameBytes: null }], 'maxFrameBytes must be'],
     [['server', { watcher: 'me' }], 'watcher must be a function or null'],
+    [['server', { sasl: { userName: 'u', password: 'p' } }], 'Did you mean username?'],
     [['server', { log: 'quiet' }], 'log must be an object with info, warn and error'],
     [['server', { auth: 'user:password' }], 'auth must be an array of { scheme, auth } objects, not a string'],
     [['server', { auth: [{ scheme: 'digest', auth: 5 }] }], 'auth: auth must be a string or a Uint8Array, not 5'],

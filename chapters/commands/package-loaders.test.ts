@@ -36,10 +36,10 @@ function createCaseDir(files: Readonly<Record<string, string>>): string {
 }
 
 const IMPORT = `import { DiskError, KeeperException, startServer } from 'zoowalk';
-import { connect } from 'zoowalk/client';
+import { CreateMode, connect } from 'zoowalk/client';
 `;
 const REQUIRE = `const { DiskError, KeeperException, startServer } = require('zoowalk');
-const { connect } = require('zoowalk/client');
+const { CreateMode, connect } = require('zoowalk/client');
 `;
 /**
  * The body of each test program. It uses the server and the client, and checks that errors have the exported classes,
@@ -49,15 +49,23 @@ const USE = `
 async function use() {
   const server = await startServer();
   const client = await connect(server.connectString);
-  await client.create('/a', 'b');
+  await client.create('/a', 'b', { mode: CreateMode.EPHEMERAL });
+  if ((await client.getEphemerals()).length !== 1) throw new Error('the node is not ephemeral');
   const exists = await client.create('/a').catch((error) => error);
   if (!(exists instanceof KeeperException)) throw new Error('unexpected error class: ' + exists);
+  if (exists.code !== KeeperException.Code.NODEEXISTS) throw exists;
   const diskError = await startServer({ dataDir: process.execPath + '/data' }).catch((error) => error);
   if (!(diskError instanceof DiskError)) throw new Error('unexpected error class: ' + diskError);
   await client.close();
   await server.close();
 }
 `;
+/** Jest reads many properties of a value to compare and print it. None of them may count as a misspelled constant. */
+const COMPARE = `
+test('constants', () => {
+  expect(CreateMode).toStrictEqual({ ...CreateMode });
+  expect(() => expect(CreateMode).toEqual({})).toThrow('"ephemeral": 1');
+});`;
 
 describe('the package loads in', () => {
   test.each([
@@ -100,12 +108,12 @@ describe('the package loads in', () => {
     if (jest.missing !== null && !peersAreRequired()) context.skip(`npm cannot install Jest here: ${jest.missing}`);
     expect(jest.missing).toBeNull();
     const dir = createCaseDir({
-      'a.test.js': `${REQUIRE}${USE}test('a', use);`,
+      'a.test.js': `${REQUIRE}${USE}test('a', use);${COMPARE}`,
       'shown-by-the-site.test.js': siteExample('leader.test.js'),
       'package.json': '{ "private": true }',
     });
     const { stderr } = await runOrThrow(process.execPath, [jest.program], dir);
-    expect(stderr).toContain('2 passed, 2 total');
+    expect(stderr).toContain('3 passed, 3 total');
     expect(stderr).not.toContain('did not exit');
   });
 });
@@ -211,11 +219,11 @@ async function main() {
   const path = await client.create('/job-', 'x', { mode: CreateMode.ephemeralSequential });
   const { data, stat } = await client.getData(path);
   const [created, check] = await client.multi([
-    { op: 'create', path: '/a' },
+    { op: 'create', path: '/a', mode: CreateMode.EPHEMERAL },
     { op: 'check', path: '/a', version: 0 },
   ]);
   const code: ErrorCode = await client.create('/a').then(
-    () => ErrorCode.OK,
+    () => KeeperException.Code.OK,
     (error: unknown) => (error instanceof KeeperException ? error.code : ErrorCode.SystemError),
   );
   console.log(path, data?.toString(), stat.version + 0, created.path, check.op, code === ErrorCode.NodeExists);

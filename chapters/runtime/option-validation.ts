@@ -2,6 +2,7 @@
  * Runtime validation of the options passed to the public API. Each options type has a schema beside it. Without one, a
  * JavaScript caller who misspells an option would silently get the default.
  */
+import { suggestion } from '#runtime/spelling.js';
 
 /** Validates the value of one option. */
 export interface OptionValidator {
@@ -20,12 +21,14 @@ export type OptionSchema<Options> = { readonly [Name in keyof Options]-?: Option
  * @returns a description of the first problem, or null if the options are valid
  */
 export function validateOptions(options: unknown, schema: Readonly<Record<string, OptionValidator>>): string | null {
-  if (typeof options !== 'object' || options === null || Array.isArray(options)) {
-    return `expected an object, not ${describeValue(options)}`;
+  if (!isOptionsObject(options)) {
+    const names = Object.keys(schema).join(', ');
+    return `expected an object, not ${builtInClassOf(options) ?? describeValue(options)}; valid options are ${names}`;
   }
   for (const name of Object.keys(options)) {
-    if (!Object.hasOwn(schema, name))
-      return `unknown option "${name}"; valid options are ${Object.keys(schema).join(', ')}`;
+    if (Object.hasOwn(schema, name)) continue;
+    const names = Object.keys(schema);
+    return `unknown option "${name}"; valid options are ${names.join(', ')}${suggestion(name, names)}`;
   }
   // This runs for most requests, and `Object.entries` would allocate an array per option.
   for (const name of Object.keys(schema)) {
@@ -35,6 +38,19 @@ export function validateOptions(options: unknown, schema: Readonly<Record<string
     if (!validator.matches(value)) return `${name} must be ${validator.expected}, not ${describeValue(value)}`;
   }
   return null;
+}
+
+/** Whether a value can hold options. */
+export function isOptionsObject(value: unknown): value is object {
+  return typeof value === 'object' && value !== null && !Array.isArray(value) && builtInClassOf(value) === undefined;
+}
+
+/** Instances of these classes have no enumerable properties, so they would pass for empty options. */
+const BUILT_IN_CLASSES: ReadonlySet<unknown> = new Set(['AbortSignal', 'Promise', 'Map', 'Set', 'Date']);
+
+function builtInClassOf(value: unknown): string | undefined {
+  const type = (value as object | null | undefined)?.constructor;
+  return type !== Object && BUILT_IN_CLASSES.has(type?.name) ? `an instance of ${type?.name}` : undefined;
 }
 
 /** Describes a value for an error message. The contents of strings are omitted, because they may be passwords. */

@@ -15,6 +15,10 @@ export function load(app) {
     for (const { comment } of project.getReflectionsByKind(ReflectionKind.All)) {
       if (comment) listErrors(comment);
     }
+    // `...extra: []` exists only to reject further arguments.
+    for (const parameter of project.getReflectionsByKind(ReflectionKind.Parameter)) {
+      if (parameter.flags.isRest && String(parameter.type) === '[]') project.removeReflection(parameter);
+    }
     // Hide the constructors that error classes inherit from TypeScript's standard library.
     for (const made of project.getReflectionsByKind(ReflectionKind.Constructor)) {
       const sources = made.signatures?.flatMap((signature) => signature.sources ?? []) ?? [];

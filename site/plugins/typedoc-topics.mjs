@@ -18,6 +18,12 @@ const moduleName = ({ slug }) => `${PACKAGE}/${slug}`;
 /** @param {import('typedoc').Application} app */
 export function load(app) {
   app.converter.on(Converter.EVENT_RESOLVE_BEGIN, ({ project }) => moveExportsToTopics(project));
+  // Signatures refer to the internal `ErrorCode` or `ACL`, which the package exports under the same name.
+  app.converter.addUnknownSymbolResolver(({ moduleSource, symbolReference }) => {
+    const name = symbolReference?.path?.[0]?.path ?? '';
+    const topic = moduleSource === PACKAGE ? apiTopics.find(({ names }) => names?.includes(name)) : undefined;
+    return topic && `${topic.slug}.md#${name.toLowerCase()}`;
+  });
   app.renderer.on(PageEvent.END, (page) => {
     const topic = apiTopics.find((candidate) => moduleName(candidate) === page.model.name);
     if (topic !== undefined) {

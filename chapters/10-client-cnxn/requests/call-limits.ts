@@ -4,6 +4,7 @@ import type { Clock, World } from '#00-introduction/world.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { AbortError, type FailedOperation, OperationError } from '#10-client-cnxn/client-errors.js';
 import { integerInRange, type OptionSchema, type OptionValidator } from '#runtime/option-validation.js';
+import { similarName } from '#runtime/spelling.js';
 
 /** Options that every operation accepts in its last argument. */
 export interface CallOptions {
@@ -31,9 +32,20 @@ export const CALL_OPTIONS: OptionSchema<CallOptions> = {
   timeoutMs: milliseconds(1),
 };
 
-/** For a method such as `close`, which is often passed as a callback: ignores an argument that is not its options. */
+/**
+ * For a method such as `close`, which is often passed as a callback and may then receive any value. Drops everything
+ * except the limits and evident mistakes, which the caller's validation then rejects.
+ */
 export function pickLimits(argument: CallOptions | undefined): CallOptions {
-  return { signal: argument?.signal, timeoutMs: argument?.timeoutMs };
+  if (isSignal(argument)) return argument;
+  const isPlain = argument?.constructor?.name === 'Object';
+  const mistakes = isPlain ? Object.entries(argument).filter(isMeantAsOption) : [];
+  return { ...Object.fromEntries(mistakes), signal: argument?.signal, timeoutMs: argument?.timeoutMs };
+}
+
+function isMeantAsOption([name, value]: [string, unknown]): boolean {
+  if (typeof value !== 'number' && typeof value !== 'string') return isSignal(value) || name === 'acl';
+  return /^timeout/i.test(name) || similarName(name, ['timeout', 'timeoutMs']) !== undefined;
 }
 
 /** Uses duck typing, because a test runner may provide its own AbortSignal class. */

@@ -11,13 +11,21 @@ import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import { createAncestor } from '#10-client-cnxn/requests/create-parents.js';
 import { existsRequest, getChildrenRequest } from '#10-client-cnxn/requests/read-requests.js';
-import { type CreateOptions, checkedPath } from '#10-client-cnxn/requests/request-arguments.js';
+import {
+  type CreateOptions,
+  checkCreate,
+  checkedAcl,
+  checkedPath,
+} from '#10-client-cnxn/requests/request-arguments.js';
 import { createRequest, deleteRequest } from '#10-client-cnxn/requests/write-requests.js';
 
 /** The maximum number of requests in flight. */
 const BATCH_SIZE = 1000;
 
 export async function ensurePath(cnxn: ClientCnxn, path: string, options: CreateOptions & CallOptions): Promise<void> {
+  // An invalid option must fail whether or not the path exists.
+  checkCreate(path, options);
+  if (options.acl !== undefined) checkedAcl(options.acl);
   if (await cnxn.submit(existsRequest(cnxn.chroot, path, undefined), options)) return;
   const { chroot, defaultAcl } = cnxn;
   const names = path.split('/').slice(1);

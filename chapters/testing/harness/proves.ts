@@ -5,6 +5,7 @@
  * The coverage table is built from these calls at run time, so there is no separate list to maintain.
  */
 import { TestRunner } from 'vitest';
+import { editDistance } from '#runtime/spelling.js';
 import { type Fact, readFacts } from '#testing/harness/facts.node.js';
 
 declare module 'vitest' {
@@ -52,17 +53,4 @@ export function nearestId(id: string, ids: Iterable<string>): string {
     }
   }
   return nearest;
-}
-
-function editDistance(from: string, to: string): number {
-  let previous = Array.from({ length: to.length + 1 }, (_, i) => i);
-  for (let i = 1; i <= from.length; i++) {
-    const row = [i];
-    for (let j = 1; j <= to.length; j++) {
-      const substitutionCost = (previous[j - 1] as number) + (from[i - 1] === to[j - 1] ? 0 : 1);
-      row.push(Math.min(substitutionCost, (previous[j] as number) + 1, (row[j - 1] as number) + 1));
-    }
-    previous = row;
-  }
-  return previous[to.length] as number;
 }
