@@ -100,6 +100,8 @@ export class ClientCnxn {
   hasConnected = false;
   /** Called synchronously when the session has expired. */
   onExpired: (() => void) | null = null;
+  /** Called when a connection is ready for requests. */
+  onEachConnection: (() => void) | null = null;
   private readonly options: ClientCnxnOptions;
   private readonly hosts: HostProvider;
   private readonly deliveries: DeliveryQueue;
@@ -112,8 +114,8 @@ export class ClientCnxn {
   private hasSession: boolean;
   private hasReachedServer: boolean;
   private reportedState: KeeperStateName;
-  /** The zxid up to which all watches are current, from which the next session restores them. */
-  private watchesZxid: Zxid;
+  /** The last zxid that an earlier session saw. It may belong to another history, so no handshake includes it. */
+  private readonly inheritedZxid: Zxid;
   /** Whether the client will switch servers as soon as all in-flight requests have their replies. */
   private isSwitchingServer = false;
   /** Whether the session may own ephemeral nodes. */
@@ -127,7 +129,7 @@ export class ClientCnxn {
     this.chroot = new Chroot(options.chroot);
     this.defaultAcl = options.defaultAcl;
     this.watches = new ClientWatchRegistry(options.defaultWatcher, expired?.watches);
-    this.watchesZxid = expired?.watchesZxid ?? NO_ZXID;
+    this.inheritedZxid = expired ? expired.requests.lastZxidSeen || expired.inheritedZxid : NO_ZXID;
     this.reportedState = expired ? 'Expired' : 'Disconnected';
     this.hasReachedServer = expired !== undefined;
     this.failures = new ConnectionFailures(world.log);
@@ -169,6 +171,10 @@ export class ClientCnxn {
 
   get usesTls(): boolean {
     return this.options.usesTls ?? false;
+  }
+
+  get isConnected(): boolean {
+    return this.state.kind === 'connected';
   }
 
   get isClosing(): boolean {
@@ -222,6 +228,10 @@ export class ClientCnxn {
   close(): Promise<void> {
     if (this.closing) return this.closing.done;
     const { state } = this;
+    if (state.kind === 'expired') {
+      // The expiry was the last event for the watchers. Only the listeners of `close` still wait for one.
+      this.deliveries.queueEvent({ type: 'None', state: 'Closed', path: null }, this.watches.takeSessionWatchers());
+    }
     if (state.kind === 'expired' || state.kind === 'closed') return Promise.resolve();
     const { promise: done, resolve } = deferred();
     const isConnected = state.kind === 'connected';
@@ -370,9 +380,11 @@ export class ClientCnxn {
   private primeConnection(socket: ClientCnxnSocket): void {
     for (const info of this.authInfos) socket.send(authFrame(info));
     this.watches.resetServerWatches();
-    // A new session gets this zxid only after its handshake, which an ensemble that lost its data would refuse.
-    if (this.requests.lastZxidSeen === NO_ZXID) this.requests.lastZxidSeen = this.watchesZxid;
+    const { lastZxidSeen } = this.requests;
+    this.requests.lastZxidSeen ||= this.inheritedZxid;
     this.requests.restoreWatches(socket);
+    this.requests.lastZxidSeen = lastZxidSeen;
+    this.onEachConnection?.();
   }
 
   private startWritableServerSearch(): Timer {
@@ -446,9 +458,6 @@ export class ClientCnxn {
         return;
       default: {
         const { request } = this.requests.receive(header, archive);
-        // The reply to one SetWatches request says nothing about the watches in the next.
-        if (request.type !== OpCode.setWatches && request.type !== OpCode.setWatches2)
-          this.watchesZxid = this.requests.lastZxidSeen;
         if (request.type === OpCode.closeSession) this.terminate('closed');
         else if (this.isSwitchingServer) this.switchServer();
       }
@@ -463,7 +472,7 @@ export class ClientCnxn {
     for (const notification of this.watches.dispatch(type, event.path)) this.notifyWatchers(...notification, zxid);
   }
 
-  private notifyWatchers(type: EventTypeName, path: string, watchers: ReadonlySet<Watcher>, zxid?: Zxid): void {
+  notifyWatchers(type: EventTypeName, path: string, watchers: ReadonlySet<Watcher>, zxid?: Zxid): void {
     this.deliveries.queueEvent(nodeEvent(type, this.chroot.toClient(path), zxid), watchers);
   }
 
@@ -524,7 +533,7 @@ export class ClientCnxn {
     if (this.closing) return false;
     // Queued requests and session watchers also observe an expiry, so they count even if every server is gone for good.
     if (this.requests.hasUnsent || this.watches.hasSessionWatcher) return true;
-    return (this.hasEphemerals || this.watches.all().size > 0) && this.mayReachServer;
+    return (this.hasEphemerals || this.watches.hasWatches) && this.mayReachServer;
   }
 
   private get mayReachServer(): boolean {

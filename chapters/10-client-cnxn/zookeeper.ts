@@ -1,4 +1,5 @@
 /** The public client API, with one promise-returning method per operation. */
+
 import type { Buffer } from 'node:buffer';
 import type { World } from '#00-introduction/world.js';
 import type { ACL, ClientInfo, Stat } from '#05-jute/records/data.js';
@@ -59,8 +60,9 @@ import {
   waitForState,
   waitForStatus,
 } from '#10-client-cnxn/session/session-status.js';
-import { noteWatchRequest } from '#10-client-cnxn/watches/rearming.js';
+import { lineageFinder } from '#10-client-cnxn/watches/rearming.js';
 import { type ChangesOptions, watchChanges } from '#10-client-cnxn/watches/watch-changes.js';
+import type { RequestedWatcher } from '#10-client-cnxn/watches/watch-registration.js';
 import { addWatchRequest, type RemoveWatchesOptions, removeWatches } from '#10-client-cnxn/watches/watch-requests.js';
 import type { WatchedEvent, Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import { withCallerStack } from '#runtime/caller-stack.js';
@@ -412,11 +414,7 @@ export class ZooKeeper extends Emitter<ClientEvents> {
    * @param options the watcher, and whether to watch all descendants too
    */
   addWatch(path: string, options: AddWatchOptions): Promise<void> {
-    return this.submit(options, () => {
-      const request = addWatchRequest(this.cnxn, path, options);
-      this.source.keep(options.watch);
-      return request;
-    });
+    return this.submit(options, () => addWatchRequest(this.source, path, options));
   }
 
   /**
@@ -447,7 +445,7 @@ export class ZooKeeper extends Emitter<ClientEvents> {
    * @throws {OperationError} NoWatcher if no watch matches
    */
   removeWatches(path: string, options: RemoveWatchesOptions = {}): Promise<void> {
-    return withCallerStack(() => removeWatches(this.cnxn, path, options));
+    return withCallerStack(() => removeWatches(this.source, path, options));
   }
 
   /**
@@ -611,10 +609,10 @@ export class ZooKeeper extends Emitter<ClientEvents> {
   }
 
   /** Resolves the `watch` option to a watcher. `true` selects the default watcher. */
-  private watcherOf(options: WatchOptions | undefined): Watcher | undefined {
+  private watcherOf(options: WatchOptions | undefined): RequestedWatcher | undefined {
     if (options === undefined) return undefined;
     checkOptions('read options', options, WATCH_OPTIONS);
-    const { watch = false } = options;
+    const { watch = false, once } = options;
     if (watch === false) return undefined;
     const watcher = watch === true ? this.cnxn.watches.defaultWatcher : watch;
     if (!watcher) {
@@ -622,10 +620,8 @@ export class ZooKeeper extends Emitter<ClientEvents> {
         'watch: true requires a default watcher; pass a watcher to connect, or pass a function as watch',
       );
     }
-    const { calledOnce } = this.cnxn.watches;
-    if (options.once) calledOnce.add(watcher);
-    else calledOnce.delete(watcher);
-    noteWatchRequest(watcher, options.once ?? false);
-    return this.source.keep(watcher);
+    // The world identifies the client, because all of its sessions share one.
+    const findLineage = once || watch === true ? undefined : lineageFinder(this.world, watcher);
+    return { watcher, isOnce: once, isKept: this.source.renews, findLineage };
   }
 }

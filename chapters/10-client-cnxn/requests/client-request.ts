@@ -9,6 +9,7 @@ import {
   type BinaryOutputArchive,
   DEFAULT_MAX_BUFFER_BYTES,
 } from '#04-serialization/binary-archive.js';
+import type { Stat } from '#05-jute/records/data.js';
 import { ErrorCode as Code, type ErrorCode } from '#06-network-protocol/error-codes.js';
 import type { OpCode } from '#06-network-protocol/opcodes.js';
 import { type FailedOperation, OperationError } from '#10-client-cnxn/client-errors.js';
@@ -16,7 +17,7 @@ import type { CancelableCall } from '#10-client-cnxn/requests/call-limits.js';
 import type { Chroot } from '#10-client-cnxn/requests/chroot.js';
 import type { ClientWatchRegistry, WatchKind } from '#10-client-cnxn/watches/client-watch-registry.js';
 import type { ServerWatch, ServerWatches } from '#10-client-cnxn/watches/server-watches.js';
-import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
+import type { RequestedWatcher } from '#10-client-cnxn/watches/watch-registration.js';
 
 /** Describes an operation: how to serialize it and how to deserialize its reply. */
 export interface ClientRequest<T> {
@@ -39,7 +40,9 @@ export interface ClientRequest<T> {
   /** Whether the request creates an ephemeral node. */
   readonly createsEphemeral?: boolean;
   /** The watch to register on success. Its path is the server-side path. */
-  readonly watch?: { readonly kind: WatchKind; readonly path: string; readonly watcher: Watcher } | undefined;
+  readonly watch?: (RequestedWatcher & { readonly kind: WatchKind; readonly path: string }) | undefined;
+  /** Finds the node's `Stat` in the result of a read that can set a watch. */
+  statOf?(result: T): Stat | null;
 }
 
 /** The operations that can succeed although nothing exists at or above their path. */
@@ -108,8 +111,10 @@ export class Packet<T = unknown> implements CancelableCall {
     const refusal = this.coveringWatch?.refusal;
     if (refusal) this.error ??= new OperationError(refusal, { ...this.status, outcome: 'notDone' });
     if (this.error || this.isCanceled || !request.watch) return;
-    const { kind, path, watcher } = request.watch;
-    watches.register(isAbsent ? 'exist' : kind, path, watcher);
+    const { kind, path, watcher, isOnce, isKept, findLineage } = request.watch;
+    const lineage = findLineage?.(`${kind} ${path}`);
+    const stat = isKept ? request.statOf?.(this.result as T) : null;
+    watches.register(isAbsent ? 'exist' : kind, path, watcher, { isOnce, isKept, lineage, stat });
   }
 
   /**

@@ -22,21 +22,26 @@ import type { Chroot } from '#10-client-cnxn/requests/chroot.js';
 import type { ClientRequest } from '#10-client-cnxn/requests/client-request.js';
 import { jsonStat } from '#10-client-cnxn/requests/json-stat.js';
 import { checkedPath } from '#10-client-cnxn/requests/request-arguments.js';
-import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
+import type { RequestedWatcher } from '#10-client-cnxn/watches/watch-registration.js';
 
 /** The ensemble's configuration node. The chroot does not apply to it. */
 export const CONFIG_PATH = '/zookeeper/config';
 
-export function existsRequest(chroot: Chroot, path: string, watcher: Watcher | undefined): ClientRequest<Stat | null> {
+export function existsRequest(
+  chroot: Chroot,
+  path: string,
+  watcher: RequestedWatcher | undefined,
+): ClientRequest<Stat | null> {
   const serverPath = chroot.toServer(checkedPath(path));
   return {
     type: OpCode.exists,
     operation: 'exists',
     path,
-    watch: watcher && { kind: 'data', path: serverPath, watcher },
+    watch: watcher && { kind: 'data', path: serverPath, ...watcher },
     writeBody: (archive, isCovered) =>
       ExistsRequest.write(archive, { path: serverPath, watch: !!watcher && !isCovered }),
     readReply: (archive) => jsonStat(ExistsResponse.read(archive).stat),
+    statOf: (stat) => stat,
     whenNoNode: null,
   };
 }
@@ -44,12 +49,12 @@ export function existsRequest(chroot: Chroot, path: string, watcher: Watcher | u
 export function getDataRequest(
   chroot: Chroot,
   path: string,
-  watcher: Watcher | undefined,
+  watcher: RequestedWatcher | undefined,
 ): ClientRequest<GetDataResponse> {
   return buildGetDataRequest('getData', path, chroot.toServer(checkedPath(path)), watcher);
 }
 
-export function getConfigRequest(watcher: Watcher | undefined): ClientRequest<GetDataResponse> {
+export function getConfigRequest(watcher: RequestedWatcher | undefined): ClientRequest<GetDataResponse> {
   return buildGetDataRequest('getConfig', CONFIG_PATH, CONFIG_PATH, watcher);
 }
 
@@ -57,33 +62,35 @@ function buildGetDataRequest(
   operation: string,
   path: string,
   serverPath: string,
-  watcher: Watcher | undefined,
+  watcher: RequestedWatcher | undefined,
 ): ClientRequest<GetDataResponse> {
   return {
     type: OpCode.getData,
     operation,
     path,
-    watch: watcher && { kind: 'data', path: serverPath, watcher },
+    watch: watcher && { kind: 'data', path: serverPath, ...watcher },
     writeBody: (archive, isCovered) =>
       GetDataRequest.write(archive, { path: serverPath, watch: !!watcher && !isCovered }),
     readReply: readData,
+    statOf: ({ stat }) => stat,
   };
 }
 
 export function getChildrenRequest(
   chroot: Chroot,
   path: string,
-  watcher: Watcher | undefined,
+  watcher: RequestedWatcher | undefined,
 ): ClientRequest<{ children: string[]; stat: Stat }> {
   const serverPath = chroot.toServer(checkedPath(path));
   return {
     type: OpCode.getChildren2,
     operation: 'getChildren',
     path,
-    watch: watcher && { kind: 'child', path: serverPath, watcher },
+    watch: watcher && { kind: 'child', path: serverPath, ...watcher },
     writeBody: (archive, isCovered) =>
       GetChildren2Request.write(archive, { path: serverPath, watch: !!watcher && !isCovered }),
     readReply: readChildren,
+    statOf: ({ stat }) => stat,
   };
 }
 

@@ -27,7 +27,7 @@ export function trackEnsemble(source: SessionSource): () => void {
   const refresh = async (): Promise<void> => {
     while (!isStopped) {
       try {
-        const { data } = await source.cnxn.submit(getConfigRequest(source.keep(onConfigChange)));
+        const { data } = await source.cnxn.submit(getConfigRequest({ watcher: onConfigChange, isKept: source.renews }));
         if (isStopped) removeWatcher();
         else applyConfig(source.cnxn, String(data ?? ''));
         return;

@@ -4,13 +4,13 @@
  *
  * Invariants:
  * - A request is submitted to one session and never moves to the next.
- * - Only the watchers that were passed to `keep` move to the next session.
+ * - Only the watches that were set with `isKept` move to the next session.
  *
  * @apache curator.ConnectionState
  */
 import type { KeeperStateName } from '#06-network-protocol/event-types.js';
 import type { ClientCnxn } from '#10-client-cnxn/client-cnxn.js';
-import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
+import { checkKeptWatches } from '#10-client-cnxn/watches/kept-watches.js';
 
 export class SessionSource {
   /** Takes new requests. Between two sessions it is still connecting, and reports the state `Expired`. */
@@ -40,15 +40,10 @@ export class SessionSource {
     return state === 'Closed' || state === 'AuthFailed' || (state === 'Expired' && !this.renews);
   }
 
-  /** Makes a watcher's watches outlive the session, if the client renews it. */
-  keep(watcher: Watcher): Watcher {
-    if (this.renews) this.cnxn.watches.kept.add(watcher);
-    return watcher;
-  }
-
   private readonly renew = (): void => {
     this.previous = this.established;
     this.cnxn = this.cnxn.createSuccessor();
     this.cnxn.onExpired = this.renew;
+    checkKeptWatches(this.cnxn);
   };
 }

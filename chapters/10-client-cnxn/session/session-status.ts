@@ -14,7 +14,7 @@ import type { OptionValidator } from '#runtime/option-validation.js';
  *
  *     connected ⇄ suspended → lost
  *
- * - `connected`: the session is alive. Act as a lock holder or leader only in this state.
+ * - `connected`: a server answers, and has not reported an expiry. Act as a lock holder or leader only in this state.
  * - `suspended`: the client is disconnected, or connected to a read-only server. The session may expire and another
  *   client may take over, so pause and wait. On a return to `connected`, the session and its nodes are intact.
  * - `lost`: the session expired, was closed, or failed to authenticate. A client with `renewSession` opens a new
@@ -43,15 +43,16 @@ export function onState(
 ): () => void {
   let lastState = source.cnxn.keeperState;
   let isActive = true;
-  const watcher = source.keep(({ state }: WatchedEvent): void => {
+  const watcher = ({ state }: WatchedEvent): void => {
     const previous = lastState;
     lastState = state;
     if (isActive) listener(state, previous);
-  });
-  source.cnxn.watches.sessionWatchers.add(watcher);
+  };
+  const registration = { watcher, isKept: source.renews };
+  source.cnxn.watches.sessionWatchers.add(registration);
   return () => {
     isActive = false;
-    source.cnxn.watches.sessionWatchers.delete(watcher);
+    source.cnxn.watches.sessionWatchers.delete(registration);
   };
 }
 

@@ -7,7 +7,7 @@ import type { CallTracker, WatcherCall } from '#10-client-cnxn/watches/rearming.
 
 const ACTIVE_MS = 5 * 60_000;
 
-const storage = new AsyncLocalStorage<WatcherCall>();
+const storage = new AsyncLocalStorage<WatcherCall | undefined>();
 /** Null while the tracker is inactive. */
 let timer: NodeJS.Timeout | null = null;
 

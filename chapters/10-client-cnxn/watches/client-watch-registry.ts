@@ -10,8 +10,13 @@
  * @apache ZKWatchManager
  */
 import type { EventTypeName, KeeperStateName } from '#06-network-protocol/event-types.js';
-import { removePredecessors } from '#10-client-cnxn/watches/rearming.js';
 import { ServerWatches } from '#10-client-cnxn/watches/server-watches.js';
+import {
+  addRegistration,
+  type Registrations,
+  type WatchRegistration,
+  watchersOf,
+} from '#10-client-cnxn/watches/watch-registration.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 
 /** An `exist` watch is set on a node that does not exist yet. The two persistent kinds stay registered after firing. */
@@ -23,24 +28,18 @@ export const persistentKinds = ['persistent', 'persistentRecursive'] as const;
 /** An event, and the watchers that receive it. */
 export type Notification = readonly [type: EventTypeName, path: string, watchers: ReadonlySet<Watcher>];
 
-const ONE_SHOT_KINDS: readonly WatchKind[] = ['data', 'exist', 'child'];
-
-type WatchTable = Map<string, Set<Watcher>>;
+type WatchTable = Map<string, Registrations>;
 
 export class ClientWatchRegistry {
   /** Receives all session events, and the events of watches set with `watch: true`. */
   defaultWatcher: Watcher | null;
   /** These receive only session events. */
-  readonly sessionWatchers = new Set<Watcher>();
+  readonly sessionWatchers = new Set<WatchRegistration>();
   readonly server = new ServerWatches();
   /** Called when a path has lost its last watcher while the server still holds a persistent watch on it. */
   onUnused: (path: string) => void = () => {};
   /** The parent for which the previous event implied a NodeChildrenChanged. */
   private impliedParent: string | null = null;
-  /** The watchers that move to the next session of a client with `renewSession`. */
-  readonly kept: WeakSet<Watcher>;
-  /** The watchers whose one-shot watches were set with `once`. */
-  readonly calledOnce: WeakSet<Watcher>;
   private readonly tables: Readonly<Record<WatchKind, WatchTable>> = {
     data: new Map(),
     exist: new Map(),
@@ -54,8 +53,6 @@ export class ClientWatchRegistry {
   /** @param expired the registry of the previous session, whose kept watchers this one takes over */
   constructor(defaultWatcher: Watcher | null, expired?: ClientWatchRegistry) {
     this.defaultWatcher = defaultWatcher;
-    this.kept = expired?.kept ?? new WeakSet();
-    this.calledOnce = expired?.calledOnce ?? new WeakSet();
     if (expired) this.takeOver(expired);
   }
 
@@ -74,14 +71,12 @@ export class ClientWatchRegistry {
     return settled;
   }
 
-  register(kind: WatchKind, path: string, watcher: Watcher): void {
+  register(kind: WatchKind, path: string, watcher: Watcher, options?: Omit<WatchRegistration, 'watcher'>): void {
     // A reply has arrived, so the next event belongs to a later change.
     this.impliedParent = null;
-    const table = this.tables[kind];
-    const watchers = table.get(path);
-    if (ONE_SHOT_KINDS.includes(kind)) removePredecessors(`${kind} ${path}`, watchers, watcher);
-    if (watchers) watchers.add(watcher);
-    else table.set(path, new Set([watcher]));
+    const registrations = this.tables[kind].get(path) ?? new Map();
+    this.tables[kind].set(path, registrations);
+    addRegistration(registrations, { ...options, watcher });
   }
 
   /** The watched paths, for restoring the watches after a reconnect. */
@@ -102,24 +97,28 @@ export class ClientWatchRegistry {
     return this.defaultWatcher !== null || this.sessionWatchers.size > 0;
   }
 
-  /** All watchers, except for the one-shot watches of those that `isSkipped` selects. */
-  all(isSkipped?: (watcher: Watcher) => boolean): Set<Watcher> {
-    const result = new Set<Watcher>(this.defaultWatcher ? [this.defaultWatcher] : []);
-    addAll(this.sessionWatchers, result);
-    for (const kind of watchKinds) {
-      const skips = ONE_SHOT_KINDS.includes(kind) ? isSkipped : undefined;
-      for (const watchers of this.tables[kind].values()) {
-        for (const watcher of watchers) if (!skips?.(watcher)) result.add(watcher);
-      }
-    }
-    return result;
+  takeSessionWatchers(): Set<Watcher> {
+    const watchers = watchersOf(this.sessionWatchers);
+    this.sessionWatchers.clear();
+    return watchers;
+  }
+
+  get hasWatches(): boolean {
+    return watchKinds.some((kind) => this.tables[kind].size > 0);
+  }
+
+  /** All watchers, or those with a registration that `matches` selects. */
+  all(matches: (registration: WatchRegistration) => boolean = () => true): Set<Watcher> {
+    const result = [...(this.defaultWatcher ? [{ watcher: this.defaultWatcher }] : []), ...this.sessionWatchers];
+    for (const kind of watchKinds)
+      for (const registrations of this.tables[kind].values()) addAll(registrations, result);
+    return watchersOf(result.filter(matches));
   }
 
   /** The watchers that receive a session event. A `once` watcher receives only the event that ends its watch. */
   forSessionEvent(state: KeeperStateName, previous: KeeperStateName): Set<Watcher> {
     const endsAll = state === 'AuthFailed' || (state === 'Closed' && previous !== 'AuthFailed');
-    const ends = (watcher: Watcher): boolean => endsAll || (state === 'Expired' && !this.kept.has(watcher));
-    return this.all((watcher) => this.calledOnce.has(watcher) && !ends(watcher));
+    return this.all(({ isOnce, isKept }) => !isOnce || endsAll || (state === 'Expired' && !isKept));
   }
 
   /**
@@ -130,7 +129,7 @@ export class ClientWatchRegistry {
   dispatch(type: EventTypeName, path: string): Notification[] {
     const isRepeat = type === 'NodeChildrenChanged' && path === this.impliedParent;
     this.impliedParent = null;
-    if (isRepeat) return [[type, path, this.takeOneShot(type, path)]];
+    if (isRepeat) return [[type, path, watchersOf(this.takeOneShot(type, path))]];
     const notifications: Notification[] = [[type, path, this.materialize(type, path)]];
     if (type !== 'NodeCreated' && type !== 'NodeDeleted') return notifications;
     const parent = parentOf(path);
@@ -145,7 +144,14 @@ export class ClientWatchRegistry {
     addAll(this.tables.persistent.get(path), result);
     // Recursive watches never get NodeChildrenChanged, so such an event is meant for some other watch.
     if (type !== 'NodeChildrenChanged') this.addRecursive(path, result);
-    return result;
+    return watchersOf(result);
+  }
+
+  /** Removes the registrations of one watch that `matches` selects, and returns their watchers. */
+  take(kind: WatchKind, path: string, matches: (registration: WatchRegistration) => boolean): Set<Watcher> {
+    const taken = this.delete(kind, path, matches);
+    this.reportIfUnused(path);
+    return watchersOf(taken);
   }
 
   /** Whether `watcher`, or any watcher if it is omitted, has one of these kinds of watch on the path. */
@@ -168,29 +174,31 @@ export class ClientWatchRegistry {
   /** Whether another watcher has such a watch, or may have one by the time the server processes the next request. */
   hasOther(kinds: readonly WatchKind[], path: string, watcher: Watcher): boolean {
     if (this.hasPending(path)) return true;
-    return kinds.some((kind) => [...(this.tables[kind].get(path) ?? [])].some((other) => other !== watcher));
+    return kinds.some((kind) => [...(this.tables[kind].get(path)?.keys() ?? [])].some((other) => other !== watcher));
   }
 
   /** @returns the removed watchers, grouped by the removal event that they should receive */
   remove(kinds: readonly WatchKind[], path: string, watcher?: Watcher): Map<EventTypeName, Set<Watcher>> {
     const removed = new Map<EventTypeName, Set<Watcher>>();
     for (const kind of kinds) {
-      const watchers = this.tables[kind].get(path);
-      const matching = [...(watchers ?? [])].filter((candidate) => !watcher || candidate === watcher);
+      const matching = this.delete(kind, path, (one) => !watcher || one.watcher === watcher).map((one) => one.watcher);
       if (matching.length === 0) continue;
-      for (const candidate of matching) watchers?.delete(candidate);
-      if (watchers?.size === 0) this.tables[kind].delete(path);
       removed.set(REMOVAL_EVENTS[kind], new Set([...(removed.get(REMOVAL_EVENTS[kind]) ?? []), ...matching]));
     }
     return removed;
   }
 
-  private takeOneShot(type: EventTypeName, path: string): Set<Watcher> {
-    const result = new Set<Watcher>();
-    for (const kind of KINDS_TRIGGERED_BY[type] ?? []) {
-      addAll(this.tables[kind].get(path), result);
-      this.tables[kind].delete(path);
-    }
+  private delete(kind: WatchKind, path: string, matches: (one: WatchRegistration) => boolean): WatchRegistration[] {
+    const registrations = this.tables[kind].get(path);
+    if (!registrations) return [];
+    const matching = [...registrations.values()].filter(matches);
+    for (const { watcher } of matching) registrations.delete(watcher);
+    if (registrations.size === 0) this.tables[kind].delete(path);
+    return matching;
+  }
+
+  private takeOneShot(type: EventTypeName, path: string): WatchRegistration[] {
+    const result = (KINDS_TRIGGERED_BY[type] ?? []).flatMap((kind) => this.delete(kind, path, () => true));
     this.reportIfUnused(path);
     return result;
   }
@@ -200,15 +208,18 @@ export class ClientWatchRegistry {
   }
 
   private takeOver(expired: ClientWatchRegistry): void {
-    for (const watcher of expired.sessionWatchers) if (this.kept.has(watcher)) this.sessionWatchers.add(watcher);
+    for (const one of expired.sessionWatchers) {
+      if (one.isKept && expired.sessionWatchers.delete(one)) this.sessionWatchers.add(one);
+    }
     for (const kind of watchKinds) {
-      for (const [path, watchers] of expired.tables[kind]) {
-        for (const watcher of watchers) if (this.kept.has(watcher)) this.register(kind, path, watcher);
+      for (const path of expired.paths(kind)) {
+        for (const one of expired.delete(kind, path, ({ isKept }) => !!isKept))
+          this.register(kind, path, one.watcher, one);
       }
     }
   }
 
-  private addRecursive(path: string, result: Set<Watcher>): void {
+  private addRecursive(path: string, result: WatchRegistration[]): void {
     const table = this.tables.persistentRecursive;
     if (table.size === 0) return;
     for (let ancestor = path; ; ancestor = parentOf(ancestor)) {
@@ -237,6 +248,6 @@ const REMOVAL_EVENTS: Readonly<Record<WatchKind, EventTypeName>> = {
 
 const parentOf = (path: string): string => path.slice(0, Math.max(1, path.lastIndexOf('/')));
 
-function addAll(from: ReadonlySet<Watcher> | undefined, to: Set<Watcher>): void {
-  if (from) for (const watcher of from) to.add(watcher);
+function addAll(from: Registrations | undefined, to: WatchRegistration[]): void {
+  if (from) for (const registration of from.values()) to.push(registration);
 }

@@ -4,72 +4,82 @@
  *     const read = () => client.getData('/config', { watch: () => read() });
  *
  * A session event calls a one-shot watcher without removing it, so each one would add another closure here, and every
- * reconnect would triple their number. A watcher that is set from within a call to another closure of the same function
- * therefore joins that closure's lineage. A watch keeps only the latest watcher of each lineage.
+ * reconnect would triple their number. Such a closure therefore replaces the watcher whose call has set it.
+ *
+ * A watcher can be called several times before its first replacement is registered: for the disconnect, the reconnect
+ * and a missed change. All of these replacements share its lineage, of which a watch keeps only the latest.
+ *
+ * Invariants:
+ * - A replacement is a closure of the same function, for the same client, path and kind of watch.
+ * - One call sets at most one replacement per watch.
+ * - A watcher without a lineage, such as one with `once`, neither replaces nor is replaced.
  */
 import type { WatchedEvent, Watcher } from '#10-client-cnxn/watches/watched-event.js';
 
-/** One call to a watcher, and the watches for which it has already set a replacement. */
+/** A watcher and its replacements on one watch. */
+export interface Lineage {
+  readonly client: object;
+  /** The kind and the path. */
+  readonly watch: string;
+  latest: Watcher;
+}
+
+/** One call to a watcher, and its lineages for which the call has not set a replacement yet, by watch. */
 export interface WatcherCall {
   readonly watcher: Watcher;
-  readonly replaced: Set<string>;
+  readonly lineages: Map<string, Lineage>;
 }
 
 /** Follows a call to a watcher across `await` and timers, on a platform that can. */
 export interface CallTracker {
   /** Tracks the calls of the next few minutes. */
   activate(): void;
-  run(call: WatcherCall, callback: () => unknown): unknown;
+  run(call: WatcherCall | undefined, callback: () => unknown): unknown;
   current(): WatcherCall | undefined;
 }
 
-const lineages = new WeakMap<Watcher, object>();
-/** The call that asked for each watcher, until the watcher is registered. A failed read replaces nothing. */
-const origins = new WeakMap<Watcher, WatcherCall>();
-/** The one-shot watchers that receive session events. */
-const mayMultiply = new WeakSet<Watcher>();
-
 /** The watcher on the call stack. */
-let running: WatcherCall | null = null;
+let running: WatcherCall | undefined;
 let tracker: CallTracker | null = null;
 
 export function setCallTracker(platformTracker: CallTracker): void {
   tracker = platformTracker;
 }
 
-export function callWatcher(watcher: Watcher, event: WatchedEvent): unknown {
-  if (event.type === 'None' && event.state !== 'Closed' && mayMultiply.has(watcher)) tracker?.activate();
-  running = { watcher, replaced: new Set() };
+/** @param call omitted for a watcher without a lineage, which must not run as part of another watcher's call */
+export function callWatcher(watcher: Watcher, event: WatchedEvent, call?: WatcherCall): unknown {
+  running = call;
   try {
-    return tracker ? tracker.run(running, () => watcher(event)) : watcher(event);
+    return tracker ? tracker.run(call, () => watcher(event)) : watcher(event);
   } finally {
-    running = null;
+    running = undefined;
   }
 }
 
-/** Called when the application asks for a one-shot watch. */
-export function noteWatchRequest(watcher: Watcher, isOnce: boolean): void {
-  if (!isOnce) mayMultiply.add(watcher);
-  const call = running ?? tracker?.current();
-  if (call && isOtherClosure(call.watcher, watcher)) origins.set(watcher, call);
+/** Returns a function that calls the watcher and lets it set a replacement in each of these lineages. */
+export function allowReplacement(watcher: Watcher, lineages: readonly Lineage[]): Watcher {
+  return (event) => {
+    if (event.type === 'None' && event.state !== 'Closed') tracker?.activate();
+    return callWatcher(watcher, event, { watcher, lineages: new Map(lineages.map((one) => [one.watch, one])) });
+  };
 }
 
 /**
- * Removes the watchers that `watcher` replaces.
- * @param watch identifies the watch that `watchers` share
+ * Called when the application asks for a one-shot watch.
+ * @returns a function that finds the watcher's lineage once the read has succeeded. A failed read replaces nothing.
  */
-export function removePredecessors(watch: string, watchers: Set<Watcher> | undefined, watcher: Watcher): void {
-  const call = origins.get(watcher);
-  origins.delete(watcher);
-  if (call && !call.replaced.has(watch)) {
-    call.replaced.add(watch);
-    const inherited = lineages.get(call.watcher) ?? {};
-    lineages.set(call.watcher, inherited).set(watcher, inherited);
-  }
-  const lineage = lineages.get(watcher);
-  if (lineage) for (const other of watchers ?? []) if (lineages.get(other) === lineage) watchers?.delete(other);
+export function lineageFinder(client: object, watcher: Watcher): (watch: string) => Lineage {
+  const call = running ?? tracker?.current();
+  return (watch) => {
+    const inherited = call?.lineages.get(watch);
+    if (!call || inherited?.client !== client || !isSameFunction(call.watcher, watcher)) {
+      return { client, watch, latest: watcher };
+    }
+    call.lineages.delete(watch);
+    return inherited;
+  };
 }
 
 /** All bound functions have the same source text, so the name is compared too. */
-const isOtherClosure = (watcher: Watcher, other: Watcher): boolean =>
-  watcher !== other && watcher.name === other.name && String(watcher) === String(other);
+const isSameFunction = (watcher: Watcher, other: Watcher): boolean =>
+  watcher.name === other.name && String(watcher) === String(other);

@@ -49,7 +49,7 @@ export async function* watchChanges(
   signal?.addEventListener('abort', events.wake);
   const addWatch = (): Promise<boolean> => {
     events.isWatchRemoved = false;
-    return addWatchWithRetry(source, path, { recursive, watch: source.keep(events.onEvent) }, signal);
+    return addWatchWithRetry(source, path, { recursive, watch: events.onEvent }, signal);
   };
   try {
     if (!(await addWatch())) return;
@@ -61,9 +61,8 @@ export async function* watchChanges(
     }
   } finally {
     signal?.removeEventListener('abort', events.wake);
-    source.cnxn.watches.kept.delete(events.onEvent);
-    // Not awaited: a failure means that the session has ended, which removes the watch anyway.
-    removeWatches(source.cnxn, path, { watch: events.onEvent, local: true }).catch(() => {});
+    // Not awaited: a failure means that the client has ended, which removes the watch anyway.
+    removeWatches(source, path, { watch: events.onEvent, local: true }).catch(() => {});
   }
 }
 
@@ -80,7 +79,7 @@ async function addWatchWithRetry(
   for (let mustWait = false; ; ) {
     try {
       if (mustWait) await waitForStatus(source, 'connected', { signal });
-      await source.cnxn.submit(addWatchRequest(source.cnxn, path, options), { signal });
+      await source.cnxn.submit(addWatchRequest(source, path, options), { signal });
       return true;
     } catch (error) {
       const code = error instanceof OperationError ? error.code : null;

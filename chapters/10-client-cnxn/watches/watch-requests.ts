@@ -25,6 +25,7 @@ import {
   checkedPath,
   checkOptions,
 } from '#10-client-cnxn/requests/request-arguments.js';
+import type { SessionSource } from '#10-client-cnxn/session/session-source.js';
 import { persistentKinds, type WatchKind, watchKinds } from '#10-client-cnxn/watches/client-watch-registry.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import { aBoolean, aFunction, type OptionSchema, type OptionValidator } from '#runtime/option-validation.js';
@@ -59,7 +60,11 @@ const REMOVE_WATCHES_OPTIONS: OptionSchema<RemoveWatchesOptions> = {
   ...CALL_OPTIONS,
 };
 
-export function addWatchRequest(cnxn: ClientCnxn, path: string, options: AddWatchOptions): ClientRequest<void> {
+export function addWatchRequest(
+  { cnxn, renews }: SessionSource,
+  path: string,
+  options: AddWatchOptions,
+): ClientRequest<void> {
   checkOptions('addWatch options', options, ADD_WATCH_OPTIONS);
   const { watch: watcher, recursive = false } = options;
   const serverPath = cnxn.chroot.toServer(checkedPath(path));
@@ -75,7 +80,7 @@ export function addWatchRequest(cnxn: ClientCnxn, path: string, options: AddWatc
     },
     operation: 'addWatch',
     path,
-    watch: { kind: recursive ? 'persistentRecursive' : 'persistent', path: serverPath, watcher },
+    watch: { kind: recursive ? 'persistentRecursive' : 'persistent', path: serverPath, watcher, isKept: renews },
     writeBody: (archive) => {
       setsBothModes = needsBothModes();
       if (setsBothModes) SetWatches2.write(archive, bothModes(serverPath));
@@ -90,15 +95,16 @@ export function addWatchRequest(cnxn: ClientCnxn, path: string, options: AddWatc
 }
 
 /** @throws {OperationError} NoWatcher (as a rejection) if no watch matches */
-export async function removeWatches(cnxn: ClientCnxn, path: string, options: RemoveWatchesOptions): Promise<void> {
+export async function removeWatches(source: SessionSource, path: string, options: RemoveWatchesOptions): Promise<void> {
   checkOptions('removeWatches options', options, REMOVE_WATCHES_OPTIONS);
   const { watch: watcher, type = 'any', local = false } = options;
   const { kinds } = WATCH_TYPES[type];
+  const { cnxn } = source;
   const serverPath = cnxn.chroot.toServer(checkedPath(path));
   const failed = { operation: 'removeWatches', path, isSent: false, outcome: 'notDone' } as const;
   if (!cnxn.watches.has(kinds, serverPath, watcher)) throw new OperationError(ErrorCode.NoWatcher, failed);
   releaseUnusedWatches(cnxn);
-  const removeLocally = (): void => cnxn.removeLocalWatches(kinds, serverPath, watcher);
+  const removeLocally = (): void => source.cnxn.removeLocalWatches(kinds, serverPath, watcher);
   const { code, isShared } = planRemoval(cnxn, serverPath, type, watcher);
   // Remove the watch when the reply is read, not when the call settles: the next reply may register it again.
   const readReply = (): void => {
@@ -109,7 +115,9 @@ export async function removeWatches(cnxn: ClientCnxn, path: string, options: Rem
   try {
     await cnxn.submit({ ...removalRequest(cnxn, serverPath, code, isShared), path, readReply }, options);
   } catch (error) {
-    if (!local || !(error instanceof OperationError) || error.code !== ErrorCode.ConnectionLoss) throw error;
+    const code = error instanceof OperationError ? error.code : null;
+    const isRenewed = code === ErrorCode.SessionExpired && source.willRenew;
+    if (!local || !(isRenewed || code === ErrorCode.ConnectionLoss || code === ErrorCode.RequestTimeout)) throw error;
     removeLocally();
   }
 }

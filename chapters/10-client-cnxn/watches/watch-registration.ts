@@ -1,0 +1,49 @@
+/**
+ * One watcher's entry for one watch. The same function can watch many paths, with different options on each.
+ *
+ * @apache ZooKeeper.WatchRegistration
+ */
+import type { Stat } from '#05-jute/records/data.js';
+import { allowReplacement, type Lineage } from '#10-client-cnxn/watches/rearming.js';
+import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
+
+/** A watcher as a request carries it. */
+export interface RequestedWatcher {
+  readonly watcher: Watcher;
+  /** Whether the watch was set with `once`. */
+  readonly isOnce?: boolean | undefined;
+  /** Whether the watch moves to the next session of a client with `renewSession`. */
+  readonly isKept?: boolean | undefined;
+  /** Present if the watcher may set its own replacement; see rearming.ts. */
+  readonly findLineage?: ((watch: string) => Lineage) | undefined;
+}
+
+export interface WatchRegistration extends Omit<RequestedWatcher, 'findLineage'> {
+  readonly lineage?: Lineage | undefined;
+  /** The node as the read that set a kept watch saw it; see kept-watches.ts. */
+  readonly stat?: Stat | null | undefined;
+}
+
+/** The registrations of one watch. */
+export type Registrations = Map<Watcher, WatchRegistration>;
+
+/** Adds a registration, in place of the previous one of the same lineage or the same watcher. */
+export function addRegistration(registrations: Registrations, added: WatchRegistration): void {
+  const { watcher, lineage } = added;
+  const existing = registrations.get(watcher);
+  if (lineage && lineage.latest !== watcher) {
+    if (registrations.get(lineage.latest)?.lineage === lineage) registrations.delete(lineage.latest);
+    lineage.latest = watcher;
+  }
+  registrations.set(watcher, existing?.isKept ? { ...added, isKept: true, stat: existing.stat } : added);
+}
+
+/** The functions to call for an event: one per watcher, however many of the registrations are its own. */
+export function watchersOf(registrations: Iterable<WatchRegistration>): Set<Watcher> {
+  const lineages = new Map<Watcher, Lineage[]>();
+  for (const { watcher, lineage } of registrations) {
+    if (!lineages.has(watcher)) lineages.set(watcher, []);
+    if (lineage) lineages.get(watcher)?.push(lineage);
+  }
+  return new Set([...lineages].map(([watcher, own]) => (own.length > 0 ? allowReplacement(watcher, own) : watcher)));
+}
