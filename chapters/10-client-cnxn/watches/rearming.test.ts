@@ -1,6 +1,6 @@
 /** Tests of one-shot watchers that set their next watch, across reconnects. */
 import { expect, test } from 'vitest';
-import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
+import type { WatchedEvent, Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import { retry } from '#13-curator/retry.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 
@@ -28,7 +28,7 @@ async function setUp(renewSession = false) {
     zoo.simulation.network.heal();
     await zoo.simulation.runFor(60_000);
   };
-  return { zoo, client, change, reconnect, expire };
+  return { zoo, client, writer, change, reconnect, expire };
 }
 
 test('a watcher that sets a new closure on every event is called once per change', async () => {
@@ -65,6 +65,54 @@ test('separate watchers with the same code, and a watcher set by a different wat
   await reconnect();
   await change();
   expect(calls.sort()).toEqual(['first', 'inner', 'outer', 'second']);
+});
+
+test.each([
+  { trigger: 'a change', inner: { path: '/config' } },
+  { trigger: 'a change', outer: { once: true }, inner: { path: '/config', once: true } },
+  { trigger: 'a change', inner: { method: 'getChildren' } },
+  { trigger: 'a reconnect', inner: { path: '/config' } },
+  { trigger: 'a reconnect', inner: { method: 'getChildren' } },
+  { trigger: 'a reconnect', inner: { once: true } },
+  { trigger: 'a reconnect', inner: { isOtherClient: true } },
+])('a shared helper loses no watcher: after $trigger, a watcher sets $inner', async ({ trigger, outer, inner }) => {
+  const { zoo, client, writer, reconnect } = await setUp();
+  await zoo.settle(writer.create('/jobs'));
+  const onNext = (
+    callback: Watcher,
+    { path = '/jobs', method = 'getData', once = false, isOtherClient = false } = {},
+  ) => (isOtherClient ? writer : client)[method as 'getData'](path, { watch: (event) => callback(event), once });
+  const calls: string[] = [];
+  let count = 0;
+  const onJobs = ({ type, state }: WatchedEvent): void => {
+    if (type === 'NodeDeleted') calls.push('outer');
+    else if (state === 'SyncConnected') {
+      const name = `inner ${++count}`;
+      void onNext((event) => event.type === 'NodeDeleted' && calls.push(name), inner);
+      if (type !== 'None') void onNext(onJobs, outer);
+    }
+  };
+  await zoo.settle(onNext(onJobs, outer));
+  for (let i = 0; i < 5; i++) {
+    await (trigger === 'a change' ? zoo.settle(writer.setData('/jobs', 'x')) : reconnect());
+    await zoo.simulation.runFor(100);
+  }
+  await zoo.settle(Promise.all([writer.delete('/jobs'), writer.delete('/config')]));
+  await zoo.simulation.runFor(100);
+  expect(calls.sort()).toEqual(['inner 1', 'inner 2', 'inner 3', 'inner 4', 'inner 5', 'outer']);
+});
+
+test('the options of a watch do not affect the same function on another path', async () => {
+  const { zoo, client, writer, reconnect, expire } = await setUp(true);
+  const events: string[] = [];
+  const watch = ({ type, state, path }: WatchedEvent): void => void events.push(type === 'None' ? state : `${path}`);
+  await zoo.settle(client.currentSession.exists('/session', { watch }));
+  await zoo.settle(client.exists('/kept', { watch, once: true }));
+  await reconnect();
+  await expire();
+  await zoo.settle(Promise.all([writer.create('/session'), writer.create('/kept')]));
+  await zoo.simulation.runFor(100);
+  expect(events).toEqual(['Disconnected', 'SyncConnected', 'Disconnected', 'Expired', '/kept']);
 });
 
 test('a once watcher is called only for the change, even across sessions', async () => {

@@ -42,7 +42,7 @@ export interface CallTracker {
 let running: WatcherCall | undefined;
 let tracker: CallTracker | null = null;
 
-export function setCallTracker(platformTracker: CallTracker): void {
+export function setCallTracker(platformTracker: CallTracker | null): void {
   tracker = platformTracker;
 }
 

@@ -2,6 +2,8 @@
 import { readFileSync } from 'node:fs';
 import ts from 'typescript';
 
+type Scope = Readonly<Record<string, unknown>>;
+
 export interface PageExample {
   /** The heading above the example, without its `#` signs. */
   readonly heading: string;
@@ -28,17 +30,24 @@ export function pageExamples(page: string, wanted = 'ts'): PageExample[] {
  * @param scope the names that the example uses without declaring them. A name here also replaces an import of the same
  * name, so a test can pass a `connect` that leads to its own server. The exports of `zoowalk` are always in scope.
  */
-export async function runExample(code: string, scope: Readonly<Record<string, unknown>> = {}): Promise<unknown> {
+export async function runExample(code: string, scope: Scope = {}): Promise<unknown> {
+  return (await compileExample(code))(scope);
+}
+
+/** Like `runExample`, but returns a function that starts the example at once, as a simulation requires. */
+export async function compileExample(code: string): Promise<(scope: Scope) => Promise<unknown>> {
   const zoowalk = await import('../../index.node.js');
-  const importModule = async (name: string): Promise<object> => {
-    const exports: object = /^zoowalk(\/client)?$/.test(name) ? zoowalk : await import(name);
-    return { ...exports, ...Object.fromEntries(Object.entries(scope).filter(([key]) => key in exports)) };
-  };
   const body = code.replace(/^import (\{[^}]*\}) from ('[^']+');/gm, (_, names: string, module: string) => {
     return `const ${names.replace(/\btype \w+,?/g, '').replaceAll(' as ', ': ')} = await importModule(${module});`;
   });
   const compilerOptions = { target: ts.ScriptTarget.ES2022 };
   const { outputText } = ts.transpileModule(`async function runBody() {\n${body}\n}`, { compilerOptions });
-  const variables = { ...zoowalk, ...scope, importModule };
-  return new Function(...Object.keys(variables), `${outputText}\nreturn runBody();`)(...Object.values(variables));
+  return (scope) => {
+    const importModule = async (name: string): Promise<object> => {
+      const exports: object = /^zoowalk(\/client)?$/.test(name) ? zoowalk : await import(name);
+      return { ...exports, ...Object.fromEntries(Object.entries(scope).filter(([key]) => key in exports)) };
+    };
+    const variables = { ...zoowalk, ...scope, importModule };
+    return new Function(...Object.keys(variables), `${outputText}\nreturn runBody();`)(...Object.values(variables));
+  };
 }
