@@ -22,8 +22,7 @@ export type OptionSchema<Options> = { readonly [Name in keyof Options]-?: Option
  */
 export function validateOptions(options: unknown, schema: Readonly<Record<string, OptionValidator>>): string | null {
   if (!isOptionsObject(options)) {
-    const names = Object.keys(schema).join(', ');
-    return `expected an object, not ${builtInClassOf(options) ?? describeValue(options)}; valid options are ${names}`;
+    return `expected an object, not ${builtInClassOf(options) ?? describeValue(options)}`;
   }
   for (const name of Object.keys(options)) {
     if (Object.hasOwn(schema, name)) continue;

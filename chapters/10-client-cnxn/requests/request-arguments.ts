@@ -21,6 +21,7 @@ import {
   aString,
   describeValue,
   integerInRange,
+  isOptionsObject,
   type OptionSchema,
   type OptionValidator,
   required,
@@ -153,7 +154,10 @@ export function checkOptions(
   table: Readonly<Record<string, OptionValidator>>,
 ): void {
   const problem = validateOptions(options, table);
-  if (problem !== null) throw new InvalidArgumentError(`${context}: ${problem}`);
+  if (problem === null) return;
+  // Other clients take a watcher, an ACL or a mode in this position.
+  const hint = isOptionsObject(options) ? '' : `; valid options are ${Object.keys(table).join(', ')}`;
+  throw new InvalidArgumentError(`${context}: ${problem}${hint}`);
 }
 
 /** Like `checkOptions`, for a single argument. */
