@@ -17,6 +17,8 @@ import { protectedCreate } from '#13-curator/protected-create.js';
 import { retry } from '#13-curator/retry.js';
 import { formatAddress } from '#runtime/network-error.js';
 import { SILENT_LOG } from '#runtime/silent-log.js';
+import { expireSession } from '#testing/clients/expire-session.node.js';
+import { FaultProxy } from '#testing/faults/fault-proxy.node.js';
 import { CertificateAuthority } from '#testing/fixtures/certificates.node.js';
 import { describeServers, useSharedServer } from '#testing/harness/describe-servers.js';
 
@@ -140,13 +142,21 @@ describeServers('the client', (server) => {
     const onState = record('state');
     tracingChannel('zoowalk:request').subscribe(handlers);
     subscribe('zoowalk:state', onState);
-    const client = await open();
+    await using proxy = await FaultProxy.open(running.port);
+    const client = await connect(`127.0.0.1:${proxy.port}`, { renewSession: true, retryDelayMs: 20, log: SILENT_LOG });
+    proxy.acceptAndDrop();
+    await client.until('suspended');
+    unsubscribe('zoowalk:state', onState);
+    await expireSession(`127.0.0.1:${running.port}`, client);
+    subscribe('zoowalk:state', onState);
+    proxy.heal();
+    await once(client, 'renewed');
     await expect(client.getData('/missing')).rejects.toMatchObject({ codeName: 'NoNode' });
     tracingChannel('zoowalk:request').unsubscribe(handlers);
     unsubscribe('zoowalk:state', onState);
     await client.close();
     expect(messages).toEqual([
-      'state SyncConnected',
+      ...['SyncConnected', 'Disconnected', 'Expired', 'SyncConnected'].map((state) => `state ${state}`),
       'start getData /missing',
       'error getData /missing',
       'end getData /missing',

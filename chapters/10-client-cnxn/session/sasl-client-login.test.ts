@@ -77,12 +77,14 @@ describeServers('a client that authenticates with SASL', (server) => {
 });
 
 describe('SASL authentication', () => {
-  test('is repeated on each new connection', async () => {
+  test('is repeated on each new connection and in each new session', async () => {
     await using server = await startServer({ quiet: true, config: configOf(FILE) });
-    const w1 = await connect(server.connectString, { sasl: W1, retryDelayMs: 0 });
+    const w1 = await connect(server.connectString, { sasl: W1, retryDelayMs: 0, renewSession: true });
     await w1.create('/payout', 'for alice', { acl: CREATOR_ALL_ACL });
     server.dropClients();
     await w1.until('suspended');
+    expect(String((await w1.getData('/payout')).data)).toBe('for alice');
+    await Promise.all([w1.until('lost'), server.expireSession(w1)]);
     expect(String((await w1.getData('/payout')).data)).toBe('for alice');
     await w1.close();
   });

@@ -1,8 +1,10 @@
 /** Different kinds of watch on one path and one client. Apache 3.8.0 keeps only one watch mode per path (DV-05). */
+
 import { expect, onTestFinished, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import type { WatchedEvent, Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { expireSession } from '#testing/clients/expire-session.node.js';
 import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { describeReleases, useSharedServer } from '#testing/harness/describe-servers.js';
 import { startSwitchableProxy } from '#testing/processes/switchable-proxy.node.js';
@@ -99,7 +101,7 @@ describeReleases('watches of different kinds on one path', (server) => {
   const running = useSharedServer(server);
 
   async function open(port = running.port): Promise<ZooKeeper> {
-    const client = await connect(`127.0.0.1:${port}`, { retryDelayMs: 10 });
+    const client = await connect(`127.0.0.1:${port}`, { retryDelayMs: 10, renewSession: true });
     onTestFinished(() => client.close());
     return client;
   }
@@ -133,22 +135,26 @@ describeReleases('watches of different kinds on one path', (server) => {
     });
   });
 
-  test.each(['before', 'during'])('survive a reconnect if they were set %s it', async (when) => {
-    await using proxy = await startSwitchableProxy(running.port);
-    const client = await open(proxy.port);
-    const mixes = orders().map((kinds) => new Mix(client, `/reconnect-${when}`, kinds));
-    if (when === 'before') await Promise.all(mixes.map((mix) => mix.set(true)));
-    proxy.disconnect();
-    proxy.forwardTo(running.port);
-    await client.until('suspended');
-    if (when === 'during') await Promise.all(mixes.map((mix) => mix.set(true)));
-    await client.until('connected');
-    // A restored persistent watch must not be overwritten either.
-    await Promise.all(mixes.map(({ path }) => client.exists(path, { watch: () => {} })));
-    await Promise.all(mixes.map((mix) => mix.verify()));
-    await expectNoServerWatches(client);
-    await client.close();
-  });
+  test.each(['before a reconnect', 'during a reconnect', 'before an expiry'])(
+    'survive if they were set %s',
+    async (when) => {
+      await using proxy = await startSwitchableProxy(running.port);
+      const client = await open(proxy.port);
+      const mixes = orders().map((kinds) => new Mix(client, `/reconnect-${when}`, kinds));
+      if (when.startsWith('before')) await Promise.all(mixes.map((mix) => mix.set(true)));
+      proxy.disconnect();
+      if (when.endsWith('expiry')) await expireSession(`127.0.0.1:${running.port}`, client);
+      proxy.forwardTo(running.port);
+      await client.until('suspended');
+      if (when.startsWith('during')) await Promise.all(mixes.map((mix) => mix.set(true)));
+      await client.until('connected');
+      // A restored persistent watch must not be overwritten either.
+      await Promise.all(mixes.map(({ path }) => client.exists(path, { watch: () => {} })));
+      await Promise.all(mixes.map((mix) => mix.verify()));
+      await expectNoServerWatches(client);
+      await client.close();
+    },
+  );
 
   test('a watch set right behind the removal of the last one fires', async () => {
     const client = await open();
