@@ -3,8 +3,7 @@ import { Buffer } from 'node:buffer';
 import { X509Certificate } from 'node:crypto';
 import tls from 'node:tls';
 import type { Log, Network } from '#00-introduction/world.js';
-import { checkNoExtraArguments } from '#10-client-cnxn/api/extra-arguments.js';
-import { TLS_OPTIONS } from '#10-client-cnxn/api/tls-options.js';
+import { checkTlsOptions } from '#10-client-cnxn/api/tls-options.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import { CONNECT_OPTIONS, type ConnectOptions, connect as connectIn } from '#10-client-cnxn/connect.js';
 import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
@@ -15,7 +14,7 @@ import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { isClosed } from '#runtime/node/closed-servers.node.js';
 import { RealLog } from '#runtime/node/real-log.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
-import { anything } from '#runtime/option-validation.js';
+import { anything, isOptionsObject } from '#runtime/option-validation.js';
 import { TlsNetwork } from '#security/tls/tls-network.node.js';
 
 /** Options for `connect`. */
@@ -48,13 +47,8 @@ export interface NodeConnectOptions extends ConnectOptions {
  * @throws {KeeperException} SessionExpired if `options.session` has expired; AuthFailed if the server rejects
  * `options.sasl`
  */
-export async function connect(
-  connectString: string,
-  options: NodeConnectOptions = {},
-  ...extra: []
-): Promise<ZooKeeper> {
+export async function connect(connectString: string, options: NodeConnectOptions = {}): Promise<ZooKeeper> {
   checkOptions('connect options', options, { ...CONNECT_OPTIONS, tls: anything });
-  checkNoExtraArguments('connect', extra);
   setCallTracker(NODE_CALL_TRACKER);
   const world = realWorld({ log: new RealLog({ level: 'warn' }) });
   const platform = { isPermanentlyClosed: isClosed, diagnostics: NODE_DIAGNOSTICS };
@@ -64,13 +58,13 @@ export async function connect(
   return connectIn({ ...world, network }, connectString, connectOptions, { ...platform, usesTls: secure !== false });
 }
 
-/** @throws {InvalidArgumentError} if an option is unknown, or a key or certificate cannot be loaded */
+/** @throws {InvalidArgumentError} if an option is misspelled, or a key or certificate cannot be loaded */
 function createTlsNetwork(log: Log, options: tls.ConnectionOptions | true): Network {
-  if (options !== true && (typeof options !== 'object' || options === null)) {
+  if (options !== true && !isOptionsObject(options)) {
     throw new InvalidArgumentError('tls must be true, false, or an options object for tls.connect');
   }
   const tlsOptions = options === true ? {} : options;
-  checkOptions('tls', tlsOptions, TLS_OPTIONS);
+  checkTlsOptions(tlsOptions);
   try {
     // Without this, OpenSSL compares a self-signed certificate only with the first trusted one that has its subject.
     // Node also trusts the chain in `pfx`, which may have an intermediate CA.

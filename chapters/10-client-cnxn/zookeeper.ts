@@ -5,6 +5,7 @@ import type { World } from '#00-introduction/world.js';
 import type { ACL, ClientInfo, Stat } from '#05-jute/records/data.js';
 import type { KeeperStateName } from '#06-network-protocol/event-types.js';
 import type { SessionId } from '#06-network-protocol/ids.js';
+import { checkNoExtraArguments } from '#10-client-cnxn/api/extra-arguments.js';
 import { ClientCnxn } from '#10-client-cnxn/client-cnxn.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import { CALL_OPTIONS, type CallOptions, pickLimits, withinLimits } from '#10-client-cnxn/requests/call-limits.js';
@@ -195,11 +196,12 @@ export class ZooKeeper extends Emitter<ClientEvents> {
    * @throws {OperationError} NodeExists; NoNode if the parent does not exist; NoChildrenForEphemerals if the parent is
    * ephemeral
    */
-  create(path: string, data?: Data, options: CreateNodeOptions & CallOptions = {}): Promise<string> {
+  create(path: string, data?: Data, options: CreateNodeOptions & CallOptions = {}, ...extra: []): Promise<string> {
     const { cnxn } = this;
-    return withCallerStack(() =>
-      submitCreate(cnxn, createRequest(cnxn.chroot, path, data, options, cnxn.defaultAcl), options),
-    );
+    return withCallerStack(() => {
+      checkNoExtraArguments('create', extra);
+      return submitCreate(cnxn, createRequest(cnxn.chroot, path, data, options, cnxn.defaultAcl), options);
+    });
   }
 
   /** Like `create`, but returns the new node's `Stat` along with its path. */
@@ -207,11 +209,13 @@ export class ZooKeeper extends Emitter<ClientEvents> {
     path: string,
     data?: Data,
     options: CreateNodeOptions & CallOptions = {},
+    ...extra: []
   ): Promise<{ path: string; stat: Stat }> {
     const { cnxn } = this;
-    return withCallerStack(() =>
-      submitCreate(cnxn, createWithStatRequest(cnxn.chroot, path, data, options, cnxn.defaultAcl), options),
-    );
+    return withCallerStack(() => {
+      checkNoExtraArguments('createWithStat', extra);
+      return submitCreate(cnxn, createWithStatRequest(cnxn.chroot, path, data, options, cnxn.defaultAcl), options);
+    });
   }
 
   /**
@@ -293,9 +297,10 @@ export class ZooKeeper extends Emitter<ClientEvents> {
    */
   async multi<const S extends readonly Op[]>(steps: S, limits?: CallOptions): Promise<OpResults<S>> {
     checkArgument('multi steps', steps, anArray);
+    if (limits !== undefined) checkOptions('multi options', limits, CALL_OPTIONS);
     if (steps.length === 0) return [] as unknown as OpResults<S>;
     const { chroot, defaultAcl } = this.cnxn;
-    const results = await this.submitWithin(limits, () => multiRequest(chroot, steps, defaultAcl));
+    const results = await this.submit(limits, () => multiRequest(chroot, steps, defaultAcl));
     return toStepResults(steps, results, chroot) as OpResults<S>;
   }
 
@@ -557,13 +562,13 @@ export class ZooKeeper extends Emitter<ClientEvents> {
    */
   close(limits?: CallOptions): Promise<void> {
     const { cnxn } = this;
-    const { signal, timeoutMs } = pickLimits(limits);
-    if (signal === undefined && timeoutMs === undefined) return cnxn.close();
+    if (limits === undefined) return cnxn.close();
     return withCallerStack(() => {
-      checkOptions('close options', { signal, timeoutMs }, CALL_OPTIONS);
+      const picked = pickLimits(limits);
+      checkOptions('close options', picked, CALL_OPTIONS);
       const closed = cnxn.close();
       const call = { operation: 'close', path: undefined };
-      return withinLimits(cnxn.world, call, { signal, timeoutMs }, () => closed).catch(() => cnxn.abandon());
+      return withinLimits(cnxn.world, call, picked, () => closed).catch(() => cnxn.abandon());
     });
   }
 

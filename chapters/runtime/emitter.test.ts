@@ -5,7 +5,7 @@ import { Emitter } from '#runtime/emitter.js';
 function createEmitter(): { emitter: Emitter<{ value: [number] }>; logged: string[] } {
   const logged: string[] = [];
   const record = (message: string): void => void logged.push(message);
-  return { emitter: new Emitter({ info: record, warn: record, error: record }, { value: true }), logged };
+  return { emitter: new Emitter({ info: record, warn: record, error: record }), logged };
 }
 
 test('calls listeners in order until they are removed', () => {
@@ -36,12 +36,3 @@ test("works with Node's events.on, which leaves no listener behind", async () =>
   await values.return?.();
   expect(emitter.eventNames()).toEqual([]);
 });
-
-test.each(['on', 'once', 'off', 'prependListener', 'prependOnceListener', 'removeAllListeners'] as const)(
-  '%s rejects an unknown event',
-  (method) => {
-    expect(() => createEmitter().emitter[method]('valeu' as never, () => {})).toThrow(
-      'unknown event "valeu"; valid events are value. Did you mean value?',
-    );
-  },
-);

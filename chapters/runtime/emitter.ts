@@ -3,11 +3,9 @@
  * `events.once` and `events.on` accept it.
  *
  * Unlike in Node.js, emitting never throws: a listener's error is logged and the other listeners are still called.
- * Listening for an event that does not exist does throw.
  */
 import type { Log } from '#00-introduction/world.js';
 import { describeValue } from '#runtime/option-validation.js';
-import { suggestion } from '#runtime/spelling.js';
 
 type EventName = string | symbol;
 type Listener<Args extends unknown[]> = (...args: Args) => void;
@@ -18,38 +16,29 @@ interface Subscription {
   readonly isOnce: boolean;
 }
 
-/** Any emitter of Node.js may have these events, so helpers such as `events.once` listen for them. */
-const NODE_EVENTS: readonly PropertyKey[] = ['error', 'newListener', 'removeListener'];
-
 /** @typeParam Events maps each event's name to the arguments of its listeners */
 export class Emitter<Events extends Record<keyof Events, unknown[]>> {
   readonly #log: Log;
-  readonly #names: readonly string[] | undefined;
   /** Replaced on every change, so that a listener can subscribe or unsubscribe during `emit`. */
   #subscriptions: readonly Subscription[] = [];
 
-  /**
-   * @param log receives the errors of listeners
-   * @param names the valid event names, as a record so that the compiler reports a missing one. Default: any name.
-   */
-  constructor(log: Log, names?: Readonly<Record<keyof Events, true>>) {
-    this.#names = names && Object.keys(names);
+  /** @param log receives the errors of listeners */
+  constructor(log: Log) {
     this.#log = log;
   }
 
   /** Calls `listener` for every event with this name. */
   on<Name extends keyof Events>(name: Name, listener: Listener<Events[Name]>): this {
-    return this.#replace([...this.#subscriptions, this.#subscription(name, listener, false)]);
+    return this.#replace([...this.#subscriptions, subscription(name, listener, false)]);
   }
 
   /** Calls `listener` for the next event with this name. */
   once<Name extends keyof Events>(name: Name, listener: Listener<Events[Name]>): this {
-    return this.#replace([...this.#subscriptions, this.#subscription(name, listener, true)]);
+    return this.#replace([...this.#subscriptions, subscription(name, listener, true)]);
   }
 
   /** Removes a listener that was added with `on` or `once`. */
   off<Name extends keyof Events>(name: Name, listener: Listener<Events[Name]>): this {
-    this.#checkName(name);
     const found = this.#named(name).findLast((other) => other.listener === (listener as unknown));
     return this.#replace(this.#subscriptions.filter((other) => other !== found));
   }
@@ -77,7 +66,6 @@ export class Emitter<Events extends Record<keyof Events, unknown[]>> {
 
   /** Removes the listeners of one event, or of all events. */
   removeAllListeners(name?: EventName): this {
-    if (name !== undefined) this.#checkName(name);
     return this.#replace(this.#subscriptions.filter((other) => name !== undefined && other.name !== name));
   }
 
@@ -105,12 +93,12 @@ export class Emitter<Events extends Record<keyof Events, unknown[]>> {
 
   /** @hidden */
   prependListener<Name extends keyof Events>(name: Name, listener: Listener<Events[Name]>): this {
-    return this.#replace([this.#subscription(name, listener, false), ...this.#subscriptions]);
+    return this.#replace([subscription(name, listener, false), ...this.#subscriptions]);
   }
 
   /** @hidden */
   prependOnceListener<Name extends keyof Events>(name: Name, listener: Listener<Events[Name]>): this {
-    return this.#replace([this.#subscription(name, listener, true), ...this.#subscriptions]);
+    return this.#replace([subscription(name, listener, true), ...this.#subscriptions]);
   }
 
   /** @hidden */
@@ -148,20 +136,11 @@ export class Emitter<Events extends Record<keyof Events, unknown[]>> {
     this.onListenersChanged();
     return this;
   }
+}
 
-  #subscription(name: PropertyKey, listener: unknown, isOnce: boolean): Subscription {
-    this.#checkName(name);
-    if (typeof listener !== 'function') {
-      throw new TypeError(`the listener must be a function, not ${describeValue(listener)}`);
-    }
-    return { name: name as EventName, listener: listener as Listener<never[]>, isOnce };
+function subscription(name: PropertyKey, listener: unknown, isOnce: boolean): Subscription {
+  if (typeof listener !== 'function') {
+    throw new TypeError(`the listener must be a function, not ${describeValue(listener)}`);
   }
-
-  #checkName(name: PropertyKey): void {
-    const names = this.#names;
-    if (!names || typeof name === 'symbol' || names.includes(name as string) || NODE_EVENTS.includes(name)) return;
-    throw new TypeError(
-      `unknown event "${name}"; valid events are ${names.join(', ')}${suggestion(String(name), names)}`,
-    );
-  }
+  return { name: name as EventName, listener: listener as Listener<never[]>, isOnce };
 }

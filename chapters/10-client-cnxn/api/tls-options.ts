@@ -1,5 +1,6 @@
 /** The names in the `tls` option of `connect`. Node.js validates their values, but ignores a name that it does not know. */
-import { anything, type OptionValidator } from '#runtime/option-validation.js';
+import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
+import { suggestion } from '#runtime/spelling.js';
 
 const CONTEXT_OPTIONS = `ca cert key pfx passphrase crl allowPartialTrustChain certificateCompression ciphers
   clientCertEngine dhparam ecdhCurve honorCipherOrder maxVersion minVersion privateKeyEngine privateKeyIdentifier
@@ -9,6 +10,12 @@ const CONNECTION_OPTIONS = `servername rejectUnauthorized checkServerIdentity se
 const SOCKET_OPTIONS = `allowHalfOpen autoSelectFamily autoSelectFamilyAttemptTimeout blockList family highWaterMark hints
   host keepAlive keepAliveInitialDelay localAddress localPort lookup noDelay onread path port signal socket timeout`;
 
-export const TLS_OPTIONS: Readonly<Record<string, OptionValidator>> = Object.fromEntries(
-  `${CONTEXT_OPTIONS} ${CONNECTION_OPTIONS} ${SOCKET_OPTIONS}`.split(/\s+/).map((name) => [name, anything]),
-);
+const NAMES = `${CONTEXT_OPTIONS} ${CONNECTION_OPTIONS} ${SOCKET_OPTIONS}`.split(/\s+/);
+
+/** @throws {InvalidArgumentError} if a name resembles a known one. Any other may belong to a later Node.js. */
+export function checkTlsOptions(options: object): void {
+  for (const name of Object.keys(options)) {
+    const hint = NAMES.includes(name) ? '' : suggestion(name, NAMES);
+    if (hint) throw new InvalidArgumentError(`tls: unknown option "${name}"${hint}`);
+  }
+}

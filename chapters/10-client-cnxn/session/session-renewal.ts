@@ -24,12 +24,12 @@ import { aFunction } from '#runtime/option-validation.js';
 export async function withSessionRenewal<T>(
   client: ZooKeeper,
   run: (session: ZooKeeper, signal: AbortSignal | undefined) => Promise<T>,
-  { signal, timeoutMs }: CallOptions = {},
+  limits: CallOptions = {},
 ): Promise<T> {
   checkArgument('the function to run', run, aFunction);
-  checkOptions('withSessionRenewal options', { signal, timeoutMs }, CALL_OPTIONS);
+  checkOptions('withSessionRenewal options', limits, CALL_OPTIONS);
   const call = { operation: 'withSessionRenewal', path: undefined };
-  return withinLimits(client.world, call, { signal, timeoutMs }, async (limit) => {
+  return withinLimits(client.world, call, limits, async (limit) => {
     if (!client.willRenew) return run(client, limit);
     return runInSessions(client, (session) => run(session, limit), limit);
   });
