@@ -19,7 +19,7 @@ export const longTests: Readonly<Record<string, readonly string[]>> = {
     'chapters/16-leader-follower-sync/slow-transfer.node.test.ts',
     'chapters/17-leader/{back-pressure,blocking-io.node,stalls}.test.ts',
     'chapters/20-data-files/torn-sector.test.ts',
-    'chapters/21-distributed-lock/recipe-renewal.test.ts',
+    'chapters/21-distributed-lock/recipe-{renewal,successors,timeouts}.test.ts',
     'chapters/32-storage/{corruption,crash-points,kill}.test.ts',
   ],
   'simulations with many seeds or large data': [

@@ -4,13 +4,15 @@
  *
  * @apache curator.DistributedBarrier
  */
+
 import { type CallOptions, pickLimits } from '#10-client-cnxn/requests/call-limits.js';
 import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import { ANY_VERSION, type ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { ignoreNoNode, withRetry } from '#13-curator/retry-loop.js';
+import { untilDeadline, type WaitLimits } from '#21-distributed-lock/support/deadline.js';
 import { Recipe } from '#21-distributed-lock/support/recipe.js';
 import { RECIPE_OPTIONS, type RecipeOptions } from '#21-distributed-lock/support/recipe-options.js';
-import { trackWrite } from '#21-distributed-lock/support/run-with-limits.js';
+import { abortable, trackWrite, type WriteStatus } from '#21-distributed-lock/support/run-with-limits.js';
 
 /**
  * A distributed barrier. While it is set, `Barrier.wait` blocks in every process that uses the same path.
@@ -24,6 +26,8 @@ import { trackWrite } from '#21-distributed-lock/support/run-with-limits.js';
  */
 export class Barrier {
   private readonly recipe: Recipe;
+  /** Resolves when all earlier calls to `set` and `remove` have ended, so that they take effect in call order. */
+  private writeChain: Promise<unknown> = Promise.resolve();
 
   /**
    * @param path the znode whose existence represents the barrier
@@ -36,12 +40,14 @@ export class Barrier {
 
   /**
    * Sets the barrier, creating missing parents. The node is persistent, so it outlives this client's session.
-   * Idempotent.
+   * Idempotent. A retry after a lost reply sets the barrier again if another client has removed it meanwhile.
    * @throws {OperationError} RequestTimeout or SessionExpired
    * @throws {AbortError} if `signal` is aborted
    */
   set(limits: CallOptions = {}): Promise<void> {
-    return this.write('set', limits, (session, signal) => session.ensurePath(this.recipe.path, { signal }));
+    return this.write('set', limits, (session, signal, status) =>
+      trackWrite([status], () => session.ensurePath(this.recipe.path, { signal })),
+    );
   }
 
   /**
@@ -50,9 +56,15 @@ export class Barrier {
    * @throws {AbortError} if `signal` is aborted
    */
   remove(limits: CallOptions = {}): Promise<void> {
-    return this.write('remove', limits, (session, signal) =>
-      session.delete(this.recipe.path, ANY_VERSION, { signal }).catch(ignoreNoNode),
-    );
+    const { path } = this.recipe;
+    let czxid: bigint | undefined;
+    return this.write('remove', limits, async (session, signal, status) => {
+      const [, stat] = await Promise.all([session.sync(path, { signal }), session.exists(path, { signal })]);
+      czxid ??= stat?.czxid;
+      // A retry after a lost reply must not remove a barrier that has been set again since.
+      if (!stat || stat.czxid !== czxid) return;
+      await trackWrite([status], () => session.delete(path, ANY_VERSION, { signal }).catch(ignoreNoNode));
+    });
   }
 
   /**
@@ -62,27 +74,48 @@ export class Barrier {
    * is closed
    * @throws {AbortError} if `signal` is aborted
    */
-  wait(limits: CallOptions = {}): Promise<void> {
-    return this.recipe.run('wait', limits, (session, signal) => waitForDeletion(session, this.recipe.path, signal));
+  async wait(limits: CallOptions = {}): Promise<void> {
+    const { recipe } = this;
+    await recipe.wait('wait', limits, (session, waitLimits) => waitForDeletion(session, recipe.path, waitLimits));
   }
 
   private write(
     operation: string,
     limits: CallOptions,
-    request: (session: ZooKeeper, signal: AbortSignal) => Promise<unknown>,
+    attempt: (session: ZooKeeper, signal: AbortSignal, status: WriteStatus) => Promise<void>,
   ): Promise<void> {
-    return this.recipe.run(operation, pickLimits(limits), (session, signal, status) =>
-      withRetry(session, () => trackWrite([status], () => request(session, signal)), signal),
-    );
+    const previous = this.writeChain;
+    const written = this.recipe.run(operation, pickLimits(limits), async (session, signal, status) => {
+      await abortable(previous, signal);
+      await withRetry(session, () => attempt(session, signal, status), signal);
+    });
+    this.writeChain = written.catch(() => {}).then(() => previous);
+    return written;
   }
 }
 
-/** Waits until the node is deleted, or resolves at once if it does not exist. */
-export async function waitForDeletion(session: ZooKeeper, path: string, signal: AbortSignal): Promise<void> {
-  const nodeExists = () => withRetry(session, () => session.exists(path, { signal }), signal);
-  for await (const { type } of session.changes(path, { signal })) {
-    if (type === 'NodeDeleted' || !(await nodeExists())) return;
-  }
-  // The stream ended because the client was closed. This call throws the matching error.
-  await nodeExists();
+/**
+ * Waits until the node is deleted, or resolves at once if it does not exist.
+ * @param maxCzxid a node that was created later is a successor of the awaited one
+ * @returns null if the node still exists at the deadline
+ */
+export function waitForDeletion(
+  session: ZooKeeper,
+  path: string,
+  limits: WaitLimits,
+  maxCzxid?: bigint,
+): Promise<true | null> {
+  return untilDeadline<true>(limits, async (signal, onBlocked) => {
+    const isGone = async (): Promise<boolean> => {
+      const stat = await withRetry(session, () => session.exists(path, { signal }), signal);
+      return !stat || (maxCzxid !== undefined && stat.czxid > maxCzxid);
+    };
+    for await (const { type } of session.changes(path, { signal })) {
+      if (type === 'NodeDeleted' || (await isGone())) return true;
+      onBlocked();
+    }
+    // The stream ended because the client was closed. This call throws the matching error.
+    await isGone();
+    return true;
+  });
 }

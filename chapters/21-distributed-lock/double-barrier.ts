@@ -21,7 +21,11 @@ import { randomUuid } from '#13-curator/protected-create.js';
 import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retry-loop.js';
 import { waitForDeletion } from '#21-distributed-lock/barrier.js';
 import { createContenderNode, LockNode, type LockSpec, makePath } from '#21-distributed-lock/lock-internals.js';
+import { withoutContainers } from '#21-distributed-lock/support/client-view.js';
 import { listChildren, withoutStrayWatches } from '#21-distributed-lock/support/contenders.js';
+import { untilDeadline } from '#21-distributed-lock/support/deadline.js';
+import { deleteOwnNode } from '#21-distributed-lock/support/delete-own-node.js';
+import { READY_NODE, ReadyNode } from '#21-distributed-lock/support/ready-node.js';
 import { Recipe } from '#21-distributed-lock/support/recipe.js';
 import { parseOptions, RECIPE_OPTIONS, type RecipeOptions } from '#21-distributed-lock/support/recipe-options.js';
 import { abortable } from '#21-distributed-lock/support/run-with-limits.js';
@@ -34,8 +38,6 @@ export interface DoubleBarrierOptions extends RecipeOptions {
 }
 
 const DOUBLE_BARRIER_OPTIONS: OptionSchema<DoubleBarrierOptions> = { name: aString, ...RECIPE_OPTIONS };
-
-const READY_NODE = 'ready';
 
 /**
  * A distributed double barrier. No member starts until `count` members have entered, and none finishes until all are
@@ -56,7 +58,7 @@ export class DoubleBarrier {
   private readonly name: string;
 
   /**
-   * @param path the parent of the member nodes, created on demand
+   * @param path the parent of the member nodes, created on demand as a persistent node
    * @param count the number of members to wait for. All members must use the same value.
    * @param options a string stands for `{ name }`
    * @throws {InvalidArgumentError} if an argument is invalid
@@ -83,53 +85,60 @@ export class DoubleBarrier {
     const lockSpec: LockSpec = { directory: recipe.path, name, data: this.name, blocker: () => null };
     let isRepeated = false;
     let enteredZxid: bigint | undefined;
-    return recipe.run('enter', limits, async (session, signal) => {
-      if (isRepeated) await deleteEarlierNodes(session, lockSpec, signal);
+    return recipe.wait('enter', limits, async (session, waitLimits) => {
+      if (isRepeated) await deleteEarlierNodes(session, lockSpec, waitLimits.signal);
       isRepeated = true;
-      const node = await createContenderNode(session, lockSpec, signal);
-      enteredZxid ??= node.stat.czxid;
-      const lockNode = new LockNode(withoutStrayWatches(session), lockSpec, node);
-      const deleted = deletionSignal(session, node.path);
-      try {
-        await this.waitUntilReady(session, enteredZxid, AbortSignal.any([signal, deleted]));
-        if (await lockNode.waitUntilAcquired(signal)) return new Participation(recipe, lockNode);
-        throw nodeDeletedError(node.path);
-      } catch (error) {
-        lockNode.releaseInBackground();
-        // NoNode makes the member enter again.
-        throw deleted.aborted ? deleted.reason : error;
-      }
+      const ready = new ReadyNode(session, recipe.path);
+      return untilDeadline(waitLimits, async (signal, onBlocked) => {
+        const node = await createContenderNode(withoutContainers(session), lockSpec, signal);
+        ready.onRegistered();
+        enteredZxid ??= node.stat.czxid;
+        const lockNode = new LockNode(withoutStrayWatches(session), lockSpec, node);
+        const deleted = deletionSignal(session, node.path);
+        try {
+          await this.waitUntilReady(session, ready, enteredZxid, AbortSignal.any([signal, deleted]), onBlocked);
+          return await this.participate(session, lockNode, waitLimits.signal);
+        } catch (error) {
+          lockNode.releaseInBackground();
+          // NoNode makes the member enter again.
+          throw deleted.aborted ? deleted.reason : error;
+        }
+      }).finally(() => ready.stopWatching());
     });
   }
 
-  private async waitUntilReady(session: ZooKeeper, enteredZxid: bigint, signal: AbortSignal): Promise<void> {
-    const directory = this.recipe.path;
-    const path = makePath(directory, READY_NODE);
+  private async waitUntilReady(
+    session: ZooKeeper,
+    ready: ReadyNode,
+    enteredZxid: bigint,
+    signal: AbortSignal,
+    onBlocked: () => void,
+  ): Promise<void> {
+    const { path } = ready;
     for await (const { type } of session.changes(path, { signal })) {
       if (type === 'NodeCreated') return;
-      const [ready, { children }] = await withRetry(
+      const [stat, { children }] = await withRetry(
         session,
-        () => Promise.all([session.exists(path, { signal }), session.getChildren(directory, { signal })]),
+        () => Promise.all([session.exists(path, { signal }), session.getChildren(this.recipe.path, { signal })]),
         signal,
       );
       // A `ready` node older than ours is left over from members that terminated without leaving.
-      if (ready && ready.mzxid > enteredZxid) return;
-      if (children.filter((name) => name !== READY_NODE).length < this.count) continue;
-      await withRetry(session, () => this.signalReady(session, path, signal), signal);
-      return;
+      if (ready.wasCreated || (stat && stat.mzxid > enteredZxid)) return;
+      if (children.filter((name) => name !== READY_NODE).length >= this.count)
+        return await withRetry(session, () => ready.create(stat !== null, signal), signal);
+      onBlocked();
     }
     // The stream ended because the client was closed. This call throws the matching error.
     await session.exists(path, { signal });
   }
 
-  /** Creates `ready`, or writes to it if it already exists. Either way, the watches of all waiters fire. */
-  private async signalReady(session: ZooKeeper, path: string, signal: AbortSignal): Promise<void> {
-    try {
-      await session.create(path, '', { signal });
-    } catch (error) {
-      if (!hasErrorCode(error, ErrorCode.NodeExists)) throw error;
-      await session.setData(path, '', ANY_VERSION, { signal }).catch(ignoreNoNode);
-    }
+  private async participate(session: ZooKeeper, lockNode: LockNode, signal: AbortSignal): Promise<Participation> {
+    const [directory, isMember] = await Promise.all([
+      withRetry(session, () => session.exists(this.recipe.path, { signal }), signal),
+      lockNode.waitUntilAcquired(signal),
+    ]);
+    if (!directory || !isMember) throw nodeDeletedError(lockNode.path);
+    return new Participation(this.recipe, lockNode, directory.pzxid);
   }
 }
 
@@ -141,15 +150,18 @@ export class Participation {
    * The other members of this round, fixed by the first listing in `leave()`. Later arrivals belong to the next round.
    */
   private otherMembers: readonly string[] | null = null;
+  /** Nodes created after this zxid belong to a later round. Curator and kazoo use the same names in every round. */
+  private roundZxid: bigint;
   private removal: Promise<void> | null = null;
 
   /** @internal */
-  constructor(recipe: Recipe, lockNode: LockNode) {
+  constructor(recipe: Recipe, lockNode: LockNode, roundZxid: bigint) {
     this.recipe = recipe;
     this.lockNode = lockNode;
+    this.roundZxid = roundZxid;
   }
 
-  /** Aborted as soon as the others may proceed without this member: when its connection is lost, or when it leaves. */
+  /** Aborted when this member's connection is lost or its node is deleted. It can be late, like `HeldLock.signal`. */
   get signal(): AbortSignal {
     return this.lockNode.signal;
   }
@@ -160,19 +172,25 @@ export class Participation {
    * @throws {OperationError} RequestTimeout or SessionExpired
    * @throws {AbortError} if `signal` is aborted
    */
-  leave(limits: CallOptions = {}): Promise<void> {
+  async leave(limits: CallOptions = {}): Promise<void> {
     const { recipe, lockNode } = this;
     const ownName = lockNode.path.slice(lockNode.path.lastIndexOf('/') + 1);
-    return recipe.run('leave', limits, async (session, signal) => {
+    await recipe.wait('leave', limits, async (session, waitLimits) => {
+      const { signal } = waitLimits;
       for (;;) {
-        const otherMembers = this.remainingMembers(await listChildren(session, recipe.path, signal), ownName);
+        const otherMembers = await this.remainingMembers(session, ownName, signal);
         const [first, last] = [otherMembers[0], otherMembers.at(-1)];
         if (first === undefined || last === undefined) break;
         if (ownName > first) await abortable(this.removeOwnNode(), signal);
-        await waitForDeletion(session, makePath(recipe.path, ownName < first ? last : first), signal);
+        const awaited = ownName < first ? last : first;
+        if (!(await waitForDeletion(session, makePath(recipe.path, awaited), waitLimits, this.roundZxid))) return null;
+        this.otherMembers = otherMembers.filter((name) => name !== awaited);
       }
-      await abortable(this.removeOwnNode(), signal);
-      await deleteNode(session, makePath(recipe.path, READY_NODE), signal);
+      // `ready` goes first, because the next round can start as soon as the last member's node is gone.
+      const deleteReady = () =>
+        deleteOwnNode(session, makePath(recipe.path, READY_NODE), ({ czxid }) => czxid <= this.roundZxid);
+      await abortable(withRetry(session, deleteReady, signal), signal);
+      return abortable(this.removeOwnNode(), signal);
     });
   }
 
@@ -182,7 +200,13 @@ export class Participation {
   }
 
   /** @returns the sorted node names of the other members of this round that have not left yet */
-  private remainingMembers(children: readonly string[], ownName: string): string[] {
+  private async remainingMembers(session: ZooKeeper, ownName: string, signal: AbortSignal): Promise<string[]> {
+    const list = () => session.getChildren(this.recipe.path, { signal }).catch(ignoreNoNode);
+    const listing = await withRetry(session, list, signal);
+    if (!listing) return [];
+    const { children, stat } = listing;
+    // The round cannot end while this member's node exists.
+    if (this.otherMembers === null && children.includes(ownName)) this.roundZxid = stat.pzxid;
     this.otherMembers ??= children.filter((name) => name !== READY_NODE && name !== ownName);
     return this.otherMembers.filter((name) => children.includes(name)).sort();
   }
@@ -206,7 +230,7 @@ const deleteNode = (session: ZooKeeper, path: string, signal: AbortSignal): Prom
 function deletionSignal(session: ZooKeeper, path: string): AbortSignal {
   const controller = new AbortController();
   const setWatch = (): void => {
-    withRetry(session, () => session.getData(path, { watch })).catch((error: unknown) => {
+    withRetry(session, () => session.getData(path, { watch, once: true })).catch((error: unknown) => {
       if (hasErrorCode(error, ErrorCode.NoNode)) controller.abort(error);
     });
   };

@@ -40,8 +40,8 @@ export function acquireHeldLock(
   operation: string,
   limits: CallOptions,
 ): Promise<HeldLock> {
-  return recipe.acquire(operation, limits, async (session, signal, mayWait) => {
-    const lockNode = await contend(session, spec, signal, mayWait);
+  return recipe.acquire(operation, limits, async (session, waitLimits) => {
+    const lockNode = await contend(session, spec, waitLimits);
     return lockNode && new HeldLock(new Grant(recipe, kind, lockNode));
   });
 }
@@ -78,7 +78,7 @@ export function reenterLock(outer: HeldLock, operation: string, { signal }: Call
 }
 
 /**
- * A handle to an acquired lock. It is valid until it is released or its `signal` is aborted. With `await using`, it is
+ * A handle to an acquired lock. Stop using it once its `signal` is aborted. With `await using`, it is
  * released at the end of the scope.
  *
  * A distributed lock alone cannot guarantee mutual exclusion: the holder may pause for longer than its session timeout
@@ -102,8 +102,12 @@ export class HeldLock implements AsyncDisposable {
   }
 
   /**
-   * Aborted as soon as another client may hold the lock: on connection loss, session expiration, deletion of the lock
-   * node, or the final release. It stays aborted after a reconnect. Pass it to any work that requires the lock.
+   * Aborted when the client detects a connection loss, the end of its session or the deletion of the lock node, and on
+   * the final release. It stays aborted after a reconnect. Pass it to any work that requires the lock.
+   *
+   * Another client may hold the lock before then. A server that is partitioned from its leader keeps answering for
+   * `syncLimit` ticks, so use a session timeout of at least 1.5 × (`syncLimit` + 1) × `tickTime`. Only `token` protects
+   * against every delay.
    *
    * Reading this property rechecks the session, so `lock.signal.aborted` is up to date even right after a long process
    * pause.

@@ -49,7 +49,7 @@ const LOCK_NAMES = [LOCK_NAME, KAZOO_LOCK_NAME];
  * const election = new LeaderElection(client, '/scheduler', 'host-7');
  * for (;;) {
  *   await using leadership = await election.lead();
- *   await schedule(leadership.signal); // aborted when another candidate may be the leader
+ *   await schedule(leadership.signal); // aborted when this client detects that it may have been replaced
  * }
  * ```
  */
@@ -74,6 +74,7 @@ export class LeaderElection {
   /**
    * Joins the election and waits until this candidate is the leader. If the call fails, the candidate is withdrawn.
    * @returns the leadership as a lock. Release it to resign. Stop acting as the leader once its `signal` is aborted.
+   * The next leader may have started by then, so fence writes with its `token`. See `HeldLock.signal`.
    * @throws {OperationError} RequestTimeout or SessionExpired
    * @throws {AbortError} if `signal` is aborted
    */

@@ -67,7 +67,8 @@ export class Mutex {
   /**
    * Waits until the lock is acquired. A waiter keeps its position across a connection loss, and leaves the queue if the
    * call fails. It joins the queue again if its node is deleted or a renewing client replaces its session.
-   * @param options `timeoutMs` and `signal` limit the wait, and `timeoutMs: 0` does not wait at all. With `within`, a
+   * @param options `timeoutMs` limits the wait for other holders and for a connection, so a free lock is acquired even if
+   * that takes longer. With 0, the call does not wait at all. For a strict limit, use `signal`. With `within`, a
    * function can acquire the lock whether or not its caller already holds it.
    * @example
    * ```ts

@@ -17,9 +17,9 @@ import { QueueConsumer } from '#21-distributed-lock/queue/consumer.js';
 import { buildEntry, entriesPath } from '#21-distributed-lock/queue/layout.js';
 import { QueueProducer } from '#21-distributed-lock/queue/producer.js';
 import type { QueueItem } from '#21-distributed-lock/queue/queue-item.js';
+import { runWithDeadline, untilDeadline } from '#21-distributed-lock/support/deadline.js';
 import { nullOnTimeout, Recipe } from '#21-distributed-lock/support/recipe.js';
 import { FORMAT_OPTION, RECIPE_OPTIONS, type RecipeOptions } from '#21-distributed-lock/support/recipe-options.js';
-import { runWithLimits } from '#21-distributed-lock/support/run-with-limits.js';
 import { integerInRange, type OptionSchema } from '#runtime/option-validation.js';
 
 export type { QueueItem };
@@ -96,8 +96,8 @@ export class Queue {
     const { client, path } = this.recipe;
     const { priority, ...limits } = options;
     const entry = buildEntry(path, this.format, data, priority);
-    await runWithLimits(client, { operation: 'put', path }, limits, (signal, writeStatus) =>
-      this.producer.put(entry, writeStatus, signal),
+    await runWithDeadline(client, { operation: 'put', path }, limits, (waitLimits, writeStatus) =>
+      untilDeadline(waitLimits, (signal, onBlocked) => this.producer.put(entry, writeStatus, signal, onBlocked)),
     );
   }
 
@@ -109,8 +109,8 @@ export class Queue {
    * @throws {AbortError} if `signal` is aborted
    */
   take(limits: CallOptions = {}): Promise<QueueItem> {
-    return this.recipe.acquire('take', limits, (session, signal, mayWait) =>
-      this.consumer.take(session, signal, mayWait),
+    return this.recipe.acquire('take', limits, (session, waitLimits) =>
+      untilDeadline(waitLimits, (signal, onBlocked) => this.consumer.take(session, signal, onBlocked)),
     );
   }
 

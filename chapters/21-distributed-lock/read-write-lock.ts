@@ -32,9 +32,9 @@ import {
   readHolders,
   withoutStrayWatches,
 } from '#21-distributed-lock/support/contenders.js';
+import { runWithDeadline } from '#21-distributed-lock/support/deadline.js';
 import { nullOnTimeout, Recipe } from '#21-distributed-lock/support/recipe.js';
 import { LOCK_OPTIONS, type LockOptions, parseOptions } from '#21-distributed-lock/support/recipe-options.js';
-import { runWithLimits } from '#21-distributed-lock/support/run-with-limits.js';
 
 const READ_LOCK_NAME = '__READ__';
 const WRITE_LOCK_NAME = '__WRIT__';
@@ -152,9 +152,9 @@ export class ReadWriteLock {
     // Keep the write lock until the read node exists.
     const held = writeLock.reenter();
     try {
-      // No other client can block this acquisition, so a timeout of 0 does not limit it.
+      // No other client can block this acquisition, so the timeout matters only if the server is silent.
       const limits = { signal, timeoutMs: timeoutMs || undefined };
-      return await runWithLimits(client, { operation: 'read', path }, limits, (limit) =>
+      return await runWithDeadline(client, { operation: 'read', path }, limits, ({ signal: limit }) =>
         this.createReadNode(held, AbortSignal.any([limit, held.signal])),
       );
     } catch (error) {

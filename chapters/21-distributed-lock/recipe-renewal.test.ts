@@ -12,34 +12,12 @@ import { Queue } from '#21-distributed-lock/queue.js';
 import { Sequence } from '#22-distributed-id/sequence.js';
 import { parseSnowflake } from '#22-distributed-id/snowflake.js';
 import { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
-import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
+import { type RecipeRun as Run, startRecipeRun as start } from '#testing/fixtures/recipe-run.js';
 import { LOCKS, WAITERS } from '#testing/fixtures/waiting-recipes.js';
 import { injectFaultAtEachStep } from '#testing/workloads/fault-at-each-step.js';
 
 const PATH = '/app/recipe';
 
-async function start() {
-  const zoo = new SimulatedServer({ seed: 1 });
-  await zoo.settle(zoo.start());
-  const alice = await zoo.settle(zoo.connect('alice', { renewSession: true, sessionTimeoutMs: 6000 }));
-  const bob = await zoo.settle(zoo.connect('bob'));
-  const { simulation } = zoo;
-  const disconnect = (): void => {
-    simulation.network.partition('alice', 'server');
-    simulation.network.breakConnections('alice', 'server');
-  };
-  const renew = async (): Promise<void> => {
-    const { sessionId } = alice;
-    disconnect();
-    await simulation.runFor(12_000);
-    simulation.network.heal();
-    await simulation.runUntil(() => alice.sessionId !== sessionId && alice.status === 'connected');
-  };
-  const children = (path: string) => zoo.nodes().filter((node) => node.path.replace(/\/[^/]*$/, '') === path);
-  return { zoo, alice, bob, disconnect, renew, children };
-}
-
-type Run = Awaited<ReturnType<typeof start>>;
 const renew = (run: Run) => run.renew();
 
 describe('on a renewing client,', () => {
@@ -120,6 +98,35 @@ describe('on a renewing client,', () => {
     expect(children('/count').map(({ path }) => path)).toEqual([marker('2')]);
   });
 
+  test('a write whose marker may have been deleted during a long outage is not repeated', async () => {
+    const { zoo, alice, bob, disconnect, children } = await start();
+    await zoo.settle(bob.close());
+    const added = new Counter(alice, '/count').add(1).catch((error: unknown) => error);
+    await zoo.simulation.runUntil(() => children('/count').length > 0);
+    disconnect();
+    zoo.simulation.machine('alice').freeze(13 * 3600_000);
+    await zoo.simulation.runFor(13 * 3600_000);
+    zoo.simulation.network.heal();
+    expect(await zoo.settle(added)).toMatchObject({ code: ErrorCode.RequestTimeout, outcome: 'unknown' });
+  });
+
+  test('a queue keeps its bound, priorities and ACL, whenever the session expires', async () => {
+    const acl = [{ perms: 15, id: { scheme: 'world', id: 'anyone' } }];
+    const queueOf = (client: ZooKeeper) => new Queue(client, '/jobs', { maxItems: 2, acl });
+    const put = ({ alice, bob }: Run) =>
+      Promise.allSettled(
+        [alice, bob, bob].map((client, index) =>
+          queueOf(client).put(String(9 - index), { priority: 9 - index, timeoutMs: client === alice ? 20_000 : 1 }),
+        ),
+      );
+    await injectFaultAtEachStep(start, put, renew, async ({ zoo, alice, children }, results) => {
+      const added = results.flatMap(({ status }, index) => (status === 'fulfilled' ? [String(9 - index)] : []));
+      expect([added.length, children('/jobs/entries').length]).toEqual([2, 2]);
+      const item = await zoo.settle(queueOf(alice).take());
+      expect([String(item.data), (await zoo.settle(alice.getACL(item.path))).acl]).toEqual([added[1], acl]);
+    });
+  });
+
   test('ID generators carry on with increasing IDs, whenever the session expires', async () => {
     const generate = async ({ alice }: Run) => {
       const [sequence, ids] = [new Sequence(alice, '/orders', { blockSize: 1 }), new SnowflakeIds(alice, '/ids')];
@@ -181,6 +188,54 @@ describe('on a renewing client,', () => {
     await renew();
     expect((await zoo.settle(next)).value).toBe('bob');
   });
+});
+
+test.each(WAITERS)('$name outlasts a connection loss, but not the only session', async ({ block, wait }) => {
+  const { zoo, alice, bob, interrupt, disconnect } = await start({ renewSession: false });
+  await zoo.settle(block(bob, PATH));
+  const failure = wait(alice, PATH, {}).catch((error: unknown) => error);
+  await zoo.simulation.runFor(200);
+  const nodes = await zoo.settle(alice.getEphemerals());
+  await interrupt();
+  await zoo.simulation.runFor(3000);
+  expect(await zoo.settle(alice.getEphemerals())).toEqual(nodes);
+  disconnect();
+  expect(await zoo.settle(failure)).toMatchObject({ code: ErrorCode.SessionExpired });
+});
+
+test('every kind of lock, and a queue item, has its signal aborted by a brief connection loss', async () => {
+  const { zoo, alice, interrupt } = await start();
+  const queue = new Queue(alice, '/jobs');
+  await zoo.settle(queue.put('x'));
+  const held = await zoo.settle(
+    Promise.all([queue.take(), ...LOCKS.map(({ acquire }, index) => acquire(alice, `/${index}`, {}))]),
+  );
+  const signals = held.map(({ signal }) => signal);
+  await interrupt();
+  await zoo.simulation.runFor(100);
+  expect(signals.map(({ reason }) => reason?.code)).toEqual(held.map(() => ErrorCode.ConnectionLoss));
+});
+
+test('a Snowflake generator that was idle has no IDs left for an outage', async () => {
+  const { zoo, alice, disconnect } = await start();
+  const ids = new SnowflakeIds(alice, PATH);
+  await zoo.settle(ids.next());
+  await zoo.simulation.runFor(45_000);
+  disconnect();
+  await expect(zoo.settle(ids.next({ timeoutMs: 100 }))).rejects.toMatchObject({ code: ErrorCode.RequestTimeout });
+});
+
+test('a producer without maxItems waits at 10,000 items, also in its next session', async () => {
+  const { zoo, alice, bob, renew } = await start();
+  await zoo.settle(bob.ensurePath('/q/entries'));
+  await zoo.settle(
+    bob.multi(Array.from({ length: 9999 }, (_, name) => ({ op: 'create', path: `/q/entries/${name}` }))),
+  );
+  const queue = new Queue(alice, '/q');
+  await zoo.settle(queue.put('last'));
+  const failure = queue.put('one too many', { timeoutMs: 30_000 }).catch((error: unknown) => error);
+  await renew();
+  expect(await zoo.settle(failure)).toMatchObject({ code: ErrorCode.RequestTimeout, outcome: 'notDone' });
 });
 
 describe('while ZooKeeper is unreachable,', () => {
@@ -269,15 +324,10 @@ test("a release whose reply is lost does not delete the next consumer's claim", 
     await run.zoo.simulation.runFor(100);
     return { ...run, item, next };
   };
-  const interrupt = async ({ zoo, disconnect }: Run): Promise<void> => {
-    disconnect();
-    await zoo.simulation.runFor(500);
-    zoo.simulation.network.heal();
-  };
   await injectFaultAtEachStep(
     startWithClaim,
     ({ item }) => item.release(),
-    interrupt,
+    (run) => run.interrupt(),
     async ({ zoo, next }) => {
       await zoo.simulation.runFor(1000);
       expect((await zoo.settle(next)).signal.aborted).toBe(false);

@@ -1,4 +1,5 @@
 /** Runs the examples of site/recipes.md against Apache's server and ours, the Python ones with kazoo. */
+
 import { describe, expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import type { HeldLock } from '#21-distributed-lock/held-lock.js';
@@ -10,6 +11,7 @@ import { describeServers, describeWithPeers, useSharedServer } from '#testing/ha
 import { pageExamples, runExample } from '#testing/harness/page-examples.node.js';
 import { spawnKazoo } from '#testing/peers/kazoo.node.js';
 import { peers } from '#testing/peers/peers.node.js';
+import { PYTHON_LOOP, sendCommand } from '#testing/peers/recipe-peers.node.js';
 import { HANG_TIMEOUT_MS } from '#testing/processes/child-process.node.js';
 
 const PAGE = 'site/recipes.md';
@@ -28,12 +30,6 @@ interface SharedRecipes {
   readonly scheduler: LeaderElection;
   readonly printers: Semaphore;
 }
-
-/** Evaluates each line of input, and prints its value. */
-const PYTHON_LOOP = `
-for line in sys.stdin:
-    say('result:', eval(line))
-`;
 
 describeServers('the examples of the recipes page', (server) => {
   const running = useSharedServer(server);
@@ -98,10 +94,7 @@ describeServers('the examples of the recipes page', (server) => {
         const client = await connect(servers);
         const ours = await runExample(`${typeScript}return { orders, catalog, scheduler, printers };`, { client });
         const kazoo = spawnKazoo(servers, examples(heading, 'python').join('\n') + PYTHON_LOOP);
-        const python = async (expression: string): Promise<string | undefined> => {
-          kazoo.sendLine(expression);
-          return /result: (.*)\n/.exec(await kazoo.waitFor(/result: .*\n/))?.[1];
-        };
+        const python = (expression: string) => sendCommand(kazoo, expression);
         const dispose = async () => void (await Promise.all([client.close(), kazoo[Symbol.asyncDispose]()]));
         return { ...(ours as SharedRecipes), client, python, [Symbol.asyncDispose]: dispose };
       };

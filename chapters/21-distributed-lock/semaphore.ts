@@ -19,7 +19,7 @@ import { checkArgument } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retry-loop.js';
 import { Grant, HeldLock } from '#21-distributed-lock/held-lock.js';
-import { type LockNode, makePath, sequenceNumberOf, sortBySequence } from '#21-distributed-lock/lock-internals.js';
+import { type LockNode, makePath, sortBySequence } from '#21-distributed-lock/lock-internals.js';
 import {
   type ContenderSpec,
   contend,
@@ -29,6 +29,7 @@ import {
   readContenders,
   readHolders,
 } from '#21-distributed-lock/support/contenders.js';
+import { untilDeadline, type WaitLimits } from '#21-distributed-lock/support/deadline.js';
 import { nullOnTimeout, Recipe } from '#21-distributed-lock/support/recipe.js';
 import { LOCK_OPTIONS, type LockOptions, parseOptions } from '#21-distributed-lock/support/recipe-options.js';
 import { abortable } from '#21-distributed-lock/support/run-with-limits.js';
@@ -81,16 +82,20 @@ export class Semaphore {
   }
 
   /**
-   * Waits for a free lease and acquires it. Leases are granted in FIFO order.
+   * Waits for a free lease and acquires it. Waiters get their leases in FIFO order, but a call that cannot wait any
+   * longer takes a lease that is free at that moment.
    * @param limits `timeoutMs: 0` does not wait at all
    * @throws {OperationError} RequestTimeout or SessionExpired
    * @throws {AbortError} if `signal` is aborted
    * @throws {InvalidArgumentError} (as a rejection) if the format is `kazoo` and the node records another count
    */
   acquire(limits: CallOptions = {}): Promise<HeldLock> {
-    return this.recipe.acquire('acquire', limits, async (session, signal, mayWait) => {
+    return this.recipe.acquire('acquire', limits, async (session, waitLimits) => {
+      const { signal, deadline } = waitLimits;
       if (this.isKazoo) await withRetry(session, () => this.recordCount(session, signal), signal);
-      const lease = await (mayWait ? this.waitForLease(session, signal) : this.takeFreeLease(session, signal));
+      const lease = await (deadline.aborted
+        ? this.takeFreeLease(session, waitLimits)
+        : this.waitForLease(session, waitLimits));
       return lease && new HeldLock(new Grant(this.recipe, 'lease', lease));
     });
   }
@@ -114,20 +119,22 @@ export class Semaphore {
     });
   }
 
-  private async waitForLease(session: ZooKeeper, signal: AbortSignal): Promise<LockNode | null> {
-    const mutexNode = await contend(session, this.mutex, signal, true);
+  private async waitForLease(session: ZooKeeper, limits: WaitLimits): Promise<LockNode | null> {
+    const mutexNode = await contend(session, this.mutex, limits);
+    if (!mutexNode) return this.takeFreeLease(session, limits);
     try {
-      if (this.isKazoo) await this.waitForVacancy(session, signal);
-      return await contend(session, this.leases, signal, true);
+      if (this.isKazoo && !(await this.waitForVacancy(session, limits))) return null;
+      return await contend(session, this.leases, limits);
     } finally {
-      mutexNode?.releaseInBackground();
+      mutexNode.releaseInBackground();
     }
   }
 
   /** Skips the mutex, which can be busy while leases are free. The sequence numbers alone decide who gets a lease. */
-  private async takeFreeLease(session: ZooKeeper, signal: AbortSignal): Promise<LockNode | null> {
-    const lease = await contend(session, this.leases, signal, false);
-    if (!lease || !this.isKazoo) return lease;
+  private async takeFreeLease(session: ZooKeeper, limits: WaitLimits): Promise<LockNode | null> {
+    const { signal } = limits;
+    const lease = await contend(session, this.leases, limits);
+    if (!lease) return null;
     try {
       if (await this.isConfirmed(lease, session, signal)) return lease;
     } catch (error) {
@@ -142,17 +149,21 @@ export class Semaphore {
   private async isConfirmed(lease: LockNode, session: ZooKeeper, signal: AbortSignal): Promise<boolean> {
     const { mutex, leases } = this;
     const waiters = await listChildren(session, mutex.directory, signal);
-    if (waiters.some((name) => !name.startsWith('_c_'))) return false;
+    const names = this.sortLeases(await listChildren(session, leases.directory, signal));
     const ownName = lease.path.slice(lease.path.lastIndexOf('/') + 1);
-    return leases.blocker(await listChildren(session, leases.directory, signal), ownName) === null;
+    return names.indexOf(ownName) < this.count - (waiters.some(isKazooNode) ? 1 : 0);
   }
 
   /** kazoo reports every child as a lease holder, so a waiter must not create its node early. */
-  private async waitForVacancy(session: ZooKeeper, signal: AbortSignal): Promise<void> {
+  private waitForVacancy(session: ZooKeeper, limits: WaitLimits): Promise<true | null> {
     const { directory } = this.leases;
-    const hasVacancy = async () => (await listChildren(session, directory, signal)).length < this.count;
-    if (await hasVacancy()) return;
-    for await (const _ of session.changes(directory, { signal })) if (await hasVacancy()) return;
+    return untilDeadline<true>(limits, async (signal, onBlocked) => {
+      const hasVacancy = async () => (await listChildren(session, directory, signal)).length < this.count;
+      if (await hasVacancy()) return true;
+      onBlocked();
+      for await (const _ of session.changes(directory, { signal })) if (await hasVacancy()) break;
+      return true;
+    });
   }
 
   /** kazoo stores the number of leases in their parent, and refuses to run with another number. */
@@ -181,7 +192,10 @@ export class Semaphore {
 
   /** kazoo's leases come first, because kazoo creates only those that it holds. */
   private sortLeases(names: readonly string[]): string[] {
-    const kazooLeases = this.isKazoo ? names.filter((name) => sequenceNumberOf(name, LEASE_NAME) === null) : [];
-    return [...kazooLeases, ...sortBySequence(names, [LEASE_NAME])];
+    const numbered = sortBySequence(names, [LEASE_NAME]);
+    return [...(this.isKazoo ? names : numbered).filter(isKazooNode), ...numbered.filter((name) => !isKazooNode(name))];
   }
 }
+
+/** Curator and Zoowalk use protected creates, in either format. */
+const isKazooNode = (name: string): boolean => !name.startsWith('_c_');

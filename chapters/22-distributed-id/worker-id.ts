@@ -17,6 +17,8 @@ export interface WorkerIdLease {
   readonly number: number;
   /** The ephemeral node that claims the ID. */
   readonly path: string;
+  /** Tells that node from a later claim on the same ID, which may even come from the same session. */
+  readonly czxid: bigint;
 }
 
 /** The delay before retrying when all worker IDs are taken. */
@@ -48,7 +50,8 @@ export async function acquireWorkerId(
     const number = pickRandom(preferred.length > 0 ? preferred : free, random);
     if (number !== null) {
       const path = makePath(directory, String(number));
-      if (await tryCreateEphemeral(client, path, holder)) return { number, path };
+      const czxid = await tryCreateEphemeral(client, path, holder);
+      if (czxid !== null) return { number, path, czxid };
     } else {
       log.warn(`all ${count} worker IDs in ${directory} are taken; waiting for a free one`);
       await new Promise<void>((resolve) => {
@@ -58,10 +61,10 @@ export async function acquireWorkerId(
   }
 }
 
-/** Frees a worker ID, unless it has already passed to another session. The end of the session is not an error. */
-export async function releaseWorkerId(client: ZooKeeper, { path }: WorkerIdLease): Promise<void> {
+/** Frees a worker ID, unless it has already passed to another worker. The end of the session is not an error. */
+export async function releaseWorkerId(client: ZooKeeper, { path, czxid }: WorkerIdLease): Promise<void> {
   try {
-    await withRetry(client, () => deleteOwnNode(client, path, (stat) => stat.ephemeralOwner === client.sessionId));
+    await withRetry(client, () => deleteOwnNode(client, path, (stat) => stat.czxid === czxid));
   } catch (error) {
     if (client.status !== 'lost') throw error;
   }
@@ -70,19 +73,19 @@ export async function releaseWorkerId(client: ZooKeeper, { path }: WorkerIdLease
 const pickRandom = (numbers: readonly number[], random: Random): number | null =>
   numbers.length > 0 ? (numbers[random.integer(numbers.length)] as number) : null;
 
-/** @returns false if another session owns the node */
-async function tryCreateEphemeral(client: ZooKeeper, path: string, holder: string): Promise<boolean> {
+/** @returns the node's czxid, or null if another session owns it */
+async function tryCreateEphemeral(client: ZooKeeper, path: string, holder: string): Promise<bigint | null> {
   let attempts = 0;
-  const create = (): Promise<string> => {
+  const create = async (): Promise<bigint> => {
     attempts++;
-    return client.create(path, holder, { mode: CreateMode.ephemeral });
+    return (await client.createWithStat(path, holder, { mode: CreateMode.ephemeral })).stat.czxid;
   };
   try {
-    await withRetry(client, create);
-    return true;
+    return await withRetry(client, create);
   } catch (error) {
     if (!hasErrorCode(error, ErrorCode.NodeExists)) throw error;
     // An earlier attempt may have succeeded although its reply was lost.
-    return attempts > 1 && (await withRetry(client, () => client.exists(path)))?.ephemeralOwner === client.sessionId;
+    const stat = attempts > 1 ? await withRetry(client, () => client.exists(path)) : null;
+    return stat?.ephemeralOwner === client.sessionId ? stat.czxid : null;
   }
 }

@@ -50,12 +50,14 @@ export class QueueConsumer {
     this.claims = claimsPath(recipe.path);
   }
 
-  /** @returns null if no item is available and `mayWait` is false */
-  async take(session: ZooKeeper, signal: AbortSignal, mayWait: boolean): Promise<QueueItem | null> {
+  /** @param onBlocked called before waiting for an item */
+  async take(session: ZooKeeper, signal: AbortSignal, onBlocked: () => void): Promise<QueueItem> {
     try {
       for (;;) {
         const first = await this.claimNext(session, signal);
-        if (first || !mayWait) return first;
+        if (first) return first;
+        onBlocked();
+        signal.throwIfAborted();
         for await (const event of session.changes(this.recipe.path, { recursive: true, signal })) {
           const item = this.mayMakeItemAvailable(event) ? await this.claimNext(session, signal) : null;
           if (item) return item;

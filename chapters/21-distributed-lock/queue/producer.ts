@@ -40,6 +40,9 @@ export class QueueProducer {
   private batch: readonly PendingPut[] = [];
   /** Stops the work on the next batch. Null while the producer is idle. */
   private controller: AbortController | null = null;
+  /** The `onBlocked` callbacks of the pending puts that have not had to wait for capacity yet. */
+  private readonly unblocked = new Set<() => void>();
+  private isWaitingForCapacity = false;
 
   constructor(recipe: Recipe, maxItems: number | undefined) {
     this.recipe = recipe;
@@ -47,7 +50,8 @@ export class QueueProducer {
     this.maxItems = maxItems;
   }
 
-  async put(entry: NewEntry, writeStatus: WriteStatus, signal: AbortSignal): Promise<void> {
+  /** @param onBlocked called if the put has to wait for capacity */
+  async put(entry: NewEntry, writeStatus: WriteStatus, signal: AbortSignal, onBlocked: () => void): Promise<void> {
     signal.throwIfAborted();
     const promise = new Promise<void>((resolve, reject) => {
       const put = { entry, writeStatus, resolve, reject };
@@ -59,8 +63,10 @@ export class QueueProducer {
         if (this.pending.delete(put) && (this.pending.size === 0 || spoilsBatch)) this.controller?.abort();
       });
     });
+    if (this.isWaitingForCapacity && !this.controller?.signal.aborted) onBlocked();
+    else this.unblocked.add(onBlocked);
     if (this.controller === null) void this.drain();
-    await abortable(promise, signal);
+    await abortable(promise, signal).finally(() => this.unblocked.delete(onBlocked));
   }
 
   private async drain(): Promise<void> {
@@ -130,9 +136,16 @@ export class QueueProducer {
     for (;;) {
       const first = await this.readEntriesStat(session, signal);
       if (this.capacityOf(first) > 0) return first;
-      for await (const _ of session.changes(this.entries, { signal })) {
-        const stat = await this.readEntriesStat(session, signal);
-        if (this.capacityOf(stat) > 0) return stat;
+      for (const onBlocked of this.unblocked) onBlocked();
+      this.unblocked.clear();
+      this.isWaitingForCapacity = true;
+      try {
+        for await (const _ of session.changes(this.entries, { signal })) {
+          const stat = await this.readEntriesStat(session, signal);
+          if (this.capacityOf(stat) > 0) return stat;
+        }
+      } finally {
+        this.isWaitingForCapacity = false;
       }
       // The stream ended because the client was closed. The next request throws the matching error.
     }

@@ -13,7 +13,8 @@ import { runWithLimits, trackWrite, type WriteStatus } from '#21-distributed-loc
 
 /**
  * An item claimed with `Queue.take`. The claim is a lock: releasing it without calling `done()` returns the item to the
- * queue, in its original position.
+ * queue, in its original position. Another consumer may receive the item before `signal` is aborted, so processing must
+ * be idempotent.
  */
 export class QueueItem extends HeldLock {
   /** The data that was passed to `put`. */

@@ -22,3 +22,7 @@ export function withAcl(client: ZooKeeper, acl: readonly ACL[] | undefined): Zoo
     multi: (steps, limits) => client.multi(steps.map(addAcl) as unknown as typeof steps, limits),
   });
 }
+
+/** Returns a view that creates persistent directories. kazoo's recipes check only once that their directory exists. */
+export const withoutContainers = (client: ZooKeeper): ZooKeeper =>
+  clientView(client, { ensurePath: (path, options) => client.ensurePath(path, { signal: options?.signal }) });

@@ -1,4 +1,5 @@
-/** What the lock recipes add to the queue of contenders: acquiring without waiting, and listing the contenders. */
+/** What the lock recipes add to the queue of contenders: giving up at a deadline, and listing the contenders. */
+
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import type { WatchOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
@@ -13,7 +14,8 @@ import {
   sequenceNumberOf,
   sortBySequence,
 } from '#21-distributed-lock/lock-internals.js';
-import { clientView } from '#21-distributed-lock/support/client-view.js';
+import { clientView, withoutContainers } from '#21-distributed-lock/support/client-view.js';
+import { untilDeadline, type WaitLimits } from '#21-distributed-lock/support/deadline.js';
 import type { LockOptions } from '#21-distributed-lock/support/recipe-options.js';
 import { abortable } from '#21-distributed-lock/support/run-with-limits.js';
 
@@ -47,22 +49,16 @@ export function fifoSpec(
 
 /**
  * Like `acquireLock`, but leaves no watch behind except the one on the holder's own node.
- * @returns null if the lock is taken and `mayWait` is false. The contender has then left the queue.
+ * @returns null if the lock is still taken at the deadline. The contender then leaves the queue.
  */
-export async function contend(
-  session: ZooKeeper,
-  spec: ContenderSpec,
-  signal: AbortSignal,
-  mayWait: boolean,
-): Promise<LockNode | null> {
+export async function contend(session: ZooKeeper, spec: ContenderSpec, limits: WaitLimits): Promise<LockNode | null> {
   const childWatchers = new Set<Watcher>();
-  const guarded = withoutStrayWatches(session);
+  const guarded = withoutStrayWatches(spec.keepsDirectory ? withoutContainers(session) : session);
   const view = clientView(guarded, {
     getChildren: (path, options) => {
       if (typeof options?.watch === 'function') childWatchers.add(options.watch);
       return guarded.getChildren(path, options);
     },
-    ensurePath: (path, options) => session.ensurePath(path, spec.keepsDirectory ? { signal } : options),
     // A client that is closing refuses requests before its status is `lost`. The node is deleted with its session.
     delete: (path, version, limits) =>
       session.delete(path, version, limits).catch((error: unknown) => {
@@ -70,7 +66,7 @@ export async function contend(
       }),
   });
   try {
-    return await (mayWait ? acquireLock(view, spec, signal) : acquireIfFree(view, spec, signal));
+    return await acquireByDeadline(view, spec, limits);
   } finally {
     for (const watch of childWatchers) removeWatch(session, spec.directory, watch);
   }
@@ -85,10 +81,12 @@ export function withoutStrayWatches(session: ZooKeeper): ZooKeeper {
     <T>(read: (path: string, options?: WatchOptions) => Promise<T>) =>
     async (path: string, options?: WatchOptions): Promise<T> => {
       const { watch, signal } = options ?? {};
-      if (typeof watch !== 'function' || !signal) return read(path, options);
+      if (typeof watch !== 'function') return read(path, options);
+      // A contender has a status listener, so its watchers need no session events.
+      if (!signal) return read(path, { ...options, once: true });
       signal.throwIfAborted();
       // The client registers a watch, and so can remove it, only if the read runs to completion.
-      const reply = read(path, { watch }).then((result) => {
+      const reply = read(path, { watch, once: true }).then((result) => {
         if (result === null || signal.aborted) removeWatch(session, path, watch);
         return result;
       });
@@ -131,20 +129,27 @@ export async function readContenders(
   return readHolders(session, directory, names, signal);
 }
 
-async function acquireIfFree(session: ZooKeeper, spec: LockSpec, signal: AbortSignal): Promise<LockNode | null> {
-  let isBlocked = false;
-  const blocker: LockSpec['blocker'] = (names, ownName) => {
-    isBlocked = spec.blocker(names, ownName) !== null;
-    return null;
-  };
-  const lockNode = await acquireLock(session, { ...spec, watchesAllChildren: false, blocker }, signal);
-  if (!isBlocked) return lockNode;
+async function acquireByDeadline(session: ZooKeeper, spec: LockSpec, limits: WaitLimits): Promise<LockNode | null> {
+  const { deadline } = limits;
+  let isTooLate = false;
+  const lockNode = await untilDeadline(limits, (signal, onBlocked) => {
+    const blocker: LockSpec['blocker'] = (names, ownName) => {
+      const name = spec.blocker(names, ownName);
+      isTooLate = name !== null && deadline.aborted;
+      if (name === null || isTooLate) return null;
+      onBlocked();
+      return name;
+    };
+    const watchesAllChildren = spec.watchesAllChildren === true && !deadline.aborted;
+    return acquireLock(session, { ...spec, watchesAllChildren, blocker }, signal);
+  });
+  if (!lockNode || !isTooLate) return lockNode;
   // Wait for the deletion, so that this node cannot make a later attempt fail.
-  await abortable(lockNode.release(), signal);
+  await abortable(lockNode.release(), limits.signal);
   return null;
 }
 
 /** This fails harmlessly if the watch has already fired. */
-function removeWatch(session: ZooKeeper, path: string, watch: Watcher): void {
+export function removeWatch(session: ZooKeeper, path: string, watch: Watcher): void {
   session.removeWatches(path, { watch, local: true }).catch(() => {});
 }

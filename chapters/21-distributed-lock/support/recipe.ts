@@ -4,6 +4,7 @@
  *
  * Invariant: an attempt that fails with NoNode or SessionExpired has no lasting effect, so it is safe to repeat.
  */
+
 import type { ACL } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { OperationError } from '#10-client-cnxn/client-errors.js';
@@ -14,6 +15,7 @@ import type { SessionStatus } from '#10-client-cnxn/session/session-status.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { hasErrorCode } from '#13-curator/retry-loop.js';
 import { withAcl } from '#21-distributed-lock/support/client-view.js';
+import { runWithDeadline, type WaitLimits } from '#21-distributed-lock/support/deadline.js';
 import type { RecipeOptions } from '#21-distributed-lock/support/recipe-options.js';
 import { runWithLimits, type WriteStatus } from '#21-distributed-lock/support/run-with-limits.js';
 import type { OptionSchema } from '#runtime/option-validation.js';
@@ -21,8 +23,8 @@ import type { OptionSchema } from '#runtime/option-validation.js';
 /** Like `CALL_OPTIONS`, but a timeout of 0 is valid and means "do not wait for other clients". */
 export const WAIT_OPTIONS: OptionSchema<CallOptions> = { ...CALL_OPTIONS, timeoutMs: milliseconds(0) };
 
-/** @returns null only if `mayWait` is false and the attempt would have to wait for another client */
-export type Acquisition<T> = (session: ZooKeeper, signal: AbortSignal, mayWait: boolean) => Promise<T | null>;
+/** @returns null if another client still blocks the attempt at the deadline */
+export type Acquisition<T> = (session: ZooKeeper, limits: WaitLimits) => Promise<T | null>;
 
 export class Recipe {
   readonly client: ZooKeeper;
@@ -56,17 +58,24 @@ export class Recipe {
     );
   }
 
-  /** Like `run`, for an operation that waits for other clients unless `timeoutMs` is 0. */
+  /** Like `run`, but the timeout limits the wait for other clients, not the first attempt. */
+  async wait<T>(operation: string, options: CallOptions, attempt: Acquisition<T>): Promise<T> {
+    checkOptions(`the options of ${operation}`, options, CALL_OPTIONS);
+    return runWithDeadline(this.client, { operation, path: this.path }, options, (limits) =>
+      this.repeat((session) => attempt(session, limits), limits.signal),
+    );
+  }
+
+  /** Like `wait`, but also accepts a timeout of 0, which waits neither for other clients nor for a connection. */
   async acquire<T>(operation: string, limits: CallOptions, attempt: Acquisition<T>): Promise<T> {
     checkOptions(`the options of ${operation}`, limits, WAIT_OPTIONS);
-    if (limits.timeoutMs !== 0)
-      return this.run(operation, limits, (session, signal) => attempt(session, signal, true)) as Promise<T>;
+    if (limits.timeoutMs !== 0) return this.wait(operation, limits, attempt);
     const call = { operation, path: this.path, isSent: false, outcome: 'notDone' } as const;
     const result = await runWithLimits(this.client, call, { signal: limits.signal }, (callerSignal) => {
       const session = this.withAcl(this.client.currentSession);
       const error = new OperationError(ErrorCode.ConnectionLoss, call, 'the client is not connected');
-      return whileConnected(session, callerSignal, error, (signal) =>
-        restartAfterDeletion(() => attempt(session, signal, false), signal),
+      return whileConnected(this.client, callerSignal, error, (signal) =>
+        restartAfterDeletion(() => attempt(session, { signal, deadline: AbortSignal.abort() }), signal),
       );
     });
     if (result === null) throw new OperationError(ErrorCode.RequestTimeout, call, `${operation} would have to wait`);
@@ -116,19 +125,19 @@ async function restartAfterDeletion<T>(run: () => Promise<T>, signal?: AbortSign
   }
 }
 
-/** Fails with `error` as soon as the session is suspended, instead of waiting for a connection. */
+/** Fails with `error` as soon as the session is suspended or being renewed, instead of waiting for a connection. */
 async function whileConnected<T>(
-  session: ZooKeeper,
+  client: ZooKeeper,
   signal: AbortSignal,
   error: Error,
   run: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   const suspended = new AbortController();
   const check = (status: SessionStatus): void => {
-    if (status === 'suspended') suspended.abort(error);
+    if (status === 'suspended' || (status === 'lost' && client.willRenew)) suspended.abort(error);
   };
-  const unsubscribe = session.onStatus(check);
-  check(session.status);
+  const unsubscribe = client.onStatus(check);
+  check(client.status);
   try {
     return await run(AbortSignal.any([signal, suspended.signal]));
   } catch (failure) {

@@ -13,21 +13,21 @@ export interface WriteStatus {
 
 /**
  * @param operation the operation name to report in errors
- * @param run must settle promptly once its signal is aborted
+ * @param run must settle promptly once its signal is aborted. With `cancel`, it can abort that signal itself.
  * @throws {AbortError | OperationError} (as a rejection) if the caller's signal is aborted, or RequestTimeout
  */
 export async function runWithLimits<T>(
   client: ZooKeeper,
   { operation, path }: { readonly operation: string; readonly path: string },
   limits: CallOptions,
-  run: (signal: AbortSignal, writeStatus: WriteStatus) => Promise<T>,
+  run: (signal: AbortSignal, writeStatus: WriteStatus, cancel: (error: Error) => void) => Promise<T>,
 ): Promise<T> {
   const controller = new AbortController();
   const status: FailedOperation & WriteStatus = { operation, path, isSent: false, outcome: 'notDone' };
   const call: CancelableCall = { status, cleanup: null, cancel: (error) => controller.abort(error) };
   applyCallLimits(call, limits, client.world.clock);
   try {
-    return await run(controller.signal, status);
+    return await run(controller.signal, status, call.cancel);
   } catch (error) {
     if (controller.signal.aborted) throw controller.signal.reason;
     // Report the outcome of the whole operation, not that of the one request that failed.

@@ -167,9 +167,9 @@ export class LockNode {
   }
 
   /**
-   * Tells the holder to stop. It is aborted, for good, before this client's session can expire or its release lets
-   * another client acquire the lock, and when the node is deleted. What happened while the contender was waiting does not
-   * count. The getter's result must be up to date even for the first code that runs after a long process pause.
+   * Tells the holder to stop. It is aborted, for good, at the first sign that this client's session may expire, before its
+   * release lets another client acquire the lock, and when the node is deleted. What happened while the contender was waiting
+   * does not count. The getter's result must be up to date even for the first code that runs after a long process pause.
    *
    * @lab 21.3
    */

@@ -1,0 +1,68 @@
+/**
+ * The `ready` node of a double barrier, as one entering member sees it.
+ *
+ * kazoo's members delete the node as soon as they start to leave, so it can come and go between two of this member's
+ * requests. A watch that is set before the member registers therefore counts its creations.
+ */
+import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
+import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
+import { ANY_VERSION, type ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { hasErrorCode, ignoreNoNode } from '#13-curator/retry-loop.js';
+import { makePath } from '#21-distributed-lock/lock-internals.js';
+import { removeWatch } from '#21-distributed-lock/support/contenders.js';
+
+export const READY_NODE = 'ready';
+
+export class ReadyNode {
+  readonly path: string;
+  private readonly session: ZooKeeper;
+  private readonly watching: Promise<unknown>;
+  private creations = 0;
+
+  constructor(session: ZooKeeper, directory: string) {
+    this.session = session;
+    this.path = makePath(directory, READY_NODE);
+    // No retry: a watch would not report what happened while the client was disconnected.
+    this.watching = session.addWatch(this.path, { watch: this.watch }).catch(() => {});
+  }
+
+  /** Whether the node has been created since the member registered, even if it is gone again. */
+  get wasCreated(): boolean {
+    return this.creations > 0;
+  }
+
+  /** Earlier creations admitted a group without this member. */
+  onRegistered(): void {
+    this.creations = 0;
+  }
+
+  /**
+   * Admits all waiting members.
+   * @param isLeftOver whether an older node exists. It is replaced, because only a creation wakes kazoo's members.
+   */
+  async create(isLeftOver: boolean, signal: AbortSignal): Promise<void> {
+    const { session, path } = this;
+    const replacement: Step[] = [
+      { op: 'delete', path },
+      { op: 'create', path },
+    ];
+    if (isLeftOver && (await session.multi(replacement, { signal }).catch(ignoreNoNode))) return;
+    try {
+      await session.create(path, '', { signal });
+    } catch (error) {
+      if (hasErrorCode(error, ErrorCode.NodeExists)) return;
+      throw error;
+    }
+    // A kazoo member was faster and is already leaving. It would take the new node for a member, and wait for it.
+    if (this.creations > 1) await session.delete(path, ANY_VERSION, { signal }).catch(ignoreNoNode);
+  }
+
+  stopWatching(): void {
+    void this.watching.then(() => removeWatch(this.session, this.path, this.watch));
+  }
+
+  private readonly watch: Watcher = ({ type }) => {
+    if (type === 'NodeCreated') this.creations++;
+  };
+}
