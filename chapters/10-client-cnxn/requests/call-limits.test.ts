@@ -53,7 +53,7 @@ describe('an abort signal', () => {
     expect(fixture.observed).toEqual(['SyncConnected', 'a aborted, unknown', 'b ok']);
   });
 
-  test('has its listener removed when the reply arrives', async () => {
+  test('has one listener for all of its requests, until the last reply arrives', async () => {
     const fixture = new ClientFixture();
     const { zk } = await fixture.connectedPair({
       onRequest: (connection, { xid }) => replyWithData(connection, xid, ''),
@@ -62,7 +62,7 @@ describe('an abort signal', () => {
     const listeners = new Set<unknown>();
     signal.addEventListener = (_: string, listener: unknown) => void listeners.add(listener);
     signal.removeEventListener = (_: string, listener: unknown) => void listeners.delete(listener);
-    const read = zk.getData('/a', { signal });
+    const read = Promise.all([zk.getData('/a', { signal }), zk.getData('/b', { signal })]);
     expect(listeners.size).toBe(1);
     await fixture.simulation.settle(read);
     expect(listeners.size).toBe(0);

@@ -3,6 +3,7 @@
 import type { Clock, World } from '#00-introduction/world.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { AbortError, type FailedOperation, OperationError } from '#10-client-cnxn/client-errors.js';
+import { onAbort } from '#runtime/on-abort.js';
 import { integerInRange, type OptionSchema, type OptionValidator } from '#runtime/option-validation.js';
 import { similarName } from '#runtime/spelling.js';
 
@@ -75,10 +76,10 @@ export function applyCallLimits(call: CancelableCall, { signal, timeoutMs }: Cal
     call.cancel(new OperationError(ErrorCode.RequestTimeout, call.status, reason));
   };
   const timer = timeoutMs === undefined ? null : clock.schedule(timeoutMs, expire);
-  signal?.addEventListener('abort', abort);
+  const unsubscribe = signal && onAbort(signal, abort);
   call.cleanup = () => {
     timer?.cancel();
-    signal?.removeEventListener('abort', abort);
+    unsubscribe?.();
   };
 }
 

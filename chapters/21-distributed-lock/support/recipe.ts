@@ -18,7 +18,7 @@ import { withAcl } from '#21-distributed-lock/support/client-view.js';
 import { runWithDeadline, type WaitLimits } from '#21-distributed-lock/support/deadline.js';
 import type { RecipeOptions } from '#21-distributed-lock/support/recipe-options.js';
 import { runWithLimits, type WriteStatus } from '#21-distributed-lock/support/run-with-limits.js';
-import type { OptionSchema } from '#runtime/option-validation.js';
+import { isOptionsObject, type OptionSchema } from '#runtime/option-validation.js';
 
 /** Like `CALL_OPTIONS`, but a timeout of 0 is valid and means "do not wait for other clients". */
 export const WAIT_OPTIONS: OptionSchema<CallOptions> = { ...CALL_OPTIONS, timeoutMs: milliseconds(0) };
@@ -105,7 +105,7 @@ export async function nullOnTimeout<Options extends CallOptions, T>(
   acquire: (options: Options) => Promise<T>,
 ): Promise<T | null> {
   // Anything but an object is passed on unchanged, for `acquire` to reject.
-  const isObject = typeof options === 'object' && options !== null;
+  const isObject = isOptionsObject(options);
   try {
     return await acquire(isObject ? { ...options, timeoutMs: options.timeoutMs ?? 0 } : options);
   } catch (error) {
