@@ -2,11 +2,10 @@
  * A service instance's entry in the registry: a `PersistentNode` that holds the instance as JSON. It is ephemeral, so
  * it disappears when the process dies.
  */
-import { Buffer } from 'node:buffer';
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { PersistentNode } from '#13-curator/nodes/persistent-node.js';
-import { type ServiceInstance, serializeInstance } from '#23-load-balancing/service-instance.js';
+import { deserializeInstance, type ServiceInstance, serializeInstance } from '#23-load-balancing/service-instance.js';
 import { aBoolean, type OptionSchema } from '#runtime/option-validation.js';
 
 /** The fields of an instance that can change while it is registered. */
@@ -30,18 +29,22 @@ export class Registration implements AsyncDisposable {
   /** The path of the instance's ephemeral node. */
   readonly path: string;
   private readonly node: PersistentNode;
-  private desired: ServiceInstance;
+  private requested: { readonly instance: ServiceInstance; readonly json: string };
 
   /** @internal */
   constructor(node: PersistentNode, instance: ServiceInstance) {
     this.node = node;
     this.path = node.path;
-    this.desired = instance;
+    this.requested = { instance, json: String(node.data) };
   }
 
   /** The instance as it is published, including an update that is still being written. */
   get instance(): ServiceInstance {
-    return this.desired;
+    const { data } = this.node;
+    // The node falls back to earlier data if the server refuses an update.
+    return String(data) === this.requested.json
+      ? this.requested.instance
+      : (deserializeInstance(data) as ServiceInstance);
   }
 
   /**
@@ -53,20 +56,15 @@ export class Registration implements AsyncDisposable {
    * await registration.update({ enabled: false }, { timeoutMs: 2000 }); // drain: no new calls
    * ```
    * @throws {InvalidArgumentError} if a field is invalid
+   * @throws {OperationError} NodeExists if a later registration has taken over the ID; see `PersistentNode.setData`
    */
   async update(changes: InstanceChanges, limits: CallOptions = {}): Promise<void> {
     checkOptions('the instance changes', changes, INSTANCE_CHANGES);
-    const before = this.desired;
+    const before = this.instance;
     const { payload = before.payload, enabled = before.enabled } = changes;
     const instance = { ...before, payload, enabled };
-    const data = Buffer.from(serializeInstance(instance));
-    this.desired = instance;
-    try {
-      await this.node.setData(data, limits);
-    } catch (error) {
-      if (this.desired === instance && !this.node.data?.equals(data)) this.desired = before;
-      throw error;
-    }
+    this.requested = { instance, json: serializeInstance(instance) };
+    await this.node.setData(this.requested.json, limits);
   }
 
   /**

@@ -95,8 +95,7 @@ export class GroupMember extends CachedList<Member> implements AsyncDisposable {
 
   /** Replaces this member's data; see `PersistentNode.setData`. */
   async setData(data: Data, limits: CallOptions = {}): Promise<void> {
-    await this.node.setData(data, limits);
-    this.recompute();
+    await this.node.setData(data, limits).finally(() => this.recompute());
   }
 
   /** Leaves the group and stops watching it; see `PersistentNode.close`. */

@@ -2,8 +2,8 @@
  * An ephemeral node that is created again whenever it disappears, so that it exists for as long as its process does.
  *
  * Invariant: while the process is alive and can reach ZooKeeper, the node exists and the latest data has been written
- * to it. When a session is lost, its node is either deleted or lingers for a while. In both cases the next session
- * creates its own.
+ * to it, unless a successor has the path. When a session is lost, its node is either deleted or lingers for a while. In
+ * both cases the next session creates its own.
  *
  * @apache curator.PersistentNode
  */
@@ -23,7 +23,8 @@ import {
 } from '#10-client-cnxn/requests/request-arguments.js';
 import { runInSessions, type SessionProvider } from '#10-client-cnxn/session/session-renewal.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { NodeWriter } from '#13-curator/nodes/node-writer.js';
+import { NodeClaim } from '#13-curator/nodes/node-claim.js';
+import { NodeWriter, type Revision, type WriteResult } from '#13-curator/nodes/node-writer.js';
 import { hasErrorCode, withRetry } from '#13-curator/retry-loop.js';
 import { Emitter } from '#runtime/emitter.js';
 import type { OptionSchema, OptionValidator } from '#runtime/option-validation.js';
@@ -61,6 +62,8 @@ export const NAME_OPTION: OptionValidator = {
   expected: 'a non-empty string without a slash',
   matches: (value) => typeof value === 'string' && /^[^/]+$/.test(value),
 };
+const TAKEN_OVER =
+  'another process has taken over this node, or this one has opened it again; waiting until the path is free';
 const PERSISTENT_NODE_OPTIONS: OptionSchema<PersistentNodeOptions> = {
   mode: {
     expected: 'CreateMode.ephemeral or CreateMode.ephemeralSequential',
@@ -71,7 +74,8 @@ const PERSISTENT_NODE_OPTIONS: OptionSchema<PersistentNodeOptions> = {
 
 /**
  * Creates an ephemeral node, and creates it again whenever it is deleted. With `renewSession`, it does so in each new
- * session too. Missing parents are created as containers, and an existing node at the path is replaced.
+ * session too. Missing parents are created as containers, and an existing node at the path is replaced. If a later
+ * call takes the path over, in this process or another, this node waits until the path is free.
  * @returns the node, once it exists. If the call fails, the node does not stay.
  * @example
  * ```ts
@@ -100,11 +104,14 @@ export class PersistentNode extends Emitter<PersistentNodeEvents> implements Asy
   private readonly sessions: SessionProvider;
   private readonly writer: NodeWriter;
   private readonly stopController = new AbortController();
+  private readonly claim: NodeClaim;
+  private desired: Revision;
   /** The data to fall back to if the server refuses newer data. */
-  private acceptedData: Buffer | null;
-  private lastPublish: Promise<void> = Promise.resolve();
+  private accepted: Revision;
+  private hasYielded = false;
+  private lastPublish: Promise<unknown> = Promise.resolve();
   /** A publish that has not started yet, which further changes can share. */
-  private queuedPublish: Promise<void> | null = null;
+  private queuedPublish: Promise<WriteResult> | null = null;
   private closing: { readonly deleted: Promise<void>; readonly wasConnected: boolean } | null = null;
 
   /** @internal */
@@ -117,9 +124,11 @@ export class PersistentNode extends Emitter<PersistentNodeEvents> implements Asy
   ) {
     super(sessions.world.log);
     this.sessions = sessions;
-    this.acceptedData = copyOf(toDataBuffer(data));
+    this.desired = { data: copyOf(toDataBuffer(data)) };
+    this.accepted = this.desired;
+    this.claim = new NodeClaim(sessions, () => void this.restore(sessions.currentSession));
     const { signal } = this.stopController;
-    this.writer = new NodeWriter({ path, data: this.acceptedData, acl: acl && checkedAcl(acl), isSequential, signal });
+    this.writer = new NodeWriter({ path, claim: this.claim, acl: acl && checkedAcl(acl), isSequential, signal });
   }
 
   /** The node's actual path, which never changes. */
@@ -129,7 +138,7 @@ export class PersistentNode extends Emitter<PersistentNodeEvents> implements Asy
 
   /** The data that the node is created with, including a `setData` that is still being written. */
   get data(): Buffer | null {
-    return this.writer.data;
+    return this.desired.data;
   }
 
   /**
@@ -150,9 +159,11 @@ export class PersistentNode extends Emitter<PersistentNodeEvents> implements Asy
   }
 
   /**
-   * Replaces the node's data, now and whenever the node is created again. Does nothing after `close`.
+   * Replaces the node's data, now and whenever the node is created again. Resolves once this data, or that of a later
+   * call, has been written. Does nothing after `close`.
    * @param limits end only the wait: the data is still written once a server is reachable
    * @throws {OperationError} (as a rejection) if the server refuses the data, in which case the earlier data stays
+   * @throws {OperationError} NodeExists if a successor has the path. The data is kept for when the path is free.
    * @throws {AbortError} if `close` is called while no server is reachable
    */
   async setData(data: Data, limits: CallOptions = {}): Promise<void> {
@@ -161,13 +172,15 @@ export class PersistentNode extends Emitter<PersistentNodeEvents> implements Asy
     if (this.closing) return;
     const call = { operation: 'setData', path: this.path, isSent: false, outcome: 'notDone' } as const;
     if (this.stopController.signal.aborted) throw new OperationError(ErrorCode.SessionExpired, call);
-    await withinLimits(this.sessions.world, call, limits, () => {
-      this.writer.data = buffer;
+    const result = await withinLimits(this.sessions.world, call, limits, () => {
+      this.desired = { data: buffer };
       // The deletion supersedes a write that it overtakes.
       return this.publish().catch((error: unknown) => {
         if (!this.closing?.wasConnected) throw error;
       });
     });
+    if (result === 'yielded')
+      throw new OperationError(ErrorCode.NodeExists, { ...call, outcome: 'unknown' }, TAKEN_OVER);
   }
 
   /**
@@ -192,7 +205,10 @@ export class PersistentNode extends Emitter<PersistentNodeEvents> implements Asy
 
   private beginClose(): Promise<void> {
     if (this.closing) return this.closing.deleted;
-    const deleted = this.lastPublish.catch(() => {}).then(() => this.writer.deleteNode());
+    const deleted = this.lastPublish
+      .catch(() => {})
+      .then(() => this.writer.deleteNode())
+      .finally(() => this.claim.release());
     // A caller whose signal is already aborted never sees the result.
     deleted.catch(() => {});
     this.closing = { deleted, wasConnected: this.sessions.status === 'connected' };
@@ -203,6 +219,7 @@ export class PersistentNode extends Emitter<PersistentNodeEvents> implements Asy
   private stop(error: unknown): void {
     if (this.stopController.signal.aborted) return;
     this.stopController.abort();
+    if (!this.closing) this.claim.release();
     if (error && this.sessions.state !== 'Closed') this.report(`stopped maintaining ${this.path}`, error);
     this.emit('close');
   }
@@ -215,42 +232,49 @@ export class PersistentNode extends Emitter<PersistentNodeEvents> implements Asy
   private maintainNode(): Promise<void> {
     const { signal } = this.stopController;
     const inSession = async (session: ZooKeeper): Promise<void> => {
-      for await (const _ of session.changes(this.path, { signal })) {
-        await this.publish().catch((error: unknown) => {
-          // The loop itself reports the end of the session. After any other error, the next event is another chance.
-          const isEnding = signal.aborted || session.status === 'lost' || hasErrorCode(error, ErrorCode.SessionExpired);
-          if (!isEnding) this.report(`cannot restore ${this.path}`, error);
-        });
-      }
+      for await (const _ of session.changes(this.path, { signal })) await this.restore(session);
     };
     return runInSessions(this.sessions, inSession, signal);
   }
 
+  private async restore(session: ZooKeeper): Promise<void> {
+    const { signal } = this.stopController;
+    await this.publish().catch((error: unknown) => {
+      // `maintainNode` reports the end of the session. After any other error, the next event is another chance.
+      const isEnding = signal.aborted || session.status === 'lost' || hasErrorCode(error, ErrorCode.SessionExpired);
+      if (!isEnding) this.report(`cannot restore ${this.path}`, error);
+    });
+  }
+
   /** Publishes are serialized because each reads the node before it writes. */
-  private publish(): Promise<void> {
+  private publish(): Promise<WriteResult> {
     this.queuedPublish ??= this.lastPublish.catch(() => {}).then(() => this.write());
     this.lastPublish = this.queuedPublish;
     return this.queuedPublish;
   }
 
-  private async write(): Promise<void> {
-    const { writer } = this;
+  private async write(): Promise<WriteResult> {
     const { signal } = this.stopController;
     this.queuedPublish = null;
-    let { data } = writer;
-    const inSession = (session: ZooKeeper): Promise<boolean> => {
-      const attempt = (): Promise<boolean> => {
-        data = writer.data;
-        return writer.writeNode(session, data);
+    const requested = this.desired;
+    let sent = requested;
+    const inSession = (session: ZooKeeper): Promise<WriteResult> => {
+      const attempt = (): Promise<WriteResult> => {
+        sent = this.desired;
+        return this.writer.writeNode(session, sent);
       };
       return withRetry(session, attempt, signal);
     };
     try {
-      const isCreated = await runInSessions(this.sessions, inSession, signal);
-      this.acceptedData = data;
-      if (isCreated) this.emit('created', this.path);
+      const result = await runInSessions(this.sessions, inSession, signal);
+      if (result !== 'yielded') this.accepted = sent;
+      else if (!this.hasYielded) this.sessions.world.log.warn(`${this.path}: ${TAKEN_OVER}`);
+      this.hasYielded = result === 'yielded';
+      if (result === 'created') this.emit('created', this.path);
+      return result;
     } catch (error) {
-      if (writer.data === data) writer.data = this.acceptedData;
+      // Later data has its own publish, which would otherwise report success for the earlier data.
+      if (this.desired === requested) this.desired = this.accepted;
       throw error;
     }
   }
