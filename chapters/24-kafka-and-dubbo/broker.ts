@@ -8,7 +8,7 @@
  */
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { hasErrorCode } from '#13-curator/retry-loop.js';
+import { hasErrorCode, withRetry } from '#13-curator/retry-loop.js';
 import { RenewingSession } from '#23-load-balancing/renewing-session.js';
 import { Controller, type LeaderAndIsrRequest, type RequestSender } from '#24-kafka-and-dubbo/controller.js';
 import { becomeController } from '#24-kafka-and-dubbo/controller-election.js';
@@ -106,10 +106,8 @@ export class Broker {
       ]);
       await new Promise<void>((onCreated, reject) => {
         const data = encodeBroker(this.options, client.world.clock.wallMs());
-        maintainEphemeralNode(client, { path: brokerPath(id), data, signal: sessionScope.signal, onCreated }).then(
-          onCreated,
-          reject,
-        );
+        const node = { path: brokerPath(id), data, signal: sessionScope.signal, onCreated };
+        withRetry(client, () => maintainEphemeralNode(client, node), node.signal).then(onCreated, reject);
       });
       for (;;) {
         const term = await becomeController(client, id);

@@ -48,8 +48,8 @@ async function tryElect(client: ZooKeeper, brokerId: number): Promise<Controller
     if (controller.ephemeralOwner !== client.sessionId) return null;
     // We won earlier, but the reply was lost. The epoch is ours only if the same transaction wrote both nodes.
     if (controller.czxid === stat.mzxid) return { epoch: lastEpoch, version: stat.version };
-    await client.delete(CONTROLLER_PATH);
-    return null;
+    await resign(client, stat.version);
+    return tryElect(client, brokerId);
   }
   const epoch = lastEpoch + 1;
   const json = encodeController(brokerId, client.world.clock.wallMs());
@@ -65,5 +65,17 @@ async function tryElect(client: ZooKeeper, brokerId: number): Promise<Controller
     // There is no controller, but our read of the epoch was stale.
     await client.sync(CONTROLLER_EPOCH_PATH);
     return tryElect(client, brokerId);
+  }
+}
+
+/** Deletes `/controller`, unless the epoch has changed, in which case the node may be a successor's. */
+async function resign(client: ZooKeeper, epochVersion: number): Promise<void> {
+  try {
+    await client.multi([
+      { op: 'check', path: CONTROLLER_EPOCH_PATH, version: epochVersion },
+      { op: 'delete', path: CONTROLLER_PATH },
+    ]);
+  } catch (error) {
+    if (!hasErrorCode(error, ErrorCode.BadVersion) && !hasErrorCode(error, ErrorCode.NoNode)) throw error;
   }
 }

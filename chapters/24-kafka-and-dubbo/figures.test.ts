@@ -116,8 +116,8 @@ test('the timeline of a paused controller', async () => {
         ?.replace(',', ''),
     ),
   );
-  expect(((rightMs ?? 0) - (wrongMs ?? 0)) / 50).toBeCloseTo(1, 0);
-  expect(TEXT.prose).toContain('about 50 ms later in this run');
+  expect(((rightMs ?? 0) - (wrongMs ?? 0)) / 50).toBeCloseTo(7, 0);
+  expect(TEXT.prose).toContain('about 350 ms later in this run');
 });
 
 test('the cost of a broker crash', async () => {
