@@ -3,7 +3,9 @@
  */
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
+import { openPersistentNode } from '#13-curator/nodes/persistent-node.js';
 import { openCache } from '#13-curator/tree-cache.js';
+import { FAST_CONTAINER_CLEANUP, untilDeleted } from '#testing/clients/container-cleanup.node.js';
 import { describeServers, describeWithPeers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { spawnCurator } from '#testing/peers/curator.node.js';
 import { spawnKazoo } from '#testing/peers/kazoo.node.js';
@@ -33,9 +35,9 @@ sys.stdin.readline()
 
 describeWithPeers([peers.curator, peers.kazoo], 'the Curator, kazoo and Zoowalk caches', () => {
   describeServers('on', (server) => {
-    const running = useSharedServer(server);
+    const running = useSharedServer(server, FAST_CONTAINER_CLEANUP);
 
-    test('converge on the same contents', async () => {
+    test('converge on the same contents, also after the container cleanup', async () => {
       await using client = await connect(`127.0.0.1:${running.port}`);
       await client.ensurePath('/services');
       await client.create('/services/billing', 'host-7');
@@ -58,6 +60,13 @@ describeWithPeers([peers.curator, peers.kazoo], 'the Curator, kazoo and Zoowalk 
       await client.deleteRecursive('/services/billing');
       await waitForAllCaches('/services,');
       expect([...cache.keys()]).toEqual(['/services']);
+      await client.delete('/services');
+      for (const round of ['1', '2', '3']) {
+        const node = await openPersistentNode(client, '/services/w', round);
+        await waitForAllCaches(`/services, /services/w,${round}`);
+        await node.close();
+        await untilDeleted(client, '/services');
+      }
     });
   });
 });

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import type { Balancer } from '#23-load-balancing/balancer.js';
 import { openDiscovery } from '#23-load-balancing/service-discovery.js';
+import { FAST_CONTAINER_CLEANUP, untilDeleted } from '#testing/clients/container-cleanup.node.js';
 import { describeServers, describeWithPeers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 import { spawnCurator } from '#testing/peers/curator.node.js';
@@ -10,17 +11,28 @@ import { spawnKazoo } from '#testing/peers/kazoo.node.js';
 import { peers } from '#testing/peers/peers.node.js';
 import { HANG_TIMEOUT_MS } from '#testing/processes/child-process.node.js';
 
-/** Registers an instance, then prints all instances for each line on stdin. */
+/**
+ * Registers an instance, and prints all instances on the first line of stdin. Each further line registers an instance of
+ * `billing`, unregisters it, or lists the IDs to wait for in that service's provider.
+ */
 const curatorProgram = `
     var discovery = org.apache.curator.x.discovery.ServiceDiscoveryBuilder.builder(Object.class)
         .client(client).basePath("/services").build();
     discovery.start();
     discovery.registerService(org.apache.curator.x.discovery.ServiceInstance.builder()
         .name("payout").id("j").address("10.0.0.9").port(8080).payload("from Java").build());
-    while (in.readLine() != null) {
-        for (var i : discovery.queryForInstances("payout"))
-            System.out.println(i.getId() + " " + i.getAddress() + " " + i.getPort() + " " + i.getPayload() + " " + i.isEnabled());
-        System.out.println("that is all");
+    in.readLine();
+    for (var i : discovery.queryForInstances("payout"))
+        System.out.println(i.getId() + " " + i.getAddress() + " " + i.getPort() + " " + i.getPayload() + " " + i.isEnabled());
+    var billing = org.apache.curator.x.discovery.ServiceInstance.builder().name("billing").id("k").address("k").build();
+    var provider = discovery.serviceProviderBuilder().serviceName("billing").build();
+    provider.start();
+    System.out.println("that is all");
+    for (String line; (line = in.readLine()) != null; System.out.println("done")) {
+        if (line.equals("register")) discovery.registerService(billing);
+        else if (line.equals("unregister")) discovery.unregisterService(billing);
+        else while (!String.join(" ", provider.getAllInstances().stream().map(i -> i.getId()).sorted().toList()).equals(line))
+            Thread.sleep(10);
     }
 `;
 /** Creates an instance node manually and prints the contents of all instance nodes. */
@@ -38,9 +50,9 @@ sys.stdin.readline()
 
 describeWithPeers([peers.curatorDiscovery, peers.kazoo], 'services shared with Curator and kazoo', () => {
   describeServers('on', (server) => {
-    const running = useSharedServer(server);
+    const running = useSharedServer(server, FAST_CONTAINER_CLEANUP);
 
-    test('each client sees the instances of all three', async () => {
+    test('each client sees the instances of all three, also after the container cleanup', async () => {
       await using discovery = await openDiscovery(() => connect(`127.0.0.1:${running.port}`), '/services');
       const registration = await discovery.register({
         name: 'payout',
@@ -70,6 +82,21 @@ describeWithPeers([peers.curatorDiscovery, peers.kazoo], 'services shared with C
       await registration.update({ enabled: false });
       curator.sendLine('who is there?');
       expect(await curator.waitFor(/all\n/)).toContain('10.0.0.7:8080 10.0.0.7 8080 {version=2} false\n');
+
+      await using admin = await connect(`127.0.0.1:${running.port}`);
+      const billing = await discovery.find('billing');
+      const tell = (line: string): Promise<string> => {
+        curator.sendLine(line);
+        return curator.waitFor(/done\n/);
+      };
+      for (const round of [1, 2, 3]) {
+        if (round === 2) await tell('register');
+        const ours = await discovery.register({ name: 'billing', address: `n${round}` });
+        if (round !== 2) await tell('register');
+        await Promise.all([tell(`k n${round}`), waitForInstances(billing, 'k', `n${round}`)]);
+        await Promise.all([tell('unregister'), ours.close()]);
+        await untilDeleted(admin, '/services/billing');
+      }
       proves('RE-25');
     });
   });

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/connect.node.js';
 import { joinGroup } from '#13-curator/nodes/group-member.js';
+import { FAST_CONTAINER_CLEANUP, untilDeleted } from '#testing/clients/container-cleanup.node.js';
 import { expireSession } from '#testing/clients/expire-session.node.js';
 import { describeServers, describeWithPeers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
@@ -9,44 +10,54 @@ import { spawnCurator } from '#testing/peers/curator.node.js';
 import { peers } from '#testing/peers/peers.node.js';
 import { HANG_TIMEOUT_MS } from '#testing/processes/child-process.node.js';
 
-/** For each line on stdin, waits until the members are the ones that it lists. Leaves the group on `leave`. */
+/** Joins on `join`, and leaves on `leave`. For each line in between, waits until the members are the ones it lists. */
 const curatorProgram = `
-    var group = new org.apache.curator.framework.recipes.nodes.GroupMember(client, "/workers", "java", "j".getBytes());
-    group.start();
-    for (String line; !(line = in.readLine()).equals("leave"); ) {
-      for (;; Thread.sleep(10)) {
-        var members = group.getCurrentMembers().entrySet().stream().map(m -> m.getKey() + "=" + new String(m.getValue()));
-        if (String.join(" ", members.sorted().toList()).equals(line)) break;
+    while (in.readLine() != null) {
+      var group = new org.apache.curator.framework.recipes.nodes.GroupMember(client, "/workers", "java", "j".getBytes());
+      group.start();
+      for (String line; !(line = in.readLine()).equals("leave"); ) {
+        for (;; Thread.sleep(10)) {
+          var members = group.getCurrentMembers().entrySet().stream().map(m -> m.getKey() + "=" + new String(m.getValue()));
+          if (String.join(" ", members.sorted().toList()).equals(line)) break;
+        }
+        System.out.println("saw " + line + ";");
       }
-      System.out.println("saw " + line + ";");
+      group.close();
     }
-    group.close();
-    in.readLine();
 `;
 
 describeWithPeers([peers.curator], 'a group shared with Curator', () => {
   describeServers('on', (server) => {
-    const running = useSharedServer(server);
+    const running = useSharedServer(server, FAST_CONTAINER_CLEANUP);
 
-    test('both members see each other, also after an expiry', async () => {
+    test('both members see each other, also after an expiry and after the container cleanup', async () => {
       const servers = `127.0.0.1:${running.port}`;
       await using client = await connect(servers, { renewSession: true, retryDelayMs: 10 });
-      await using group = await joinGroup(client, '/workers', 'node', { data: '1' });
       await using curator = spawnCurator(running.port, curatorProgram);
-      const members = (): string => Array.from(group.members, (entry) => entry.join('=')).join(' ');
-      const expectBoth = async (expected: string): Promise<void> => {
-        curator.sendLine(expected);
-        await curator.waitFor(new RegExp(`saw ${expected};`));
-        await expect.poll(members, { timeout: HANG_TIMEOUT_MS }).toBe(expected);
-      };
-      await expectBoth('java=j node=1');
-      const { sessionId } = client;
-      await expireSession(servers, client);
-      await group.setData('2');
-      expect(client.sessionId).not.toBe(sessionId);
-      await expectBoth('java=j node=2');
-      curator.sendLine('leave');
-      await expect.poll(members, { timeout: HANG_TIMEOUT_MS }).toBe('node=2');
+      for (const first of ['node', 'java', 'node']) {
+        if (first === 'java') {
+          curator.sendLine('join');
+          await expect.poll(() => client.exists('/workers/java'), { timeout: HANG_TIMEOUT_MS }).not.toBeNull();
+        }
+        await using group = await joinGroup(client, '/workers', 'node', { data: '1' });
+        if (first === 'node') curator.sendLine('join');
+        const members = (): string => Array.from(group.members, (entry) => entry.join('=')).join(' ');
+        const expectBoth = async (expected: string): Promise<void> => {
+          curator.sendLine(expected);
+          await curator.waitFor(new RegExp(`saw ${expected};`));
+          await expect.poll(members, { timeout: HANG_TIMEOUT_MS }).toBe(expected);
+        };
+        await expectBoth('java=j node=1');
+        const { sessionId } = client;
+        if (first === 'java') await expireSession(servers, client);
+        await group.setData('2');
+        expect(client.sessionId !== sessionId).toBe(first === 'java');
+        await expectBoth('java=j node=2');
+        curator.sendLine('leave');
+        await expect.poll(members, { timeout: HANG_TIMEOUT_MS }).toBe('node=2');
+        await group.close();
+        await untilDeleted(client, '/workers');
+      }
       proves('RE-23');
     });
   });
