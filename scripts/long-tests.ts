@@ -39,9 +39,8 @@ export const longTests: Readonly<Record<string, readonly string[]>> = {
   'separate processes and real timeouts': [
     'chapters/{08,09,10,15,16,25}-*/conformance.test.ts',
     'chapters/08-cluster-startup/peer-process.node.test.ts',
-    'chapters/10-client-cnxn/process-keep-alive.test.ts',
-    'chapters/13-curator/nodes/takeover-conformance.test.ts',
     'chapters/10-client-cnxn/{process-keep-alive,session/state-table}.test.ts',
+    'chapters/13-curator/nodes/takeover-conformance.test.ts',
     'chapters/23-load-balancing/discovery-exit.test.ts',
     'chapters/25-production-ensemble/{restarts.node,rolling-restart}.test.ts',
     'chapters/26-monitoring/{admin/admin-server,memory/memory-monitor}.node.test.ts',

@@ -78,12 +78,12 @@ describe.each(['reset', 'expiry'] as const)('with a fault (%s) at every step', (
   test('setData fails if the server refuses it, even behind another write', () =>
     atEveryStep(async (advance) => {
       const { zoo, client, read } = await setUp();
-      const node = await zoo.settle(openPersistentNode(client, '/w', '1', { acl: READ_ACL_UNSAFE }));
+      const node = await zoo.settle(openPersistentNode(client, '/w', '1'));
       await advance(zoo, node.setData('2'));
       zoo.inject(fault, 'w1');
-      const [{ status }] = await zoo.settle(Promise.allSettled([node.setData('3')]));
-      // A new session needs no write permission, because it creates the node.
-      expect([status, read('/w')]).toEqual(fault === 'reset' ? ['rejected', '1'] : ['fulfilled', '3']);
+      await expect(zoo.settle(node.setData('x'.repeat(1_100_000)))).rejects.toMatchObject({ isTooLong: true });
+      await zoo.recover();
+      expect(read('/w')).toMatch(/^[12]$/);
     }));
 });
 

@@ -4,6 +4,7 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { READ_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { openPersistentNode } from '#13-curator/nodes/persistent-node.js';
+import { sleep } from '#13-curator/retry.js';
 import { atEveryStep, FAULTS, FaultyServer } from '#testing/fixtures/faulty-server.js';
 import { NODE_PATH, NODE_RECIPES, type NodeRecipe, valueIn } from '#testing/fixtures/node-recipes.js';
 
@@ -161,4 +162,17 @@ test.each([
   const client = await zoo.settle(zoo.connect('c'));
   await zoo.settle(openPersistentNode(client, NODE_PATH, 'x'.repeat(600_000), options));
   expect(await zoo.settle(client.exists(NODE_PATH))).toMatchObject({ version, dataLength: 600_000 });
+});
+
+test('an earlier handle gets the path back even if it sees the deletion long before the close completes', async () => {
+  const { zoo, history } = await setUp();
+  const client = await zoo.settle(zoo.connect('c', { renewSession: false }));
+  await zoo.settle(openPersistentNode(client, NODE_PATH, 'x1'));
+  const second = await zoo.settle(openPersistentNode(client, NODE_PATH, 'y1'));
+  const deleteNode = client.delete.bind(client);
+  // Stands for the backoff after a lost reply.
+  client.delete = (path, version) => deleteNode(path, version).then(() => sleep(client.world, 100));
+  await zoo.settle(second.close());
+  await zoo.recover();
+  expect(history()).toBe('x1 y1 - x1');
 });
