@@ -542,6 +542,14 @@ export class ZooKeeper extends Emitter<ClientEvents> {
   }
 
   /**
+   * Like `onStatus`, for every change of `state`.
+   * @internal
+   */
+  onState(listener: (state: KeeperStateName) => void): () => void {
+    return onState(this.source, listener);
+  }
+
+  /**
    * Calls `listener` when the client is closed or has lost its last session.
    * @returns a function that removes the listener
    * @internal

@@ -78,6 +78,12 @@ export class TreeReader implements TreeSource {
     } catch (error) {
       if (!hasErrorCode(error, ErrorCode.Unimplemented)) throw error;
       this.usesOneShotWatches = true;
+      // A `once` watcher does not learn of a reconnect.
+      if (!this.isClosed)
+        signal.addEventListener(
+          'abort',
+          client.onState((state) => onEvent({ type: 'None', state, path: null })),
+        );
     }
     onEvent({ type: 'None', state: client.state, path: null });
   }
@@ -102,7 +108,7 @@ export class TreeReader implements TreeSource {
   async readChildren(path: string, { stat }: CachedNode): Promise<readonly string[] | undefined> {
     if (this.levelsBelow(path) === 0 || stat.numChildren === 0) return [];
     const result = await this.throttledRead(() =>
-      this.client.getChildren(path, { watch: this.usesOneShotWatches && this.onEvent }),
+      this.client.getChildren(path, { watch: this.usesOneShotWatches && this.onEvent, once: true }),
     );
     if (this.usesOneShotWatches) {
       if (this.isClosed) this.removeWatches(path);
@@ -123,10 +129,10 @@ export class TreeReader implements TreeSource {
     const isRoot = path === this.subtree.root;
     const [children, stat, node] = await Promise.all([
       // Sent first, so that the Stat from getData counts every child created before this watch was set.
-      this.levelsBelow(path) > 0 ? this.throttledRead(() => client.getChildren(path, { watch })) : false,
+      this.levelsBelow(path) > 0 ? this.throttledRead(() => client.getChildren(path, { watch, once: true })) : false,
       // Only exists can set a watch on a node that does not exist.
-      isRoot ? this.throttledRead(() => client.exists(path, { watch })) : false,
-      this.throttledRead(() => client.getData(path, { watch })),
+      isRoot ? this.throttledRead(() => client.exists(path, { watch, once: true })) : false,
+      this.throttledRead(() => client.getData(path, { watch, once: true })),
     ]);
     if (this.isClosed) this.removeWatches(path);
     else if (!this.pzxids.has(path)) this.pzxids.set(path, NO_ZXID);

@@ -1,5 +1,7 @@
 /** Checks which watchers make the client track calls, which on Node.js turns on promise hooks for the whole process. */
+
 import { expect, onTestFinished, test } from 'vitest';
+import { OpCode } from '#06-network-protocol/opcodes.js';
 import { setCallTracker } from '#10-client-cnxn/watches/rearming.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { joinGroup } from '#13-curator/nodes/group-member.js';
@@ -46,7 +48,15 @@ test.each<[string, Program]>([
   ['a persistent watcher', (client) => client.addWatch('/', { watch })],
   ['followServerList', async (client) => client.followServerList()],
   ['a cache', (client) => openCache(client, '/')],
-  ['a cache of one level', (client) => openCache(client, '/', { maxDepth: 1 })],
+  [
+    'a cache on a server without addWatch',
+    (client) => {
+      const { addWatch } = OpCode;
+      onTestFinished(() => void Object.assign(OpCode, { addWatch }));
+      Object.assign(OpCode, { addWatch: 1106 });
+      return openCache(client, '/');
+    },
+  ],
   ['a persistent node', (client) => openPersistentNode(client, '/a')],
   ['a group', (client) => joinGroup(client, '/a', 'w1')],
   ['service discovery', async (client) => (await openDiscovery(client, '/a')).find('payout')],

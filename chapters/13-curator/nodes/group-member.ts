@@ -7,9 +7,10 @@
  *
  * @apache curator.GroupMember
  */
+
 import type { Buffer } from 'node:buffer';
 import type { Log } from '#00-introduction/world.js';
-import { type CallOptions, withinLimits } from '#10-client-cnxn/requests/call-limits.js';
+import { CALL_OPTIONS, type CallOptions, pickLimits, withinLimits } from '#10-client-cnxn/requests/call-limits.js';
 import { checkArgument, checkedPath, checkOptions, type Data } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { CachedList } from '#13-curator/nodes/cached-list.js';
@@ -99,7 +100,8 @@ export class GroupMember extends CachedList<Member> implements AsyncDisposable {
   }
 
   /** Leaves the group and stops watching it; see `PersistentNode.close`. */
-  close(limits: CallOptions = {}): Promise<void> {
+  async close(limits: CallOptions = {}): Promise<void> {
+    checkOptions('close options', pickLimits(limits), CALL_OPTIONS);
     this.cache.close();
     return this.node.close(limits);
   }
