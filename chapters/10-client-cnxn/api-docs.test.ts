@@ -17,6 +17,7 @@ test('the API table lists every public method and property of the client', async
     'willRenew',
     'untilRenewed',
     'onEnd',
+    'onState',
     'onListenersChanged',
     'cnxn',
     'submit',
