@@ -5,10 +5,12 @@
  * @apache curator.DistributedBarrier
  */
 
+import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { NO_ZXID } from '#06-network-protocol/ids.js';
 import { type CallOptions, pickLimits } from '#10-client-cnxn/requests/call-limits.js';
 import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import { ANY_VERSION, type ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { ignoreNoNode, withRetry } from '#13-curator/retry-loop.js';
+import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retry-loop.js';
 import { untilDeadline, type WaitLimits } from '#21-distributed-lock/support/deadline.js';
 import { Recipe } from '#21-distributed-lock/support/recipe.js';
 import { RECIPE_OPTIONS, type RecipeOptions } from '#21-distributed-lock/support/recipe-options.js';
@@ -26,7 +28,7 @@ import { abortable, trackWrite, type WriteStatus } from '#21-distributed-lock/su
  */
 export class Barrier {
   private readonly recipe: Recipe;
-  /** Resolves when all earlier calls to `set` and `remove` have ended, so that they take effect in call order. */
+  /** Resolves when all earlier calls to `set` and `remove` have ended, so that later calls see their effect. */
   private writeChain: Promise<unknown> = Promise.resolve();
 
   /**
@@ -59,10 +61,10 @@ export class Barrier {
     const { path } = this.recipe;
     let czxid: bigint | undefined;
     return this.write('remove', limits, async (session, signal, status) => {
-      const [, stat] = await Promise.all([session.sync(path, { signal }), session.exists(path, { signal })]);
-      czxid ??= stat?.czxid;
+      const current = await readCzxid(session, path, signal);
+      czxid ??= current;
       // A retry after a lost reply must not remove a barrier that has been set again since.
-      if (!stat || stat.czxid !== czxid) return;
+      if (current === undefined || current !== czxid) return;
       await trackWrite([status], () => session.delete(path, ANY_VERSION, { signal }).catch(ignoreNoNode));
     });
   }
@@ -75,8 +77,11 @@ export class Barrier {
    * @throws {AbortError} if `signal` is aborted
    */
   async wait(limits: CallOptions = {}): Promise<void> {
-    const { recipe } = this;
-    await recipe.wait('wait', limits, (session, waitLimits) => waitForDeletion(session, recipe.path, waitLimits));
+    const { recipe, writeChain } = this;
+    await recipe.wait('wait', limits, async (session, waitLimits) => {
+      await abortable(writeChain, waitLimits.signal);
+      return waitForDeletion(session, recipe.path, waitLimits);
+    });
   }
 
   private write(
@@ -118,4 +123,15 @@ export function waitForDeletion(
     await isGone();
     return true;
   });
+}
+
+/** @returns undefined if the node is missing, or `NO_ZXID` if it is unreadable, which does not prevent its deletion */
+async function readCzxid(session: ZooKeeper, path: string, signal: AbortSignal): Promise<bigint | undefined> {
+  try {
+    const [, stat] = await Promise.all([session.sync(path, { signal }), session.exists(path, { signal })]);
+    return stat?.czxid;
+  } catch (error) {
+    if (hasErrorCode(error, ErrorCode.NoAuth)) return NO_ZXID;
+    throw error;
+  }
 }

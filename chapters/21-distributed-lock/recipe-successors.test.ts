@@ -1,5 +1,6 @@
 /** Where node names are reused, a recipe tells its own node, or that of its round, from a successor's. */
 import { describe, expect, test } from 'vitest';
+import { CREATOR_ALL_ACL } from '#06-network-protocol/znode/acls.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { Barrier } from '#21-distributed-lock/barrier.js';
 import { DoubleBarrier } from '#21-distributed-lock/double-barrier.js';
@@ -48,6 +49,14 @@ describe.each(['interrupt', 'renew'] as const)('after a fault at any step (%s),'
       },
     );
   });
+});
+
+test('remove needs no permission to read the barrier', async () => {
+  const { zoo, alice, bob } = await startRecipeRun();
+  bob.addAuthInfo('digest', 'bob:secret');
+  await zoo.settle(new Barrier(bob, PATH, { acl: CREATOR_ALL_ACL }).set());
+  await zoo.settle(new Barrier(alice, PATH).remove());
+  expect(await zoo.settle(bob.exists(PATH))).toBeNull();
 });
 
 test('a repeated release leaves a worker ID alone that the same session has claimed again', async () => {

@@ -117,3 +117,22 @@ test('a timeout of 0 fails with ConnectionLoss if the server is silent, and betw
   await zoo.simulation.runUntil(() => alice.status === 'lost');
   await expect(attempt()).rejects.toMatchObject({ code: ErrorCode.ConnectionLoss });
 });
+
+test("waiters that time out in a full semaphore's queue create no leases", async () => {
+  const { zoo, alice, bob } = await startRecipeRun();
+  const semaphore = new Semaphore(bob, PATH, 1);
+  await zoo.settle(semaphore.acquire());
+  void semaphore.acquire();
+  await zoo.simulation.runFor(1000);
+  const before = await zoo.settle(bob.exists(`${PATH}/leases`));
+  expect(await zoo.settle(new Semaphore(alice, PATH, 1).tryAcquire({ timeoutMs: 500 }))).toBeNull();
+  expect(await zoo.settle(bob.exists(`${PATH}/leases`))).toEqual(before);
+});
+
+test('a barrier blocks a wait that is called while set is still in flight', async () => {
+  const { zoo, alice } = await startRecipeRun();
+  const barrier = new Barrier(alice, PATH);
+  await zoo.settle(barrier.set());
+  const calls = [barrier.remove(), barrier.set(), barrier.wait({ timeoutMs: 500 })];
+  await expect(zoo.settle(Promise.all(calls))).rejects.toThrow('still waiting for another client');
+});

@@ -93,9 +93,11 @@ export class Semaphore {
     return this.recipe.acquire('acquire', limits, async (session, waitLimits) => {
       const { signal, deadline } = waitLimits;
       if (this.isKazoo) await withRetry(session, () => this.recordCount(session, signal), signal);
-      const lease = await (deadline.aborted
-        ? this.takeFreeLease(session, waitLimits)
-        : this.waitForLease(session, waitLimits));
+      const mayWait = !deadline.aborted;
+      let lease = mayWait ? await this.waitForLease(session, waitLimits) : null;
+      // Many waiters can time out together, so their last attempt reads before it writes.
+      if (!lease && (!mayWait || (await this.hasVacancy(session, signal))))
+        lease = await this.takeFreeLease(session, waitLimits);
       return lease && new HeldLock(new Grant(this.recipe, 'lease', lease));
     });
   }
@@ -121,7 +123,7 @@ export class Semaphore {
 
   private async waitForLease(session: ZooKeeper, limits: WaitLimits): Promise<LockNode | null> {
     const mutexNode = await contend(session, this.mutex, limits);
-    if (!mutexNode) return this.takeFreeLease(session, limits);
+    if (!mutexNode) return null;
     try {
       if (this.isKazoo && !(await this.waitForVacancy(session, limits))) return null;
       return await contend(session, this.leases, limits);
@@ -158,12 +160,15 @@ export class Semaphore {
   private waitForVacancy(session: ZooKeeper, limits: WaitLimits): Promise<true | null> {
     const { directory } = this.leases;
     return untilDeadline<true>(limits, async (signal, onBlocked) => {
-      const hasVacancy = async () => (await listChildren(session, directory, signal)).length < this.count;
-      if (await hasVacancy()) return true;
+      if (await this.hasVacancy(session, signal)) return true;
       onBlocked();
-      for await (const _ of session.changes(directory, { signal })) if (await hasVacancy()) break;
+      for await (const _ of session.changes(directory, { signal })) if (await this.hasVacancy(session, signal)) break;
       return true;
     });
+  }
+
+  private async hasVacancy(session: ZooKeeper, signal: AbortSignal): Promise<boolean> {
+    return (await listChildren(session, this.leases.directory, signal)).length < this.count;
   }
 
   /** kazoo stores the number of leases in their parent, and refuses to run with another number. */
