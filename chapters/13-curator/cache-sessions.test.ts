@@ -83,6 +83,22 @@ describe.each([
     expect(await run(() => writer.ensurePath('/app/new/deep'))).toEqual(['added /app/new']);
   });
 
+  test.each(['connection', 'session'])(
+    'catches up to maxDepth after a lost %s, and then emits refreshed',
+    async (lost) => {
+      const { zoo, writer, cache, run, loseSession, heal } = await setUpFor({ maxDepth: 1 });
+      const events: string[] = [];
+      for (const name of ['change', 'refreshed'] as const) cache.on(name, () => events.push(name));
+      zoo.simulation.network.partition('reader', 'server');
+      zoo.simulation.network.breakConnections('reader', 'server');
+      if (lost === 'session') await loseSession();
+      await zoo.settle(Promise.all([writer.ensurePath('/app/new/deep'), writer.setData('/app/same/deep', 'x')]));
+      expect(await run(heal)).toEqual(['added /app/new']);
+      expect(events.join(' ')).toContain('change refreshed');
+      expect(await run(() => writer.ensurePath('/app/later/deep'))).toEqual(['added /app/later']);
+    },
+  );
+
   test('leaves no watch on the server when it is closed', async () => {
     const { cache, run, watchCount } = await setUpFor();
     expect(watchCount()).toBeGreaterThan(0);

@@ -1,10 +1,12 @@
 /**
  * Interoperability tests: Curator, kazoo and Zoowalk clients share each recipe for several rounds, on Apache's server and
  * on ours. Each library gets to create the directories, and the server deletes the empty containers between rounds.
+ * Zoowalk's client loses its connection in the second round, and its session in the third.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { connect } from '#10-client-cnxn/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { openPersistentNode } from '#13-curator/nodes/persistent-node.js';
+import { openCache } from '#13-curator/tree-cache.js';
 import { Barrier } from '#21-distributed-lock/barrier.js';
 import { Counter } from '#21-distributed-lock/counter.js';
 import { DoubleBarrier, type Participation } from '#21-distributed-lock/double-barrier.js';
@@ -15,6 +17,8 @@ import { Queue } from '#21-distributed-lock/queue.js';
 import { ReadWriteLock } from '#21-distributed-lock/read-write-lock.js';
 import { Semaphore } from '#21-distributed-lock/semaphore.js';
 import { Sequence } from '#22-distributed-id/sequence.js';
+import { FAST_CONTAINER_CLEANUP } from '#testing/clients/container-cleanup.node.js';
+import { type ClientFault, connectFaultyClient, type FaultyClient } from '#testing/clients/faulty-client.node.js';
 import { describeServers, describeWithPeers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { pageExamples } from '#testing/harness/page-examples.node.js';
 import { proves } from '#testing/harness/proves.js';
@@ -27,7 +31,6 @@ type Actions<T = unknown> = Record<Library, () => Promise<T>>;
 type Acquire = (client: ZooKeeper, path: string, options: { format: 'kazoo' | 'curator' }) => Promise<HeldLock>;
 
 const POLL = { interval: 5, timeout: HANG_TIMEOUT_MS };
-const FAST_CLEANUP = { 'znode.container.checkIntervalMs': '10', 'znode.container.maxPerMinute': '1000000' };
 const ORDERS: Library[][] = [
   ['zoowalk', 'kazoo', 'curator'],
   ['kazoo', 'curator', 'zoowalk'],
@@ -49,25 +52,27 @@ const example = (title: string): string =>
 
 describeWithPeers([peers.curator, peers.kazoo], 'recipes shared for several rounds', () => {
   describeServers('on', (server) => {
-    const running = useSharedServer(server, { config: { forceSync: 'no' }, properties: FAST_CLEANUP });
+    const running = useSharedServer(server, { config: { forceSync: 'no' }, ...FAST_CONTAINER_CLEANUP });
     const [curator, kazoo] = [useCurator(running), useKazoo(running)];
     const python = (code: string) => kazoo(`exec(${JSON.stringify(code)})`);
+    let faulty: FaultyClient;
     let client: ZooKeeper;
     beforeAll(async () => {
-      client = await connect(`127.0.0.1:${running.port}`);
+      faulty = await connectFaultyClient(running.port);
+      client = faulty.client;
       await python('plain_lock = client.Lock');
     });
-    afterAll(() => client.close());
+    afterAll(() => faulty[Symbol.asyncDispose]());
     let rootCount = 0;
     const newRoot = (): string => `/test-${rootCount++}`;
 
-    const inRounds = async (round: () => Promise<void>): Promise<void> => {
-      await round();
-      for (const _ of [2, 3]) {
+    const inRounds = async (round: (fault: ClientFault) => Promise<void>): Promise<void> => {
+      await round('none');
+      for (const fault of ['reset', 'expiry'] as const) {
         // The cleanup deletes one level per pass, and no recipe here is nested more deeply.
         await client.delete(await client.create('/cleanup/a/b/c', '', { createParents: 'container' }));
         await new Barrier(client, '/cleanup').wait();
-        await round();
+        await round(fault);
       }
     };
     /** Waits until `count` sessions have an ephemeral node in a subtree. */
@@ -101,14 +106,17 @@ describeWithPeers([peers.curator, peers.kazoo], 'recipes shared for several roun
             kazoo: () => kazoo(`${variable}.release()`),
             curator: () => curator(`${kind} ${root}${name} release`),
           };
-          await inRounds(async () => {
+          await inRounds(async (fault) => {
             let holder = null as Library | null;
             for (const library of format === 'kazoo' ? withoutCurator : order) {
               const previous = holder;
               const holderOnArrival = acquire[library]().then(() => holder);
               if (previous) {
                 await untilSessions(root, 2);
+                if (library === 'zoowalk') await faulty.inject(fault).then(() => untilSessions(root, 2));
+                if (previous === 'zoowalk' && fault === 'reset') await faulty.inject(fault);
                 holder = null;
+                if (previous === 'zoowalk' && fault === 'expiry') await faulty.inject(fault);
                 await release[previous]();
               }
               expect(await holderOnArrival).toBeNull();
@@ -129,18 +137,19 @@ describeWithPeers([peers.curator, peers.kazoo], 'recipes shared for several roun
           curator: () => curator(`doubleBarrier ${path} enter`),
         };
         let arrivals = order;
-        await inRounds(async () => {
+        await inRounds(async (fault) => {
           const entered: Promise<number>[] = [];
           for (const library of arrivals) {
             entered.push(enter[library]().then(() => entered.length));
             await untilSessions(path, entered.length);
+            if (library === 'zoowalk') await faulty.inject(fault).then(() => untilSessions(path, entered.length));
           }
           expect(await Promise.all(entered)).toEqual([3, 3, 3]);
           await expect(member.leave({ timeoutMs: 1 })).rejects.toThrow('RequestTimeout');
           await Promise.all([member.leave(), kazoo('barrier.leave()'), curator(`doubleBarrier ${path} leave`)]);
           expect((await client.exists(path))?.numChildren ?? 0).toBe(0);
           // kazoo is the one that cannot cope with a missing directory.
-          arrivals = ['kazoo', 'curator', 'zoowalk'];
+          arrivals = ['kazoo', 'zoowalk', 'curator'];
         });
         proves('RE-11');
       });
@@ -154,8 +163,9 @@ describeWithPeers([peers.curator, peers.kazoo], 'recipes shared for several roun
           kazoo: () => kazoo('barrier.create()'),
           curator: () => curator(`barrier ${path} setBarrier`),
         };
-        await inRounds(async () => {
+        await inRounds(async (fault) => {
           await set[order[0] as Library]();
+          await faulty.inject(fault);
           await expect(barrier.wait({ timeoutMs: 1 })).rejects.toThrow('RequestTimeout');
           expect(await kazoo('barrier.wait(0)')).toBe('False');
           await Promise.all([kazoo('barrier.wait()'), curator(`barrier ${path} waitOnBarrier`), barrier.remove()]);
@@ -173,9 +183,10 @@ describeWithPeers([peers.curator, peers.kazoo], 'recipes shared for several roun
         };
         let count = 0;
         const ids = new Set<number>();
-        await inRounds(async () => {
+        await inRounds(async (fault) => {
           for (const library of order) {
-            expect(Number(await increment[library]())).toBe(++count);
+            const [value] = await Promise.all([increment[library](), library === 'zoowalk' && faulty.inject(fault)]);
+            expect(Number(value)).toBe(++count);
             ids.add(Number(await (library === 'curator' ? curator(`sequence ${root}/orders next`) : sequence.next())));
           }
         });
@@ -188,8 +199,8 @@ describeWithPeers([peers.curator, peers.kazoo], 'recipes shared for several roun
       const queue = new Queue(client, path);
       await python(`queue = client.LockingQueue('${path}')`);
       if (creator === 'kazoo') await kazoo('len(queue)');
-      await inRounds(async () => {
-        await queue.put('ours');
+      await inRounds(async (fault) => {
+        await Promise.all([queue.put('ours'), faulty.inject(fault)]);
         expect(await kazoo("queue.get(), queue.consume(), queue.put(b'theirs')")).toBe("(b'ours', True, None)");
         const item = await queue.take();
         expect(String(item.data)).toBe('theirs');
@@ -202,12 +213,42 @@ describeWithPeers([peers.curator, peers.kazoo], 'recipes shared for several roun
       const queue = new Queue(client, path, { format: 'curator' });
       if (creator === 'zoowalk') await queue.put('first').then(async () => (await queue.take()).done());
       await curator(`queue ${path} start`);
-      await inRounds(async () => {
-        await queue.put('ours');
+      await inRounds(async (fault) => {
+        await Promise.all([queue.put('ours'), faulty.inject(fault)]);
         expect(await curator(`queue ${path} take`)).toBe('ours');
         await expect.poll(() => queue.size(), POLL).toBe(0);
       });
       await curator(`queue ${path} release`);
+    });
+
+    test.each(['TreeCache', 'PathChildrenCache', 'NodeCache'])(
+      "Curator's %s follows a persistent node",
+      async (kind) => {
+        const path = `${newRoot()}/w`;
+        const untilCached = (data: string) => expect.poll(() => curator(`${kind} ${path} read`), POLL).toBe(data);
+        await inRounds(async (fault) => {
+          const node = await openPersistentNode(client, path, 'idle');
+          await untilCached('idle');
+          await Promise.all([node.setData('busy'), faulty.inject(fault)]);
+          await untilCached('busy');
+          await node.close();
+          await untilCached('null');
+        });
+        await curator(`${kind} ${path} release`);
+      },
+    );
+
+    test("a cache follows Curator's PersistentNode", async () => {
+      const root = newRoot();
+      const path = `${root}/w`;
+      await using cache = await openCache(client, root);
+      const untilCached = (data?: string) => expect.poll(() => cache.get(path)?.data?.toString(), POLL).toBe(data);
+      await inRounds(async (fault) => {
+        await Promise.all([curator(`PersistentNode ${path} start`), faulty.inject(fault)]);
+        await untilCached('java');
+        await curator(`PersistentNode ${path} release`);
+        await untilCached(undefined);
+      });
     });
 
     test.each(['0123', 'abcd'])('a double barrier keeps up with a kazoo member %s that never pauses', async (name) => {

@@ -1,9 +1,9 @@
 /** Interoperability test: Curator, kazoo and Zoowalk clients discover each other, on Apache's server and on ours. */
 import { expect, test } from 'vitest';
-import { connect } from '#10-client-cnxn/connect.node.js';
 import type { Balancer } from '#23-load-balancing/balancer.js';
 import { openDiscovery } from '#23-load-balancing/service-discovery.js';
 import { FAST_CONTAINER_CLEANUP, untilDeleted } from '#testing/clients/container-cleanup.node.js';
+import { connectFaultyClient } from '#testing/clients/faulty-client.node.js';
 import { describeServers, describeWithPeers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 import { spawnCurator } from '#testing/peers/curator.node.js';
@@ -52,8 +52,9 @@ describeWithPeers([peers.curatorDiscovery, peers.kazoo], 'services shared with C
   describeServers('on', (server) => {
     const running = useSharedServer(server, FAST_CONTAINER_CLEANUP);
 
-    test('each client sees the instances of all three, also after the container cleanup', async () => {
-      await using discovery = await openDiscovery(() => connect(`127.0.0.1:${running.port}`), '/services');
+    test('each client sees the instances of all three, also after a fault and after the container cleanup', async () => {
+      await using faulty = await connectFaultyClient(running.port);
+      await using discovery = await openDiscovery(faulty.client, '/services');
       const registration = await discovery.register({
         name: 'payout',
         address: '10.0.0.7',
@@ -83,7 +84,6 @@ describeWithPeers([peers.curatorDiscovery, peers.kazoo], 'services shared with C
       curator.sendLine('who is there?');
       expect(await curator.waitFor(/all\n/)).toContain('10.0.0.7:8080 10.0.0.7 8080 {version=2} false\n');
 
-      await using admin = await connect(`127.0.0.1:${running.port}`);
       const billing = await discovery.find('billing');
       const tell = (line: string): Promise<string> => {
         curator.sendLine(line);
@@ -92,10 +92,11 @@ describeWithPeers([peers.curatorDiscovery, peers.kazoo], 'services shared with C
       for (const round of [1, 2, 3]) {
         if (round === 2) await tell('register');
         const ours = await discovery.register({ name: 'billing', address: `n${round}` });
+        await faulty.inject(round === 2 ? 'expiry' : 'reset');
         if (round !== 2) await tell('register');
         await Promise.all([tell(`k n${round}`), waitForInstances(billing, 'k', `n${round}`)]);
         await Promise.all([tell('unregister'), ours.close()]);
-        await untilDeleted(admin, '/services/billing');
+        await untilDeleted(faulty.client, '/services/billing');
       }
       proves('RE-25');
     });

@@ -1,11 +1,12 @@
 /** Tests what the site promises about nodes, groups, services and caches, under faults and after a loss of data. */
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CREATOR_ALL_ACL, READ_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { joinGroup } from '#13-curator/nodes/group-member.js';
 import { openPersistentNode } from '#13-curator/nodes/persistent-node.js';
 import { openCache } from '#13-curator/tree-cache.js';
+import type { BalancedCall, BalancerOptions } from '#23-load-balancing/balancer.js';
 import { openDiscovery } from '#23-load-balancing/service-discovery.js';
 import { atEveryStep, FAULTS, FaultyServer } from '#testing/fixtures/faulty-server.js';
 
@@ -150,6 +151,77 @@ test.each(FAULTS)('a disabled instance gets no calls, even if it is the last (%s
   await zoo.settle(registration.update({ enabled: false }));
   await zoo.recover();
   await expect(balancer.call(async () => {})).rejects.toMatchObject({ name: 'NoInstanceError' });
+});
+
+describe.each(['reset', 'expiry'] as const)("during and after a caller's fault (%s),", (fault) => {
+  async function setUpBalancer(options: BalancerOptions) {
+    const { zoo, client, discovery } = await setUp();
+    const provider = await openDiscovery(await zoo.settle(zoo.connect('provider')), '/app');
+    for (const [address, weight] of Object.entries({ a: 3, b: 'invalid', c: 0 }))
+      await zoo.settle(provider.register({ name: 's', address, payload: { weight } }));
+    const balancer = await zoo.settle(discovery.find('s', options));
+    /** @returns the instance that each of 120 calls went to */
+    const send = async (): Promise<string> => {
+      let picks = '';
+      for (let key = 0; key < 120; key++) picks += await balancer.call(async ({ id }) => id, { key: `${key}` });
+      return picks;
+    };
+    const throughFault = async (check: () => Promise<void>): Promise<void> => {
+      zoo.inject(fault, 'w1');
+      await zoo.settle(client.until(fault === 'reset' ? 'suspended' : 'lost'));
+      await check();
+      await zoo.recover();
+      await check();
+    };
+    return { zoo, balancer, send, throughFault };
+  }
+  const hang = (): Promise<never> => new Promise(() => {});
+
+  test.each([
+    ['roundRobin', /^a{40}b{40}c{40}$/],
+    ['random', /^a{25,}b{25,}c{25,}$/],
+    ['weightedRoundRobin', /^a{90}b{30}$/],
+    ['weightedRandom', /^a{75,}b{15,}$/],
+  ] as const)('%s keeps its proportions', async (strategy, expected) => {
+    const { send, throughFault } = await setUpBalancer({ strategy });
+    await throughFault(async () => expect([...(await send())].sort().join('')).toMatch(expected));
+  });
+
+  test('consistentHash keeps each key on its instance', async () => {
+    const { send, throughFault } = await setUpBalancer({ strategy: 'consistentHash' });
+    const before = await send();
+    await throughFault(async () => expect(await send()).toBe(before));
+  });
+
+  test.each(['twoChoices', 'leastLoaded'] as const)('%s avoids a busy instance', async (strategy) => {
+    const { balancer, send, throughFault } = await setUpBalancer({ strategy });
+    const busy = await new Promise((resolve) => void balancer.call(({ id }) => new Promise(() => resolve(id))));
+    await throughFault(async () => expect(await send()).not.toContain(busy));
+  });
+
+  test('an instance that timed out is skipped until its cooldown ends', async () => {
+    const { zoo, balancer, send, throughFault } = await setUpBalancer({ strategy: 'roundRobin', cooldownMs: 30_000 });
+    await expect(zoo.settle(balancer.call(hang, { timeoutMs: 1 }))).rejects.toThrow('RequestTimeout');
+    await throughFault(async () => expect(new Set(await send()).size).toBe(2));
+    await zoo.simulation.runFor(30_000);
+    expect(new Set(await send()).size).toBe(3);
+  });
+
+  test('a call stops at maxAttempts, at its timeout and at an abort', async () => {
+    const { zoo, balancer, throughFault } = await setUpBalancer({});
+    await throughFault(async () => {
+      const fail = vi.fn(() => Promise.reject(new Error('refused')));
+      await expect(balancer.call(fail, { maxAttempts: 5 })).rejects.toThrow('refused');
+      expect(fail).toHaveBeenCalledTimes(5);
+      const run = vi.fn<BalancedCall<never>>(hang);
+      const controller = new AbortController();
+      const aborted = balancer.call(run, { maxAttempts: 5, signal: controller.signal });
+      controller.abort();
+      await expect(aborted).rejects.toMatchObject({ name: 'AbortError' });
+      await expect(zoo.settle(balancer.call(run, { maxAttempts: 5, timeoutMs: 1 }))).rejects.toThrow('RequestTimeout');
+      expect(run.mock.calls.map(([, signal]) => signal?.aborted)).toEqual([true, true]);
+    });
+  });
 });
 
 /** @returns a function that restarts the server on the files that it has now */

@@ -1,9 +1,8 @@
 /** Interoperability test: Curator's `GroupMember` and Zoowalk's share a group, on Apache's server and on ours. */
 import { expect, test } from 'vitest';
-import { connect } from '#10-client-cnxn/connect.node.js';
 import { joinGroup } from '#13-curator/nodes/group-member.js';
 import { FAST_CONTAINER_CLEANUP, untilDeleted } from '#testing/clients/container-cleanup.node.js';
-import { expireSession } from '#testing/clients/expire-session.node.js';
+import { connectFaultyClient } from '#testing/clients/faulty-client.node.js';
 import { describeServers, describeWithPeers, useSharedServer } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 import { spawnCurator } from '#testing/peers/curator.node.js';
@@ -30,9 +29,9 @@ describeWithPeers([peers.curator], 'a group shared with Curator', () => {
   describeServers('on', (server) => {
     const running = useSharedServer(server, FAST_CONTAINER_CLEANUP);
 
-    test('both members see each other, also after an expiry and after the container cleanup', async () => {
-      const servers = `127.0.0.1:${running.port}`;
-      await using client = await connect(servers, { renewSession: true, retryDelayMs: 10 });
+    test('both members see each other, also after a fault and after the container cleanup', async () => {
+      await using faulty = await connectFaultyClient(running.port);
+      const { client } = faulty;
       await using curator = spawnCurator(running.port, curatorProgram);
       for (const first of ['node', 'java', 'node']) {
         if (first === 'java') {
@@ -49,7 +48,7 @@ describeWithPeers([peers.curator], 'a group shared with Curator', () => {
         };
         await expectBoth('java=j node=1');
         const { sessionId } = client;
-        if (first === 'java') await expireSession(servers, client);
+        await faulty.inject(first === 'java' ? 'expiry' : 'reset');
         await group.setData('2');
         expect(client.sessionId !== sessionId).toBe(first === 'java');
         await expectBoth('java=j node=2');

@@ -77,6 +77,26 @@ const CURATOR_LOOP = `
           public void takeLeadership(CuratorFramework c) throws Exception { elected.countDown(); resigned.await(); }
         }).start();
         elected.await();
+      } else if (kind.equals("PersistentNode")) {
+        var node = new PersistentNode(client, CreateMode.EPHEMERAL, false, path, "java".getBytes());
+        held.put(path, node);
+        node.start();
+        node.waitForInitialCreate(1, TimeUnit.HOURS);
+      } else if (method.equals("read")) {
+        var cache = held.get(path);
+        if (cache == null) {
+          String parent = path.substring(0, path.lastIndexOf('/'));
+          cache = switch (kind) {
+            case "TreeCache" -> new TreeCache(client, parent);
+            case "PathChildrenCache" -> new PathChildrenCache(client, parent, true);
+            default -> new NodeCache(client, path);
+          };
+          held.put(path, cache);
+          cache.getClass().getMethod("start").invoke(cache);
+        }
+        var node = cache instanceof NodeCache single ? single.getCurrentData()
+            : (ChildData) cache.getClass().getMethod("getCurrentData", String.class).invoke(cache, path);
+        result = node == null ? null : new String(node.getData());
       } else if (method.equals("start")) {
         var queue = QueueBuilder.builder(client, consumer, serializer, path + "/entries").lockPath(path + "/taken").buildQueue();
         held.put(path, queue);
