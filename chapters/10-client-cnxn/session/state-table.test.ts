@@ -201,7 +201,8 @@ async function resultOf(probe: Probe, subject: Subject) {
   try {
     return await probe(subject);
   } catch (error) {
-    if (error instanceof OperationError && error.outcome === 'notDone') return error.codeName;
+    if (error instanceof OperationError && error.codeName === 'SessionExpired' && error.outcome === 'notDone')
+      return 'Fails';
     throw error;
   }
 }
