@@ -102,6 +102,22 @@ test.each([
   expect(calls.sort()).toEqual(['inner 1', 'inner 2', 'inner 3', 'inner 4', 'inner 5', 'outer']);
 });
 
+test.each([false, true])('one function that sets several watches again does not multiply (once: %s)', async (once) => {
+  const { client, change, reconnect, expire } = await setUp(true);
+  let calls = 0;
+  const watch = (): void => {
+    calls++;
+    void retry(client, () => client.getData('/config', { watch, once }));
+    void retry(client, () => client.getChildren('/config', { watch, once }));
+  };
+  watch();
+  for (let i = 0; i < 3; i++) await reconnect(change);
+  await expire();
+  calls = 0;
+  await change();
+  expect(calls).toBe(1);
+});
+
 test('the options of a watch do not affect the same function on another path', async () => {
   const { zoo, client, writer, reconnect, expire } = await setUp(true);
   const events: string[] = [];
