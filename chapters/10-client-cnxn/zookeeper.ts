@@ -633,7 +633,6 @@ export class ZooKeeper extends Emitter<ClientEvents> {
         'watch: true requires a default watcher; pass a watcher to connect, or pass a function as watch',
       );
     }
-    // The world identifies the client, because all of its sessions share one.
     const findLineage = once || watch === true ? undefined : lineageFinder(this.world, watcher);
     return { watcher, isOnce: once, isKept: this.source.renews, findLineage };
   }

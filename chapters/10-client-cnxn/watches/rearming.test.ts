@@ -118,6 +118,19 @@ test.each([false, true])('one function that sets several watches again does not 
   expect(calls).toBe(1);
 });
 
+test("closures that set each other's watches cause a warning", async () => {
+  const { zoo, client, reconnect } = await setUp();
+  const warnings = () => JSON.stringify(zoo.simulation.machine('alice').logEntries).match(/watch \(data \/config\)/g);
+  const read = (): void => {
+    for (const path of ['/', '/config']) void client.getData(path, { watch: () => read() });
+  };
+  read();
+  for (let i = 0; i < 5; i++) await reconnect();
+  expect(warnings()).toBeNull();
+  await reconnect();
+  expect(warnings()).toHaveLength(1);
+});
+
 test('the options of a watch do not affect the same function on another path', async () => {
   const { zoo, client, writer, reconnect, expire } = await setUp(true);
   const events: string[] = [];

@@ -14,11 +14,13 @@
  * - One call sets at most one replacement per watch.
  * - A watcher without a lineage, such as one with `once`, neither replaces nor is replaced.
  */
+import type { World } from '#00-introduction/world.js';
 import type { WatchedEvent, Watcher } from '#10-client-cnxn/watches/watched-event.js';
 
 /** A watcher and its replacements on one watch. */
 export interface Lineage {
-  readonly client: object;
+  /** Identifies the client, because all of its sessions share one. */
+  readonly world: World;
   /** The kind and the path. */
   readonly watch: string;
   latest: Watcher;
@@ -68,12 +70,12 @@ export function allowReplacement(watcher: Watcher, lineages: readonly Lineage[])
  * Called when the application asks for a one-shot watch.
  * @returns a function that finds the watcher's lineage once the read has succeeded. A failed read replaces nothing.
  */
-export function lineageFinder(client: object, watcher: Watcher): (watch: string) => Lineage {
+export function lineageFinder(world: World, watcher: Watcher): (watch: string) => Lineage {
   const call = running ?? tracker?.current();
   return (watch) => {
     const inherited = call?.lineages.get(watch);
-    if (!call || inherited?.client !== client || !isSameFunction(call.watcher, watcher)) {
-      return { client, watch, latest: watcher };
+    if (!call || inherited?.world !== world || !isSameFunction(call.watcher, watcher)) {
+      return { world, watch, latest: watcher };
     }
     call.lineages.delete(watch);
     return inherited;

@@ -27,15 +27,24 @@ export interface WatchRegistration extends Omit<RequestedWatcher, 'findLineage'>
 /** The registrations of one watch. */
 export type Registrations = Map<Watcher, WatchRegistration>;
 
+/** So many closures on one watch suggest that watchers set each other's watches, which no replacement can prevent. */
+const SUSPICIOUS_COUNT = 500;
+
 /** Adds a registration, in place of the previous one of the same lineage or the same watcher. */
 export function addRegistration(registrations: Registrations, added: WatchRegistration): void {
   const { watcher, lineage } = added;
   const existing = registrations.get(watcher);
+  const countBefore = registrations.size;
   if (lineage && lineage.latest !== watcher) {
     if (registrations.get(lineage.latest)?.lineage === lineage) registrations.delete(lineage.latest);
     lineage.latest = watcher;
   }
   registrations.set(watcher, existing?.isKept ? { ...added, isKept: true, stat: existing.stat } : added);
+  if (countBefore < SUSPICIOUS_COUNT && registrations.size === SUSPICIOUS_COUNT) {
+    lineage?.world.log.warn(
+      `${SUSPICIOUS_COUNT} watchers share one watch (${lineage.watch}); if they are multiplying, pass the same function every time`,
+    );
+  }
 }
 
 /** The functions to call for an event: one per watcher, however many of the registrations are its own. */
