@@ -49,6 +49,20 @@ test('a watcher that sets a new closure on every event is called once per change
   expect(types).toEqual(['NodeDataChanged']);
 });
 
+test('a closure that two reads set on one path does not multiply', async () => {
+  const { client, change, reconnect } = await setUp();
+  let changes = 0;
+  const read = (): void => {
+    const watch = ({ type }: WatchedEvent): unknown => (type === 'None' ? read() : changes++);
+    void client.exists('/config', { watch });
+    void client.getData('/config', { watch });
+  };
+  read();
+  for (let i = 0; i < 3; i++) await reconnect();
+  await change();
+  expect(changes).toBe(1);
+});
+
 test('separate watchers with the same code, and a watcher set by a different watcher, are all kept', async () => {
   const { client, change, reconnect } = await setUp();
   const calls: string[] = [];

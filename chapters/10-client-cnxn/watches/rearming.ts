@@ -11,7 +11,7 @@
  *
  * Invariants:
  * - A replacement is a closure of the same function, for the same client, path and kind of watch.
- * - One call sets at most one replacement per watch.
+ * - One call sets at most one replacement per watch. It may pass that closure to several reads.
  * - A watcher without a lineage, such as one with `once`, neither replaces nor is replaced.
  */
 import type { WatchedEvent, Watcher } from '#10-client-cnxn/watches/watched-event.js';
@@ -24,10 +24,11 @@ export interface Lineage {
   latest: Watcher;
 }
 
-/** One call to a watcher, and its lineages for which the call has not set a replacement yet, by watch. */
+/** One call to a watcher, with its lineages and the replacements that it has set, both by watch. */
 export interface WatcherCall {
   readonly watcher: Watcher;
-  readonly lineages: Map<string, Lineage>;
+  readonly lineages: ReadonlyMap<string, Lineage>;
+  readonly replacements: Map<string, Watcher>;
 }
 
 /** Follows a call to a watcher across `await` and timers, on a platform that can. */
@@ -60,7 +61,8 @@ export function callWatcher(watcher: Watcher, event: WatchedEvent, call?: Watche
 export function allowReplacement(watcher: Watcher, lineages: readonly Lineage[]): Watcher {
   return (event) => {
     if (event.type === 'None' && event.state !== 'Closed') tracker?.activate();
-    return callWatcher(watcher, event, { watcher, lineages: new Map(lineages.map((one) => [one.watch, one])) });
+    const byWatch = new Map(lineages.map((one) => [one.watch, one]));
+    return callWatcher(watcher, event, { watcher, lineages: byWatch, replacements: new Map() });
   };
 }
 
@@ -72,10 +74,11 @@ export function lineageFinder(client: object, watcher: Watcher): (watch: string)
   const call = running ?? tracker?.current();
   return (watch) => {
     const inherited = call?.lineages.get(watch);
-    if (!call || inherited?.client !== client || !isSameFunction(call.watcher, watcher)) {
+    const isFirstClosure = (call?.replacements.get(watch) ?? watcher) === watcher;
+    if (!call || !isFirstClosure || inherited?.client !== client || !isSameFunction(call.watcher, watcher)) {
       return { client, watch, latest: watcher };
     }
-    call.lineages.delete(watch);
+    call.replacements.set(watch, watcher);
     return inherited;
   };
 }
