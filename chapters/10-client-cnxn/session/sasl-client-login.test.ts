@@ -155,7 +155,7 @@ describe('SASL authentication', () => {
       /^sasl: mechanism must be "DIGEST-MD5" \(Kerberos\/GSSAPI is not supported; .* tls option\)/,
     ],
     [{ username: 'w1' }, /^sasl: password must be a string/],
-    ['w1:secret', /^sasl: expected an object, not a string$/],
+    ['w1:secret', /^sasl: expected an object, not a string; valid options are username, password, mechanism$/],
   ])('with %j is rejected before connecting', async (sasl, message) => {
     await expect(connect('127.0.0.1:1', { sasl: sasl as never })).rejects.toThrow(message);
   });
