@@ -163,15 +163,19 @@ describeServers('the client', (server) => {
     ]);
   });
 
-  test('stays on its TLS port when it follows a configuration that lists plaintext ports', async () => {
+  test('stays on its TLS port when it follows a configuration that lists plaintext ports, across sessions', async () => {
     await using zoo = await server.start({ properties: { 'zookeeper.skipACL': 'yes' } });
     const authority = new CertificateAuthority();
+    await using link = await FaultProxy.open(zoo.port);
     const proxy = createServer(authority.issue('CN=zoo1'), (socket) => {
-      pipeline(socket, connectTcp(zoo.port, '127.0.0.1'), socket, () => {});
+      pipeline(socket, connectTcp(link.port, '127.0.0.1'), socket, () => {});
     });
     await once(proxy.listen(0, '127.0.0.1').unref(), 'listening');
     await using client = await connect(`127.0.0.1:${(proxy.address() as AddressInfo).port}`, {
       tls: { ca: authority.cert },
+      renewSession: true,
+      retryDelayMs: 20,
+      log: SILENT_LOG,
     });
     await client.setData('/zookeeper/config', `server.1=127.0.0.1:2888:3888:participant;0.0.0.0:${zoo.port}`);
     const statuses: string[] = [];
@@ -180,6 +184,11 @@ describeServers('the client', (server) => {
     await client.sync();
     await client.sync();
     expect(statuses).toEqual([]);
+    link.acceptAndDrop();
+    await expireSession(`127.0.0.1:${zoo.port}`, client);
+    link.heal();
+    await once(client, 'renewed');
+    expect(statuses).toEqual(['suspended', 'lost', 'connected']);
     proxy.close();
   });
 });
