@@ -78,12 +78,10 @@ export class TreeReader implements TreeSource {
     } catch (error) {
       if (!hasErrorCode(error, ErrorCode.Unimplemented)) throw error;
       this.usesOneShotWatches = true;
+      if (this.isClosed) return;
       // A `once` watcher does not learn of a reconnect.
-      if (!this.isClosed)
-        signal.addEventListener(
-          'abort',
-          client.onState((state) => onEvent({ type: 'None', state, path: null })),
-        );
+      const unsubscribe = client.onState((state) => onEvent({ type: 'None', state, path: null }));
+      signal.addEventListener('abort', unsubscribe);
     }
     onEvent({ type: 'None', state: client.state, path: null });
   }

@@ -40,3 +40,6 @@ export class Chroot {
     return path.charAt(this.prefix.length) === '/' ? path.slice(this.prefix.length) : path;
   }
 }
+
+/** For a request whose path is already a server-side path. */
+export const NO_CHROOT = new Chroot('');

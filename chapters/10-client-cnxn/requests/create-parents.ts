@@ -9,12 +9,10 @@ import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { ClientCnxn } from '#10-client-cnxn/client-cnxn.js';
 import { OperationError } from '#10-client-cnxn/client-errors.js';
 import { type CallOptions, withinLimits } from '#10-client-cnxn/requests/call-limits.js';
-import { Chroot } from '#10-client-cnxn/requests/chroot.js';
+import { NO_CHROOT } from '#10-client-cnxn/requests/chroot.js';
 import type { ClientRequest } from '#10-client-cnxn/requests/client-request.js';
 import type { CreateNodeOptions, CreateOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import { createRequest } from '#10-client-cnxn/requests/write-requests.js';
-
-const NO_CHROOT = new Chroot('');
 
 /** Submits a create request, and honors the `createParents` option. */
 export function submitCreate<T>(

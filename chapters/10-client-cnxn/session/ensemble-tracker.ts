@@ -7,9 +7,7 @@
  */
 
 import type { Address } from '#00-introduction/world.js';
-import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import type { ClientCnxn } from '#10-client-cnxn/client-cnxn.js';
-import { OperationError } from '#10-client-cnxn/client-errors.js';
 import { CONFIG_PATH, getConfigRequest } from '#10-client-cnxn/requests/read-requests.js';
 import { parseConnectString } from '#10-client-cnxn/session/connect-string.js';
 import type { SessionSource } from '#10-client-cnxn/session/session-source.js';
@@ -32,9 +30,7 @@ export function trackEnsemble(source: SessionSource): () => void {
         else applyConfig(source.cnxn, String(data ?? ''));
         return;
       } catch (error) {
-        const code = error instanceof OperationError ? error.code : null;
-        const isRenewed = code === ErrorCode.SessionExpired && source.willRenew;
-        isStopped ||= !isRenewed && code !== ErrorCode.ConnectionLoss && code !== ErrorCode.RequestTimeout;
+        isStopped ||= !source.isInterruption(error);
         // This rejects if the session has ended. The next request then fails too and ends the loop.
         await waitForStatus(source, 'connected', {}).catch(() => {});
       }

@@ -8,8 +8,10 @@
  *
  * @apache curator.ConnectionState
  */
+import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import type { KeeperStateName } from '#06-network-protocol/event-types.js';
 import type { ClientCnxn } from '#10-client-cnxn/client-cnxn.js';
+import { OperationError } from '#10-client-cnxn/client-errors.js';
 import { checkKeptWatches } from '#10-client-cnxn/watches/kept-watches.js';
 
 export class SessionSource {
@@ -38,6 +40,13 @@ export class SessionSource {
   /** Whether the client can never be connected again after this state. */
   isFinal(state: KeeperStateName): boolean {
     return state === 'Closed' || state === 'AuthFailed' || (state === 'Expired' && !this.renews);
+  }
+
+  /** Whether a request failed only because of a lost connection, a timeout, or an expiry that the client outlives. */
+  isInterruption(error: unknown): boolean {
+    const code = error instanceof OperationError ? error.code : null;
+    if (code === ErrorCode.SessionExpired) return this.willRenew;
+    return code === ErrorCode.ConnectionLoss || code === ErrorCode.RequestTimeout;
   }
 
   private readonly renew = (): void => {

@@ -9,7 +9,7 @@ import type { Stat } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import type { ClientCnxn } from '#10-client-cnxn/client-cnxn.js';
 import { OperationError } from '#10-client-cnxn/client-errors.js';
-import { Chroot } from '#10-client-cnxn/requests/chroot.js';
+import { NO_CHROOT } from '#10-client-cnxn/requests/chroot.js';
 import type { ClientRequest } from '#10-client-cnxn/requests/client-request.js';
 import { existsRequest } from '#10-client-cnxn/requests/read-requests.js';
 
@@ -52,7 +52,7 @@ const RETRIED_CODES: ReadonlySet<ErrorCode> = new Set([
 
 /** Compares while the reply is read, so that the event precedes every later result. */
 function checkRequest(cnxn: ClientCnxn, serverPath: string): ClientRequest<unknown> {
-  const request = existsRequest(new Chroot(''), serverPath, undefined);
+  const request = existsRequest(NO_CHROOT, serverPath, undefined);
   return {
     ...request,
     path: cnxn.chroot.toClient(serverPath),

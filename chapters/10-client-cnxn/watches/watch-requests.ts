@@ -115,9 +115,7 @@ export async function removeWatches(source: SessionSource, path: string, options
   try {
     await cnxn.submit({ ...removalRequest(cnxn, serverPath, code, isShared), path, readReply }, options);
   } catch (error) {
-    const code = error instanceof OperationError ? error.code : null;
-    const isRenewed = code === ErrorCode.SessionExpired && source.willRenew;
-    if (!local || !(isRenewed || code === ErrorCode.ConnectionLoss || code === ErrorCode.RequestTimeout)) throw error;
+    if (!local || !source.isInterruption(error)) throw error;
     removeLocally();
   }
 }
