@@ -37,6 +37,7 @@ import { AuditLog } from '#12-request-processors/audit/audit-log.js';
 import type { Operation } from '#12-request-processors/operations/operation.js';
 import { type DecodedRequest, decodeRequest } from '#12-request-processors/operations/operation-table.js';
 import { createSession } from '#12-request-processors/operations/session.js';
+import type { ReplicaState } from '#12-request-processors/replica-state.js';
 import { StatCache } from '#12-request-processors/replies/stat-cache.js';
 import {
   forwardedSizeBytes,
@@ -47,7 +48,6 @@ import {
 } from '#12-request-processors/request.js';
 import type { ChainOwner, RequestChain, RoleReport } from '#12-request-processors/request-chain.js';
 import { RequestThrottler } from '#12-request-processors/request-throttler.js';
-import type { ServerState } from '#12-request-processors/server-state.js';
 import { RequestsInProcess } from '#12-request-processors/stats/requests-in-process.js';
 import type { ServerStats } from '#12-request-processors/stats/server-stats.js';
 import type { Database } from '#32-storage/database.js';
@@ -90,7 +90,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
   readonly world: World;
   readonly access: AccessControl;
   readonly watches = new TreeWatches();
-  readonly state: ServerState;
+  readonly state: ReplicaState;
 
   private readonly dependencies: ServerDependencies;
   private readonly cnxns: ServerCnxnFactory;

@@ -48,11 +48,11 @@ describe.each([
   test('needs no transaction, and can read and write', async () => {
     const writer = await client('alice', id);
     await zoo.settle(writer.create('/payout', '1'));
-    const before = zoo.member(LEADER).peer?.database.lastLoggedZxid;
+    const before = zoo.member(LEADER).peer?.database.lastAppendedZxid;
     const reader = await client('bob', id);
     expect((await zoo.settle(reader.getData('/payout'))).data?.toString()).toBe('1');
     await zoo.settle(reader.close());
-    expect(zoo.member(LEADER).peer?.database.lastLoggedZxid).toBe(before);
+    expect(zoo.member(LEADER).peer?.database.lastAppendedZxid).toBe(before);
     expect(await globalCounts()).toEqual([0, 0, 0]);
     await expect(zoo.settle(reader.getData('/payout'))).rejects.toThrow('SessionExpired');
     proves('SE-13', 'SE-17');

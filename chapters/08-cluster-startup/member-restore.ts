@@ -46,10 +46,10 @@ export class MemberRestore {
     // The state may have changed during the read.
     this.requireLeading();
     const restore = new EnsembleRestore(data);
-    const { server, peer: quorumConfig } = peer.configuration;
+    const { server, peer: quorumSettings } = peer.configuration;
     // This timeout only covers the election. Once the server has a role, the role's own timeouts apply.
     const scheduleElectionTimeout = (): Timer =>
-      peer.world.clock.schedule(quorumConfig.initLimitTicks * server.tickTimeMs, () => {
+      peer.world.clock.schedule(quorumSettings.initLimitTicks * server.tickTimeMs, () => {
         if (peer.state === 'looking') this.abort('No leader was elected');
         else timer = scheduleElectionTimeout();
       });

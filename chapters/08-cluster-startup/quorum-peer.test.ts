@@ -221,7 +221,7 @@ describe('starting a peer', () => {
     await ensemble.simulation.settle(standalone.stop());
 
     const { peer } = await ensemble.start(1n);
-    expect(peer.lastLoggedZxid()).toBe(zxid(2n));
+    expect(peer.initialVoteZxid()).toBe(zxid(2n));
     expect(peer.currentEpoch()).toBe(0n);
     expect(peer).toMatchObject({ state: 'looking', currentVote: null, role: 'participant', id: 1n });
     expect(ensemble.machine(1n).disk.currentBytes('/data/version-2/currentEpoch')?.toString()).toBe('0');

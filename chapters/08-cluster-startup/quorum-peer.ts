@@ -35,9 +35,9 @@ import type { PeerState, Vote } from '#14-leader-election/vote.js';
 import type { ElectingPeer } from '#15-fast-leader-election/electing-peer.js';
 import { UNKNOWN_ZXID } from '#15-fast-leader-election/fast-leader-election.js';
 import { Leader } from '#17-leader/leader.js';
-import { createFollowerType } from '#18-follower/follower.js';
+import { createFollowerBehavior } from '#18-follower/follower.js';
 import { Learner } from '#18-follower/learner.js';
-import { observerType } from '#19-observer/observer.js';
+import { observerBehavior } from '#19-observer/observer.js';
 import { ObserverMaster } from '#19-observer/observer-master.js';
 import { type SnapshotFileName, VERSION_DIR } from '#20-data-files/file-names.js';
 import { ConfigurationFiles, type QueuedConfigurationStore } from '#25-production-ensemble/configuration-files.js';
@@ -178,14 +178,14 @@ export class QuorumPeer implements ElectingPeer {
       };
       const database = await openDatabase(world, settings);
       await database.makeDurable();
-      const { lastLoggedZxid } = database;
-      const epochs = Epochs.load(world, `${server.dataDir}/${VERSION_DIR}`, lastLoggedZxid);
+      const { lastAppendedZxid } = database;
+      const epochs = Epochs.load(world, `${server.dataDir}/${VERSION_DIR}`, lastAppendedZxid);
       this.storage = { database, epochs };
       const { membershipSource, peer } = this.configuration;
       if (membershipSource?.membershipFile === 'outdated' && !peer.reconfigEnabled)
         retireMembershipFile(world, server.dataDir);
       world.log.info(
-        `server ${id} of ${this.verifier.allMembers.size}, ${this.role === 'observer' ? 'an observer' : 'a participant'}, with zxid 0x${hex(lastLoggedZxid)} ` +
+        `server ${id} of ${this.verifier.allMembers.size}, ${this.role === 'observer' ? 'an observer' : 'a participant'}, with zxid 0x${hex(lastAppendedZxid)} ` +
           `and epoch ${epochs.current}`,
       );
       this.installNotServingServer();
@@ -287,7 +287,7 @@ export class QuorumPeer implements ElectingPeer {
       state,
       isServing: state !== 'looking' && this.establishedEpoch !== null,
       epoch: epochs.current,
-      zxid: database.lastLoggedZxid,
+      zxid: database.lastAppendedZxid,
       connections: cnxns.connections.length,
     };
   }
@@ -310,7 +310,7 @@ export class QuorumPeer implements ElectingPeer {
 
   get member(): EnsembleMember {
     const { world, id, membership, cnxns, database, epochs, metrics } = this;
-    const { server: serverConfig, peer: quorumConfig, quorumOptions } = this.configuration;
+    const { server: serverConfig, peer: quorumSettings, quorumOptions } = this.configuration;
     return {
       world,
       id,
@@ -318,7 +318,7 @@ export class QuorumPeer implements ElectingPeer {
       membership,
       quorumOptions,
       serverConfig,
-      quorumConfig,
+      quorumSettings,
       cnxns,
       database,
       epochs,
@@ -365,11 +365,11 @@ export class QuorumPeer implements ElectingPeer {
     return withReadOnlyMode(election, { member: () => this.member, onFailure: (error) => this.fail(error) });
   }
 
-  lastLoggedZxid(): Zxid {
+  initialVoteZxid(): Zxid {
     if (this.isMissingData) return UNKNOWN_ZXID;
     // A pending restore counts as one more transaction. This server was the leader, so no other server of its epoch has
     // a zxid that high, and it wins the election.
-    return zxid(this.database.lastLoggedZxid + (this.seeksReelection ? 1n : 0n));
+    return zxid(this.database.lastAppendedZxid + (this.seeksReelection ? 1n : 0n));
   }
 
   onVerifiedMessage(sender: ServerId): void {
@@ -478,12 +478,12 @@ export const createServerRoles = (peer: Pick<QuorumPeer, 'member'>): Roles => ({
   leading: () => new Leader(peer.member),
   following: (vote) => {
     const { member } = peer;
-    const isMaster = member.quorumConfig.observerMasterPort > 0;
+    const isMaster = member.quorumSettings.observerMasterPort > 0;
     return new Learner(
       member,
       vote,
-      createFollowerType(isMaster ? (context) => new ObserverMaster(context) : undefined),
+      createFollowerBehavior(isMaster ? (context) => new ObserverMaster(context) : undefined),
     );
   },
-  observing: (vote) => new Learner(peer.member, vote, observerType),
+  observing: (vote) => new Learner(peer.member, vote, observerBehavior),
 });

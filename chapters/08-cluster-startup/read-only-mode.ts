@@ -46,11 +46,11 @@ export function withReadOnlyMode(election: Election, peer: ReadOnlyModePeer): El
 
 /** Its sessions are local, because it cannot reach other servers. */
 function startReadOnlyServer(member: EnsembleMember, onFailure: (error: unknown) => void): ZooKeeperServer {
-  const quorumConfig = { ...member.quorumConfig, localSessionsEnabled: true, localSessionsUpgradingEnabled: true };
+  const quorumSettings = { ...member.quorumSettings, localSessionsEnabled: true, localSessionsUpgradingEnabled: true };
   const { size } = member.database.sessionTimeoutsMs;
   const report = createMemberReport(member, { state: 'looking' });
   const server = createQuorumZooKeeperServer(
-    { ...member, quorumConfig },
+    { ...member, quorumSettings },
     (owner) => new ReadOnlyChain(owner, report, size),
     onFailure,
   );

@@ -10,17 +10,17 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
 import type { ReadOperation, WriteOperation } from '#12-request-processors/operations/operation.js';
 import type { RequestProcessor } from '#12-request-processors/prep-request-processor.js';
+import type { ReplicaState } from '#12-request-processors/replica-state.js';
 import type { Request, Requester } from '#12-request-processors/request.js';
-import type { ServerState } from '#12-request-processors/server-state.js';
 
 export class FinalRequestProcessor implements RequestProcessor {
-  private readonly state: ServerState;
+  private readonly state: ReplicaState;
   private readonly apply: (transaction: Transaction) => TxnResult;
   /** Skips the session check: if the session is closing now, the close was requested after this read. */
   private readonly processQueuedRead = (request: Request): void => this.executeRead(request, false);
 
   /** @param apply applies a transaction to the tree and the sessions */
-  constructor(state: ServerState, apply: (transaction: Transaction) => TxnResult) {
+  constructor(state: ReplicaState, apply: (transaction: Transaction) => TxnResult) {
     this.state = state;
     this.apply = apply;
   }

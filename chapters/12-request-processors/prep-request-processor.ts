@@ -10,8 +10,8 @@ import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { TxnBody } from '#06-network-protocol/txn.js';
 import type { WriteOperation } from '#12-request-processors/operations/operation.js';
+import type { PrimaryState } from '#12-request-processors/replica-state.js';
 import type { Request } from '#12-request-processors/request.js';
-import type { PrimaryState } from '#12-request-processors/server-state.js';
 
 export interface RequestProcessor<R = Request> {
   process(request: R): void;

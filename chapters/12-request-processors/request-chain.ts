@@ -6,8 +6,8 @@
 
 import type { SessionId } from '#06-network-protocol/ids.js';
 import type { Session, SessionTracker } from '#11-session-buckets/session-tracker.js';
+import type { ReplicaState } from '#12-request-processors/replica-state.js';
 import type { Request } from '#12-request-processors/request.js';
-import type { ServerState } from '#12-request-processors/server-state.js';
 import type { Summary } from '#runtime/summary.js';
 
 export interface RequestChain {
@@ -95,7 +95,7 @@ export interface LearnerStats {
 
 /** The server as seen by its chain. */
 export interface ChainOwner {
-  readonly state: ServerState;
+  readonly state: ReplicaState;
   /** Closes a session's connection because the session has ended or moved to another server. */
   closeSessionConnection(id: SessionId): void;
   /** Called after the requests of a batch have been answered. */

@@ -19,7 +19,7 @@ export interface ElectingPeer {
    */
   readonly currentVote: Vote | null;
 
-  lastLoggedZxid(): Zxid;
+  initialVoteZxid(): Zxid;
   /** The last epoch in which this server synchronized with a leader, or was the leader. */
   currentEpoch(): bigint;
 

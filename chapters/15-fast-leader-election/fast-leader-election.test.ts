@@ -69,7 +69,7 @@ class Fixture implements ElectingPeer, ElectionConnections {
   }
 
   // ElectingPeer
-  lastLoggedZxid = (): Zxid => this.lastZxid;
+  initialVoteZxid = (): Zxid => this.lastZxid;
   currentEpoch = (): bigint => 1n;
   elected(vote: Vote): void {
     this.currentVote = vote;

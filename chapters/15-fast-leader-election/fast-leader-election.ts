@@ -221,7 +221,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
       attempt.timeoutMs = this.options.minNotificationIntervalMs;
       if (vote.electionEpoch > round.electionEpoch) this.startRound(attempt, vote.electionEpoch);
     } else if (vote.state === 'looking') {
-      if (vote.zxid === UNKNOWN_ZXID || this.peer.lastLoggedZxid() === UNKNOWN_ZXID) return;
+      if (vote.zxid === UNKNOWN_ZXID || this.peer.initialVoteZxid() === UNKNOWN_ZXID) return;
       const { electionEpoch } = round;
       const hadVote = round.votes.get(sender)?.state === 'looking';
       const isChanged = round.onLookingNotification(sender, vote);
@@ -313,7 +313,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
   private onNotificationTimeout(attempt: ElectionAttempt): void {
     if (this.isMostUpToDateJoiner(attempt.round)) {
       const { id: leader } = this.peer;
-      const initialVote = { leader, zxid: this.peer.lastLoggedZxid(), peerEpoch: this.peer.currentEpoch() };
+      const initialVote = { leader, zxid: this.peer.initialVoteZxid(), peerEpoch: this.peer.currentEpoch() };
       this.startRound(attempt, attempt.round.electionEpoch + 1n, { ...this.elector(), initialVote });
     } else if (this.shouldWithdrawCandidacy(attempt)) this.startRound(attempt, attempt.round.electionEpoch + 1n);
     else this.resendNotifications(attempt.round);
@@ -397,7 +397,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
     const { id } = peer;
     const leader = peer.verifier.votingMembers.has(id) ? id : NO_CANDIDATE.leader;
     if (peer.role === 'observer') return { id, verifiers, initialVote: { ...NO_CANDIDATE, leader } };
-    return { id, verifiers, initialVote: { leader, zxid: peer.lastLoggedZxid(), peerEpoch: peer.currentEpoch() } };
+    return { id, verifiers, initialVote: { leader, zxid: peer.initialVoteZxid(), peerEpoch: peer.currentEpoch() } };
   }
 
   private onEvent(event: ElectionEvent, vote: Vote): void {

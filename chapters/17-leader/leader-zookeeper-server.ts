@@ -101,7 +101,7 @@ export class LeaderZooKeeperServer {
     this.dependencies = dependencies;
     this.startedMs = member.world.clock.monotonicMs();
     this.ackLatencies = new AckLatencyTracker(member.world.clock);
-    this.reconfig = member.quorumConfig.reconfigEnabled
+    this.reconfig = member.quorumSettings.reconfigEnabled
       ? new ReconfigCoordinator(member, () => learners.syncedFollowerIds)
       : null;
     const { createProposals = (sink) => new Proposals(member, epoch, sink) } = dependencies;
@@ -209,7 +209,7 @@ export class LeaderZooKeeperServer {
     const { member, epoch, expiryHorizonMs, onFailure } = this.dependencies;
     const { world, serverConfig: settings, database, id: serverId } = member;
     // A restored snapshot has taken the first zxid of the epoch.
-    const lastZxid = member.restore ? database.lastLoggedZxid : epochZxid(epoch);
+    const lastZxid = member.restore ? database.lastAppendedZxid : epochZxid(epoch);
     const { reconfig } = this;
     const reconfigHooks: Partial<PrimaryChainDependencies> | null = reconfig && {
       reconfigure: (request, zxid) => reconfig.prepare(request, zxid, this.reconfigGate?.diskError),
@@ -261,8 +261,8 @@ export class LeaderZooKeeperServer {
 
   /** A local session of another server is open although the leader does not track it. */
   private isForeignLocalSession(id: SessionId): boolean {
-    const { id: leaderId, quorumConfig } = this.dependencies.member;
-    return quorumConfig.localSessionsEnabled && serverIdOf(id) !== Number(BigInt.asUintN(8, leaderId));
+    const { id: leaderId, quorumSettings } = this.dependencies.member;
+    return quorumSettings.localSessionsEnabled && serverIdOf(id) !== Number(BigInt.asUintN(8, leaderId));
   }
 
   /** @apache server.quorum.LeaderZooKeeperServer#dumpMonitorValues */

@@ -162,7 +162,7 @@ export class Leader implements Role, LearnerMaster {
     if (restore) await restore.abort('This server is no longer the leader');
     // Logged proposals are part of this server's history, and the next leader decides whether they survive.
     await database.applyUncommitted(this.broadcast?.server.proposals.outstandingProposals ?? []);
-    epochs.advanceToZxid(database.lastLoggedZxid);
+    epochs.advanceToZxid(database.lastAppendedZxid);
   }
 
   // -------------------------------------------------------------------------------- discovery and synchronization
@@ -182,7 +182,7 @@ export class Leader implements Role, LearnerMaster {
   /** @returns the new epoch, once a quorum has accepted it */
   private async discover(proposedEpoch: Promise<bigint>): Promise<bigint> {
     const { member } = this;
-    const stateSummary = { epoch: member.epochs.current, zxid: member.database.lastLoggedZxid };
+    const stateSummary = { epoch: member.epochs.current, zxid: member.database.lastAppendedZxid };
     const epoch = await proposedEpoch;
     versionInitialConfiguration(member, epoch);
     if (member.configurationStore.pending) await member.configurationStore.pending;
@@ -205,14 +205,14 @@ export class Leader implements Role, LearnerMaster {
 
   /** Steps down when no quorum has formed within `initLimit`. The time starts over while a follower is receiving data. */
   private enforceInitLimit(sinceMs: number): void {
-    const { world, quorumConfig, serverConfig } = this.member;
-    const remainingMs = sinceMs + quorumConfig.initLimitTicks * serverConfig.tickTimeMs - world.clock.monotonicMs();
+    const { world, quorumSettings, serverConfig } = this.member;
+    const remainingMs = sinceMs + quorumSettings.initLimitTicks * serverConfig.tickTimeMs - world.clock.monotonicMs();
     this.timer = world.clock.schedule(Math.max(0, remainingMs), () => {
       const { lastFollowerTransferMs } = this.learners;
       if (lastFollowerTransferMs > sinceMs) this.enforceInitLimit(lastFollowerTransferMs);
       else
         this.stepDownWithoutQuorum(
-          `no quorum has synchronized within initLimit (${quorumConfig.initLimitTicks} ticks)`,
+          `no quorum has synchronized within initLimit (${quorumSettings.initLimitTicks} ticks)`,
         );
     });
   }
@@ -237,7 +237,7 @@ export class Leader implements Role, LearnerMaster {
     this.timer?.cancel();
     // A joint quorum has acknowledged NEWLEADER, which commits any reconfiguration that an earlier leader left pending.
     const { proposed } = member.membership;
-    if (member.quorumConfig.reconfigEnabled && proposed !== null) member.membership.activate(proposed);
+    if (member.quorumSettings.reconfigEnabled && proposed !== null) member.membership.activate(proposed);
     const pingRounds = new PingRounds(member.serverConfig.tickTimeMs, clock.monotonicMs());
     const server = new LeaderZooKeeperServer({
       member,

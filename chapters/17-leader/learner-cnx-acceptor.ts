@@ -29,9 +29,9 @@ export async function listenForLearners(
   return listeners;
 }
 
-function listenAddresses({ id, verifier, quorumConfig }: EnsembleMember, port?: number): Address[] {
+function listenAddresses({ id, verifier, quorumSettings }: EnsembleMember, port?: number): Address[] {
   const serverAddresses = verifier.allMembers.get(id)?.addresses ?? [];
   const addresses = serverAddresses.map(({ quorum }) => (port === undefined ? quorum : { ...quorum, port }));
-  if (!quorumConfig.quorumListenOnAllIps) return addresses;
+  if (!quorumSettings.quorumListenOnAllIps) return addresses;
   return [...new Set(addresses.map(({ port }) => port))].map((port) => ({ host: '', port }));
 }

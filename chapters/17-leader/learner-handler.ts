@@ -111,8 +111,8 @@ export class LearnerHandler {
   /** Never resolves. @throws {ChannelError | DiskError} (as a rejection) why the connection has ended */
   async run(): Promise<void> {
     const { learnerMaster, channel } = this;
-    const { quorumConfig, serverConfig } = learnerMaster.member;
-    channel.setReadTimeoutMs((quorumConfig.initLimitTicks + quorumConfig.syncLimitTicks) * serverConfig.tickTimeMs);
+    const { quorumSettings, serverConfig } = learnerMaster.member;
+    channel.setReadTimeoutMs((quorumSettings.initLimitTicks + quorumSettings.syncLimitTicks) * serverConfig.tickTimeMs);
     const { id, acceptedEpoch } = await this.readLearnerInfo();
     const { epoch, lastZxid } = await learnerMaster.newEpoch.negotiateEpoch(this.handshakeChannel(), id, acceptedEpoch);
 
@@ -223,9 +223,9 @@ export class LearnerHandler {
   /** Sends UPTODATE once the leader serves clients, and then processes the learner's packets until the connection ends. */
   private async broadcast(id: ServerId, epoch: bigint): Promise<void> {
     const { learnerMaster, channel } = this;
-    const { epochs, quorumConfig, serverConfig } = learnerMaster.member;
+    const { epochs, quorumSettings, serverConfig } = learnerMaster.member;
     // No write waits for an observer. One that is too slow is disconnected, and catches up when it reconnects.
-    channel.setMaxBacklogBytes(() => (this.isFollower ? this.maxBacklogBytes : quorumConfig.observerSizeLimitBytes));
+    channel.setMaxBacklogBytes(() => (this.isFollower ? this.maxBacklogBytes : quorumSettings.observerSizeLimitBytes));
     await learnerMaster.newEpoch.waitForNewLeaderAck(id);
     await learnerMaster.serving;
     invariant('learners-serve-only-in-an-established-epoch', epochs.current >= epoch);
@@ -235,7 +235,7 @@ export class LearnerHandler {
     channel.setMaxPacketBytes(
       Math.max(serverConfig.juteMaxBufferBytes + REQUEST_OVERHEAD_BYTES, MIN_PACKET_LIMIT_BYTES),
     );
-    channel.setReadTimeoutMs(quorumConfig.syncLimitTicks * serverConfig.tickTimeMs);
+    channel.setReadTimeoutMs(quorumSettings.syncLimitTicks * serverConfig.tickTimeMs);
     const link: LearnerLink = { id, send: (packet) => channel.send(packet) };
     const process = (packet: LearnerPacket): void => learnerMaster.processPacket(link, packet);
     await channel.readPackets(
@@ -249,7 +249,7 @@ export class LearnerHandler {
     if (packet.type === PacketType.request) this.requestsReceived++;
     if (packet.type === PacketType.revalidate) this.learnerMaster.member.metrics.sessionsRevalidated++;
     if (packet.type === PacketType.ack && this.isFollower) {
-      this.syncLimitCheck ??= new SyncLimitCheck(this.learnerMaster.member.quorumConfig.syncLimitTicks);
+      this.syncLimitCheck ??= new SyncLimitCheck(this.learnerMaster.member.quorumSettings.syncLimitTicks);
       if (packet.zxid > this.lastAckedZxid) this.lastAckedZxid = packet.zxid;
     }
     const { throttle } = this.learnerMaster;

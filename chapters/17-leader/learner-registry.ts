@@ -170,7 +170,7 @@ export class LearnerRegistry implements LearnerSet {
    */
   startForwarding(learner: LearnerHandler): void {
     invariant('forwarding-starts-during-synchronization', learner.phase === 'synchronization');
-    const { maxConcurrentSnapSyncs, maxConcurrentDiffSyncs } = this.learnerMaster.member.quorumConfig;
+    const { maxConcurrentSnapSyncs, maxConcurrentDiffSyncs } = this.learnerMaster.member.quorumSettings;
     const limit = learner.needsSnapshot ? maxConcurrentSnapSyncs : maxConcurrentDiffSyncs;
     const syncing = [...this.forwarding].filter(
       ({ isSynced, needsSnapshot }) => !isSynced && needsSnapshot === learner.needsSnapshot,

@@ -10,7 +10,7 @@ import { invariant } from '#00-introduction/invariant.js';
 import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { leaderAddresses } from '#18-follower/leader-connector.js';
-import type { LearnerContext, LearnerRole, LearnerType } from '#18-follower/learner-role.js';
+import type { LearnerBehavior, LearnerContext, LearnerRole } from '#18-follower/learner-role.js';
 import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/packet-codec.js';
 import {
   type HandshakePacket,
@@ -34,7 +34,9 @@ export interface ObserverRelay {
 }
 
 /** @param createObserverRelay default: this follower serves no observers */
-export const createFollowerType = (createObserverRelay?: (context: LearnerContext) => ObserverRelay): LearnerType => ({
+export const createFollowerBehavior = (
+  createObserverRelay?: (context: LearnerContext) => ObserverRelay,
+): LearnerBehavior => ({
   mode: 'follower',
   masterAddresses: leaderAddresses,
   createRole: (context) => new Follower(context, createObserverRelay?.(context) ?? null),
@@ -97,7 +99,7 @@ class Follower implements LearnerRole {
     const { chain, member, upstream } = this.context;
     const txn = upstream.pendingTxns.commit(zxid);
     if (txn === null) return;
-    invariant('follower-logs-before-it-applies', zxid <= member.database.lastLoggedZxid);
+    invariant('follower-logs-before-it-applies', zxid <= member.database.lastAppendedZxid);
     chain.commit(txn);
     this.observerRelay?.onCommit(txn);
   }

@@ -81,7 +81,7 @@ export class LeaderConnector {
 
   /** @throws {ChannelError | OutOfOrderError | DiskError} (as a rejection) */
   async run(): Promise<Upstream> {
-    const upstream = await this.connectAndSync(this.member.database.lastLoggedZxid);
+    const upstream = await this.connectAndSync(this.member.database.lastAppendedZxid);
     if (upstream) return upstream;
     // This server cannot truncate its log as far as the leader demands. Reporting an empty log gets it a snapshot.
     this.channel?.close();
@@ -94,7 +94,7 @@ export class LeaderConnector {
   private async connectAndSync(lastZxid: Zxid): Promise<Upstream | null> {
     const { member } = this;
     const { channel, reconfig, reply } = await this.connectToLeader();
-    channel.setReadTimeoutMs(member.quorumConfig.initLimitTicks * member.serverConfig.tickTimeMs);
+    channel.setReadTimeoutMs(member.quorumSettings.initLimitTicks * member.serverConfig.tickTimeMs);
     const epoch = await acceptEpoch(withUnreadPacket(reply, channel), member.epochs, lastZxid);
 
     // The leader is trusted with any size: its znodes may be larger than this server accepts from clients.
@@ -113,7 +113,7 @@ export class LeaderConnector {
    * yet, and then closes it or stays silent. Retrying is safe, because this server has promised nothing so far.
    */
   private async connectToLeader(): Promise<Pick<Upstream, 'channel' | 'reconfig'> & { readonly reply: QuorumPacket }> {
-    const { world, quorumConfig, serverConfig } = this.member;
+    const { world, quorumSettings, serverConfig } = this.member;
     const { clock } = world;
     const candidates = this.masters.map((master) => ({
       ...master,
@@ -124,11 +124,11 @@ export class LeaderConnector {
     if (candidates.length === 0) throw new ChannelError('is not in the configuration');
     const startMs = clock.monotonicMs();
     const delaysMs = candidates.map(({ delayMs }) => delayMs);
-    const limitTicks = quorumConfig.connectToLearnerMasterLimitTicks || quorumConfig.initLimitTicks;
+    const limitTicks = quorumSettings.connectToLearnerMasterLimitTicks || quorumSettings.initLimitTicks;
     const deadlineMs = startMs + Math.max(...delaysMs) + limitTicks * serverConfig.tickTimeMs;
     // One of several networks may be down, so the other addresses must get their turn within the leader's initLimit.
     const replyTimeoutMs =
-      (Math.min(quorumConfig.syncLimitTicks, quorumConfig.initLimitTicks / 2) * serverConfig.tickTimeMs) /
+      (Math.min(quorumSettings.syncLimitTicks, quorumSettings.initLimitTicks / 2) * serverConfig.tickTimeMs) /
       candidates.length;
     await this.sleep(Math.min(...delaysMs));
     for (;;) {
@@ -143,7 +143,7 @@ export class LeaderConnector {
       if (this.isStopped) channel.close();
       let replyDeadlineMs = Number.POSITIVE_INFINITY;
       try {
-        channel.setReadTimeoutMs((quorumConfig.syncLimitTicks * serverConfig.tickTimeMs) / candidates.length);
+        channel.setReadTimeoutMs((quorumSettings.syncLimitTicks * serverConfig.tickTimeMs) / candidates.length);
         await channel.connect(world.network, candidate.address);
         const remainingMs = deadlineMs - clock.monotonicMs();
         const timeoutMs = remainingMs > 0 ? Math.min(replyTimeoutMs, Math.ceil(remainingMs)) : replyTimeoutMs;

@@ -115,7 +115,7 @@ export class LearnerReconfig {
   }
 
   private onNewLeader({ configuration: text, epoch }: NewLeaderPacket): void {
-    if (text === null || !this.member.quorumConfig.reconfigEnabled) return;
+    if (text === null || !this.member.quorumSettings.reconfigEnabled) return;
     const configuration = this.parseConfiguration(text);
     this.member.membership.propose(configuration);
     this.newLeader = { configuration, epoch };
@@ -141,7 +141,7 @@ export class LearnerReconfig {
 
   /** @returns null if the transaction is not a reconfig, or `reconfigEnabled` is off on this server */
   private configurationIn({ bytes }: LoggedTxn): QuorumVerifier | null {
-    if (!this.member.quorumConfig.reconfigEnabled || !isReconfigTxn(bytes)) return null;
+    if (!this.member.quorumSettings.reconfigEnabled || !isReconfigTxn(bytes)) return null;
     const { body } = decodeTransaction(bytes);
     return body.type === OpCode.reconfig ? this.parseConfiguration(body.record.data?.toString() ?? '') : null;
   }

@@ -3,13 +3,13 @@ import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import type { BatchSettings } from '#12-request-processors/sync-request-processor.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import type { MasterAddress, Upstream } from '#18-follower/leader-connector.js';
-import type { LearnerCommitProcessor } from '#18-follower/learner-commit-processor.js';
+import type { LearnerRequestChain } from '#18-follower/learner-request-chain.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import type { MemberLog } from '#29-zab/member/member-log.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 
 /** What distinguishes a follower from an observer. */
-export interface LearnerType {
+export interface LearnerBehavior {
   readonly mode: 'follower' | 'observer';
   /** The servers that it may connect to, in order of preference. */
   masterAddresses(member: EnsembleMember, leader: ServerId): readonly MasterAddress[];
@@ -23,7 +23,7 @@ export interface LearnerType {
 export interface LearnerContext {
   readonly member: EnsembleMember;
   readonly upstream: Upstream;
-  readonly chain: LearnerCommitProcessor;
+  readonly chain: LearnerRequestChain;
   readonly log: Pick<MemberLog, 'add'>;
 }
 

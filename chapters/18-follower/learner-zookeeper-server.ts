@@ -9,8 +9,8 @@ import type { Zxid } from '#06-network-protocol/ids.js';
 import { peekTxnTimeMs } from '#06-network-protocol/txn.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import type { Upstream } from '#18-follower/leader-connector.js';
-import { LearnerCommitProcessor } from '#18-follower/learner-commit-processor.js';
-import type { LearnerRole, LearnerType } from '#18-follower/learner-role.js';
+import { LearnerRequestChain } from '#18-follower/learner-request-chain.js';
+import type { LearnerBehavior, LearnerRole } from '#18-follower/learner-role.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { LogStalledError, MemberLog } from '#29-zab/member/member-log.js';
 import { createQuorumZooKeeperServer } from '#29-zab/member/quorum-zookeeper-server.js';
@@ -33,17 +33,17 @@ export class LearnerZooKeeperServer {
   private readonly role: LearnerRole;
   private lastMeasuredZxid: Zxid | null = null;
 
-  constructor(member: EnsembleMember, learnerType: LearnerType, upstream: Upstream) {
+  constructor(member: EnsembleMember, behavior: LearnerBehavior, upstream: Upstream) {
     const { channel, masterId } = upstream;
     const onFailure = (error: unknown): void => channel.fail(error);
     this.member = member;
     this.upstream = upstream;
     this.lastMeasuredZxid = member.database.committedLog.last?.zxid ?? null;
-    let chain!: LearnerCommitProcessor;
+    let chain!: LearnerRequestChain;
     this.zkServer = createQuorumZooKeeperServer(
       member,
       (owner) => {
-        chain = new LearnerCommitProcessor(learnerType.mode, member, owner, {
+        chain = new LearnerRequestChain(behavior.mode, member, owner, {
           id: masterId,
           send: (packet) => this.role.request(packet),
         });
@@ -51,16 +51,16 @@ export class LearnerZooKeeperServer {
       },
       onFailure,
     );
-    const settings = { ...member.serverConfig, ...learnerType.batchSettings?.(member) };
+    const settings = { ...member.serverConfig, ...behavior.batchSettings?.(member) };
     this.log = new MemberLog(member, settings, {
       onLogged: (txn) => {
-        if (learnerType.mode === 'follower')
+        if (behavior.mode === 'follower')
           member.metrics.ackCreationLatencies.record(peekTxnTimeMs(txn.bytes), member.world.clock);
         this.role.onLogged(txn);
       },
       onFailure,
     });
-    this.role = learnerType.createRole({ member, upstream, chain, log: this.log });
+    this.role = behavior.createRole({ member, upstream, chain, log: this.log });
   }
 
   /** @throws {ChannelError | OutOfOrderError | LogStalledError | DiskError} (as a rejection) why the broadcast phase has ended */
@@ -72,7 +72,7 @@ export class LearnerZooKeeperServer {
       zkServer.start();
       for (const txn of pendingTxns.uncommitted) log.add(txn);
       member.world.log.info(`serving clients as ${zkServer.mode}, in epoch ${epoch}`);
-      channel.setReadTimeoutMs(member.quorumConfig.syncLimitTicks * member.serverConfig.tickTimeMs);
+      channel.setReadTimeoutMs(member.quorumSettings.syncLimitTicks * member.serverConfig.tickTimeMs);
       await channel.readPackets(
         (packet) => {
           role.processPacket(packet);

@@ -1,12 +1,12 @@
 /**
  * The life cycle that followers and observers share. `LeaderConnector` runs discovery and synchronization, and then
- * `LearnerZooKeeperServer` serves clients until the connection to the leader ends. A `LearnerType` supplies what differs.
+ * `LearnerZooKeeperServer` serves clients until the connection to the leader ends. A `LearnerBehavior` supplies what differs.
  *
  * @apache server.quorum.Learner
  */
 import type { Vote } from '#14-leader-election/vote.js';
 import { LeaderConnector } from '#18-follower/leader-connector.js';
-import type { LearnerType } from '#18-follower/learner-role.js';
+import type { LearnerBehavior } from '#18-follower/learner-role.js';
 import { LearnerZooKeeperServer } from '#18-follower/learner-zookeeper-server.js';
 import type { EnsembleMember, Role } from '#29-zab/member/ensemble-member.js';
 import { LogStalledError } from '#29-zab/member/member-log.js';
@@ -16,19 +16,19 @@ import { OutOfOrderError, type PendingTxns } from '#31-two-phase-commit-in-zooke
 export class Learner implements Role {
   private readonly member: EnsembleMember;
   private readonly vote: Vote;
-  private readonly learnerType: LearnerType;
+  private readonly behavior: LearnerBehavior;
   private readonly connector: LeaderConnector;
   private isStopped = false;
 
-  constructor(member: EnsembleMember, vote: Vote, learnerType: LearnerType) {
+  constructor(member: EnsembleMember, vote: Vote, behavior: LearnerBehavior) {
     this.member = member;
     this.vote = vote;
-    this.learnerType = learnerType;
+    this.behavior = behavior;
     this.connector = new LeaderConnector(
       member,
       vote.leader,
-      learnerType.masterAddresses(member, vote.leader),
-      learnerType.mode,
+      behavior.masterAddresses(member, vote.leader),
+      behavior.mode,
     );
   }
 
@@ -45,9 +45,9 @@ export class Learner implements Role {
       const upstream = await this.connector.run();
       const nowMs = world.clock.monotonicMs();
       const { followerSyncTimes, observerSyncTimes } = metrics;
-      (this.learnerType.mode === 'follower' ? followerSyncTimes : observerSyncTimes).add(nowMs - startMs, nowMs);
+      (this.behavior.mode === 'follower' ? followerSyncTimes : observerSyncTimes).add(nowMs - startMs, nowMs);
       pendingTxns = upstream.pendingTxns;
-      await new LearnerZooKeeperServer(this.member, this.learnerType, upstream).run();
+      await new LearnerZooKeeperServer(this.member, this.behavior, upstream).run();
     } catch (error) {
       if (error instanceof LogStalledError) {
         world.log.warn(`stopped ${this.vote.state}: ${error.message}`);
@@ -60,7 +60,7 @@ export class Learner implements Role {
       this.connector.stop();
       // Logged proposals are part of this server's history, and the next leader decides whether they survive.
       await database.applyUncommitted(pendingTxns?.uncommitted ?? []);
-      epochs.advanceToZxid(database.lastLoggedZxid);
+      epochs.advanceToZxid(database.lastAppendedZxid);
     }
   }
 }

@@ -87,7 +87,7 @@ describe('an observer master', () => {
   test('waits to synchronize an observer that is ahead until it has caught up', async () => {
     const client = await zoo.settle(zoo.connect('alice'));
     await zoo.simulation.runFor(1000);
-    const next = zxid((follower().peer?.database.lastLoggedZxid ?? 0n) + 1n);
+    const next = zxid((follower().peer?.database.lastAppendedZxid ?? 0n) + 1n);
     const channel = await connectToMaster(info, ackEpoch(next));
     expect((await zoo.settle(channel.readPacket())).type).toBe(PacketType.leaderInfo);
     const answer = channel.readPacket();

@@ -68,7 +68,7 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster {
       onFailure: (error) => upstream.channel.fail(error),
     });
     member.metrics.listObservers = () => this.observers.syncedObservers;
-    const port = member.quorumConfig.observerMasterPort;
+    const port = member.quorumSettings.observerMasterPort;
     this.listeners = listenForLearners(member, (connection) => this.observers.accept(connection), port).catch(
       (error) => {
         member.world.log.warn(`cannot serve observers: cannot listen on observerMasterPort ${port}`, error);

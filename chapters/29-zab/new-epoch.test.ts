@@ -22,7 +22,7 @@ beforeEach(() => {
   epochs.setAccepted(5n);
   newEpoch = new NewEpoch({
     epochs,
-    database: { lastLoggedZxid: LAST },
+    database: { lastAppendedZxid: LAST },
     verifier: parseQuorum(SERVERS.join('\n'), 'servers'),
   });
 });

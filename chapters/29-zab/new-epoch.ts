@@ -74,7 +74,7 @@ export class QuorumBarrier {
 }
 
 interface NewEpochDependencies extends Pick<EnsembleMember, 'epochs' | 'verifier'> {
-  readonly database: Pick<Database, 'lastLoggedZxid'>;
+  readonly database: Pick<Database, 'lastAppendedZxid'>;
 }
 
 /** The leader's side. */
@@ -92,7 +92,7 @@ export class NewEpoch {
     this.epochs = epochs;
     // Set here, because other servers may reach the barrier before the leader does.
     this.maxAcceptedEpoch = epochs.accepted;
-    this.leaderStateSummary = { epoch: epochs.current, zxid: database.lastLoggedZxid };
+    this.leaderStateSummary = { epoch: epochs.current, zxid: database.lastAppendedZxid };
     this.learnerInfos = new QuorumBarrier(verifier);
     this.epochAcks = new QuorumBarrier(verifier);
     this.newLeaderAcks = new QuorumBarrier(verifier);

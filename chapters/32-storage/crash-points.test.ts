@@ -137,7 +137,7 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
  * @throws {EpochFileError} (as a rejection) if the log is ahead of the epoch files
  */
 async function joinEpoch(workload: DatabaseWorkload): Promise<void> {
-  const epochs = Epochs.load(workload.world, SNAPSHOT_DIR, workload.database.lastLoggedZxid);
+  const epochs = Epochs.load(workload.world, SNAPSHOT_DIR, workload.database.lastAppendedZxid);
   epochs.setAccepted(1n);
   epochs.prepareCurrent(1n);
   await workload.write([2, 1]);

@@ -233,7 +233,7 @@ export class Database {
   private readonly settings: DatabaseSettings;
   private readonly recovery: RecoverySettings;
   private txnLog: TxnLog;
-  private lastLogged: Zxid;
+  private lastAppended: Zxid;
   private uncommittedTxns = 0;
   private pendingCommit: Promise<void> = Promise.resolve();
 
@@ -260,7 +260,7 @@ export class Database {
     this.divergence.mismatches = recovered.digestMismatches;
     if (!recovered.isNew) this.replayedTxns.add(recovered.replayed);
     this.data = recovered;
-    this.lastLogged = recovered.tree.lastProcessedZxid;
+    this.lastAppended = recovered.tree.lastProcessedZxid;
     this.txnLog = new TxnLog(disk, recovery.logDirectory, settings);
     this.autopurge = autopurge;
     const source = { directories: recovery, data: () => this.data, txnLog: () => this.txnLog };
@@ -302,15 +302,15 @@ export class Database {
   }
 
   /** The zxid of the last appended transaction, whether or not it has been applied. */
-  get lastLoggedZxid(): Zxid {
-    return this.lastLogged;
+  get lastAppendedZxid(): Zxid {
+    return this.lastAppended;
   }
 
   /** Adds a transaction to the batch that the next `commit` makes durable. */
   append(transaction: Transaction): void {
     this.snapshotter.onAppend(transaction.header.zxid);
     this.uncommittedTxns++;
-    this.lastLogged = transaction.header.zxid;
+    this.lastAppended = transaction.header.zxid;
     this.txnLog.append(transaction);
   }
 
@@ -318,7 +318,7 @@ export class Database {
   appendSerialized(txn: LoggedTxn): void {
     this.snapshotter.onAppend(txn.zxid);
     this.uncommittedTxns++;
-    this.lastLogged = txn.zxid;
+    this.lastAppended = txn.zxid;
     this.txnLog.appendSerialized(txn);
   }
 
@@ -415,7 +415,7 @@ export class Database {
     await this.quiesce();
     await this.commit();
     for (const txn of uncommitted) {
-      if (txn.zxid <= this.lastLogged) this.applyCommitted(txn, decodeTransaction(txn.bytes));
+      if (txn.zxid <= this.lastAppended) this.applyCommitted(txn, decodeTransaction(txn.bytes));
     }
   }
 
@@ -473,7 +473,7 @@ export class Database {
    */
   async readReplacement(file: SnapshotFileName): Promise<TreeAndSessions> {
     const data = await readBackup(new DataFiles(this.disk, this.log, this.recovery), file, this.log);
-    if (data.tree.lastProcessedZxid < this.lastLogged) data.tree.lastProcessedZxid = this.lastLogged;
+    if (data.tree.lastProcessedZxid < this.lastAppended) data.tree.lastProcessedZxid = this.lastAppended;
     return data;
   }
 
@@ -487,7 +487,7 @@ export class Database {
 
   private installData(data: Database['data']): void {
     this.data = data;
-    this.lastLogged = data.tree.lastProcessedZxid;
+    this.lastAppended = data.tree.lastProcessedZxid;
     this.txnLog = new TxnLog(this.disk, this.recovery.logDirectory, this.settings);
     this.committedLog.clear();
     this.snapshotter.onNewLog();

@@ -81,9 +81,9 @@ test.each([
     machine.kill();
     machine.restart();
     const next = await open();
-    expect(next.lastLoggedZxid).toBe(2n);
+    expect(next.lastAppendedZxid).toBe(2n);
     await simulation.settle(next.makeDurable());
-    expect((await reopen()).lastLoggedZxid).toBe(2n);
+    expect((await reopen()).lastAppendedZxid).toBe(2n);
   }
 });
 
@@ -180,7 +180,7 @@ describe('applyUncommitted', () => {
     for (const id of [4, 5]) database.appendSerialized(logged(id));
     // Transaction 6 was proposed but never logged.
     await simulation.settle(database.applyUncommitted([4, 5, 6].map((id) => logged(id))));
-    expect([nodesOf(database), database.lastLoggedZxid]).toEqual([[1, 2, 3, 4, 5], 5n]);
+    expect([nodesOf(database), database.lastAppendedZxid]).toEqual([[1, 2, 3, 4, 5], 5n]);
     expect(nodesOf(await reopen())).toEqual([1, 2, 3, 4, 5]);
     proves('ZB-25');
   });
@@ -194,7 +194,11 @@ describe('truncateTo', () => {
     const database = await open();
     write(database, 1, 20);
     expect(await truncateTo(database, 8)).toBe(true);
-    expect([nodesOf(database), database.lastLoggedZxid, database.committedLog.length]).toEqual([numbers(1, 8), 8n, 0]);
+    expect([nodesOf(database), database.lastAppendedZxid, database.committedLog.length]).toEqual([
+      numbers(1, 8),
+      8n,
+      0,
+    ]);
     write(database, 9, 10, 50);
     expect(nodesOf(await reopen())).toEqual(numbers(1, 10));
     proves('LS-1');
@@ -218,7 +222,7 @@ describe('truncateTo', () => {
     write(database, first + 1, 10);
     const before = nodesOf(database);
     expect(await truncateTo(database, last)).toBe(false);
-    expect([nodesOf(database), database.lastLoggedZxid]).toEqual([before, 10n]);
+    expect([nodesOf(database), database.lastAppendedZxid]).toEqual([before, 10n]);
     write(database, 11, 11);
     expect(nodesOf(await reopen())).toEqual([...before, 11].sort((a, b) => a - b));
   });
@@ -240,7 +244,7 @@ describe('replaceWith', () => {
     const database = await open();
     write(database, 1, 9);
     await simulation.settle(database.replaceWith(otherData(5)));
-    expect([nodesOf(database), database.lastLoggedZxid, database.committedLog.length]).toEqual([
+    expect([nodesOf(database), database.lastAppendedZxid, database.committedLog.length]).toEqual([
       numbers(101, 104),
       5n,
       0,

@@ -14,7 +14,7 @@ import { create } from '#12-request-processors/operations/create.js';
 import { deleteNode } from '#12-request-processors/operations/delete.js';
 import type { TxnContext } from '#12-request-processors/operations/operation.js';
 import { setData } from '#12-request-processors/operations/set-data.js';
-import type { PrimaryState } from '#12-request-processors/server-state.js';
+import type { PrimaryState } from '#12-request-processors/replica-state.js';
 import { createRequest, deleteRequest, setDataRequest } from '#testing/clients/requests.js';
 import { newState } from '#testing/fixtures/processor-fixtures.js';
 import type { Attempt } from '../runner/checks/attempt.js';

@@ -31,7 +31,7 @@ export async function checkDiskError(attempt: SimulatedAttempt): Promise<void> {
     acksBeforeFailure = pair.learner.packetsSent;
     attempt.record(`the fsync of ${event.path} fails`);
     if (event.path.includes('currentEpoch')) reach(DISK_ERROR_SITUATIONS.epoch);
-    else if (learner.database.lastLoggedZxid === at('1.3')) reach(DISK_ERROR_SITUATIONS.truncation);
+    else if (learner.database.lastAppendedZxid === at('1.3')) reach(DISK_ERROR_SITUATIONS.truncation);
     else reach(DISK_ERROR_SITUATIONS.log);
   });
   for (const packet of [

@@ -132,7 +132,7 @@ async function openWithHistory(simulation: Simulation, side: Side, history: stri
 export async function openLearner(simulation: Simulation, history: string): Promise<Learner> {
   const { world, disk } = simulation.machine('learner');
   const database = await openWithHistory(simulation, 'learner', history);
-  const epochs = Epochs.load(world, DATA_DIR, database.lastLoggedZxid);
+  const epochs = Epochs.load(world, DATA_DIR, database.lastAppendedZxid);
   epochs.setAccepted(EPOCH);
   disk.faults.syncMs = SLOW_DISK_MS;
   return withDisplayName({ database, epochs, world }, `a server with ${history || 'nothing'}`);
@@ -142,7 +142,7 @@ export async function openLearner(simulation: Simulation, history: string): Prom
 export async function recoverLearner(simulation: Simulation): Promise<Pick<Learner, 'database' | 'epochs'>> {
   const { world } = simulation.machine('learner');
   const database = await simulation.settle(openDatabase(world, SETTINGS));
-  return { database, epochs: Epochs.load(world, DATA_DIR, database.lastLoggedZxid) };
+  return { database, epochs: Epochs.load(world, DATA_DIR, database.lastAppendedZxid) };
 }
 
 /** `1.1 1.2, in epoch 1` */

@@ -203,7 +203,7 @@ budget(
     await pair.simulation.settle(syncWithLeader(pair.learner, learner, EPOCH));
     const used = fsyncs;
     const { database } = await pair.restartAfterPowerLoss();
-    attempt.equal(nameOf(database.lastLoggedZxid), '2.200', 'the last zxid after a power loss');
+    attempt.equal(nameOf(database.lastAppendedZxid), '2.200', 'the last zxid after a power loss');
     return used;
   },
 );

@@ -1,4 +1,4 @@
-/** The server around the `LearnerCommitProcessor` under test: its tree, its clients' connections and its leader link. */
+/** The server around the `LearnerRequestChain` under test: its tree, its clients' connections and its leader link. */
 import { Buffer } from 'node:buffer';
 import { applyTxn } from '#01-data-model/apply-txn.js';
 import { newStat } from '#01-data-model/data-node.js';
@@ -10,14 +10,14 @@ import type { Transaction } from '#06-network-protocol/txn.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
 import type { Request } from '#12-request-processors/request.js';
 import { serverId } from '#14-leader-election/server-id.js';
-import type { LearnerCommitProcessor } from '#18-follower/learner-commit-processor.js';
+import type { LearnerRequestChain } from '#18-follower/learner-request-chain.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import { newState, TestRequester } from '#testing/fixtures/processor-fixtures.js';
 import { type Link, PATH, type Upstream } from './grade-leader.js';
 
-export type FollowerModule = typeof import('#18-follower/learner-commit-processor.js');
-export type Mode = LearnerCommitProcessor['mode'];
+export type FollowerModule = typeof import('#18-follower/learner-request-chain.js');
+export type Mode = LearnerRequestChain['mode'];
 export type ClientAction = 'reads' | 'writes' | 'syncs' | 'closes its session';
 
 interface FollowerOptions {
@@ -30,13 +30,13 @@ interface FollowerOptions {
 export class Follower {
   readonly id: number;
   readonly link: Link;
-  readonly processor: LearnerCommitProcessor;
+  readonly processor: LearnerRequestChain;
   /** The latest connection of each session. */
   readonly connections = new Map<SessionId, Connection>();
   /** How many transactions it has applied. */
   applied = 0;
 
-  constructor({ LearnerCommitProcessor }: FollowerModule, { id, mode, link, onSend }: FollowerOptions) {
+  constructor({ LearnerRequestChain }: FollowerModule, { id, mode, link, onSend }: FollowerOptions) {
     this.id = id;
     this.link = link;
     const state = newState(0);
@@ -68,7 +68,7 @@ export class Follower {
       },
     };
     const leader = { id: serverId(3n), send: (packet: Uint8Array) => onSend(link.send(Buffer.from(packet))) };
-    this.processor = new LearnerCommitProcessor(mode, member, owner, leader);
+    this.processor = new LearnerRequestChain(mode, member, owner, leader);
   }
 
   /** Whether the session is in `knownSessions`. For any other, `findSession` creates a new object. */

@@ -1,6 +1,6 @@
 /** Every interleaving of a few short client programs, two followers and their leader, checked against ZooKeeper's guarantees. */
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import * as module from '#18-follower/learner-commit-processor.js';
+import * as module from '#18-follower/learner-request-chain.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { fingerprintOf, type SearchSpec } from '../runner/checks/search.js';
 import { reach } from '../runner/checks/situations.js';

@@ -1,5 +1,5 @@
 /** Measures the cost of replying with many writes in flight. */
-import * as learners from '#18-follower/learner-commit-processor.js';
+import * as learners from '#18-follower/learner-request-chain.js';
 import { SilentAttempt } from '../runner/checks/attempt.js';
 import { slope } from '../runner/checks/bench-checks.js';
 import { ScriptedEnsemble } from './grade-ensemble.js';

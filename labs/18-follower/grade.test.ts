@@ -1,4 +1,4 @@
-import * as learners from '#18-follower/learner-commit-processor.js';
+import * as learners from '#18-follower/learner-request-chain.js';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { compared, explored, simulated, unit } from '../runner/checks/checks.js';

@@ -3,7 +3,7 @@ import { defineLab } from '../runner/manifest.js';
 export default defineLab({
   title: "A follower's commit processor",
   goal: "Serve reads from the local tree, forward everything else to the leader, and keep each client's replies in order.",
-  file: 'learner-commit-processor.ts',
+  file: 'learner-request-chain.ts',
   effortMinutes: [60, 120],
   after: ['12'],
   points: 24,

@@ -81,7 +81,7 @@ function callRepeatedly(module: ObserverModule, ensemble: Ensemble, count: numbe
   const verifier = createVerifier(ensemble);
   const member = {
     id: serverId(BigInt(voters + 1)),
-    quorumConfig: {
+    quorumSettings: {
       observerMasterPort: port,
       observerReconnectDelayMs: reconnectDelayMs,
       syncLimitTicks,

@@ -97,7 +97,7 @@ export function startLeading(
   state: StateSummary,
   verifier = THREE_VOTERS,
 ): NewEpoch {
-  const leader = { epochs, database: { lastLoggedZxid: state.zxid }, verifier };
+  const leader = { epochs, database: { lastAppendedZxid: state.zxid }, verifier };
   const name = `server 1 of ${describeEnsemble(verifier)}, with accepted epoch ${epochs.accepted} and state ${formatState(state)}`;
   return attempt.construct('newEpoch', Class, withDisplayName(leader, name));
 }

@@ -149,7 +149,7 @@ class Discovery {
     this.attempt.record(`server ${id} believes that it has won the election`);
     const newEpoch = new NewEpoch({
       epochs: files,
-      database: { lastLoggedZxid: state.zxid },
+      database: { lastAppendedZxid: state.zxid },
       verifier: this.config.verifier,
     });
     leader.newEpoch = newEpoch;

@@ -12,7 +12,7 @@ import type { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/
 import type { Zxid } from '#06-network-protocol/ids.js';
 import type { TxnBody } from '#06-network-protocol/txn.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
-import type { PrimaryState, ServerState } from '#12-request-processors/server-state.js';
+import type { PrimaryState, ReplicaState } from '#12-request-processors/replica-state.js';
 
 export type Operation = ReadOperation | WriteOperation;
 
@@ -44,13 +44,13 @@ export interface ReadOperation<R = unknown> {
    *
    * @throws {KeeperException} if the request fails; its effects so far are not undone
    */
-  beforeReply?(state: ServerState, record: R, client: ClientContext): void;
+  beforeReply?(state: ReplicaState, record: R, client: ClientContext): void;
   /**
    * Writes the reply body.
    *
    * @throws {KeeperException} if the request fails; the partial body is discarded
    */
-  writeReply(state: ServerState, record: R, reply: BinaryOutputArchive, client: ClientContext): void;
+  writeReply(state: ReplicaState, record: R, reply: BinaryOutputArchive, client: ClientContext): void;
 }
 
 /** The context for preparing a write: the server state, the client, and the transaction's zxid and timestamp. */

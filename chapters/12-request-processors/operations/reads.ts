@@ -30,9 +30,9 @@ import { Xid } from '#06-network-protocol/xids.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
 import type { ClientContext, ReadOperation } from '#12-request-processors/operations/operation.js';
 import { requirePath } from '#12-request-processors/operations/request-path.js';
+import type { ReplicaState } from '#12-request-processors/replica-state.js';
 import { MAX_COPIED_BYTES, ReplyArchive } from '#12-request-processors/replies/reply-archive.js';
 import { childListBytes } from '#12-request-processors/replies/reply-size.js';
-import type { ServerState } from '#12-request-processors/server-state.js';
 
 /** Sets the watch even if the node does not exist, so that it fires when the node is created. */
 export const exists: ReadOperation<ExistsRequest> = {
@@ -211,7 +211,7 @@ function sizeBytesOf(result: StepResult): number {
   return result.type === OpCode.getData ? result.node.dataLength : result.node.childNameCharacters;
 }
 
-function writeStepResult({ tree }: ServerState, reply: BinaryOutputArchive, result: StepResult): void {
+function writeStepResult({ tree }: ReplicaState, reply: BinaryOutputArchive, result: StepResult): void {
   if (result.type === OpCode.error) ErrorResponse.write(reply, { err: result.error });
   else if (result.type === OpCode.getChildren) writeChildren(reply, result.node);
   else GetDataResponse.write(reply, { data: result.node.data, stat: tree.stat(result.node) });
@@ -219,7 +219,7 @@ function writeStepResult({ tree }: ServerState, reply: BinaryOutputArchive, resu
 
 const isReadStep = ({ type }: MultiStep): boolean => type === OpCode.getData || type === OpCode.getChildren;
 
-function readStep(state: ServerState, step: MultiStep, client: ClientContext): StepResult {
+function readStep(state: ReplicaState, step: MultiStep, client: ClientContext): StepResult {
   try {
     const node = requireReadableNode(state, requirePath(step.record.path), client.identities);
     return { type: step.type === OpCode.getData ? OpCode.getData : OpCode.getChildren, node };
@@ -229,7 +229,7 @@ function readStep(state: ServerState, step: MultiStep, client: ClientContext): S
   }
 }
 
-function requireReadableNode({ tree, access }: ServerState, path: string, identities: Identities): DataNode {
+function requireReadableNode({ tree, access }: ReplicaState, path: string, identities: Identities): DataNode {
   const node = tree.require(path);
   access.check(tree.acl(node), Perms.read, identities);
   return node;

@@ -24,7 +24,7 @@ export class AckQuorumCheck {
    * @returns why the leader must step down, or null
    */
   check(syncedIds: ReadonlySet<ServerId>, followerIds: ReadonlySet<ServerId>): string | null {
-    const { id, membership, quorumConfig, serverConfig, world } = this.member;
+    const { id, membership, quorumSettings, serverConfig, world } = this.member;
     const votingObserverIds = [...syncedIds].filter(
       (otherId) => otherId !== id && !followerIds.has(otherId) && this.isVoter(otherId),
     );
@@ -34,7 +34,7 @@ export class AckQuorumCheck {
     }
     const nowMs = world.clock.monotonicMs();
     this.quorumMissingSinceMs ??= nowMs;
-    if (nowMs - this.quorumMissingSinceMs < quorumConfig.syncLimitTicks * serverConfig.tickTimeMs) return null;
+    if (nowMs - this.quorumMissingSinceMs < quorumSettings.syncLimitTicks * serverConfig.tickTimeMs) return null;
     const remedy =
       membership.proposed === null
         ? 'On those servers, change :observer to :participant in their own server line, remove any peerType=observer, and restart them'

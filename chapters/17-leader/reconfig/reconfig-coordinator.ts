@@ -14,7 +14,7 @@ import type { DiskError } from '#00-introduction/world.js';
 import type { ReconfigRequest } from '#05-jute/records/proto.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
-import type { NextConfiguration } from '#12-request-processors/server-state.js';
+import type { NextConfiguration } from '#12-request-processors/replica-state.js';
 import { withVersion } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
@@ -42,8 +42,8 @@ export class ReconfigCoordinator {
    * @throws {KeeperException}
    */
   prepare(request: ReconfigRequest, zxid: Zxid, diskError: DiskError | null = null): NextConfiguration {
-    const { id, membership, quorumConfig, quorumOptions, world } = this.member;
-    const rules = { ...quorumOptions, standaloneEnabled: quorumConfig.standaloneEnabled };
+    const { id, membership, quorumSettings, quorumOptions, world } = this.member;
+    const rules = { ...quorumOptions, standaloneEnabled: quorumSettings.standaloneEnabled };
     // A follower that has been demoted to observer stops acknowledging as soon as it learns of that.
     const participantIds = [id, ...this.followers()].filter(
       (participantId) => membership.roleOf(participantId) === 'participant',
@@ -124,10 +124,10 @@ export class ReconfigCoordinator {
  * unversioned configuration of a new server, which may list only some of the others.
  */
 export function versionInitialConfiguration(
-  { membership, quorumConfig, quorumOptions }: EnsembleMember,
+  { membership, quorumSettings, quorumOptions }: EnsembleMember,
   epoch: bigint,
 ): void {
-  if (!quorumConfig.reconfigEnabled || membership.latest.version !== 0n) return;
+  if (!quorumSettings.reconfigEnabled || membership.latest.version !== 0n) return;
   membership.propose(withVersion(membership.committed, epochZxid(epoch), quorumOptions));
 }
 
@@ -136,8 +136,8 @@ export function versionInitialConfiguration(
  * version is its zxid and must increase, but after a backup is restored, the epoch files are older than the
  * configuration, which is stored elsewhere. And a snapshot that is being restored may be from any epoch.
  */
-export function lastUsedEpoch({ epochs, membership, quorumConfig, restore }: EnsembleMember): bigint {
+export function lastUsedEpoch({ epochs, membership, quorumSettings, restore }: EnsembleMember): bigint {
   // A version whose counter is 0 precedes all transactions of its epoch, so that epoch may be used again.
-  const reconfigEpoch = quorumConfig.reconfigEnabled ? epochOf((membership.latest.version - 1n) as Zxid) : 0n;
+  const reconfigEpoch = quorumSettings.reconfigEnabled ? epochOf((membership.latest.version - 1n) as Zxid) : 0n;
   return [reconfigEpoch, restore?.lastEpoch ?? 0n].reduce((a, b) => (a > b ? a : b), epochs.accepted);
 }

@@ -40,7 +40,7 @@ export interface EnsembleMember {
   /** The options for parsing a configuration. */
   readonly quorumOptions: QuorumOptions;
   readonly serverConfig: ServerConfig;
-  readonly quorumConfig: QuorumConfig;
+  readonly quorumSettings: QuorumSettings;
   readonly fourLetterWords: FourLetterWords;
   readonly cnxns: ServerCnxnFactory;
   readonly database: Database;
@@ -60,7 +60,7 @@ export interface EnsembleMember {
   designateLeader(leaderId: ServerId): void;
 }
 
-export interface QuorumConfig {
+export interface QuorumSettings {
   /** Whether clients may change the ensemble's membership. */
   readonly reconfigEnabled: boolean;
   /** Whether a configuration with a single participant means standalone mode. */

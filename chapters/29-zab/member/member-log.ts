@@ -44,7 +44,7 @@ export class MemberLog {
     const { onLogged, onBatchDone = () => {}, onFailure } = callbacks;
     this.clock = member.world.clock;
     this.database = member.database;
-    this.syncLimitMs = member.quorumConfig.syncLimitTicks * member.serverConfig.tickTimeMs;
+    this.syncLimitMs = member.quorumSettings.syncLimitTicks * member.serverConfig.tickTimeMs;
     const process = (txn: LoggedTxn): void => {
       this.unloggedBytes -= txn.bytes.length;
       onLogged(txn);

@@ -18,7 +18,7 @@ export function createMemberReport(
   member: EnsembleMember,
   { state, metrics = [], statistics = [], resetStatistics, summaries = [], observers = [] }: RoleStats,
 ): RoleReport {
-  const { id, verifier, quorumConfig, metrics: memberMetrics } = member;
+  const { id, verifier, quorumSettings, metrics: memberMetrics } = member;
   const self = verifier.allMembers.get(id);
   const relayedObservers = memberMetrics.listObservers?.();
   const formatPorts = (portKind: 'quorum' | 'election'): string =>
@@ -37,8 +37,8 @@ export function createMemberReport(
     resetCounters: () => memberMetrics.resetCounters(),
     summaries: [...summaries, ...memberMetrics.summaries],
     configuration: [
-      `initLimit=${quorumConfig.initLimitTicks}`,
-      `syncLimit=${quorumConfig.syncLimitTicks}`,
+      `initLimit=${quorumSettings.initLimitTicks}`,
+      `syncLimit=${quorumSettings.syncLimitTicks}`,
       'electionAlg=3',
       `electionPort=${formatPorts('election')}`,
       `quorumPort=${formatPorts('quorum')}`,

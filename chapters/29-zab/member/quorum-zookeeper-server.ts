@@ -20,7 +20,7 @@ export function createQuorumZooKeeperServer(
 ): ZooKeeperServer {
   const { world, serverConfig: config, cnxns, database, fourLetterWords, id: serverId } = member;
   initConfigNode(database.tree, member.verifier, world.clock.wallMs());
-  const { localSessionsEnabled, localSessionsUpgradingEnabled: isUpgradingEnabled } = member.quorumConfig;
+  const { localSessionsEnabled, localSessionsUpgradingEnabled: isUpgradingEnabled } = member.quorumSettings;
   const withLocalSessions = (owner: ChainOwner): RequestChain => {
     const { clock, log } = world;
     const { tickTimeMs } = config;

@@ -39,7 +39,7 @@ export function instrumentMember(
   };
   const overrides: Partial<Database> = {
     appendSerialized: (txn) => {
-      emit({ kind: isLeader ? 'proposes' : 'logs', server, txn, previous: database.lastLoggedZxid });
+      emit({ kind: isLeader ? 'proposes' : 'logs', server, txn, previous: database.lastAppendedZxid });
       database.appendSerialized(txn);
     },
     apply: (transaction) => {

@@ -165,7 +165,7 @@ describe.each<PowerLossMode>(['lost', 'reordered', 'any'])('a power loss (%s) lo
     atEveryStep(
       (database) => database.replaceWith(THEIRS.dataAfter(1)),
       (database) => {
-        const isReplaced = database.lastLoggedZxid !== 12n;
+        const isReplaced = database.lastAppendedZxid !== 12n;
         expect(prefixes()).toEqual(isReplaced ? ['discarded.1.unrelated.'] : []);
         expectAllOfOurs(isReplaced ? recoverSets(prefixes()) : fixture.recover());
       },

@@ -48,7 +48,7 @@ export class FollowerConnection {
       return [ack, ...this.earlyAcks.splice(0)];
     }
     // Apache's follower also acknowledges UPTODATE, and the transactions of the initial history.
-    if (zxid <= newLeaderZxid || zxid <= this.lastAckedZxid || zxid > database.lastLoggedZxid) return [];
+    if (zxid <= newLeaderZxid || zxid <= this.lastAckedZxid || zxid > database.lastAppendedZxid) return [];
     this.lastAckedZxid = zxid;
     if (this.isSynced) return [ack];
     this.earlyAcks.push(ack);

@@ -112,7 +112,7 @@ export class FollowerDatabase implements FollowerStorage {
     this.stop();
     await this.queue;
     await database.applyUncommitted(this.undelivered.toArray());
-    epochs.advanceToZxid(database.lastLoggedZxid);
+    epochs.advanceToZxid(database.lastAppendedZxid);
   }
 
   private enqueue(effect: () => void | Promise<void>): void {

@@ -30,7 +30,7 @@ export class FollowerRole implements Role {
     const { clock, log } = member.world;
     const [leader] = leaderAddresses(member, leaderId);
     const deadlineMs = clock.monotonicMs() + CONNECT_WINDOW_MS;
-    let lastZxid = member.database.lastLoggedZxid;
+    let lastZxid = member.database.lastAppendedZxid;
     while (leader !== undefined && !this.isStopped) {
       this.connection = new LeaderConnection(member, leaderId, lastZxid);
       const error: unknown = await this.connection.run(this.zab, leader.address).catch((thrown) => thrown);

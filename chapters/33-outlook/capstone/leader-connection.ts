@@ -7,7 +7,7 @@ import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import { receiveSnapshot } from '#16-leader-follower-sync/snapshot-stream.js';
 import { receiveTxnsUntil } from '#16-leader-follower-sync/synchronization.js';
-import { LearnerCommitProcessor } from '#18-follower/learner-commit-processor.js';
+import { LearnerRequestChain } from '#18-follower/learner-request-chain.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { createQuorumZooKeeperServer } from '#29-zab/member/quorum-zookeeper-server.js';
 import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/packet-codec.js';
@@ -40,7 +40,7 @@ export class LeaderConnection {
   /** Filters out what a snapshot already contains, and rejects a leader that skips a transaction. */
   private received: PendingTxns;
   private lastCommitZxid: Zxid;
-  private serving: { zkServer: ZooKeeperServer; chain: LearnerCommitProcessor; syncs: HeldSyncs } | null = null;
+  private serving: { zkServer: ZooKeeperServer; chain: LearnerRequestChain; syncs: HeldSyncs } | null = null;
   /** Why the connection was ended from this side. */
   private failure: { readonly error: unknown } | null = null;
 
@@ -62,7 +62,7 @@ export class LeaderConnection {
     const { channel, member } = this;
     let closeReason: unknown;
     try {
-      channel.setReadTimeoutMs(member.quorumConfig.initLimitTicks * member.serverConfig.tickTimeMs);
+      channel.setReadTimeoutMs(member.quorumSettings.initLimitTicks * member.serverConfig.tickTimeMs);
       await channel.connect(member.world.network, address);
       channel.setMaxPacketBytes(Number.MAX_SAFE_INTEGER);
       this.events.dispatch(() => {
@@ -127,11 +127,11 @@ export class LeaderConnection {
     const { member, channel } = this;
     if (this.serving !== null) throw new Error('serve() was called twice');
     const leader = { id: this.leaderId, send: (packet: Uint8Array): void => channel.send(packet) };
-    let chain!: LearnerCommitProcessor;
+    let chain!: LearnerRequestChain;
     const zkServer = createQuorumZooKeeperServer(
       member,
       (owner) => {
-        chain = new LearnerCommitProcessor('follower', member, owner, leader);
+        chain = new LearnerRequestChain('follower', member, owner, leader);
         return chain;
       },
       (error) => this.fail(error),
@@ -141,7 +141,7 @@ export class LeaderConnection {
     member.onEpochEstablished(member.epochs.current);
     zkServer.start();
     member.world.log.info(`serving clients as follower, in epoch ${member.epochs.current}`);
-    channel.setReadTimeoutMs(member.quorumConfig.syncLimitTicks * member.serverConfig.tickTimeMs);
+    channel.setReadTimeoutMs(member.quorumSettings.syncLimitTicks * member.serverConfig.tickTimeMs);
   }
 
   // ------------------------------------------------------------------------------------------ the leader's packets
@@ -155,7 +155,7 @@ export class LeaderConnection {
     const first = decodePacket(await channel.readPacket(), 'leader');
     member.epochs.prepareCurrent(info.epoch);
     if (first.type === PacketType.snap) await this.readSnapshot(first.zxid, info.epoch);
-    else if (storage.lastZxid !== member.database.lastLoggedZxid) throw unexpectedPacket(first, PacketType.snap);
+    else if (storage.lastZxid !== member.database.lastAppendedZxid) throw unexpectedPacket(first, PacketType.snap);
     else if (first.type === PacketType.diff) this.dispatch({ type: 'DIFF' });
     else if (first.type === PacketType.trunc) {
       this.received = new PendingTxns(first.zxid);

@@ -52,10 +52,10 @@ export class LeaderRole implements Role {
 
   async run(): Promise<void> {
     const { member } = this;
-    const { database, epochs, quorumConfig, serverConfig, world } = member;
+    const { database, epochs, quorumSettings, serverConfig, world } = member;
     const listeners = await listenForLearners(member, (connection) => this.accept(connection));
     try {
-      this.timer = world.clock.schedule(quorumConfig.initLimitTicks * serverConfig.tickTimeMs, () =>
+      this.timer = world.clock.schedule(quorumSettings.initLimitTicks * serverConfig.tickTimeMs, () =>
         this.stepDown('no quorum has synchronized within initLimit'),
       );
       this.events.dispatch(() => {
@@ -69,7 +69,7 @@ export class LeaderRole implements Role {
       for (const channel of this.channels) channel.close();
       await Promise.all(listeners.map((listener) => listener.close()));
       await database.applyUncommitted(this.proposals?.outstandingProposals ?? []);
-      epochs.advanceToZxid(database.lastLoggedZxid);
+      epochs.advanceToZxid(database.lastAppendedZxid);
     }
   }
 
@@ -113,7 +113,7 @@ export class LeaderRole implements Role {
         return epochs.current;
       },
       get lastZxid() {
-        return database.lastLoggedZxid;
+        return database.lastAppendedZxid;
       },
       get snapshotZxid() {
         return database.committedLog.first?.zxid ?? database.tree.lastProcessedZxid;
@@ -134,7 +134,7 @@ export class LeaderRole implements Role {
     const { database, epochs } = this.member;
     const { lastProcessedZxid } = database.tree;
     const previousZxid = epochOf(lastProcessedZxid) === epochs.current ? lastProcessedZxid : epochZxid(epochs.current);
-    if (this.proposals === null || zxid !== previousZxid + 1n || zxid > database.lastLoggedZxid)
+    if (this.proposals === null || zxid !== previousZxid + 1n || zxid > database.lastAppendedZxid)
       throw new Error(`deliver(0x${hex(zxid)}): that is not the oldest undelivered transaction`);
     this.proposals.deliver(zxid);
   }
@@ -183,8 +183,8 @@ export class LeaderRole implements Role {
 
   /** Never resolves. @throws {ChannelError} (as a rejection) why the connection has ended */
   private async readFrom(connection: Connection, channel: QuorumChannel): Promise<void> {
-    const { quorumConfig, serverConfig, verifier } = this.member;
-    channel.setReadTimeoutMs(quorumConfig.initLimitTicks * serverConfig.tickTimeMs);
+    const { quorumSettings, serverConfig, verifier } = this.member;
+    channel.setReadTimeoutMs(quorumSettings.initLimitTicks * serverConfig.tickTimeMs);
     const first = decodePacket(await channel.readPacket(), 'learner');
     if (first.type !== PacketType.followerInfo) throw unexpectedPacket(first, PacketType.followerInfo);
     const id = first.info?.serverId;
@@ -207,7 +207,7 @@ export class LeaderRole implements Role {
       const { isSynced } = follower;
       const messages = follower.toMessages(packet);
       if (follower.isSynced !== isSynced)
-        follower.channel.setReadTimeoutMs(member.quorumConfig.syncLimitTicks * member.serverConfig.tickTimeMs);
+        follower.channel.setReadTimeoutMs(member.quorumSettings.syncLimitTicks * member.serverConfig.tickTimeMs);
       for (const message of messages) {
         if (this.followers.get(id) === follower) this.events.dispatch(() => this.leader.onMessage(id, message));
       }

@@ -174,7 +174,7 @@ class LogSyncTarget implements SyncTarget {
   }
 
   get lastZxid(): Zxid {
-    return this.database.lastLoggedZxid;
+    return this.database.lastAppendedZxid;
   }
 
   add(txn: LoggedTxn, transaction: Transaction): void {

@@ -13,7 +13,7 @@ import type { Random } from '#00-introduction/world.js';
 import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { leaderAddresses, type MasterAddress } from '#18-follower/leader-connector.js';
-import type { LearnerContext, LearnerRole, LearnerType } from '#18-follower/learner-role.js';
+import type { LearnerBehavior, LearnerContext, LearnerRole } from '#18-follower/learner-role.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/packet-codec.js';
 import { ChannelError } from '#29-zab/quorum-channel.js';
@@ -25,10 +25,10 @@ const LAZY_FSYNC_SETTINGS = { maxBatchSize: 0, flushDelayMs: 1000, maxWriteQueue
 /** When more than this is waiting to be logged, the disk cannot keep up. */
 const MAX_UNSYNCED_BYTES = 0x400_0000;
 
-export const observerType: LearnerType = {
+export const observerBehavior: LearnerBehavior = {
   mode: 'observer',
   masterAddresses: (member, leaderId) => observerMasterAddresses(member, leaderId),
-  batchSettings: ({ quorumConfig }) => (quorumConfig.syncEnabled ? {} : LAZY_FSYNC_SETTINGS),
+  batchSettings: ({ quorumSettings }) => (quorumSettings.syncEnabled ? {} : LAZY_FSYNC_SETTINGS),
   createRole: (context) => new Observer(context),
 };
 

@@ -87,7 +87,7 @@ export class VotingPeer implements ElectingPeer {
     if (this.vote !== null) this.vote = { ...this.vote, peerEpoch };
   }
 
-  lastLoggedZxid(): Zxid {
+  initialVoteZxid(): Zxid {
     return this.options.log.zxid;
   }
 

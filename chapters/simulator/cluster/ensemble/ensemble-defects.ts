@@ -70,7 +70,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
     plan: { faults: ['isolate the leader', 'partition'] },
     roles: defectiveRoles({
       createLeader: ({ database, ...member }) => {
-        const acknowledgeForAll = (zxid: Database['lastLoggedZxid']): void => {
+        const acknowledgeForAll = (zxid: Database['lastAppendedZxid']): void => {
           const ack = { type: PacketType.ack, zxid };
           for (const id of member.verifier.votingMembers.keys()) leader.processPacket({ id, send: () => {} }, ack);
         };

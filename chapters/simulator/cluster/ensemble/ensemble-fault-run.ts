@@ -156,7 +156,7 @@ export class EnsembleFaultRun {
     if (!isDone) {
       const states = servers.map(
         ({ id, peer }) =>
-          `server ${id} is ${peer.state} at zxid 0x${hex(peer.database.lastLoggedZxid)}${peer.report.isServing ? '' : ' and not serving'}`,
+          `server ${id} is ${peer.state} at zxid 0x${hex(peer.database.lastAppendedZxid)}${peer.report.isServing ? '' : ' and not serving'}`,
       );
       return { invariant: 'ensemble-recovers', details: states.join(', ') };
     }

@@ -63,7 +63,7 @@ function requestStep(entry: PacketEntry, entries: readonly EnsembleEntry[], isEn
   const operation = firstWord(entry.text);
   const handler = OPERATION_HANDLERS[operation];
   // The leader prepares a forwarded write in the step of the REQUEST packet.
-  if (isForwarded(entry, entries)) return handledBy('LearnerCommitProcessor.submit');
+  if (isForwarded(entry, entries)) return handledBy('LearnerRequestChain.submit');
   if (isEnsemble && operation === 'sync') return handledBy('Proposals.readBarrier');
   // A read waits for the earlier writes of its session, so it may never run.
   const isAbandonedRead = handler?.endsWith('.writeReply') && !isAnswered(entry, entries);

@@ -100,11 +100,11 @@ const TABLE = {
     'Follower.commit': 'FollowerZooKeeperServer.commit',
     'Follower.onLogged': 'SendAckRequestProcessor.processRequest',
   },
-  '18-follower/learner-commit-processor.ts': {
-    'LearnerCommitProcessor.drainTouchedSessions': 'Learner.ping',
-    'LearnerCommitProcessor.onRevalidateReply': 'Learner.revalidate',
-    'LearnerCommitProcessor.onSyncReply': 'FollowerZooKeeperServer.sync',
-    'LearnerCommitProcessor.submit': 'FollowerRequestProcessor.run',
+  '18-follower/learner-request-chain.ts': {
+    'LearnerRequestChain.drainTouchedSessions': 'Learner.ping',
+    'LearnerRequestChain.onRevalidateReply': 'Learner.revalidate',
+    'LearnerRequestChain.onSyncReply': 'FollowerZooKeeperServer.sync',
+    'LearnerRequestChain.submit': 'FollowerRequestProcessor.run',
   },
   '18-follower/learner-zookeeper-server.ts': { 'LearnerZooKeeperServer.run': 'Follower.followLeader' },
   '19-observer/observer.ts': { 'Observer.processInform': 'ObserverZooKeeperServer.commitRequest' },

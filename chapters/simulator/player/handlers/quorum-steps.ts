@@ -18,7 +18,7 @@ const FIXED_STEPS: Readonly<Record<number, Step>> = {
   [PacketType.snap]: { handlers: ['beginSync', 'receiveSnapshot'], sender: 'planSync' },
   [PacketType.newLeader]: handledBy('syncWithLeader'),
   [PacketType.upToDate]: handledBy('syncWithLeader'),
-  [PacketType.sync]: handledBy('LearnerCommitProcessor.onSyncReply'),
+  [PacketType.sync]: handledBy('LearnerRequestChain.onSyncReply'),
 };
 
 const SYNC_START_TYPES: readonly number[] = [PacketType.diff, PacketType.trunc, PacketType.snap];
@@ -33,14 +33,12 @@ export function quorumStep(entry: QuorumEntry, earlier: readonly EnsembleEntry[]
       return ackStep(entry, packets);
     case PacketType.revalidate:
       return handledBy(
-        isReply(entry, packets)
-          ? 'LearnerCommitProcessor.onRevalidateReply'
-          : 'LeaderZooKeeperServer.revalidateSession',
+        isReply(entry, packets) ? 'LearnerRequestChain.onRevalidateReply' : 'LeaderZooKeeperServer.revalidateSession',
       );
     case PacketType.ping:
       if (syncInProgress(entry.to, packets)) return handledBy('receiveTxnsUntil');
       return handledBy(
-        isReply(entry, packets) ? 'LeaderZooKeeperServer.touchSessions' : 'LearnerCommitProcessor.drainTouchedSessions',
+        isReply(entry, packets) ? 'LeaderZooKeeperServer.touchSessions' : 'LearnerRequestChain.drainTouchedSessions',
       );
     default:
       return (

@@ -46,7 +46,7 @@ export class EnsembleLogs {
     this.disks.set(machine.name, disk);
     return {
       disk,
-      lastLoggedZxid: peer?.currentVote ? peer.database.lastLoggedZxid : null,
+      lastAppendedZxid: peer?.currentVote ? peer.database.lastAppendedZxid : null,
       lastCommittedZxid: peer && isServing(member) ? peer.database.tree.lastProcessedZxid : null,
     };
   }
@@ -56,7 +56,7 @@ export class EnsembleLogs {
 export const isServing = ({ peer }: SimulatedMember): boolean => !!peer?.currentVote && peer.report.isServing;
 
 const isSameHistory = (a: ServerHistory, b: ServerHistory | undefined): boolean =>
-  a.disk === b?.disk && a.lastLoggedZxid === b.lastLoggedZxid && a.lastCommittedZxid === b.lastCommittedZxid;
+  a.disk === b?.disk && a.lastAppendedZxid === b.lastAppendedZxid && a.lastCommittedZxid === b.lastCommittedZxid;
 
 const serialize = (view: LogsView): string =>
   JSON.stringify(view, (_, value: unknown) => (typeof value === 'bigint' ? String(value) : value));

@@ -30,7 +30,7 @@ export interface LogCell {
 export interface ServerHistory {
   readonly disk: DiskHistory;
   /** The last zxid that it has appended, perhaps only in memory; null unless it has a role. */
-  readonly lastLoggedZxid: Zxid | null;
+  readonly lastAppendedZxid: Zxid | null;
   /** The last zxid in its tree; null unless it is serving, because recovery also applies uncommitted transactions. */
   readonly lastCommittedZxid: Zxid | null;
 }
@@ -61,14 +61,14 @@ export class LogRecorder {
     };
   }
 
-  private readLog({ disk, lastLoggedZxid, lastCommittedZxid }: ServerHistory): Map<Zxid, LogCell['storage']> {
+  private readLog({ disk, lastAppendedZxid, lastCommittedZxid }: ServerHistory): Map<Zxid, LogCell['storage']> {
     const log = new Map<Zxid, LogCell['storage']>();
     for (const [zxid, { summary, isDurable }] of disk.transactions) {
       this.summaries.set(zxid, summary);
       log.set(zxid, isDurable ? 'durable' : 'pending');
     }
     // The zxids of an epoch are consecutive, so the last one identifies those that are only in memory.
-    for (let zxid = lastLoggedZxid; zxid !== null && isInMemoryOnly(zxid, disk); zxid = (zxid - 1n) as Zxid) {
+    for (let zxid = lastAppendedZxid; zxid !== null && isInMemoryOnly(zxid, disk); zxid = (zxid - 1n) as Zxid) {
       log.set(zxid, 'pending');
     }
     for (const zxid of log.keys())

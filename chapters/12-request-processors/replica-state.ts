@@ -12,7 +12,7 @@ import type { StatCache } from '#12-request-processors/replies/stat-cache.js';
 import type { RequestsInProcess } from '#12-request-processors/stats/requests-in-process.js';
 import type { ServerStats } from '#12-request-processors/stats/server-stats.js';
 
-export interface ServerState {
+export interface ReplicaState {
   readonly clock: Clock;
   readonly tree: DataTree;
   readonly statCache: StatCache;
@@ -25,7 +25,7 @@ export interface ServerState {
 }
 
 /** The additional state of a primary (a standalone server or a leader), which prepares transactions. */
-export interface PrimaryState extends ServerState {
+export interface PrimaryState extends ReplicaState {
   readonly sessions: SessionTracker;
   /** The effects of transactions that are prepared but not yet applied. */
   readonly changes: OutstandingChanges;

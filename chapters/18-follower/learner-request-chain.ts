@@ -33,7 +33,7 @@ export interface LeaderLink {
   send(packet: Uint8Array): void;
 }
 
-export class LearnerCommitProcessor implements RequestChain {
+export class LearnerRequestChain implements RequestChain {
   readonly mode: 'follower' | 'observer';
   readonly forwardsWrites = true;
   readonly isReplicated = true;
@@ -56,7 +56,7 @@ export class LearnerCommitProcessor implements RequestChain {
     readonly callback: (isOpen: boolean) => void;
   }>();
 
-  constructor(mode: LearnerCommitProcessor['mode'], member: EnsembleMember, owner: ChainOwner, leader: LeaderLink) {
+  constructor(mode: LearnerRequestChain['mode'], member: EnsembleMember, owner: ChainOwner, leader: LeaderLink) {
     this.mode = mode;
     this.member = member;
     this.owner = owner;

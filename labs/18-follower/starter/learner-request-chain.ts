@@ -33,7 +33,7 @@ export interface LeaderLink {
   send(packet: Uint8Array): void;
 }
 
-export class LearnerCommitProcessor implements RequestChain {
+export class LearnerRequestChain implements RequestChain {
   readonly mode: 'follower' | 'observer';
   readonly forwardsWrites = true;
   readonly isReplicated = true;
@@ -56,7 +56,7 @@ export class LearnerCommitProcessor implements RequestChain {
     readonly callback: (isOpen: boolean) => void;
   }>();
 
-  constructor(mode: LearnerCommitProcessor['mode'], member: EnsembleMember, owner: ChainOwner, leader: LeaderLink) {
+  constructor(mode: LearnerRequestChain['mode'], member: EnsembleMember, owner: ChainOwner, leader: LeaderLink) {
     this.mode = mode;
     this.member = member;
     this.owner = owner;
@@ -124,7 +124,7 @@ export class LearnerCommitProcessor implements RequestChain {
    * @lab 18.1
    */
   submit(request: Request): void {
-    throw new Error('lab 18.1 is not written yet: LearnerCommitProcessor.submit');
+    throw new Error('lab 18.1 is not written yet: LearnerRequestChain.submit');
   }
 
   /**
@@ -137,7 +137,7 @@ export class LearnerCommitProcessor implements RequestChain {
    * @lab 18.2
    */
   commit(txn: LoggedTxn): void {
-    throw new Error('lab 18.2 is not written yet: LearnerCommitProcessor.commit');
+    throw new Error('lab 18.2 is not written yet: LearnerRequestChain.commit');
   }
 
   /**
@@ -148,7 +148,7 @@ export class LearnerCommitProcessor implements RequestChain {
    * @lab 18.2
    */
   private matchForwardedWrite({ header, body }: Transaction): Request | null {
-    throw new Error('lab 18.2 is not written yet: LearnerCommitProcessor.matchForwardedWrite');
+    throw new Error('lab 18.2 is not written yet: LearnerRequestChain.matchForwardedWrite');
   }
 
   /**
@@ -158,7 +158,7 @@ export class LearnerCommitProcessor implements RequestChain {
    * @lab 18.2
    */
   onSyncReply(): void {
-    throw new Error('lab 18.2 is not written yet: LearnerCommitProcessor.onSyncReply');
+    throw new Error('lab 18.2 is not written yet: LearnerRequestChain.onSyncReply');
   }
 
   // ------------------------------------------------------------------------------------------ sessions
@@ -173,7 +173,7 @@ export class LearnerCommitProcessor implements RequestChain {
    * @lab 18.3
    */
   resume(session: Session, timeoutMs: number, callback: (isOpen: boolean) => void): void {
-    throw new Error('lab 18.3 is not written yet: LearnerCommitProcessor.resume');
+    throw new Error('lab 18.3 is not written yet: LearnerRequestChain.resume');
   }
 
   /**
@@ -183,7 +183,7 @@ export class LearnerCommitProcessor implements RequestChain {
    * @lab 18.3
    */
   onRevalidateReply(result: Buffer): void {
-    throw new Error('lab 18.3 is not written yet: LearnerCommitProcessor.onRevalidateReply');
+    throw new Error('lab 18.3 is not written yet: LearnerRequestChain.onRevalidateReply');
   }
 
   /**
@@ -194,7 +194,7 @@ export class LearnerCommitProcessor implements RequestChain {
    * @lab 18.4
    */
   touch(session: Session): void {
-    throw new Error('lab 18.4 is not written yet: LearnerCommitProcessor.touch');
+    throw new Error('lab 18.4 is not written yet: LearnerRequestChain.touch');
   }
 
   /**
@@ -205,6 +205,6 @@ export class LearnerCommitProcessor implements RequestChain {
    * @lab 18.4
    */
   drainTouchedSessions(): Buffer {
-    throw new Error('lab 18.4 is not written yet: LearnerCommitProcessor.drainTouchedSessions');
+    throw new Error('lab 18.4 is not written yet: LearnerRequestChain.drainTouchedSessions');
   }
 }

@@ -51,8 +51,8 @@ test('the expiry of a session does not complete its forwarded write with xid 0',
   await simulation.runUntil(() => replies.length > 0);
 
   // The stalled disks keep the expiry outstanding while the write is forwarded.
-  const lastZxid = zoo.leader?.peer?.database.lastLoggedZxid;
-  await simulation.runUntil(() => zoo.leader?.peer?.database.lastLoggedZxid !== lastZxid);
+  const lastZxid = zoo.leader?.peer?.database.lastAppendedZxid;
+  await simulation.runUntil(() => zoo.leader?.peer?.database.lastAppendedZxid !== lastZxid);
   for (const { machine } of followers) machine.stallDisk(1000);
   connection.write(
     frame((archive) => {
