@@ -4,6 +4,8 @@
  * @apache server.quorum.Leader.LearnerCnxAcceptor
  */
 import type { Address, Connection, Listener } from '#00-introduction/world.js';
+import { leaderTimeouts } from '#17-leader/leader-timeouts.js';
+import type { Leadership } from '#17-leader/leadership.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 
 /**
@@ -27,6 +29,24 @@ export async function listenForLearners(
   const [first] = results;
   if (listeners.length === 0 && first?.status === 'rejected') throw first.reason;
   return listeners;
+}
+
+/**
+ * Like `listenForLearners`, but reports a failure late. As a candidate, this server would win the next election too, so
+ * it sits out until its followers have held one.
+ */
+export async function listenOrBackOff(
+  member: EnsembleMember,
+  leadership: Leadership,
+  onConnection: (connection: Connection) => void,
+): Promise<Listener[]> {
+  try {
+    return await listenForLearners(member, onConnection);
+  } catch (error) {
+    const timer = member.world.clock.schedule(leaderTimeouts(member).listenBackoffMs, () => leadership.end());
+    await leadership.ended.finally(() => timer.cancel());
+    throw error;
+  }
 }
 
 function listenAddresses({ id, verifier, quorumSettings }: EnsembleMember, port?: number): Address[] {

@@ -6,11 +6,7 @@
  * every learner has reported again, the leader may only expire sessions that were already overdue at the last report.
  */
 import type { ServerId } from '#14-leader-election/server-id.js';
-
-export const PING_ROUNDS_PER_TICK = 2;
-
-/** A gap between two rounds that is this many times the normal one counts as a stall. */
-const STALL_FACTOR = 1.5;
+import type { LeaderTimeouts } from '#17-leader/leader-timeouts.js';
 
 export class PingRounds {
   private readonly maxGapMs: number;
@@ -22,8 +18,8 @@ export class PingRounds {
   private readonly reportedUpToMs = new Map<ServerId, number>();
 
   /** All times are monotonic milliseconds. */
-  constructor(tickTimeMs: number, nowMs: number) {
-    this.maxGapMs = (STALL_FACTOR * tickTimeMs) / PING_ROUNDS_PER_TICK;
+  constructor({ maxPingGapMs }: LeaderTimeouts, nowMs: number) {
+    this.maxGapMs = maxPingGapMs;
     this.latestRoundMs = nowMs;
     this.previousRoundMs = nowMs;
   }

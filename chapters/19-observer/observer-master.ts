@@ -16,17 +16,23 @@ import type { Listener, Timer } from '#00-introduction/world.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { isReconfigTxn } from '#06-network-protocol/txn.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
 import { FORWARDED_BUDGET_BYTES } from '#17-leader/health/learner-throttle.js';
+import { leaderTimeouts } from '#17-leader/leader-timeouts.js';
 import { listenForLearners } from '#17-leader/learner-cnx-acceptor.js';
-import type { LearnerHandler, LearnerLink, LearnerMaster } from '#17-leader/learner-handler.js';
+import type {
+  Broadcast,
+  DiscoveryResult,
+  HandshakeChannel,
+  LearnerMaster,
+  LearnerProgress,
+} from '#17-leader/learner-handler.js';
 import { LearnerRegistry } from '#17-leader/learner-registry.js';
 import type { ObserverRelay } from '#18-follower/follower.js';
 import type { LearnerContext } from '#18-follower/learner-role.js';
 import { epochOf } from '#29-zab/epochs.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { decodePacket, decodeSessions, encodePacket, peekRecord, unexpectedPacket } from '#29-zab/packet-codec.js';
-import { ChannelError, type QuorumChannel } from '#29-zab/quorum-channel.js';
+import { ChannelError } from '#29-zab/quorum-channel.js';
 import {
   type AckEpochPacket,
   epochZxid,
@@ -39,13 +45,9 @@ import {
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import { Fifo } from '#runtime/fifo.js';
 
-export class ObserverMaster implements ObserverRelay, LearnerMaster {
+export class ObserverMaster implements ObserverRelay, LearnerMaster, Broadcast {
   readonly member: EnsembleMember;
-  readonly serving = Promise.resolve();
-  readonly newEpoch: LearnerMaster['newEpoch'] = {
-    negotiateEpoch: (channel) => this.negotiateEpoch(channel),
-    waitForNewLeaderAck: () => this.serving,
-  };
+  readonly outstandingBytes = 0;
   private readonly context: LearnerContext;
   private readonly observers: LearnerRegistry;
   private readonly listeners: Promise<readonly Listener[]>;
@@ -53,8 +55,8 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster {
   private timer: Timer | null = null;
   /** Who is waiting for each outstanding reply from the leader, oldest first. Null stands for this server. */
   private readonly pendingReplies = {
-    sync: new Fifo<LearnerLink | null>(),
-    revalidate: new Fifo<LearnerLink | null>(),
+    sync: new Fifo<LearnerProgress | null>(),
+    revalidate: new Fifo<LearnerProgress | null>(),
   };
   /** The observers that are ahead of this server and wait for it to catch up. */
   private readonly zxidWaiters = new Set<{ readonly targetZxid: Zxid; readonly wake: () => void }>();
@@ -64,10 +66,11 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster {
     this.context = context;
     this.member = member;
     this.observers = new LearnerRegistry(this, {
+      acceptsFollowers: false,
       onDisconnect: () => {},
       onFailure: (error) => upstream.channel.fail(error),
     });
-    member.metrics.listObservers = () => this.observers.syncedObservers;
+    member.metrics.listObservers = () => this.observers.observerStats;
     const port = member.quorumSettings.observerMasterPort;
     this.listeners = listenForLearners(member, (connection) => this.observers.accept(connection), port).catch(
       (error) => {
@@ -86,24 +89,16 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster {
   }
 
   private ping(): void {
-    const { world, serverConfig, database } = this.member;
+    const { world, database } = this.member;
     this.throttleObservers();
     this.observers.ping(database.tree.lastProcessedZxid);
-    this.timer = world.clock.schedule(serverConfig.tickTimeMs / 2, () => this.ping());
+    this.timer = world.clock.schedule(leaderTimeouts(this.member).pingIntervalMs, () => this.ping());
   }
 
   // --------------------------------------------------------------------------- discovery and synchronization
 
-  /** @throws {ChannelError} if the learner is a follower, whose ACKs only the leader can count */
-  registerLearner(learner: LearnerHandler, id: ServerId | null): ServerId | Promise<ServerId> {
-    if (learner.isFollower) throw new ChannelError('tried to follow this server, which is not the leader');
-    return this.observers.register(learner, id);
-  }
-
   /** The epoch is already established, so there is no quorum to wait for. */
-  private async negotiateEpoch(
-    channel: Pick<QuorumChannel, 'readPacket' | 'send'>,
-  ): Promise<{ epoch: bigint; lastZxid: Zxid }> {
+  async negotiateEpoch(channel: HandshakeChannel): Promise<DiscoveryResult> {
     const { epoch } = this.context.upstream;
     channel.send(encodePacket({ type: PacketType.leaderInfo, epoch }));
     const reply = decodePacket(await channel.readPacket(), 'learner');
@@ -140,12 +135,16 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster {
     });
   }
 
-  startForwarding(learner: LearnerHandler): void {
+  startForwarding(learner: LearnerProgress): void {
     invariant('observer-master-serves-only-observers', !learner.isFollower);
     this.observers.startForwarding(learner);
   }
 
   // ----------------------------------------------------------------------------------------------- broadcast
+
+  async waitForBroadcast(): Promise<Broadcast> {
+    return this;
+  }
 
   onCommit(txn: LoggedTxn): void {
     const { zxid } = txn;
@@ -161,7 +160,7 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster {
     return encodePacket({ type: PacketType.informAndActivate, txn, designatedLeaderId });
   }
 
-  processPacket(observer: LearnerLink, packet: LearnerPacket): void {
+  onPacket(observer: LearnerProgress, packet: LearnerPacket): void {
     const { chain, upstream } = this.context;
     switch (packet.type) {
       case PacketType.request:
@@ -194,7 +193,7 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster {
     const isBacklogged = channel.unsentBytes > FORWARDED_BUDGET_BYTES;
     if (!isBacklogged && !this.isThrottling) return;
     this.isThrottling = isBacklogged;
-    for (const observer of this.observers.syncedObservers) observer.channel.setThrottled(isBacklogged);
+    for (const observer of this.observers.synced) observer.channel.setThrottled(isBacklogged);
   }
 
   // ----------------------------------------------------------------------------------------- routing replies
@@ -206,12 +205,12 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster {
   relayReply(reply: SyncPacket | RevalidateReplyPacket): boolean {
     const { sync, revalidate } = this.pendingReplies;
     const requester = (reply.type === PacketType.sync ? sync : revalidate).shift();
-    requester?.send(encodePacket(reply));
+    requester?.channel.send(encodePacket(reply));
     return Boolean(requester);
   }
 
   /** Writes need no tracking: a transaction names its session and xid. */
-  private trackPendingReply(packet: LearnerPacket, requester: LearnerLink | null): void {
+  private trackPendingReply(packet: LearnerPacket, requester: LearnerProgress | null): void {
     const { sync, revalidate } = this.pendingReplies;
     if (packet.type === PacketType.revalidate) revalidate.push(requester);
     else if (packet.type === PacketType.request && packet.opcode === OpCode.sync) sync.push(requester);

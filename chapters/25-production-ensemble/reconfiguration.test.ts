@@ -351,7 +351,8 @@ describe('a reconfiguration is rejected', () => {
   test('if its quorum depends on a follower that has not yet learned that it is an observer', async () => {
     const ensemble = await ReconfigurableEnsemble.start({ observers: 1 });
     const { member } = ensemble.member(3).peer ?? expect.unreachable();
-    const change = new ReconfigCoordinator(member, () => new Set([1n, 2n, 4n].map(serverId)));
+    const synced = [1n, 2n, 4n].map((id) => ({ id: serverId(id), isFollower: true, ackedZxid: null }));
+    const change = new ReconfigCoordinator(member, { synced }, () => {});
     const request = { joiningServers: line(4), leavingServers: '1,2', newMembers: null, curConfigId: -1n };
     expect(() => change.prepare(request, zxid(0x1_0000_0009n))).toThrow('NewConfigNoQuorum');
   });

@@ -7,6 +7,7 @@
  * configuration, and its ACK of NEWLEADER completes the joint quorum. No quorum rule is relaxed.
  */
 import type { ServerId } from '#14-leader-election/server-id.js';
+import { leaderTimeouts } from '#17-leader/leader-timeouts.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 
 export class AckQuorumCheck {
@@ -24,7 +25,7 @@ export class AckQuorumCheck {
    * @returns why the leader must step down, or null
    */
   check(syncedIds: ReadonlySet<ServerId>, followerIds: ReadonlySet<ServerId>): string | null {
-    const { id, membership, quorumSettings, serverConfig, world } = this.member;
+    const { id, membership, world } = this.member;
     const votingObserverIds = [...syncedIds].filter(
       (otherId) => otherId !== id && !followerIds.has(otherId) && this.isVoter(otherId),
     );
@@ -34,7 +35,7 @@ export class AckQuorumCheck {
     }
     const nowMs = world.clock.monotonicMs();
     this.quorumMissingSinceMs ??= nowMs;
-    if (nowMs - this.quorumMissingSinceMs < quorumSettings.syncLimitTicks * serverConfig.tickTimeMs) return null;
+    if (nowMs - this.quorumMissingSinceMs < leaderTimeouts(this.member).syncLimitMs) return null;
     const remedy =
       membership.proposed === null
         ? 'On those servers, change :observer to :participant in their own server line, remove any peerType=observer, and restart them'

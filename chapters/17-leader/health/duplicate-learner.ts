@@ -5,20 +5,20 @@
 import type { Clock } from '#00-introduction/world.js';
 import type { QuorumChannel } from '#29-zab/quorum-channel.js';
 
-const CHECKS_PER_TICK = 40;
+const CHECKS_PER_TIMEOUT = 40;
 
-/** Whether the old connection has closed, or has missed two pings. */
-export const isSilent = (clock: Clock, tickTimeMs: number, channel: QuorumChannel): boolean =>
-  channel.isClosed || clock.monotonicMs() - channel.lastReceivedMs > tickTimeMs;
+/** Whether the old connection has closed, or has received nothing for the timeout. */
+export const isSilent = (clock: Clock, timeoutMs: number, channel: QuorumChannel): boolean =>
+  channel.isClosed || clock.monotonicMs() - channel.lastReceivedMs > timeoutMs;
 
-/** Resolves within about one tick. */
-export async function isResponding(clock: Clock, tickTimeMs: number, channel: QuorumChannel): Promise<boolean> {
-  const intervalMs = tickTimeMs / CHECKS_PER_TICK;
+/** Resolves within about one timeout. */
+export async function isResponding(clock: Clock, timeoutMs: number, channel: QuorumChannel): Promise<boolean> {
+  const intervalMs = timeoutMs / CHECKS_PER_TIMEOUT;
   // What arrives right away may have been sent before the learner closed the connection.
   const sinceMs = clock.monotonicMs() + intervalMs;
   for (;;) {
     await new Promise<void>((resolve) => clock.schedule(intervalMs, resolve));
-    if (isSilent(clock, tickTimeMs, channel)) return false;
+    if (isSilent(clock, timeoutMs, channel)) return false;
     if (channel.lastReceivedMs > sinceMs) return true;
   }
 }

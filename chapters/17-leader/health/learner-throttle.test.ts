@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import { NO_SESSION, NO_ZXID } from '#06-network-protocol/ids.js';
-import { FORWARDED_BUDGET_BYTES, LearnerThrottle } from '#17-leader/health/learner-throttle.js';
+import { FORWARDED_BUDGET_BYTES, LearnerThrottle, type ThrottledLearner } from '#17-leader/health/learner-throttle.js';
 import { type LearnerPacket, PacketType } from '#29-zab/quorum-packets.js';
 import { Simulation } from '#simulator/world/simulation.js';
 
@@ -15,8 +15,11 @@ const PACKETS = {
 function fullThrottle() {
   const simulation = new Simulation({ seed: 1 });
   const owner = { forwardedBytes: FORWARDED_BUDGET_BYTES, isLogBehind: false };
-  const throttle = new LearnerThrottle(simulation.machine('leader').world.clock, owner);
   const processed: [string, LearnerPacket['type']][] = [];
+  const processPacket = ({ isFollower }: ThrottledLearner, { type }: LearnerPacket) =>
+    processed.push([isFollower ? 'follower' : 'observer', type]);
+  const { clock } = simulation.machine('leader').world;
+  const throttle = new LearnerThrottle(clock, { throttleStallMs: 250 }, owner, { processPacket });
   const learner = (name: string) => {
     const channel = {
       isClosed: false,
@@ -28,7 +31,7 @@ function fullThrottle() {
     };
     const self = { isFollower: name === 'follower', channel };
     const send = (...kinds: (keyof typeof PACKETS)[]) => {
-      for (const kind of kinds) throttle.submit(self, PACKETS[kind], ({ type }) => processed.push([name, type]));
+      for (const kind of kinds) if (!throttle.holdBack(self, PACKETS[kind])) processPacket(self, PACKETS[kind]);
     };
     return { channel, send };
   };

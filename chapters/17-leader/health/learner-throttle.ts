@@ -10,6 +10,7 @@
 import type { Clock, Timer } from '#00-introduction/world.js';
 import { CATCH_UP_BUDGET_BYTES } from '#07-standalone-startup/back-pressure/request-budget.js';
 import { forwardedSizeBytes } from '#12-request-processors/request.js';
+import type { LeaderTimeouts } from '#17-leader/leader-timeouts.js';
 import type { QuorumChannel } from '#29-zab/quorum-channel.js';
 import { type LearnerPacket, PacketType } from '#29-zab/quorum-packets.js';
 import { Fifo } from '#runtime/fifo.js';
@@ -18,39 +19,49 @@ import { Fifo } from '#runtime/fifo.js';
 export const FORWARDED_BUDGET_BYTES = 0x200_0000;
 /** The memory that a queued packet takes besides its contents. */
 const PACKET_OVERHEAD_BYTES = 256;
-/** Without a commit for this long, the quorum may need the ACKs of a paused follower. */
-const STALL_MS = 250;
 
 export interface ThrottledLearner {
   readonly isFollower: boolean;
   readonly channel: Pick<QuorumChannel, 'isClosed' | 'setThrottled' | 'fail'>;
 }
 
-interface ThrottleOwner {
+interface Backlog {
   /** The size of the forwarded writes that have been submitted and are not committed yet. */
   readonly forwardedBytes: number;
   /** Changes only with a commit. */
   readonly isLogBehind: boolean;
 }
 
+interface PacketProcessor<L> {
+  processPacket(learner: L, packet: LearnerPacket): void;
+}
+
 interface LearnerQueue {
   readonly packets: Fifo<LearnerPacket>;
-  readonly process: (packet: LearnerPacket) => void;
   sizeBytes: number;
 }
 
-export class LearnerThrottle {
+export class LearnerThrottle<L extends ThrottledLearner> {
   private readonly clock: Clock;
-  private readonly owner: ThrottleOwner;
+  private readonly stallMs: number;
+  private readonly backlog: Backlog;
+  private readonly processor: PacketProcessor<L>;
   /** The learners with waiting packets, in the order of their next turns. */
-  private readonly queues = new Map<ThrottledLearner, LearnerQueue>();
+  private readonly queues = new Map<L, LearnerQueue>();
   private isDrainScheduled = false;
   private stallTimer: Timer | null = null;
   private isStalled = false;
 
-  constructor(clock: Clock, owner: ThrottleOwner) {
+  constructor(
+    clock: Clock,
+    { throttleStallMs }: Pick<LeaderTimeouts, 'throttleStallMs'>,
+    backlog: Backlog,
+    processor: PacketProcessor<L>,
+  ) {
     this.clock = clock;
-    this.owner = owner;
+    this.stallMs = throttleStallMs;
+    this.backlog = backlog;
+    this.processor = processor;
   }
 
   /** Whether requests are waiting, in which case a learner's PING replies may be late too. */
@@ -58,17 +69,15 @@ export class LearnerThrottle {
     return this.queues.size > 0;
   }
 
-  /** Passes a packet to `process`, now or in its turn. */
-  submit(learner: ThrottledLearner, packet: LearnerPacket, process: LearnerQueue['process']): void {
-    if (!this.mustWait(learner, packet)) {
-      process(packet);
-      return;
-    }
-    const queue = this.queues.get(learner) ?? { packets: new Fifo(), process, sizeBytes: 0 };
+  /** @returns whether the packet has to wait. The processor then gets it in its turn */
+  holdBack(learner: L, packet: LearnerPacket): boolean {
+    if (!this.mustWait(learner, packet)) return false;
+    const queue = this.queues.get(learner) ?? { packets: new Fifo(), sizeBytes: 0 };
     this.queues.set(learner, queue);
     queue.packets.push(packet);
     queue.sizeBytes += queuedBytes(packet);
     this.pauseOrResume(learner, queue);
+    return true;
   }
 
   onCommit(): void {
@@ -78,15 +87,15 @@ export class LearnerThrottle {
   }
 
   /** Discards the packets of a learner that has disconnected. Its clients have lost their connections too. */
-  remove(learner: ThrottledLearner): void {
+  remove(learner: L): void {
     this.queues.delete(learner);
   }
 
   private get isFull(): boolean {
-    return this.owner.forwardedBytes >= (this.owner.isLogBehind ? CATCH_UP_BUDGET_BYTES : FORWARDED_BUDGET_BYTES);
+    return this.backlog.forwardedBytes >= (this.backlog.isLogBehind ? CATCH_UP_BUDGET_BYTES : FORWARDED_BUDGET_BYTES);
   }
 
-  private mustWait(learner: ThrottledLearner, { type }: LearnerPacket): boolean {
+  private mustWait(learner: L, { type }: LearnerPacket): boolean {
     if (type === PacketType.request) return this.isThrottling || this.isFull;
     return type === PacketType.revalidate && this.queues.has(learner);
   }
@@ -105,22 +114,22 @@ export class LearnerThrottle {
     for (const [learner, queue] of this.queues) this.pauseOrResume(learner, queue);
   }
 
-  private takeTurn(learner: ThrottledLearner, queue: LearnerQueue): void {
+  private takeTurn(learner: L, queue: LearnerQueue): void {
     const packet = queue.packets.shift() as LearnerPacket;
     queue.sizeBytes -= queuedBytes(packet);
     if (queue.packets.length > 0) this.queues.set(learner, queue);
     else learner.channel.setThrottled(false);
     try {
-      queue.process(packet);
+      this.processor.processPacket(learner, packet);
     } catch (error) {
       learner.channel.fail(error);
     }
   }
 
-  private pauseOrResume({ isFollower, channel }: ThrottledLearner, { sizeBytes }: LearnerQueue): void {
+  private pauseOrResume({ isFollower, channel }: L, { sizeBytes }: LearnerQueue): void {
     const isLong = sizeBytes > FORWARDED_BUDGET_BYTES;
     channel.setThrottled(isLong && !(isFollower && this.isStalled));
-    if (isLong && isFollower) this.stallTimer ??= this.clock.schedule(STALL_MS, () => this.onStall());
+    if (isLong && isFollower) this.stallTimer ??= this.clock.schedule(this.stallMs, () => this.onStall());
   }
 
   private onStall(): void {

@@ -7,7 +7,7 @@
  * @apache server.quorum.LearnerHandler.SyncLimitCheck
  */
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
-import { PING_ROUNDS_PER_TICK } from '#17-leader/ping-rounds.js';
+import type { LeaderTimeouts } from '#17-leader/leader-timeouts.js';
 
 export class SyncLimitCheck {
   private readonly maxRounds: number;
@@ -16,8 +16,8 @@ export class SyncLimitCheck {
   private awaitedZxid = NO_ZXID;
   private roundsWaited = 0;
 
-  constructor(syncLimitTicks: number) {
-    this.maxRounds = syncLimitTicks * PING_ROUNDS_PER_TICK;
+  constructor({ syncLimitMs, pingIntervalMs }: LeaderTimeouts) {
+    this.maxRounds = syncLimitMs / pingIntervalMs;
   }
 
   /**

@@ -14,26 +14,38 @@ import type { DiskError } from '#00-introduction/world.js';
 import type { ReconfigRequest } from '#05-jute/records/proto.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
+import type { PrimaryChainDependencies } from '#12-request-processors/primary-chain.js';
 import type { NextConfiguration } from '#12-request-processors/replica-state.js';
-import { withVersion } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
+import type { LearnerProgress } from '#17-leader/learner-handler.js';
+import { ReconfigGate } from '#17-leader/reconfig/reconfig-gate.js';
 import { resolveReconfigRequest } from '#25-production-ensemble/reconfig-request.js';
-import { epochOf } from '#29-zab/epochs.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { decodePacket, encodePacket, peekRecord } from '#29-zab/packet-codec.js';
-import { epochZxid, PacketType } from '#29-zab/quorum-packets.js';
+import { PacketType } from '#29-zab/quorum-packets.js';
+
+interface Learners {
+  readonly synced: readonly Pick<LearnerProgress, 'id' | 'isFollower' | 'ackedZxid'>[];
+}
 
 export class ReconfigCoordinator {
+  /** Null until the leader's chain has been built with `chainHooks`. */
+  gate: ReconfigGate | null = null;
+  readonly chainHooks: Pick<PrimaryChainDependencies, 'reconfigure' | 'beforePrep'>;
   private readonly member: EnsembleMember;
-  private readonly followers: () => ReadonlySet<ServerId>;
-  /** What each server has acknowledged since the reconfiguration was proposed. */
-  private readonly ackedZxids = new Map<ServerId, Zxid>();
+  private readonly learners: Learners;
 
-  /** @param followers returns the followers that are synchronized */
-  constructor(member: EnsembleMember, followers: () => ReadonlySet<ServerId>) {
+  constructor(member: EnsembleMember, learners: Learners, onFailure: (error: unknown) => void) {
     this.member = member;
-    this.followers = followers;
+    this.learners = learners;
+    this.chainHooks = {
+      reconfigure: (request, zxid) => this.prepare(request, zxid, this.gate?.diskError),
+      beforePrep: (prep) => {
+        this.gate = new ReconfigGate(member, prep, onFailure);
+        return this.gate;
+      },
+    };
   }
 
   /**
@@ -45,7 +57,7 @@ export class ReconfigCoordinator {
     const { id, membership, quorumSettings, quorumOptions, world } = this.member;
     const rules = { ...quorumOptions, standaloneEnabled: quorumSettings.standaloneEnabled };
     // A follower that has been demoted to observer stops acknowledging as soon as it learns of that.
-    const participantIds = [id, ...this.followers()].filter(
+    const participantIds = [id, ...this.followers.map((follower) => follower.id)].filter(
       (participantId) => membership.roleOf(participantId) === 'participant',
     );
     try {
@@ -68,12 +80,6 @@ export class ReconfigCoordinator {
     }
     membership.propose(configuration);
     world.log.info(`proposed a new configuration:\n${configuration.toText()}`);
-    this.ackedZxids.clear();
-  }
-
-  /** A server has logged a transaction. */
-  processAck(id: ServerId, ackedZxid: Zxid): void {
-    if (this.member.membership.proposed !== null) this.ackedZxids.set(id, ackedZxid);
   }
 
   /** @returns the packet to broadcast: the same one, unless it is the COMMIT or INFORM of the pending reconfiguration */
@@ -85,14 +91,14 @@ export class ReconfigCoordinator {
       return encodePacket({
         ...packet,
         type: PacketType.commitAndActivate,
-        designatedLeaderId: this.designatedLeader(),
+        designatedLeaderId: this.designatedLeader(packet.zxid),
       });
     }
     if (packet.type === PacketType.inform && packet.txn.zxid === proposed.version) {
       return encodePacket({
         ...packet,
         type: PacketType.informAndActivate,
-        designatedLeaderId: this.designatedLeader(),
+        designatedLeaderId: this.designatedLeader(packet.txn.zxid),
       });
     }
     return encoded;
@@ -106,38 +112,20 @@ export class ReconfigCoordinator {
     const { id, membership, world, designateLeader } = this.member;
     const { proposed } = membership;
     if (proposed?.version !== zxid) return;
-    const leaderId = this.designatedLeader();
+    const leaderId = this.designatedLeader(zxid);
     membership.activate(proposed);
     world.log.info(`activated a new configuration, with server ${leaderId} as leader:\n${proposed.toText()}`);
     if (leaderId !== id) designateLeader(leaderId);
   }
 
-  private designatedLeader(): ServerId {
-    const followers = this.followers();
-    const followerAcks = new Map([...this.ackedZxids].filter(([id]) => followers.has(id)));
+  private designatedLeader(reconfigZxid: Zxid): ServerId {
+    const followerAcks = new Map<ServerId, Zxid>();
+    for (const { id, ackedZxid } of this.followers)
+      if (ackedZxid !== null && ackedZxid >= reconfigZxid) followerAcks.set(id, ackedZxid);
     return this.member.membership.designatedLeader(this.member.id, followerAcks);
   }
-}
 
-/**
- * Gives the configuration from zoo.cfg its first version, the start of the epoch. It then takes precedence over the
- * unversioned configuration of a new server, which may list only some of the others.
- */
-export function versionInitialConfiguration(
-  { membership, quorumSettings, quorumOptions }: EnsembleMember,
-  epoch: bigint,
-): void {
-  if (!quorumSettings.reconfigEnabled || membership.latest.version !== 0n) return;
-  membership.propose(withVersion(membership.committed, epochZxid(epoch), quorumOptions));
-}
-
-/**
- * The epoch that a new one must exceed. This is usually the accepted epoch, with two exceptions. A configuration's
- * version is its zxid and must increase, but after a backup is restored, the epoch files are older than the
- * configuration, which is stored elsewhere. And a snapshot that is being restored may be from any epoch.
- */
-export function lastUsedEpoch({ epochs, membership, quorumSettings, restore }: EnsembleMember): bigint {
-  // A version whose counter is 0 precedes all transactions of its epoch, so that epoch may be used again.
-  const reconfigEpoch = quorumSettings.reconfigEnabled ? epochOf((membership.latest.version - 1n) as Zxid) : 0n;
-  return [reconfigEpoch, restore?.lastEpoch ?? 0n].reduce((a, b) => (a > b ? a : b), epochs.accepted);
+  private get followers(): Learners['synced'] {
+    return this.learners.synced.filter(({ isFollower }) => isFollower);
+  }
 }

@@ -9,10 +9,8 @@ import type { DiskError, Timer } from '#00-introduction/world.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { RequestProcessor } from '#12-request-processors/prep-request-processor.js';
 import type { Request } from '#12-request-processors/request.js';
+import { leaderTimeouts } from '#17-leader/leader-timeouts.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-
-/** A disk that takes longer is slow, not read-only, and the followers can commit without it. */
-const MAX_WAIT_TICKS = 0.25;
 
 export class ReconfigGate implements RequestProcessor {
   /** The result of the last test. */
@@ -47,7 +45,7 @@ export class ReconfigGate implements RequestProcessor {
   }
 
   private hold(request: Request): void {
-    const { world, serverConfig, configurationStore } = this.member;
+    const { world, configurationStore } = this.member;
     const tasks = [(): void => this.next.process(request)];
     const release = (diskError: DiskError | null): void => {
       if (this.held?.tasks !== tasks) return;
@@ -61,7 +59,7 @@ export class ReconfigGate implements RequestProcessor {
       }
       this.held = null;
     };
-    this.held = { tasks, timer: world.clock.schedule(MAX_WAIT_TICKS * serverConfig.tickTimeMs, () => release(null)) };
+    this.held = { tasks, timer: world.clock.schedule(leaderTimeouts(this.member).diskProbeMs, () => release(null)) };
     configurationStore.probe().then(release, this.onFailure);
   }
 }

@@ -13,6 +13,7 @@ import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { epochOf } from '#29-zab/epochs.js';
 import { epochZxid } from '#29-zab/quorum-packets.js';
 import type { Database, TreeAndSessions } from '#32-storage/database.js';
+import { deferred } from '#runtime/deferred.js';
 
 /** The restore failed, or its outcome is unknown. The message says which. */
 export class RestoreError extends Error {
@@ -32,8 +33,7 @@ export class EnsembleRestore {
   readonly outcome: Promise<Zxid>;
   private readonly snapshot: TreeAndSessions;
   private installation: Promise<void> | null = null;
-  private resolve!: (snapshotZxid: Zxid) => void;
-  private reject!: (error: RestoreError) => void;
+  private readonly result = deferred<Zxid>();
 
   /**
    * @param snapshot its `lastProcessedZxid` is the highest zxid that the snapshot or this server knows
@@ -47,10 +47,7 @@ export class EnsembleRestore {
         `The snapshot is from epoch ${this.lastEpoch}, which leaves too few epochs for future elections; nothing has changed`,
       );
     }
-    this.outcome = new Promise((resolve, reject) => {
-      this.resolve = resolve;
-      this.reject = reject;
-    });
+    this.outcome = this.result.promise;
   }
 
   /**
@@ -65,7 +62,7 @@ export class EnsembleRestore {
 
   /** A quorum has persisted the snapshot. */
   commit(): void {
-    this.resolve(this.snapshot.tree.lastProcessedZxid);
+    this.result.resolve(this.snapshot.tree.lastProcessedZxid);
   }
 
   /**
@@ -76,7 +73,7 @@ export class EnsembleRestore {
     const consequence = this.installation
       ? 'the next leader has either the snapshot or the old data: repeat the restore there'
       : 'nothing has changed';
-    this.reject(new RestoreError(`${reason}; ${consequence}`));
+    this.result.reject(new RestoreError(`${reason}; ${consequence}`));
     await this.installation?.catch(() => {});
   }
 }

@@ -6,9 +6,10 @@ import type { Connection, Timer } from '#00-introduction/world.js';
 import { hex } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { acceptClaim } from '#15-fast-leader-election/connections/peer-identity.js';
+import { leaderTimeouts } from '#17-leader/leader-timeouts.js';
 import { LeaderZooKeeperServer, type LearnerSet } from '#17-leader/leader-zookeeper-server.js';
+import { Leadership } from '#17-leader/leadership.js';
 import { listenForLearners } from '#17-leader/learner-cnx-acceptor.js';
-import { PING_ROUNDS_PER_TICK } from '#17-leader/ping-rounds.js';
 import { epochOf } from '#29-zab/epochs.js';
 import type { EnsembleMember, Role } from '#29-zab/member/ensemble-member.js';
 import { decodePacket, decodeSessions, encodeRevalidateResult, unexpectedPacket } from '#29-zab/packet-codec.js';
@@ -26,42 +27,34 @@ const MAX_CONNECTIONS = 100;
 export class LeaderRole implements Role {
   private readonly member: EnsembleMember;
   private readonly zab: Zab;
-  private readonly events = new EventQueue((error) => this.fail(error));
+  private readonly events = new EventQueue((error) => this.leadership.fail(error));
   private readonly channels = new Set<QuorumChannel>();
   private readonly followers = new Map<ServerId, FollowerConnection>();
-  private readonly ended: Promise<void>;
+  private readonly leadership: Leadership;
   private leader!: ZabLeader;
   /** Null until the state machine calls `serve`. */
   private server: LeaderZooKeeperServer | null = null;
   private proposals: HostedProposals | null = null;
   private timer: Timer | null = null;
-  private hasEnded = false;
-  private resolveEnded!: () => void;
-  private fail!: (error: unknown) => void;
 
   constructor(member: EnsembleMember, zab: Zab) {
     this.member = member;
     this.zab = zab;
-    this.ended = new Promise((resolve, reject) => {
-      this.resolveEnded = resolve;
-      this.fail = reject;
-    });
-    // A failure may be reported while `run` is not awaiting this promise.
-    this.ended.catch(() => {});
+    this.leadership = new Leadership(member);
   }
 
   async run(): Promise<void> {
     const { member } = this;
-    const { database, epochs, quorumSettings, serverConfig, world } = member;
+    const { database, epochs, world } = member;
     const listeners = await listenForLearners(member, (connection) => this.accept(connection));
     try {
-      this.timer = world.clock.schedule(quorumSettings.initLimitTicks * serverConfig.tickTimeMs, () =>
+      this.timer = world.clock.schedule(leaderTimeouts(this.member).initLimitMs, () =>
         this.stepDown('no quorum has synchronized within initLimit'),
       );
       this.events.dispatch(() => {
         this.leader = this.zab.createLeader(this.createHost());
       });
-      await this.ended;
+      await this.leadership.ended;
     } finally {
       this.stop();
       this.timer?.cancel();
@@ -74,14 +67,13 @@ export class LeaderRole implements Role {
   }
 
   stop(): void {
-    this.hasEnded = true;
     this.events.close();
-    this.resolveEnded();
+    this.leadership.end();
   }
 
   private stepDown(reason: string): void {
-    if (!this.hasEnded) this.member.world.log.warn(`stopped leading: ${reason}`);
-    this.stop();
+    this.events.close();
+    this.leadership.stepDown(reason);
   }
 
   // ----------------------------------------------------------------------------------------------------- the host
@@ -127,7 +119,7 @@ export class LeaderRole implements Role {
   }
 
   private unlessEnded(effect: () => void): void {
-    if (!this.hasEnded) effect();
+    if (!this.leadership.hasEnded) effect();
   }
 
   private deliver(zxid: Zxid): void {
@@ -148,8 +140,7 @@ export class LeaderRole implements Role {
       epoch,
       learners: this.createLearnerSet(),
       expiryHorizonMs: (nowMs) => nowMs,
-      stepDown: (reason) => this.stepDown(reason),
-      onFailure: (error) => this.fail(error),
+      leadership: this.leadership,
       createProposals: (sink) => {
         this.proposals = new HostedProposals(member, sink, {
           onRequest: (txn) => events.dispatch(() => this.leader.onRequest(txn)),
@@ -172,19 +163,19 @@ export class LeaderRole implements Role {
     const channel = new QuorumChannel(this.member.world.clock);
     channel.attach(connection);
     this.channels.add(channel);
-    if (this.hasEnded || this.channels.size > MAX_CONNECTIONS) channel.close();
+    if (this.leadership.hasEnded || this.channels.size > MAX_CONNECTIONS) channel.close();
     this.readFrom(connection, channel).catch((error) => {
       this.channels.delete(channel);
       channel.close();
-      if (!(error instanceof ChannelError)) this.fail(error);
+      if (!(error instanceof ChannelError)) this.leadership.fail(error);
       for (const [id, follower] of this.followers) if (follower.channel === channel) this.disconnect(id, error.message);
     });
   }
 
   /** Never resolves. @throws {ChannelError} (as a rejection) why the connection has ended */
   private async readFrom(connection: Connection, channel: QuorumChannel): Promise<void> {
-    const { quorumSettings, serverConfig, verifier } = this.member;
-    channel.setReadTimeoutMs(quorumSettings.initLimitTicks * serverConfig.tickTimeMs);
+    const { verifier } = this.member;
+    channel.setReadTimeoutMs(leaderTimeouts(this.member).initLimitMs);
     const first = decodePacket(await channel.readPacket(), 'learner');
     if (first.type !== PacketType.followerInfo) throw unexpectedPacket(first, PacketType.followerInfo);
     const id = first.info?.serverId;
@@ -206,12 +197,11 @@ export class LeaderRole implements Role {
     if (packet.type === PacketType.ackEpoch || packet.type === PacketType.ack) {
       const { isSynced } = follower;
       const messages = follower.toMessages(packet);
-      if (follower.isSynced !== isSynced)
-        follower.channel.setReadTimeoutMs(member.quorumSettings.syncLimitTicks * member.serverConfig.tickTimeMs);
+      if (follower.isSynced !== isSynced) follower.channel.setReadTimeoutMs(leaderTimeouts(member).syncLimitMs);
       for (const message of messages) {
         if (this.followers.get(id) === follower) this.events.dispatch(() => this.leader.onMessage(id, message));
       }
-    } else if (server === null || this.hasEnded) {
+    } else if (server === null || this.leadership.hasEnded) {
       throw unexpectedPacket(packet);
     } else if (packet.type === PacketType.request) {
       if (packet.opcode !== OpCode.sync) server.submitLearnerRequest(id, packet);
@@ -230,7 +220,7 @@ export class LeaderRole implements Role {
 
   private disconnect(id: ServerId, reason: string): void {
     const follower = this.followers.get(id);
-    if (follower === undefined || this.hasEnded) return;
+    if (follower === undefined || this.leadership.hasEnded) return;
     this.followers.delete(id);
     follower.channel.close();
     this.member.world.log.warn(`server ${id} is disconnected: ${reason}`);
@@ -243,8 +233,8 @@ export class LeaderRole implements Role {
 
   /** Pings the followers twice per tick, and steps down unless a quorum of them is still connected. */
   private scheduleHeartbeat(server: LeaderZooKeeperServer): void {
-    const { id, serverConfig, verifier, world } = this.member;
-    this.timer = world.clock.schedule(serverConfig.tickTimeMs / PING_ROUNDS_PER_TICK, () => {
+    const { id, verifier, world } = this.member;
+    this.timer = world.clock.schedule(leaderTimeouts(this.member).pingIntervalMs, () => {
       const synced = this.syncedFollowers;
       for (const [, follower] of synced)
         follower.sendPacket({ type: PacketType.ping, zxid: server.proposals.pingZxid });
@@ -260,12 +250,9 @@ export class LeaderRole implements Role {
         for (const [, { channel }] of synced()) channel.send(packet);
       },
       sendToObservers: () => {},
-      syncedObservers: [],
-      get syncedFollowerIds() {
-        return new Set(synced().map(([id]) => id));
-      },
-      get counts() {
-        return { followers: synced().length, nonVotingFollowers: 0, observers: 0 };
+      observerStats: [],
+      get synced() {
+        return synced().map(([id]) => ({ id, isFollower: true, ackedZxid: null }));
       },
     };
   }

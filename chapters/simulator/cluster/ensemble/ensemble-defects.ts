@@ -6,9 +6,7 @@ import type { TxnResult } from '#01-data-model/apply-txn.js';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { decodeTransaction } from '#06-network-protocol/txn.js';
 import { Leader } from '#17-leader/leader.js';
-import type { LeaderZooKeeperServer } from '#17-leader/leader-zookeeper-server.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import { PacketType } from '#29-zab/quorum-packets.js';
 import { withOverrides } from '#29-zab/simulation/with-overrides.js';
 import type { Database } from '#32-storage/database.js';
 import { defectiveRoles, type EnsembleDefect } from '#simulator/cluster/ensemble/defect-injection.js';
@@ -31,11 +29,6 @@ function ackBeforeFsync(member: EnsembleMember, skipsFsync: (isServing: boolean)
     },
     database: withOverrides(database, { commit }),
   };
-}
-
-/** Private state of a leader that one defect has to reach. */
-interface LeaderInternals {
-  readonly broadcast: { readonly server: Pick<LeaderZooKeeperServer, 'proposals'> };
 }
 
 /** Makes `server` move to a new leader well before the old leader, server 5, notices. */
@@ -70,9 +63,9 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
     plan: { faults: ['isolate the leader', 'partition'] },
     roles: defectiveRoles({
       createLeader: ({ database, ...member }) => {
-        const acknowledgeForAll = (zxid: Database['lastAppendedZxid']): void => {
-          const ack = { type: PacketType.ack, zxid };
-          for (const id of member.verifier.votingMembers.keys()) leader.processPacket({ id, send: () => {} }, ack);
+        const acknowledgeForAll = async (zxid: Zxid): Promise<void> => {
+          const { server } = await leader.broadcastStarted.promise;
+          for (const id of member.verifier.votingMembers.keys()) server.processAck(id, zxid);
         };
         const appendSerialized: Database['appendSerialized'] = (txn) => {
           database.appendSerialized(txn);
@@ -248,8 +241,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
     roles: defectiveRoles({
       createLeader: (member) => {
         const leader = new Leader(member);
-        void leader.serving.then(() => {
-          const { proposals } = (leader as unknown as LeaderInternals).broadcast.server;
+        void leader.broadcastStarted.promise.then(({ server: { proposals } }) => {
           const readBarrier = proposals.readBarrier.bind(proposals);
           proposals.readBarrier = (callback) => {
             readBarrier(callback);

@@ -8,8 +8,8 @@ import { retryOnConnectionLoss } from '#simulator/cluster/server/durability-work
 import { proves } from '#testing/harness/proves.js';
 
 /** The leader's private zxid counter. The test sets it directly, because four billion writes would take too long. */
-interface LeaderInternals {
-  readonly broadcast: { readonly server: { readonly chain: { readonly prep: { lastZxid: Zxid } } } };
+interface ServerInternals {
+  readonly chain: { readonly prep: { lastZxid: Zxid } };
 }
 
 test('a leader that exhausts its zxid counter steps down, and the ensemble continues in the next epoch', async () => {
@@ -26,8 +26,8 @@ test('a leader that exhausts its zxid counter steps down, and the ensemble conti
   });
   await zoo.settle(zoo.startAll());
   await zoo.untilAgreed();
-  await zoo.settle((leaders[0] as Leader).serving);
-  const { prep } = (leaders[0] as unknown as LeaderInternals).broadcast.server.chain;
+  const { server } = await zoo.settle((leaders[0] as Leader).broadcastStarted.promise);
+  const { prep } = (server as unknown as ServerInternals).chain;
   prep.lastZxid = zxid(epochZxid(1n) + 0xffff_fff0n);
 
   const client = await zoo.settle(zoo.connect('alice'));

@@ -84,9 +84,9 @@ const TABLE = {
     receiveTxnsUntil: 'Learner.syncWithLeader',
     syncWithLeader: 'Learner.syncWithLeader',
   },
-  '17-leader/leader.ts': { 'Leader.startBroadcast': 'Leader.startZkServer' },
+  '17-leader/leader-broadcast.ts': { 'LeaderBroadcast.start': 'Leader.startZkServer' },
   '17-leader/leader-zookeeper-server.ts': {
-    'LeaderZooKeeperServer.decodeLearnerRequest': 'Leader.submitLearnerRequest',
+    'LeaderZooKeeperServer.submitLearnerRequest': 'Leader.submitLearnerRequest',
     'LeaderZooKeeperServer.revalidateSession': 'Leader.revalidateSession',
     'LeaderZooKeeperServer.touchSessions': 'Leader.touch',
   },

@@ -68,11 +68,11 @@ export function roleStep({ machine, text }: RoleEntry, earlier: readonly Ensembl
     return handledBy(previous?.kind === 'restart' ? 'FastLeaderElection.lookForLeader' : 'PeerStateMachine.runRole');
   }
   if (!text.endsWith(', serving')) return handledBy('PeerStateMachine.elected');
-  return handledBy(text.startsWith('leads') ? 'Leader.startBroadcast' : 'LearnerZooKeeperServer.run');
+  return handledBy(text.startsWith('leads') ? 'LeaderBroadcast.start' : 'LearnerZooKeeperServer.run');
 }
 
 function forwardedRequestHandler(operation: string): HandlerSymbol | undefined {
-  if (operation === 'createSession') return 'LeaderZooKeeperServer.decodeLearnerRequest';
+  if (operation === 'createSession') return 'LeaderZooKeeperServer.submitLearnerRequest';
   return operation === 'sync' ? 'Proposals.readBarrier' : OPERATION_HANDLERS[operation];
 }
 

@@ -1,0 +1,79 @@
+/** Detects the failures that counting connections misses: a hung disk, or a configuration under which this leader is stuck. */
+
+import { hex, NO_ZXID } from '#06-network-protocol/ids.js';
+import { QuorumOracleMaj } from '#14-leader-election/quorum-oracle-maj.js';
+import type { ServerId } from '#14-leader-election/server-id.js';
+import { AckQuorumCheck } from '#17-leader/health/ack-quorum-check.js';
+import { SyncLimitCheck } from '#17-leader/health/sync-limit-check.js';
+import { leaderTimeouts } from '#17-leader/leader-timeouts.js';
+import type { LeaderZooKeeperServer } from '#17-leader/leader-zookeeper-server.js';
+import type { Leadership } from '#17-leader/leadership.js';
+import type { LearnerProgress } from '#17-leader/learner-handler.js';
+import type { LearnerRegistry } from '#17-leader/learner-registry.js';
+import { hasSameQuorumAddresses } from '#25-production-ensemble/membership.js';
+import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
+
+export class LeaderHealth {
+  private readonly member: EnsembleMember;
+  private readonly learners: LearnerRegistry;
+  private readonly server: LeaderZooKeeperServer;
+  private readonly leadership: Leadership;
+  private readonly ackQuorumCheck: AckQuorumCheck;
+  private readonly syncLimitChecks = new WeakMap<LearnerProgress, SyncLimitCheck>();
+
+  constructor(
+    member: EnsembleMember,
+    learners: LearnerRegistry,
+    server: LeaderZooKeeperServer,
+    leadership: Leadership,
+  ) {
+    this.member = member;
+    this.learners = learners;
+    this.server = server;
+    this.leadership = leadership;
+    this.ackQuorumCheck = new AckQuorumCheck(member);
+  }
+
+  /** Disconnects the followers that have left a proposal unacknowledged for `syncLimit`. Call this once per ping round. */
+  dropLaggingFollowers(): void {
+    for (const learner of this.learners.synced) {
+      if (!learner.isFollower || learner.ackedZxid === null) continue;
+      const check = this.syncLimitChecks.get(learner) ?? new SyncLimitCheck(leaderTimeouts(this.member));
+      this.syncLimitChecks.set(learner, check);
+      const overdueZxid = check.check(this.server.lastProposedZxid, learner.ackedZxid);
+      if (overdueZxid === null) continue;
+      learner.channel.close(`has not acknowledged proposal 0x${hex(overdueZxid)} within syncLimit; check its disk`);
+    }
+  }
+
+  /** Zoowalk only: steps down if this server's disk has stalled, and the followers can go on without it. */
+  checkOwnDisk(): void {
+    const reason = this.server.backlog.logStallReason;
+    if (reason !== null && this.member.verifier.containsQuorum(this.followerIds)) this.leadership.stepDown(reason);
+  }
+
+  /** @param syncedIds the leader and all its synchronized learners */
+  checkConfiguration(syncedIds: ReadonlySet<ServerId>): void {
+    const { id, membership } = this.member;
+    if (membership.committed instanceof QuorumOracleMaj) {
+      membership.committed.onFollowerCountChange(syncedIds.size - 1);
+      // If the oracle agrees, proposals that were waiting for a lost follower can commit without it.
+      this.server.proposals.processAck(id, NO_ZXID);
+    }
+    const blockedReason = this.ackQuorumCheck.check(syncedIds, this.followerIds);
+    if (this.isSoleVoterAtNewAddress()) this.leadership.stepDown('its quorum address has changed');
+    else if (blockedReason !== null) this.leadership.stepDown(blockedReason);
+  }
+
+  private get followerIds(): ReadonlySet<ServerId> {
+    return new Set(this.learners.synced.flatMap(({ id, isFollower }) => (isFollower ? id : [])));
+  }
+
+  /** The only voter never loses its quorum, so nothing else would make it listen on an address that a reconfig has given it. */
+  private isSoleVoterAtNewAddress(): boolean {
+    const { id, membership } = this.member;
+    const { committed } = membership;
+    const isSoleVoter = committed.votingMembers.size === 1 && committed.votingMembers.has(id);
+    return isSoleVoter && !hasSameQuorumAddresses(id, this.leadership.initialConfiguration, committed);
+  }
+}

@@ -1,0 +1,142 @@
+/**
+ * The leader in Zab's broadcast phase, which starts once a quorum has its history. Two events drive it: a packet from a
+ * learner, and the timer that checks the quorum.
+ *
+ * A leader that loses its quorum steps down on its own: the others cannot reach it, and may already have a new leader.
+ *
+ * @apache server.quorum.Leader#lead, server.quorum.LearnerHandler#run
+ */
+
+import { invariant } from '#00-introduction/invariant.js';
+import type { Timer } from '#00-introduction/world.js';
+import { OpCode } from '#06-network-protocol/opcodes.js';
+import { LeaderHealth } from '#17-leader/health/leader-health.js';
+import { LearnerThrottle } from '#17-leader/health/learner-throttle.js';
+import { type LeaderTimeouts, leaderTimeouts } from '#17-leader/leader-timeouts.js';
+import { LeaderZooKeeperServer } from '#17-leader/leader-zookeeper-server.js';
+import type { Leadership } from '#17-leader/leadership.js';
+import type { Broadcast, LearnerProgress } from '#17-leader/learner-handler.js';
+import type { LearnerRegistry } from '#17-leader/learner-registry.js';
+import { PingRounds } from '#17-leader/ping-rounds.js';
+import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
+import { decodeSessions, encodePacket, encodeRevalidateResult, unexpectedPacket } from '#29-zab/packet-codec.js';
+import { type AckEpochPacket, type LearnerInfoPacket, type LearnerPacket, PacketType } from '#29-zab/quorum-packets.js';
+
+export class LeaderBroadcast implements Broadcast {
+  readonly phase = 'broadcast';
+  /** Turns writes into proposals, and applies those that commit. */
+  readonly server: LeaderZooKeeperServer;
+  private readonly member: EnsembleMember;
+  private readonly epoch: bigint;
+  private readonly learners: LearnerRegistry;
+  private readonly leadership: Leadership;
+  private readonly timeouts: LeaderTimeouts;
+  /** Holds back the learners' requests while too many bytes are uncommitted. */
+  private readonly throttle: LearnerThrottle<LearnerProgress>;
+  /** Delays session expiry while the learners' reports of their active sessions are late through no fault of theirs. */
+  private readonly pingRounds: PingRounds;
+  /** Handles the failures that leave a connection open, such as a hung disk, by dropping a follower or stepping down. */
+  private readonly health: LeaderHealth;
+  private quorumCheckTimer: Timer | null = null;
+
+  constructor(member: EnsembleMember, epoch: bigint, learners: LearnerRegistry, leadership: Leadership) {
+    invariant('leader-broadcasts-in-its-current-epoch', member.epochs.current === epoch);
+    const { clock } = member.world;
+    this.member = member;
+    this.epoch = epoch;
+    this.learners = learners;
+    this.leadership = leadership;
+    this.timeouts = leaderTimeouts(member);
+    this.pingRounds = new PingRounds(this.timeouts, clock.monotonicMs());
+    this.server = new LeaderZooKeeperServer({
+      member,
+      epoch,
+      learners,
+      leadership,
+      expiryHorizonMs: (nowMs) => this.pingRounds.expiryHorizonMs(nowMs, learners.syncedIds),
+      onCommit: () => this.throttle.onCommit(),
+    });
+    this.throttle = new LearnerThrottle(clock, this.timeouts, this.server.backlog, this);
+    this.health = new LeaderHealth(member, learners, this.server, leadership);
+  }
+
+  start(): void {
+    this.member.onEpochEstablished(this.epoch);
+    this.server.zkServer.start();
+    this.member.world.log.info(`serving clients as the leader, in epoch ${this.epoch}`);
+    this.checkQuorum();
+  }
+
+  stop(): void {
+    this.quorumCheckTimer?.cancel();
+    this.server.stop();
+  }
+
+  /** A learner has just been sent everything that is committed. */
+  addLearner({ isFollower, channel }: LearnerProgress): void {
+    if (isFollower) this.server.proposals.sendOutstandingProposals((packet) => channel.send(packet));
+  }
+
+  /** A learner's connection has ended. The same server may already have opened another. */
+  removeLearner(learner: LearnerProgress): void {
+    this.throttle.remove(learner);
+    if (this.learners.all.some(({ id }) => id === learner.id)) return;
+    this.server.removeLearner(learner.id);
+    this.pingRounds.removeLearner(learner.id);
+  }
+
+  onPacket(learner: LearnerProgress, packet: LearnerPacket): void {
+    if (!this.throttle.holdBack(learner, packet)) this.processPacket(learner, packet);
+  }
+
+  /** @throws {ChannelError | ArchiveError} if the packet is malformed or belongs to an earlier phase */
+  processPacket({ id, channel }: LearnerProgress, packet: LearnerPacket): void {
+    const { server } = this;
+    switch (packet.type) {
+      case PacketType.request:
+        if (packet.opcode !== OpCode.sync) server.submitLearnerRequest(id, packet);
+        else server.readBarrier(() => channel.send(encodePacket({ type: PacketType.sync })));
+        return;
+      case PacketType.ack:
+        server.processAck(id, packet.zxid);
+        return;
+      case PacketType.ping:
+        server.touchSessions(decodeSessions(packet.sessions));
+        server.proposals.onPingReply(id, packet.zxid);
+        this.pingRounds.onPingReply(id);
+        return;
+      case PacketType.revalidate: {
+        const isOpen = server.revalidateSession(id, packet);
+        const result = encodeRevalidateResult({ sessionId: packet.sessionId, isOpen });
+        channel.send(encodePacket({ type: PacketType.revalidate, result }));
+        return;
+      }
+      default:
+        throw unexpectedPacket(packet satisfies LearnerInfoPacket | AckEpochPacket);
+    }
+  }
+
+  onBatchDone(): void {
+    this.server.zkServer.onBatchDone();
+    this.health.checkOwnDisk();
+  }
+
+  /**
+   * Pings the learners, and steps down unless a quorum of them is still connected. The connection of a learner that
+   * stops replying times out after `syncLimit`.
+   */
+  private checkQuorum(): void {
+    const { id, world, verifier } = this.member;
+    this.health.dropLaggingFollowers();
+    this.pingRounds.startRound(world.clock.monotonicMs(), this.throttle.isThrottling);
+    this.learners.ping(this.server.proposals.pingZxid);
+    const syncedIds = new Set([id, ...this.learners.syncedIds]);
+    this.health.checkConfiguration(syncedIds);
+    if (verifier.containsQuorum(syncedIds)) {
+      this.quorumCheckTimer = world.clock.schedule(this.timeouts.pingIntervalMs, () => this.checkQuorum());
+    } else {
+      const reason = `lost the quorum; the only synchronized servers are ${[...syncedIds].join(', ')}`;
+      this.leadership.stepDownWithoutQuorum(reason);
+    }
+  }
+}
