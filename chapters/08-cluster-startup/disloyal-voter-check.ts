@@ -6,6 +6,7 @@
  */
 import type { World } from '#00-introduction/world.js';
 import type { PeerConfiguration } from '#08-cluster-startup/config/configuration.js';
+import type { StepDown } from '#08-cluster-startup/step-down.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import type { Epochs } from '#29-zab/epochs.js';
 import type { MemberMetrics } from '#29-zab/member/member-metrics.js';
@@ -15,7 +16,7 @@ interface Peer {
   readonly configuration: PeerConfiguration;
   readonly epochs: Epochs;
   readonly metrics: MemberMetrics;
-  quitLeading(reason: string): void;
+  readonly stepDown: StepDown;
 }
 
 export class DisloyalVoterCheck {
@@ -39,6 +40,6 @@ export class DisloyalVoterCheck {
     if (peer.world.clock.monotonicMs() - wait.startMs <= limitMs) return;
     this.wait = null;
     peer.metrics.disloyalVoterCount++;
-    peer.quitLeading(`server ${id} voted for this server, but is looking again`);
+    peer.stepDown.quitLeading(`server ${id} voted for this server, but is looking again`);
   }
 }

@@ -5,6 +5,7 @@
 import type { Timer, World } from '#00-introduction/world.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import type { PeerConfiguration } from '#08-cluster-startup/config/configuration.js';
+import type { StepDown } from '#08-cluster-startup/step-down.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
 import type { SnapshotFileName } from '#20-data-files/file-names.js';
 import { EnsembleRestore, RestoreError } from '#29-zab/member/ensemble-restore.js';
@@ -18,7 +19,7 @@ interface Peer {
   readonly currentVote: Vote | null;
   /** Null while the peer is not serving clients. */
   readonly server: object | null;
-  quitLeading(reason: string): void;
+  readonly stepDown: StepDown;
 }
 
 export class MemberRestore {
@@ -55,7 +56,7 @@ export class MemberRestore {
       });
     let timer = scheduleElectionTimeout();
     this.pending = restore;
-    peer.quitLeading('the next epoch starts from an uploaded snapshot');
+    peer.stepDown.quitLeading('the next epoch starts from an uploaded snapshot');
     try {
       return await restore.outcome;
     } finally {

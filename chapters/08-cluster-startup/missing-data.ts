@@ -9,7 +9,7 @@
  *
  * @apache server.persistence.FileTxnSnapLog#restore, zkServer-initialize.sh
  */
-import type { Disk } from '#00-introduction/world.js';
+import type { Disk, World } from '#00-introduction/world.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import { sortLogNames, sortSnapshotNames, VERSION_DIR } from '#20-data-files/file-names.js';
 import { ensureDirectory } from '#32-storage/database.js';
@@ -19,12 +19,38 @@ type DataDirs = Pick<ServerConfig, 'dataDir' | 'dataLogDir' | 'autocreateDataDir
 const INITIALIZE_FILE = 'initialize';
 const MARKER_FILE = 'data-missing';
 
-/**
- * Must be called before the database is loaded, because loading writes the first snapshot.
- * @param allowEmpty whether to treat an empty directory as a new server
- * @returns true if this server must not vote yet
- */
-export function detectMissingData(disk: Disk, dirs: DataDirs, allowEmpty: boolean): boolean {
+const MISSING_DATA_WARNING =
+  'no data found: with db.autocreate=false this server does not vote until it has synced with a leader. If the whole ' +
+  'ensemble is new, create an empty file named initialize in the dataLogDir of each server and restart it';
+
+export class MissingData {
+  /** True if this server may have lost its data, in which case it must not vote. */
+  isSuspected = false;
+  private readonly world: Pick<World, 'disk' | 'log'>;
+  private readonly dirs: DataDirs;
+
+  constructor(world: Pick<World, 'disk' | 'log'>, dirs: DataDirs) {
+    this.world = world;
+    this.dirs = dirs;
+  }
+
+  /**
+   * Must be called before the database is loaded, because loading writes the first snapshot.
+   * @param allowEmpty whether to treat an empty directory as a new server
+   */
+  detect(allowEmpty: boolean): void {
+    this.isSuspected = detectMissingData(this.world.disk, this.dirs, allowEmpty);
+    if (this.isSuspected) this.world.log.warn(MISSING_DATA_WARNING);
+  }
+
+  /** Allows the server to vote again. */
+  onSynchronized(): void {
+    if (this.isSuspected) clearMissingDataMarker(this.world.disk, this.dirs);
+    this.isSuspected = false;
+  }
+}
+
+function detectMissingData(disk: Disk, dirs: DataDirs, allowEmpty: boolean): boolean {
   const { dataDir, dataLogDir, autocreateDataDir } = dirs;
   const isNew = removeIfExists(disk, dataLogDir, INITIALIZE_FILE);
   const directory = `${dataDir}/${VERSION_DIR}`;
@@ -40,8 +66,7 @@ export function detectMissingData(disk: Disk, dirs: DataDirs, allowEmpty: boolea
   return true;
 }
 
-/** Allows the server to vote again. */
-export function clearMissingDataMarker(disk: Disk, { dataDir }: DataDirs): void {
+function clearMissingDataMarker(disk: Disk, { dataDir }: DataDirs): void {
   removeIfExists(disk, `${dataDir}/${VERSION_DIR}`, MARKER_FILE);
 }
 

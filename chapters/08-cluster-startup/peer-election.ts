@@ -13,8 +13,8 @@ import { QuorumCnxManager, type QuorumCnxOptions } from '#15-fast-leader-electio
 export interface FastElectingPeer extends ElectingPeer {
   readonly world: World;
   readonly configuration: PeerConfiguration;
-  /** See `QuorumCnxOptions.onVerifiedMessage`. */
-  onVerifiedMessage?(sender: ServerId): void;
+  /** The election records here when each member last sent a message from its configured address. */
+  readonly lastVerifiedVotesMs: Map<ServerId, number>;
 }
 
 /** Starts listening on the election port immediately. `lookForLeader` waits until the port is bound. */
@@ -24,12 +24,7 @@ export function createFastLeaderElection(peer: FastElectingPeer): Election {
   const election = new FastLeaderElection(
     world,
     peer,
-    (owner) =>
-      new QuorumCnxManager(
-        world,
-        { ...connectionOptions(peer), onVerifiedMessage: (sender) => peer.onVerifiedMessage?.(sender) },
-        owner,
-      ),
+    (owner) => new QuorumCnxManager(world, connectionOptions(peer), owner),
     { minNotificationIntervalMs, maxNotificationIntervalMs },
   );
   const listening = election.start();
@@ -44,10 +39,11 @@ export function createFastLeaderElection(peer: FastElectingPeer): Election {
   };
 }
 
-function connectionOptions({ id, verifier, configuration }: FastElectingPeer): QuorumCnxOptions {
+function connectionOptions(electingPeer: FastElectingPeer): QuorumCnxOptions {
+  const { world, id, membership, configuration, lastVerifiedVotesMs } = electingPeer;
   const { peer, server, quorum } = configuration;
   // A joining or removed server appears only in its own configuration, but it must still be reachable.
-  const self = verifier.allMembers.get(id) ?? quorum.allMembers.get(id);
+  const self = membership.committed.allMembers.get(id) ?? quorum.allMembers.get(id);
   return {
     id,
     electionAddresses: self?.addresses.map(({ election }) => election) ?? [],
@@ -57,5 +53,6 @@ function connectionOptions({ id, verifier, configuration }: FastElectingPeer): Q
     handshakeTimeoutMs: quorumHandshakeTimeoutMs(peer, server.tickTimeMs),
     reachabilityTimeoutMs: peer.multiAddressReachabilityCheckTimeoutMs,
     bindRetries: peer.electionPortBindRetry,
+    onVerifiedMessage: (sender) => lastVerifiedVotesMs.set(sender, world.clock.monotonicMs()),
   };
 }

@@ -288,8 +288,8 @@ describe('a newer configuration from another server', () => {
     const { peer, elections } = await ensemble.start(1n, { reconfigEnabled: true });
     peer.processNewerConfig(NEWER);
     await ensemble.simulation.runFor(0);
-    expect(peer.verifier.version).toBe(0x1_0000_0005n);
-    expect(peer.verifier.allMembers.size).toBe(4);
+    expect(peer.membership.committed.version).toBe(0x1_0000_0005n);
+    expect(peer.membership.committed.allMembers.size).toBe(4);
     expect(elections.map(({ isShutDown, lookCount }) => [isShutDown, lookCount])).toEqual([
       [true, 1],
       [false, 1],
@@ -302,7 +302,7 @@ describe('a newer configuration from another server', () => {
     const { peer, elections } = await ensemble.start(1n, { reconfigEnabled: true });
     peer.processNewerConfig(`${SERVERS}\nversion=100000005`);
     await ensemble.simulation.runFor(0);
-    expect(peer.verifier.version).toBe(0x1_0000_0005n);
+    expect(peer.membership.committed.version).toBe(0x1_0000_0005n);
     expect(elections).toHaveLength(1);
     proves('EL-13');
   });
@@ -316,7 +316,7 @@ describe('a newer configuration from another server', () => {
     const { peer, elections } = await ensemble.start(1n, { reconfigEnabled: true });
     peer.processNewerConfig(text);
     await ensemble.simulation.runFor(0);
-    expect(peer.verifier.toText()).toContain('server.3=zoo3:2888:3888:participant');
+    expect(peer.membership.committed.toText()).toContain('server.3=zoo3:2888:3888:participant');
     expect(elections).toHaveLength(1);
   });
 
@@ -325,8 +325,8 @@ describe('a newer configuration from another server', () => {
     const two = SERVERS.replace(/\nserver\.3.*/, '');
     const { peer } = await ensemble.start(1n, { servers: two, askOracle: () => true, reconfigEnabled: true });
     peer.processNewerConfig(`${two}\nversion=1`);
-    expect(peer.verifier.version).toBe(1n);
-    expect(peer.verifier.containsQuorum(new Set([serverId(1n)]))).toBe(true);
+    expect(peer.membership.committed.version).toBe(1n);
+    expect(peer.membership.committed.containsQuorum(new Set([serverId(1n)]))).toBe(true);
   });
 
   test('is ignored if the peer has a leader or reconfiguration is disabled', async () => {
@@ -338,7 +338,7 @@ describe('a newer configuration from another server', () => {
     await ensemble.simulation.runFor(0);
     following.peer.processNewerConfig(NEWER);
     await ensemble.simulation.runFor(0);
-    for (const { peer } of [fixed, following]) expect(peer.verifier.allMembers.size).toBe(3);
+    for (const { peer } of [fixed, following]) expect(peer.membership.committed.allMembers.size).toBe(3);
   });
 });
 

@@ -2,7 +2,11 @@
 import type { Address } from '#00-introduction/world.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 
-/** Participants vote and can become the leader. Observers do neither and only receive committed transactions. */
+/**
+ * Participants vote and can become the leader. Observers do neither and only receive committed transactions.
+ *
+ * @apache server.quorum.QuorumPeer.LearnerType
+ */
 export type PeerRole = 'participant' | 'observer';
 
 /**

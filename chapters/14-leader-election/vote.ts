@@ -2,7 +2,11 @@
 import type { Zxid } from '#06-network-protocol/ids.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 
-/** A server's state in the ensemble. */
+/**
+ * What a server is doing at the moment. It is looking while it has no leader.
+ *
+ * @apache server.quorum.QuorumPeer.ServerState
+ */
 export type PeerState = 'looking' | 'following' | 'leading' | 'observing';
 
 /** @apache server.quorum.Vote */

@@ -1,18 +1,19 @@
 /** The interface between an election and the server that runs it. */
-import type { Zxid } from '#06-network-protocol/ids.js';
+import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import type { PeerRole } from '#14-leader-election/quorum-server.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import type { Vote } from '#14-leader-election/vote.js';
 
+/** The zxid of a server whose data is missing. Its vote does not count. */
+export const UNKNOWN_ZXID = zxid(-1n);
+
 /** @apache quorum.QuorumPeer */
 export interface ElectingPeer {
   readonly id: ServerId;
   readonly role: PeerRole;
-  /** The committed configuration. */
-  readonly verifier: QuorumVerifier;
-  /** The last proposed configuration, if any. */
-  readonly lastSeenVerifier: QuorumVerifier | null;
+  /** The committed configuration and the last proposed one, if any. The object is updated in place. */
+  readonly membership: { readonly committed: QuorumVerifier; readonly proposed: QuorumVerifier | null };
   /**
    * The vote for this server's leader, with this server's state and, once it has synchronized, the leader's new epoch.
    * Replies to looking servers are built from it. Null while this server is looking.
@@ -35,6 +36,6 @@ export interface ElectingPeer {
   processNewerConfig?(config: string): void;
   /** True if the server stepped down voluntarily and must be reelected, so every voter has to receive its vote. */
   readonly seeksReelection?: boolean;
-  /** True if the server stepped down because it did not hear from a quorum, so it may be unable to receive. */
-  readonly hasLostQuorum?: boolean;
+  /** Whether the server stepped down because it did not hear from a quorum, so it may be unable to receive. */
+  readonly stepDown?: { readonly hasLostQuorum: boolean };
 }

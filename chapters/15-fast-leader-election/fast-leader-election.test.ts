@@ -8,8 +8,9 @@ import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
 import type { ElectingPeer } from '#15-fast-leader-election/electing-peer.js';
-import { type ElectionConnections, FastLeaderElection } from '#15-fast-leader-election/fast-leader-election.js';
+import { FastLeaderElection } from '#15-fast-leader-election/fast-leader-election.js';
 import { decodeNotification, encodeNotification } from '#15-fast-leader-election/notification.js';
+import type { ElectionConnections } from '#15-fast-leader-election/quorum-cnx-manager.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import { proves } from '#testing/harness/proves.js';
 
@@ -39,8 +40,7 @@ class Fixture implements ElectingPeer, ElectionConnections {
   readonly simulation = new Simulation({ seed: 1 });
   readonly id: ServerId;
   readonly role: PeerRole;
-  verifier: QuorumVerifier;
-  readonly lastSeenVerifier: QuorumVerifier | null;
+  readonly membership: ElectingPeer['membership'];
   readonly election: FastLeaderElection;
   readonly sent: {
     readonly to: ServerId;
@@ -51,7 +51,7 @@ class Fixture implements ElectingPeer, ElectionConnections {
   readonly looking: ServerId[] = [];
   readonly configs: string[] = [];
   currentVote: Vote | null = null;
-  hasLostQuorum = false;
+  readonly stepDown = { hasLostQuorum: false };
   readonly disconnected = new Set<ServerId>();
   connectAlls = 0;
   hasDelivered = true;
@@ -61,8 +61,7 @@ class Fixture implements ElectingPeer, ElectionConnections {
   constructor(options: PeerOptions = {}) {
     this.id = sid(options.id ?? 2);
     this.role = options.role ?? 'participant';
-    this.verifier = options.verifier ?? ensemble(3);
-    this.lastSeenVerifier = options.lastSeenVerifier ?? null;
+    this.membership = { committed: options.verifier ?? ensemble(3), proposed: options.lastSeenVerifier ?? null };
     this.lastZxid = options.lastZxid ?? zxid(0x1_0000_000an);
     const { world } = this.simulation.machine('me');
     this.election = new FastLeaderElection(world, this, () => this, { lastRound: options.lastRound ?? 0n });
@@ -122,7 +121,7 @@ describe('lookForLeader', () => {
     void peer.lookForLeader();
     expect(peer.election.logicalClock).toBe(1n);
     const vote = { leader: 2n, zxid: 0x1_0000_000an, peerEpoch: 1n, electionEpoch: 1n, state: 'looking', version: 2 };
-    const config = peer.verifier.toText();
+    const config = peer.membership.committed.toText();
     expect(peer.sent).toEqual([1, 3].map((to) => ({ to: sid(to), atMs: 0, vote, config })));
   });
 
@@ -195,7 +194,9 @@ describe('lookForLeader', () => {
     }
     peer.sent.splice(0);
     peer.receive(1, { leader: sid(1) });
-    expect(peer.sent).toMatchObject([{ to: 1n, vote: { leader: 3n, version: 2 }, config: peer.verifier.toText() }]);
+    expect(peer.sent).toMatchObject([
+      { to: 1n, vote: { leader: 3n, version: 2 }, config: peer.membership.committed.toText() },
+    ]);
   });
 
   test('starts one round after the previous election', async () => {
@@ -415,7 +416,7 @@ describe('the finalize wait', () => {
 describe('a leader that lost its quorum', () => {
   function probingPeer() {
     const peer = new Fixture({ id: 3, verifier: ensemble(3, 1), lastRound: 1n });
-    peer.hasLostQuorum = true;
+    peer.stepDown.hasLostQuorum = true;
     void peer.lookForLeader();
     return { peer, takeRounds: () => peer.sent.splice(0).map(({ vote }) => vote.electionEpoch) };
   }

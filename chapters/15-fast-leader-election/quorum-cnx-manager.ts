@@ -71,6 +71,12 @@ export interface QuorumCnxPeer {
   received(sender: ServerId, message: Buffer): void;
 }
 
+/** What an election needs from the manager. */
+export type ElectionConnections = Pick<
+  QuorumCnxManager,
+  'listen' | 'send' | 'connectAll' | 'disconnect' | 'isConnectedTo' | 'haveDelivered' | 'halt'
+>;
+
 /** The ID sent by an observer that has none. It is assigned a temporary ID for the life of the connection. */
 const OBSERVER_ID = 2n ** 63n - 1n;
 

@@ -126,7 +126,7 @@ describe('until the proposed configuration is durable', () => {
     const release = holdConfigurationFiles(follower);
     const syncedFollowers = (): unknown => leader.peer?.server?.report?.metrics?.get('synced_followers');
     await zoo.simulation.runFor(3000);
-    expect(follower.peer?.lastSeenVerifier?.allMembers.size).toBe(4);
+    expect(follower.peer?.membership.proposed?.allMembers.size).toBe(4);
     expect([syncedFollowers(), committed.mock.calls]).toEqual([1, []]);
     release();
     await zoo.settle(change);
@@ -137,7 +137,7 @@ describe('until the proposed configuration is durable', () => {
     const { zoo, leader, follower, admin } = await start();
     const release = holdConfigurationFiles(follower);
     await zoo.settle(admin.reconfigure(CHANGE));
-    await zoo.simulation.runUntil(() => follower.peer?.verifier.allMembers.size === 4);
+    await zoo.simulation.runUntil(() => follower.peer?.membership.committed.allMembers.size === 4);
     const written = vi.fn();
     void follower.peer?.database.takeSnapshot().then(written);
     leader.kill();
@@ -155,7 +155,7 @@ test('a read-only configuration directory does not prevent a change', async () =
   await zoo.simulation.runFor(1000);
   for (const member of zoo.members) member.crash();
   await zoo.settle(zoo.startAll());
-  expect(zoo.members.map(({ peer }) => peer?.verifier.allMembers.size)).toEqual([4, 4, 4]);
+  expect(zoo.members.map(({ peer }) => peer?.membership.committed.allMembers.size)).toEqual([4, 4, 4]);
 });
 
 describe('having nowhere to save a configuration', () => {

@@ -23,9 +23,14 @@ const line = (id: number, role = 'participant', port = 2181): string =>
 
 /** Whether a server is serving, under a voting leader and in its configured role. */
 function isServingInRole({ id, state, leader, peer }: SimulatedMember): boolean {
-  if (!peer?.report.isServing || peer.server === null || leader === null || !peer.verifier.votingMembers.has(leader))
+  if (
+    !peer?.report.isServing ||
+    peer.server === null ||
+    leader === null ||
+    !peer.membership.committed.votingMembers.has(leader)
+  )
     return false;
-  return (state === 'observing') === peer.verifier.observingMembers.has(id);
+  return (state === 'observing') === peer.membership.committed.observingMembers.has(id);
 }
 
 /** An ensemble with an admin client that may reconfigure it. */
@@ -89,7 +94,7 @@ class ReconfigurableEnsemble {
   /** Waits until all running servers are serving with the same configuration, and returns it. */
   async waitForSameConfig(): Promise<string> {
     const running = (): SimulatedMember[] => this.members.filter(({ peer }) => peer !== null);
-    const texts = (): Set<string> => new Set(running().map(({ peer }) => peer?.verifier.toText() ?? ''));
+    const texts = (): Set<string> => new Set(running().map(({ peer }) => peer?.membership.committed.toText() ?? ''));
     await this.zoo.simulation.runUntil(
       () => texts().size === 1 && this.zoo.isAgreed(running()) && running().every((member) => isServingInRole(member)),
     );
@@ -311,8 +316,8 @@ describe('an ensemble that is partitioned during a reconfiguration', () => {
     const change = admin.reconfigure({ members: [3, 4, 5].map((id) => line(id)) });
     await zoo.settle(ensemble.member(1).start());
     await zoo.simulation.runUntil(() => ensemble.member(1).peer?.report.isServing === true);
-    expect(ensemble.member(1).peer?.lastSeenVerifier?.votingMembers.has(serverId(5n))).toBe(true);
-    expect(ensemble.member(1).peer?.verifier.toText()).toBe(before);
+    expect(ensemble.member(1).peer?.membership.proposed?.votingMembers.has(serverId(5n))).toBe(true);
+    expect(ensemble.member(1).peer?.membership.committed.toText()).toBe(before);
     zoo.simulation.network.heal();
     const { data } = await zoo.settle(change);
     expect(await ensemble.waitForSameConfig()).toBe(String(data));

@@ -53,7 +53,7 @@ test.each([1, 2, 3])('a server joins although it restarts as an observer before 
   const { zoo, leader, followers, client } = await start(seed, 0, true);
   const [stays, joins] = followers;
   await zoo.settle(client.reconfigure({ leaving: [String(joins.id)] }));
-  await zoo.simulation.runUntil(() => serves(joins) && joins.peer?.verifier.allMembers.size === 2);
+  await zoo.simulation.runUntil(() => serves(joins) && joins.peer?.membership.committed.allMembers.size === 2);
   await zoo.simulation.runUntil(() => joins.peer?.member.configurationStore.pending === null);
   joins.machine.freeze(60_000);
   client.reconfigure({ joining: [line(joins.id)], leaving: [String(stays.id)] }).catch(() => {});

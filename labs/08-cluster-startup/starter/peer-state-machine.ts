@@ -2,6 +2,10 @@
  * The main loop of a peer: it looks for a leader, then leads, follows or observes until that role ends, and looks
  * again.
  *
+ * A *peer* is one server of the ensemble. It is configured as a *participant*, which votes and can lead, or as an
+ * *observer*, which only receives committed transactions. A `Role` runs Zab's discovery, synchronization and broadcast
+ * under one leader.
+ *
  * Invariants:
  * - `one-role-at-a-time`: a role ends before the next role or election starts. Otherwise a server could vote for a new
  *   leader while it still acknowledges proposals from the old one.
@@ -19,11 +23,13 @@ import type { PeerState, Vote } from '#14-leader-election/vote.js';
 export interface PeerStateDependencies {
   readonly world: Pick<World, 'clock' | 'random' | 'log'>;
   readonly id: ServerId;
-  /** This server's role in the committed configuration. */
+  /** Whether this server is currently configured as a participant or as an observer. */
   readonly role: () => PeerRole;
   /** Creates an election, either the first one or a replacement for one that was shut down. */
   readonly createElection: () => Election;
+  /** Creates the leader, follower or observer from the winning vote. */
   readonly roles: Roles;
+  /** The length of a *tick*, the unit of ZooKeeper's timeouts. It is typically two seconds. */
   readonly tickTimeMs: number;
   /** The upper bound of an observer's random delay before an election, which prevents a thundering herd. */
   readonly observerElectionDelayMs: number;

@@ -7,6 +7,13 @@
  * itself. When it learns of a better candidate, it adopts that vote and broadcasts it. The best candidate therefore
  * spreads to all connected servers, until a quorum casts the same vote.
  *
+ * Rounds are unrelated to Zab's epochs, and the winner is only a prospective leader until a quorum accepts its new
+ * epoch. A `Vote` holds a candidate, a round and its sender's state, and travels in a *notification*. Two votes match
+ * (`sameVote`) if they name the same leader and epoch and, while either sender is looking, the same zxid and round.
+ *
+ * A *configuration* (`QuorumVerifier`) lists the voters and decides which sets of them are quorums: normally majorities,
+ * but voters can have weights. One configuration is active, or two while the membership is changing.
+ *
  * Invariants: within a round, a vote is only replaced by a better one; votes from different rounds are never counted
  * together; the winner has a quorum in every active configuration.
  *
@@ -16,7 +23,7 @@ import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { sameVote, type Vote } from '#14-leader-election/vote.js';
 
-/** A potential leader, with the last logged zxid and the epoch that rank it. */
+/** A potential leader, ranked by its current epoch (`peerEpoch`) and its last logged zxid. */
 export type Candidate = Pick<Vote, 'leader' | 'zxid' | 'peerEpoch'>;
 
 /** The server that runs this election. */

@@ -5,7 +5,7 @@
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { sameVote, type Vote } from '#14-leader-election/vote.js';
-import type { ElectionEvent } from '#15-fast-leader-election/fast-leader-election.js';
+import type { ElectionEvent } from '#15-fast-leader-election/election-reporter.js';
 import type { QuorumCnxEvent } from '#15-fast-leader-election/quorum-cnx-manager.js';
 
 export const COVERAGE_MARKS = [

@@ -12,7 +12,8 @@ import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
 import type { ElectingPeer } from '#15-fast-leader-election/electing-peer.js';
-import { FastLeaderElection, type FastLeaderElectionOptions } from '#15-fast-leader-election/fast-leader-election.js';
+import type { FastLeaderElectionOptions } from '#15-fast-leader-election/election-options.js';
+import { FastLeaderElection } from '#15-fast-leader-election/fast-leader-election.js';
 import { QuorumCnxManager, type QuorumCnxOptions } from '#15-fast-leader-election/quorum-cnx-manager.js';
 
 export interface VotingPeerOptions {
@@ -32,8 +33,7 @@ export interface VotingPeerOptions {
 export class VotingPeer implements ElectingPeer {
   readonly id: ServerId;
   readonly role: PeerRole;
-  readonly verifier: QuorumVerifier;
-  readonly lastSeenVerifier = null;
+  readonly membership: ElectingPeer['membership'];
   readonly election: FastLeaderElection;
   private readonly options: VotingPeerOptions;
   private vote: Vote | null = null;
@@ -45,7 +45,7 @@ export class VotingPeer implements ElectingPeer {
     if (self === undefined) throw new Error(`server ${id} is not in the configuration`);
     this.id = id;
     this.role = self.role;
-    this.verifier = verifier;
+    this.membership = { committed: verifier, proposed: null };
     this.options = options;
     const { Election = FastLeaderElection, Connections = QuorumCnxManager } = options;
     const addresses = self.addresses.map(({ election }) => election);

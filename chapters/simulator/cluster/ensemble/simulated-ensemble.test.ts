@@ -186,7 +186,11 @@ test('a server outside the configuration follows without a vote, so that it can 
   const fourth = new SimulatedMember(simulation, { ...configuration, quorum, myId: serverId(4n) });
   await zoo.settle(fourth.start());
   await simulation.runUntil(() => fourth.state !== 'looking');
-  expect([fourth.state, fourth.leader, fourth.peer?.verifier.version]).toEqual(['following', 3n, 0x1_0000_0005n]);
+  expect([fourth.state, fourth.leader, fourth.peer?.membership.committed.version]).toEqual([
+    'following',
+    3n,
+    0x1_0000_0005n,
+  ]);
   expect(zoo.states()).toEqual({ zoo1: 'following', zoo2: 'following', zoo3: 'leading' });
   proves('RC-12');
 });
