@@ -19,12 +19,12 @@ test(`the top of a chapter folder, and of labs/runner, has at most ${MAX_LESSON_
 
 test('ARCHITECTURE.md links to files that exist and contain the linked names', () => {
   const page = readFileSync(join(project, 'ARCHITECTURE.md'), 'utf8');
-  const links = [...page.matchAll(/\[`([^`]+)`\]\(([^)]+)\)/g)];
+  const links = [...page.matchAll(/\[`?([^`\]]+)`?\]\(([^)]+)\)/g)];
   expect(links.length).toBeGreaterThan(0);
   const broken = links.filter(([, label = '', path = '']) => {
     if (!existsSync(join(project, path))) return true;
     const words = new Set(readFileSync(join(project, path), 'utf8').match(/\w+/g));
-    return label !== path && !label.split('.').every((name) => words.has(name));
+    return !path.endsWith(label) && !label.split('.').every((name) => words.has(name));
   });
   expect(broken.map(([link]) => link)).toEqual([]);
 });

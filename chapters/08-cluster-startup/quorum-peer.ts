@@ -37,8 +37,9 @@ import { observerBehavior } from '#19-observer/observer.js';
 import { ObserverMaster } from '#19-observer/observer-master.js';
 import { type SnapshotFileName, VERSION_DIR } from '#20-data-files/file-names.js';
 import type { Membership } from '#25-production-ensemble/membership.js';
-import { Epochs } from '#29-zab/epochs.js';
+import type { Epochs } from '#29-zab/epochs.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
+import { loadEpochs } from '#29-zab/member/load-epochs.js';
 import { MemberMetrics } from '#29-zab/member/member-metrics.js';
 import { type Database, openDatabase } from '#32-storage/database.js';
 
@@ -143,7 +144,7 @@ export class QuorumPeer implements ElectingPeer {
       const database = await openDatabase(world, settings);
       await database.makeDurable();
       const { lastAppendedZxid } = database;
-      const epochs = Epochs.load(world, `${server.dataDir}/${VERSION_DIR}`, lastAppendedZxid);
+      const epochs = loadEpochs(world, `${server.dataDir}/${VERSION_DIR}`, lastAppendedZxid);
       this.storage = { database, epochs };
       this.reconfiguration.retireOutdatedMembershipFile();
       const { size } = this.membership.committed.allMembers;

@@ -8,7 +8,7 @@ import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import { ElectionRound } from '#15-fast-leader-election/election-round.js';
 import { EpochFileError } from '#20-data-files/epoch-file.js';
-import { Epochs } from '#29-zab/epochs.js';
+import { loadEpochs } from '#29-zab/member/load-epochs.js';
 import { SimulatedEnsemble, SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import { RecordedEnsemble } from '#testing/fixtures/recorded-ensemble.js';
@@ -130,7 +130,7 @@ test('the error for an epoch file that is older than the log', () => {
     file.writeNow(Buffer.from('4'), 0);
     file.close();
   }
-  const load = () => Epochs.load(world, '/data/version-2', zxid(0x5_0000_0001n));
+  const load = () => loadEpochs(world, '/data/version-2', zxid(0x5_0000_0001n));
   expect(load).toThrow(new EpochFileError(TEXT.fenceAfter('the log is newer than the epoch file').join(' ')));
 });
 

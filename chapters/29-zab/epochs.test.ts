@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { InvariantViolation } from '#00-introduction/invariant.js';
 import { zxid } from '#06-network-protocol/ids.js';
 import { EpochFileError } from '#20-data-files/epoch-file.js';
-import { Epochs } from '#29-zab/epochs.js';
+import { loadEpochs } from '#29-zab/member/load-epochs.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import { interceptDisk } from '#testing/fixtures/intercepted-disk.js';
@@ -24,7 +24,7 @@ function machineWith(files: Record<string, string>, seed = 1): SimulatedMachine 
   return machine;
 }
 
-const load = (machine: SimulatedMachine, lastZxid: bigint) => Epochs.load(machine.world, DIRECTORY, zxid(lastZxid));
+const load = (machine: SimulatedMachine, lastZxid: bigint) => loadEpochs(machine.world, DIRECTORY, zxid(lastZxid));
 const text = (machine: SimulatedMachine, name: string) =>
   machine.world.disk.readFile(`${DIRECTORY}/${name}`).toString();
 
@@ -98,7 +98,7 @@ test('after a power loss the epoch is the old or the new one, and the new one if
     const disk = interceptDisk(machine.world.disk, () => {
       if (callsLeft-- <= 0) throw new Error('power loss');
     });
-    const epochs = Epochs.load({ disk, log: machine.world.log }, DIRECTORY, zxid(0n));
+    const epochs = loadEpochs({ disk, log: machine.world.log }, DIRECTORY, zxid(0n));
     callsLeft = seed % 7;
     let isDone = false;
     try {

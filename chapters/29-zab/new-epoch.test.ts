@@ -2,7 +2,8 @@ import { beforeEach, describe, expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import { serverId } from '#14-leader-election/server-id.js';
-import { Epochs } from '#29-zab/epochs.js';
+import type { Epochs } from '#29-zab/epochs.js';
+import { loadEpochs } from '#29-zab/member/load-epochs.js';
 import { NewEpoch, type StateSummary } from '#29-zab/new-epoch.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import { proves } from '#testing/harness/proves.js';
@@ -18,7 +19,7 @@ let newEpoch: NewEpoch;
 beforeEach(() => {
   const { disk, log } = new Simulation({ seed: 1 }).machine('zoo1').world;
   disk.makeDirectories('/data');
-  epochs = Epochs.load({ disk, log }, '/data', LAST);
+  epochs = loadEpochs({ disk, log }, '/data', LAST);
   epochs.setAccepted(5n);
   newEpoch = new NewEpoch({
     epochs,

@@ -14,6 +14,10 @@
  *                      ACK                         →
  *                                                  ←    COMMIT (to followers), INFORM (to observers)
  *
+ * The Zab paper calls FOLLOWERINFO, LEADERINFO and ACKEPOCH by the names CEPOCH, NEWEPOCH and ACK-E. Its ACK-LD is the ACK
+ * of NEWLEADER, and its COMMIT-LD is UPTODATE. In the paper, ACK-E and NEWLEADER carry whole histories. ZooKeeper elects the
+ * server with the most recent history instead, and sends each learner only what it lacks.
+ *
  * A follower that serves observers (chapter 19) plays the leader's part toward them. `packet-codec.ts` converts between these
  * types and the wire format. Transactions stay encoded, so the leader serializes each one only once.
  *

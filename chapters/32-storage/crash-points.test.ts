@@ -3,7 +3,7 @@
  * disk operation, with a fault injected at that operation, and then the server is restarted and checked.
  */
 import { expect, test } from 'vitest';
-import { Epochs } from '#29-zab/epochs.js';
+import { loadEpochs } from '#29-zab/member/load-epochs.js';
 import type { PowerLossMode } from '#simulator/world/disk/power-loss.js';
 import { HEALTHY_DISK } from '#simulator/world/disk/simulated-disk.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
@@ -137,7 +137,7 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
  * @throws {EpochFileError} (as a rejection) if the log is ahead of the epoch files
  */
 async function joinEpoch(workload: DatabaseWorkload): Promise<void> {
-  const epochs = Epochs.load(workload.world, SNAPSHOT_DIR, workload.database.lastAppendedZxid);
+  const epochs = loadEpochs(workload.world, SNAPSHOT_DIR, workload.database.lastAppendedZxid);
   epochs.setAccepted(1n);
   epochs.prepareCurrent(1n);
   await workload.write([2, 1]);

@@ -4,7 +4,8 @@ import { sessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { decodeTransaction, encodeTransaction } from '#06-network-protocol/txn.js';
 import { withDefaults } from '#07-standalone-startup/config/server-settings.js';
-import { Epochs } from '#29-zab/epochs.js';
+import type { Epochs } from '#29-zab/epochs.js';
+import { loadEpochs } from '#29-zab/member/load-epochs.js';
 import type { QuorumChannel } from '#29-zab/quorum-channel.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import { type Database, type DatabaseSettings, openDatabase, type TreeAndSessions } from '#32-storage/database.js';
@@ -132,7 +133,7 @@ async function openWithHistory(simulation: Simulation, side: Side, history: stri
 export async function openLearner(simulation: Simulation, history: string): Promise<Learner> {
   const { world, disk } = simulation.machine('learner');
   const database = await openWithHistory(simulation, 'learner', history);
-  const epochs = Epochs.load(world, DATA_DIR, database.lastAppendedZxid);
+  const epochs = loadEpochs(world, DATA_DIR, database.lastAppendedZxid);
   epochs.setAccepted(EPOCH);
   disk.faults.syncMs = SLOW_DISK_MS;
   return withDisplayName({ database, epochs, world }, `a server with ${history || 'nothing'}`);
@@ -142,7 +143,7 @@ export async function openLearner(simulation: Simulation, history: string): Prom
 export async function recoverLearner(simulation: Simulation): Promise<Pick<Learner, 'database' | 'epochs'>> {
   const { world } = simulation.machine('learner');
   const database = await simulation.settle(openDatabase(world, SETTINGS));
-  return { database, epochs: Epochs.load(world, DATA_DIR, database.lastAppendedZxid) };
+  return { database, epochs: loadEpochs(world, DATA_DIR, database.lastAppendedZxid) };
 }
 
 /** `1.1 1.2, in epoch 1` */

@@ -5,7 +5,7 @@ import type { Log } from '#00-introduction/world.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { formatHex } from '#20-data-files/dump/format-record.js';
 import { EpochFileError } from '#20-data-files/epoch-file.js';
-import { Epochs } from '#29-zab/epochs.js';
+import { loadEpochs } from '#29-zab/member/load-epochs.js';
 import { DataFiles, type RecoverySettings } from '#32-storage/data-files.js';
 import { prepareDirectories } from '#32-storage/database.js';
 import { recover } from '#32-storage/recovery.js';
@@ -76,7 +76,7 @@ function check(settings: RecoverySettings, json: boolean, terminal: Terminal): Z
 
 function checkEpochs(directory: string, lastZxid: Zxid): void {
   try {
-    Epochs.load({ disk: new DryRunDisk(new RealDisk()), log: SILENT_LOG }, directory, lastZxid);
+    loadEpochs({ disk: new DryRunDisk(new RealDisk()), log: SILENT_LOG }, directory, lastZxid);
   } catch (error) {
     if (!(error instanceof EpochFileError)) throw error;
     throw new FilesError(
