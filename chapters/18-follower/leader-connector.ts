@@ -1,24 +1,15 @@
 /**
- * Connects a learner to the leader or an observer master, and takes it through discovery and synchronization.
+ * Connects a learner to the leader or an observer master, with retries and backoff.
  *
- *     connect → FOLLOWERINFO → LEADERINFO → ACKEPOCH → synchronization (chapter 16)
- *
- * @apache server.quorum.Learner#connectToLeader, server.quorum.Learner#registerWithLeader
+ * @apache server.quorum.Learner#connectToLeader
  */
 
-import { invariant } from '#00-introduction/invariant.js';
 import type { Address, Timer } from '#00-introduction/world.js';
 import type { QuorumPacket } from '#05-jute/records/quorum.js';
-import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
-import { ProgressReporter } from '#16-leader-follower-sync/sync-progress.js';
-import { syncWithLeader } from '#16-leader-follower-sync/synchronization.js';
-import { LearnerReconfig } from '#18-follower/learner-reconfig.js';
+import type { LearnerReconfig } from '#18-follower/learner-reconfig.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import { acceptEpoch } from '#29-zab/new-epoch.js';
-import { decodePacket, encodePacket } from '#29-zab/packet-codec.js';
-import { ChannelError, type ChannelTap, QuorumChannel } from '#29-zab/quorum-channel.js';
-import { type LeaderPacket, PacketType, PROTOCOL_VERSION } from '#29-zab/quorum-packets.js';
+import { ChannelError, QuorumChannel } from '#29-zab/quorum-channel.js';
 import type { PendingTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
 import { formatAddress } from '#runtime/network-error.js';
 
@@ -36,6 +27,15 @@ export interface MasterAddress {
   readonly delayMs?: number;
 }
 
+/** A connection on which the other server has replied to the learner's first packet. */
+export interface MasterConnection {
+  readonly masterId: ServerId;
+  readonly channel: QuorumChannel;
+  readonly reply: QuorumPacket;
+  /** A view of the channel in which `reply` has not been read yet. */
+  readonly handshakeChannel: Pick<QuorumChannel, 'readPacket' | 'send'>;
+}
+
 /** The connection of a learner that has synchronized, and the state that carries over into the broadcast phase. */
 export interface Upstream {
   /** The server at the other end. */
@@ -50,25 +50,16 @@ export interface Upstream {
 export class LeaderConnector {
   /** The server that was tried last. */
   masterId: ServerId | null = null;
+  isStopped = false;
   private readonly member: EnsembleMember;
-  private readonly leaderId: ServerId;
   private readonly masters: readonly MasterAddress[];
-  private readonly mode: 'follower' | 'observer';
   private channel: QuorumChannel | null = null;
   private pendingSleep: { readonly timer: Timer; readonly wake: () => void } | null = null;
-  private isStopped = false;
 
   /** @param masters the servers to try, in order of preference */
-  constructor(
-    member: EnsembleMember,
-    leaderId: ServerId,
-    masters: readonly MasterAddress[],
-    mode: 'follower' | 'observer',
-  ) {
+  constructor(member: EnsembleMember, masters: readonly MasterAddress[]) {
     this.member = member;
-    this.leaderId = leaderId;
     this.masters = masters;
-    this.mode = mode;
   }
 
   /** Also closes the connection. */
@@ -79,40 +70,15 @@ export class LeaderConnector {
     this.pendingSleep?.wake();
   }
 
-  /** @throws {ChannelError | OutOfOrderError | DiskError} (as a rejection) */
-  async run(): Promise<Upstream> {
-    const upstream = await this.connectAndSync(this.member.database.lastAppendedZxid);
-    if (upstream) return upstream;
-    // This server cannot truncate its log as far as the leader demands. Reporting an empty log gets it a snapshot.
-    this.channel?.close();
-    const snapshotUpstream = await this.connectAndSync(NO_ZXID);
-    if (snapshotUpstream === null) throw new ChannelError('did not send a snapshot to a server with an empty log');
-    return snapshotUpstream;
-  }
-
-  /** @returns null if the leader demands a truncation that this server cannot perform */
-  private async connectAndSync(lastZxid: Zxid): Promise<Upstream | null> {
-    const { member } = this;
-    const { channel, reconfig, reply } = await this.connectToLeader();
-    channel.setReadTimeoutMs(member.quorumSettings.initLimitTicks * member.serverConfig.tickTimeMs);
-    const epoch = await acceptEpoch(withUnreadPacket(reply, channel), member.epochs, lastZxid);
-
-    // The leader is trusted with any size: its znodes may be larger than this server accepts from clients.
-    channel.setMaxPacketBytes(Number.MAX_SAFE_INTEGER);
-    channel.tap = createSyncTap(channel, decodePacket(reply, 'leader'), reconfig);
-    const pendingTxns = await syncWithLeader(channel, member, epoch);
-    channel.tap = null;
-    reconfig.checkConfiguration();
-    if (pendingTxns === null) return null;
-    invariant('synchronized-learner-is-in-the-epoch-of-its-leader', member.epochs.current === epoch);
-    return { masterId: this.masterId as ServerId, channel, epoch, pendingTxns, reconfig };
-  }
-
   /**
    * An attempt succeeds only when the first packet arrives. A proxy accepts the connection even if the leader is not listening
    * yet, and then closes it or stays silent. Retrying is safe, because this server has promised nothing so far.
+   *
+   * The connection from an earlier call is closed first.
+   * @throws {ChannelError} (as a rejection)
    */
-  private async connectToLeader(): Promise<Pick<Upstream, 'channel' | 'reconfig'> & { readonly reply: QuorumPacket }> {
+  async connectToLeader(sendFirstPacket: (channel: QuorumChannel) => void): Promise<MasterConnection> {
+    this.channel?.close();
     const { world, quorumSettings, serverConfig } = this.member;
     const { clock } = world;
     const candidates = this.masters.map((master) => ({
@@ -138,7 +104,6 @@ export class LeaderConnector {
       candidate.attempts++;
       this.masterId = candidate.id;
       const channel = new QuorumChannel(clock);
-      const reconfig = new LearnerReconfig(this.member, this.leaderId);
       this.channel = channel;
       if (this.isStopped) channel.close();
       let replyDeadlineMs = Number.POSITIVE_INFINITY;
@@ -148,7 +113,10 @@ export class LeaderConnector {
         const remainingMs = deadlineMs - clock.monotonicMs();
         const timeoutMs = remainingMs > 0 ? Math.min(replyTimeoutMs, Math.ceil(remainingMs)) : replyTimeoutMs;
         replyDeadlineMs = clock.monotonicMs() + timeoutMs;
-        return { channel, reconfig, reply: await this.sendLearnerInfo(channel, timeoutMs) };
+        channel.setReadTimeoutMs(timeoutMs);
+        sendFirstPacket(channel);
+        const reply = await channel.readPacket();
+        return { masterId: candidate.id, channel, reply, handshakeChannel: withUnreadPacket(reply, channel) };
       } catch (error) {
         if (!(error instanceof ChannelError) || this.isStopped) throw error;
         // A leader is silent until it has a quorum, so only the deadline limits the attempts that end in silence.
@@ -162,16 +130,6 @@ export class LeaderConnector {
     }
   }
 
-  /** Sends FOLLOWERINFO or OBSERVERINFO. @returns the reply @throws {ChannelError} (as a rejection) */
-  private sendLearnerInfo(channel: QuorumChannel, timeoutMs: number): Promise<QuorumPacket> {
-    const { id, verifier, epochs } = this.member;
-    const type = this.mode === 'follower' ? PacketType.followerInfo : PacketType.observerInfo;
-    channel.setReadTimeoutMs(timeoutMs);
-    const info = { serverId: id, protocolVersion: PROTOCOL_VERSION, configVersion: verifier.version };
-    channel.send(encodePacket({ type, acceptedEpoch: epochs.accepted, info }));
-    return channel.readPacket();
-  }
-
   /** `stop` ends the sleep early. */
   private async sleep(durationMs: number): Promise<void> {
     if (this.isStopped || durationMs === 0) return;
@@ -182,23 +140,6 @@ export class LeaderConnector {
   }
 }
 
-/** The two things that a learner does during synchronization besides copying the history: reconfiguration and progress reports. */
-function createSyncTap(channel: QuorumChannel, leaderInfo: LeaderPacket, reconfig: LearnerReconfig): ChannelTap {
-  const wantsReports = leaderInfo.type === PacketType.leaderInfo && leaderInfo.wantsProgressReports;
-  let progress = wantsReports ? new ProgressReporter(channel) : null;
-  return {
-    onBytes: (lengthBytes) => progress?.onBytes(lengthBytes),
-    onPacket: (record) => {
-      const packet = decodePacket(record, 'leader');
-      if (packet.type === PacketType.newLeader) progress = null;
-      // Answers to the first release of lab 16 read the record without decoding it.
-      if (packet.type === PacketType.snap) record.zxid = packet.zxid;
-      reconfig.onSyncPacket(packet);
-    },
-  };
-}
-
-/** A view of the channel in which a packet that was already read comes first again. */
 function withUnreadPacket(first: QuorumPacket, channel: QuorumChannel): Pick<QuorumChannel, 'readPacket' | 'send'> {
   const unread = [first];
   return { readPacket: async () => unread.shift() ?? channel.readPacket(), send: (packet) => channel.send(packet) };

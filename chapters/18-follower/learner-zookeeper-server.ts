@@ -1,6 +1,6 @@
 /**
- * A learner in the broadcast phase. It connects the client-facing server, the commit processor, the log and the role
- * (`Follower` or `Observer`), and passes the leader's packets to the role.
+ * The parts of a learner that exist only in the broadcast phase. It connects the client-facing server, the request chain, the
+ * log and the role (`Follower` or `Observer`), and records their metrics.
  *
  * @apache server.quorum.LearnerZooKeeperServer, server.quorum.FollowerZooKeeperServer
  */
@@ -14,7 +14,6 @@ import type { LearnerBehavior, LearnerRole } from '#18-follower/learner-role.js'
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { LogStalledError, MemberLog } from '#29-zab/member/member-log.js';
 import { createQuorumZooKeeperServer } from '#29-zab/member/quorum-zookeeper-server.js';
-import { ChannelError } from '#29-zab/quorum-channel.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
 
 const TXN_HEADER_BYTES = 32;
@@ -26,11 +25,11 @@ const COMMIT_TYPES: readonly number[] = [
 ];
 
 export class LearnerZooKeeperServer {
+  readonly log: MemberLog;
+  readonly role: LearnerRole;
   private readonly member: EnsembleMember;
   private readonly upstream: Upstream;
   private readonly zkServer: ZooKeeperServer;
-  private readonly log: MemberLog;
-  private readonly role: LearnerRole;
   private lastMeasuredZxid: Zxid | null = null;
 
   constructor(member: EnsembleMember, behavior: LearnerBehavior, upstream: Upstream) {
@@ -63,48 +62,36 @@ export class LearnerZooKeeperServer {
     this.role = behavior.createRole({ member, upstream, chain, log: this.log });
   }
 
-  /** @throws {ChannelError | OutOfOrderError | LogStalledError | DiskError} (as a rejection) why the broadcast phase has ended */
-  async run(): Promise<void> {
-    const { member, zkServer, log, role } = this;
-    const { channel, epoch, pendingTxns, reconfig } = this.upstream;
-    try {
-      member.onEpochEstablished(epoch);
-      zkServer.start();
-      for (const txn of pendingTxns.uncommitted) log.add(txn);
-      member.world.log.info(`serving clients as ${zkServer.mode}, in epoch ${epoch}`);
-      channel.setReadTimeoutMs(member.quorumSettings.syncLimitTicks * member.serverConfig.tickTimeMs);
-      await channel.readPackets(
-        (packet) => {
-          role.processPacket(packet);
-          this.recordMetrics(packet);
-        },
-        () => {
-          zkServer.requestBudget.isLogBehind = log.isBehind(pendingTxns.sizeBytes);
-          zkServer.onBatchDone();
-          this.checkLogStall();
-          // After `onBatchDone`, so that the client that requested a reconfig gets its reply.
-          reconfig.checkConfiguration();
-        },
-      );
-    } catch (error) {
-      // If the leader has dropped this server because of its disk, the disk is what the operator needs to hear about.
-      if (error instanceof ChannelError) this.checkLogStall();
-      throw error;
-    } finally {
-      member.stopServing();
-      zkServer.stop();
-      log.stop();
-      await role.stop();
-    }
+  start(): void {
+    this.zkServer.start();
+  }
+
+  /** Called after the last packet that has arrived so far. @throws {ChannelError | LogStalledError} if the role must end */
+  onBatchDone(): void {
+    const { zkServer, log } = this;
+    const { pendingTxns, reconfig } = this.upstream;
+    zkServer.requestBudget.isLogBehind = log.isBehind(pendingTxns.sizeBytes);
+    zkServer.onBatchDone();
+    this.throwIfLogStalled();
+    // After `onBatchDone`, so that the client that requested a reconfig gets its reply.
+    reconfig.checkConfiguration();
+  }
+
+  stop(): Promise<void> {
+    this.member.stopServing();
+    this.zkServer.stop();
+    this.log.stop();
+    return this.role.stop();
   }
 
   /** @throws {LogStalledError} */
-  private checkLogStall(): void {
+  throwIfLogStalled(): void {
     const stallReason = this.log.stallReason(this.upstream.pendingTxns.sizeBytes);
     if (stallReason !== null) throw new LogStalledError(stallReason);
   }
 
-  private recordMetrics({ type, data }: QuorumPacket): void {
+  /** Called after the role has processed the packet. */
+  recordMetrics({ type, data }: QuorumPacket): void {
     const { metrics, world } = this.member;
     if (type === PacketType.proposal) {
       metrics.proposalsReceived++;
@@ -124,4 +111,14 @@ export class LearnerZooKeeperServer {
     metrics.commitLatencies.record(txnTimeMs, world.clock);
     this.zkServer.stats.propagationLatencies.record(txnTimeMs, world.clock);
   }
+}
+
+/** Records how long a learner took to connect and synchronize. */
+export function recordSyncTime(
+  { metrics, world }: EnsembleMember,
+  mode: LearnerBehavior['mode'],
+  startMs: number,
+): void {
+  const nowMs = world.clock.monotonicMs();
+  (mode === 'follower' ? metrics.followerSyncTimes : metrics.observerSyncTimes).add(nowMs - startMs, nowMs);
 }

@@ -106,7 +106,7 @@ const TABLE = {
     'LearnerRequestChain.onSyncReply': 'FollowerZooKeeperServer.sync',
     'LearnerRequestChain.submit': 'FollowerRequestProcessor.run',
   },
-  '18-follower/learner-zookeeper-server.ts': { 'LearnerZooKeeperServer.run': 'Follower.followLeader' },
+  '18-follower/learner.ts': { 'Learner.broadcast': 'Follower.followLeader' },
   '19-observer/observer.ts': { 'Observer.processInform': 'ObserverZooKeeperServer.commitRequest' },
   '28-two-and-three-phase-commit/coordinator.ts': {
     'Coordinator.constructor': null,

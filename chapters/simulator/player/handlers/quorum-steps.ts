@@ -68,7 +68,7 @@ export function roleStep({ machine, text }: RoleEntry, earlier: readonly Ensembl
     return handledBy(previous?.kind === 'restart' ? 'FastLeaderElection.lookForLeader' : 'PeerStateMachine.runRole');
   }
   if (!text.endsWith(', serving')) return handledBy('PeerStateMachine.elected');
-  return handledBy(text.startsWith('leads') ? 'Leader.startBroadcast' : 'LearnerZooKeeperServer.run');
+  return handledBy(text.startsWith('leads') ? 'Leader.startBroadcast' : 'Learner.broadcast');
 }
 
 function forwardedRequestHandler(operation: string): HandlerSymbol | undefined {

@@ -1,0 +1,48 @@
+/**
+ * The two things that a learner does during synchronization besides copying the history: it follows reconfigurations, and it
+ * sends progress reports, which only a Zoowalk leader asks for. Both watch the channel, so `syncWithLeader` knows of neither.
+ */
+import type { QuorumPacket } from '#05-jute/records/quorum.js';
+import type { ServerId } from '#14-leader-election/server-id.js';
+import { ProgressReporter } from '#16-leader-follower-sync/sync-progress.js';
+import type { MasterConnection } from '#18-follower/leader-connector.js';
+import { LearnerReconfig } from '#18-follower/learner-reconfig.js';
+import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
+import { decodePacket } from '#29-zab/packet-codec.js';
+import type { ChannelTap, QuorumChannel } from '#29-zab/quorum-channel.js';
+import { PacketType } from '#29-zab/quorum-packets.js';
+
+export class SyncTap implements ChannelTap {
+  /** Carries over into the broadcast phase. */
+  readonly reconfig: LearnerReconfig;
+  private readonly channel: QuorumChannel;
+  private progress: ProgressReporter | null;
+
+  /** Watches the connection until `finish`. */
+  constructor({ channel, reply }: MasterConnection, member: EnsembleMember, leaderId: ServerId) {
+    const leaderInfo = decodePacket(reply, 'leader');
+    const wantsReports = leaderInfo.type === PacketType.leaderInfo && leaderInfo.wantsProgressReports;
+    this.reconfig = new LearnerReconfig(member, leaderId);
+    this.channel = channel;
+    this.progress = wantsReports ? new ProgressReporter(channel) : null;
+    channel.tap = this;
+  }
+
+  onBytes(lengthBytes: number): void {
+    this.progress?.onBytes(lengthBytes);
+  }
+
+  onPacket(record: QuorumPacket): void {
+    const packet = decodePacket(record, 'leader');
+    if (packet.type === PacketType.newLeader) this.progress = null;
+    // A forced SNAP has the snapshot's zxid in its data, and an answer to lab 16 may read the record without decoding it.
+    if (packet.type === PacketType.snap) record.zxid = packet.zxid;
+    this.reconfig.onSyncPacket(packet);
+  }
+
+  /** @throws {ChannelError} if a new configuration has changed the leader or this server's role */
+  finish(): void {
+    this.channel.tap = null;
+    this.reconfig.checkConfiguration();
+  }
+}
