@@ -1,17 +1,19 @@
 /**
  * The connection between a leader and a learner. It carries `QuorumPacket` records, which `packet-codec.ts` interprets,
- * and during synchronization possibly a snapshot. Neither has a length prefix, so the channel parses what has arrived
- * and retries an incomplete record when more bytes come in.
+ * and during synchronization possibly a snapshot.
  *
  * The handshake alternates between the two sides, so `readPacket` waits for a single packet. In the broadcast phase,
  * `readPackets` delivers each packet to a callback, without a promise per packet.
  *
  * Everything that is sent in one turn of the event loop goes out in one write.
  */
-import { Buffer } from 'node:buffer';
-import type { Address, Clock, Connection, ConnectionHandler, Network, Timer } from '#00-introduction/world.js';
-import { ArchiveError, BinaryInputArchive } from '#04-serialization/binary-archive.js';
+import type { Buffer } from 'node:buffer';
+import type { Address, Clock, Connection, ConnectionHandler, Network } from '#00-introduction/world.js';
+import { ArchiveError, type BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import { QuorumPacket } from '#05-jute/records/quorum.js';
+import { BacklogLimit } from '#29-zab/channel/backlog-limit.js';
+import { ReadTimeout } from '#29-zab/channel/read-timeout.js';
+import { type Reader, RecordParser } from '#29-zab/channel/record-parser.js';
 import { CHUNK_BYTES, PacketQueue } from '#29-zab/packet-queue.js';
 import { formatAddress } from '#runtime/network-error.js';
 
@@ -20,7 +22,7 @@ export class ChannelError extends Error {
   override readonly name = 'ChannelError';
 }
 
-/** Watches what a channel receives, whichever code is reading from it. */
+/** Watches what a channel receives, whichever code is reading from it. Set it before that code starts to read. */
 export interface ChannelTap {
   /** Called with each packet before its reader gets it. An exception ends the connection. */
   onPacket(packet: QuorumPacket): void;
@@ -28,34 +30,8 @@ export interface ChannelTap {
   onBytes(lengthBytes: number): void;
 }
 
-/** Consumes a sequence of values from the incoming bytes. */
-interface Reader<T = unknown> {
-  readonly read: (archive: BinaryInputArchive) => T;
-  /** @returns true after the last value that it wants */
-  readonly onValue: (value: T) => boolean;
-  readonly onEnd: (error: Error | null) => void;
-  /** Called when everything that has arrived so far has been consumed. */
-  readonly onBatchEnd?: (() => void) | undefined;
-}
-
-const INITIAL_BUFFER_BYTES = 0x1_0000;
 /** The socket is paused when this much has arrived and there is no reader. */
 const MAX_UNREAD_BYTES = 0x40_0000;
-/** The default of `setMaxBacklogBytes`. */
-const DEFAULT_MAX_BACKLOG_BYTES = 0x2000_0000;
-/** The maximum length of a string or buffer until `setMaxPacketBytes` raises it. */
-const HANDSHAKE_MAX_PACKET_BYTES = 0x1000;
-
-/** Shared, because packets often arrive in pieces and capturing a stack trace costs more than reading a packet. */
-const INCOMPLETE_ERROR = new ArchiveError('end-of-data', 'the rest has not arrived yet');
-
-/** Reads the bytes that have arrived so far. */
-class PartialInputArchive extends BinaryInputArchive {
-  protected override consume(bytes: number): number {
-    if (bytes > this.end - this.position) throw INCOMPLETE_ERROR;
-    return super.consume(bytes);
-  }
-}
 
 export class QuorumChannel implements ConnectionHandler {
   /** In monotonic milliseconds. */
@@ -66,28 +42,24 @@ export class QuorumChannel implements ConnectionHandler {
   tap: ChannelTap | null = null;
   private readonly clock: Clock;
   private connection: Connection | null = null;
-  private reader: Reader | null = null;
-  private isReading = false;
+  private wasOpen = false;
+  private pendingConnect: { resolve(): void; reject(error: Error): void } | null = null;
   private failure: ChannelError | null = null;
-  private readTimer: Timer | null = null;
-  private isPaused = false;
-  private isThrottled = false;
-  /** The unread bytes are `buffer` from `start` to `end`. */
-  private buffer = Buffer.alloc(0);
-  private start = 0;
-  private end = 0;
-  private input = new PartialInputArchive(this.buffer, 0, 0, HANDSHAKE_MAX_PACKET_BYTES);
+
   private readonly output = new PacketQueue();
   private queuedBehindStream: PacketQueue | null = null;
   private remainingTransferBytes = 0;
   private isFlushScheduled = false;
-  /** How far the backlog may grow above `minUnsentBytes`. */
-  private maxBacklogBytes = (): number => DEFAULT_MAX_BACKLOG_BYTES;
-  private minUnsentBytes = 0;
   private drainWaiters: (() => void)[] = [];
-  private resolveConnect: () => void = () => {};
-  private wasOpen = false;
-  private rejectConnect: (error: Error) => void = () => {};
+  /** Decides when the peer is reading too slowly. */
+  private backlogLimit = new BacklogLimit();
+
+  /** Buffers the incoming bytes, and passes each complete record to the current reader. */
+  private readonly input = new RecordParser((error) => this.fail(error));
+  private readTimeout: ReadTimeout | null = null;
+  /** Whether the socket is paused because of `MAX_UNREAD_BYTES`. */
+  private isPaused = false;
+  private isThrottled = false;
 
   constructor(clock: Clock) {
     this.clock = clock;
@@ -104,21 +76,20 @@ export class QuorumChannel implements ConnectionHandler {
   /** @throws {ChannelError} (as a rejection) */
   connect(network: Network, address: Address): Promise<void> {
     return new Promise((resolve, reject) => {
-      this.resolveConnect = resolve;
+      this.pendingConnect = { resolve, reject };
       if (this.failure) reject(this.failure);
       else this.connection = network.connect(address, this);
-      this.rejectConnect = reject;
     });
   }
 
   opened(): void {
     this.wasOpen = true;
-    this.resolveConnect();
+    this.pendingConnect?.resolve();
   }
 
   /** Raises the size limit for incoming packets, once the peer has identified itself. */
   setMaxPacketBytes(maxPacketBytes: number): void {
-    this.input = new PartialInputArchive(this.buffer, 0, 0, maxPacketBytes);
+    this.input.setMaxPacketBytes(maxPacketBytes);
   }
 
   get remoteText(): string {
@@ -195,6 +166,12 @@ export class QuorumChannel implements ConnectionHandler {
     if (this.failure) throw this.failure;
   }
 
+  drained(): void {
+    this.flush();
+    if (this.unsentBytes > 0) return;
+    for (const resolve of this.drainWaiters.splice(0)) resolve();
+  }
+
   private flushAtEndOfTurn(): void {
     if (this.isFlushScheduled) return;
     this.isFlushScheduled = true;
@@ -217,19 +194,14 @@ export class QuorumChannel implements ConnectionHandler {
     this.enforceBacklogLimit();
   }
 
-  /**
-   * Closes the connection when the backlog grows by more than the limit, measured from its lowest point since this call.
-   * A backlog that is already long is tolerated as long as it does not keep growing.
-   */
+  /** Closes the connection when the backlog grows by more than the limit, measured from its lowest point since this call. */
   setMaxBacklogBytes(maxBacklogBytes: () => number): void {
-    this.maxBacklogBytes = maxBacklogBytes;
-    this.minUnsentBytes = this.unsentBytes;
+    this.backlogLimit = new BacklogLimit(maxBacklogBytes, this.unsentBytes);
   }
 
   private enforceBacklogLimit(): void {
     const unsentBytes = this.unsentBytes + (this.queuedBehindStream?.sizeBytes ?? 0);
-    this.minUnsentBytes = Math.min(this.minUnsentBytes, unsentBytes);
-    if (unsentBytes > this.minUnsentBytes + this.maxBacklogBytes())
+    if (this.backlogLimit.isExceededBy(unsentBytes))
       this.close(`is reading too slowly: ${unsentBytes} bytes are waiting to be sent to it`);
   }
 
@@ -250,11 +222,13 @@ export class QuorumChannel implements ConnectionHandler {
    * @throws {ChannelError} (as a rejection) if the connection ends first; also whatever `onPacket` throws
    */
   readPacketsUntil(onPacket: (packet: QuorumPacket) => boolean, onBatchEnd?: () => void): Promise<void> {
-    const dispatch = (packet: QuorumPacket): boolean => {
-      this.tap?.onPacket(packet);
-      return onPacket(packet);
-    };
-    return this.readUntil(QuorumPacket.read, dispatch, onBatchEnd);
+    return this.startReading({
+      read: QuorumPacket.read,
+      tap: this.tap,
+      onValue: onPacket,
+      isEndless: false,
+      onBatchEnd,
+    });
   }
 
   /**
@@ -266,13 +240,7 @@ export class QuorumChannel implements ConnectionHandler {
     onValue: (value: T) => boolean,
     onBatchEnd?: () => void,
   ): Promise<void> {
-    return new Promise((resolve, reject) => {
-      const onEnd = (error: Error | null): void => {
-        if (error) reject(error);
-        else resolve();
-      };
-      this.startReading({ read, onValue: onValue as (value: unknown) => boolean, onEnd, onBatchEnd });
-    });
+    return this.startReading({ read, tap: null, onValue, isEndless: false, onBatchEnd });
   }
 
   /**
@@ -281,36 +249,27 @@ export class QuorumChannel implements ConnectionHandler {
    * @returns never resolves; rejects when the connection ends or a callback throws
    */
   readPackets(onPacket: (packet: QuorumPacket) => void, onBatchEnd: () => void): Promise<void> {
-    const dispatch = (packet: QuorumPacket): boolean => {
-      onPacket(packet);
-      return false;
-    };
-    return this.readPacketsUntil(dispatch, onBatchEnd);
+    return this.startReading({
+      read: QuorumPacket.read,
+      tap: this.tap,
+      onValue: onPacket,
+      isEndless: true,
+      onBatchEnd,
+    });
   }
 
   /** Closes the connection whenever the peer is silent for this long. */
   setReadTimeoutMs(timeoutMs: number): void {
     if (this.failure) return;
-    this.readTimer?.cancel();
-    const remainingMs = (): number =>
-      Math.max(this.lastReceivedMs, this.lastTransferMs) + timeoutMs - this.clock.monotonicMs();
-    const scheduleTimeout = (): void => {
-      const timer = this.clock.schedule(remainingMs(), () => {
-        // A paused socket receives nothing, which is not the peer's fault.
-        if (this.isPaused || this.isThrottled) this.lastReceivedMs = this.clock.monotonicMs();
-        if (remainingMs() > 0) scheduleTimeout();
-        // If it was this server that stalled, the peer's packets are waiting in the socket: read them first.
-        else this.clock.atEndOfTurn(() => onTimeout(timer));
-      });
-      this.readTimer = timer;
-    };
-    const onTimeout = (timer: Timer): void => {
-      if (this.failure || this.readTimer !== timer) return;
-      if (remainingMs() > 0) scheduleTimeout();
-      else this.close(`timed out: nothing received for ${timeoutMs} ms`);
-    };
+    this.readTimeout?.cancel();
     this.lastReceivedMs = this.clock.monotonicMs();
-    scheduleTimeout();
+    const lastActivityMs = (): number => {
+      // A paused socket receives nothing, which is not the peer's fault.
+      if (this.isPaused || this.isThrottled) this.lastReceivedMs = this.clock.monotonicMs();
+      return Math.max(this.lastReceivedMs, this.lastTransferMs);
+    };
+    const onTimeout = (): void => this.close(`timed out: nothing received for ${timeoutMs} ms`);
+    this.readTimeout = new ReadTimeout(this.clock, timeoutMs, lastActivityMs, onTimeout);
   }
 
   /** Stops or resumes reading from the socket during `readPackets`. What has already arrived is still delivered. */
@@ -322,17 +281,14 @@ export class QuorumChannel implements ConnectionHandler {
     else this.connection?.resume();
   }
 
-  private startReading(reader: Reader): void {
-    if (this.failure) {
-      reader.onEnd(this.failure);
-      return;
-    }
-    this.reader = reader;
-    this.readBuffered();
-    if (this.isPaused && this.end - this.start < MAX_UNREAD_BYTES) {
+  private startReading<T>(reader: Reader<T>): Promise<void> {
+    if (this.failure) return Promise.reject(this.failure);
+    const done = this.input.startReader(reader);
+    if (this.isPaused && this.input.unreadBytes < MAX_UNREAD_BYTES) {
       this.isPaused = false;
       this.connection?.resume();
     }
+    return done;
   }
 
   data(chunk: Buffer): void {
@@ -340,81 +296,11 @@ export class QuorumChannel implements ConnectionHandler {
     this.lastReceivedMs = this.clock.monotonicMs();
     // During a stream the peer sends nothing but progress reports, which are read afterward.
     if (this.isStreaming) this.lastTransferMs = this.lastReceivedMs;
-    if (this.start === this.end) {
-      // Bytes that can be parsed right away need not be copied.
-      const consumedBytes = this.readFrom(chunk, 0, chunk.length);
-      if (consumedBytes < chunk.length) this.appendToBuffer(chunk.subarray(consumedBytes));
-    } else {
-      this.appendToBuffer(chunk);
-      this.readBuffered();
-    }
+    this.input.push(chunk);
     this.tap?.onBytes(chunk.length);
-    if (this.reader !== null || this.isPaused || this.end - this.start < MAX_UNREAD_BYTES) return;
+    if (this.input.hasReader || this.isPaused || this.input.unreadBytes < MAX_UNREAD_BYTES) return;
     this.isPaused = true;
     this.connection?.pause();
-  }
-
-  private readBuffered(): void {
-    if (this.isReading || this.start === this.end) return;
-    this.start = this.readFrom(this.buffer, this.start, this.end);
-    if (this.start < this.end) return;
-    this.start = 0;
-    this.end = 0;
-  }
-
-  /** @returns the position of the first unread byte */
-  private readFrom(buffer: Buffer, start: number, end: number): number {
-    let position = start;
-    this.isReading = true;
-    try {
-      this.input.reset(buffer, start, end);
-      while (this.reader !== null && position < end) {
-        const { reader } = this;
-        this.input.position = position;
-        const value = this.tryRead(reader);
-        if (value === NEEDS_MORE_DATA) break;
-        position = this.input.position;
-        if (reader.onValue(value)) this.endReader(null);
-      }
-      this.reader?.onBatchEnd?.();
-    } catch (error) {
-      this.fail(error);
-    } finally {
-      this.isReading = false;
-    }
-    return position;
-  }
-
-  private tryRead(reader: Reader): unknown {
-    try {
-      return reader.read(this.input);
-    } catch (error) {
-      if (error instanceof ArchiveError && error.reason === 'end-of-data') return NEEDS_MORE_DATA;
-      throw error;
-    }
-  }
-
-  private endReader(error: Error | null): void {
-    const { reader } = this;
-    this.reader = null;
-    reader?.onEnd(error);
-  }
-
-  private appendToBuffer(bytes: Buffer): void {
-    const bufferedBytes = this.end - this.start;
-    if (this.end + bytes.length > this.buffer.length) {
-      const neededBytes = bufferedBytes + bytes.length;
-      const buffer =
-        neededBytes * 2 > this.buffer.length
-          ? Buffer.allocUnsafe(Math.max(INITIAL_BUFFER_BYTES, neededBytes * 2))
-          : this.buffer;
-      this.buffer.copy(buffer, 0, this.start, this.end);
-      this.buffer = buffer;
-      this.start = 0;
-      this.end = bufferedBytes;
-    }
-    bytes.copy(this.buffer, this.end);
-    this.end += bytes.length;
   }
 
   // ------------------------------------------------------------------------------------------- closing
@@ -443,18 +329,9 @@ export class QuorumChannel implements ConnectionHandler {
   private terminate(failure: ChannelError, reportedError: Error): void {
     if (this.failure) return;
     this.failure = failure;
-    this.readTimer?.cancel();
-    this.endReader(reportedError);
-    this.rejectConnect(reportedError);
-    for (const resolve of this.drainWaiters.splice(0)) resolve();
-  }
-
-  drained(): void {
-    this.flush();
-    if (this.unsentBytes > 0) return;
+    this.readTimeout?.cancel();
+    this.input.endReader(reportedError);
+    this.pendingConnect?.reject(reportedError);
     for (const resolve of this.drainWaiters.splice(0)) resolve();
   }
 }
-
-/** The result of reading a value that has not fully arrived. */
-const NEEDS_MORE_DATA = Symbol('needs more data');
