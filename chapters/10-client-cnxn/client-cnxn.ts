@@ -1,39 +1,14 @@
-/**
- * The client's session state machine. A session outlives its connections: when one is lost, the client resumes the
- * session on the next server and restores its watches.
- *
- *     waiting -> connecting -> associating [-> loggingIn] -> connected
- *        ^___________|______________|_____________|_____________|         from any state: expired, closed, authFailed
- *
- * This file chooses the server and decides when the session ends. Request pipelining is in outstanding-requests.ts.
- *
- * Invariants:
- * - Replies arrive in request order; otherwise the client closes the connection.
- * - A request whose connection is lost fails with ConnectionLoss, which reports whether it was sent.
- * - Results and events reach the application in the order in which they were received.
- * - `expired`, `closed` and `authFailed` are terminal.
- */
-import { Buffer } from 'node:buffer';
-import { type Address, NetworkError, type Timer, type World } from '#00-introduction/world.js';
+import type { Address, Timer, World } from '#00-introduction/world.js';
 import type { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import type { ACL } from '#05-jute/records/data.js';
-import {
-  AuthPacket,
-  ConnectRequest,
-  type ConnectResponse,
-  ReplyHeader,
-  RequestHeader,
-  WatcherEvent,
-} from '#05-jute/records/proto.js';
+import { ConnectRequest, type ConnectResponse, ReplyHeader, WatcherEvent } from '#05-jute/records/proto.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { type EventTypeName, eventTypeName, type KeeperStateName } from '#06-network-protocol/event-types.js';
-import { FrameLengthError } from '#06-network-protocol/framing.js';
-import { readConnectResponse, SESSION_PASSWORD_BYTES } from '#06-network-protocol/handshake.js';
-import { hex, NO_SESSION, NO_ZXID, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
+import type { KeeperStateName } from '#06-network-protocol/event-types.js';
+import { readConnectResponse } from '#06-network-protocol/handshake.js';
+import { NO_SESSION } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Xid } from '#06-network-protocol/xids.js';
-import { ClientCnxnSocket, type FrameWriter } from '#10-client-cnxn/client-cnxn-socket.js';
-import { ProtocolError } from '#10-client-cnxn/client-errors.js';
+import { ClientCnxnSocket } from '#10-client-cnxn/client-cnxn-socket.js';
 import { DeliveryQueue } from '#10-client-cnxn/delivery-queue.js';
 import { Heartbeat } from '#10-client-cnxn/heartbeat.js';
 import { HostProvider } from '#10-client-cnxn/host-provider.js';
@@ -41,15 +16,24 @@ import { OutstandingRequests } from '#10-client-cnxn/outstanding-requests.js';
 import { applyCallLimits, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import { Chroot } from '#10-client-cnxn/requests/chroot.js';
 import { type ClientRequest, Packet } from '#10-client-cnxn/requests/client-request.js';
-import type { AuthInfo, ClientCnxnOptions, SessionCredentials } from '#10-client-cnxn/session/client-cnxn-options.js';
-import { ConnectionFailures, throwIfSessionRejected } from '#10-client-cnxn/session/connection-failures.js';
+import { AuthInfos } from '#10-client-cnxn/session/auth-infos.js';
+import type { AuthInfo, ClientCnxnOptions } from '#10-client-cnxn/session/client-cnxn-options.js';
+import { ClientSession } from '#10-client-cnxn/session/client-session.js';
+import {
+  ConnectionFailures,
+  describeOversizedReply,
+  throwIfSessionRejected,
+} from '#10-client-cnxn/session/connection-failures.js';
+import { Notifier } from '#10-client-cnxn/session/notifier.js';
+import { PendingClose } from '#10-client-cnxn/session/pending-close.js';
+import { ProcessKeepAlive } from '#10-client-cnxn/session/process-keep-alive.js';
 import { SaslClientLogin } from '#10-client-cnxn/session/sasl-client-login.js';
+import { SessionHandover } from '#10-client-cnxn/session/session-handover.js';
 import { WritableServerSearch } from '#10-client-cnxn/session/writable-server-search.js';
 import { SessionExpiry } from '#10-client-cnxn/session-expiry.js';
-import { ClientWatchRegistry, type WatchKind } from '#10-client-cnxn/watches/client-watch-registry.js';
-import { nodeEvent, type Watcher } from '#10-client-cnxn/watches/watched-event.js';
+import { ClientWatchRegistry } from '#10-client-cnxn/watches/client-watch-registry.js';
 import { formatAddress } from '#runtime/network-error.js';
-import { SaslError } from '#security/sasl/digest-md5.js';
+import type { Credentials } from '#security/sasl/digest-md5.js';
 
 type State =
   /** Backing off between two connection attempts. */
@@ -64,7 +48,6 @@ type State =
       readonly socket: ClientCnxnSocket;
       readonly timer: Timer;
       readonly login: SaslClientLogin;
-      readonly isReadOnly: boolean;
     }
   | {
       readonly kind: 'connected';
@@ -79,67 +62,59 @@ type State =
 
 type TerminalState = 'expired' | 'closed' | 'authFailed';
 
-/** The state of a `close` call in progress. */
-interface PendingClose {
-  readonly done: Promise<void>;
-  readonly resolve: () => void;
-  /** How many more connections may fail before `close` resolves without a reply from a server. */
-  attemptsLeft: number;
-}
-
 /** The maximum timeout for each step of a connection attempt whose only purpose is to close the session. */
 const CLOSE_CONNECT_TIMEOUT_MS = 2000;
 
 /** @apache ClientCnxn */
 export class ClientCnxn {
-  readonly chroot: Chroot;
-  readonly watches: ClientWatchRegistry;
-  readonly failures: ConnectionFailures;
   readonly world: World;
+  readonly options: ClientCnxnOptions;
+  readonly chroot: Chroot;
   readonly defaultAcl: readonly ACL[] | undefined;
+  /** The session's ID and password. */
+  readonly session: ClientSession;
+  readonly hosts: HostProvider;
+  readonly watches: ClientWatchRegistry;
+  /** Reports watch events and state changes to the application. */
+  readonly notifier: Notifier;
+  /** Explains and logs why connections fail. */
+  readonly failures: ConnectionFailures;
   hasConnected = false;
-  /** Called synchronously when the session has expired. */
-  onExpired: (() => void) | null = null;
-  /** Called when a connection is ready for requests. */
-  onEachConnection: (() => void) | null = null;
-  private readonly options: ClientCnxnOptions;
-  private readonly hosts: HostProvider;
+  /** Called synchronously when the session has expired. A client with `renewSession` then opens the next one. */
+  onExpired: ((handover: SessionHandover) => void) | null = null;
   private readonly deliveries: DeliveryQueue;
   private readonly requests: OutstandingRequests;
+  /** Expires the session if no server can be reached in time. */
   private readonly expiry: SessionExpiry;
-  private readonly authInfos: AuthInfo[];
+  /** Decides whether the process may exit while the client is disconnected. */
+  private readonly keepAlive: ProcessKeepAlive;
+  /** The credentials that each new connection needs. */
+  private readonly authInfos: AuthInfos;
+  /** What this session took over from an expired one, if any. */
+  private readonly handover: SessionHandover | null;
   private state: State;
-  private session: SessionCredentials;
-  /** Whether the ensemble knows the session. A session created by a read-only server does not count. */
-  private hasSession: boolean;
   private hasReachedServer: boolean;
-  private reportedState: KeeperStateName;
-  /** The last zxid that an earlier session saw. It may belong to another history, so no handshake includes it. */
-  private readonly inheritedZxid: Zxid;
   /** Whether the client will switch servers as soon as all in-flight requests have their replies. */
   private isSwitchingServer = false;
-  /** Whether the session may own ephemeral nodes. */
-  private hasEphemerals: boolean;
   private closing: PendingClose | null = null;
 
-  /** @param expired the previous session of a client with `renewSession`; see `createSuccessor` */
-  constructor(world: World, options: ClientCnxnOptions, expired?: ClientCnxn) {
+  constructor(world: World, options: ClientCnxnOptions, handover: SessionHandover | null = null) {
     this.world = world;
     this.options = options;
+    this.handover = handover;
+    this.hasReachedServer = handover !== null;
     this.chroot = new Chroot(options.chroot);
     this.defaultAcl = options.defaultAcl;
-    this.watches = new ClientWatchRegistry(options.defaultWatcher, expired?.watches);
-    this.inheritedZxid = expired ? expired.requests.lastZxidSeen || expired.inheritedZxid : NO_ZXID;
-    this.reportedState = expired ? 'Expired' : 'Disconnected';
-    this.hasReachedServer = expired !== undefined;
-    this.failures = new ConnectionFailures(world.log);
+    this.session = new ClientSession(options.session);
     this.hosts = new HostProvider(options.addresses, world.random);
-    this.deliveries = expired?.deliveries ?? new DeliveryQueue(world.clock, world.log);
+    this.watches = new ClientWatchRegistry(options.defaultWatcher, handover?.takeWatches());
+    this.deliveries = handover?.deliveries ?? new DeliveryQueue(world.clock, world.log);
     this.requests = new OutstandingRequests(this.watches, this.deliveries);
-    this.authInfos = [...options.authInfos];
-    this.session = options.session ?? { id: NO_SESSION, password: Buffer.alloc(SESSION_PASSWORD_BYTES) };
-    this.hasSession = options.session !== null;
-    this.hasEphemerals = this.hasSession;
+    const initialState = handover ? 'Expired' : 'Disconnected';
+    this.notifier = new Notifier(options, this.session, this.watches, this.deliveries, initialState);
+    this.failures = new ConnectionFailures(world.log);
+    this.keepAlive = new ProcessKeepAlive(options, this.hosts, this.requests, this.watches);
+    this.authInfos = new AuthInfos(options.authInfos);
     const expire = () => this.expire('could not reach any server in time');
     this.expiry = new SessionExpiry(world.clock, options.sessionTimeoutMs, expire);
     this.armExpiryTimer();
@@ -148,29 +123,13 @@ export class ClientCnxn {
 
   // ----------------------------------------------------------------------------------------- used by the API
 
-  get sessionId(): SessionId {
-    return this.session.id;
-  }
-
-  get sessionPassword(): Buffer {
-    return Buffer.from(this.session.password);
-  }
-
   get sessionTimeoutMs(): number {
     return this.expiry.timeoutMs;
   }
 
   get keeperState(): KeeperStateName {
     // After a long process pause, application code can run before the heartbeat timer fires.
-    return this.state.kind === 'connected' && this.state.timer.isOverdue ? 'Disconnected' : this.reportedState;
-  }
-
-  get servers(): readonly Address[] {
-    return this.hosts.all;
-  }
-
-  get usesTls(): boolean {
-    return this.options.usesTls ?? false;
+    return this.state.kind === 'connected' && this.state.timer.isOverdue ? 'Disconnected' : this.notifier.state;
   }
 
   get isConnected(): boolean {
@@ -195,22 +154,12 @@ export class ClientCnxn {
       else if (this.closing) this.rejectPacket(packet, ErrorCode.SessionExpired);
       else this.admit(packet, limits);
     });
-    return this.traced(request, result);
-  }
-
-  /**
-   * Removes watches from the registry and sends a removal event to their watchers.
-   * @param path the server-side path, including the chroot
-   * @param watcher the watcher to remove; by default, all of them
-   */
-  removeLocalWatches(kinds: readonly WatchKind[], path: string, watcher?: Watcher): void {
-    for (const [type, watchers] of this.watches.remove(kinds, path, watcher)) this.notifyWatchers(type, path, watchers);
+    return this.notifier.trace(request, result);
   }
 
   /** Sends credentials to the current server, and again after every reconnect. */
   addAuthInfo(info: AuthInfo): void {
-    this.authInfos.push(info);
-    if (this.state.kind === 'connected') this.state.socket.send(authFrame(info));
+    this.authInfos.add(info, this.state.kind === 'connected' ? this.state.socket : null);
   }
 
   /** Replaces the server list. The client may switch servers to keep the load balanced. */
@@ -228,19 +177,15 @@ export class ClientCnxn {
   close(): Promise<void> {
     if (this.closing) return this.closing.done;
     const { state } = this;
-    if (state.kind === 'expired') {
-      // The expiry was the last event for the watchers. Only the listeners of `close` still wait for one.
-      this.deliveries.queueEvent({ type: 'None', state: 'Closed', path: null }, this.watches.takeSessionWatchers());
-    }
+    if (state.kind === 'expired') this.notifier.reportCloseAfterExpiry();
     if (state.kind === 'expired' || state.kind === 'closed') return Promise.resolve();
-    const { promise: done, resolve } = deferred();
     const isConnected = state.kind === 'connected';
-    this.closing = { done, resolve, attemptsLeft: this.hosts.size + (isConnected ? 1 : 0) };
+    this.closing = new PendingClose(this.notifier, this.hosts.size + (isConnected ? 1 : 0));
     this.isSwitchingServer = false;
     if (isConnected) this.sendCloseSession();
-    else if (state.kind !== 'associating' && !this.hasSession) this.terminate('closed');
+    else if (state.kind !== 'associating' && !this.session.isResumable) this.terminate('closed');
     else this.expediteClose(state);
-    return done;
+    return this.closing.done;
   }
 
   /** Stops the client without closing the session, so that another client can resume it. */
@@ -248,21 +193,11 @@ export class ClientCnxn {
     if (!isTerminal(this.state)) this.terminate('closed');
   }
 
-  /**
-   * Starts to open a new session with this one's servers, credentials and kept watchers. Until it succeeds, the
-   * successor reports the state `Expired` and treats requests as a disconnected client does.
-   */
-  createSuccessor(): ClientCnxn {
-    const { hosts, authInfos, watches } = this;
-    const inherited = { addresses: hosts.all, authInfos, defaultWatcher: watches.defaultWatcher };
-    return new ClientCnxn(this.world, { ...this.options, ...inherited, session: null }, this);
-  }
-
   // ---------------------------------------------------------------------------------------------- connecting
 
   private tryNextServer(): State {
     const { address, startsNewRound } = this.hosts.next();
-    if (this.closing && this.closing.attemptsLeft > 0) return this.open(address);
+    if (this.closing?.hasAttemptsLeft) return this.open(address);
     const { retryDelayMs } = this.options;
     const roundDelayMs = startsNewRound ? retryDelayMs : 0;
     // Jitter keeps the clients of a failed server from all reconnecting at the same moment.
@@ -296,7 +231,7 @@ export class ClientCnxn {
   /** Divides the remaining time among the servers, so that each is tried before the session expires. */
   private startConnectTimer(socket: ClientCnxnSocket): Timer {
     const { timeoutMs } = this.expiry;
-    const remainingMs = this.hasSession ? Math.min(timeoutMs, this.expiry.remainingMs) : timeoutMs;
+    const remainingMs = this.session.isResumable ? Math.min(timeoutMs, this.expiry.remainingMs) : timeoutMs;
     const perServerMs = Math.ceil(remainingMs / this.hosts.size);
     const limitMs = this.closing ? Math.min(perServerMs, CLOSE_CONNECT_TIMEOUT_MS) : perServerMs;
     return this.world.clock.schedule(limitMs, () =>
@@ -312,7 +247,7 @@ export class ClientCnxn {
       protocolVersion: 0,
       lastZxidSeen: this.requests.lastZxidSeen,
       timeOut: this.options.sessionTimeoutMs,
-      sessionId: this.hasSession ? this.session.id : NO_SESSION,
+      sessionId: this.session.isResumable ? this.session.id : NO_SESSION,
       passwd: this.session.password,
       // A read-only server cannot close a session of the ensemble.
       readOnly: this.options.canBeReadOnly && !this.closing,
@@ -327,37 +262,24 @@ export class ClientCnxn {
       this.expire('the server refused to resume it');
       return;
     }
-    const { readOnly, timeOut } = response;
-    this.session = { id: response.sessionId, password: response.passwd ?? Buffer.alloc(SESSION_PASSWORD_BYTES) };
-    this.hasSession ||= !readOnly;
-    this.expiry.timeoutMs = timeOut;
+    this.session.update(response);
+    this.expiry.timeoutMs = response.timeOut;
     this.expiry.lastHeardMs = socket.lastHeardMs;
     const { sasl } = this.options;
-    if (sasl === undefined) {
-      this.onConnected(socket, readOnly);
-      return;
-    }
-    this.armExpiryTimer();
-    const login = new SaslClientLogin(socket, sasl, this.world.random);
-    this.state = { kind: 'loggingIn', socket, login, isReadOnly: readOnly, timer: this.startConnectTimer(socket) };
+    if (sasl === undefined) this.onConnected(socket, response.readOnly);
+    else this.logIn(socket, sasl, response.readOnly);
   }
 
-  /** Handles one SASL step. Rejected credentials are terminal, because a retry would fail in the same way. */
-  private onSaslResponse(
-    { socket, login, isReadOnly }: Extract<State, { kind: 'loggingIn' }>,
-    archive: BinaryInputArchive,
-  ): void {
-    try {
-      if (!login.receive(archive)) return;
-    } catch (error) {
-      if (!(error instanceof SaslError)) throw error;
-      this.failures.record(socket.address, error, false);
-      if (!this.closing) this.failures.logLast(this.sessionName);
+  /** Rejected credentials are terminal, because a retry would fail in the same way. */
+  private logIn(socket: ClientCnxnSocket, credentials: Credentials, readOnly: boolean): void {
+    this.armExpiryTimer();
+    const login = new SaslClientLogin(socket, credentials, this.world.random, (rejection) => {
+      this.stopTimer();
+      if (rejection === null) return this.onConnected(socket, readOnly);
+      this.recordFailure(socket, rejection);
       this.terminate(this.closing ? 'closed' : 'authFailed');
-      return;
-    }
-    this.stopTimer();
-    this.onConnected(socket, isReadOnly);
+    });
+    this.state = { kind: 'loggingIn', socket, login, timer: this.startConnectTimer(socket) };
   }
 
   private onConnected(socket: ClientCnxnSocket, readOnly: boolean): void {
@@ -366,33 +288,23 @@ export class ClientCnxn {
     this.hasConnected = true;
     this.hosts.onConnected();
     this.failures.reset();
-    const search = readOnly && !this.closing ? this.startWritableServerSearch() : null;
+    const search =
+      readOnly && !this.closing ? new WritableServerSearch(this.world, this.hosts, () => this.switchServer()) : null;
     this.state = { kind: 'connected', socket, search, timer: new Heartbeat(this.world.clock, socket, timeOut) };
-    this.world.log.info(`${this.sessionName} is connected to ${formatAddress(socket.address)}, timeout ${timeOut} ms`);
+    this.world.log.info(`${this.session.name} is connected to ${formatAddress(socket.address)}, timeout ${timeOut} ms`);
     // Closing a session needs only the session password, not credentials or watches.
     if (!this.closing || this.requests.hasUnsent) this.primeConnection(socket);
     this.sendRequests();
     if (this.closing) this.sendCloseSession();
-    else this.changeState(readOnly ? 'ConnectedReadOnly' : 'SyncConnected');
+    else this.notifier.changeState(readOnly ? 'ConnectedReadOnly' : 'SyncConnected');
   }
 
   /** Sends the client's credentials and restores its watches. */
   private primeConnection(socket: ClientCnxnSocket): void {
-    for (const info of this.authInfos) socket.send(authFrame(info));
+    this.authInfos.sendAll(socket);
     this.watches.resetServerWatches();
-    const { lastZxidSeen } = this.requests;
-    this.requests.lastZxidSeen ||= this.inheritedZxid;
-    this.requests.restoreWatches(socket);
-    this.requests.lastZxidSeen = lastZxidSeen;
-    this.onEachConnection?.();
-  }
-
-  private startWritableServerSearch(): Timer {
-    const next = () => this.hosts.next().address;
-    return new WritableServerSearch(this.world, next, (address) => {
-      this.hosts.prefer(address);
-      this.switchServer();
-    });
+    if (this.handover) this.handover.restoreWatches(this.requests, socket);
+    else this.requests.restoreWatches(socket);
   }
 
   // ------------------------------------------------------------------------------------------------- sending
@@ -401,15 +313,8 @@ export class ClientCnxn {
     if (signal || timeoutMs !== undefined) applyCallLimits(packet, { signal, timeoutMs }, this.world.clock);
     if (packet.isCanceled) return;
     if (this.chroot.prefix !== '') packet.chroot = this.chroot;
-    if (packet.request.createsEphemeral) this.hasEphemerals = true;
+    if (packet.request.createsEphemeral) this.keepAlive.hasEphemerals = true;
     this.enqueue(packet);
-  }
-
-  private traced<T>({ operation, path }: ClientRequest<T>, result: Promise<T>): Promise<T> {
-    const { diagnostics } = this.options;
-    return diagnostics?.isTracing
-      ? diagnostics.traceRequest({ operation, path, sessionId: this.sessionId }, result)
-      : result;
   }
 
   private rejectPacket(packet: Packet, code: ErrorCode): void {
@@ -441,7 +346,7 @@ export class ClientCnxn {
       return;
     }
     if (this.state.kind === 'loggingIn') {
-      this.onSaslResponse(this.state, archive);
+      this.state.login.receive(archive);
       return;
     }
     const header = ReplyHeader.read(archive);
@@ -454,7 +359,7 @@ export class ClientCnxn {
         else this.terminate('authFailed');
         return;
       case Xid.notification:
-        this.receiveEvent(WatcherEvent.read(archive), header.zxid);
+        this.notifier.receiveEvent(WatcherEvent.read(archive), header.zxid);
         return;
       default: {
         const { request } = this.requests.receive(header, archive);
@@ -462,18 +367,6 @@ export class ClientCnxn {
         else if (this.isSwitchingServer) this.switchServer();
       }
     }
-  }
-
-  private receiveEvent(event: WatcherEvent, zxid: Zxid): void {
-    const type = eventTypeName(event.type);
-    if (type === undefined || type === 'None' || event.path === null) {
-      throw new ProtocolError(`received an invalid watch event of type ${event.type}`);
-    }
-    for (const notification of this.watches.dispatch(type, event.path)) this.notifyWatchers(...notification, zxid);
-  }
-
-  notifyWatchers(type: EventTypeName, path: string, watchers: ReadonlySet<Watcher>, zxid?: Zxid): void {
-    this.deliveries.queueEvent(nodeEvent(type, this.chroot.toClient(path), zxid), watchers);
   }
 
   // ------------------------------------------------------------------------------------------- disconnecting
@@ -489,27 +382,24 @@ export class ClientCnxn {
   }
 
   private onConnectionLost(socket: ClientCnxnSocket, reason: Error): void {
-    const { kind } = this.state;
-    const isLoginRejected = kind === 'loggingIn' && !(reason instanceof NetworkError);
-    this.failures.record(
-      socket.address,
-      isLoginRejected ? closedDuringLoginError(reason) : reason,
-      kind === 'associating',
-    );
     this.stopTimer();
-    if (!this.closing) this.failures.logLast(this.sessionName);
-    if (reason instanceof FrameLengthError && reason.lengthBytes > 0) {
-      // Replies arrive in request order, so the oversized frame was the reply to the oldest in-flight request.
-      const detail = `the reply is ${reason.lengthBytes} bytes, but the client accepts at most ${this.options.maxFrameBytes} (maxFrameBytes)`;
-      this.requests.failNext(ErrorCode.ConnectionLoss, detail);
-    }
+    this.recordFailure(socket, reason);
+    // Replies arrive in request order, so an oversized frame was the reply to the oldest in-flight request.
+    const detail = describeOversizedReply(reason, this.options.maxFrameBytes);
+    if (detail !== null) this.requests.failNext(ErrorCode.ConnectionLoss, detail);
     this.requests.fail(ErrorCode.ConnectionLoss);
-    if (this.closing && !this.hasSession) {
+    if (this.closing && !this.session.isResumable) {
       this.terminate('closed');
       return;
     }
-    if (this.closing && --this.closing.attemptsLeft === 0) this.notifyClosed();
+    this.closing?.onAttemptFailed();
     this.reconnect();
+  }
+
+  private recordFailure(socket: ClientCnxnSocket, reason: Error): void {
+    const { kind } = this.state;
+    this.failures.record(socket.address, reason, kind === 'associating' || kind === 'loggingIn' ? kind : null);
+    if (!this.closing) this.failures.logLast(this.session.name);
   }
 
   private reconnect(): void {
@@ -517,33 +407,23 @@ export class ClientCnxn {
     if (this.state.kind === 'connected') this.expiry.lastHeardMs = this.state.socket.lastHeardMs;
     this.armExpiryTimer();
     this.state = this.tryNextServer();
-    if (!this.closing && this.hasConnected) this.changeState('Disconnected');
+    if (!this.closing && this.hasConnected) this.notifier.changeState('Disconnected');
   }
 
   private armExpiryTimer(): void {
-    if (this.hasSession) this.expiry.start(!this.keepsProcessAlive);
-    else if (this.reportedState === 'Expired') this.expiry.hold(!this.requests.hasUnsent && !this.mayReachServer);
-  }
-
-  /**
-   * Whether the application can observe what happens to the session. If it can, the process stays alive until the
-   * client reconnects or the session expires. An unused client that was never closed does not keep the process alive.
-   */
-  private get keepsProcessAlive(): boolean {
-    if (this.closing) return false;
-    // Queued requests and session watchers also observe an expiry, so they count even if every server is gone for good.
-    if (this.requests.hasUnsent || this.watches.hasSessionWatcher) return true;
-    return (this.hasEphemerals || this.watches.hasWatches) && this.mayReachServer;
-  }
-
-  private get mayReachServer(): boolean {
-    return !this.hosts.all.every(this.options.isPermanentlyClosed);
+    if (this.session.isResumable) this.expiry.start(this.isClosing || !this.keepAlive.awaitsReconnect);
+    else if (this.notifier.state === 'Expired') this.expiry.hold(!this.keepAlive.awaitsNewSession);
   }
 
   private expire(reason: string): void {
-    if (!this.closing) this.world.log.warn(`${this.sessionName} has expired: ${reason}`);
+    if (!this.closing) this.world.log.warn(`${this.session.name} has expired: ${reason}`);
     this.terminate(this.closing ? 'closed' : 'expired');
-    if (!this.closing) this.onExpired?.();
+    if (!this.closing) this.onExpired?.(this.createHandover());
+  }
+
+  private createHandover(): SessionHandover {
+    const options = { ...this.options, addresses: this.hosts.all, authInfos: this.authInfos.all };
+    return new SessionHandover(options, this.watches, this.deliveries, this.requests.lastZxidSeen, this.handover);
   }
 
   private terminate(kind: TerminalState): void {
@@ -555,31 +435,13 @@ export class ClientCnxn {
     }
     this.state = { kind };
     this.requests.fail(TERMINAL_STATES[kind].errorCode);
-    if (this.closing) this.notifyClosed();
-    else this.changeState(TERMINAL_STATES[kind].keeperState);
-  }
-
-  private notifyClosed(): void {
-    this.changeState('Closed');
-    this.closing?.resolve();
-  }
-
-  private changeState(state: KeeperStateName): void {
-    if (this.reportedState === state) return;
-    const watchers = this.watches.forSessionEvent(state, this.reportedState);
-    this.reportedState = state;
-    this.deliveries.queueEvent({ type: 'None', state, path: null }, watchers);
-    this.options.onStateChange?.(state);
-    this.options.diagnostics?.publishState({ state, sessionId: this.sessionId });
+    if (this.closing) this.closing.finish();
+    else this.notifier.changeState(TERMINAL_STATES[kind].keeperState);
   }
 
   private stopTimer(): void {
     if ('timer' in this.state) this.state.timer.cancel();
     if (this.state.kind === 'connected') this.state.search?.cancel();
-  }
-
-  private get sessionName(): string {
-    return `session 0x${hex(this.session.id)}`;
   }
 }
 
@@ -592,26 +454,6 @@ const TERMINAL_STATES: Readonly<Record<TerminalState, { keeperState: KeeperState
 
 function isTerminal(state: State): state is Extract<State, { kind: TerminalState }> {
   return state.kind !== 'connected' && state.kind in TERMINAL_STATES;
-}
-
-function authFrame({ scheme, auth }: AuthInfo): FrameWriter {
-  return {
-    writeFrame(archive) {
-      RequestHeader.write(archive, { xid: Xid.auth, type: OpCode.auth });
-      AuthPacket.write(archive, { type: 0, scheme, auth: Buffer.from(auth as string) });
-    },
-  };
-}
-
-const closedDuringLoginError = ({ message }: Error): Error =>
-  new Error(`${message} during SASL authentication; some servers do this when the password is wrong`);
-
-function deferred(): { promise: Promise<void>; resolve: () => void } {
-  let resolve = noop;
-  const promise = new Promise<void>((done) => {
-    resolve = done;
-  });
-  return { promise, resolve };
 }
 
 const noop = (): void => {};

@@ -1,6 +1,6 @@
 /** The public client API, with one promise-returning method per operation. */
 
-import type { Buffer } from 'node:buffer';
+import { Buffer } from 'node:buffer';
 import type { World } from '#00-introduction/world.js';
 import type { ACL, ClientInfo, Stat } from '#05-jute/records/data.js';
 import type { KeeperStateName } from '#06-network-protocol/event-types.js';
@@ -165,14 +165,14 @@ export class ZooKeeper extends Emitter<ClientEvents> {
 
   /** The session ID that the server assigned. It is the `ephemeralOwner` of this session's ephemeral nodes. */
   get sessionId(): SessionId {
-    return this.source.established.sessionId;
+    return this.source.established.session.id;
   }
 
   /**
    * The session password. With `sessionId`, it lets another client resume the session; see `ConnectOptions.session`.
    */
   get sessionPassword(): Buffer {
-    return this.source.established.sessionPassword;
+    return Buffer.from(this.source.established.session.password);
   }
 
   /** The session timeout negotiated with the server, which may differ from the requested one. */

@@ -65,9 +65,7 @@ export class FakeCnxn {
     return this.reportedState;
   }
 
-  get sessionId(): bigint {
-    return sessionId(1n);
-  }
+  readonly session = { id: sessionId(1n) };
 
   get sessionTimeoutMs(): number {
     return 30_000;
@@ -84,10 +82,12 @@ export class FakeCnxn {
     });
   }
 
-  removeLocalWatches(kinds: readonly WatchKind[], path: string, watcher?: Watcher): void {
-    for (const [type, watchers] of this.watches.remove(kinds, path, watcher))
-      this.deliveries.queueEvent({ type, state: 'SyncConnected', path }, watchers);
-  }
+  readonly notifier = {
+    removeLocalWatches: (kinds: readonly WatchKind[], path: string, watcher?: Watcher): void => {
+      for (const [type, watchers] of this.watches.remove(kinds, path, watcher))
+        this.deliveries.queueEvent({ type, state: 'SyncConnected', path }, watchers);
+    },
+  };
 
   // ----------------------------------------------------------------------------------- what the checks use
 

@@ -7,6 +7,7 @@ import { ErrorCode, errorCodeName } from '#06-network-protocol/error-codes.js';
 import { FrameLengthError } from '#06-network-protocol/framing.js';
 import { ProtocolError } from '#10-client-cnxn/client-errors.js';
 import { formatAddress } from '#runtime/network-error.js';
+import { SaslError } from '#security/sasl/digest-md5.js';
 
 const REPLY_HEADER_BYTES = 16;
 
@@ -25,6 +26,15 @@ export function throwIfSessionRejected(archive: BinaryInputArchive): void {
   throw new ProtocolError(`the server refused the session with ${errorCodeName(err)}${detail}`);
 }
 
+/** @returns the detail for the request's error; null unless the connection failed because a reply was too large */
+export function describeOversizedReply(reason: Error, maxFrameBytes: number): string | null {
+  if (!(reason instanceof FrameLengthError) || reason.lengthBytes <= 0) return null;
+  return `the reply is ${reason.lengthBytes} bytes, but the client accepts at most ${maxFrameBytes} (maxFrameBytes)`;
+}
+
+/** Whether the client was waiting for the ConnectResponse, for a SASL reply, or for neither. */
+type HandshakeStep = 'associating' | 'loggingIn' | null;
+
 export class ConnectionFailures {
   last: Error | null = null;
   private readonly log: Log;
@@ -35,15 +45,10 @@ export class ConnectionFailures {
     this.log = log;
   }
 
-  /** @param isFirstResponse whether the failure occurred while waiting for the server's first frame */
-  record(address: Address, reason: Error, isFirstResponse: boolean): void {
-    // A ConnectResponse is short, so an invalid frame length here means another protocol, such as HTTP or TLS.
-    const isWrongProtocol = isFirstResponse && reason instanceof FrameLengthError;
-    const detail = isWrongProtocol
-      ? 'the peer is not a plaintext ZooKeeper server; check the port and the TLS settings'
-      : reason.message;
+  record(address: Address, reason: Error, step: HandshakeStep): void {
     // Network errors already include the address.
-    this.last = reason instanceof NetworkError ? reason : new Error(`${formatAddress(address)}: ${detail}`);
+    this.last =
+      reason instanceof NetworkError ? reason : new Error(`${formatAddress(address)}: ${explain(reason, step)}`);
   }
 
   /** @param session the session's name, used as the log prefix */
@@ -58,4 +63,13 @@ export class ConnectionFailures {
   reset(): void {
     this.logged.clear();
   }
+}
+
+function explain(reason: Error, step: HandshakeStep): string {
+  // A ConnectResponse is short, so an invalid frame length here means another protocol, such as HTTP or TLS.
+  if (step === 'associating' && reason instanceof FrameLengthError)
+    return 'the peer is not a plaintext ZooKeeper server; check the port and the TLS settings';
+  if (step === 'loggingIn' && !(reason instanceof SaslError))
+    return `${reason.message} during SASL authentication; some servers do this when the password is wrong`;
+  return reason.message;
 }

@@ -68,9 +68,9 @@ export function deriveTlsAddresses(config: string, current: readonly Address[]):
 }
 
 function applyConfig(cnxn: ClientCnxn, config: string): void {
-  const servers = cnxn.usesTls ? deriveTlsAddresses(config, cnxn.servers) : parseClientAddresses(config);
+  const servers = cnxn.options.usesTls ? deriveTlsAddresses(config, cnxn.hosts.all) : parseClientAddresses(config);
   if (servers.length > 0) cnxn.updateServers(servers);
-  else if (cnxn.usesTls && parseMembers(config).length > 0) {
+  else if (cnxn.options.usesTls && parseMembers(config).length > 0) {
     cnxn.world.log.warn('cannot derive TLS addresses from the configuration, so the server list is unchanged');
   }
 }

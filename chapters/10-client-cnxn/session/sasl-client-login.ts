@@ -16,21 +16,37 @@ import { CLIENT_SERVICE, type Credentials, DigestMd5Client, SaslError } from '#s
 export class SaslClientLogin {
   private readonly saslClient: DigestMd5Client;
   private readonly socket: { send(frame: FrameWriter): void };
+  private readonly onDone: (rejection: SaslError | null) => void;
   /** The xid of the most recent SASL request. */
   private xid = 0;
 
-  constructor(socket: { send(frame: FrameWriter): void }, credentials: Credentials, random: Random) {
+  /** @param onDone called with null on success, or with the reason if authentication failed and a retry would fail too */
+  constructor(
+    socket: { send(frame: FrameWriter): void },
+    credentials: Credentials,
+    random: Random,
+    onDone: (rejection: SaslError | null) => void,
+  ) {
     this.saslClient = new DigestMd5Client(CLIENT_SERVICE, credentials, random);
     this.socket = socket;
+    this.onDone = onDone;
     this.send(Buffer.alloc(0));
   }
 
-  /**
-   * Handles the server's reply to one step.
-   * @returns whether authentication is complete, with both sides having proved that they know the password
-   * @throws {SaslError} if authentication failed and a retry would fail too
-   */
-  receive(archive: BinaryInputArchive): boolean {
+  /** Handles the server's reply to one step. */
+  receive(archive: BinaryInputArchive): void {
+    let rejection: SaslError | null = null;
+    try {
+      if (!this.step(archive)) return;
+    } catch (error) {
+      if (!(error instanceof SaslError)) throw error;
+      rejection = error;
+    }
+    this.onDone(rejection);
+  }
+
+  /** @returns whether authentication is complete, with both sides having proved that they know the password */
+  private step(archive: BinaryInputArchive): boolean {
     const { xid, err } = ReplyHeader.read(archive);
     if (xid !== this.xid)
       throw new ProtocolError(`received a reply with xid ${xid} during step ${this.xid} of SASL authentication`);

@@ -10,9 +10,10 @@
  */
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import type { KeeperStateName } from '#06-network-protocol/event-types.js';
-import type { ClientCnxn } from '#10-client-cnxn/client-cnxn.js';
+import { ClientCnxn } from '#10-client-cnxn/client-cnxn.js';
 import { OperationError } from '#10-client-cnxn/client-errors.js';
-import { checkKeptWatches } from '#10-client-cnxn/watches/kept-watches.js';
+import type { SessionHandover } from '#10-client-cnxn/session/session-handover.js';
+import { createKeptWatchCheck } from '#10-client-cnxn/watches/kept-watches.js';
 
 export class SessionSource {
   /** Takes new requests. Between two sessions it is still connecting, and reports the state `Expired`. */
@@ -49,10 +50,10 @@ export class SessionSource {
     return code === ErrorCode.ConnectionLoss || code === ErrorCode.RequestTimeout;
   }
 
-  private readonly renew = (): void => {
+  private readonly renew = (handover: SessionHandover): void => {
     this.previous = this.established;
-    this.cnxn = this.cnxn.createSuccessor();
+    this.cnxn = new ClientCnxn(this.cnxn.world, handover.options, handover);
     this.cnxn.onExpired = this.renew;
-    checkKeptWatches(this.cnxn);
+    handover.onWatchesRestored = createKeptWatchCheck(this.cnxn);
   };
 }

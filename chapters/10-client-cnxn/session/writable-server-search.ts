@@ -6,6 +6,7 @@
  */
 import { Buffer } from 'node:buffer';
 import type { Address, Connection, Timer, World } from '#00-introduction/world.js';
+import type { HostProvider } from '#10-client-cnxn/host-provider.js';
 
 const INITIAL_BACKOFF_MS = 100;
 const MAX_BACKOFF_MS = 60_000;
@@ -14,19 +15,16 @@ const PROBE_TIMEOUT_MS = 1000;
 
 export class WritableServerSearch implements Timer {
   private readonly world: World;
-  private readonly nextAddress: () => Address;
-  private readonly onFound: (address: Address) => void;
+  private readonly hosts: HostProvider;
+  private readonly onFound: () => void;
   private backoffMs = INITIAL_BACKOFF_MS;
   private timer: Timer;
   private connection: Connection | null = null;
 
-  /**
-   * @param nextAddress returns the next server to probe
-   * @param onFound called once, when the search ends with a writable server
-   */
-  constructor(world: World, nextAddress: () => Address, onFound: (address: Address) => void) {
+  /** @param onFound called once, when a writable server has been found and is the next choice of `hosts` */
+  constructor(world: World, hosts: HostProvider, onFound: () => void) {
     this.world = world;
-    this.nextAddress = nextAddress;
+    this.hosts = hosts;
     this.onFound = onFound;
     this.timer = this.world.clock.schedule(this.backoffMs, this.probe);
   }
@@ -37,7 +35,7 @@ export class WritableServerSearch implements Timer {
   }
 
   private readonly probe = (): void => {
-    const address = this.nextAddress();
+    const { address } = this.hosts.next();
     let response = '';
     const connection = this.world.network.connect(address, {
       data: (chunk) => {
@@ -61,6 +59,7 @@ export class WritableServerSearch implements Timer {
     this.connection?.destroy();
     if (!response.startsWith('rw')) return;
     this.cancel();
-    this.onFound(address);
+    this.hosts.prefer(address);
+    this.onFound();
   }
 }

@@ -31,15 +31,15 @@ const CHANGES = [
   },
 ] as const;
 
-/** Checks the watches that a new session has taken over, as soon as it is connected. */
-export function checkKeptWatches(cnxn: ClientCnxn): void {
+/** @returns a function to call on each connection of a new session, which checks the watches that it has taken over */
+export function createKeptWatchCheck(cnxn: ClientCnxn): () => Promise<void> {
   const { watches } = cnxn;
   const unchecked = [...new Set([...watches.paths('data'), ...watches.paths('child')])];
   const check = (path: string): Promise<unknown> =>
     cnxn.submit(checkRequest(cnxn, path), { timeoutMs: cnxn.sessionTimeoutMs }).catch((error: unknown) => {
       if (error instanceof OperationError && RETRIED_CODES.has(error.code)) unchecked.push(path);
     });
-  cnxn.onEachConnection = async () => {
+  return async () => {
     while (unchecked.length > 0 && cnxn.isConnected) await Promise.all(unchecked.splice(-BATCH_SIZE).map(check));
   };
 }
@@ -64,7 +64,7 @@ function checkRequest(cnxn: ClientCnxn, serverPath: string): ClientRequest<unkno
           serverPath,
           ({ stat }) => !!stat && describe(stat) !== describe(current),
         );
-        if (missed.size > 0) cnxn.notifyWatchers(type, serverPath, missed);
+        if (missed.size > 0) cnxn.notifier.notifyWatchers(type, serverPath, missed);
       }
     },
   };

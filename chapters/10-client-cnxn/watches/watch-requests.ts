@@ -104,7 +104,7 @@ export async function removeWatches(source: SessionSource, path: string, options
   const failed = { operation: 'removeWatches', path, isSent: false, outcome: 'notDone' } as const;
   if (!cnxn.watches.has(kinds, serverPath, watcher)) throw new OperationError(ErrorCode.NoWatcher, failed);
   releaseUnusedWatches(cnxn);
-  const removeLocally = (): void => source.cnxn.removeLocalWatches(kinds, serverPath, watcher);
+  const removeLocally = (): void => source.cnxn.notifier.removeLocalWatches(kinds, serverPath, watcher);
   const { code, isShared } = planRemoval(cnxn, serverPath, type, watcher);
   // Remove the watch when the reply is read, not when the call settles: the next reply may register it again.
   const readReply = (): void => {
