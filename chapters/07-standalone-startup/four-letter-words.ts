@@ -61,10 +61,11 @@ export interface MonitoredServer {
   readonly report?: RoleReport | undefined;
 }
 
-export type MonitoredDatabase = Pick<
-  Database,
-  'commitTimes' | 'commitSizes' | 'loadTimes' | 'replayedTxns' | 'digestMismatches' | 'slowFsyncs'
-> & { readonly snapshotter: Pick<Database['snapshotter'], 'times' | 'last'> };
+export interface MonitoredDatabase {
+  readonly stats: Pick<Database['stats'], 'commitTimes' | 'commitSizes' | 'loadTimes' | 'replayedTxns' | 'slowFsyncs'>;
+  readonly divergence: Pick<Database['divergence'], 'mismatches'>;
+  readonly snapshotter: Pick<Database['snapshotter'], 'times' | 'last'>;
+}
 
 export type MonitoredTree = Pick<
   DataTree,

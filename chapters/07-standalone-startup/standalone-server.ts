@@ -12,6 +12,7 @@ import type { FourLetterWords } from '#07-standalone-startup/four-letter-words.j
 import { type ClientNetworks, ServerCnxnFactory } from '#07-standalone-startup/server-cnxn-factory.js';
 import { maxElementBytes, ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import { auditServerEvent } from '#12-request-processors/audit/audit-log.js';
+import { BlockingFlush } from '#12-request-processors/flush/blocking-flush.js';
 import { closeSession, createSession } from '#12-request-processors/operations/session.js';
 import type { RequestProcessor } from '#12-request-processors/prep-request-processor.js';
 import { PrimaryChain } from '#12-request-processors/primary-chain.js';
@@ -19,7 +20,9 @@ import type { Request } from '#12-request-processors/request.js';
 import type { ChainOwner } from '#12-request-processors/request-chain.js';
 import { SyncRequestProcessor } from '#12-request-processors/sync-request-processor.js';
 import type { SnapshotFileName } from '#20-data-files/file-names.js';
-import { type Database, openDatabase } from '#32-storage/database.js';
+import type { Database } from '#32-storage/database.js';
+import { readBackup } from '#32-storage/restore/read-backup.js';
+import { openDatabase } from '#32-storage/startup/open-database.js';
 import { incompleteFuzzySnapshotError } from '#32-storage/startup/recovery-error.js';
 
 /** The server ID, which is encoded in session IDs. */
@@ -84,8 +87,8 @@ export class StandaloneServer {
       const address = await cnxns.open();
       const database = await openDatabase(world, { ...config, maxElementBytes: maxElementBytes(config) });
       this.database = database;
-      if (database.isLogTailMissing) throw incompleteFuzzySnapshotError(database.directories);
-      if (!database.isNew) await database.takeSnapshot();
+      if (database.atStartup.isLogTailMissing) throw incompleteFuzzySnapshotError(database.settings);
+      if (!database.atStartup.isNew) await database.takeSnapshot();
       this.startServing(database);
       auditServerEvent(world.log, config, 'serverStart', 'success');
       return address;
@@ -122,7 +125,7 @@ export class StandaloneServer {
   async restore(snapshot: SnapshotFileName): Promise<Zxid> {
     const { database, zkServer, syncProcessor, cnxns } = this;
     if (database === null || zkServer === null || this.stopping) throw new Error('the server is not running');
-    const data = await database.readReplacement(snapshot);
+    const data = await readBackup(this.world, database, snapshot);
     if (this.stopping) throw new Error('the server has stopped');
     zkServer.stop();
     syncProcessor?.stop();
@@ -166,21 +169,19 @@ export class StandaloneServer {
     const { clock, log } = this.world;
     const dependencies = {
       clock,
-      hasConcurrentWork: (request: Request) =>
-        isPipelined(request) || (isSessionOperation(request) && cnxns.size > MAX_CONNECTIONS_FOR_BLOCKING_SYNC),
-      readCount: () => owner.state.stats.reads,
-      onBatchDone: () => owner.onBatchDone(),
-      onFailure: (error: unknown) => owner.fail(error),
-    };
-    const txnLog = {
       append: ({ txn }: Request): void => {
         if (txn) database.append(txn);
       },
-      commit: () => database.commit(),
-      commitNow: () => database.commitNow(),
+      blockingFlush: new BlockingFlush(clock, database, {
+        hasConcurrentWork: (request: Request) =>
+          isPipelined(request) || (isSessionOperation(request) && cnxns.size > MAX_CONNECTIONS_FOR_BLOCKING_SYNC),
+        readCount: () => owner.state.stats.reads,
+      }),
+      onBatchDone: () => owner.onBatchDone(),
+      onFailure: (error: unknown) => owner.fail(error),
     };
     const next = (final: RequestProcessor): RequestProcessor => {
-      this.syncProcessor = new SyncRequestProcessor(dependencies, this.config, txnLog, final);
+      this.syncProcessor = new SyncRequestProcessor(dependencies, this.config, database, final);
       return this.syncProcessor;
     };
     return new PrimaryChain({

@@ -9,6 +9,7 @@ import type { PeerState, Vote } from '#14-leader-election/vote.js';
 import type { SnapshotFileName } from '#20-data-files/file-names.js';
 import { EnsembleRestore, RestoreError } from '#29-zab/member/ensemble-restore.js';
 import type { Database } from '#32-storage/database.js';
+import { readBackup } from '#32-storage/restore/read-backup.js';
 
 interface Peer {
   readonly world: World;
@@ -42,7 +43,7 @@ export class MemberRestore {
   async run(snapshot: SnapshotFileName): Promise<Zxid> {
     const { peer } = this;
     this.requireLeading();
-    const data = await peer.database.readReplacement(snapshot);
+    const data = await readBackup(peer.world, peer.database, snapshot);
     // The state may have changed during the read.
     this.requireLeading();
     const restore = new EnsembleRestore(data);

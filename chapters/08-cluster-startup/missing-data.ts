@@ -12,7 +12,7 @@
 import type { Disk } from '#00-introduction/world.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import { sortLogNames, sortSnapshotNames, VERSION_DIR } from '#20-data-files/file-names.js';
-import { ensureDirectory } from '#32-storage/database.js';
+import { ensureDirectory } from '#32-storage/startup/data-directories.js';
 
 type DataDirs = Pick<ServerConfig, 'dataDir' | 'dataLogDir' | 'autocreateDataDir'>;
 

@@ -46,7 +46,9 @@ import { retireMembershipFile } from '#25-production-ensemble/membership-file.js
 import { Epochs } from '#29-zab/epochs.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { MemberMetrics } from '#29-zab/member/member-metrics.js';
-import { type Database, openDatabase } from '#32-storage/database.js';
+import type { Database } from '#32-storage/database.js';
+import { makeDurable } from '#32-storage/startup/make-durable.js';
+import { openDatabase } from '#32-storage/startup/open-database.js';
 import { formatAddress } from '#runtime/network-error.js';
 
 export interface QuorumPeerOptions {
@@ -177,7 +179,7 @@ export class QuorumPeer implements ElectingPeer {
         barrier: this.configurationStore,
       };
       const database = await openDatabase(world, settings);
-      await database.makeDurable();
+      await makeDurable(world.disk, database.settings);
       const { lastAppendedZxid } = database;
       const epochs = Epochs.load(world, `${server.dataDir}/${VERSION_DIR}`, lastAppendedZxid);
       this.storage = { database, epochs };

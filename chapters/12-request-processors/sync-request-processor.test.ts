@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
+import { BlockingFlush } from '#12-request-processors/flush/blocking-flush.js';
 import { deleteNode } from '#12-request-processors/operations/delete.js';
 import type { Request } from '#12-request-processors/request.js';
 import {
@@ -12,7 +13,7 @@ import { ManualClock, newRequest, newState } from '#testing/fixtures/processor-f
 import { proves } from '#testing/harness/proves.js';
 
 /** A log on which the test decides when each asynchronous commit completes. */
-class TestLog implements DurableLog<Request> {
+class TestLog implements DurableLog {
   readonly appended: number[] = [];
   /** The asynchronous commits started so far. */
   readonly commits: { succeed: () => Promise<void>; fail: (error: Error) => Promise<void> }[] = [];
@@ -76,8 +77,11 @@ function start(settings: BatchSettings): void {
   lastZxid = 0;
   const dependencies = {
     clock,
-    hasConcurrentWork: () => isPipelining,
-    readCount: () => reads,
+    append: (request: Request) => log.append(request),
+    blockingFlush: new BlockingFlush<Request>(clock, log, {
+      hasConcurrentWork: () => isPipelining,
+      readCount: () => reads,
+    }),
     onBatchDone: () => forwarded.push('batch'),
     onFailure: (error: unknown) => failures.push(error),
   };

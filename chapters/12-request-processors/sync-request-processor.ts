@@ -1,152 +1,98 @@
 /**
  * The second request processor. It makes transactions durable with group commit: requests that arrive during an fsync
- * are queued and written together, so the higher the load, the more transactions share each fsync.
+ * are queued and written together, so the higher the load, the more transactions share each fsync. To flush is
+ * to write and fsync one such batch. "Sync" here means fsync, not the client's `sync` operation.
  *
  * Invariant: requests are passed on in zxid order, and only after their transactions are durable.
  *
  * @apache server.SyncRequestProcessor
  */
-import type { Clock, Timer } from '#00-introduction/world.js';
+import type { Clock } from '#00-introduction/world.js';
+import type { BlockingFlush } from '#12-request-processors/flush/blocking-flush.js';
+import { FlushDelay, type FlushDelaySettings } from '#12-request-processors/flush/flush-delay.js';
 import type { RequestProcessor } from '#12-request-processors/prep-request-processor.js';
 
-export interface BatchSettings {
+export interface BatchSettings extends FlushDelaySettings {
   /** The maximum number of transactions per fsync, or 0 for no limit. */
   readonly maxBatchSize: number;
-  /** How long after an fsync the next one may be delayed to collect a larger batch. 0 disables the delay. */
-  readonly flushDelayMs: number;
-  /** The delay ends early if no request has arrived for this long. */
-  readonly maxWriteQueuePollTimeMs: number;
 }
 
-/**
- * The transaction log as seen by this processor.
- *
- * @typeParam R a request that may carry a transaction
- */
-export interface DurableLog<R> {
-  /** Buffers the request's transaction for the next commit. */
-  append(request: R): void;
-  /**
-   * Writes and fsyncs the buffered transactions. Rejects on a disk failure, after which nothing may be acknowledged.
-   */
+export interface DurableLog {
+  /** Writes and fsyncs the appended transactions. Rejects on a disk failure, after which nothing may be acknowledged. */
   commit(): Promise<void>;
-  /** Like `commit`, but blocks the event loop to save the handoff to another thread. Ensemble members omit it. */
-  commitNow?(): void;
 }
 
+/** @typeParam R a request that may carry a transaction */
 export interface SyncDependencies<R> {
   readonly clock: Clock;
-  /** Whether there is other work to do during this request's fsync, such as pipelined requests or new connections. */
-  hasConcurrentWork(request: R): boolean;
-  /** The number of reads answered so far. */
-  readCount(): number;
+  /** Adds the request's transaction to the log's buffer. An ensemble member omits it, and appends before `process`. */
+  append?(request: R): void;
+  /** Lets a standalone server with no other work fsync on the event loop, which is faster than on another thread. */
+  readonly blockingFlush?: BlockingFlush<R>;
   /** Called after a batch has been passed to the next processor. */
   onBatchDone(): void;
   /** Called if writing the log or the next processor fails. No further requests are passed on. */
   onFailure(error: unknown): void;
 }
 
-/**
- * A blocking fsync has the lowest latency when all clients are waiting for it anyway. It is worse when there are reads
- * to serve, when the disk is slow, or when a request implies other work (`hasConcurrentWork`). Each of these switches
- * to asynchronous fsync for the number of batches below. A large batch is always asynchronous, so that its replies can
- * be built while the disk writes the next one.
- */
-const ASYNC_BATCHES_AFTER_READS = 16;
-const ASYNC_BATCHES_AFTER_CONCURRENT_WORK = 16;
-const ASYNC_BATCHES_AFTER_SLOW_SYNC = 256;
-const SLOW_SYNC_MS = 1;
-const LARGE_BATCH = 32;
-
 export class SyncRequestProcessor<R> implements RequestProcessor<R> {
   private readonly dependencies: SyncDependencies<R>;
   private readonly settings: BatchSettings;
-  private readonly log: DurableLog<R>;
+  private readonly log: DurableLog;
   private readonly next: RequestProcessor<R>;
+  /** Postpones a flush to collect a larger batch, and then retries it. Null unless a delay is configured. */
+  private readonly delay: FlushDelay | null;
 
   private queued: R[] = [];
   private isScheduled = false;
-  private isFlushing = false;
+  /** When the flush that is in flight began; null when there is none. */
+  private flushStartMs: number | null = null;
   private isStopped = false;
-  private asyncBatchesRemaining = 0;
-  private lastReadCount = 0;
-  private lastFlushMs: number;
-  private lastArrivalMs = 0;
-  /** Set while a flush is being delayed. */
-  private timer: Timer | null = null;
 
-  constructor(
-    dependencies: SyncDependencies<R>,
-    settings: BatchSettings,
-    log: DurableLog<R>,
-    next: RequestProcessor<R>,
-  ) {
+  constructor(dependencies: SyncDependencies<R>, settings: BatchSettings, log: DurableLog, next: RequestProcessor<R>) {
     this.dependencies = dependencies;
     this.settings = settings;
-    this.lastFlushMs = dependencies.clock.monotonicMs();
     this.log = log;
     this.next = next;
+    this.delay = settings.flushDelayMs > 0 ? new FlushDelay(dependencies.clock, settings, () => this.flush()) : null;
   }
 
   process(request: R): void {
     if (this.isStopped) return;
     this.queued.push(request);
     this.scheduleFlush();
-    if (this.settings.flushDelayMs > 0) this.onRequestQueued();
+    this.delay?.onQueued(this.isBatchFull());
+  }
+
+  /** How long the flush that is in flight has taken so far, or 0. */
+  flushElapsedMs(): number {
+    return this.flushStartMs === null ? 0 : this.dependencies.clock.monotonicMs() - this.flushStartMs;
   }
 
   /** Stops passing on requests and starting fsyncs. */
   stop(): void {
     this.isStopped = true;
-    this.timer?.cancel();
-  }
-
-  private onRequestQueued(): void {
-    this.lastArrivalMs = this.dependencies.clock.monotonicMs();
-    if (this.timer === null || this.remainingDelayMs() > 0) return;
-    this.timer.cancel();
-    this.timer = null;
-    this.flushAtEndOfTurn();
+    this.delay?.cancel();
   }
 
   /** Waits until the end of the event loop turn, so that writes from other connections can share the fsync. */
   private scheduleFlush(): void {
-    if (this.isScheduled || this.isFlushing) return;
+    if (this.isScheduled || this.flushStartMs !== null) return;
     this.isScheduled = true;
-    this.flushAtEndOfTurn();
+    this.dependencies.clock.atEndOfTurn(() => this.flush());
   }
 
-  private flushAtEndOfTurn(): void {
-    this.dependencies.clock.atEndOfTurn(() => this.flushWhenDue());
-  }
-
-  private flushWhenDue(): void {
-    const waitMs = this.remainingDelayMs();
-    if (waitMs > 0) {
-      this.timer = this.dependencies.clock.schedule(waitMs, () => {
-        this.timer = null;
-        this.flushWhenDue();
-      });
-      return;
-    }
+  private flush(): void {
+    if (this.isStopped || this.delay?.postpone(this.isBatchFull())) return;
     this.isScheduled = false;
-    if (this.isStopped) return;
-    if (this.canFlushBlocking()) this.flushBlocking();
+    const { blockingFlush } = this.dependencies;
+    if (blockingFlush?.accepts(this.queued)) this.flushBlocking(blockingFlush);
     else this.flushAsync();
-  }
-
-  /** How much longer to delay the flush, unless another request arrives. */
-  private remainingDelayMs(): number {
-    const { flushDelayMs, maxWriteQueuePollTimeMs, maxBatchSize } = this.settings;
-    if (flushDelayMs === 0 || this.isStopped) return 0;
-    if (maxBatchSize > 0 && this.queued.length >= maxBatchSize) return 0;
-    const nowMs = this.dependencies.clock.monotonicMs();
-    return Math.min(this.lastFlushMs + flushDelayMs, this.lastArrivalMs + maxWriteQueuePollTimeMs) - nowMs;
   }
 
   private flushAsync(): void {
     const batch = this.appendNextBatch();
-    this.isFlushing = true;
+    this.flushStartMs = this.dependencies.clock.monotonicMs();
     this.log.commit().then(
       () => this.onFlushed(batch),
       (error) => this.fail(error),
@@ -154,45 +100,35 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
   }
 
   private onFlushed(batch: readonly R[]): void {
-    this.isFlushing = false;
+    this.flushStartMs = null;
     if (this.isStopped) return;
-    this.recordFlushTime();
+    this.delay?.onFlushed();
     // Start the next fsync first, so that it overlaps with answering this batch.
-    if (this.queued.length > 0 && this.remainingDelayMs() <= 0 && !this.canFlushBlocking()) this.flushAsync();
+    if (this.queued.length > 0 && this.canOverlap()) this.flushAsync();
     this.forwardBatch(batch);
     if (this.queued.length > 0) this.scheduleFlush();
   }
 
-  private flushBlocking(): void {
-    const { clock } = this.dependencies;
+  /** A flush that is postponed or blocks cannot run while a batch is being answered. */
+  private canOverlap(): boolean {
+    return !this.delay?.wouldPostpone(this.isBatchFull()) && !this.dependencies.blockingFlush?.accepts(this.queued);
+  }
+
+  private flushBlocking(blockingFlush: BlockingFlush<R>): void {
     const batch = this.appendNextBatch();
-    const startMs = clock.monotonicMs();
     try {
-      this.log.commitNow?.();
+      blockingFlush.commitNow();
     } catch (error) {
       this.fail(error);
       return;
     }
-    if (clock.monotonicMs() - startMs > SLOW_SYNC_MS) this.asyncBatchesRemaining = ASYNC_BATCHES_AFTER_SLOW_SYNC;
-    this.recordFlushTime();
+    this.delay?.onFlushed();
     this.forwardBatch(batch);
     if (this.queued.length > 0) this.scheduleFlush();
   }
 
-  private recordFlushTime(): void {
-    if (this.settings.flushDelayMs > 0) this.lastFlushMs = this.dependencies.clock.monotonicMs();
-  }
-
-  private canFlushBlocking(): boolean {
-    if (this.log.commitNow === undefined) return false;
-    const reads = this.dependencies.readCount();
-    if (reads !== this.lastReadCount)
-      this.asyncBatchesRemaining = Math.max(this.asyncBatchesRemaining, ASYNC_BATCHES_AFTER_READS);
-    this.lastReadCount = reads;
-    if (this.asyncBatchesRemaining === 0 && this.queued.some(this.dependencies.hasConcurrentWork)) {
-      this.asyncBatchesRemaining = ASYNC_BATCHES_AFTER_CONCURRENT_WORK;
-    }
-    return this.asyncBatchesRemaining === 0 && this.queued.length < LARGE_BATCH;
+  private isBatchFull(): boolean {
+    return this.settings.maxBatchSize > 0 && this.queued.length >= this.settings.maxBatchSize;
   }
 
   /** Dequeues up to `maxBatchSize` requests and appends them to the log. */
@@ -201,8 +137,7 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
     const fitsInBatch = maxBatchSize === 0 || this.queued.length <= maxBatchSize;
     const batch = fitsInBatch ? this.queued : this.queued.slice(0, maxBatchSize);
     this.queued = fitsInBatch ? [] : this.queued.slice(maxBatchSize);
-    for (const request of batch) this.log.append(request);
-    if (this.asyncBatchesRemaining > 0) this.asyncBatchesRemaining--;
+    for (const request of batch) this.dependencies.append?.(request);
     return batch;
   }
 

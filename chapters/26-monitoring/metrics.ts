@@ -100,7 +100,7 @@ export function counters(server: MonitoredServer): Metrics {
     ['ensemble_auth_success', stats.ensembleAuth.success],
     ['ensemble_auth_fail', stats.ensembleAuth.fail],
     ['ensemble_auth_skip', stats.ensembleAuth.skip],
-    ['digest_mismatches_count', database.digestMismatches - stats.clearedDigestMismatches],
+    ['digest_mismatches_count', database.divergence.mismatches - stats.clearedDigestMismatches],
     ['snapshot_error_count', stats.backupFailures.snapshot.error],
     ['snapshot_rate_limited_count', stats.backupFailures.snapshot.rateLimited],
     ['restore_error_count', stats.backupFailures.restore.error],
@@ -119,11 +119,11 @@ export function summaries(server: MonitoredServer): readonly NamedSummary[] {
   return [
     { name: 'readlatency', summary: stats.readLatencies },
     { name: 'updatelatency', summary: stats.updateLatencies },
-    { name: 'fsynctime', summary: database.commitTimes },
-    { name: 'sync_processor_batch_size', summary: database.commitSizes },
+    { name: 'fsynctime', summary: database.stats.commitTimes },
+    { name: 'sync_processor_batch_size', summary: database.stats.commitSizes },
     { name: 'snapshottime', summary: database.snapshotter.times },
-    { name: 'dbinittime', summary: database.loadTimes },
-    { name: 'startup_txns_loaded', summary: database.replayedTxns },
+    { name: 'dbinittime', summary: database.stats.loadTimes },
+    { name: 'startup_txns_loaded', summary: database.stats.replayedTxns },
     { name: 'node_created_watch_count', summary: watchEvents.created },
     { name: 'node_deleted_watch_count', summary: watchEvents.deleted },
     { name: 'node_changed_watch_count', summary: watchEvents.changed },
@@ -147,7 +147,7 @@ export function resetMetrics(server: MonitoredServer): void {
   for (const { summary } of summaries(server)) summary.reset();
   report?.resetCounters?.();
   stats.reset();
-  stats.clearedDigestMismatches = database.digestMismatches;
+  stats.clearedDigestMismatches = database.divergence.mismatches;
 }
 
 /** Monitors expect the same names from a standalone server, where nothing of the kind has happened. */

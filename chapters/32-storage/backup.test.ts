@@ -8,7 +8,9 @@ import { DIGEST_VERSION } from '#01-data-model/digest/tree-digest.js';
 import type { ACL } from '#05-jute/records/data.js';
 import { NO_SESSION, NO_ZXID, zxid } from '#06-network-protocol/ids.js';
 import { SnapshotWriter } from '#20-data-files/snapshot-writer.js';
-import { type Database, openDatabase } from '#32-storage/database.js';
+import type { Database } from '#32-storage/database.js';
+import { readBackup } from '#32-storage/restore/read-backup.js';
+import { openDatabase } from '#32-storage/startup/open-database.js';
 import { DATABASE_SETTINGS, DataDirFixture, SNAPSHOT_DIR } from '#testing/fixtures/data-dir-fixture.js';
 import { describeTree, type ModelOperation, ModelTree, operationArbitrary } from '#testing/fixtures/model-tree.js';
 import { createNode } from '#testing/fixtures/sample-log.js';
@@ -92,7 +94,7 @@ describe.each([
     const database = await open();
     writeFuzzySnapshot('uploaded');
     const data = await fixture.simulation.settle(
-      database.readReplacement({ name: 'uploaded', zxid: NO_ZXID, compression: 'none' }),
+      readBackup(fixture.machine.world, database, { name: 'uploaded', zxid: NO_ZXID, compression: 'none' }),
     );
     await fixture.simulation.settle(database.replaceWith(data));
     expect(aclsIn(database.tree)).toEqual([null, DENY_ALL]);

@@ -5,7 +5,9 @@ import { zxid } from '#06-network-protocol/ids.js';
 import type { SnapshotCompression } from '#20-data-files/file-names.js';
 import { DataDirs } from '#27-log-purging/data-dirs.js';
 import { findNewestValidSnapshots } from '#27-log-purging/purge.js';
-import { type Database, openDatabase } from '#32-storage/database.js';
+import type { Database } from '#32-storage/database.js';
+import { readBackup } from '#32-storage/restore/read-backup.js';
+import { openDatabase } from '#32-storage/startup/open-database.js';
 import { DATABASE_SETTINGS, DataDirFixture, LOG_DIR, SNAPSHOT_DIR } from '#testing/fixtures/data-dir-fixture.js';
 import { createNode } from '#testing/fixtures/sample-log.js';
 
@@ -70,7 +72,7 @@ test('restoring a fuzzy snapshot logs a warning', async () => {
   const database = await open(fixture, 'none');
   await write(fixture, database, 1, 30);
   const exact = { name: 'snapshot.1e', zxid: zxid(30n), compression: 'none' } as const;
-  expect((await fixture.simulation.settle(database.readReplacement(exact))).tree.nodeCount).toBe(
+  expect((await fixture.simulation.settle(readBackup(fixture.machine.world, database, exact))).tree.nodeCount).toBe(
     database.tree.nodeCount,
   );
   expect(fixture.warnings).toEqual([]);
@@ -83,6 +85,8 @@ test('restoring a fuzzy snapshot logs a warning', async () => {
   database.apply(late);
   await fixture.simulation.settle(snapshotDone);
   // The zxid continues from the last transaction, even though the snapshot does not contain it.
-  expect((await fixture.simulation.settle(database.readReplacement(exact))).tree.lastProcessedZxid).toBe(31n);
+  expect(
+    (await fixture.simulation.settle(readBackup(fixture.machine.world, database, exact))).tree.lastProcessedZxid,
+  ).toBe(31n);
   expect(fixture.warnings).toEqual([expect.stringContaining('snapshot.1e is a fuzzy snapshot')]);
 });

@@ -6,8 +6,10 @@ import { applyTxn } from '#01-data-model/apply-txn.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
 import { parseLogName, parseSnapshotName } from '#20-data-files/file-names.js';
-import { type Database, type DatabaseSettings, openDatabase } from '#32-storage/database.js';
+import type { DatabaseSettings } from '#32-storage/database/database-settings.js';
+import type { Database } from '#32-storage/database.js';
 import { SnapshotThrottle } from '#32-storage/snapshot-throttle.js';
+import { openDatabase } from '#32-storage/startup/open-database.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import { DATABASE_SETTINGS } from '#testing/fixtures/data-dir-fixture.js';
@@ -39,7 +41,7 @@ const open = (settings: Partial<DatabaseSettings> = {}): Promise<Database> =>
 /** Opens the database as a standalone server does. */
 async function openAndSnapshot(settings: Partial<DatabaseSettings>): Promise<Database> {
   const database = await openDatabase(machine.world, { ...DATABASE_SETTINGS, ...settings });
-  if (!database.isNew) await database.takeSnapshot();
+  if (!database.atStartup.isNew) await database.takeSnapshot();
   return database;
 }
 
@@ -197,7 +199,7 @@ describe('a slow fsync', () => {
     expect(warnings()).toEqual([
       'fsync of the transaction log took 30 ms, which can delay writes; check for other I/O on this disk, or put dataLogDir on a dedicated device',
     ]);
-    expect(database.slowFsyncs).toBe(1);
+    expect(database.stats.slowFsyncs).toBe(1);
   });
 
   test('causes a warning in a blocking commit too', async () => {

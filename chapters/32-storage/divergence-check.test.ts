@@ -4,13 +4,14 @@ import { expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { encodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
-import { type Database, openDatabase } from '#32-storage/database.js';
+import type { Database } from '#32-storage/database.js';
+import { openDatabase } from '#32-storage/startup/open-database.js';
 import { SimulatedEnsemble, type SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { applyAll, DATABASE_SETTINGS, DataDirFixture, newTree } from '#testing/fixtures/data-dir-fixture.js';
 import { createNode } from '#testing/fixtures/sample-log.js';
 import { proves } from '#testing/harness/proves.js';
 
-const mismatches = ({ peer }: SimulatedMember): number | undefined => peer?.database.digestMismatches;
+const mismatches = ({ peer }: SimulatedMember): number | undefined => peer?.database.divergence.mismatches;
 const errors = ({ machine }: SimulatedMember): string[] =>
   machine.logEntries.filter(({ level }) => level === 'error').map(({ message }) => message);
 
@@ -77,9 +78,9 @@ test('a member whose fuzzy snapshot is ahead of its log compares only after the 
   await fixture.simulation.settle(snapshotDone);
 
   const second = await open();
-  expect(second.isComplete).toBe(false);
+  expect(second.atStartup.isComplete).toBe(false);
   commit(second, [...unlogged, withLeaderDigest(update(5))]);
-  expect(second.digestMismatches).toBe(0);
+  expect(second.divergence.mismatches).toBe(0);
   commit(second, [{ ...update(6), digest: { version: 2, treeDigest: 1n } }]);
-  expect(second.digestMismatches).toBe(1);
+  expect(second.divergence.mismatches).toBe(1);
 });

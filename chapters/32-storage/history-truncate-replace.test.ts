@@ -8,13 +8,10 @@ import { DataTree } from '#01-data-model/data-tree.js';
 import { sessionId, zxid } from '#06-network-protocol/ids.js';
 import { encodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
-import {
-  applyTransaction,
-  type Database,
-  type DatabaseSettings,
-  openDatabase,
-  type TreeAndSessions,
-} from '#32-storage/database.js';
+import type { DatabaseSettings } from '#32-storage/database/database-settings.js';
+import { applyTransaction, type Database, type TreeAndSessions } from '#32-storage/database.js';
+import { makeDurable } from '#32-storage/startup/make-durable.js';
+import { openDatabase } from '#32-storage/startup/open-database.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import { DATABASE_SETTINGS } from '#testing/fixtures/data-dir-fixture.js';
@@ -82,7 +79,7 @@ test.each([
     machine.restart();
     const next = await open();
     expect(next.lastAppendedZxid).toBe(2n);
-    await simulation.settle(next.makeDurable());
+    await simulation.settle(makeDurable(machine.world.disk, next.settings));
     expect((await reopen()).lastAppendedZxid).toBe(2n);
   }
 });

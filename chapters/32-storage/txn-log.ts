@@ -1,8 +1,7 @@
 /**
  * The write-ahead log. Entries are buffered in memory, and `commit` writes and fsyncs them as one batch (group commit).
- *
- * The file is preallocated with zeros. An fsync then has no new file size to persist, which roughly halves its latency.
- * The zeros also mark the end of the log for readers.
+ * That is a commit to this server's disk, not Zab's COMMIT. The log is a series of files, each named after its first
+ * zxid. To roll the log is to start the next file.
  *
  * Invariants:
  * - After a failed write or fsync nothing more is written, because the state of the file is unknown.
@@ -11,30 +10,26 @@
  *
  * @apache server.persistence.FileTxnLog
  */
-import { Buffer } from 'node:buffer';
+import type { Buffer } from 'node:buffer';
 import { invariant } from '#00-introduction/invariant.js';
 import { type Disk, DiskError, type DiskFile } from '#00-introduction/world.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
-import { formatLogName, sortLogNames } from '#20-data-files/file-names.js';
+import { formatLogName } from '#20-data-files/file-names.js';
 import { FILE_HEADER_BYTES, txnLogHeader } from '#20-data-files/txn-log-format.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
+import { FilePadding } from '#32-storage/txn-log/file-padding.js';
 import { LogIndex } from '#32-storage/txn-log/log-index.js';
 import { PendingEntries } from '#32-storage/txn-log/pending-entries.js';
 
-/** The largest preallocation step, small enough not to delay the concurrent fsync. */
-const ZEROES = Buffer.alloc(0x2_0000);
-
-/** Far more than one group commit and the padding after it. A log can be gigabytes long. */
-const MAX_REWRITTEN_BYTES = 0x1000_0000;
-
-/** Writes to other files that must be durable before any further transaction is. */
+/** Writes to other files (the ensemble's membership) that must be durable before any further transaction is. */
 export interface WriteBarrier {
   /** Settles when the writes that are queued now are durable, and rejects if one has failed; null when there are none. */
   readonly pending: Promise<void> | null;
 }
 
 export interface TxnLogSettings {
+  /** False skips the fsync, which gives up durability. */
   readonly forceSync: boolean;
   /** The preallocation step, capped at 128 KiB. 0 or less disables preallocation. */
   readonly preAllocSizeBytes: number;
@@ -50,16 +45,20 @@ export interface TxnLogSettings {
 }
 
 export class TxnLog {
+  /** Maps zxids to file positions, so that a leader can find the transactions that a follower lacks. */
   readonly index = new LogIndex();
   private readonly disk: Disk;
   private readonly directory: string;
   private readonly settings: TxnLogSettings;
+  /** The entries that have been appended and not yet written. */
   private readonly pending = new PendingEntries();
+  /** Keeps the file filled with zeros ahead of its last entry, so that most fsyncs have no new file size to persist. */
+  private readonly padding: FilePadding;
   private file: DiskFile | null = null;
   /** The last non-blocking commit, while it is in flight. */
   private inFlight: Promise<unknown> | null = null;
+  /** Where the next entry goes in the current file. */
   private endBytes = 0;
-  private preallocatedBytes = 0;
   /** The bytes in files that were rolled because of the size limit since the last `roll`. */
   private rolledBytes = 0;
   private rollRequested = false;
@@ -69,11 +68,11 @@ export class TxnLog {
   private hasUnsyncedWrites = false;
   private failure: unknown = null;
 
-  /** @param directory the version-2 directory */
   constructor(disk: Disk, directory: string, settings: TxnLogSettings) {
     this.disk = disk;
     this.directory = directory;
     this.settings = settings;
+    this.padding = new FilePadding(settings.preAllocSizeBytes);
   }
 
   /** The number of bytes logged since the last `roll`. */
@@ -95,9 +94,7 @@ export class TxnLog {
     return this.pending.sizeBytes;
   }
 
-  /**
-   * Starts a new file at the next commit. It cannot start sooner, because the current file may have an fsync in flight.
-   */
+  /** Starts a new file at the next commit. Until then, the current file may have an fsync in flight. */
   roll(): void {
     this.rollRequested = true;
   }
@@ -118,37 +115,20 @@ export class TxnLog {
     }
   }
 
-  /** Each commit writes where the previous one ended, so they run one at a time. */
-  private async commitSerially(): Promise<void> {
-    while (this.inFlight) await this.inFlight;
-    try {
-      this.inFlight = this.writePendingAsync().then((file) => this.sync(file));
-      await this.inFlight;
-      this.hasUnsyncedWrites = false;
-    } finally {
-      this.inFlight = null;
-    }
-  }
-
   private sync(file: DiskFile | null): Promise<unknown> | undefined {
     if (file === null) return undefined;
-    const padding = this.nextPadding();
     const synced = this.settings.forceSync ? file.sync() : undefined;
-    return padding === null
-      ? synced
-      : Promise.all([synced, file.write(padding.bytes, padding.at).catch(ignoreDiskFull)]);
+    const padded = this.padding.padFile(file, this.endBytes);
+    return padded === null ? synced : Promise.all([synced, padded]);
   }
 
-  /**
-   * Like `commit`, but blocks the event loop. That is cheaper when the disk is fast and the server has no other work.
-   */
+  /** Like `commit`, but blocks the event loop. That is cheaper when the disk is fast and the server is otherwise idle. */
   commitNow(): void {
     invariant('one-log-commit-at-a-time', this.inFlight === null);
     try {
       const file = this.writePending();
       if (file === null) return;
-      const padding = this.nextPadding();
-      if (padding !== null) tryWritePadding(file, padding);
+      this.padding.padFileNow(file, this.endBytes);
       if (this.settings.forceSync) file.syncNow();
       this.hasUnsyncedWrites = false;
     } catch (error) {
@@ -156,7 +136,7 @@ export class TxnLog {
     }
   }
 
-  /** Discards uncommitted transactions and makes every later commit fail. */
+  /** Discards the pending entries and makes every later commit fail. */
   close(): void {
     this.failure ??= new Error('the transaction log is closed');
     this.closeFile();
@@ -177,27 +157,6 @@ export class TxnLog {
     while (this.pending.firstZxid !== null) {
       const { bytes, positionBytes } = this.nextSlice(file);
       file.writeNow(bytes, positionBytes);
-    }
-    return file;
-  }
-
-  /**
-   * Like `writePending`, but without blocking. Transactions appended meanwhile may have to wait for the next commit.
-   */
-  private async writePendingAsync(): Promise<DiskFile | null> {
-    const { barrier } = this.settings;
-    while (barrier?.pending) await barrier.pending;
-    if (this.failure) throw this.failure;
-    const { firstZxid, sizeBytes } = this.pending;
-    if (firstZxid === null) return this.file;
-    this.rollIfDue();
-    const file = this.file ?? (await this.openFileAsync(firstZxid));
-    const targetBytes = this.endBytes + sizeBytes;
-    while (this.endBytes < targetBytes) {
-      // The slice may include transactions that were appended after this commit began.
-      while (barrier?.pending) await barrier.pending;
-      const { bytes, positionBytes } = this.nextSlice(file);
-      await file.write(bytes, positionBytes);
     }
     return file;
   }
@@ -236,20 +195,12 @@ export class TxnLog {
     return file;
   }
 
-  private async openFileAsync(firstZxid: Zxid): Promise<DiskFile> {
-    const file = this.startFile(await this.disk.openAsync(`${this.directory}/${formatLogName(firstZxid)}`, 'create'));
-    await file.write(txnLogHeader(), 0);
-    await this.disk.syncDirectoryAsync(this.directory);
-    this.isFileLinked = true;
-    return file;
-  }
-
   private startFile(file: DiskFile): DiskFile {
     this.file = file;
     invariant('only-the-newest-log-file-has-unsynced-writes', !this.hasUnsyncedWrites);
     this.isFileLinked = false;
     this.endBytes = FILE_HEADER_BYTES;
-    this.preallocatedBytes = FILE_HEADER_BYTES;
+    this.padding.onNewFile();
     // The log was closed while the file was being opened.
     if (this.failure) this.closeFile();
     return file;
@@ -260,59 +211,44 @@ export class TxnLog {
     this.file = null;
   }
 
-  /** Returns the next zeros to preallocate, or null while at least half a step remains. */
-  private nextPadding(): Padding | null {
-    const stepBytes = Math.min(this.settings.preAllocSizeBytes, ZEROES.length);
-    if (stepBytes <= 0 || this.preallocatedBytes - this.endBytes >= stepBytes / 2) return null;
-    const at = Math.max(this.preallocatedBytes, this.endBytes);
-    const bytes = ZEROES.subarray(0, stepBytes - (at % stepBytes));
-    this.preallocatedBytes = at + bytes.length;
-    return { bytes, at };
-  }
-}
+  // ------------------------------------------------- the same steps off the event loop, for an ensemble member
 
-/**
- * Makes the recovered contents of the newest log durable. The previous process may have exited before an fsync or after
- * a failed one, so the data may exist only in the page cache. After a failed fsync the kernel considers the pages clean
- * and another fsync would skip them, so they are rewritten first.
- * @throws {DiskError} (as a rejection)
- */
-export async function rewriteNewestLog(disk: Disk, directory: string): Promise<void> {
-  disk.syncDirectory(directory);
-  const newest = sortLogNames(disk.list(directory)).at(-1);
-  if (!newest) return;
-  const file = disk.open(`${directory}/${newest.name}`, 'write');
-  try {
-    const chunk = Buffer.alloc(ZEROES.length);
-    const sizeBytes = file.sizeBytes();
-    const startBytes = Math.max(0, sizeBytes - MAX_REWRITTEN_BYTES);
-    for (let at = startBytes, count = file.read(chunk, at); count > 0; at += count, count = file.read(chunk, at)) {
-      const bytes = chunk.subarray(0, count);
-      if (!bytes.equals(ZEROES.subarray(0, count))) file.writeNow(bytes, at);
+  /** Each commit writes where the previous one ended, so they run one at a time. */
+  private async commitSerially(): Promise<void> {
+    while (this.inFlight) await this.inFlight;
+    try {
+      this.inFlight = this.writePendingAsync().then((file) => this.sync(file));
+      await this.inFlight;
+      this.hasUnsyncedWrites = false;
+    } finally {
+      this.inFlight = null;
     }
-    // An earlier truncation may not be durable either, so dirty the file size too.
-    for (const length of [sizeBytes + 1, sizeBytes]) file.truncate(length);
-    await file.sync();
-  } finally {
-    file.close();
   }
-}
 
-interface Padding {
-  readonly bytes: Buffer;
-  /** The file offset in bytes. */
-  readonly at: number;
-}
-
-function tryWritePadding(file: DiskFile, { bytes, at }: Padding): void {
-  try {
-    file.writeNow(bytes, at);
-  } catch (error) {
-    ignoreDiskFull(error);
+  /** Transactions that are appended meanwhile may have to wait for the next commit. */
+  private async writePendingAsync(): Promise<DiskFile | null> {
+    const { barrier } = this.settings;
+    while (barrier?.pending) await barrier.pending;
+    if (this.failure) throw this.failure;
+    const { firstZxid, sizeBytes } = this.pending;
+    if (firstZxid === null) return this.file;
+    this.rollIfDue();
+    const file = this.file ?? (await this.openFileAsync(firstZxid));
+    const targetBytes = this.endBytes + sizeBytes;
+    while (this.endBytes < targetBytes) {
+      // The slice may include transactions that were appended after this commit began.
+      while (barrier?.pending) await barrier.pending;
+      const { bytes, positionBytes } = this.nextSlice(file);
+      await file.write(bytes, positionBytes);
+    }
+    return file;
   }
-}
 
-/** Preallocation may fail on a full disk while the entries themselves still fit. */
-function ignoreDiskFull(error: unknown): void {
-  if (!(error instanceof DiskError) || error.code !== 'ENOSPC') throw error;
+  private async openFileAsync(firstZxid: Zxid): Promise<DiskFile> {
+    const file = this.startFile(await this.disk.openAsync(`${this.directory}/${formatLogName(firstZxid)}`, 'create'));
+    await file.write(txnLogHeader(), 0);
+    await this.disk.syncDirectoryAsync(this.directory);
+    this.isFileLinked = true;
+    return file;
+  }
 }

@@ -12,9 +12,9 @@ import { SILENT_LOG } from '#runtime/silent-log.js';
  * @returns null if all digests matched
  */
 export function findDigestMismatch({ world, config, database, maxElementBytes }: ZooKeeperServer): Zxid | null {
-  if (database.digestMismatches === 0) return null;
+  if (database.divergence.mismatches === 0) return null;
   const settings = {
-    ...database.directories,
+    ...database.settings,
     extendedTypes: config.extendedTypesEnabled,
     digest: true,
     maxElementBytes,

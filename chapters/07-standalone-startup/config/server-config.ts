@@ -8,7 +8,7 @@ import type { AuditSettings } from '#12-request-processors/audit/audit-log.js';
 import type { PrimarySettings } from '#12-request-processors/primary-chain.js';
 import type { ThrottleSettings } from '#12-request-processors/request-throttler.js';
 import type { BatchSettings } from '#12-request-processors/sync-request-processor.js';
-import type { DatabaseSettings } from '#32-storage/database.js';
+import type { DatabaseSettings } from '#32-storage/database/database-settings.js';
 
 /**
  * The settings of the server's components, plus the server-wide ones. `SERVER_SETTINGS` maps each field to its zoo.cfg

@@ -134,7 +134,7 @@ async function serverStats(server: MonitoredServer): Promise<Fields> {
     server_stats: {
       packets_sent: stats.packetsSent,
       packets_received: stats.packetsReceived,
-      fsync_threshold_exceed_count: server.database.slowFsyncs,
+      fsync_threshold_exceed_count: server.database.stats.slowFsyncs,
       client_response_stats: clientResponse,
       outstanding_requests: outstanding,
       min_latency: Math.floor(min),

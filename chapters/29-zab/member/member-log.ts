@@ -4,7 +4,6 @@
  * It never waits for the disk on the event loop. The other members can form a quorum without this disk, and they must
  * keep getting replies to their pings and requests while it is slow.
  */
-import type { Clock } from '#00-introduction/world.js';
 import { type BatchSettings, SyncRequestProcessor } from '#12-request-processors/sync-request-processor.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
@@ -31,18 +30,14 @@ export interface MemberLogCallbacks {
 }
 
 export class MemberLog {
-  private readonly clock: Clock;
   private readonly database: Database;
   private readonly syncLimitMs: number;
   private readonly syncProcessor: SyncRequestProcessor<LoggedTxn>;
-  /** When the commit that is in flight began; null when there is none. */
-  private commitStartMs: number | null = null;
   /** The size of the transactions that were added and are not durable yet. */
   private unloggedBytes = 0;
 
   constructor(member: EnsembleMember, settings: BatchSettings, callbacks: MemberLogCallbacks) {
     const { onLogged, onBatchDone = () => {}, onFailure } = callbacks;
-    this.clock = member.world.clock;
     this.database = member.database;
     this.syncLimitMs = member.quorumSettings.syncLimitTicks * member.serverConfig.tickTimeMs;
     const process = (txn: LoggedTxn): void => {
@@ -50,11 +45,11 @@ export class MemberLog {
       onLogged(txn);
     };
     this.syncProcessor = new SyncRequestProcessor<LoggedTxn>(
-      { clock: this.clock, hasConcurrentWork: () => false, readCount: () => 0, onBatchDone, onFailure },
-      // A commit writes everything that was added, so a smaller batch would only delay the ACKs of durable transactions.
+      { clock: member.world.clock, onBatchDone, onFailure },
+      // A flush writes everything that was added, so a smaller batch would only delay the ACKs of durable transactions.
       // The limit still ends a flush delay early.
       settings.flushDelayMs > 0 ? settings : { ...settings, maxBatchSize: 0 },
-      { append: () => {}, commit: () => this.commit() },
+      this.database,
       { process },
     );
   }
@@ -79,7 +74,7 @@ export class MemberLog {
     if (this.unloggedBytes - uncommittedBytes > MAX_LAG_BYTES) {
       return `the transaction log is more than ${MAX_LAG_BYTES >> 20} MiB behind the ensemble; ${DISK_ADVICE}`;
     }
-    if (this.commitStartMs !== null && this.clock.monotonicMs() - this.commitStartMs > this.syncLimitMs) {
+    if (this.syncProcessor.flushElapsedMs() > this.syncLimitMs) {
       return `a write or fsync of the transaction log has exceeded syncLimit (${this.syncLimitMs} ms); ${DISK_ADVICE}`;
     }
     return null;
@@ -87,12 +82,6 @@ export class MemberLog {
 
   stop(): void {
     this.syncProcessor.stop();
-  }
-
-  private async commit(): Promise<void> {
-    this.commitStartMs = this.clock.monotonicMs();
-    await this.database.commit();
-    this.commitStartMs = null;
   }
 }
 

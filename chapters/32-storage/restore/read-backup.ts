@@ -1,18 +1,25 @@
 /** Reads an uploaded snapshot as a complete state, which no log follows. */
-import type { Log } from '#00-introduction/world.js';
+import type { World } from '#00-introduction/world.js';
 import { DIGEST_VERSION } from '#01-data-model/digest/tree-digest.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import type { SnapshotFileName } from '#20-data-files/file-names.js';
-import type { DataFiles, LoadedSnapshot } from '#32-storage/data-files.js';
+import { DataFiles, type LoadedSnapshot } from '#32-storage/data-files.js';
+import type { Database } from '#32-storage/database.js';
 import { lockNodesWithLostAcl } from '#32-storage/startup/lost-acls.js';
 import type { TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 
 /**
- * The tree gets the highest zxid that the file mentions, because the clients of its source may have seen that zxid.
+ * Reads the data that will replace that of `database`. The tree gets the highest zxid in the file or in the database's
+ * log, because a server rejects clients that have seen a higher zxid than its own.
+ * @param file a file of any name in the snapshot directory
  * @throws {RecoveryError} (as a rejection) if the snapshot is corrupt
  */
-export async function readBackup(files: DataFiles, file: SnapshotFileName, log: Log): Promise<TreeAndSessions> {
-  const data = await files.loadAsync(file);
+export async function readBackup(
+  { disk, log }: Pick<World, 'disk' | 'log'>,
+  database: Pick<Database, 'settings' | 'lastAppendedZxid'>,
+  file: SnapshotFileName,
+): Promise<TreeAndSessions> {
+  const data = await new DataFiles(disk, log, database.settings).loadAsync(file);
   const { digest, tree } = data;
   if (digest?.version === DIGEST_VERSION && digest.zxid !== NO_ZXID && tree.digest?.value !== digest.digest) {
     log.warn(
@@ -23,6 +30,7 @@ export async function readBackup(files: DataFiles, file: SnapshotFileName, log: 
   // No log follows, so this state is the one that later transactions build on.
   if (tree.digest !== null) tree.digest.fuzzyUntilZxid = NO_ZXID;
   tree.lastProcessedZxid = highestZxid(data);
+  if (tree.lastProcessedZxid < database.lastAppendedZxid) tree.lastProcessedZxid = database.lastAppendedZxid;
   return data;
 }
 

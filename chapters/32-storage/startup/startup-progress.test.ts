@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import type { Clock } from '#00-introduction/world.js';
-import { openDatabase } from '#32-storage/database.js';
+import { openDatabase } from '#32-storage/startup/open-database.js';
 import { DATABASE_SETTINGS, DataDirFixture, newTree } from '#testing/fixtures/data-dir-fixture.js';
 import { createNode } from '#testing/fixtures/sample-log.js';
 

@@ -9,7 +9,8 @@ import { existsSync, realpathSync, rmdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type Address, DiskError, type World } from '#00-introduction/world.js';
 import { VERSION_DIR } from '#20-data-files/file-names.js';
-import { type DatabaseSettings, ensureDirectory } from '#32-storage/database.js';
+import type { DatabaseSettings } from '#32-storage/database/database-settings.js';
+import { ensureDirectory } from '#32-storage/startup/data-directories.js';
 import { lockDirectory, type Unlock } from '#commands/server/directory-lock.node.js';
 import { absolutePath } from '#runtime/node/real-disk.node.js';
 

@@ -147,9 +147,9 @@ test('small reads between writes do not slow a pipeline down', async () => {
     slow.send('setData', setDataRequest('/', 'x'.repeat(100)));
     slow.send('getData', { path: '/', watch: false });
   }
-  const before = server.database.commitSizes.count;
+  const before = server.database.stats.commitSizes.count;
   await simulation.runUntil(() => slow.replies.length === 800);
-  expect(server.database.commitSizes.count - before).toBeLessThan(5);
+  expect(server.database.stats.commitSizes.count - before).toBeLessThan(5);
 });
 
 test('a client that closes its session behind large reads gets them all first', async () => {

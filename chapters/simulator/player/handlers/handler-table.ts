@@ -160,9 +160,9 @@ const TABLE = {
   '32-storage/recovery.ts': { recover: 'FileTxnSnapLog.restore' },
   '32-storage/txn-log.ts': {
     'TxnLog.commit': 'FileTxnLog.commit',
-    'TxnLog.nextPadding': 'FilePadding.padFile',
     'TxnLog.writePending': 'FileTxnLog.append',
   },
+  '32-storage/txn-log/file-padding.ts': { 'FilePadding.nextPadding': 'FilePadding.padFile' },
   '33-outlook/raft-server.ts': {
     'RaftServer.constructor': null,
     'RaftServer.advanceCommitIndex': null,

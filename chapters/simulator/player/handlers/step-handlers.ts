@@ -101,5 +101,5 @@ function standaloneDiskStep({ text, atMs }: NoteEntry, earlier: readonly Ensembl
   // Recovery truncates a torn write before any simulated time passes.
   if (earlier.some((other) => other.kind === 'restart' && other.atMs === atMs)) return handledBy('recover');
   if (text.startsWith('fsync')) return handledBy('SyncRequestProcessor.forwardBatch');
-  return handledBy(text.startsWith('preallocates') ? 'TxnLog.nextPadding' : 'TxnLog.writePending');
+  return handledBy(text.startsWith('preallocates') ? 'FilePadding.nextPadding' : 'TxnLog.writePending');
 }

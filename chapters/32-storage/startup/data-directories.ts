@@ -1,0 +1,70 @@
+/**
+ * Creates and checks the directories of the snapshots and the logs.
+ *
+ * @apache server.persistence.FileTxnSnapLog
+ */
+
+import { type Disk, DiskError, type Log } from '#00-introduction/world.js';
+import { sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
+import { removeUnfinishedSnapshots } from '#32-storage/snapshot-task.js';
+import { RecoveryError } from '#32-storage/startup/recovery-error.js';
+import { type DataDirectories, finishReplacement } from '#32-storage/truncate-log.js';
+import { parentDirectory } from '#runtime/disk-path.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
+
+/**
+ * Creates a directory and makes its entry in the parent durable, which must happen before it holds any data.
+ * @throws {DiskError} if it is missing and `mayCreate` is false
+ */
+export function ensureDirectory(disk: Disk, directory: string, mayCreate: boolean): void {
+  const parent = parentDirectory(directory);
+  if (disk.exists(directory)) {
+    // An empty directory may be left from a startup that failed before it fsynced the parent.
+    if (disk.list(directory).length === 0) syncDirectoryIfPermitted(disk, parent);
+    return;
+  }
+  if (!mayCreate) {
+    const message = `${directory} does not exist and zookeeper.datadir.autocreate is false`;
+    throw new DiskError('ENOENT', directory, `${message}; create the directory or set the property to true`);
+  }
+  if (parent !== directory) ensureDirectory(disk, parent, mayCreate);
+  disk.makeDirectories(directory);
+  disk.syncDirectory(parent);
+}
+
+/**
+ * Prepares the directories for recovery by cleaning up or completing operations that a crash interrupted.
+ * @throws {DiskError | RecoveryError}
+ */
+export function prepareDirectories(disk: Disk, directories: DataDirectories, log: Log = SILENT_LOG): void {
+  rejectMisplacedFiles(disk, directories);
+  removeUnfinishedSnapshots(disk, directories.snapshotDirectory);
+  finishReplacement(disk, log, directories);
+}
+
+/**
+ * Rejects logs in the snapshot directory and vice versa. This happens when `dataLogDir` is changed for existing data,
+ * and starting without the old logs would lose their transactions.
+ */
+export function rejectMisplacedFiles(disk: Disk, { snapshotDirectory, logDirectory }: DataDirectories): void {
+  if (snapshotDirectory === logDirectory) return;
+  const [log] = sortLogNames(disk.list(snapshotDirectory));
+  const [snapshot] = sortSnapshotNames(disk.list(logDirectory));
+  if (!log && !snapshot) return;
+  const [fileKind, name, from, to] = log
+    ? ['a transaction log', log.name, snapshotDirectory, logDirectory]
+    : ['a snapshot', snapshot?.name, logDirectory, snapshotDirectory];
+  throw new RecoveryError(
+    `${from} contains ${fileKind} (${name}), but with the current dataDir and dataLogDir it belongs in ${to}. ` +
+      `Move all ${name?.split('.')[0]}.* files there, or restore the previous dataLogDir setting.`,
+  );
+}
+
+/** Ignores EACCES: if we cannot read the directory, we created neither it nor its entries. */
+function syncDirectoryIfPermitted(disk: Disk, directory: string): void {
+  try {
+    disk.syncDirectory(directory);
+  } catch (error) {
+    if (!(error instanceof DiskError) || error.code !== 'EACCES') throw error;
+  }
+}
