@@ -140,10 +140,15 @@ const LINES: readonly [line: string, advice: string | null, inNodeFiles?: 'every
   ['use(process.pid);', 'Pass it as a parameter'],
   ['console.log(use);', 'world.log'],
   ['use(Buffer.alloc(1));', "from 'node:buffer'"],
+  ['switch (a) { case OpCode.create: use(a); }', 'Make this switch exhaustive', 'everywhere'],
+  ['switch (a) { case PacketType.ack: use(a satisfies A); break; default: use(a); }', 'exhaustive', 'everywhere'],
+  ['switch (a) { case OpCode.create: break; default: use(a satisfies number); }', 'exhaustive', 'everywhere'],
+  ['switch (a) { case OpCode.create: break; default: use(a satisfies never); }', null],
+  ['switch (a) { case Other.create: use(a); }', null],
   ['use(0 as any);', 'Unexpected any', 'everywhere'],
 ];
 
-test('Biome forbids nondeterministic and Node.js APIs outside *.node.ts files', {
+test('Biome forbids incomplete switches, and nondeterministic and Node.js APIs outside *.node.ts files', {
   timeout: HANG_TIMEOUT_MS,
 }, async () => {
   // One file per line, so each diagnostic can be attributed.

@@ -19,7 +19,7 @@ import type { TxnBody } from '#06-network-protocol/txn.js';
 /** The outcome of a transaction, from which the reply is built. */
 export interface TxnResult {
   /** The opcode of the operation, or `error`. */
-  readonly type: number;
+  readonly type: TxnBody['type'];
   readonly error: ErrorCode;
   readonly path: string;
   /** The stat of the created or modified node, immediately after the change. */
@@ -29,6 +29,9 @@ export interface TxnResult {
   /** For a reconfig: the new data of the config node. */
   readonly data?: Buffer | null;
 }
+
+/** The transaction types that modify no node. A multi does so only through its steps. */
+type ChangesNoNode = (typeof OpCode)['createSession' | 'check' | 'error' | 'multi'];
 
 const NO_STEPS: readonly TxnResult[] = [];
 
@@ -78,6 +81,8 @@ function notifyBeforeChanges(tree: DataTree, header: TxnHeader, body: TxnBody): 
       for (const path of body.record?.paths2Delete ?? []) notifyWithParent(path ?? '');
       for (const path of tree.ephemerals(header.clientId)) notifyWithParent(path);
       return;
+    default:
+      body.type satisfies ChangesNoNode;
   }
 }
 
@@ -99,6 +104,11 @@ function markChanged(tree: DataTree, body: TxnBody): void {
     case OpCode.setACL:
       tree.markChanged(body.record.path ?? '');
       return;
+    case OpCode.closeSession:
+      // Only `applyStep` knows which nodes it deleted, so it marks their parents.
+      return;
+    default:
+      body.type satisfies ChangesNoNode;
   }
 }
 
@@ -151,6 +161,8 @@ function applyStep(tree: DataTree, header: TxnHeader, body: TxnBody): TxnResult 
       return okResult(body.type, '');
     case OpCode.multi:
       throw new Error('a multi cannot contain another multi');
+    default:
+      return body satisfies never;
   }
 }
 
@@ -169,7 +181,7 @@ function applyMulti(tree: DataTree, header: TxnHeader, bodies: readonly TxnBody[
 function create(
   tree: DataTree,
   header: TxnHeader,
-  type: number,
+  type: TxnBody['type'],
   pathOrNull: string | null,
   data: Buffer | null,
   acl: ACL[] | null,
@@ -182,7 +194,7 @@ function create(
   return okResult(type, path, type === OpCode.create ? null : tree.stat(node));
 }
 
-const okResult = (type: number, path: string, stat: Stat | null = null): TxnResult => ({
+const okResult = (type: TxnBody['type'], path: string, stat: Stat | null = null): TxnResult => ({
   type,
   error: ErrorCode.OK,
   path,

@@ -144,10 +144,13 @@ function writeResult(archive: BinaryOutputArchive, result: MultiResult): void {
     case OpCode.delete:
     case OpCode.check:
       return;
+    default:
+      result satisfies never;
   }
 }
 
 function readResult(archive: BinaryInputArchive, type: number): MultiResult {
+  // biome-ignore lint/plugin: any number can arrive on the wire, and the default rejects it
   switch (type) {
     case OpCode.create:
       return { type, path: CreateResponse.read(archive).path ?? '' };

@@ -73,6 +73,16 @@ export class LearnerReconfig {
         return;
       case PacketType.upToDate:
         this.onUpToDate();
+        return;
+      default:
+        packet.type satisfies (typeof PacketType)[
+          | 'leaderInfo'
+          | 'diff'
+          | 'trunc'
+          | 'snap'
+          | 'ping'
+          | 'revalidate'
+          | 'sync'];
     }
   }
 

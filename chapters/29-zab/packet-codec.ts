@@ -98,6 +98,8 @@ export function encodePacket(packet: ZabPacket): Buffer {
     }
     case PacketType.sync:
       return encodeRecord(type, NO_ZXID);
+    default:
+      return type satisfies never;
   }
 }
 
@@ -189,6 +191,7 @@ export function decodePacket<Sender extends keyof PacketFrom>(
 
 function decodeFromLeader(record: QuorumPacket): LeaderPacket {
   const { type, zxid: packetZxid, data, authinfo } = record;
+  // biome-ignore lint/plugin: any number can arrive on the wire, and the default rejects it
   switch (type) {
     case PacketType.leaderInfo:
       return { type, epoch: epochOf(packetZxid), wantsProgressReports: authinfo?.some(isProgressRequest) ?? false };
@@ -225,6 +228,7 @@ function decodeFromLeader(record: QuorumPacket): LeaderPacket {
 
 function decodeFromLearner(record: QuorumPacket): LearnerPacket {
   const { type, zxid: packetZxid, data, authinfo } = record;
+  // biome-ignore lint/plugin: any number can arrive on the wire, and the default rejects it
   switch (type) {
     case PacketType.followerInfo:
     case PacketType.observerInfo:

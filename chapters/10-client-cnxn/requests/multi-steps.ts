@@ -194,5 +194,7 @@ function toStepResult(result: MultiResult, chroot: Chroot): OpResult | StepError
       return { op: 'getChildren', children: result.children };
     case OpCode.error:
       return { op: 'error', code: result.error as ErrorCode };
+    default:
+      return result satisfies never;
   }
 }

@@ -71,6 +71,7 @@ function normalizeStep(step: MultiStep): MultiStep {
       return isCreateMode(record.flags) && isTtl(record.flags) ? step : { type: OpCode.create, record };
     }
     default:
+      step.type satisfies (typeof OpCode)['delete' | 'setData' | 'check' | 'getData' | 'getChildren'];
       return step;
   }
 }
@@ -82,6 +83,14 @@ const isMarshallingError = (body: TxnBody): boolean =>
 function prepareStep(context: TxnContext, step: MultiStep): TxnBody {
   return (stepOperations.get(step.type) as WriteOperation).prepare(context, step.record);
 }
+
+type NeverAStep = (typeof OpCode)[
+  | 'createSession'
+  | 'closeSession'
+  | 'deleteContainer'
+  | 'reconfig'
+  | 'setACL'
+  | 'multi'];
 
 function toMultiResult(step: TxnResult): MultiResult {
   switch (step.type) {
@@ -99,6 +108,8 @@ function toMultiResult(step: TxnResult): MultiResult {
     case OpCode.check:
       if (step.error === ErrorCode.OK) return { type: step.type };
       break;
+    default:
+      step.type satisfies typeof OpCode.error | NeverAStep;
   }
   return { type: OpCode.error, error: step.error };
 }

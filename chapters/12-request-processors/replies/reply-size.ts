@@ -9,6 +9,7 @@ import type { ACL } from '#05-jute/records/data.js';
 import type { SessionId } from '#06-network-protocol/ids.js';
 import type { MultiStep } from '#06-network-protocol/multi.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
+import type { TxnBody } from '#06-network-protocol/txn.js';
 
 /** Covers the header, a stat, and the queued request itself. */
 const BYTES_PER_REPLY = 256;
@@ -47,9 +48,16 @@ export function listGrowthBytes(opcode: number, record: unknown, frameBytes: num
   return (record as MultiStep[]).reduce((bytes, step) => bytes - dataBytesOf(step.record), frameBytes);
 }
 
+/** The operations whose replies need no estimate from the tree. */
+type NeedsNoEstimate =
+  | TxnBody['type']
+  | (typeof OpCode)['addWatch' | 'checkWatches' | 'removeWatches' | 'setWatches' | 'setWatches2']
+  | (typeof OpCode)['exists' | 'getAllChildrenNumber' | 'sync' | 'ping' | 'auth' | 'sasl' | 'notification'];
+
 function estimateBody(context: EstimateContext, opcode: number, record: unknown): number {
   const { tree, listGrowthBytes: growthBytes } = context;
-  switch (opcode) {
+  const code = opcode as OpCode;
+  switch (code) {
     case OpCode.getData:
       return nodeOf(tree, record)?.dataLength ?? 0;
     case OpCode.getChildren:
@@ -68,6 +76,7 @@ function estimateBody(context: EstimateContext, opcode: number, record: unknown)
     case OpCode.multiRead:
       return sum(record as MultiStep[], (step) => STAT_BYTES + estimateBody(context, step.type, step.record));
     default:
+      code satisfies NeedsNoEstimate;
       return 0;
   }
 }

@@ -12,7 +12,16 @@ import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { createQuorumZooKeeperServer } from '#29-zab/member/quorum-zookeeper-server.js';
 import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/packet-codec.js';
 import { ChannelError, QuorumChannel } from '#29-zab/quorum-channel.js';
-import { type LeaderPacket, type LearnerPacket, PacketType, PROTOCOL_VERSION } from '#29-zab/quorum-packets.js';
+import {
+  type CommitAndActivatePacket,
+  type HandshakePacket,
+  type InformAndActivatePacket,
+  type InformPacket,
+  type LeaderPacket,
+  type LearnerPacket,
+  PacketType,
+  PROTOCOL_VERSION,
+} from '#29-zab/quorum-packets.js';
 import { PendingTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
 import { applyTransaction } from '#32-storage/database.js';
 import { EventQueue } from '#33-outlook/capstone/event-queue.js';
@@ -212,7 +221,9 @@ export class LeaderConnection {
         serving?.syncs.add(this.lastCommitZxid);
         return;
       default:
-        throw unexpectedPacket(packet);
+        throw unexpectedPacket(
+          packet satisfies HandshakePacket | CommitAndActivatePacket | InformPacket | InformAndActivatePacket,
+        );
     }
   }
 

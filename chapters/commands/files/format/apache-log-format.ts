@@ -87,6 +87,8 @@ function formatTxn(txn: TxnBody): string {
       return `${record.timeOut}`;
     case OpCode.error:
       return `${record.err}`;
+    default:
+      return type satisfies never;
   }
 }
 
