@@ -41,7 +41,9 @@ import type { Epochs } from '#29-zab/epochs.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { loadEpochs } from '#29-zab/member/load-epochs.js';
 import { MemberMetrics } from '#29-zab/member/member-metrics.js';
-import { type Database, openDatabase } from '#32-storage/database.js';
+import type { Database } from '#32-storage/database.js';
+import { makeDurable } from '#32-storage/startup/make-durable.js';
+import { openDatabase } from '#32-storage/startup/open-database.js';
 
 export interface QuorumPeerOptions {
   /** The monitoring commands, such as `ruok`, that the peer answers. Default: none. */
@@ -142,7 +144,7 @@ export class QuorumPeer implements ElectingPeer {
         barrier: this.reconfiguration.store,
       };
       const database = await openDatabase(world, settings);
-      await database.makeDurable();
+      await makeDurable(world.disk, database.settings);
       const { lastAppendedZxid } = database;
       const epochs = loadEpochs(world, `${server.dataDir}/${VERSION_DIR}`, lastAppendedZxid);
       this.storage = { database, epochs };
