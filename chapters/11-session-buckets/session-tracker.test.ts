@@ -147,7 +147,7 @@ describe('closing a session', () => {
     tracker.setClosing(session.id);
     await simulation.runFor(60_000);
     expect(expired).toEqual([]);
-    expect([...tracker.all()]).toEqual([session]);
+    expect([tracker.count, tracker.get(session.id)]).toEqual([1, session]);
   });
 
   test('is a no-op if the session is unknown', () => {

@@ -3,6 +3,10 @@
  * session that is not touched within its timeout expires. The tracker only reports the expiry. The request processors
  * then close the session and delete its ephemeral nodes in a transaction.
  *
+ * Deadlines are rounded up to the next tick, and the sessions with the same deadline share a bucket. One timer therefore
+ * serves all sessions, and most touches leave a session in its bucket. In an ensemble, the leader expires sessions, and
+ * the followers report which ones they have heard from.
+ *
  * @apache server.SessionTrackerImpl
  */
 import type { Clock, Timer } from '#00-introduction/world.js';
@@ -27,6 +31,7 @@ export class SessionTracker {
   private readonly clock: Clock;
   private readonly onExpired: (session: Session) => void;
   private readonly sessions = new Map<SessionId, Session>();
+  /** The buckets of the sessions that are not closing. */
   private readonly queue: ExpiryQueue<Session>;
   private readonly tickTimeMs: number;
   private readonly horizonMs: (nowMs: number) => number;
@@ -37,7 +42,8 @@ export class SessionTracker {
    * @param tickTimeMs the width of a bucket
    * @param firstId the first session ID to issue
    * @param onExpired called for each session that times out, after it is marked as closing
-   * @param horizonMs the time up to which the activity of all clients is known; later deadlines wait. Default: now
+   * @param horizonMs the time up to which the activity of all clients is known; later deadlines wait. On a leader,
+   * it trails the clock while the followers' reports are missing. Default: now
    */
   constructor(
     clock: Clock,
@@ -86,7 +92,7 @@ export class SessionTracker {
     return session;
   }
 
-  /** Takes over a session from another tracker. */
+  /** Takes over a local session, which only one server knew, when it becomes a replicated one. */
   adopt(session: Session): void {
     this.sessions.set(session.id, session);
     this.touch(session);
@@ -138,11 +144,6 @@ export class SessionTracker {
     return this.sessions.size;
   }
 
-  /** All sessions, including closing ones: they belong in a snapshot until their closeSession is durable. */
-  all(): IterableIterator<Session> {
-    return this.sessions.values();
-  }
-
   /** Each bucket's due time on the monotonic clock and its sessions, for diagnostics. */
   buckets(): [number, ReadonlySet<Session>][] {
     return this.queue.entries();
@@ -155,7 +156,7 @@ export class SessionTracker {
       if (!this.isRunning) return;
       const horizonMs = Math.min(nowMs, this.horizonMs(nowMs));
       this.expireDue(horizonMs);
-      // A bucket that was held back is already due, and would otherwise be polled in a busy loop.
+      // A bucket beyond the horizon may already be due, and would otherwise be polled in a busy loop.
       if (this.isRunning) this.scheduleNextExpiry(horizonMs < nowMs ? this.tickTimeMs / 2 : 0);
     };
     this.timer = this.clock.schedule(waitMs, () => {

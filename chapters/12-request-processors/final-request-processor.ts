@@ -1,6 +1,10 @@
 /**
- * The last request processor. It applies durable transactions to the tree, executes reads and sends replies. Watches
+ * The last request processor. It applies committed transactions to the tree, executes reads and sends replies. Watches
  * fire as the change is applied, so a client that changes a node it watches receives the event before the reply.
+ *
+ * A request's `requester` is the client's connection. It is null if the client is connected to another server, or if the
+ * server issued the request itself. For FIFO client order, a read waits in `requester.order` while an earlier write or
+ * sync of its session is unanswered. `inProcess`, `stats`, `audit` and `onReplied` only serve limits and monitoring.
  *
  * @apache server.FinalRequestProcessor
  */
@@ -25,12 +29,16 @@ export class FinalRequestProcessor implements RequestProcessor {
     this.apply = apply;
   }
 
-  /** Applies and answers a write that is durable. */
+  /** Applies and answers a committed write. */
   process(request: Request): void {
     this.completeWrite(request, request.txn === null ? null : this.apply(request.txn));
   }
 
-  /** Answers a completed write, then executes the same client's reads that were queued behind it. */
+  /**
+   * Answers a completed write, then executes the same client's reads that were queued behind it.
+   *
+   * @param result null if the write needed no transaction: it opened a local session, which only this server knows
+   */
   completeWrite(request: Request, result: TxnResult | null): void {
     const { requester } = request;
     this.state.inProcess.onFinished(request);
@@ -62,10 +70,12 @@ export class FinalRequestProcessor implements RequestProcessor {
     let error: ErrorCode = ErrorCode.OK;
     try {
       if (isExpired) throw KeeperException.of(ErrorCode.SessionExpired);
+      // A client that sets its watches again after reconnecting receives the events that it missed before the reply.
       operation.beforeReply?.(this.state, record, client);
     } catch (failure) {
       error = errorCodeOf(failure);
     }
+    // A reply repeats the request's sequence number, the xid. Only the reply to a ping has a fixed one.
     const reply = requester.beginReply(operation.replyXid ?? request.xid);
     try {
       if (error === ErrorCode.OK) operation.writeReply(this.state, record, reply, client);
@@ -76,12 +86,14 @@ export class FinalRequestProcessor implements RequestProcessor {
     this.state.stats.reads++;
     this.state.stats.readLatencies.onReplyWritten(request.receivedMs);
     requester.onReplied(request, this.state.tree.lastProcessedZxid);
+    // Closing a local session needs no transaction, so it takes the path of a read.
     if (operation.session === 'ends') requester.closeAfterReplies();
   }
 
   private reply(request: Request, result: TxnResult | null, requester: Requester): void {
     const operation = request.operation as WriteOperation;
     if (operation.session === 'begins') {
+      // The reply to createSession is the response to the client's handshake.
       requester.finishSessionInit(request.session);
       return;
     }
@@ -91,7 +103,7 @@ export class FinalRequestProcessor implements RequestProcessor {
       return;
     }
     const reply = requester.beginReply(request.xid);
-    // A multi reports errors per operation, not in the reply header.
+    // A multi, which is an atomic batch of operations, reports errors per operation, not in the reply header.
     const isError = result !== null && result.error !== ErrorCode.OK && result.type !== OpCode.multi;
     if (result && !isError) operation.writeReply(result, reply);
     requester.endReply(this.state.tree.lastProcessedZxid, isError ? result.error : ErrorCode.OK);
