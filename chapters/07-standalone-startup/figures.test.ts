@@ -229,7 +229,7 @@ test('a client resumes its session after a server restart', async () => {
   const stopMs = zoo.simulation.nowMs;
   await zoo.settle(zoo.stop());
   await zoo.settle(zoo.restart());
-  await zoo.simulation.runUntil(() => zoo.server?.connections[0]?.session?.id === sessionId);
+  await zoo.simulation.runUntil(() => zoo.server?.cnxns.connections[0]?.session?.id === sessionId);
   expect(TEXT.prose).toContain(
     `reconnected ${((zoo.simulation.nowMs - stopMs) / 1000).toFixed(1)} s after the server was stopped`,
   );
@@ -253,7 +253,7 @@ test('back-pressure on a client that pipelines 5000 writes', async () => {
     const { zoo, clients, w1 } = await setUp(['w1', 'w2'], { config: { globalOutstandingLimit } });
     const server = zoo.server as ZooKeeperServer;
     const syncs = countFsyncs(zoo);
-    const pauses = vi.spyOn(server, 'onPaused').mock.calls;
+    const pauses = vi.spyOn(server.cnxns, 'onPaused').mock.calls;
     let maxOutstanding = 0;
     zoo.simulation.onEvent(() => {
       maxOutstanding = Math.max(maxOutstanding, server.outstanding);

@@ -11,12 +11,12 @@ import type { Buffer } from 'node:buffer';
 import type { Address, World } from '#00-introduction/world.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
 import type { Watcher, WatchManager } from '#02-watch/watch-manager.js';
-import type { Zxid } from '#06-network-protocol/ids.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
+import type { CnxnOutput } from '#07-standalone-startup/connection/cnxn-output.js';
+import type { CnxnStats } from '#07-standalone-startup/connection/cnxn-stats.js';
 import type { ConnectionThrottle } from '#09-session-creation/connection-throttle.js';
-import type { Session, SessionTracker } from '#11-session-buckets/session-tracker.js';
-import type { RoleReport } from '#12-request-processors/request-chain.js';
-import type { Latencies } from '#12-request-processors/stats/latencies.js';
+import type { Session } from '#11-session-buckets/session-tracker.js';
+import type { RequestChain } from '#12-request-processors/request-chain.js';
 import type { ServerStats } from '#12-request-processors/stats/server-stats.js';
 import type { Database } from '#32-storage/database.js';
 
@@ -36,29 +36,24 @@ export type FourLetterResponse = string | Promise<string>;
 export interface MonitoredServer {
   readonly world: Pick<World, 'clock' | 'disk'>;
   readonly config: ServerConfig;
-  /** The bound port, which the operating system chooses if the configured port is 0. */
-  readonly clientPort: number;
-  readonly secureClientPort: number;
+  readonly cnxns: {
+    /** The bound port, which the operating system chooses if the configured port is 0. */
+    readonly port: number;
+    readonly securePort: number;
+    readonly connections: readonly MonitoredConnection[];
+  };
   readonly serverId: bigint;
-  /** `standalone`, `leader`, `follower`, `observer` or `read-only`. */
-  readonly mode: string;
+  readonly chain: Pick<RequestChain, 'mode' | 'report' | 'sessions' | 'localSessions'>;
   readonly isReadOnly: boolean;
   /** When the server started serving, on the monotonic clock. */
   readonly startedMs: number;
   readonly stats: ServerStats;
-  readonly connections: readonly MonitoredConnection[];
-  readonly connectionThrottle: Pick<ConnectionThrottle, 'dropProbability'>;
+  readonly limits: { readonly connectionThrottle: Pick<ConnectionThrottle, 'dropProbability'> };
   /** Requests received but not yet answered. */
   readonly outstanding: number;
   readonly database: MonitoredDatabase & Pick<Database, 'sessionTimeoutsMs'>;
   readonly tree: MonitoredTree;
   readonly watches: MonitoredWatches;
-  readonly sessions: Pick<SessionTracker, 'buckets' | 'count'>;
-  /** Sessions that exist only on this server. */
-  readonly localSessionCount: number;
-  readonly localSessions?: MonitoredServer['sessions'] | undefined;
-  /** Role-specific statistics of an ensemble member. */
-  readonly report?: RoleReport | undefined;
 }
 
 export type MonitoredDatabase = Pick<
@@ -90,24 +85,14 @@ export interface MonitoredConnection extends Watcher {
   readonly remote: Address;
   /** The server port on which the connection was accepted. */
   readonly localPort: number;
-  /** When the connection was accepted, in Unix time. */
-  readonly establishedMs: number;
   /** Null until the handshake completes. */
   readonly session: Session | null;
-  readonly packetsReceived: number;
-  readonly packetsSent: number;
   /** Requests received on this connection but not yet answered. */
   readonly outstanding: number;
   /** Whether the server is currently reading from the connection. */
   readonly isReading: boolean;
-  /** Whether output is waiting for the client to read it. */
-  readonly hasUnsentBytes: boolean;
-  /** The opcode and xid of the last request answered, and the server's last zxid at that time. */
-  readonly lastOpcode: number | null;
-  readonly lastXid: number | null;
-  readonly lastZxid: Zxid | null;
-  readonly latencies: Latencies;
-  resetStats(): void;
+  readonly output: Pick<CnxnOutput, 'unsentBytes'>;
+  readonly stats: CnxnStats;
 }
 
 /**

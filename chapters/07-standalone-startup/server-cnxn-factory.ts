@@ -17,7 +17,7 @@ import type { SessionId } from '#06-network-protocol/ids.js';
 import { BacklogLimit } from '#07-standalone-startup/back-pressure/backlog-limit.js';
 import { NO_PORT, type ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import { OutputPool } from '#07-standalone-startup/output-pool.js';
-import { type CnxnServer, ServerCnxn } from '#07-standalone-startup/server-cnxn.js';
+import { type CnxnRegistry, type CnxnServer, ServerCnxn } from '#07-standalone-startup/server-cnxn.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
 import { ServerStats } from '#12-request-processors/stats/server-stats.js';
 import { formatAddress, isLoopback, isWildcard } from '#runtime/network-error.js';
@@ -40,7 +40,7 @@ export interface ClientNetworks {
 const REJECTED_HANDLER: ConnectionHandler = { data: () => {}, closed: () => {} };
 
 /** @apache server.ServerCnxnFactory */
-export class ServerCnxnFactory {
+export class ServerCnxnFactory implements CnxnRegistry {
   /** Kept here because the factory outlives the servers of a member's successive roles. */
   readonly stats: ServerStats;
   private readonly clock: World['clock'];
@@ -54,8 +54,8 @@ export class ServerCnxnFactory {
   private readonly sessionQueues = new WeakMap<Session, ServerCnxn['order']>();
   private readonly sessionless = new Map<ServerCnxn, Timer>();
   private readonly pausedCnxns = new Set<ServerCnxn>();
-  private readonly outputPool = new OutputPool();
-  private readonly backlogLimit = new BacklogLimit();
+  readonly outputPool = new OutputPool();
+  readonly backlogLimit: BacklogLimit;
   private unflushed: ServerCnxn[] = [];
   private listener: Listener | null = null;
   private secureListener: Listener | null = null;
@@ -76,6 +76,7 @@ export class ServerCnxnFactory {
     this.networks = networks ?? { plain: network, secure: network };
     this.stats = new ServerStats(networks?.handshakes);
     this.log = log;
+    this.backlogLimit = new BacklogLimit(log);
     this.config = config;
   }
 
@@ -245,7 +246,7 @@ export class ServerCnxnFactory {
       connection.destroy();
       return;
     }
-    const cnxn = new ServerCnxn(this.server, connection, this.outputPool, this.backlogLimit);
+    const cnxn = new ServerCnxn(this.server, this, connection);
     connection.setHandler(cnxn);
     const { host } = connection.remote;
     const hostCount = this.countByHost.get(host) ?? 0;

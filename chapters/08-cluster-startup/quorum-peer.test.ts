@@ -202,7 +202,7 @@ describe('a peer that is not serving', () => {
     const { world } = ensemble.simulation.machine('alice');
     const client = await ensemble.simulation.settle(connect(world, 'zoo1:2181,zoo2:2181'));
     expect(client.state).toBe('SyncConnected');
-    expect(serving.server?.connections).toHaveLength(1);
+    expect(serving.server?.cnxns.connections).toHaveLength(1);
     await ensemble.simulation.settle(serving.stop());
   });
 });

@@ -11,10 +11,10 @@
 import type { Address, World } from '#00-introduction/world.js';
 import { hex, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
-import { NO_PORT } from '#07-standalone-startup/config/server-config.js';
+import { maxElementBytes, NO_PORT } from '#07-standalone-startup/config/server-config.js';
 import type { FourLetterWords } from '#07-standalone-startup/four-letter-words.js';
 import { type ClientNetworks, ServerCnxnFactory } from '#07-standalone-startup/server-cnxn-factory.js';
-import { maxElementBytes, ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
+import { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import type { PeerConfiguration } from '#08-cluster-startup/config/configuration.js';
 import { DisloyalVoterCheck } from '#08-cluster-startup/disloyal-voter-check.js';
 import { MemberRestore } from '#08-cluster-startup/member-restore.js';

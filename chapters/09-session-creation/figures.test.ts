@@ -171,7 +171,7 @@ test('the cost of 100 clients connecting and reconnecting', async () => {
     await zoo.settle(zoo.restart());
     syncs = 0;
     const allReconnected = (): boolean =>
-      zoo.server?.connections.filter(({ session }) => session !== null).length === 100;
+      zoo.server?.cnxns.connections.filter(({ session }) => session !== null).length === 100;
     await zoo.simulation.runUntil(allReconnected);
     costs.push([`${(zoo.server?.lastZxid ?? 0n) - transactions}`, `${syncs}`]);
   }

@@ -338,7 +338,7 @@ export class LeaderZooKeeperServer {
     metrics.quorumAckLatencies.record(peekTxnTimeMs(bytes), world.clock);
     this.outstandingBytes -= bytes.length;
     if (request.requester === null) this.forwardedBytes -= request.sizeBytes;
-    this.zkServer.requestBudget.isLogBehind = this.log.isBehind(this.outstandingBytes);
+    this.zkServer.limits.requestBudget.isLogBehind = this.log.isBehind(this.outstandingBytes);
     this.dependencies.onCommit?.();
   }
 }

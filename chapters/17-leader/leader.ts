@@ -307,7 +307,7 @@ export class Leader implements Role, LearnerMaster {
   }
 
   get isLogBehind(): boolean {
-    return this.broadcast?.server.zkServer.requestBudget.isLogBehind ?? false;
+    return this.broadcast?.server.zkServer.limits.requestBudget.isLogBehind ?? false;
   }
 
   /** Runs twice per tick: pings the learners, and steps down unless a quorum of them is still connected. */

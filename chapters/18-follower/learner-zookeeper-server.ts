@@ -71,7 +71,7 @@ export class LearnerZooKeeperServer {
       member.onEpochEstablished(epoch);
       zkServer.start();
       for (const txn of pendingTxns.uncommitted) log.add(txn);
-      member.world.log.info(`serving clients as ${zkServer.mode}, in epoch ${epoch}`);
+      member.world.log.info(`serving clients as ${zkServer.chain.mode}, in epoch ${epoch}`);
       channel.setReadTimeoutMs(member.quorumSettings.syncLimitTicks * member.serverConfig.tickTimeMs);
       await channel.readPackets(
         (packet) => {
@@ -79,7 +79,7 @@ export class LearnerZooKeeperServer {
           this.recordMetrics(packet);
         },
         () => {
-          zkServer.requestBudget.isLogBehind = log.isBehind(pendingTxns.sizeBytes);
+          zkServer.limits.requestBudget.isLogBehind = log.isBehind(pendingTxns.sizeBytes);
           zkServer.onBatchDone();
           this.checkLogStall();
           // After `onBatchDone`, so that the client that requested a reconfig gets its reply.

@@ -57,7 +57,7 @@ async function disconnectReason(channel: QuorumChannel): Promise<string> {
 
 test('followers report their number of synchronized observers', () => {
   const counts = zoo.members.flatMap(({ state, peer }) =>
-    state === 'following' ? Number(peer?.server?.report?.metrics?.get('synced_observers')) : [],
+    state === 'following' ? Number(peer?.server?.chain.report?.metrics?.get('synced_observers')) : [],
   );
   expect(counts).toHaveLength(2);
   expect(counts.reduce((sum, count) => sum + count)).toBe(OBSERVERS.length);

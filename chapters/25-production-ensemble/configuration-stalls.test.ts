@@ -124,7 +124,7 @@ describe('until the proposed configuration is durable', () => {
     const change = admin.reconfigure(CHANGE).then(committed);
     await zoo.settle(follower.start());
     const release = holdConfigurationFiles(follower);
-    const syncedFollowers = (): unknown => leader.peer?.server?.report?.metrics?.get('synced_followers');
+    const syncedFollowers = (): unknown => leader.peer?.server?.chain.report?.metrics?.get('synced_followers');
     await zoo.simulation.runFor(3000);
     expect(follower.peer?.lastSeenVerifier?.allMembers.size).toBe(4);
     expect([syncedFollowers(), committed.mock.calls]).toEqual([1, []]);

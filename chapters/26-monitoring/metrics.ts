@@ -50,7 +50,8 @@ export function memberMetrics({ counters, summaries }: MemberMetrics): Metrics {
 
 /** Metrics that describe the current state. */
 export function gauges(server: MonitoredServer): Metrics {
-  const { stats, tree, watches, world, sessions } = server;
+  const { stats, tree, watches, world } = server;
+  const { sessions, localSessions } = server.chain;
   const { min, average, max } = stats.latencies;
   return [
     ['avg_latency', formatDecimal(average)],
@@ -58,16 +59,16 @@ export function gauges(server: MonitoredServer): Metrics {
     ['min_latency', Math.floor(min)],
     ['packets_received', stats.packetsReceived],
     ['packets_sent', stats.packetsSent],
-    ['num_alive_connections', server.connections.length],
+    ['num_alive_connections', server.cnxns.connections.length],
     ['outstanding_requests', server.outstanding],
     ['znode_count', tree.nodeCount],
     ['watch_count', watches.data.watchCount + watches.children.watchCount],
     ['ephemerals_count', tree.ephemeralCount],
     ['approximate_data_size', tree.approximateDataSizeBytes],
     ['global_sessions', sessions.count],
-    ['local_sessions', server.localSessionCount],
+    ['local_sessions', localSessions?.count ?? 0],
     ['uptime', Math.floor(world.clock.monotonicMs() - server.startedMs)],
-    ['connection_drop_probability', formatDecimal(server.connectionThrottle.dropProbability)],
+    ['connection_drop_probability', formatDecimal(server.limits.connectionThrottle.dropProbability)],
     ['auth_failed_count', stats.authFailures],
     ['outstanding_tls_handshake', stats.handshakes.outstanding],
     ['non_mtls_remote_conn_count', stats.nonMtlsConnections.remote],
@@ -141,7 +142,8 @@ export const usesPrometheus = ({ metricsProviderClass }: ServerConfig): boolean 
 
 /** Implements `srst`. With Prometheus, counters and summaries keep their values, because rates are computed from them. */
 export function resetMetrics(server: MonitoredServer): void {
-  const { stats, database, report, config } = server;
+  const { stats, database, config } = server;
+  const { report } = server.chain;
   stats.resetTraffic();
   if (usesPrometheus(config)) return;
   for (const { summary } of summaries(server)) summary.reset();
@@ -151,7 +153,7 @@ export function resetMetrics(server: MonitoredServer): void {
 }
 
 /** Monitors expect the same names from a standalone server, where nothing of the kind has happened. */
-const quorumMetrics = ({ report, world }: MonitoredServer): Pick<RoleReport, 'counters' | 'summaries'> =>
+const quorumMetrics = ({ chain: { report }, world }: MonitoredServer): Pick<RoleReport, 'counters' | 'summaries'> =>
   report ?? new MemberMetrics(world.clock);
 
 /** A key can be part of a client's path, and scripts split these lines at white space. */

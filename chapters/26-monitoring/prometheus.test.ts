@@ -50,7 +50,7 @@ async function threeServers(): Promise<SimulatedEnsemble> {
 async function withoutServers(...lost: readonly number[]): Promise<SimulatedEnsemble> {
   const rest = await threeServers();
   for (const id of lost) rest.member(id).crash();
-  const followers = (): unknown => rest.member(3).peer?.server?.report?.metrics?.get('synced_followers');
+  const followers = (): unknown => rest.member(3).peer?.server?.chain.report?.metrics?.get('synced_followers');
   await rest.simulation.runUntil(() => followers() === (lost.length === 1 ? 1 : undefined));
   return rest;
 }

@@ -166,7 +166,7 @@ async function countObservers(zoo: SimulatedEnsemble): Promise<VoterLoad[]> {
   return zoo.members.slice(0, 3).map(({ machine, state, peer }) => ({
     name: machine.name,
     isLeader: state === 'leading',
-    count: peer?.server?.report?.observers?.length ?? 0,
+    count: peer?.server?.chain.report?.observers?.length ?? 0,
   }));
 }
 

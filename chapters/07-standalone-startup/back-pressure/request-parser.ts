@@ -1,5 +1,5 @@
 /** A connection's `FrameParser`, which stops at the length prefix of a request that the `RequestBudget` does not admit. */
-import type { Buffer } from 'node:buffer';
+import { Buffer } from 'node:buffer';
 import { FrameParser } from '#06-network-protocol/framing.js';
 import type { RequestBudget, RequestSender } from '#07-standalone-startup/back-pressure/request-budget.js';
 
@@ -58,6 +58,11 @@ export class RequestParser {
     budget?.release(sender);
     this.position = parser.end;
     return true;
+  }
+
+  /** Copies the current request from `start` to its end, so that it can outlive the parser's buffer. */
+  copyFrom(start: number): Buffer {
+    return Buffer.from(this.parser.buffer.subarray(start, this.parser.end));
   }
 
   saveRemainder(): void {

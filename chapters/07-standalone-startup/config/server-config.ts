@@ -98,3 +98,10 @@ export type SettableConfig = Omit<ServerConfig, 'saslUsers' | 'hasEnsembleScheme
 
 /** The port number of a disabled listener. */
 export const NO_PORT = -1;
+
+/** Headroom above `jute.maxbuffer` for the fields that a server adds when it stores a request. */
+const MIN_EXTRA_BYTES = 1024;
+
+/** The maximum length of a string or buffer accepted during deserialization. */
+export const maxElementBytes = (config: ServerConfig): number =>
+  config.juteMaxBufferBytes + Math.max(config.juteMaxBufferExtraBytes, MIN_EXTRA_BYTES);

@@ -242,7 +242,7 @@ export class AdminServer {
     const { server } = this.dependencies.target;
     const isReady = server !== null && !server.isReadOnly;
     const headers = { 'Content-Type': 'text/plain; charset=utf-8', 'Cache-Control': 'no-store' };
-    reply(response, isReady ? 200 : 503, headers, `${server?.mode ?? 'not serving'}\n`);
+    reply(response, isReady ? 200 : 503, headers, `${server?.chain.mode ?? 'not serving'}\n`);
   }
 
   /** Behind a proxy, every request has the proxy's address, which an `ip` ACL on the root may match. */

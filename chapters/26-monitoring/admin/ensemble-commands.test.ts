@@ -91,7 +91,7 @@ test.each([
 ])('the %s that serves an observer lists it, and orst resets its statistics', async (mode, peer) => {
   const zoo = await ensemble({ peer });
   const master = zoo.member(Number((await send(zoo.member(4), 'leader')).leader_id));
-  expect(master.peer?.server?.mode).toBe(mode);
+  expect(master.peer?.server?.chain.mode).toBe(mode);
   const atLeastTwo = expect.toSatisfy((count: number) => count >= 2);
   const identity = {
     sid: 4,

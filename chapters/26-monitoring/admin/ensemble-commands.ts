@@ -36,21 +36,24 @@ export function ensembleCommands(member: QuorumPeerView): readonly AdminCommand[
       ...command(['zabstate'], (server) => zabState(server, member)),
       runWhenNotServing: () => ({ fields: EMPTY_ZAB_STATE }),
     },
-    command(['observers', 'obsr'], ({ report, tree }) => {
+    command(['observers', 'obsr'], ({ chain: { report }, tree }) => {
       const observers = report?.observers ?? [];
       return {
         synced_observers: observers.length,
         observers: observers.map((observer) => observerFields(observer, tree.lastProcessedZxid)),
       };
     }),
-    command(['observer_connection_stat_reset', 'orst'], ({ report }) => {
+    command(['observer_connection_stat_reset', 'orst'], ({ chain: { report } }) => {
       for (const observer of report?.observers ?? []) observer.resetStats();
       return {};
     }),
   ];
 }
 
-function leader({ mode, report }: MonitoredServer, { verifier, currentVote }: QuorumPeerView): CommandResponse {
+function leader(
+  { chain: { mode, report } }: MonitoredServer,
+  { verifier, currentVote }: QuorumPeerView,
+): CommandResponse {
   if (!verifier || !currentVote) return { fields: { error: 'server is not initialized' } };
   // An observer reports the server that it syncs from, which may be a follower (its observer master).
   const id = serverId(BigInt(report?.metrics?.get('observer_master_id') ?? currentVote.leader));
@@ -70,7 +73,7 @@ function votingView(server: MonitoredServer, { verifier, currentVote }: QuorumPe
 }
 
 /** The address from the `clientPort` and `clientPortAddress` keys. */
-const staticClientAddress = ({ config, clientPort: port }: MonitoredServer): Address | null =>
+const staticClientAddress = ({ config, cnxns: { port } }: MonitoredServer): Address | null =>
   port === NO_PORT ? null : { host: config.clientPortAddress || '0.0.0.0', port };
 
 const voterFields = ({ addresses, clientAddress, role }: QuorumServer): Fields => ({
@@ -82,7 +85,8 @@ const voterFields = ({ addresses, clientAddress, role }: QuorumServer): Fields =
 
 function zabState(server: MonitoredServer, { verifier, currentVote }: QuorumPeerView): Fields {
   if (!verifier || !currentVote) return EMPTY_ZAB_STATE;
-  const { mode, tree } = server;
+  const { tree } = server;
+  const { mode } = server.chain;
   const id = serverId(server.serverId);
   // A server that a reconfiguration has removed has no entry.
   const { addresses = [], clientAddress } = verifier.allMembers.get(id) ?? {};

@@ -71,10 +71,11 @@ export function snapshotCommands(settings: Settings, clock: Clock, restorable: R
 function countingFailures(command: 'snapshot' | 'restore', run: AdminCommand['run']): AdminCommand['run'] {
   return async (server, request) => {
     const failures = server.stats.backupFailures[command];
-    const startMs = server.clock.monotonicMs();
+    const startMs = server.world.clock.monotonicMs();
     try {
       const response = await run(server, request);
-      if (command === 'restore' && !response.error) server.stats.restoreTimes.add(server.clock.monotonicMs() - startMs);
+      if (command === 'restore' && !response.error)
+        server.stats.restoreTimes.add(server.world.clock.monotonicMs() - startMs);
       if (response.status === 429) failures.rateLimited++;
       if (response.status === 500) failures.error++;
       return response;

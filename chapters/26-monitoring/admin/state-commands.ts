@@ -106,7 +106,11 @@ function setTraceMask(mask: TraceMask, text: string | null): Fields {
 function monitor({ server, metrics: peerMetrics }: MetricsSource, process: ProcessView): Fields {
   const processMetrics = process.metrics?.();
   const all = server
-    ? [['server_state', server.mode] as const, ...(server.report?.metrics ?? []), ...metrics(server, processMetrics)]
+    ? [
+        ['server_state', server.chain.mode] as const,
+        ...(server.chain.report?.metrics ?? []),
+        ...metrics(server, processMetrics),
+      ]
     : [...(processMetrics ?? []), ...(peerMetrics ? memberMetrics(peerMetrics) : [])];
   return { version: FULL_VERSION, ...Object.fromEntries(all.map(toNumericEntry)) };
 }
@@ -121,7 +125,8 @@ const parseNumber = (text: string): Decimal | bigint => (text.includes('.') ? ne
 
 async function serverStats(server: MonitoredServer): Promise<Fields> {
   const { dataBytes, logBytes } = await directorySizes(server);
-  const { stats, tree, world, mode, outstanding } = server;
+  const { stats, tree, world, outstanding } = server;
+  const { mode } = server.chain;
   const { min, average, max } = stats.latencies;
   const clientResponse = {
     last_buffer_size: stats.lastResponseBytes,
@@ -147,7 +152,7 @@ async function serverStats(server: MonitoredServer): Promise<Fields> {
       log_dir_size: logBytes,
       last_processed_zxid: tree.lastProcessedZxid,
       server_state: mode,
-      num_alive_client_connections: server.connections.length,
+      num_alive_client_connections: server.cnxns.connections.length,
       uptime: Math.floor(world.clock.monotonicMs() - server.startedMs),
       provider_null: false,
     },
@@ -157,7 +162,7 @@ async function serverStats(server: MonitoredServer): Promise<Fields> {
   };
 }
 
-const proposalStats = ({ report }: MonitoredServer): Fields => ({
+const proposalStats = ({ chain: { report } }: MonitoredServer): Fields => ({
   last_buffer_size: report?.metrics?.get('last_proposal_size'),
   min_buffer_size: report?.metrics?.get('min_proposal_size'),
   max_buffer_size: report?.metrics?.get('max_proposal_size'),
@@ -173,7 +178,7 @@ async function lastSnapshot({ config, database }: MonitoredServer, process: Proc
   };
 }
 
-function configuration({ config, clientPort, mode, serverId }: MonitoredServer): Fields {
+function configuration({ config, cnxns: { port: clientPort }, chain: { mode }, serverId }: MonitoredServer): Fields {
   const { data, log } = dataDirs(config);
   return {
     client_port: clientPort,
@@ -190,11 +195,11 @@ function configuration({ config, clientPort, mode, serverId }: MonitoredServer):
 
 /** Lists the connections to the secure client port separately. */
 function connections(server: MonitoredServer, describe: (connection: MonitoredConnection) => Fields): Fields {
-  const isSecure = ({ localPort }: MonitoredConnection): boolean => localPort === server.secureClientPort;
-  const plain = server.connections.filter((connection) => !isSecure(connection));
+  const isSecure = ({ localPort }: MonitoredConnection): boolean => localPort === server.cnxns.securePort;
+  const plain = server.cnxns.connections.filter((connection) => !isSecure(connection));
   return {
     connections: plain.map(describe),
-    secure_connections: server.connections.filter(isSecure).map(describe),
+    secure_connections: server.cnxns.connections.filter(isSecure).map(describe),
   };
 }
 
@@ -202,20 +207,21 @@ const briefConnectionFields = (connection: MonitoredConnection): Fields => ({
   remote_socket_address: formatJavaAddress(connection.remote),
   interest_ops: interestOps(connection),
   outstanding_requests: connection.outstanding,
-  packets_received: connection.packetsReceived,
-  packets_sent: connection.packetsSent,
+  packets_received: connection.stats.packetsReceived,
+  packets_sent: connection.stats.packetsSent,
 });
 
 function fullConnectionFields(connection: MonitoredConnection): Fields {
-  const { session, latencies } = connection;
+  const { session } = connection;
+  const { latencies } = connection.stats;
   return {
     ...briefConnectionFields(connection),
     session_id: session?.id ?? NO_SESSION,
-    last_operation: operationName(connection.lastOpcode),
-    established: Math.floor(connection.establishedMs),
+    last_operation: operationName(connection.stats.lastOpcode),
+    established: Math.floor(connection.stats.establishedMs),
     session_timeout: session?.timeoutMs ?? 0,
-    last_cxid: connection.lastXid ?? -1,
-    last_zxid: connection.lastZxid ?? -1n,
+    last_cxid: connection.stats.lastXid ?? -1,
+    last_zxid: connection.stats.lastZxid ?? -1n,
     last_response_time: Math.floor(latencies.lastReplyMs),
     last_latency: Math.floor(latencies.lastMs),
     min_latency: Math.floor(latencies.min),
@@ -224,7 +230,7 @@ function fullConnectionFields(connection: MonitoredConnection): Fields {
   };
 }
 
-function dump({ sessions, localSessions, tree, world: { clock } }: MonitoredServer): Fields {
+function dump({ chain: { sessions, localSessions }, tree, world: { clock } }: MonitoredServer): Fields {
   const originMs = clock.wallMs() - clock.monotonicMs();
   const buckets = [...(localSessions?.buckets() ?? []), ...sessions.buckets()].sort(([a], [b]) => a - b);
   const expiring = buckets.flatMap(([dueMs, due]) =>

@@ -4,6 +4,7 @@ import { DataTree } from '#01-data-model/data-tree.js';
 import { TreeWatches } from '#02-watch/watch-manager.js';
 import { sessionId, zxid } from '#06-network-protocol/ids.js';
 import { withDefaults } from '#07-standalone-startup/config/server-settings.js';
+import { CnxnStats } from '#07-standalone-startup/connection/cnxn-stats.js';
 import {
   type FourLetterWord,
   type MonitoredConnection,
@@ -12,7 +13,6 @@ import {
 } from '#07-standalone-startup/four-letter-words.js';
 import { FULL_VERSION } from '#07-standalone-startup/version.js';
 import { SessionTracker } from '#11-session-buckets/session-tracker.js';
-import { Latencies } from '#12-request-processors/stats/latencies.js';
 import { ServerStats } from '#12-request-processors/stats/server-stats.js';
 import { createFourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
 import { Summary } from '#runtime/summary.js';
@@ -31,20 +31,29 @@ import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js'
 
 const { world } = new Simulation({ seed: 1 }).machine('server');
 
+const cnxnsOf = (connections: MonitoredConnection[]): MonitoredServer['cnxns'] => ({
+  port: 2181,
+  securePort: -1,
+  connections,
+});
+
+const chainOf = (mode: MonitoredServer['chain']['mode']): MonitoredServer['chain'] => ({
+  mode,
+  sessions: new SessionTracker(world.clock, 3000, sessionId(1n), () => {}),
+});
+
 /** A fake server with empty state, plus the specified overrides. */
 function monitored(overrides: Partial<MonitoredServer> = {}): MonitoredServer {
   return {
     world,
     config: withDefaults({ dataDir: '/data', clientPort: 0 }),
-    clientPort: 2181,
-    secureClientPort: -1,
+    cnxns: cnxnsOf([]),
     serverId: 1n,
-    mode: 'standalone',
+    chain: chainOf('standalone'),
     isReadOnly: false,
     startedMs: 0,
     stats: new ServerStats(),
-    connections: [],
-    connectionThrottle: { dropProbability: 0 },
+    limits: { connectionThrottle: { dropProbability: 0 } },
     outstanding: 0,
     database: {
       commitTimes: new Summary(),
@@ -58,8 +67,6 @@ function monitored(overrides: Partial<MonitoredServer> = {}): MonitoredServer {
     },
     tree: DataTree.fresh({ extendedTypes: false }),
     watches: new TreeWatches(),
-    sessions: new SessionTracker(world.clock, 3000, sessionId(1n), () => {}),
-    localSessionCount: 0,
     ...overrides,
   };
 }
@@ -76,18 +83,11 @@ function connection(overrides: Partial<MonitoredConnection> = {}): MonitoredConn
   return {
     remote: { host: '10.0.0.1', port: 1000 },
     localPort: 2181,
-    establishedMs: 0,
     session: null,
-    packetsReceived: 5,
-    packetsSent: 4,
     outstanding: 1,
     isReading: true,
-    hasUnsentBytes: false,
-    lastOpcode: null,
-    lastXid: null,
-    lastZxid: null,
-    latencies: new Latencies(),
-    resetStats() {},
+    output: { unsentBytes: 0 },
+    stats: Object.assign(new CnxnStats(new ServerStats(), 0), { packetsReceived: 5, packetsSent: 4 }),
     process() {},
     ...overrides,
   };
@@ -112,7 +112,7 @@ describe('runFourLetterWord', () => {
   });
 
   test('accepts a table with additional commands', () => {
-    const mode: FourLetterWord = (server) => server?.mode ?? 'none';
+    const mode: FourLetterWord = (server) => server?.chain.mode ?? 'none';
     const words = new Map([...createFourLetterWords(), ['mode', mode]]);
     expect(runFourLetterWord(words, ['mode'], 'mode', monitored())).toBe('standalone');
     expect(runFourLetterWord(words, ['mode'], 'mode', null)).toBe('none');
@@ -144,9 +144,9 @@ describe('runFourLetterWord', () => {
     const connections = [
       connection(),
       connection({ remote: { host: '10.0.0.2', port: 2000 }, isReading: false }),
-      connection({ remote: { host: '::1', port: 3000 }, hasUnsentBytes: true }),
+      connection({ remote: { host: '::1', port: 3000 }, output: { unsentBytes: 1 } }),
     ];
-    expect(run('stat', { connections })).toBe(
+    expect(run('stat', { cnxns: cnxnsOf(connections) })).toBe(
       `Zookeeper version: ${FULL_VERSION}\nClients:\n` +
         ' /10.0.0.1:1000[1](queued=1,recved=5,sent=4)\n' +
         ' /10.0.0.2:2000[0](queued=1,recved=5,sent=4)\n' +
@@ -160,7 +160,7 @@ describe('runFourLetterWord', () => {
       configuration: ['initLimit=10', 'membership: ', 'server.1=a:2888:3888:participant'],
       metrics: new Map([['synced_followers', 2]]),
     };
-    const leader = { mode: 'leader', serverId: 3n, report };
+    const leader = { chain: { ...chainOf('leader'), report }, serverId: 3n };
     for (const word of ['srvr', 'stat']) {
       expect(run(word, leader)).toMatch(/\nMode: leader\nNode count: 5\nProposal sizes last\/min\/max: 48\/32\/129\n$/);
     }
@@ -173,7 +173,7 @@ describe('runFourLetterWord', () => {
 
   test('isro and srvr report read-only mode', () => {
     expect(run('isro', { isReadOnly: true })).toBe('ro');
-    expect(run('srvr', { isReadOnly: true, mode: 'read-only' })).toMatch(
+    expect(run('srvr', { isReadOnly: true, chain: chainOf('read-only') })).toMatch(
       /^.*\nREAD-ONLY mode; serving only read-only clients\nLatency/,
     );
   });
@@ -213,7 +213,7 @@ describe('runFourLetterWord', () => {
   });
 
   test('dump has Java’s IPv6 addresses and the local time', () => {
-    const server = monitored({ connections: [connection({ remote: { host: 'fd00::1', port: 1000 } })] });
+    const server = monitored({ cnxns: cnxnsOf([connection({ remote: { host: 'fd00::1', port: 1000 } })]) });
     const dump = createFourLetterWords({ timeZone: () => 'Pacific/Honolulu' }).get('dump');
     expect(dump?.(server)).toMatch(/ HST \d{4}:\n\tip: \/\[fd00:0:0:0:0:0:0:1\]:1000 /);
   });

@@ -83,21 +83,21 @@ function environment({ environment: entries }: ProcessView): string {
 function formatMntr(server: MonitoredServer, process: ProcessView): string {
   const all = [
     ['version', FULL_VERSION],
-    ['server_state', server.mode],
-    ...(server.report?.metrics ?? []),
+    ['server_state', server.chain.mode],
+    ...(server.chain.report?.metrics ?? []),
     ...metrics(server, process.metrics?.()),
   ];
   return joinLines(all.map(([name, value]) => `zk_${printable(String(name))}\t${value}`));
 }
 
 export function resetConnectionStats(server: MonitoredServer): string {
-  for (const connection of server.connections) connection.resetStats();
+  for (const connection of server.cnxns.connections) connection.stats.reset();
   return 'Connection stats reset.\n';
 }
 
 /** Unlike the admin command, the four-letter word also resets the leader's proposal sizes. */
 function resetServerAndRoleStats(server: MonitoredServer): string {
-  server.report?.resetStatistics?.();
+  server.chain.report?.resetStatistics?.();
   return resetServerStats(server);
 }
 

@@ -10,34 +10,34 @@ import type { MonitoredConnection, MonitoredServer } from '#07-standalone-startu
 import type { Session } from '#11-session-buckets/session-tracker.js';
 import { formatJavaAddress, joinLines } from '#26-monitoring/text-format.js';
 
-export function connections({ connections: all }: MonitoredServer): string {
-  const texts = all.map((connection) => {
+export function connections({ cnxns }: MonitoredServer): string {
+  const texts = cnxns.connections.map((connection) => {
     const { session } = connection;
     return ` ${formatConnectionPrefix(connection)}${session === null ? '' : `,${formatSessionInfo(connection, session)}`})`;
   });
   return joinLines([...texts, '']);
 }
 
-export function formatBriefConnections({ connections: all }: MonitoredServer): string {
-  return joinLines([...all.map((connection) => ` ${formatConnectionPrefix(connection)})`), '']);
+export function formatBriefConnections({ cnxns }: MonitoredServer): string {
+  return joinLines([...cnxns.connections.map((connection) => ` ${formatConnectionPrefix(connection)})`), '']);
 }
 
 function formatConnectionPrefix(connection: MonitoredConnection): string {
-  const { remote, outstanding, packetsReceived, packetsSent } = connection;
-  const counts = `queued=${outstanding},recved=${packetsReceived},sent=${packetsSent}`;
+  const { remote, outstanding, stats } = connection;
+  const counts = `queued=${outstanding},recved=${stats.packetsReceived},sent=${stats.packetsSent}`;
   return `/${formatJavaAddress(remote)}[${interestOps(connection)}](${counts}`;
 }
 
 /** The interest set of a Java `SelectionKey`: 1 is OP_READ, and 4 is OP_WRITE. */
-export const interestOps = ({ isReading, hasUnsentBytes }: MonitoredConnection): number =>
-  (isReading ? 1 : 0) | (hasUnsentBytes ? 4 : 0);
+export const interestOps = ({ isReading, output }: MonitoredConnection): number =>
+  (isReading ? 1 : 0) | (output.unsentBytes > 0 ? 4 : 0);
 
 function formatSessionInfo(connection: MonitoredConnection, { id, timeoutMs }: Session): string {
-  const { lastOpcode, lastXid, lastZxid, latencies } = connection;
+  const { lastOpcode, lastXid, lastZxid, latencies } = connection.stats;
   return [
     `sid=0x${hex(id)}`,
     `lop=${operationName(lastOpcode)}`,
-    `est=${Math.floor(connection.establishedMs)}`,
+    `est=${Math.floor(connection.stats.establishedMs)}`,
     `to=${timeoutMs}`,
     ...(lastXid === null ? [] : [`lcxid=0x${lastXid.toString(16)}`]),
     `lzxid=0x${hex(lastZxid ?? -1n)}`,

@@ -15,9 +15,7 @@ type ExpirySets = readonly (readonly [dueMs: number, lines: readonly string[]])[
 
 export function formatDump(server: MonitoredServer, timeZone = 'UTC'): string {
   const {
-    sessions,
-    localSessions,
-    mode,
+    chain: { sessions, localSessions, mode },
     world: { clock },
   } = server;
   const formatDate = (dueMs: number): string => formatJavaDate(clock.wallMs() + dueMs - clock.monotonicMs(), timeZone);
@@ -44,7 +42,7 @@ function formatExpirySets(label: string, sets: ExpirySets, formatDate: (dueMs: n
   return joinLines([`${label} Sets (${sets.length})/(${count}):`, ...texts]);
 }
 
-const sessionSets = (sessions: MonitoredServer['sessions']): ExpirySets =>
+const sessionSets = (sessions: MonitoredServer['chain']['sessions']): ExpirySets =>
   sessions.buckets().map(([dueMs, due]) => [dueMs, [...due].map(({ id }) => `0x${hex(id)}`)]);
 
 /** @apache server.quorum.LearnerSessionTracker#dumpSessions */
@@ -57,8 +55,8 @@ function formatSessionTimeouts({ database }: MonitoredServer): string {
 }
 
 /** A connection expires when it has been idle for its session's timeout, or for the sessionless connection timeout. */
-function connectionSets({ connections, config, world: { clock } }: MonitoredServer): ExpirySets {
-  const entries = connections.map(({ remote, session, establishedMs, latencies }) => {
+function connectionSets({ cnxns: { connections }, config, world: { clock } }: MonitoredServer): ExpirySets {
+  const entries = connections.map(({ remote, session, stats: { establishedMs, latencies } }) => {
     const activeMs = Math.max(latencies.lastReplyMs, establishedMs - clock.wallMs() + clock.monotonicMs());
     const dueMs = activeMs + (session?.timeoutMs ?? config.sessionlessConnectionTimeoutMs);
     const line = `ip: /${formatJavaAddress(remote)} sessionId: 0x${hex(session?.id ?? NO_SESSION)}`;

@@ -17,7 +17,8 @@ import { printable } from '#runtime/printable.js';
  * @apache server.command.StatCommand
  */
 export function formatServerStats(server: MonitoredServer, { withClients = false } = {}): string {
-  const { stats, connections, outstanding, tree, mode, report } = server;
+  const { stats, cnxns, outstanding, tree } = server;
+  const { mode, report } = server.chain;
   const { min, average, max } = stats.latencies;
   return (
     joinLines([`Zookeeper version: ${FULL_VERSION}`]) +
@@ -27,7 +28,7 @@ export function formatServerStats(server: MonitoredServer, { withClients = false
       `Latency min/avg/max: ${Math.floor(min)}/${formatDecimal(average)}/${Math.ceil(max)}`,
       `Received: ${stats.packetsReceived}`,
       `Sent: ${stats.packetsSent}`,
-      `Connections: ${connections.length}`,
+      `Connections: ${cnxns.connections.length}`,
       `Outstanding: ${outstanding}`,
       `Zxid: 0x${hex(tree.lastProcessedZxid)}`,
       `Mode: ${mode}`,
@@ -39,7 +40,9 @@ export function formatServerStats(server: MonitoredServer, { withClients = false
 
 /** @apache server.ZooKeeperServer#dumpConf */
 export async function formatConfiguration(server: MonitoredServer): Promise<string> {
-  const { config, clientPort, secureClientPort, mode, report } = server;
+  const { config } = server;
+  const { port: clientPort, securePort: secureClientPort } = server.cnxns;
+  const { mode, report } = server.chain;
   const { data, log } = dataDirs(config);
   const { dataBytes, logBytes } = await directorySizes(server);
   // A standalone server reports ID 0, although its session IDs use server ID 1.

@@ -30,7 +30,7 @@ export function formatWatchesBySession(server: MonitoredServer): string {
 /** Yields a pair for every data watch. */
 export function* watches({
   watches: { data },
-  connections,
+  cnxns: { connections },
 }: MonitoredServer): Iterable<[path: string, session: SessionId]> {
   const sessionOf = new Map<Watcher, SessionId>(connections.map((each) => [each, each.session?.id ?? NO_SESSION]));
   for (const [path, watchers] of data.entries?.() ?? []) {

@@ -28,7 +28,7 @@ export function formatPrometheus(
   );
   if (server === null) return [...(metrics ? memberFamilies(metrics) : []), ...families].join('');
   // Prometheus accepts only numbers, so values such as the peer state are omitted.
-  const numericGauges = [...gauges(server), ...(server.report?.metrics ?? [])].filter(
+  const numericGauges = [...gauges(server), ...(server.chain.report?.metrics ?? [])].filter(
     ([, value]) => !Number.isNaN(Number(value)),
   );
   return [

@@ -48,7 +48,7 @@ function describeProcess(): string[] {
 
 function describeServer({ server, state }: ReportedServer): string[] {
   if (server === null) return [`Not serving clients: ${state ?? 'stopped'}`];
-  return [...formatServerStats(server).trimEnd().split('\n'), `Sessions: ${server.sessions.count}`];
+  return [...formatServerStats(server).trimEnd().split('\n'), `Sessions: ${server.chain.sessions.count}`];
 }
 
 const mebibytes = (bytes: number): string => `${Math.round(bytes / 0x10_0000)} MiB`;

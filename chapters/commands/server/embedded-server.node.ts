@@ -12,6 +12,7 @@ import { createFourLetterWords } from '#26-monitoring/four-letter-words/command-
 import { processView } from '#26-monitoring/process-view.node.js';
 import { startMetricsServer } from '#26-monitoring/prometheus/metrics-server.node.js';
 import { startWithDataDirLock } from '#commands/server/data-dir-lock.node.js';
+import { sessionIdsOf } from '#commands/server/session-ids.js';
 import type { ServerStatus } from '#commands/server/status.js';
 import { isWildcard } from '#runtime/network-error.js';
 import { markServerClosed, markServerStarted } from '#runtime/node/closed-servers.node.js';
@@ -88,7 +89,7 @@ export class EmbeddedServer {
   }
 
   dropClients(): void {
-    for (const cnxn of this.running?.server.server?.connections ?? []) cnxn.close();
+    for (const cnxn of this.running?.server.server?.cnxns.connections ?? []) cnxn.close();
   }
 
   isolate(): Promise<void> {
@@ -110,8 +111,8 @@ export class EmbeddedServer {
     return this.enqueueTransition(async () => {
       const server = this.running?.server.server;
       if (!server) throw new Error('cannot expire a session: the server is down');
-      server.expireSession(id);
-      return !server.sessionIds.includes(id);
+      server.chain.expireSession?.(id);
+      return !sessionIdsOf(server).includes(id);
     });
   }
 
@@ -121,8 +122,8 @@ export class EmbeddedServer {
       return {
         state: server ? 'standalone' : 'down',
         isPartitioned: this.running?.networks.some(({ isPartitioned }) => isPartitioned) ?? false,
-        connections: server?.connections.length ?? 0,
-        sessionIds: server?.sessionIds ?? [],
+        connections: server?.cnxns.connections.length ?? 0,
+        sessionIds: server ? sessionIdsOf(server) : [],
       };
     });
   }

@@ -138,7 +138,8 @@ function parseReplies(bytes: Buffer): ParsedReply[] {
 const isText = (bytes: Buffer): boolean => bytes.length > 0 && (bytes[0] as number) >= 0x20;
 
 function assertNoLeaks(server: ZooKeeperServer): void {
-  const { connections, outstanding, watches } = server;
+  const { outstanding, watches } = server;
+  const { connections } = server.cnxns;
   const remaining = { connections: connections.length, outstanding, watchers: watches.data.watcherCount };
   if (remaining.connections !== 1 || remaining.outstanding !== 0 || remaining.watchers !== 0) {
     throw new Error(`resources leaked after the connection closed: ${JSON.stringify(remaining)}`);

@@ -23,6 +23,7 @@ import { startMetricsServer } from '#26-monitoring/prometheus/metrics-server.nod
 import { startWithDataDirLock } from '#commands/server/data-dir-lock.node.js';
 import { reportOnSignal } from '#commands/server/diagnostic-signal.node.js';
 import { createMemberRoles } from '#commands/server/ensemble/member-roles.js';
+import { sessionIdsOf } from '#commands/server/session-ids.js';
 import { absolutePath } from '#runtime/node/real-disk.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
 import { PartitionableNetwork } from '#runtime/partitionable-network.js';
@@ -84,9 +85,9 @@ async function runMember(path: string): Promise<void> {
     if (command === 'heal') network.heal();
     else if (command === 'partition') network.partition();
     else if (command === 'drop clients') peer.dropClients();
-    else if (command !== 'report') peer.server?.expireSession(command.expire);
+    else if (command !== 'report') peer.server?.chain.expireSession?.(command.expire);
     commandCount++;
-    report(peer.server?.sessionIds ?? []);
+    report(peer.server ? sessionIdsOf(peer.server) : []);
   });
   const failure = await Promise.race([stopSignal, peer.failed]);
   if (failure !== null) throw failure;

@@ -284,5 +284,5 @@ test("a leader's report lists its observers as soon as they serve, which lab 19 
   const zoo = new SimulatedEnsemble({ seed: 1, observers: 1 });
   await zoo.settle(zoo.startAll());
   await zoo.simulation.runUntil(() => zoo.members.every(({ peer }) => peer?.report.isServing));
-  expect(zoo.leader?.peer?.server?.report?.observers?.map(({ id }) => id)).toEqual([4n]);
+  expect(zoo.leader?.peer?.server?.chain.report?.observers?.map(({ id }) => id)).toEqual([4n]);
 });

@@ -137,7 +137,7 @@ test('replies share the data of a node that grew while the reads waited', async 
   setup.slow.send('getData', ...repeated(400, { path: '/', watch: false }));
   // Copies of 400 MB would exceed the backlog limit, and the server would close the connection.
   expect(await readsWhilePaused(setup)).toBe(400);
-  expect(setup.server.connections.length).toBe(2);
+  expect(setup.server.cnxns.connections.length).toBe(2);
 });
 
 test('small reads between writes do not slow a pipeline down', async () => {
@@ -174,6 +174,6 @@ test('the server closes connections whose unread watch events together exceed th
   await simulation.runFor(100);
   // 7 MB for each watcher, 210 MB in all.
   for (let i = 0; i < 14; i++) await simulation.settle(other.setData(path, 'x'));
-  expect(server.connections.length).toBeLessThan(30);
-  expect(server.connections.length).toBeGreaterThan(20);
+  expect(server.cnxns.connections.length).toBeLessThan(30);
+  expect(server.cnxns.connections.length).toBeGreaterThan(20);
 });

@@ -61,7 +61,7 @@ describe('when connections break', () => {
     const stat = await zoo.settle(retryOnConnectionLoss(() => alice.exists('/alive')));
     expect(stat).toMatchObject({ ephemeralOwner: sessionId });
     expect([alice.sessionId, alice.state]).toEqual([sessionId, 'SyncConnected']);
-    expect(zoo.server?.connections).toHaveLength(1);
+    expect(zoo.server?.cnxns.connections).toHaveLength(1);
   });
 
   test('a write that got no reply may have been applied', async () => {

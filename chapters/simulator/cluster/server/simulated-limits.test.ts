@@ -151,7 +151,7 @@ describe('globalOutstandingLimit', () => {
         client.send('create', ...numbers(20).map((n) => createRequest(`/${i}-${round}-${n}`)));
       }
       await zoo.simulation.runFor(1);
-      paused += zoo.server?.connections.filter(({ isReading }) => !isReading).length ?? 0;
+      paused += zoo.server?.cnxns.connections.filter(({ isReading }) => !isReading).length ?? 0;
     }
     await zoo.simulation.runUntil(() => clients.every(({ replies }) => replies.length === 200));
     expect(paused).toBeGreaterThan(3);
@@ -272,7 +272,7 @@ test('thousands of sessions that expire at once are closed in batches', async ()
   });
   await zoo.simulation.runUntil(() => zoo.server?.tree.require('/').childCount === 1);
   expect(syncs).toBeGreaterThan(2);
-  expect(zoo.server?.connections).toEqual([]);
+  expect(zoo.server?.cnxns.connections).toEqual([]);
 });
 
 test('a session expires on time, however busy the server is', async () => {
@@ -329,7 +329,7 @@ describe('a connection', () => {
     expect([mute.isClosed, slow.isClosed]).toEqual([false, false]);
     await zoo.simulation.runFor(20);
     expect([mute.isClosed, slow.isClosed]).toEqual([true, true]);
-    expect(zoo.server?.connections).toEqual([]);
+    expect(zoo.server?.cnxns.connections).toEqual([]);
     proves('SE-22', 'CF-44');
   });
 
@@ -340,9 +340,9 @@ describe('a connection', () => {
     mute.send('getData', { path: '/large', watch: false });
     mute.send('closeSession', null);
     await zoo.simulation.runFor(2900);
-    expect(zoo.server?.connections).toHaveLength(2);
+    expect(zoo.server?.cnxns.connections).toHaveLength(2);
     await zoo.simulation.runFor(200);
-    expect(zoo.server?.connections).toHaveLength(1);
+    expect(zoo.server?.cnxns.connections).toHaveLength(1);
     proves('SE-22');
   });
 

@@ -276,7 +276,7 @@ describe('a simulated server', () => {
     expect(zoo.failure?.message).toContain('cannot sync directory /');
     expect(zoo.server).toBeNull();
     await zoo.settle(zoo.start());
-    expect([zoo.server?.mode, zoo.failure]).toEqual(['standalone', null]);
+    expect([zoo.server?.chain.mode, zoo.failure]).toEqual(['standalone', null]);
   });
 
   test('can crash during startup', async () => {
@@ -315,7 +315,7 @@ describe('a simulated server', () => {
     zoo.simulation.machine('alice').restart();
     const again = await connected(zoo, 'alice');
     expect(await zoo.settle(again.create('/a'))).toBe('/a');
-    expect(zoo.server?.connections).toHaveLength(1);
+    expect(zoo.server?.cnxns.connections).toHaveLength(1);
   });
 
   test('measures request latency: a write waits for the disk, and reads do not', async () => {

@@ -153,7 +153,7 @@ describe('a wall clock that jumps', () => {
     expect(new Set(ids).size).toBe(9);
     // Every session is still alive and has its own connection.
     await zoo.simulation.runFor(TIMEOUT_MS);
-    expect(zoo.server?.connections).toHaveLength(9);
+    expect(zoo.server?.cnxns.connections).toHaveLength(9);
   });
 });
 

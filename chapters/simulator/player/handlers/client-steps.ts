@@ -33,7 +33,7 @@ export const OPERATION_HANDLERS: Readonly<Record<string, HandlerSymbol>> = {
   checkWatches: 'checkWatches.writeReply',
   removeWatches: 'removeWatches.writeReply',
   ping: 'SessionTracker.touch',
-  auth: 'ZooKeeperServer.authenticate',
+  auth: 'CnxnAuth.authenticate',
 };
 
 export function clientStep(entry: PacketEntry, entries: readonly EnsembleEntry[], isEnsemble: boolean): Step {

@@ -9,12 +9,12 @@
 const TABLE = {
   '02-watch/set-watches.ts': { setWatches: 'DataTree.setWatches' },
   '02-watch/watch-manager.ts': { 'WatchManager.trigger': 'WatchManager.triggerWatch' },
+  '07-standalone-startup/connection/cnxn-auth.ts': { 'CnxnAuth.authenticate': 'ZooKeeperServer.processPacket' },
   '07-standalone-startup/server-cnxn.ts': {
     'ServerCnxn.handleConnectRequest': 'NIOServerCnxn.readConnectRequest',
   },
   '07-standalone-startup/standalone-server.ts': { 'StandaloneServer.start': 'ZooKeeperServerMain.runFromConfig' },
   '07-standalone-startup/zookeeper-server.ts': {
-    'ZooKeeperServer.authenticate': 'ZooKeeperServer.processPacket',
     'ZooKeeperServer.submit': 'ZooKeeperServer.processPacket',
   },
   '08-cluster-startup/peer-state-machine.ts': {

@@ -47,12 +47,12 @@ export class ServerViewer {
   private readonly clientBySession = new Map<bigint, string>();
 
   view(server: ZooKeeperServer): ServerView {
-    const clients = server.connections.flatMap(({ session, remote }) => {
+    const clients = server.cnxns.connections.flatMap(({ session, remote }) => {
       if (session === null) return [];
       this.clientBySession.set(session.id, remote.host);
       return [remote.host];
     });
-    const expiresSessions = server.mode === 'standalone' || server.mode === 'leader';
+    const expiresSessions = server.chain.mode === 'standalone' || server.chain.mode === 'leader';
     return {
       znodes: this.viewZnodes(server),
       watches: viewWatches(server),
@@ -73,7 +73,7 @@ export class ServerViewer {
       }));
   }
 
-  private viewExpiry({ sessions, clock, config: { tickTimeMs } }: ZooKeeperServer): ExpiryView {
+  private viewExpiry({ chain: { sessions }, world: { clock }, config: { tickTimeMs } }: ZooKeeperServer): ExpiryView {
     const nowMs = clock.monotonicMs();
     return {
       tickTimeMs,
@@ -90,7 +90,7 @@ export class ServerViewer {
   }
 }
 
-function viewWatches({ watches, connections }: ZooKeeperServer): WatchView[] {
+function viewWatches({ watches, cnxns: { connections } }: ZooKeeperServer): WatchView[] {
   const list = (manager: MonitoredWatches['data'], mode: number, kind: WatchView['kind']): WatchView[] =>
     [...(manager.entries?.() ?? [])].flatMap(([path, watchers]) =>
       connections

@@ -1,0 +1,72 @@
+/**
+ * Decides when the server stops reading from one connection. Apache's server counts outstanding requests; only Zoowalk
+ * also counts the bytes of requests and replies.
+ *
+ * Invariant: no request is read while the unsent replies, plus the estimated replies to waiting reads, exceed
+ * `PAUSE_ABOVE_BYTES`.
+ *
+ * @apache server.ServerCnxn#incrOutstandingAndCheckThrottle
+ */
+import type { Connection } from '#00-introduction/world.js';
+import type { ClientLimits } from '#07-standalone-startup/back-pressure/client-limits.js';
+import { ReplyBudget } from '#07-standalone-startup/back-pressure/reply-budget.js';
+import type { RequestSender } from '#07-standalone-startup/back-pressure/request-budget.js';
+import type { RequestParser } from '#07-standalone-startup/back-pressure/request-parser.js';
+import { type CnxnOutput, PAUSE_ABOVE_BYTES } from '#07-standalone-startup/connection/cnxn-output.js';
+
+/** How much input is buffered for a slow reader before its socket is paused. */
+const MAX_BUFFERED_BYTES = 0x1_0000;
+
+interface ControlledCnxn extends RequestSender {
+  /** Its next frame must wait for the handshake or for authentication. */
+  readonly isSuspended: boolean;
+  readonly output: Pick<CnxnOutput, 'unsentBytes'>;
+}
+
+export class FlowControl {
+  isPaused = false;
+  readonly replyBudget = new ReplyBudget();
+  private readonly cnxn: ControlledCnxn;
+  private readonly connection: Connection;
+  private readonly parser: RequestParser;
+  private readonly limits: ClientLimits | null;
+
+  constructor(cnxn: ControlledCnxn, connection: Connection, parser: RequestParser, limits: ClientLimits | null) {
+    this.cnxn = cnxn;
+    this.connection = connection;
+    this.parser = parser;
+    this.limits = limits;
+  }
+
+  /** Whether waiting reads have reserved the remaining room for replies. */
+  get isFullyReserved(): boolean {
+    return this.replyBudget.reservedBytes > 0 && this.isFull;
+  }
+
+  /** @returns true if this call started a pause */
+  tryPause(): boolean {
+    const wasPaused = this.isPaused;
+    if (!wasPaused && !this.mustPause()) return false;
+    this.isPaused = true;
+    // Keep buffering a slow reader's input for a while without processing it, so that its pings keep the session alive.
+    if (!this.isFull || this.parser.bufferedBytes > MAX_BUFFERED_BYTES) this.connection.pause();
+    return !wasPaused;
+  }
+
+  /** @returns false if there is still a reason to pause */
+  tryResume(): boolean {
+    if (this.mustPause()) return false;
+    this.isPaused = false;
+    this.connection.resume();
+    return true;
+  }
+
+  private mustPause(): boolean {
+    if (this.cnxn.isSuspended || this.isFull || this.parser.isWaitingForRoom) return true;
+    return this.cnxn.outstanding > 0 && this.limits?.isOverloaded === true;
+  }
+
+  private get isFull(): boolean {
+    return this.cnxn.output.unsentBytes + this.replyBudget.reservedBytes > PAUSE_ABOVE_BYTES;
+  }
+}

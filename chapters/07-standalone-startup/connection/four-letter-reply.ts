@@ -1,0 +1,59 @@
+/** Answers a connection that starts with a four-letter word in place of a frame length. */
+import { Buffer } from 'node:buffer';
+import type { Connection, World } from '#00-introduction/world.js';
+import type { RequestParser } from '#07-standalone-startup/back-pressure/request-parser.js';
+import type { CnxnStats } from '#07-standalone-startup/connection/cnxn-stats.js';
+import type { FourLetterResponse } from '#07-standalone-startup/four-letter-words.js';
+
+const WORD_BYTES = 4;
+
+interface CommandServer {
+  readonly world: Pick<World, 'log'>;
+  executeFourLetterWord(word: string, argument?: Buffer): FourLetterResponse | null;
+}
+
+/**
+ * Sends the command's output and ends the connection.
+ *
+ * @returns false if there is no such command or it threw, in which case the caller must close the connection
+ * @apache server.NIOServerCnxn#checkFourLetterWord
+ */
+export function answerFourLetterWord(
+  server: CommandServer,
+  connection: Connection,
+  { frame, bufferedBytes }: RequestParser,
+  stats: CnxnStats,
+): boolean {
+  stats.countReceived(WORD_BYTES);
+  const word = frame.buffer.toString('latin1', 0, WORD_BYTES);
+  // If the parser has joined several chunks, only the start of its buffer is filled.
+  const argument = frame.buffer.subarray(WORD_BYTES, bufferedBytes || frame.buffer.length);
+  const response = tryExecute(server, word, argument);
+  if (response === null) return false;
+  const send = (text: string): void => {
+    connection.write(Buffer.from(text, 'utf8'));
+    stats.countSent();
+    connection.end();
+  };
+  if (typeof response === 'string') {
+    send(response);
+  } else {
+    // `echo conf | nc` half-closes the connection before the response is ready.
+    connection.allowHalfOpen?.();
+    response.then(send).catch((error) => {
+      server.world.log.warn(`four-letter word ${word} failed`, error);
+      connection.destroy();
+    });
+  }
+  return true;
+}
+
+/** A failing monitoring command must not bring down the server. */
+function tryExecute(server: CommandServer, word: string, argument: Buffer): FourLetterResponse | null {
+  try {
+    return server.executeFourLetterWord(word, argument);
+  } catch (error) {
+    server.world.log.warn(`four-letter word ${word} failed`, error);
+    return null;
+  }
+}
