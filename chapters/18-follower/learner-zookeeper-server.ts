@@ -70,7 +70,7 @@ export class LearnerZooKeeperServer {
   onBatchDone(): void {
     const { zkServer, log } = this;
     const { pendingTxns, reconfig } = this.upstream;
-    zkServer.requestBudget.isLogBehind = log.isBehind(pendingTxns.sizeBytes);
+    zkServer.limits.requestBudget.isLogBehind = log.isBehind(pendingTxns.sizeBytes);
     zkServer.onBatchDone();
     this.throwIfLogStalled();
     // After `onBatchDone`, so that the client that requested a reconfig gets its reply.

@@ -18,7 +18,7 @@ export class ProposalBacklog {
   }
 
   get isLogBehind(): boolean {
-    return this.zkServer.requestBudget.isLogBehind;
+    return this.zkServer.limits.requestBudget.isLogBehind;
   }
 
   /** Why this server's disk cannot keep up with the ensemble; null while it does. */
@@ -42,6 +42,6 @@ export class ProposalBacklog {
   onCommit(request: Request, txnBytes: number): void {
     this.outstandingBytes -= txnBytes;
     if (request.requester === null) this.forwardedBytes -= request.sizeBytes;
-    this.zkServer.requestBudget.isLogBehind = this.log.isBehind(this.outstandingBytes);
+    this.zkServer.limits.requestBudget.isLogBehind = this.log.isBehind(this.outstandingBytes);
   }
 }
