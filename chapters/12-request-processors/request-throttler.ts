@@ -106,7 +106,9 @@ export class RequestThrottler {
     const isTimedOut =
       maxWaitMs > 0 && clock.monotonicMs() - request.receivedMs > maxWaitMs && !request.operation.isNeverThrottled;
     if (isTimedOut) stats.throttledOps++;
-    this.dependencies.admit(isTimedOut ? { ...request, operation: throttledOp, record: null } : request);
+    this.dependencies.admit(
+      isTimedOut ? { ...request, operation: throttledOp, record: null, awaitsCommit: false } : request,
+    );
     return true;
   }
 
