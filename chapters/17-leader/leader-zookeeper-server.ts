@@ -48,7 +48,7 @@ export interface LeaderZooKeeperServerDependencies {
   readonly member: EnsembleMember;
   readonly epoch: bigint;
   readonly learners: LearnerSet;
-  readonly leadership: Leadership;
+  readonly leadership: Pick<Leadership, 'stepDown' | 'fail'>;
   /** The time up to which the learners have reported the activity of their clients. */
   readonly expiryHorizonMs: (nowMs: number) => number;
   readonly onCommit?: () => void;
@@ -144,13 +144,10 @@ export class LeaderZooKeeperServer {
     const { txn } = request;
     invariant('only-transactions-are-proposed', txn !== null);
     const proposal = { zxid: txn.header.zxid, bytes: encodeTransaction(txn), request };
-    this.backlog.onProposal(request, proposal.bytes.length);
-    if (!this.proposals.propose(proposal)) {
-      this.dependencies.leadership.stepDown(`epoch ${this.dependencies.epoch} has run out of zxids`);
-      return;
-    }
-    this.lastProposedZxid = proposal.zxid;
     this.stats.onProposal(proposal);
+    this.backlog.onProposal(request, proposal.bytes.length);
+    if (this.proposals.propose(proposal)) this.lastProposedZxid = proposal.zxid;
+    else this.dependencies.leadership.stepDown(`epoch ${this.dependencies.epoch} has run out of zxids`);
   }
 
   /** The leader acknowledges its own proposals like any follower, once they are durable. */

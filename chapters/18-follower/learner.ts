@@ -146,7 +146,7 @@ export class Learner implements Role {
     }
   }
 
-  /** A stalled disk, a lost connection and a protocol violation end only this role. Any other error is fatal. */
+  /** A stalled disk, a lost connection and a protocol violation are the ordinary ways for this role to end. */
   private logOrRethrow(error: unknown): void {
     const { connector, vote } = this;
     const { log } = this.member.world;

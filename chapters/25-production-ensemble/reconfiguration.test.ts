@@ -277,6 +277,24 @@ describe('a running ensemble', () => {
   });
 });
 
+test.each([
+  [4n, []],
+  [5n, [2n]],
+])('a leader hands over only to a follower that has logged the reconfiguration (ACK %s)', async (acked, expected) => {
+  const ensemble = await ReconfigurableEnsemble.start();
+  const { member } = ensemble.member(3).peer ?? expect.unreachable();
+  const designated: bigint[] = [];
+  const synced = [{ id: serverId(2n), isFollower: true, ackedZxid: zxid(0x1_0000_0000n + acked) }];
+  const change = new ReconfigCoordinator(
+    { ...member, designateLeader: (id) => designated.push(id) },
+    { synced },
+    () => {},
+  );
+  member.membership.propose(parseQuorum(`${line(1)}\n${line(2)}\nversion=100000005`, 'the proposal'));
+  change.onCommit(zxid(0x1_0000_0005n));
+  expect(designated).toEqual(expected);
+});
+
 describe('an ensemble that is partitioned during a reconfiguration', () => {
   test.each([
     ['the leaving servers', [1, 2]],

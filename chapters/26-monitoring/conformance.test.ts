@@ -46,7 +46,11 @@ describeServers('four-letter words', (server) => {
 
   test('EnsembleView parses the server’s srvr and mntr replies', async () => {
     const lines = `server.1=127.0.0.1:1:2;127.0.0.1:${running.port}\nserver.2=127.0.0.1:3:4;127.0.0.1:5`;
-    const viewer = { server: null, id: serverId(2n), verifier: parseQuorum(lines, 'the configuration') };
+    const viewer = {
+      server: null,
+      id: serverId(2n),
+      membership: { committed: parseQuorum(lines, 'the configuration') },
+    };
     const [member] = await new EnsembleView(realWorld(), viewer, { words: new Map(), clientPort: 5 }).members();
     expect(member).toMatchObject({ mode: 'standalone', unavailableReason: null, isQueried: true });
     expect(Object.fromEntries(member?.metrics ?? [])).toMatchObject({

@@ -9,18 +9,18 @@ import type { Address, World } from '#00-introduction/world.js';
 import type { FourLetterWords } from '#07-standalone-startup/four-letter-words.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import type { PeerRole, QuorumServer } from '#14-leader-election/quorum-server.js';
-import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
+import type { Membership } from '#25-production-ensemble/membership.js';
 import { sendFourLetterWord } from '#26-monitoring/four-letter-words/four-letter-word-client.js';
 import { formatAddress, isLoopback, isWildcard } from '#runtime/network-error.js';
 
-/** The server that collects the view. A standalone server has no `id` or `verifier`. */
+/** The server that collects the view. A standalone server has no `id` or `membership`. */
 export interface LocalMember {
   /** Null while the member is not serving clients. */
   readonly server: ZooKeeperServer | null;
   readonly id?: ServerId;
   /** The committed configuration. */
-  readonly verifier?: QuorumVerifier;
+  readonly membership?: Pick<Membership, 'committed'>;
 }
 
 export interface EnsembleViewSettings {
@@ -77,8 +77,8 @@ export class EnsembleView {
   }
 
   private async queryAll(): Promise<readonly MemberView[]> {
-    const { id, verifier } = this.localMember;
-    if (id === undefined || verifier === undefined) {
+    const { id, membership } = this.localMember;
+    if (id === undefined || membership === undefined) {
       const base = {
         id: null,
         displayAddress: '',
@@ -89,7 +89,7 @@ export class EnsembleView {
       } as const;
       return [{ ...base, ...this.localStatus() }];
     }
-    const servers = [...verifier.allMembers.values()].sort((one, other) => Number(one.id - other.id));
+    const servers = [...membership.committed.allMembers.values()].sort((one, other) => Number(one.id - other.id));
     const views = await Promise.all(servers.map((server) => this.queryMember(server, servers)));
     const leader = views.find(({ mode }) => mode === 'leader');
     const leaderZxid = leader && zxidOf(leader);

@@ -14,12 +14,12 @@ export const requestedAddress = ({ adminServerAddress: host, adminServerPort: po
 /** Unless it was requested, the admin server listens only on an interface that clients can reach already. */
 export function defaultAddress(
   config: ServerConfig,
-  { verifier }: QuorumPeerView,
+  { membership }: QuorumPeerView,
   port: number | null,
 ): Address | null {
   if (port === null || config.adminEnableServer === false) return null;
   // A quorum port may not be bound yet, and must stay free.
-  const addresses = [...(verifier?.allMembers.values() ?? [])].flatMap((member) => member.addresses);
+  const addresses = [...(membership?.committed.allMembers.values() ?? [])].flatMap((member) => member.addresses);
   if (addresses.some(({ quorum, election }) => quorum.port === port || election.port === port)) return null;
   const clientHost = config.clientPort === NO_PORT ? config.secureClientPortAddress : config.clientPortAddress;
   return { host: isWildcard(config.adminServerAddress) ? clientHost : config.adminServerAddress, port };

@@ -76,5 +76,6 @@ test('it listens on the clients’ interface, unless it is disabled or the ensem
   expect(defaultAddress(configWith({ adminServerAddress: '::1' }), {}, 8080)?.host).toBe('::1');
   expect(defaultAddress(configWith({ adminEnableServer: false }), {}, 8080)).toBeNull();
   await using zoo = await EnsembleUnderTest.plan([1]);
-  expect(defaultAddress(configWith({}), zoo, zoo.member(1).quorumPort)).toBeNull();
+  const peer = { membership: { committed: zoo.verifier } };
+  expect(defaultAddress(configWith({}), peer, zoo.member(1).quorumPort)).toBeNull();
 });

@@ -11,9 +11,9 @@ import { NO_PORT } from '#07-standalone-startup/config/server-config.js';
 import type { MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
 import type { LearnerStats } from '#12-request-processors/request-chain.js';
 import { formatAddress, type QuorumServer } from '#14-leader-election/quorum-server.js';
-import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { serverId } from '#14-leader-election/server-id.js';
 import type { Vote } from '#14-leader-election/vote.js';
+import type { Membership } from '#25-production-ensemble/membership.js';
 import { type AdminCommand, type CommandResponse, command, type Fields } from '#26-monitoring/admin/admin-command.js';
 import { formatJavaAddress } from '#26-monitoring/text-format.js';
 import { epochOf } from '#29-zab/epochs.js';
@@ -21,7 +21,7 @@ import { epochOf } from '#29-zab/epochs.js';
 /** Both fields are absent on a standalone server. */
 export interface QuorumPeerView {
   /** The committed configuration. */
-  readonly verifier?: QuorumVerifier;
+  readonly membership?: Pick<Membership, 'committed'>;
   /** The vote for the current leader. Null in the LOOKING state. */
   readonly currentVote?: Vote | null;
 }
@@ -52,17 +52,17 @@ export function ensembleCommands(member: QuorumPeerView): readonly AdminCommand[
 
 function leader(
   { chain: { mode, report } }: MonitoredServer,
-  { verifier, currentVote }: QuorumPeerView,
+  { membership, currentVote }: QuorumPeerView,
 ): CommandResponse {
-  if (!verifier || !currentVote) return { fields: { error: 'server is not initialized' } };
+  if (!membership || !currentVote) return { fields: { error: 'server is not initialized' } };
   // An observer reports the server that it syncs from, which may be a follower (its observer master).
   const id = serverId(BigInt(report?.metrics?.get('observer_master_id') ?? currentVote.leader));
-  const hosts = verifier.allMembers.get(id)?.addresses.map(({ quorum }) => quorum.host) ?? [];
+  const hosts = membership.committed.allMembers.get(id)?.addresses.map(({ quorum }) => quorum.host) ?? [];
   return { fields: { is_leader: mode === 'leader', leader_id: id, leader_ip: [...new Set(hosts)].join('|') } };
 }
 
-function votingView(server: MonitoredServer, { verifier, currentVote }: QuorumPeerView): Fields {
-  const voters = verifier && currentVote ? [...verifier.votingMembers.values()] : [];
+function votingView(server: MonitoredServer, { membership, currentVote }: QuorumPeerView): Fields {
+  const voters = membership && currentVote ? [...membership.committed.votingMembers.values()] : [];
   const describe = (voter: QuorumServer): Fields =>
     voterFields(
       voter.id === server.serverId
@@ -83,13 +83,13 @@ const voterFields = ({ addresses, clientAddress, role }: QuorumServer): Fields =
   learner_type: role,
 });
 
-function zabState(server: MonitoredServer, { verifier, currentVote }: QuorumPeerView): Fields {
-  if (!verifier || !currentVote) return EMPTY_ZAB_STATE;
+function zabState(server: MonitoredServer, { membership, currentVote }: QuorumPeerView): Fields {
+  if (!membership || !currentVote) return EMPTY_ZAB_STATE;
   const { tree } = server;
   const { mode } = server.chain;
   const id = serverId(server.serverId);
   // A server that a reconfiguration has removed has no entry.
-  const { addresses = [], clientAddress } = verifier.allMembers.get(id) ?? {};
+  const { addresses = [], clientAddress } = membership.committed.allMembers.get(id) ?? {};
   const client = clientAddress ?? staticClientAddress(server);
   return {
     myid: id,
@@ -97,7 +97,7 @@ function zabState(server: MonitoredServer, { verifier, currentVote }: QuorumPeer
     quorum_address: addressFields(addresses.map(({ quorum }) => quorum)),
     election_address: addressFields(addresses.map(({ election }) => election)),
     client_address: client && formatJavaAddress(client),
-    voting: verifier.votingMembers.has(id),
+    voting: membership.committed.votingMembers.has(id),
     last_zxid: `0x${hex(tree.lastProcessedZxid)}`,
     zab_epoch: epochOf(tree.lastProcessedZxid),
     zab_counter: BigInt.asUintN(32, tree.lastProcessedZxid),

@@ -140,7 +140,7 @@ export class LeaderRole implements Role {
       epoch,
       learners: this.createLearnerSet(),
       expiryHorizonMs: (nowMs) => nowMs,
-      leadership: this.leadership,
+      leadership: { stepDown: (reason) => this.stepDown(reason), fail: (error) => this.leadership.fail(error) },
       createProposals: (sink) => {
         this.proposals = new HostedProposals(member, sink, {
           onRequest: (txn) => events.dispatch(() => this.leader.onRequest(txn)),
