@@ -13,6 +13,7 @@ import { darkCodeTheme, lightCodeTheme } from './code-theme';
 import { frontMatterOf } from './front-matter';
 import api from './plugins/api';
 import labEditor from './plugins/lab-editor';
+import redirects from './plugins/redirects';
 import referencePages from './plugins/reference-pages';
 import remarkApiAnchors from './plugins/remark-api-anchors';
 import remarkChapterFooter from './plugins/remark-chapter-footer';
@@ -89,6 +90,7 @@ const config: Config = {
     labEditor,
     searchIndex,
     sources,
+    redirects,
     stepCode,
     webpack,
   ],

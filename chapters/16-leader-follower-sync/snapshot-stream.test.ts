@@ -4,7 +4,7 @@ import { DataTree } from '#01-data-model/data-tree.js';
 import { sessionId } from '#06-network-protocol/ids.js';
 import { receiveSnapshot, sendSnapshot } from '#16-leader-follower-sync/snapshot-stream.js';
 import { ChannelError } from '#29-zab/quorum-channel.js';
-import { applyTransaction, type TreeAndSessions } from '#32-storage/database.js';
+import { applyTransaction, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 import { type ChannelPair, createChannelPair } from '#testing/fixtures/channel-pair.js';
 import { describeTree } from '#testing/fixtures/model-tree.js';

@@ -16,8 +16,8 @@ import { type SessionId, sessionId, type Zxid } from '#06-network-protocol/ids.j
 import { fromSnapshotPath, TERMINATOR } from '#20-data-files/snapshot-format.js';
 import { writeAclTable, writeNode, writeSessions } from '#20-data-files/snapshot-writer.js';
 import { ChannelError, type QuorumChannel } from '#29-zab/quorum-channel.js';
-import type { TreeAndSessions } from '#32-storage/database.js';
 import { type TreeWriter, writeTree } from '#32-storage/snapshot-task.js';
+import type { TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 
 /** Marks the end of a stream. */
 export const SNAPSHOT_SIGNATURE = 'BenWasHere';

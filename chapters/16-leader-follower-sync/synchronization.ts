@@ -32,7 +32,8 @@ import type { QuorumChannel } from '#29-zab/quorum-channel.js';
 import { epochZxid, PacketType } from '#29-zab/quorum-packets.js';
 import { PendingTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
-import { applyTransaction, type Database, type TreeAndSessions } from '#32-storage/database.js';
+import type { Database } from '#32-storage/database.js';
+import { applyTransaction, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 
 // ------------------------------------------------------------------------------------------- the leader's side
 

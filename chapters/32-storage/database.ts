@@ -42,8 +42,6 @@ import { parentDirectory } from '#runtime/disk-path.js';
 import { SILENT_LOG } from '#runtime/silent-log.js';
 import { Summary } from '#runtime/summary.js';
 
-export { applyTransaction, type TreeAndSessions };
-
 export interface DatabaseSettings
   extends TxnLogSettings,
     SnapshotterSettings,

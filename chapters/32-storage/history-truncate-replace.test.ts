@@ -8,13 +8,8 @@ import { DataTree } from '#01-data-model/data-tree.js';
 import { sessionId, zxid } from '#06-network-protocol/ids.js';
 import { encodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
-import {
-  applyTransaction,
-  type Database,
-  type DatabaseSettings,
-  openDatabase,
-  type TreeAndSessions,
-} from '#32-storage/database.js';
+import { type Database, type DatabaseSettings, openDatabase } from '#32-storage/database.js';
+import { applyTransaction, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import { DATABASE_SETTINGS } from '#testing/fixtures/data-dir-fixture.js';

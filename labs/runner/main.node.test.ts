@@ -8,7 +8,7 @@ import { strFromU8, unzipSync } from 'fflate';
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { GradeResult } from './grading/result.js';
 import { readReleasedAnswers } from './migration/released-answers.node.js';
-import { releasedFileName } from './migration/rename-table.node.js';
+import { fileNamesOf } from './migration/releases.node.js';
 import { copyWorkspace, findLab, type Lab, loadLabs, projectRoot, type Workspace } from './project.node.js';
 import { isCurrentFilePassing } from './workspace/progress.node.js';
 
@@ -362,7 +362,7 @@ describe('a file that was written for a released starter', () => {
 
   beforeAll(async () => {
     renamedLab = findLab(await loadLabs(), '23');
-    releasedName = releasedFileName(renamedLab);
+    releasedName = fileNamesOf(renamedLab).at(-1) as string;
     released = `\ufeff// My notes.\n${readReleasedAnswers(renamedLab)[0]?.text}`.replaceAll('\n', '\r\n');
   });
 

@@ -8,24 +8,32 @@ import { chapterUrl, labEditorUrl, labUrl, project } from '../book';
 import type { LabProgram, Modules } from '../src/lab/runtime/library';
 import { ModuleLoader } from '../src/lab/runtime/module-loader';
 import { compileLibrary, type Library } from './lab-library';
+import { bundleCompiler, renameIndex } from './lab-migration';
 import { type ScenarioFlag, scenarioFlagOf } from './remark-simulations';
+import { namesVersion } from './renames';
 
 export interface LabData extends LabProgram {
   readonly starter: string;
+  readonly reference: string;
+  /** Work that was saved with another version may use names that have changed since. */
+  readonly namesVersion: string;
   readonly taskHref: string;
   readonly chapterHref: string;
   readonly simulations: readonly { readonly scenario: string; readonly flag: ScenarioFlag | null }[];
 }
 
 const NAME = 'zoowalk-lab-editor';
-const LIBRARY_FILE = 'lab-library.json';
+/** The data that is downloaded on demand. Code gets the URL of NAME.json from the alias `@NAME`. */
+const DOWNLOADS = ['lab-library', 'lab-renames', 'lab-compiler'];
 
 export default function labEditor({ generatedFilesDir }: LoadContext): Plugin {
   return {
     name: NAME,
     async contentLoaded({ actions: { addRoute, createData } }) {
       const library = await compileLibrary();
-      await createData(LIBRARY_FILE, JSON.stringify(library.shared));
+      await createData('lab-library.json', JSON.stringify(library.shared));
+      await createData('lab-renames.json', JSON.stringify(renameIndex()));
+      await createData('lab-compiler.json', JSON.stringify(await bundleCompiler()));
       for (const folder of library.labs.keys()) {
         const data = await createData(`${folder}.json`, JSON.stringify(labData(library, folder)));
         const path = routePath(labEditorUrl(folder));
@@ -33,7 +41,11 @@ export default function labEditor({ generatedFilesDir }: LoadContext): Plugin {
       }
     },
     configureWebpack: () => ({
-      resolve: { alias: { '@lab-library': join(generatedFilesDir, NAME, 'default', LIBRARY_FILE) } },
+      resolve: {
+        alias: Object.fromEntries(
+          DOWNLOADS.map((name) => [`@${name}`, join(generatedFilesDir, NAME, 'default', `${name}.json`)]),
+        ),
+      },
     }),
   };
 }
@@ -48,6 +60,8 @@ export function labData({ shared, labs }: Library, folder: string): LabData {
     modules,
     directories: Object.fromEntries((manifest.dataDirectories ?? []).map((name) => [name, readDirectory(name)])),
     starter: readText('labs', folder, 'starter', manifest.file),
+    reference: readText('chapters', folder, manifest.file),
+    namesVersion,
     taskHref: labUrl(folder),
     chapterHref: chapterUrl(folder),
     simulations: (manifest.simulations ?? []).map((scenario) => ({ scenario, flag: scenarioFlagOf(scenario) })),

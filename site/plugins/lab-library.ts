@@ -4,7 +4,8 @@
  */
 import { readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { join, posix } from 'node:path';
+import { join } from 'node:path';
+import { ADAPTERS, sourcePathOf } from '../../labs/runner/migration/modules';
 import { labs, project } from '../book';
 import { ENTRY_POINTS, type Modules } from '../src/lab/runtime/library';
 
@@ -17,14 +18,14 @@ export interface Library {
 
 const site = join(project, 'site');
 // Docusaurus transpiles whatever its configuration imports, which breaks Rolldown.
-const { build }: typeof import('rolldown') = createRequire(join(site, 'package.json'))('rolldown');
+export const { build }: typeof import('rolldown') = createRequire(join(site, 'package.json'))('rolldown');
 
 export async function compileLibrary(): Promise<Library> {
   const labFiles = labs.flatMap(({ folder }) => [`labs/${folder}/lab.ts`, `labs/${folder}/grade.test.ts`]);
   const entryPoints = Object.values(ENTRY_POINTS).map((name) => name.replace(/\.js$/, '.ts'));
   const { output } = await build({
     cwd: project,
-    input: [...importableChapterFiles(), ...labFiles, ...entryPoints].map((path) => join(project, path)),
+    input: [...importableModules().map(sourcePathOf), ...labFiles, ...entryPoints].map((path) => join(project, path)),
     platform: 'browser',
     resolve: {
       alias: {
@@ -66,9 +67,11 @@ export async function compileLibrary(): Promise<Library> {
 }
 
 /** A student's file may import any of these. */
-function importableChapterFiles(): string[] {
+export function importableModules(): string[] {
   return readdirSync(join(project, 'chapters'), { recursive: true, encoding: 'utf8' })
-    .map((name) => posix.join('chapters', name.replaceAll('\\', '/')))
-    .filter((path) => /^chapters\/(\d\d-|runtime\/|security\/|simulator\/)/.test(path))
-    .filter((path) => path.endsWith('.ts') && !/\.(node|test|d)\.ts$/.test(path));
+    .map((name) => name.replaceAll('\\', '/'))
+    .filter((path) => /^(\d\d-|runtime\/|security\/|simulator\/)/.test(path))
+    .filter((path) => path.endsWith('.ts') && !/\.(node|test|d)\.ts$/.test(path))
+    .map((path) => path.replace(/\.ts$/, ''))
+    .concat(Array.from(ADAPTERS.keys()));
 }

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Plugin } from '@docusaurus/types';
+import { ADAPTERS } from '../../labs/runner/migration/modules';
 import { routePath } from '../address';
 import { codeFolders, project } from '../book';
 import { repositoryUrl, sourceUrl } from '../repository';
@@ -18,7 +19,12 @@ export default function sources(): Plugin {
     name: 'zoowalk-sources',
     async contentLoaded({ actions: { addRoute, createData } }) {
       if (repositoryUrl !== null) return;
-      const files = ['chapters/index.node.ts', 'chapters/client.node.ts', ...codeFolders.flatMap(sourcesOf)];
+      const files = [
+        'chapters/index.node.ts',
+        'chapters/client.node.ts',
+        ...codeFolders.flatMap(sourcesOf),
+        ...ADAPTERS.values(),
+      ];
       for (const path of files) {
         const text = readFileSync(join(project, path), 'utf8').replaceAll('\r\n', '\n');
         const source: SourceData = { path, text };

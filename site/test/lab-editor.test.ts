@@ -2,12 +2,14 @@
 import { readFileSync } from 'node:fs';
 import type { Locator, Page } from 'playwright-core';
 import { expect, test } from 'vitest';
+import { readReleasedAnswers } from '../../labs/runner/migration/released-answers.node.js';
 import { findLab, loadLabs, projectWorkspace, readText } from '../../labs/runner/project.node.js';
 import { readWrongAnswers } from '../../labs/runner/verify/known-answers.node.js';
 import { accessibilityProblems, describeSite, NARROW, pageReady } from './browser.js';
 
 const EDITOR = '/labs/15-fast-leader-election/editor/';
-const lab = findLab(await loadLabs(), '15');
+const labs = await loadLabs();
+const lab = findLab(labs, '15');
 const reference = readText(projectWorkspace.referenceFile(lab));
 
 const button = (scope: Page | Locator, name: string | RegExp): Locator => scope.getByRole('button', { name });
@@ -110,6 +112,37 @@ describeSite('a lab in the browser', (site) => {
       const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Download').click()]);
       expect(download.suggestedFilename()).toBe('election-round.ts');
       expect(readFileSync(await download.path(), 'utf8')).toBe('// é <b>\nexport {};\n');
+    });
+  });
+
+  test('work that an earlier release saved is migrated, and only such work needs the compiler', async () => {
+    const zab = findLab(labs, '29');
+    const answer = readReleasedAnswers(zab).find(({ release }) => release === '2a7d9085')?.text;
+    const released = `import '#29-zab/compat/untyped-packets.js';\n${answer}`;
+    await site.visit('/labs/29-zab/editor/', {}, async (page) => {
+      const downloads = new Set<string>();
+      page.on('request', (request) => request.url().endsWith('.json') && downloads.add(request.url()));
+      const returnWith = async (source: string): Promise<void> => {
+        await page.evaluate(
+          (work) => localStorage.setItem('zoowalk.lab.29-zab', work),
+          JSON.stringify({ source, hints: { '29.1': 1 } }),
+        );
+        await page.reload();
+        await page.locator('.cm-content').waitFor();
+      };
+      await returnWith(readText(projectWorkspace.referenceFile(zab)));
+      expect(downloads.size, 'the rename tables').toBe(1);
+      await returnWith(released);
+      expect(downloads.size, 'the rename tables and the compiler').toBe(2);
+
+      await page.reload();
+      expect(await runChecks(page)).toMatch(/^All \d+ checks pass\.$/);
+      expect(await page.locator('[data-gap="29.1"] ol > li').count()).toBe(1);
+      const [download] = await Promise.all([
+        page.waitForEvent('download'),
+        button(page, 'Download the original').click(),
+      ]);
+      expect(readFileSync(await download.path(), 'utf8')).toBe(released);
     });
   });
 

@@ -12,7 +12,8 @@
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { epochOf } from '#29-zab/epochs.js';
 import { epochZxid } from '#29-zab/quorum-packets.js';
-import type { Database, TreeAndSessions } from '#32-storage/database.js';
+import type { Database } from '#32-storage/database.js';
+import type { TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 
 /** The restore failed, or its outcome is unknown. The message says which. */
 export class RestoreError extends Error {

@@ -7,7 +7,7 @@ import { DataTree } from '#01-data-model/data-tree.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { decodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
-import { applyTransaction, type TreeAndSessions } from '#32-storage/database.js';
+import { applyTransaction, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 
 /** The state of a znode from one transaction until the next one that changes it. */
 export interface NodeState {

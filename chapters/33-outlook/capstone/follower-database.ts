@@ -6,7 +6,7 @@ import { hex } from '#06-network-protocol/ids.js';
 import { decodeTransaction } from '#06-network-protocol/txn.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { MemberLog } from '#29-zab/member/member-log.js';
-import type { TreeAndSessions } from '#32-storage/database.js';
+import type { TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 import type { FollowerStorage, Snapshot, Txn, Zxid } from '#33-outlook/capstone/zab-api.js';
 import { Fifo } from '#runtime/fifo.js';
 

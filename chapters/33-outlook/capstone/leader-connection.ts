@@ -14,7 +14,7 @@ import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/packet-cod
 import { ChannelError, QuorumChannel } from '#29-zab/quorum-channel.js';
 import { type LeaderPacket, type LearnerPacket, PacketType, PROTOCOL_VERSION } from '#29-zab/quorum-packets.js';
 import { PendingTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
-import { applyTransaction } from '#32-storage/database.js';
+import { applyTransaction } from '#32-storage/tree-and-sessions.js';
 import { EventQueue } from '#33-outlook/capstone/event-queue.js';
 import { FollowerDatabase, type ReceivedSnapshot } from '#33-outlook/capstone/follower-database.js';
 import { HeldSyncs } from '#33-outlook/capstone/held-syncs.js';

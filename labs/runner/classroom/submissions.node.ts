@@ -5,7 +5,7 @@
  */
 import { readdirSync, statSync } from 'node:fs';
 import { basename, extname, join, relative, resolve } from 'node:path';
-import { releasedFileName } from '../migration/rename-table.node.js';
+import { fileNamesOf } from '../migration/releases.node.js';
 import { type Lab, LabError } from '../project.node.js';
 
 export type Submission = FoundSubmission | MissingSubmission;
@@ -30,9 +30,6 @@ export const MAX_FILE_BYTES = 1_000_000;
 
 /** Files that operating systems leave in directories. */
 const IGNORED_NAMES = /^(?:\..*|__MACOSX)$/;
-
-/** The names under which a lab's file is accepted, the current one first. */
-const fileNamesOf = (lab: Lab): string[] => [lab.manifest.file, releasedFileName(lab)];
 
 /**
  * @param lab the lab, if it is known

@@ -7,12 +7,13 @@ import { ensureDir, findLab, loadLabs, projectWorkspace, readText, Workspace } f
 import { hasNewStarter, isStarter, update } from '../workspace/learner-file.node.js';
 import { mergeBaseFile } from '../workspace/progress.node.js';
 import { migrateCaseFile, migrateLearnerFile } from './learner-files.node.js';
+import { countErrors } from './project-compiler.node.js';
 import { readReleasedAnswers } from './released-answers.node.js';
-import { releasedFileName } from './rename-table.node.js';
-import { countErrors } from './rewrite.node.js';
+import { fileNamesOf } from './releases.node.js';
 
-const lab = findLab(await loadLabs(), '23');
-const releasedName = releasedFileName(lab);
+const labs = await loadLabs();
+const lab = findLab(labs, '23');
+const releasedName = fileNamesOf(lab).at(-1) as string;
 const answer = readReleasedAnswers(lab)[0]?.text as string;
 const releasedStarter = createStarter(releasedName, answer);
 
@@ -44,6 +45,20 @@ test('a file is migrated once, and `update` then merges without conflicts', asyn
   expect(await migrateLearnerFile(workspace, lab)).toBeNull();
   expect(update(workspace, lab)).toMatchObject({ kind: 'merged', conflicts: 0 });
   expect(countErrors(readText(workspace.learnerFile(lab)))).toBe(0);
+});
+
+test.each([
+  ['e9dccb3', 'learner-chain.ts'],
+  ['2a7d9085', 'learner-commit-processor.ts'],
+])('a file that was renamed twice is found under its name in %s, with its merge base', async (release, name) => {
+  const follower = findLab(labs, '18');
+  const text = readReleasedAnswers(follower).find((each) => each.release === release)?.text as string;
+  write(workspace.labFile(follower, name), text);
+  write(mergeBaseFile(workspace, follower, name), createStarter(name, text));
+  await migrateLearnerFile(workspace, follower);
+  for (const path of [workspace.learnerFile(follower), mergeBaseFile(workspace, follower)]) {
+    expect(readText(path)).toContain('export class LearnerRequestChain ');
+  }
 });
 
 test('a file under the current name wins over one under the released name', async () => {

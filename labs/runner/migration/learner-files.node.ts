@@ -3,16 +3,18 @@ import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'nod
 import { dirname, join } from 'node:path';
 import { detectEncoding, type Lab, readText, type Workspace } from '../project.node.js';
 import { createBackup, displayPath } from '../workspace/learner-file.node.js';
-import { keepPassing, mergeBaseFile, readMergeBase, saveMergeBase } from '../workspace/progress.node.js';
+import { keepPassing, mergeBaseFile, saveMergeBase } from '../workspace/progress.node.js';
 import { migrateSource } from './migrate-source.node.js';
-import { releasedFileName } from './rename-table.node.js';
+import { fileNamesOf } from './releases.node.js';
 
 /** @returns what to tell the learner, or null if there was nothing to migrate */
 export async function migrateLearnerFile(workspace: Workspace, lab: Lab): Promise<string | null> {
   const migration = await planMigration(lab, workspace.learnerFile(lab));
   if (migration === null) return null;
-  const releasedBase = mergeBaseFile(workspace, lab, releasedFileName(lab));
-  const base = readMergeBase(workspace, lab) ?? (existsSync(releasedBase) ? readText(releasedBase) : null);
+  const baseFile = fileNamesOf(lab)
+    .map((name) => mergeBaseFile(workspace, lab, name))
+    .find((path) => existsSync(path));
+  const base = baseFile === undefined ? null : readText(baseFile);
   const isUntouched = base === readText(migration.from);
   const starter = isUntouched ? readText(workspace.starterFile(lab)) : null;
   // With the same renames in the base, `update` does not take them for edits of the learner's.
@@ -21,7 +23,7 @@ export async function migrateLearnerFile(workspace: Workspace, lab: Lab): Promis
   const notice = backUpAndMove(workspace, migration);
   keepPassing(workspace, lab, () => writeFileSync(migration.to, starter ?? migration.contents));
   if (newBase !== null) saveMergeBase(workspace, lab, newBase);
-  if (releasedBase !== mergeBaseFile(workspace, lab)) rmSync(releasedBase, { force: true });
+  if (baseFile !== undefined && baseFile !== mergeBaseFile(workspace, lab)) rmSync(baseFile);
   return notice;
 }
 
@@ -44,7 +46,9 @@ interface Migration {
 }
 
 async function planMigration(lab: Lab, to: string): Promise<Migration | null> {
-  const from = [to, join(dirname(to), releasedFileName(lab))].find((path) => existsSync(path));
+  const from = fileNamesOf(lab)
+    .map((name) => join(dirname(to), name))
+    .find((path) => existsSync(path));
   if (from === undefined) return null;
   const bytes = readFileSync(from);
   // Unlike `readText`, this keeps the byte order mark and the line endings.

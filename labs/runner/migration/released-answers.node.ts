@@ -1,6 +1,6 @@
 /**
  * The reference answers as they were released, in released/COMMIT/LAB.txt. They stand in for learners' files, so they are
- * never edited. An earlier release has only the answers that differ from the next one.
+ * never edited. A release has only the answers whose code differs from the next release's, or from today's.
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,8 +1,9 @@
 /** The hard cases, with an invented past for two real modules. */
 import { describe, expect, test } from 'vitest';
 import { unwrittenGaps } from '../grading/unwritten.js';
-import { RenameTable } from './rename-table.node.js';
-import { countErrors, rewrite } from './rewrite.node.js';
+import { countErrors, projectCompiler } from './project-compiler.node.js';
+import { RenameTable } from './rename-table.js';
+import { rewrite } from './rewrite.js';
 
 const TABLE = new RenameTable({
   'old/queue': {
@@ -16,6 +17,7 @@ const TABLE = new RenameTable({
     names: { Env: 'World', Timer: 'Clock', Alarm: 'Timer', Place: 'Address' },
     members: {
       'Env.time': 'clock',
+      'Env.after': 'clock.schedule',
       'Timer.later': 'schedule',
       'Timer.wallMs': 'monotonicMs',
       'Timer.monotonicMs': 'wallMs',
@@ -37,7 +39,7 @@ const NEW_IMPORTS = `import { Fifo } from '#runtime/fifo.js';
 import type { World, Address } from '#00-introduction/world.js';
 `;
 
-const migrate = (text: string): string => rewrite(text, 'old/lab', TABLE);
+const migrate = (text: string): string => rewrite(text, 'old/lab', TABLE, projectCompiler);
 
 /** Each `«old→new»` in the template marks a change. */
 function expectMigration(template: string, [oldImports, newImports] = [OLD_IMPORTS, NEW_IMPORTS]): void {
@@ -53,6 +55,10 @@ describe('members', () => {
       queue.«take→shift»()?.«time→clock».«later→schedule»(1, () => mine.take()).«take→cancel»();
       return [env.«time→clock».«wallMs→monotonicMs»(), env.«time→clock».«monotonicMs→wallMs»(), f.name];
     }`);
+  });
+
+  test('a member that moved into a collaborator', () => {
+    expectMigration('export const f = (env: «Env→World») => env.«after→clock.schedule»(1, () => {}).«take→cancel»();');
   });
 
   test('destructuring, shorthand, string keys and casts', () => {

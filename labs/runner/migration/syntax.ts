@@ -26,7 +26,7 @@ export function applyEdits(original: string, edits: readonly Edit[]): { text: st
   const starts = new Map<Edit, number>();
   let text = '';
   let position = 0;
-  for (const edit of edits.toSorted((a, b) => a.start - b.start || a.end - b.end)) {
+  for (const edit of [...edits].sort((a, b) => a.start - b.start || a.end - b.end)) {
     text += original.slice(position, edit.start);
     starts.set(edit, text.length);
     text += edit.text;

@@ -6,6 +6,7 @@ import { writeFileSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { build } from 'rolldown';
 import { transformSync } from 'rolldown/utils';
+import { importedModules, sourcePathOf } from '../migration/modules.js';
 import { ensureDir, type Lab, LabError, readText, type Workspace } from '../project.node.js';
 import type { CheckProgram } from '../sandbox/check-program.node.js';
 
@@ -18,13 +19,13 @@ const TARGET = 'node20';
 export async function bundleChecks(workspace: Workspace, lab: Lab, answers: readonly string[]): Promise<CheckProgram> {
   const dir = workspace.path('bundles', lab.folder);
   const reference = readText(workspace.referenceFile(lab));
-  const imported = [reference, ...answers].flatMap((text) => [...text.matchAll(/ from '#([^']+)\.js'/g)]);
+  const imported = [reference, ...answers].flatMap(importedModules);
   const sources: string[] = [];
   await build({
     input: {
       child: workspace.path('labs', 'runner', 'sandbox', 'check-child.node.ts'),
       grade: workspace.labFile(lab, 'grade.test.ts'),
-      ...Object.fromEntries(imported.map(([, name]) => [name, workspace.path('chapters', `${name}.ts`)])),
+      ...Object.fromEntries(imported.map((module) => [module, workspace.path(sourcePathOf(module))])),
     },
     cwd: workspace.root,
     platform: 'node',

@@ -107,8 +107,8 @@ export function sourcesOf(workspace: Workspace, lab: Lab, modules: readonly stri
 }
 
 /** A file that earned full marks in a released edition must still earn them. */
-function releasedCases(lab: Lab, whenRight: Expectation): Promise<VerifyCase[]> {
-  return Promise.all(
+async function releasedCases(lab: Lab, whenRight: Expectation): Promise<VerifyCase[]> {
+  const cases = await Promise.all(
     readReleasedAnswers(lab).map(async ({ release, text }): Promise<VerifyCase> => {
       return {
         name: `released answer ${release}`,
@@ -117,6 +117,8 @@ function releasedCases(lab: Lab, whenRight: Expectation): Promise<VerifyCase[]> 
       };
     }),
   );
+  // The reference is graded anyway.
+  return cases.filter(({ text }) => text !== readText(projectWorkspace.referenceFile(lab)));
 }
 
 function casesOf(lab: Lab, whenRight: Expectation): VerifyCase[] {

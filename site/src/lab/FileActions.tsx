@@ -1,12 +1,14 @@
-import { type ReactNode, useRef } from 'react';
+import { type ReactNode, useRef, useState } from 'react';
 import type { LabData } from '../../plugins/lab-editor';
 import buttons from '../components/simulation/styles.module.css';
 import styles from './lab.module.css';
+import { migrateInWorker } from './migration/migrate-in-worker';
 
 interface Props {
   readonly lab: LabData;
   readonly source: string;
-  readonly onReplace: (source: string) => void;
+  /** @param isCurrent false if the migration of an opened file has failed */
+  readonly onReplace: (source: string, isCurrent: boolean) => void;
   /** Called with null when an action succeeds. */
   readonly onProblem: (problem: string | null) => void;
 }
@@ -17,29 +19,33 @@ const MAX_FILE_BYTES = 500_000;
 /** Moves the file between the browser and a checkout, or restores the starter. */
 export default function FileActions({ lab, source, onReplace, onProblem }: Props): ReactNode {
   const picker = useRef<HTMLInputElement>(null);
-  const replace = (text: string, description: string): void => {
+  const [isOpening, setOpening] = useState(false);
+  /** The reader can keep typing while a file is being migrated. */
+  const latestSource = useRef(source);
+  latestSource.current = source;
+  const replace = (text: string, description: string, isCurrent = true): void => {
     onProblem(null);
     const question = `Replace your code with ${description}? Until you leave this page, Ctrl+Z in the editor restores it.`;
-    if (source === lab.starter || confirm(question)) onReplace(text);
+    if (latestSource.current === lab.starter || confirm(question)) onReplace(text, isCurrent);
   };
   const open = async (file: File): Promise<void> => {
     if (file.size > MAX_FILE_BYTES) return onProblem(`${file.name} is too large for a lab file. The limit is 500 kB.`);
     const text = decodeText(new Uint8Array(await file.arrayBuffer()));
     if (text === null) return onProblem(`${file.name} is not UTF-8 text. Save it as UTF-8 and try again.`);
-    replace(text.replace(/\r\n?/g, '\n'), file.name);
-  };
-  const download = (): void => {
-    const href = URL.createObjectURL(new Blob([source], { type: 'application/octet-stream' }));
-    Object.assign(document.createElement('a'), { href, download: lab.manifest.file }).click();
-    URL.revokeObjectURL(href);
+    const original = text.replace(/\r\n?/g, '\n');
+    setOpening(true);
+    const migrated = await migrateInWorker(lab, original, 'file');
+    setOpening(false);
+    // The picker is gone if the reader has left the page.
+    if (picker.current !== null) replace(migrated ?? original, file.name, migrated !== null);
   };
   return (
     <span className={styles.actions}>
-      <button type="button" className={buttons.button} onClick={download}>
+      <button type="button" className={buttons.button} onClick={() => downloadText(lab.manifest.file, source)}>
         Download
       </button>
-      <button type="button" className={buttons.button} onClick={() => picker.current?.click()}>
-        Open …
+      <button type="button" className={buttons.button} disabled={isOpening} onClick={() => picker.current?.click()}>
+        {isOpening ? 'Opening …' : 'Open …'}
       </button>
       <button
         type="button"
@@ -62,6 +68,12 @@ export default function FileActions({ lab, source, onReplace, onProblem }: Props
       />
     </span>
   );
+}
+
+export function downloadText(fileName: string, text: string): void {
+  const href = URL.createObjectURL(new Blob([text], { type: 'application/octet-stream' }));
+  Object.assign(document.createElement('a'), { href, download: fileName }).click();
+  URL.revokeObjectURL(href);
 }
 
 /** @returns null for binary data and for other encodings */

@@ -4,31 +4,37 @@ import { suspectedGap } from '../../../labs/runner/grading/result';
 import type { LabData } from '../../plugins/lab-editor';
 import buttons from '../components/simulation/styles.module.css';
 import Editor, { type EditorHandle } from './Editor';
-import FileActions from './FileActions';
+import FileActions, { downloadText } from './FileActions';
 import Gaps from './Gaps';
 import styles from './lab.module.css';
 import OwnSimulation from './OwnSimulation';
 import Results from './Results';
-import { useSavedWork } from './saved-work';
+import { useSavedWork, type Work } from './saved-work';
 import { useGrading } from './use-grading';
 
 /** The editor, the results of the checks, the hints, and a simulation that runs the reader's file. */
 export default function Workbench({ lab }: { readonly lab: LabData }): ReactNode {
-  const { work, isSaved, update } = useSavedWork(lab.folder);
+  const { work, isSaved, isMigrating, update } = useSavedWork(lab);
   const { grading, start, stop } = useGrading(lab);
   const [problem, setProblem] = useState<string | null>(null);
   const editor = useRef<EditorHandle>(null);
   const source = work.source ?? lab.starter;
   const setSource = (text: string): void => update({ source: text === lab.starter ? null : text });
+  const replaceSource = (text: string, isCurrent: boolean): void => {
+    setSource(text);
+    update({ namesVersion: isCurrent ? lab.namesVersion : null });
+  };
   const showLine = (line: number): void => editor.current?.showLine(line);
   const isRunning = grading?.state === 'running';
+  if (isMigrating) return <p className={styles.placeholder}>Updating your saved work for this release …</p>;
   return (
     <>
+      <MigrationNote lab={lab} work={work} />
       <div className={styles.workbench}>
         <section className={styles.file} aria-label="Your file">
           <div className={styles.toolbar}>
             <code>{lab.manifest.file}</code>
-            <FileActions lab={lab} source={source} onReplace={setSource} onProblem={setProblem} />
+            <FileActions lab={lab} source={source} onReplace={replaceSource} onProblem={setProblem} />
           </div>
           <Editor
             ref={editor}
@@ -72,5 +78,35 @@ export default function Workbench({ lab }: { readonly lab: LabData }): ReactNode
       </div>
       <OwnSimulation lab={lab} source={source} />
     </>
+  );
+}
+
+function MigrationNote({
+  lab,
+  work: { namesVersion, original },
+}: {
+  readonly lab: LabData;
+  readonly work: Work;
+}): ReactNode {
+  if (namesVersion !== lab.namesVersion) {
+    return (
+      <p className={clsx(styles.note, styles.bad)} role="alert">
+        Your file may use the names of an earlier release, and could not be updated. Check your connection and reload
+        the page.
+      </p>
+    );
+  }
+  if (original === null) return null;
+  return (
+    <p className={styles.note}>
+      Your saved work was updated to the names of this release.{' '}
+      <button
+        type="button"
+        className={buttons.button}
+        onClick={() => downloadText(`${lab.manifest.file}.before-1`, original)}
+      >
+        Download the original
+      </button>
+    </p>
   );
 }

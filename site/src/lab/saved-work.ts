@@ -1,9 +1,15 @@
 /** Keeps a reader's file and the hints that they have seen in the browser's local storage. */
 import { useCallback, useEffect, useRef, useState } from 'react';
+import type { LabData } from '../../plugins/lab-editor';
+import { migrateInWorker } from './migration/migrate-in-worker';
 
 export interface Work {
   /** Null while it is the starter, so that a reader who has not begun gets an updated starter. */
   readonly source: string | null;
+  /** The `namesVersion` of the site for which `source` was written or migrated; null if unknown. */
+  readonly namesVersion: string | null;
+  /** What `source` was before its last migration. */
+  readonly original: string | null;
   /** The number of hints shown, by gap. */
   readonly hints: Readonly<Record<string, number>>;
 }
@@ -12,24 +18,27 @@ export interface SavedWork {
   readonly work: Work;
   /** False if the browser has refused to store it. */
   readonly isSaved: boolean;
+  /** True until work that an earlier version of the site saved has been migrated, or that has failed. */
+  readonly isMigrating: boolean;
   update(change: Partial<Work>): void;
 }
 
-export function useSavedWork(folder: string): SavedWork {
-  const key = `zoowalk.lab.${folder}`;
-  const [work, setWork] = useState(() => read(key));
+export function useSavedWork(lab: LabData): SavedWork {
+  const key = `zoowalk.lab.${lab.folder}`;
+  const [work, setWork] = useState(() => read(key, lab));
   const [isSaved, setSaved] = useState(true);
+  const [isMigrating, setMigrating] = useState(work.namesVersion !== lab.namesVersion);
   const latest = useRef(work);
   useEffect(() => {
     // Follow another tab's edits, or the next keystroke here would overwrite them.
     const onStorage = (event: StorageEvent): void => {
       if (event.key !== key) return;
-      latest.current = read(key);
+      latest.current = read(key, lab);
       setWork(latest.current);
     };
     addEventListener('storage', onStorage);
     return () => removeEventListener('storage', onStorage);
-  }, [key]);
+  }, [key, lab]);
   const update = useCallback(
     (change: Partial<Work>): void => {
       latest.current = { ...latest.current, ...change };
@@ -38,17 +47,37 @@ export function useSavedWork(folder: string): SavedWork {
     },
     [key],
   );
-  return { work, isSaved, update };
+  const { source } = work;
+  useEffect(() => {
+    if (!isMigrating || source === null) return setMigrating(false);
+    // If another tab changes the source meanwhile, this starts over.
+    let isCanceled = false;
+    void migrateInWorker(lab, source, 'storage').then((migrated) => {
+      if (isCanceled || latest.current.source !== source) return;
+      const original = migrated === source ? latest.current.original : source;
+      // One write stores both texts, so a full storage keeps the original.
+      if (migrated !== null) update({ source: migrated, original, namesVersion: lab.namesVersion });
+      setMigrating(false);
+    });
+    return () => {
+      isCanceled = true;
+    };
+  }, [isMigrating, source, lab, update]);
+  return { work, isSaved, isMigrating, update };
 }
 
-function read(key: string): Work {
+function read(key: string, lab: LabData): Work {
   try {
-    const { source, hints } = JSON.parse(localStorage.getItem(key) ?? '{}');
-    return { source: typeof source === 'string' ? source : null, hints: { ...hints } };
+    const stored = JSON.parse(localStorage.getItem(key) ?? '{}');
+    const source = stringOrNull(stored.source);
+    const namesVersion = source === null ? lab.namesVersion : stringOrNull(stored.namesVersion);
+    return { source, namesVersion, original: stringOrNull(stored.original), hints: { ...stored.hints } };
   } catch {
-    return { source: null, hints: {} };
+    return { source: null, namesVersion: lab.namesVersion, original: null, hints: {} };
   }
 }
+
+const stringOrNull = (value: unknown): string | null => (typeof value === 'string' ? value : null);
 
 function write(key: string, work: Work): boolean {
   try {

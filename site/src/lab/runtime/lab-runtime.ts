@@ -2,6 +2,7 @@
 import { transform } from 'sucrase';
 import type { CheckHost } from '../../../../labs/runner/checks/host';
 import type { SourceLocation } from '../../../../labs/runner/grading/result';
+import { moduleOf, sourcePathOf } from '../../../../labs/runner/migration/modules';
 import type { CheckSelection, RunEvent } from '../../../../labs/runner/sandbox/protocol';
 import type { WorkerRequest, WorkerResponse } from '../../components/simulation/protocol';
 import { ENTRY_POINTS, type LabProgram, learnerPathOf, type Modules } from './library';
@@ -108,8 +109,10 @@ export class LabRuntime {
     const { lab, source } = this.submission;
     this.compiled ??= transpile(source);
     return this.loader.evaluate(learnerPathOf(lab), this.compiled, (specifier) => {
-      const path = specifier === 'node:buffer' ? ENTRY_POINTS.buffer : specifier.replace(/^#/, 'chapters/');
-      if (path !== specifier && this.loader.has(path)) return this.loader.require(path);
+      if (specifier === 'node:buffer') return this.loader.require(ENTRY_POINTS.buffer);
+      const module = moduleOf(specifier);
+      const path = module && sourcePathOf(module).replace(/\.ts$/, '.js');
+      if (path !== null && this.loader.has(path)) return this.loader.require(path);
       throw new Error(
         `cannot import '${specifier}'. Import only chapter modules, by specifier, such as #00-introduction/world.js.`,
       );

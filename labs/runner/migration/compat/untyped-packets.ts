@@ -1,6 +1,6 @@
 /**
  * The untyped packet helpers that the first released starters of labs 16 to 19 and 29 import. The lab runner redirects those
- * imports here, so that learners' files keep their grades. Everything else uses `packet-codec.ts`.
+ * imports here, so that learners' files keep their grades. They name this file `#29-zab/compat/untyped-packets.js`.
  */
 import { Buffer } from 'node:buffer';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';

@@ -1,6 +1,7 @@
 /** Rewrites the places where a file names another module or one of its exports. */
 import ts from 'typescript';
-import { moduleOf, type RenameTable, specifierOf, type Target } from './rename-table.node.js';
+import { moduleOf, specifierOf } from './modules.js';
+import type { RenameTable, Target } from './rename-table.js';
 import { descendants, type Edit, replace, replaceName } from './syntax.js';
 
 type Specifier = ts.ImportSpecifier | ts.ExportSpecifier;

@@ -1,27 +1,17 @@
-/** Applies the rename table to a file of the released edition. Everything but names and import paths stays byte for byte. */
+/** Applies a release's rename table to a file of that release. Everything but names and import paths stays byte for byte. */
 import ts from 'typescript';
-import { compilerOptionsOf, createCachingHost, diagnosticsOf } from '../grading/types-layer.node.js';
 import { parseUnwritten, unwrittenMessage } from '../grading/unwritten.js';
-import { projectWorkspace } from '../project.node.js';
-import { importEdits, namespaceEdits, targetOf } from './imports.node.js';
+import type { Compiler } from './compiler.js';
+import { importEdits, namespaceEdits, targetOf } from './imports.js';
 import { isMemberName, type MemberName } from './member-sites.js';
-import { type Draft, renameMembers } from './members.node.js';
-import type { RenameTable } from './rename-table.node.js';
-import {
-  applyEdits,
-  type Compiled,
-  descendants,
-  type Edit,
-  freshNames,
-  isShorthand,
-  pathOf,
-  replaceName,
-} from './syntax.js';
+import { type Draft, renameMembers } from './members.js';
+import type { RenameTable } from './rename-table.js';
+import { applyEdits, descendants, type Edit, freshNames, isShorthand, pathOf, replaceName } from './syntax.js';
 import { renameVariables } from './variables.js';
 
 /** @param module the released module that the file replaces */
-export function rewrite(text: string, module: string, table: RenameTable): string {
-  const original = compile(text, { noResolve: true, noLib: true, types: [] });
+export function rewrite(text: string, module: string, table: RenameTable, compiler: Compiler): string {
+  const original = compiler.compileWithoutImports(text);
   const { file } = original;
   const freshName = freshNames(text);
   const variables = renameVariables(original, (name) => currentNameOf(name, module, table), freshName);
@@ -45,14 +35,16 @@ export function rewrite(text: string, module: string, table: RenameTable): strin
       .map(([node, name]) => replaceName(node, name)),
   ];
 
-  const memberEdit = (site: MemberName, name: string): Edit => {
+  const memberEdit = (site: MemberName, newName: string): Edit => {
+    // Only an expression can reach into a collaborator. Elsewhere the old name stays, and the type check reports it.
+    const name = newName.includes('.') && !ts.isPropertyAccessExpression(site.parent) ? site.text : newName;
     const variable = isShorthand(site) ? localName(site as ts.Identifier) : name;
     return replaceName(site, variable === name ? name : `${name}: ${variable}`);
   };
   const compileDraft = (nameAt: (site: MemberName) => string): Draft => {
     const edits = new Map(sites.map((site) => [site, memberEdit(site, nameAt(site))]));
     const draft = applyEdits(text, [...fixedEdits, ...edits.values()]);
-    const compiled = compile(draft.text);
+    const compiled = compiler.compile(draft.text);
     const names = new Map(
       descendants(compiled.file)
         .filter(isMemberName)
@@ -66,10 +58,6 @@ export function rewrite(text: string, module: string, table: RenameTable): strin
   };
   const nameAt = renameMembers(sites, { table, module, freshName, compileDraft });
   return applyEdits(text, [...fixedEdits, ...sites.map((site) => memberEdit(site, nameAt(site)))]).text;
-}
-
-export function countErrors(text: string): number {
-  return diagnosticsOf(compile(text).program, FILE_PATH).length;
 }
 
 function currentNameOf(name: ts.Identifier, module: string, table: RenameTable): string | undefined {
@@ -87,28 +75,4 @@ function unwrittenGapEdits(literal: ts.StringLiteral, module: string, table: Ren
   const [owner = '', member] = gap.symbol.split('.');
   const suffix = member === undefined ? '' : `.${table.lookUp(module, 'members', gap.symbol) ?? member}`;
   return [replaceName(literal, unwrittenMessage({ ...gap, symbol: table.target(module, owner).name + suffix }))];
-}
-
-/** The file exists only in memory. Its path is inside the project so that `#` imports resolve. */
-const FILE_PATH = projectWorkspace.path('labs', 'migrated.ts').replaceAll('\\', '/');
-const OPTIONS = compilerOptionsOf(projectWorkspace);
-const HOST = createCachingHost(OPTIONS);
-
-/** Reusing the last program saves resolving the chapters' imports in every round. */
-let lastProgram: ts.Program | undefined;
-
-function compile(text: string, overrides?: ts.CompilerOptions): Compiled & { readonly program: ts.Program } {
-  const host: ts.CompilerHost = {
-    ...HOST,
-    getSourceFile: (path, version, ...rest) =>
-      path === FILE_PATH ? ts.createSourceFile(path, text, version, true) : HOST.getSourceFile(path, version, ...rest),
-  };
-  const program = ts.createProgram(
-    [FILE_PATH],
-    { ...OPTIONS, ...overrides },
-    host,
-    overrides ? undefined : lastProgram,
-  );
-  if (overrides === undefined) lastProgram = program;
-  return { program, file: program.getSourceFile(FILE_PATH) as ts.SourceFile, checker: program.getTypeChecker() };
 }

@@ -7,7 +7,7 @@
  */
 import ts from 'typescript';
 import { forEachAssignment, type MemberName, ownerTypes } from './member-sites.js';
-import type { MemberRename, RenameTable } from './rename-table.node.js';
+import { declaredName, type MemberRename, type RenameTable } from './rename-table.js';
 import { type Compiled, descendants, isMemberDeclarationName, ownersOf, pathOf } from './syntax.js';
 
 /** The file compiled with provisional member names. */
@@ -82,8 +82,7 @@ class MemberRenamer {
       const name = table.lookUp(module, 'members', pathOf(site));
       if (name !== undefined) this.answers.set(site, name);
     }
-    const candidates = new Set(table.members.map(({ oldName }) => oldName));
-    for (const { names = {} } of table.modules.values()) for (const name of Object.keys(names)) candidates.add(name);
+    const candidates = new Set([...table.members.map(({ oldName }) => oldName), ...table.oldNames]);
     for (const site of declarations.filter((each) => !this.answers.has(each))) {
       const siblings = declarations.filter((other) => other.parent.parent === site.parent.parent);
       const first = siblings.find(({ text }) => text === site.text) as MemberName;
@@ -166,7 +165,7 @@ class MemberRenamer {
     const renames = this.context.table.members.filter((each) => appliesTo(each, base));
     if (renames.some(({ oldName }) => oldName === name)) return false;
     const isPrivate = (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.Private) !== 0;
-    return isPrivate || renames.some(({ newName }) => newName === name);
+    return isPrivate || renames.some((each) => declaredName(each) === name);
   }
 }
 
@@ -176,8 +175,9 @@ function baseClassOf(name: ts.Node): ts.Node | undefined {
   return owner.heritageClauses?.find(({ token }) => token === ts.SyntaxKind.ExtendsKeyword)?.types[0];
 }
 
-function appliesTo({ newName, owner, depth }: MemberRename, type: ts.Type): boolean {
-  return (type.getProperty(newName)?.declarations ?? []).some((declaration) => {
+function appliesTo(rename: MemberRename, type: ts.Type): boolean {
+  const { owner, depth } = rename;
+  return (type.getProperty(declaredName(rename))?.declarations ?? []).some((declaration) => {
     const owners = ownersOf(declaration);
     return (
       owners[0] === owner.name && owners.length === depth && moduleOfFile(declaration.getSourceFile()) === owner.module

@@ -1,0 +1,51 @@
+/** Redirects from the source page and the API page that a file had in a release to the ones that it has now. */
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { Plugin } from '@docusaurus/types';
+import { ADAPTERS, sourcePathOf } from '../../labs/runner/migration/modules';
+import { createTables } from '../../labs/runner/migration/rename-table';
+import { routePath } from '../address';
+import { releases } from './renames';
+
+export default function redirects(): Plugin {
+  return {
+    name: 'zoowalk-redirects',
+    async postBuild({ outDir }) {
+      const fileOf = (page: string): string => join(outDir, page, 'index.html');
+      const exists = (page: string): boolean => existsSync(fileOf(page));
+      const redirect = (from: string, to: string | undefined): void => {
+        if (to === undefined || exists(from)) return;
+        mkdirSync(dirname(fileOf(from)), { recursive: true });
+        writeFileSync(fileOf(from), redirectPage(routePath(to)));
+      };
+      for (const [released, current] of movedModules()) {
+        // Not every file has a page of each kind.
+        const source = `/source/${sourcePathOf(current)}/`;
+        redirect(`/source/chapters/${released}.ts/`, [source].find(exists));
+        redirect(`/api/${released}/`, [`/api/${current}/`, source, '/api/'].find(exists));
+      }
+    },
+  };
+}
+
+function movedModules(): Map<string, string> {
+  const moves = new Map(Array.from(ADAPTERS.keys(), (module) => [module, module]));
+  for (const table of createTables(releases)) {
+    for (const [module, { movedTo }] of table.modules) {
+      if (movedTo !== undefined) moves.set(module, table.currentModule(module));
+    }
+  }
+  return moves;
+}
+
+/** The script keeps the fragment, which a refresh would drop. */
+const redirectPage = (url: string): string => `<!doctype html>
+<html lang="en">
+<meta charset="utf-8">
+<meta name="robots" content="noindex">
+<title>This page has moved</title>
+<script>location.replace(${JSON.stringify(url)} + location.search + location.hash)</script>
+<noscript><meta http-equiv="refresh" content="0; url=${url}"></noscript>
+<a href="${url}">This page has moved.</a>
+</html>
+`;

@@ -1,0 +1,26 @@
+/** What the build (plugins/lab-migration.ts) and the page send to the worker that migrates a file. */
+import type { LabSources } from '../../../../labs/runner/migration/edition';
+import type { Renames } from '../../../../labs/runner/migration/rename-table';
+
+/** Enough to tell whether a file may be old. */
+export interface RenameIndex {
+  readonly releases: readonly Renames[];
+  /** The modules that each module imports. */
+  readonly imports: Readonly<Record<string, readonly string[]>>;
+}
+
+/** Source text by absolute path, with the project at the root. */
+export type SourceFiles = Readonly<Record<string, string>>;
+
+/** Several megabytes, which only an old file needs. */
+export interface CompilerBundle {
+  /** `in-memory.ts` and the TypeScript compiler, as one CommonJS module. */
+  readonly code: string;
+  readonly files: SourceFiles;
+}
+
+export interface MigrationRequest {
+  readonly text: string;
+  readonly lab: LabSources;
+  readonly origin: 'storage' | 'file';
+}
