@@ -31,8 +31,6 @@ import { beginReplacement, finishReplacement, REPLACEMENT_PREFIX, truncateLog } 
 import { TxnHistory } from '#32-storage/txn-log/txn-history.js';
 import { TxnLog } from '#32-storage/txn-log.js';
 
-export { applyTransaction, type TreeAndSessions };
-
 /** What the server found on disk when it started. */
 export interface StartupFindings {
   /** There were neither snapshots nor logs. */
