@@ -75,10 +75,7 @@ export type MonitoredTree = Pick<
 >;
 
 export interface MonitoredWatches {
-  readonly data: Pick<WatchManager, 'watchCount' | 'watcherCount' | 'pathCount'> & {
-    /** Optional, because answers to lab 2 written for an older starter do not have it. */
-    entries?(): Iterable<[path: string, watchers: ReadonlyMap<Watcher, number>]>;
-  };
+  readonly data: Pick<WatchManager, 'watchCount' | 'watcherCount' | 'pathCount' | 'entries'>;
   readonly children: Pick<WatchManager, 'watchCount'>;
 }
 

@@ -302,7 +302,7 @@ export function peekRecord(encoded: Buffer): QuorumPacket {
 }
 
 // ---------------------------------------------------------------------------------------------- session payloads
-// A follower or an observer passes these two payloads between its connection and its commit processor as bytes.
+// A follower or an observer passes these two payloads between its connection and its request chain as bytes.
 
 export interface SessionTimeout {
   readonly id: SessionId;

@@ -1,7 +1,7 @@
 import { defineLab } from '../runner/manifest.js';
 
 export default defineLab({
-  title: "A follower's commit processor",
+  title: "A follower's request chain",
   goal: "Serve reads from the local tree, forward everything else to the leader, and keep each client's replies in order.",
   file: 'learner-request-chain.ts',
   effortMinutes: [60, 120],

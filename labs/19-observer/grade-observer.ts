@@ -53,8 +53,8 @@ export class ObserverUnderTest {
       chain: {
         commit: (txn: LoggedTxn) => this.recordEffect(`${formatZxid(txn.zxid)} is applied`),
         drainTouchedSessions: () => Buffer.from(this.touchedSessions.splice(0).join(' and ')),
-        onRevalidateReply: (data: Buffer) => this.recordEffect(`the commit processor gets a revalidation for ${data}`),
-        onSyncReply: () => this.recordEffect('the commit processor gets a sync reply'),
+        onRevalidateReply: (data: Buffer) => this.recordEffect(`the request chain gets a revalidation for ${data}`),
+        onSyncReply: () => this.recordEffect('the request chain gets a sync reply'),
       },
       log: {
         add: (txn: LoggedTxn) => {

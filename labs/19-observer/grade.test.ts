@@ -101,17 +101,11 @@ unit({ gap: '19.3', name: 'PROPOSAL and COMMIT are ignored', invariant: NON_BLOC
   observer.expectEffects();
 });
 
-unit(
-  { gap: '19.3', name: 'SYNC and REVALIDATE replies reach the commit processor', invariant: CONTRACT },
-  (attempt) => {
-    const observer = new ObserverUnderTest(attempt, observers);
-    for (const name of ['sync', 'revalidate'] as const) observer.processPacket(name, 6);
-    observer.expectEffects(
-      'the commit processor gets a sync reply',
-      'the commit processor gets a revalidation for alice',
-    );
-  },
-);
+unit({ gap: '19.3', name: 'SYNC and REVALIDATE replies reach the request chain', invariant: CONTRACT }, (attempt) => {
+  const observer = new ObserverUnderTest(attempt, observers);
+  for (const name of ['sync', 'revalidate'] as const) observer.processPacket(name, 6);
+  observer.expectEffects('the request chain gets a sync reply', 'the request chain gets a revalidation for alice');
+});
 
 unit({ gap: '19.3', name: 'an unexpected packet closes the connection', invariant: CONTRACT }, (attempt) => {
   const observer = new ObserverUnderTest(attempt, observers);

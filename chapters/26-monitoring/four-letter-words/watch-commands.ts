@@ -33,7 +33,7 @@ export function* watches({
   cnxns: { connections },
 }: MonitoredServer): Iterable<[path: string, session: SessionId]> {
   const sessionOf = new Map<Watcher, SessionId>(connections.map((each) => [each, each.session?.id ?? NO_SESSION]));
-  for (const [path, watchers] of data.entries?.() ?? []) {
+  for (const [path, watchers] of data.entries()) {
     for (const watcher of watchers.keys()) yield [path, sessionOf.get(watcher) ?? NO_SESSION];
   }
 }

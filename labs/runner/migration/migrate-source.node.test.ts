@@ -1,4 +1,4 @@
-/** Files of 2a7d9085, which differ from current ones in only a few names. */
+/** Files that differ from current ones in only a few places. */
 import { expect, test } from 'vitest';
 import { findLab, loadLabs, projectWorkspace, readText } from '../project.node.js';
 import { editionsOf, migrateSource } from './migrate-source.node.js';
@@ -49,4 +49,10 @@ test('a destructured member is renamed, and a field of the same name is not', as
       constructor({ ${pattern} }: Database, lastAppendedZxid: bigint) { this.lastLoggedZxid = lastLoggedZxid + lastAppendedZxid; }
     }`;
   expect(await migrate('16', text('lastLoggedZxid'))).toBe(text('lastAppendedZxid: lastLoggedZxid'));
+});
+
+test('the first answer to lab 2 gets the method that the server now calls', async () => {
+  const first = readReleasedAnswers(findLab(labs, '2')).find(({ release }) => release === 'f1c6996');
+  const migrated = await migrate('2', first?.text as string);
+  expect(countErrors(`${migrated}new WatchManager().entries();`)).toBe(0);
 });

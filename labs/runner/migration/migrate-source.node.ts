@@ -1,7 +1,9 @@
 /** Carries the text of a file that was written for a released starter across the renames since. */
+
 import { existsSync } from 'node:fs';
 import { runInNewContext } from 'node:vm';
 import { type Lab, projectWorkspace, readText } from '../project.node.js';
+import { addWatchEntries } from './compat/watch-entries.js';
 import { type Edition, type LabSources, possibleEditions } from './edition.js';
 import { importedModules, moduleOf, sourcePathOf } from './modules.js';
 import { TABLES } from './releases.node.js';
@@ -9,8 +11,13 @@ import { TABLES } from './releases.node.js';
 /** A migration takes a few seconds. The limit keeps one pathological submission from stalling a whole class. */
 const TIME_LIMIT_MS = 120_000;
 
-/** Changes only identifiers and import paths. A current file, and so a migrated one, is returned as it is. */
+/** A current file, and so a migrated one, is returned as it is. */
 export async function migrateSource(lab: Lab, text: string): Promise<string> {
+  return addWatchEntries(await applyRenames(lab, text));
+}
+
+/** Changes only identifiers and import paths. */
+async function applyRenames(lab: Lab, text: string): Promise<string> {
   const editions = editionsOf(lab, text);
   if (editions.length === 0) return text;
   // Imported on demand, because loading the compiler takes longer than most commands.

@@ -92,7 +92,7 @@ export class ServerViewer {
 
 function viewWatches({ watches, cnxns: { connections } }: ZooKeeperServer): WatchView[] {
   const list = (manager: MonitoredWatches['data'], mode: number, kind: WatchView['kind']): WatchView[] =>
-    [...(manager.entries?.() ?? [])].flatMap(([path, watchers]) =>
+    [...manager.entries()].flatMap(([path, watchers]) =>
       connections
         .filter((connection) => ((watchers.get(connection) ?? 0) & mode) !== 0)
         .map(({ remote }) => ({ path: abbreviateProtectedNames(path), client: remote.host, kind })),

@@ -1,11 +1,12 @@
 /** Migrates one file, and replies with its text, or with null after a failure. */
+import { addWatchEntries } from '../../../../labs/runner/migration/compat/watch-entries';
 import { possibleEditions } from '../../../../labs/runner/migration/edition';
 import { createTables } from '../../../../labs/runner/migration/rename-table';
 import { ModuleLoader } from '../runtime/module-loader';
 import type { CompilerBundle, MigrationRequest, RenameIndex } from './protocol';
 
 addEventListener('message', async ({ data }: MessageEvent<MigrationRequest>) => {
-  postMessage(await migrateText(data).catch(() => null));
+  postMessage(await migrateText(data).then(addWatchEntries, () => null));
 });
 
 async function migrateText({ text, lab, origin }: MigrationRequest): Promise<string> {
