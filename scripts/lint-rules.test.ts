@@ -144,6 +144,8 @@ const LINES: readonly [line: string, advice: string | null, inNodeFiles?: 'every
   ['switch (a) { case PacketType.ack: use(a satisfies A); break; default: use(a); }', 'exhaustive', 'everywhere'],
   ['switch (a) { case OpCode.create: break; default: use(a satisfies number); }', 'exhaustive', 'everywhere'],
   ['switch (a) { case OpCode.create: break; default: use(a satisfies never); }', null],
+  ['switch (a) { case PacketType.ack: break; default: throw unexpectedPacket(a); }', 'exhaustive', 'everywhere'],
+  ['switch (a) { case PacketType.ack: break; default: throw unexpectedPacket(a, PacketType.ack); }', null],
   ['switch (a) { case Other.create: use(a); }', null],
   ['use(0 as any);', 'Unexpected any', 'everywhere'],
 ];

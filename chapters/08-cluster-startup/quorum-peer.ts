@@ -43,7 +43,6 @@ import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { loadEpochs } from '#29-zab/member/load-epochs.js';
 import { MemberMetrics } from '#29-zab/member/member-metrics.js';
 import type { Database } from '#32-storage/database.js';
-import { makeDurable } from '#32-storage/startup/make-durable.js';
 import { openDatabase } from '#32-storage/startup/open-database.js';
 
 export interface QuorumPeerOptions {
@@ -145,7 +144,7 @@ export class QuorumPeer implements ElectingPeer {
         barrier: this.reconfiguration.store,
       };
       const database = await openDatabase(world, settings);
-      await makeDurable(world.disk, database.settings);
+      await database.makeDurable();
       const { lastAppendedZxid } = database;
       const epochs = loadEpochs(world, `${server.dataDir}/${VERSION_DIR}`, lastAppendedZxid);
       this.storage = { database, epochs };

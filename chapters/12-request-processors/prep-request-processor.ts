@@ -26,7 +26,7 @@ export class PrepRequestProcessor implements RequestProcessor {
   private readonly next: RequestProcessor;
   private lastZxid: Zxid;
 
-  /** @param lastZxid the last zxid assigned, according to the recovered database */
+  /** @param lastZxid the last zxid assigned; for a leader, its new epoch with the counter 0 */
   constructor(state: PrimaryState, lastZxid: Zxid, next: RequestProcessor) {
     this.state = state;
     this.lastZxid = lastZxid;

@@ -15,7 +15,7 @@ import { invariant } from '#00-introduction/invariant.js';
 import type { Address, Timer, World } from '#00-introduction/world.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
-import { type ElectingPeer, UNKNOWN_ZXID } from '#15-fast-leader-election/electing-peer.js';
+import type { ElectingPeer } from '#15-fast-leader-election/electing-peer.js';
 import { DEFAULT_ELECTION_OPTIONS, type FastLeaderElectionOptions } from '#15-fast-leader-election/election-options.js';
 import { ElectionReporter } from '#15-fast-leader-election/election-reporter.js';
 import {
@@ -26,12 +26,7 @@ import {
   shouldReply,
 } from '#15-fast-leader-election/election-round.js';
 import { Electorate } from '#15-fast-leader-election/electorate.js';
-import { EarlyFinish } from '#15-fast-leader-election/extensions/early-finish.js';
-import { Joiners } from '#15-fast-leader-election/extensions/joiners.js';
-import { missedOurVote } from '#15-fast-leader-election/extensions/missed-vote.js';
-import { Probe } from '#15-fast-leader-election/extensions/probe.js';
-import { Reconnector } from '#15-fast-leader-election/extensions/reconnector.js';
-import { leaderWithSmallerQuorum } from '#15-fast-leader-election/extensions/smaller-quorums.js';
+import { ElectionExtensions } from '#15-fast-leader-election/extensions/election-extensions.js';
 import {
   decodeNotification,
   encodeNotification,
@@ -48,29 +43,26 @@ interface ElectionAttempt {
   timer: Timer | null;
   /** The notification timeout: how long the voters may be silent before this server resends its vote. */
   timeoutMs: number;
-  /** Withholds the vote of a leader that lost its quorum, until it knows that it can still receive messages. */
-  readonly probe: Probe;
-  /** Periodically replaces the connections to voters that have not responded. */
-  readonly reconnector: Reconnector;
 }
 
 export class FastLeaderElection implements QuorumCnxPeer {
   private readonly world: Pick<World, 'clock' | 'log'>;
   /** This server. */
-  private readonly peer: ElectingPeer;
-  private readonly options: Required<FastLeaderElectionOptions>;
+  readonly peer: ElectingPeer;
+  readonly options: Required<FastLeaderElectionOptions>;
   /** Knows which servers vote. While the membership is changing, both the old and the new voters do. */
-  private readonly electorate: Electorate;
+  readonly electorate: Electorate;
   /** One TCP connection to each server. Messages can be lost or duplicated. */
-  private readonly connections: ElectionConnections;
+  readonly connections: ElectionConnections;
   /** Tells the log and the simulator what happens. It decides nothing. */
   private readonly reporter: ElectionReporter;
-  /** Skips the finalize wait if the last leader has crashed and all other voters agree. */
-  private readonly earlyFinish: EarlyFinish;
-  /** The rules for servers that were being added to the ensemble when its leader failed. */
-  private readonly joiners: Joiners;
-  /** The round in which the last election ended. */
-  private lastRound: Pick<ElectionRound, 'electionEpoch' | 'votes'>;
+  /**
+   * Handles changes of membership and unusual failures, and saves some waiting. Otherwise it admits every vote, changes
+   * none, and accepts no leader of its own. Whichever server wins, discovery checks its history again.
+   */
+  private readonly extensions: ElectionExtensions<ElectionAttempt>;
+  /** The number of the round in which the last election ended. */
+  private lastRound: bigint;
   /** Null unless this server is looking. */
   private attempt: ElectionAttempt | null = null;
   private isShutDown = false;
@@ -88,9 +80,8 @@ export class FastLeaderElection implements QuorumCnxPeer {
     this.electorate = new Electorate(peer.id, peer.membership);
     this.connections = connect(this);
     this.reporter = new ElectionReporter(world.log, peer.id, this.options.onEvent);
-    this.earlyFinish = new EarlyFinish(this.electorate, this.connections);
-    this.joiners = new Joiners(peer, this.electorate, this.options.maxNotificationIntervalMs);
-    this.lastRound = { electionEpoch: this.options.lastRound, votes: new Map() };
+    this.extensions = new ElectionExtensions(world.clock, this);
+    this.lastRound = this.options.lastRound;
   }
 
   /**
@@ -111,7 +102,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
 
   /** The current round number. */
   get logicalClock(): bigint {
-    return (this.round ?? this.lastRound).electionEpoch;
+    return this.round?.electionEpoch ?? this.lastRound;
   }
 
   /** The round in progress; null if this server is not looking. */
@@ -131,10 +122,11 @@ export class FastLeaderElection implements QuorumCnxPeer {
     if (this.isShutDown) return Promise.resolve(null);
     return new Promise((resolve) => {
       const round = this.newRound(this.logicalClock + 1n);
-      this.attempt = this.newAttempt(round, resolve);
+      this.attempt = { round, resolve, timer: null, timeoutMs: this.options.minNotificationIntervalMs };
+      this.extensions.start();
       this.reporter.started(round.vote);
       this.sendNotifications(this.attempt);
-      this.scheduleTimeout(this.attempt);
+      this.decideOrWait(this.attempt);
     });
   }
 
@@ -143,50 +135,51 @@ export class FastLeaderElection implements QuorumCnxPeer {
     const { round } = attempt;
     if (vote.state === 'looking') {
       const previousVote = round.vote;
-      const wasCounted = hasLookingVote(round, sender);
-      const hasVoteChanged = round.onLookingNotification(sender, vote);
-      if (hasVoteChanged) {
+      if (round.onLookingNotification(sender, vote)) {
         this.reporter.voteChanged(previousVote, round.vote);
         this.resetBackoff(attempt);
         this.sendNotifications(attempt);
-      } else if (!wasCounted && hasLookingVote(round, sender)) {
-        this.onFirstVote(attempt, sender);
+      } else {
+        this.extensions.resendIfMissed(attempt, sender);
       }
     } else if (vote.state === 'following' || vote.state === 'leading') {
-      const winner = this.establishedLeader(round, sender, vote);
+      const winner = round.onEstablishedNotification(sender, vote) ?? this.extensions.acceptLeader(round, vote);
       if (winner !== null) {
         this.finishElection(round, winner, 'joined');
         return;
       }
     }
     // A notification from a non-voter does not show that any voter is reachable.
-    if (this.electorate.isVoter(sender)) this.scheduleTimeout(attempt);
+    if (this.electorate.isVoter(sender)) this.decideOrWait(attempt);
   }
 
-  /** With a quorum, waits briefly for a better vote (the finalize wait). Without one, waits for more notifications. */
-  private scheduleTimeout(attempt: ElectionAttempt): void {
+  /**
+   * Ends the election once a quorum has agreed, and no better vote has arrived during the short finalize wait. Without a
+   * quorum, waits for more notifications.
+   */
+  decideOrWait(attempt: ElectionAttempt): void {
     const { clock } = this.world;
     const { round } = attempt;
     attempt.timer?.cancel();
     const remainingMs = round.remainingWaitMs(clock.monotonicMs());
     if (remainingMs === null) {
       attempt.timer = clock.schedule(attempt.timeoutMs, () => this.onNotificationTimeout(attempt));
-    } else if (remainingMs === 0 || this.earlyFinish.haveSurvivorsAgreed(round)) {
+    } else if (remainingMs === 0 || this.extensions.canSkipFinalizeWait(round)) {
       this.finishElection(round, round.vote, 'elected');
     } else {
-      attempt.timer = clock.schedule(remainingMs, () => this.scheduleTimeout(attempt));
+      attempt.timer = clock.schedule(remainingMs, () => this.decideOrWait(attempt));
     }
   }
 
   /** No voter has sent anything for a while. Our notifications may have been lost, or the other servers may be down. */
   private onNotificationTimeout(attempt: ElectionAttempt): void {
-    if (!this.restartAsJoiner(attempt)) this.resendNotifications(attempt);
+    if (!this.extensions.tryNewRound(attempt)) this.resendNotifications(attempt);
     attempt.timeoutMs = Math.min(2 * attempt.timeoutMs, this.options.maxNotificationIntervalMs);
     this.world.log.info(`no leader yet; next notification timeout is ${attempt.timeoutMs} ms`);
-    this.scheduleTimeout(attempt);
+    this.decideOrWait(attempt);
   }
 
-  private resetBackoff(attempt: ElectionAttempt): void {
+  resetBackoff(attempt: ElectionAttempt): void {
     attempt.timeoutMs = this.options.minNotificationIntervalMs;
   }
 
@@ -194,8 +187,8 @@ export class FastLeaderElection implements QuorumCnxPeer {
     const state = this.stateForLeader(winner.leader);
     this.reporter.finished(outcome, winner, state);
     const attempt = this.endAttempt();
-    this.lastRound = round;
-    this.earlyFinish.onElected(winner.leader);
+    this.lastRound = round.electionEpoch;
+    this.extensions.onElected(round, winner.leader);
     // The vote may have come from another server, with that server's state and message format.
     const vote = { ...winner, state, version: NOTIFICATION_VERSION };
     this.peer.elected(vote);
@@ -214,22 +207,21 @@ export class FastLeaderElection implements QuorumCnxPeer {
     const notification = this.decode(sender, message);
     if (notification === null || this.isShutDown) return;
     const { vote, config } = notification;
-    // A server that missed a change of membership adopts it first, which can replace this election with a new one.
-    if (this.attempt && config !== null && this.electorate.isNewerConfig(config))
-      this.peer.processNewerConfig?.(config);
+    // A server whose list of servers is out of date adopts the sender's. It shuts this election down and starts another.
+    if (this.attempt) this.extensions.adoptNewerConfig(config);
     if (this.isShutDown) return;
-    if (this.attempt && this.admit(this.attempt, sender, vote)) this.onNotification(this.attempt, sender, vote);
+    if (this.attempt && this.extensions.admit(this.attempt, sender, vote))
+      this.onNotification(this.attempt, sender, vote);
     this.reply(sender, vote, config);
   }
 
   /** Tells a looking sender which server this one votes for or follows. Normally, only voters may reply. */
   private reply(sender: ServerId, received: Vote, config: string | null): void {
-    const { peer, electorate, lastRound } = this;
+    const { peer, electorate } = this;
     const ownVote = this.attempt?.round.vote ?? peer.currentVote;
     if (ownVote === null || !electorate.mayReply(ownVote.state, config)) return;
     if (!this.shouldReply(ownVote, received, electorate.isVoter(sender))) return;
-    // A new leader may stop waiting for its followers if a server that elected it is looking again.
-    if (ownVote.state === 'leading' && lastRound.votes.get(sender)?.leader === peer.id) peer.onVoterLooking?.(sender);
+    this.extensions.onReply(sender, ownVote);
     this.reporter.replied(sender, ownVote);
     this.sendNotification(sender, ownVote);
   }
@@ -239,8 +231,8 @@ export class FastLeaderElection implements QuorumCnxPeer {
     return shouldReply(ownVote, received, isVoter);
   }
 
-  private sendNotifications({ round, probe }: ElectionAttempt): void {
-    const vote = probe.voteToBroadcast(round.vote);
+  sendNotifications({ round }: ElectionAttempt): void {
+    const vote = this.extensions.voteToBroadcast(round.vote);
     for (const voter of this.electorate.otherVoters) this.sendNotification(voter, vote);
   }
 
@@ -254,7 +246,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
     }
   }
 
-  private sendNotification(to: ServerId, vote: Vote): void {
+  sendNotification(to: ServerId, vote: Vote): void {
     this.connections.send(to, encodeNotification({ vote, config: this.peer.membership.committed.toText() }));
   }
 
@@ -276,12 +268,12 @@ export class FastLeaderElection implements QuorumCnxPeer {
   // --------------------------------------------------------------------------------- rounds and attempts
 
   /** This server as a candidate, ranked by the epoch and the last zxid of its history. */
-  private get candidacy(): Candidate {
+  get candidacy(): Candidate {
     return { leader: this.peer.id, zxid: this.peer.initialVoteZxid(), peerEpoch: this.peer.currentEpoch() };
   }
 
   /** By default, a voter starts by voting for itself, and any other server starts without a candidate. */
-  private newRound(electionEpoch: bigint, vote?: Candidate): ElectionRound {
+  newRound(electionEpoch: bigint, vote?: Candidate): ElectionRound {
     const { peer, electorate } = this;
     const initialVote = vote ?? electorate.initialVote(this.candidacy, peer.role);
     const elector = { id: peer.id, verifiers: electorate.verifiers, initialVote };
@@ -294,61 +286,11 @@ export class FastLeaderElection implements QuorumCnxPeer {
     return new ElectionRound(elector, electionEpoch);
   }
 
-  private newAttempt(round: ElectionRound, resolve: ElectionAttempt['resolve']): ElectionAttempt {
-    const probe = new Probe(this.peer.stepDown?.hasLostQuorum);
-    const reconnector = new Reconnector(this.world.clock, this.electorate, this.connections);
-    return { round, resolve, timer: null, timeoutMs: this.options.minNotificationIntervalMs, probe, reconnector };
-  }
-
   private endAttempt(): ElectionAttempt | null {
     const { attempt } = this;
     this.attempt = null;
     attempt?.timer?.cancel();
-    attempt?.reconnector.stop();
+    this.extensions.stop();
     return attempt;
   }
-
-  // ------------------------------------------------------------------------------------------ extensions
-
-  /** Shows a notification to the extensions. @returns whether the voting rule applies to it */
-  private admit(attempt: ElectionAttempt, sender: ServerId, vote: Vote): boolean {
-    if (this.electorate.isVoter(sender)) {
-      attempt.reconnector.onResponse(sender);
-      if (attempt.probe.releaseVote(vote)) this.sendNotifications(attempt);
-    }
-    if (this.joiners.needsCandidate(sender, vote)) {
-      // There is no vote to count yet. The sender ignores candidates from earlier rounds, so catch up with its round.
-      if (vote.electionEpoch > attempt.round.electionEpoch) this.restart(attempt, vote.electionEpoch);
-      this.resetBackoff(attempt);
-      this.scheduleTimeout(attempt);
-      return false;
-    }
-    // A server that has lost its data may join an established leader, but must not help to elect one.
-    return vote.state !== 'looking' || (vote.zxid !== UNKNOWN_ZXID && this.peer.initialVoteZxid() !== UNKNOWN_ZXID);
-  }
-
-  /** A server that has only just started looking did not count the votes that it received before. */
-  private onFirstVote(attempt: ElectionAttempt, sender: ServerId): void {
-    this.resetBackoff(attempt);
-    if (missedOurVote(sender, attempt.round, this.peer)) this.sendNotification(sender, attempt.round.vote);
-  }
-
-  /** Fewer followers suffice if a change of membership was abandoned, or an external arbiter picks one of two servers. */
-  private establishedLeader(round: ElectionRound, sender: ServerId, vote: Vote): Vote | null {
-    return round.onEstablishedNotification(sender, vote) ?? leaderWithSmallerQuorum(this.electorate, round, vote);
-  }
-
-  /** A server that is being added runs for leader, for a while, if its history is the most recent that it has seen. */
-  private restartAsJoiner(attempt: ElectionAttempt): boolean {
-    const vote = this.joiners.voteForNewRound(attempt.round, attempt.timeoutMs, this.candidacy);
-    if (vote !== null) this.restart(attempt, attempt.round.electionEpoch + 1n, vote);
-    return vote !== null;
-  }
-
-  private restart(attempt: ElectionAttempt, electionEpoch: bigint, vote?: Candidate): void {
-    attempt.round = this.newRound(electionEpoch, vote);
-    this.sendNotifications(attempt);
-  }
 }
-
-const hasLookingVote = (round: ElectionRound, id: ServerId): boolean => round.votes.get(id)?.state === 'looking';

@@ -29,7 +29,14 @@ import { epochOf } from '#29-zab/epochs.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/packet-codec.js';
 import type { QuorumChannel } from '#29-zab/quorum-channel.js';
-import { epochZxid, PacketType } from '#29-zab/quorum-packets.js';
+import {
+  epochZxid,
+  type HandshakePacket,
+  PacketType,
+  type PingPacket,
+  type RevalidateReplyPacket,
+  type SyncPacket,
+} from '#29-zab/quorum-packets.js';
 import { PendingTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import type { Database } from '#32-storage/database.js';
@@ -70,7 +77,8 @@ export function planSync(
   const [commonTxn, ...missing] = historyFrom(learnerZxid) ?? [];
   if (commonTxn === undefined) return { kind: 'snap' };
   if (commonTxn.zxid === learnerZxid || isEpochStart(learnerZxid)) return { kind: 'diff', missing };
-  // The learner's history has diverged. Across epochs, the point of divergence is unknown.
+  // The learner's history has diverged. Across epochs, the point of divergence is unknown. Within one, nothing can be
+  // missing unless the leader's log skips a zxid.
   const [firstMissing] = missing;
   if (firstMissing === undefined || epochOf(firstMissing.zxid) === epochOf(learnerZxid)) {
     return { kind: 'trunc', truncZxid: commonTxn.zxid, missing };
@@ -176,6 +184,9 @@ export function receiveTxnsUntil(
       case PacketType.inform:
       case PacketType.informAndActivate:
         if (pendingTxns.propose(packet.txn)) commit(pendingTxns.commit(packet.txn.zxid));
+        break;
+      default:
+        packet satisfies HandshakePacket | PingPacket | RevalidateReplyPacket | SyncPacket;
     }
     return packet.type === untilType;
   });

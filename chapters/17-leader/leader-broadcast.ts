@@ -33,7 +33,10 @@ export class LeaderBroadcast implements Broadcast {
   private readonly timeouts: LeaderTimeouts;
   /** Holds back the learners' requests while too many bytes are uncommitted. */
   private readonly throttle: LearnerThrottle<LearnerProgress>;
-  /** Delays session expiry while the learners' reports of their active sessions are late through no fault of theirs. */
+  /**
+   * Learners report their active sessions in reply to a PING. If the leader is late in pinging or reading, this holds back
+   * the time up to which it may expire sessions.
+   */
   private readonly pingRounds: PingRounds;
   /** Handles the failures that leave a connection open, such as a hung disk, by dropping a follower or stepping down. */
   private readonly health: LeaderHealth;
@@ -131,7 +134,8 @@ export class LeaderBroadcast implements Broadcast {
     this.pingRounds.startRound(world.clock.monotonicMs(), this.throttle.isThrottling);
     this.learners.ping(this.server.proposals.pingZxid);
     const syncedIds = new Set([id, ...this.learners.syncedIds]);
-    this.health.checkConfiguration(syncedIds);
+    // Concerns only unusual memberships, such as one in which a voter is connected as an observer.
+    this.health.checkMembership(syncedIds);
     if (verifier.containsQuorum(syncedIds)) {
       this.quorumCheckTimer = world.clock.schedule(this.timeouts.pingIntervalMs, () => this.checkQuorum());
     } else {

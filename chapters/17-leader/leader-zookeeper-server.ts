@@ -13,11 +13,12 @@ import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { encodeTransaction } from '#06-network-protocol/txn.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import type { RequestProcessor } from '#12-request-processors/prep-request-processor.js';
-import { PrimaryChain } from '#12-request-processors/primary-chain.js';
+import type { PrimaryChain } from '#12-request-processors/primary-chain.js';
 import type { Request } from '#12-request-processors/request.js';
-import type { ChainOwner, LearnerStats } from '#12-request-processors/request-chain.js';
+import type { LearnerStats } from '#12-request-processors/request-chain.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { ProposalBacklog } from '#17-leader/health/proposal-backlog.js';
+import { setupRequestProcessors } from '#17-leader/leader-chain.js';
 import type { Leadership } from '#17-leader/leadership.js';
 import type { LearnerProgress } from '#17-leader/learner-handler.js';
 import { decodeLearnerRequest } from '#17-leader/learner-request.js';
@@ -26,9 +27,8 @@ import { ReconfigCoordinator } from '#17-leader/reconfig/reconfig-coordinator.js
 import { LeaderStats } from '#17-leader/stats/leader-stats.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { MemberLog } from '#29-zab/member/member-log.js';
-import { createQuorumZooKeeperServer } from '#29-zab/member/quorum-zookeeper-server.js';
 import type { SessionTimeout } from '#29-zab/packet-codec.js';
-import { epochZxid, type RequestPacket, type RevalidatePacket } from '#29-zab/quorum-packets.js';
+import type { RequestPacket, RevalidatePacket } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 
 export interface Proposal extends LoggedTxn {
@@ -49,7 +49,7 @@ export interface LeaderZooKeeperServerDependencies {
   readonly epoch: bigint;
   readonly learners: LearnerSet;
   readonly leadership: Pick<Leadership, 'stepDown' | 'fail'>;
-  /** The time up to which the learners have reported the activity of their clients. */
+  /** The time up to which the learners have reported the activity of their clients, and so sessions may be expired. */
   readonly expiryHorizonMs: (nowMs: number) => number;
   readonly onCommit?: () => void;
   /** Lets the capstone lab substitute its own broadcast. */
@@ -65,13 +65,16 @@ export class LeaderZooKeeperServer {
   lastProposedZxid = NO_ZXID;
   private lastCommittedZxid = NO_ZXID;
   private readonly dependencies: LeaderZooKeeperServerDependencies;
-  /** The request processors, and the last of them. Both are set while `zkServer` is being constructed. */
-  private chain!: PrimaryChain;
-  private finalProcessor!: RequestProcessor;
+  /** Passes writes to the prep processor, which calls `propose`, and tracks all sessions. */
+  private readonly chain: PrimaryChain;
+  private readonly finalProcessor: RequestProcessor;
   /** Appends proposals to this server's transaction log, and fsyncs them through a `SyncRequestProcessor`. */
   private readonly log: MemberLog;
   private readonly stats: LeaderStats;
-  /** Handles changes to the membership (chapter 25). Null by default. */
+  /**
+   * Null unless clients may change the membership. Such a change is a write whose COMMIT becomes COMMITANDACTIVATE. It
+   * first waits at a gate while the leader tests its disk, and later requests wait behind it.
+   */
   private readonly reconfig: ReconfigCoordinator | null;
 
   constructor(dependencies: LeaderZooKeeperServerDependencies) {
@@ -88,39 +91,23 @@ export class LeaderZooKeeperServer {
       log: ({ zxid, bytes }) => this.log.add({ zxid, bytes }),
       apply: (proposal) => this.apply(proposal),
     });
-    this.zkServer = createQuorumZooKeeperServer(member, (owner) => this.setupRequestProcessors(owner), onFailure);
+    const { zkServer, chain, finalProcessor } = setupRequestProcessors(member, epoch, {
+      propose: (request) => this.propose(request),
+      readBarrier: (callback) => this.readBarrier(callback),
+      report: () => this.stats.report(learners.synced, learners.observerStats, this.proposals.pendingSyncCount),
+      expiryHorizonMs: dependencies.expiryHorizonMs,
+      reconfig: this.reconfig,
+      onFailure,
+    });
+    this.zkServer = zkServer;
+    this.chain = chain;
+    this.finalProcessor = finalProcessor;
     this.log = new MemberLog(member, member.serverConfig, {
       onLogged: (txn) => this.onLogged(txn),
       onBatchDone: () => this.zkServer.onBatchDone(),
       onFailure,
     });
     this.backlog = new ProposalBacklog(this.zkServer, this.log);
-  }
-
-  /** The chain of a standalone server, with `propose` in place of the log between the prep and the final processor. */
-  private setupRequestProcessors(owner: ChainOwner): PrimaryChain {
-    const { member, epoch, learners, expiryHorizonMs } = this.dependencies;
-    const { world, database } = member;
-    this.chain = new PrimaryChain({
-      mode: 'leader',
-      serverId: member.id,
-      settings: member.serverConfig,
-      clock: world.clock,
-      log: world.log,
-      database,
-      owner,
-      // The counter starts over in each epoch. A backup that the operator is restoring has taken its first value.
-      lastZxid: member.restore ? database.lastAppendedZxid : epochZxid(epoch),
-      next: (finalProcessor) => {
-        this.finalProcessor = finalProcessor;
-        return { process: (request) => this.propose(request) };
-      },
-      readBarrier: (callback) => this.readBarrier(callback),
-      expiryHorizonMs,
-      report: () => this.stats.report(learners.synced, learners.observerStats, this.proposals.pendingSyncCount),
-      ...this.reconfig?.chainHooks,
-    });
-    return this.chain;
   }
 
   stop(): void {
@@ -185,7 +172,6 @@ export class LeaderZooKeeperServer {
         callback();
       });
     };
-    // Earlier writes may be waiting behind a reconfig request, and not have a zxid yet.
     if (this.reconfig?.gate) this.reconfig.gate.runInOrder(startBarrier);
     else startBarrier();
   }

@@ -49,7 +49,10 @@ export class Leader implements Role, LearnerMaster {
   private readonly leadership: Leadership;
   /** Runs a `LearnerHandler` for each connection, and keeps the progress of each learner. */
   private readonly learners: LearnerRegistry;
-  /** Not part of Zab: a reconfiguration or a restore that takes effect with this epoch. Usually there is neither. */
+  /**
+   * What an operator has asked for, if anything: a new membership, or a backup to restore. It becomes part of the
+   * leader's history, and so commits with NEWLEADER. By default, every call to it does nothing.
+   */
   private readonly adminChanges: AdminChanges;
 
   constructor(member: EnsembleMember) {
@@ -66,8 +69,9 @@ export class Leader implements Role, LearnerMaster {
 
   async run(): Promise<void> {
     const { member, leadership, learners } = this;
-    // The leader counts itself before it listens. Otherwise the learners alone could form a quorum and pick too low an epoch.
-    const proposedEpoch = this.newEpoch.getEpochToPropose(member.id, await this.adminChanges.lastUsedEpoch());
+    // The leader is the first server to report its accepted epoch, which a backup from a later epoch can raise.
+    const acceptedEpoch = await this.adminChanges.raiseEpoch(member.epochs.accepted);
+    const proposedEpoch = this.newEpoch.getEpochToPropose(member.id, acceptedEpoch);
     // A failure is reported when `discover` awaits the epoch.
     proposedEpoch.catch(() => {});
     const listeners = await listenOrBackOff(member, leadership, (connection) => learners.accept(connection));
@@ -99,7 +103,7 @@ export class Leader implements Role, LearnerMaster {
     const { member, leadership } = this;
     const stateSummary = { epoch: member.epochs.current, zxid: member.database.lastAppendedZxid };
     const epoch = await leadership.unlessEnded(proposedEpoch);
-    await leadership.unlessEnded(this.adminChanges.prepare(epoch));
+    await leadership.unlessEnded(this.adminChanges.versionMembership(epoch));
     await leadership.unlessEnded(this.newEpoch.waitForEpochAck(member.id, stateSummary));
     return { phase: 'synchronization', epoch, deadline };
   }
@@ -107,7 +111,7 @@ export class Leader implements Role, LearnerMaster {
   /** Completes once a quorum has acknowledged NEWLEADER, which commits the leader's whole history. */
   private async synchronize({ epoch, deadline }: Synchronization): Promise<LeaderBroadcast> {
     const { member, leadership } = this;
-    await leadership.unlessEnded(this.adminChanges.install(epoch));
+    await leadership.unlessEnded(this.adminChanges.installBackup(epoch));
     await leadership.unlessEnded(this.newEpoch.waitForNewLeaderAck(member.id));
     // A snapshot cannot be truncated, so it has had to wait until the history was committed.
     await leadership.unlessEnded(member.database.snapshotter.takeIfChanged());
@@ -141,7 +145,7 @@ export class Leader implements Role, LearnerMaster {
 
   async negotiateEpoch(channel: HandshakeChannel, id: ServerId, acceptedEpoch: bigint): Promise<DiscoveryResult> {
     const result = await this.newEpoch.negotiateEpoch(channel, id, acceptedEpoch);
-    await this.adminChanges.installed;
+    await this.adminChanges.backupInstalled;
     return result;
   }
 

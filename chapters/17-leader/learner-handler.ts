@@ -2,8 +2,8 @@
  * The leader's connection to one learner, which it takes through Zab's three phases:
  *
  *     discovery         FOLLOWERINFO → LEADERINFO → ACKEPOCH
- *     synchronization   DIFF, TRUNC or SNAP, the missing transactions, NEWLEADER → ACK
- *     broadcast         UPTODATE, then every packet from the learner goes to `LeaderBroadcast`
+ *     synchronization   DIFF, TRUNC or SNAP, the missing transactions, NEWLEADER → ACK → UPTODATE
+ *     broadcast         every packet from the learner goes to `LeaderBroadcast`
  *
  * Each learner has its own phase, because it may connect long after the leader has started to broadcast.
  *
@@ -15,12 +15,13 @@ import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { forceSnapshot } from '#16-leader-follower-sync/forced-snapshot.js';
+import { withHistoryInMemory } from '#16-leader-follower-sync/history-in-memory.js';
 import { syncFollower } from '#16-leader-follower-sync/synchronization.js';
 import { LearnerLimits } from '#17-leader/health/learner-limits.js';
 import type { LearnerTraffic } from '#17-leader/stats/learner-traffic.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/packet-codec.js';
-import { ChannelError, type QuorumChannel } from '#29-zab/quorum-channel.js';
+import type { QuorumChannel } from '#29-zab/quorum-channel.js';
 import {
   epochZxid,
   type LearnerInfoPacket,
@@ -44,7 +45,10 @@ export interface LearnerProgress {
   phase: ZabPhase;
   /** Whether it is synchronized with SNAP rather than DIFF or TRUNC. */
   needsSnapshot: boolean;
-  /** The highest zxid that it has acknowledged since UPTODATE; null before the first such ACK. */
+  /**
+   * The highest zxid that it has acknowledged on this connection since UPTODATE, which shows whether it keeps up; null
+   * before the first. Commits depend on the tally in `Proposals`, which includes the leader's own ACKs.
+   */
   ackedZxid: Zxid | null;
 }
 
@@ -86,7 +90,10 @@ export interface DiscoveryResult {
 export class LearnerHandler {
   private readonly channel: QuorumChannel;
   private readonly master: LearnerMaster;
-  /** Closes the connection if the learner is too slow or silent for its phase, which ends `run`. */
+  /**
+   * Closes the connection if the learner is too slow or silent for its phase, which ends `run`. If the tree is large, it
+   * has LEADERINFO ask the learner for keep-alive packets during the transfer.
+   */
   private readonly limits: LearnerLimits;
 
   constructor(channel: QuorumChannel, master: LearnerMaster) {
@@ -101,13 +108,14 @@ export class LearnerHandler {
    * @throws {ChannelError | DiskError} (as a rejection) why the connection has ended
    */
   async run(register: (info: LearnerInfoPacket) => Promise<LearnerProgress>): Promise<void> {
-    const { master, limits } = this;
+    const { channel, master, limits } = this;
     const info = await this.readLearnerInfo();
     const learner = await register(info);
-    const { epoch, lastZxid } = await master.negotiateEpoch(limits.handshakeChannel(), learner.id, info.acceptedEpoch);
+    const handshake = limits.channelWithKeepAliveRequest();
+    const { epoch, lastZxid } = await master.negotiateEpoch(handshake, learner.id, info.acceptedEpoch);
 
     learner.phase = 'synchronization';
-    await this.sendHistory(learner, lastZxid);
+    await withHistoryInMemory(master.member.database, lastZxid, channel, () => this.startTransfer(learner, lastZxid));
     await this.proposeNewLeader(epoch);
 
     learner.phase = 'broadcast';
@@ -124,19 +132,12 @@ export class LearnerHandler {
 
   // ---------------------------------------------------------------------------------------------- synchronization
 
-  /** Resolves when the learner has been sent what it lacks. Transactions that are not in memory are read from the log first. */
-  private async sendHistory(learner: LearnerProgress, lastZxid: Zxid): Promise<void> {
-    const { history } = this.master.member.database;
-    if (history.isReadyFor(lastZxid)) return this.startTransfer(learner, lastZxid).sent;
-    const { sent } = await history.load(lastZxid, () => {
-      if (this.channel.isClosed) throw new ChannelError('closed the connection while the log was being read for it');
-      return this.startTransfer(learner, lastZxid);
-    });
-    return sent;
-  }
-
-  /** Sends DIFF, TRUNC or SNAP, and from then on every new transaction. @throws {ChannelError} */
-  private startTransfer(learner: LearnerProgress, lastZxid: Zxid): { sent: Promise<void> } {
+  /**
+   * Sends DIFF, TRUNC or SNAP, and from then on every new transaction.
+   * @returns resolves once the snapshot, if any, has been sent
+   * @throws {ChannelError}
+   */
+  private startTransfer(learner: LearnerProgress, lastZxid: Zxid): Promise<void> {
     const { channel, master } = this;
     const { database, world } = master.member;
     // `forceSnapshot` applies only to a leader that has a snapshot but not the log that led to it, as after a restore.
@@ -144,6 +145,7 @@ export class LearnerHandler {
       forceSnapshot(channel, master.member, lastZxid) ?? syncFollower(channel, database, lastZxid);
     // If `startForwarding` turns the learner away, nothing awaits the snapshot.
     sent.catch(() => {});
+    // Only a snapshot is sent as a stream, in the background.
     learner.needsSnapshot = channel.isStreaming;
     this.limits.onTransferStart(learner.needsSnapshot);
     // In the same turn of the event loop, so that no transaction falls between the history and the broadcast.
@@ -151,7 +153,7 @@ export class LearnerHandler {
     world.log.info(
       `synchronizing ${learner.isFollower ? 'follower' : 'observer'} ${learner.id}: sending ${description}`,
     );
-    return { sent };
+    return sent;
   }
 
   /**

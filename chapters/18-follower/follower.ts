@@ -2,7 +2,7 @@
  * The follower role in the broadcast phase. A follower logs each PROPOSAL, sends an ACK once it is durable, and applies the
  * transaction when its COMMIT arrives.
  *
- * Invariants: ACKs are sent in zxid order, and a transaction is added to the log before it is applied.
+ * Invariants: ACKs are sent in zxid order, and a transaction is appended to the log before it is applied.
  *
  * @apache server.quorum.Follower, server.quorum.SendAckRequestProcessor
  */
@@ -43,6 +43,11 @@ export const createFollowerBehavior = (
 });
 
 class Follower implements LearnerRole {
+  /**
+   * `log` appends a transaction, and calls `onLogged` after a `SyncRequestProcessor` has fsynced it. `chain` is the
+   * `LearnerRequestChain`, which serves this server's clients and calls `request`. `upstream` is the connection to the
+   * leader with its pending proposals, and `reconfig` watches it for changes of membership.
+   */
   private readonly context: LearnerContext;
   private readonly observerRelay: ObserverRelay | null;
   private lastAckedZxid = NO_ZXID;
@@ -99,7 +104,7 @@ class Follower implements LearnerRole {
     const { chain, member, upstream } = this.context;
     const txn = upstream.pendingTxns.commit(zxid);
     if (txn === null) return;
-    invariant('follower-logs-before-it-applies', zxid <= member.database.lastAppendedZxid);
+    invariant('follower-appends-before-it-applies', zxid <= member.database.lastAppendedZxid);
     chain.commit(txn);
     this.observerRelay?.onCommit(txn);
   }

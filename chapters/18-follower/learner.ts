@@ -91,11 +91,13 @@ export class Learner implements Role {
     const connection = await this.connector.connectToLeader((channel) => this.sendLearnerInfo(channel));
     const { masterId, channel, handshakeChannel } = connection;
     channel.setReadTimeoutMs(member.quorumSettings.initLimitTicks * member.serverConfig.tickTimeMs);
+    // The connector has already read LEADERINFO. This view of the channel delivers it again.
     const epoch = await acceptEpoch(handshakeChannel, member.epochs, lastZxid);
     // The leader is trusted with any size: its znodes may be larger than this server accepts from clients.
     channel.setMaxPacketBytes(Number.MAX_SAFE_INTEGER);
 
-    // Phase 2, synchronization: adopt the leader's history. Meanwhile, the tap reports progress and tracks membership changes.
+    // Phase 2, synchronization: adopt the leader's history.
+    // The tap attaches itself to the channel, to send keep-alive packets and to notice changes of membership.
     const tap = new SyncTap(connection, member, this.vote.leader);
     const pendingTxns = await syncWithLeader(channel, member, epoch);
     tap.finish();
@@ -120,13 +122,13 @@ export class Learner implements Role {
     const { member } = this;
     const { channel, epoch, pendingTxns } = upstream;
     const server = new LearnerZooKeeperServer(member, this.behavior, upstream);
-    const { log, role } = server;
+    const { role } = server;
     try {
       member.onEpochEstablished(epoch);
       server.start();
       // Synchronization logged only committed transactions. The leader may still need an ACK for the other proposals,
       // which a follower sends once they are durable, as for any later proposal.
-      for (const txn of pendingTxns.uncommitted) log.add(txn);
+      for (const txn of pendingTxns.uncommitted) server.log.add(txn);
       member.world.log.info(`serving clients as ${this.behavior.mode}, in epoch ${epoch}`);
       channel.setReadTimeoutMs(member.quorumSettings.syncLimitTicks * member.serverConfig.tickTimeMs);
       await channel.readPackets(

@@ -6,7 +6,8 @@
  * - `current`: the epoch of the last leader whose history this server has persisted. It is part of the server's vote,
  *   because that history includes every write that was acknowledged in earlier epochs. The paper calls it `f.a`.
  *
- * Invariant, even after a crash at any point: epoch of the last zxid ≤ current ≤ accepted.
+ * Invariant, whenever the server votes: epoch of the last zxid ≤ current ≤ accepted. During synchronization the log can
+ * be ahead of `current`. If that is interrupted, `advanceToZxid` or the next startup raises `current` to match.
  *
  * @apache server.quorum.QuorumPeer#setAcceptedEpoch, server.quorum.QuorumPeer#setCurrentEpoch
  */

@@ -145,7 +145,7 @@ export interface SnapPacket {
   readonly type: typeof PacketType.snap;
   /** The snapshot includes every transaction up to this one, and possibly parts of later ones. */
   readonly zxid: Zxid;
-  /** Zoowalk only: what Apache's learners see instead of `zxid`, which then travels in a payload that they ignore. */
+  /** Zoowalk only, after a restore: a higher zxid to show Apache's learners, so that they do not replay their old log. */
   readonly epochStartZxid?: Zxid;
 }
 

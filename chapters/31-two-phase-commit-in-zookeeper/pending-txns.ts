@@ -41,8 +41,8 @@ export class PendingTxns {
    */
   propose(txn: LoggedTxn): boolean {
     if (txn.zxid <= this.lastProposedZxid) return false;
-    const isNextEpoch = txn.zxid >> 32n !== this.lastProposedZxid >> 32n;
-    if (txn.zxid !== this.lastProposedZxid + 1n && !isNextEpoch) {
+    const isLaterEpoch = txn.zxid >> 32n !== this.lastProposedZxid >> 32n;
+    if (txn.zxid !== this.lastProposedZxid + 1n && !isLaterEpoch) {
       throw new OutOfOrderError(`proposed 0x${hex(txn.zxid)} right after 0x${hex(this.lastProposedZxid)}`);
     }
     this.lastProposedZxid = txn.zxid;

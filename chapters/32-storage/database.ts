@@ -2,7 +2,7 @@
  * A server's database: the in-memory tree, and the transaction log and snapshots that make it durable.
  *
  * `append` adds a transaction to the log's buffer, `commit` fsyncs the log, and `apply` changes the tree. The method
- * `commit` has Apache's name and concerns only this server's disk. "Committed" and "uncommitted" always have Zab's
+ * `commit` has Apache's name and concerns only this server's disk. "Committed" and "uncommitted" have Zab's
  * meaning: whether the leader has decided a transaction, once a quorum has logged it.
  *
  * @apache server.ZKDatabase
@@ -26,23 +26,16 @@ import { compareHistories } from '#32-storage/discarded/history-relation.js';
 import { DivergenceCheck } from '#32-storage/divergence-check.js';
 import type { RecoveryResult } from '#32-storage/recovery.js';
 import { Snapshotter } from '#32-storage/snapshotter.js';
+import { makeDurable } from '#32-storage/startup/make-durable.js';
+import type { StartupFindings } from '#32-storage/startup/startup-findings.js';
 import { applyTransaction, recordSessionId, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 import { beginReplacement, finishReplacement, REPLACEMENT_PREFIX, truncateLog } from '#32-storage/truncate-log.js';
 import { TxnHistory } from '#32-storage/txn-log/txn-history.js';
 import { TxnLog } from '#32-storage/txn-log.js';
 
-/** What the server found on disk when it started. */
-export interface StartupFindings {
-  /** There were neither snapshots nor logs. */
-  readonly isNew: boolean;
-  /** False if the log ended before the fuzzy snapshot did. Only a leader can supply the missing transactions. */
-  readonly isComplete: boolean;
-  /** The data is incomplete, and not because an operator has copied in a snapshot without its log. */
-  readonly isLogTailMissing: boolean;
-}
-
 export class Database {
   readonly settings: ResolvedSettings;
+  /** Whether the data on disk was missing or incomplete, for the checks at startup. */
   readonly atStartup: StartupFindings;
   /** The most recent committed transactions, for learners (followers and observers). Empty on a standalone server. */
   readonly committedLog: CommittedLog;
@@ -153,7 +146,10 @@ export class Database {
     return this.lastFsync;
   }
 
-  /** Like `commit`, but blocks. It cannot wait for the log's write barrier, so it then leaves the batch to `commit`. */
+  /**
+   * Like `commit`, but blocks. A change of membership must be durable in its own file before it is in the log, so while
+   * that file is being written (the barrier), this leaves the batch to the next `commit`.
+   */
   commitNow(): void {
     if (this.settings.barrier?.pending) return;
     const startMs = this.stats.onFsyncStart();
@@ -192,18 +188,29 @@ export class Database {
   // ---------------------------------------------------------------------------------------- in an ensemble
 
   /**
+   * Fsyncs what this server found on disk at startup. Call this before it votes, since other servers then rely on its log.
+   * @throws {DiskError} (as a rejection)
+   */
+  makeDurable(): Promise<void> {
+    return makeDurable(this.disk, this.settings);
+  }
+
+  /**
    * Returns the committed transactions that a leader needs to bring a learner up to date (DIFF).
    * @param from the list starts with this zxid or, if it is absent, with the last one before it
-   * @returns null if the range is not in memory. To include the log, call this from the callback of `history.load`
+   * @returns null if the range is neither in `committedLog` nor among those that `history` has just read from the log
    */
   historyFrom(from: Zxid): LoggedTxn[] | null {
     return this.history.from(from);
   }
 
   /**
-   * Call when leading or following ends with logged proposals that were never committed. Makes them durable and applies
-   * them, so that they are part of the history that this server reports. The next leader decides whether they are kept.
-   * @param uncommitted oldest first; proposals that were not logged are skipped
+   * Call when leading or following ends with proposals that were never committed. Makes them durable and applies them.
+   *
+   * This departs from the Zab paper, which delivers nothing before it is committed. Between two broadcast phases, as after
+   * a restart, the tree and `committedLog` reflect the whole log, and synchronization treats all of it as committed. That
+   * is safe because the server has no clients until the next leader has either committed that history or truncated it.
+   * @param uncommitted oldest first; proposals that were not appended are skipped
    * @throws {DiskError} (as a rejection)
    */
   async applyUncommitted(uncommitted: readonly LoggedTxn[]): Promise<void> {
@@ -240,8 +247,7 @@ export class Database {
   async replaceWith(data: TreeAndSessions): Promise<void> {
     await this.quiesce();
     // The old files are set aside, and kept longer if the old tree has changes that the new one lacks.
-    const pause = (): Promise<void> => new Promise((resolve) => this.clock.schedule(0, resolve));
-    beginReplacement(this.disk, this.log, this.settings, await compareHistories(this.tree, data.tree, pause));
+    beginReplacement(this.disk, this.log, this.settings, await compareHistories(this.tree, data.tree, this.clock));
     // Once this file is durable, the replacement is decided: after a crash, the next startup finishes it.
     await this.snapshotter.write(data, { prefix: REPLACEMENT_PREFIX });
     this.txnLog.close();

@@ -10,7 +10,6 @@ import { encodeTransaction, type Transaction } from '#06-network-protocol/txn.js
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import type { DatabaseSettings } from '#32-storage/database/database-settings.js';
 import type { Database } from '#32-storage/database.js';
-import { makeDurable } from '#32-storage/startup/make-durable.js';
 import { openDatabase } from '#32-storage/startup/open-database.js';
 import { applyTransaction, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
@@ -80,7 +79,7 @@ test.each([
     machine.restart();
     const next = await open();
     expect(next.lastAppendedZxid).toBe(2n);
-    await simulation.settle(makeDurable(machine.world.disk, next.settings));
+    await simulation.settle(next.makeDurable());
     expect((await reopen()).lastAppendedZxid).toBe(2n);
   }
 });

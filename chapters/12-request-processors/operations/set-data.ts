@@ -1,3 +1,7 @@
+/**
+ * setData, the simplest write. `prepare` turns "set the data if the version is 3" into "the data is this and the version
+ * is 4", and records that future state, against which the next write to the node is validated.
+ */
 import type { Buffer } from 'node:buffer';
 import { SetDataRequest, SetDataResponse } from '#05-jute/records/proto.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
@@ -16,6 +20,7 @@ export const setData: WriteOperation<SetDataRequest> = {
     const node = state.changes.require(path);
     state.access.check(node.acl, Perms.write, identities);
     state.checkQuota(path, 0, dataBytes(request.data) - dataBytes(node.data));
+    // Throws BadVersion unless the client expects the current version, or -1 for any.
     const version = nextVersion(node.version, request.version);
     const changed = nextRecord(node, zxid);
     changed.data = request.data;

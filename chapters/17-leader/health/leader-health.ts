@@ -53,7 +53,7 @@ export class LeaderHealth {
   }
 
   /** @param syncedIds the leader and all its synchronized learners */
-  checkConfiguration(syncedIds: ReadonlySet<ServerId>): void {
+  checkMembership(syncedIds: ReadonlySet<ServerId>): void {
     const { id, membership } = this.member;
     if (membership.committed instanceof QuorumOracleMaj) {
       membership.committed.onFollowerCountChange(syncedIds.size - 1);

@@ -30,7 +30,7 @@ export class LearnerLimits {
   }
 
   /** The channel for LEADERINFO, which asks for progress reports unless there is too little data for one. */
-  handshakeChannel(): Pick<QuorumChannel, 'readPacket' | 'send'> {
+  channelWithKeepAliveRequest(): Pick<QuorumChannel, 'readPacket' | 'send'> {
     const { channel } = this;
     this.expectsProgressReports = this.snapshotBytes > PROGRESS_INTERVAL_BYTES;
     if (!this.expectsProgressReports) return channel;

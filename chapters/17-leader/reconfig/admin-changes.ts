@@ -12,14 +12,14 @@ import { deferred } from '#runtime/deferred.js';
 
 export class AdminChanges {
   /** Resolves when the leader's history is final, so that learners can be synchronized. */
-  readonly installed: Promise<void>;
+  readonly backupInstalled: Promise<void>;
   private readonly member: EnsembleMember;
   private readonly installation = deferred();
   private isAborted = false;
 
   constructor(member: EnsembleMember) {
     this.member = member;
-    this.installed = member.restore ? this.installation.promise : Promise.resolve();
+    this.backupInstalled = member.restore ? this.installation.promise : Promise.resolve();
   }
 
   /**
@@ -27,20 +27,20 @@ export class AdminChanges {
    * version is its zxid and must increase, but after a backup is restored, the epoch files are older than the
    * configuration, which is stored elsewhere. And a snapshot that is being restored may be from any epoch.
    */
-  async lastUsedEpoch(): Promise<bigint> {
-    const { configurationStore, epochs, membership, quorumSettings, restore } = this.member;
+  async raiseEpoch(acceptedEpoch: bigint): Promise<bigint> {
+    const { configurationStore, membership, quorumSettings, restore } = this.member;
     // A configuration that was learned during the election must be durable before this server begins an epoch under it.
     await configurationStore.pending;
     // A version whose counter is 0 precedes all transactions of its epoch, so that epoch may be used again.
     const reconfigEpoch = quorumSettings.reconfigEnabled ? epochOf((membership.latest.version - 1n) as Zxid) : 0n;
-    return [reconfigEpoch, restore?.lastEpoch ?? 0n].reduce((a, b) => (a > b ? a : b), epochs.accepted);
+    return [reconfigEpoch, restore?.lastEpoch ?? 0n].reduce((a, b) => (a > b ? a : b), acceptedEpoch);
   }
 
   /**
    * Gives the configuration from zoo.cfg its first version, the start of the epoch. It then takes precedence over the
    * unversioned configuration of a new server, which may list only some of the others.
    */
-  async prepare(epoch: bigint): Promise<void> {
+  async versionMembership(epoch: bigint): Promise<void> {
     const { configurationStore, membership, quorumSettings, quorumOptions } = this.member;
     if (quorumSettings.reconfigEnabled && membership.latest.version === 0n)
       membership.propose(withVersion(membership.committed, epochZxid(epoch), quorumOptions));
@@ -48,7 +48,7 @@ export class AdminChanges {
   }
 
   /** A quorum has accepted the epoch. */
-  async install(epoch: bigint): Promise<void> {
+  async installBackup(epoch: bigint): Promise<void> {
     await this.member.restore?.install(this.member.database, epoch);
     if (!this.isAborted) this.installation.resolve();
   }

@@ -1,6 +1,7 @@
 /**
  * Tests that history discarded by a SNAP, a TRUNC or a restore is set aside, can be recovered, and uses bounded space.
  */
+
 import { Buffer } from 'node:buffer';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
@@ -11,6 +12,7 @@ import { compareHistories } from '#32-storage/discarded/history-relation.js';
 import type { RecoveryResult } from '#32-storage/recovery.js';
 import { openDatabase } from '#32-storage/startup/open-database.js';
 import type { PowerLossMode } from '#simulator/world/disk/power-loss.js';
+import { Simulation } from '#simulator/world/simulation.js';
 import { DATABASE_SETTINGS, DataDirFixture, LOG_DIR, SNAPSHOT_DIR } from '#testing/fixtures/data-dir-fixture.js';
 import { interceptDisk, MUTATING_CALLS } from '#testing/fixtures/intercepted-disk.js';
 import { ModelHistory } from '#testing/fixtures/model-history.js';
@@ -183,8 +185,9 @@ describe.each<PowerLossMode>(['lost', 'reordered', 'any'])('a power loss (%s) lo
 });
 
 describe('compareHistories', () => {
+  const { clock } = new Simulation({ seed: 1 }).machine('server').world;
   const relate = (old: ModelHistory, next: ModelHistory, oldLength = old.transactions.length): Promise<string> =>
-    compareHistories(old.dataAfter(oldLength).tree, next.dataAfter(next.transactions.length).tree, async () => {});
+    compareHistories(old.dataAfter(oldLength).tree, next.dataAfter(next.transactions.length).tree, clock);
   const base: ModelOperation[] = [create('/a'), create('/b')];
 
   test('a prefix of a history is superseded by it', async () => {

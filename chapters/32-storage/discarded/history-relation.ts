@@ -5,6 +5,7 @@
  *
  * The result only determines how long discarded files are kept, so a wrong one never changes what a server serves.
  */
+import type { Clock } from '#00-introduction/world.js';
 import type { DataNode } from '#01-data-model/data-node.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
 import { parentPath } from '#01-data-model/node-path.js';
@@ -20,12 +21,8 @@ export type HistoryRelation =
 
 const NODES_PER_SLICE = 20_000;
 
-/** @param pause awaited between slices of a large tree; neither tree may change meanwhile */
-export async function compareHistories(
-  old: DataTree,
-  next: DataTree,
-  pause: () => Promise<void>,
-): Promise<HistoryRelation> {
+/** Yields between slices of a large tree. Neither tree may change meanwhile */
+export async function compareHistories(old: DataTree, next: DataTree, clock: Clock): Promise<HistoryRelation> {
   let hasUserNodes = false;
   let hasCommonNode = false;
   let hasLostChange = false;
@@ -41,7 +38,7 @@ export async function compareHistories(
       }
       hasLostChange ||= successor ? !isLaterState(node, successor, old, next) : !mayBeDeleted(node, old, next);
       if (hasCommonNode && hasLostChange) break;
-      if (count % NODES_PER_SLICE === 0) await pause();
+      if (count % NODES_PER_SLICE === 0) await new Promise<void>((resolve) => clock.schedule(0, resolve));
     }
   } finally {
     nodes.end();

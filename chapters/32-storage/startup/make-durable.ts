@@ -11,10 +11,7 @@ const CHUNK_BYTES = 0x2_0000;
 /** Far more than one group commit and the padding after it. A log can be gigabytes long. */
 const MAX_REWRITTEN_BYTES = 0x1000_0000;
 
-/**
- * Makes the recovered state durable. Call this before reporting the last zxid to other servers, which then rely on it.
- * @throws {DiskError} (as a rejection)
- */
+/** @throws {DiskError} (as a rejection) */
 export async function makeDurable(disk: Disk, { snapshotDirectory, logDirectory }: DataDirectories): Promise<void> {
   disk.syncDirectory(snapshotDirectory);
   disk.syncDirectory(logDirectory);

@@ -6,6 +6,12 @@
  * transaction to two equal trees yields two equal trees. They are also idempotent, because a fuzzy snapshot may already
  * contain the effects of transactions that are replayed over it. Parts of the tree may then be newer than the
  * transaction; replay brings the rest up to date, and anything that it overwrites is restored by a later transaction.
+ * Replay ignores the NoNode and NodeExists errors that this causes.
+ *
+ * The base class `NodeStore` maps paths to nodes, and sessions to their ephemeral nodes. Nodes share their access control
+ * lists (ACLs) through a cache, and hold only an ID. Besides persistent and ephemeral nodes, there are two kinds that the
+ * server deletes once they are unused. In a node's stat, the prefixes c, m and p of a zxid stand for the node's creation,
+ * its last modification, and the last change to its list of children.
  *
  * @apache server.DataTree
  */

@@ -29,7 +29,14 @@ import { epochOf } from '#29-zab/epochs.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/packet-codec.js';
 import type { QuorumChannel } from '#29-zab/quorum-channel.js';
-import { epochZxid, PacketType } from '#29-zab/quorum-packets.js';
+import {
+  epochZxid,
+  type HandshakePacket,
+  PacketType,
+  type PingPacket,
+  type RevalidateReplyPacket,
+  type SyncPacket,
+} from '#29-zab/quorum-packets.js';
 import { PendingTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import type { Database } from '#32-storage/database.js';

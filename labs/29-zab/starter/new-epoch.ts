@@ -10,7 +10,8 @@
  *     ACK of NEWLEADER (chapter 16)       →    `waitForNewLeaderAck`   the leader may extend the history
  *
  * Each step completes when a quorum has taken it. The leader takes the steps too, and counts like any other server. A
- * learner that connects later takes the same steps without waiting.
+ * learner that connects later takes the same steps without waiting. The leader already has its own history, so it sets
+ * its current epoch at the end of discovery, while a learner does so after NEWLEADER.
  *
  * Writing an epoch file blocks the server for two fsyncs, so a server avoids writes that change nothing. If a write
  * fails, the call that attempted it is rejected, and no caller or packet may act as if it had succeeded. The other
