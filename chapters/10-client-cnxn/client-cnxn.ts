@@ -1,3 +1,18 @@
+/**
+ * The client's session state machine. A session outlives its connections: when one is lost, the client resumes the
+ * session on the next server and restores its watches.
+ *
+ *     waiting -> connecting -> associating [-> loggingIn] -> connected
+ *        ^___________|______________|_____________|_____________|         from any state: expired, closed, authFailed
+ *
+ * This file chooses the server and decides when the session ends. Request pipelining is in outstanding-requests.ts.
+ *
+ * Invariants:
+ * - Replies arrive in request order; otherwise the client closes the connection.
+ * - A request whose connection is lost fails with ConnectionLoss, which reports whether it was sent.
+ * - Results and events reach the application in the order in which they were received.
+ * - `expired`, `closed` and `authFailed` are terminal.
+ */
 import type { Address, Timer, World } from '#00-introduction/world.js';
 import type { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import type { ACL } from '#05-jute/records/data.js';

@@ -57,8 +57,15 @@ export class FastLeaderElection implements QuorumCnxPeer {
   /** Tells the log and the simulator what happens. It decides nothing. */
   private readonly reporter: ElectionReporter;
   /**
-   * Handles changes of membership and unusual failures, and saves some waiting. Otherwise it admits every vote, changes
-   * none, and accepts no leader of its own. Whichever server wins, discovery checks its history again.
+   * The special cases. Outside them, each call has no effect. Whichever server wins, discovery checks its history again.
+   *
+   *     admit                 ignores a vote while its sender is joining without a candidate, or either side lost its disk
+   *     voteToBroadcast       withholds the vote of a leader that lost its quorum, until it hears from a looking voter
+   *     resendIfMissed        repeats this server's vote to a server that received it before it was looking
+   *     canSkipFinalizeWait   is true if the last leader has crashed, and all other voters agree
+   *     onReply               lets a new leader give up early if a server that elected it is looking again
+   *     tryNewRound           lets a server that is being added to the ensemble run for leader
+   *     acceptLeader          needs fewer followers after an abandoned membership change, or with a configured tiebreaker
    */
   private readonly extensions: ElectionExtensions<ElectionAttempt>;
   /** The number of the round in which the last election ended. */
@@ -267,7 +274,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
 
   // --------------------------------------------------------------------------------- rounds and attempts
 
-  /** This server as a candidate, ranked by the epoch and the last zxid of its history. */
+  /** This server as a candidate, ranked by the epoch and the last zxid in its log. */
   get candidacy(): Candidate {
     return { leader: this.peer.id, zxid: this.peer.initialVoteZxid(), peerEpoch: this.peer.currentEpoch() };
   }

@@ -64,6 +64,7 @@ export class LeaderBroadcast implements Broadcast {
   }
 
   start(): void {
+    // From here on, this server's replies to looking servers name the new epoch.
     this.member.onEpochEstablished(this.epoch);
     this.server.zkServer.start();
     this.member.world.log.info(`serving clients as the leader, in epoch ${this.epoch}`);
@@ -125,7 +126,7 @@ export class LeaderBroadcast implements Broadcast {
   }
 
   /**
-   * Pings the learners, and steps down unless a quorum of them is still connected. The connection of a learner that
+   * Pings the learners, and steps down unless it forms a quorum with those that remain. The connection of a learner that
    * stops replying times out after `syncLimit`.
    */
   private checkQuorum(): void {

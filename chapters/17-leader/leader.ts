@@ -113,7 +113,7 @@ export class Leader implements Role, LearnerMaster {
     const { member, leadership } = this;
     await leadership.unlessEnded(this.adminChanges.installBackup(epoch));
     await leadership.unlessEnded(this.newEpoch.waitForNewLeaderAck(member.id));
-    // A snapshot cannot be truncated, so it has had to wait until the history was committed.
+    // Zab needs no snapshot here, but Apache's leader takes one. It cannot be truncated, so it waits for this commit.
     await leadership.unlessEnded(member.database.snapshotter.takeIfChanged());
     deadline.cancel();
     this.adminChanges.commit();

@@ -115,6 +115,7 @@ export class LearnerHandler {
     const { epoch, lastZxid } = await master.negotiateEpoch(handshake, learner.id, info.acceptedEpoch);
 
     learner.phase = 'synchronization';
+    // Reads older transactions from the log if a DIFF needs them, while commits go on, and then calls back once.
     await withHistoryInMemory(master.member.database, lastZxid, channel, () => this.startTransfer(learner, lastZxid));
     await this.proposeNewLeader(epoch);
 
@@ -169,6 +170,7 @@ export class LearnerHandler {
       const packet = decodePacket(await channel.readPacket(), 'learner');
       if (limits.consumeKeepAlive(packet)) continue;
       if (packet.type !== PacketType.ack) throw unexpectedPacket(packet, PacketType.ack);
+      // An ACK of anything else is ignored, which is safe because a later ACK covers it.
       if (packet.zxid === epochZxid(epoch)) return;
     }
   }

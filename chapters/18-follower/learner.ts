@@ -124,6 +124,7 @@ export class Learner implements Role {
     const server = new LearnerZooKeeperServer(member, this.behavior, upstream);
     const { role } = server;
     try {
+      // From here on, this server's replies to looking servers name the new epoch.
       member.onEpochEstablished(epoch);
       server.start();
       // Synchronization logged only committed transactions. The leader may still need an ACK for the other proposals,

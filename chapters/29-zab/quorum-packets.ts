@@ -145,7 +145,7 @@ export interface SnapPacket {
   readonly type: typeof PacketType.snap;
   /** The snapshot includes every transaction up to this one, and possibly parts of later ones. */
   readonly zxid: Zxid;
-  /** Zoowalk only, after a restore: a higher zxid to show Apache's learners, so that they do not replay their old log. */
+  /** Zoowalk only, and not part of Zab: after a backup is restored, keeps Apache's learners from replaying their old log. */
   readonly epochStartZxid?: Zxid;
 }
 
@@ -188,7 +188,7 @@ export interface AckPacket {
   readonly zxid: Zxid;
 }
 
-/** Leader to follower: a quorum has logged this proposal, so apply it. */
+/** Leader to follower: apply this proposal, which a quorum has logged or which is part of the leader's initial history. */
 export interface CommitPacket {
   readonly type: typeof PacketType.commit;
   readonly zxid: Zxid;

@@ -43,7 +43,7 @@ export class Database {
   readonly history: TxnHistory;
   /** Decides when a snapshot is due, and writes it. */
   readonly snapshotter: Snapshotter;
-  /** Reports when the tree's digest (a checksum) differs from the leader's, which each transaction carries. */
+  /** Reports when the tree's digest (a checksum) differs from the leader's, which transactions carry. */
   readonly divergence: DivergenceCheck;
   /** Metrics, and the warning about a slow fsync. */
   readonly stats: DatabaseStats;

@@ -90,6 +90,7 @@ export class LearnerRequestChain implements RequestChain {
     return session;
   }
 
+  /** With the option of local sessions, replicates one that only this server knows, before its first ephemeral node. */
   upgradeSession(session: Session): void {
     const { world, id } = this.member;
     const fields = {
