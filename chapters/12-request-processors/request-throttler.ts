@@ -72,7 +72,7 @@ export class RequestThrottler {
 
   /** Admits queued requests while there is capacity. */
   wake(): void {
-    while (this.queueLength > 0 && this.admitOrDrop(this.queue.peek() as Request)) this.queue.shift();
+    while (this.queueLength > 0) if (!this.admitOrDrop(this.queue.peek() as Request)) break;
     if (this.queueLength > 0) this.scheduleRetry();
   }
 
@@ -93,7 +93,7 @@ export class RequestThrottler {
     const { requester } = request;
     const { stats, inProcess, clock } = this.dependencies;
     if (requester !== null && (this.invalid.has(requester) || this.isStale(request))) {
-      this.onDequeued(request);
+      this.dequeue();
       inProcess.onDropped(request);
       stats.staleRequestsDropped++;
       this.invalid.add(requester);
@@ -101,7 +101,7 @@ export class RequestThrottler {
       return true;
     }
     if (!this.hasCapacity) return false;
-    this.onDequeued(request);
+    this.dequeue();
     const { throttledOpWaitTimeMs: maxWaitMs } = this.settings;
     const isTimedOut =
       maxWaitMs > 0 && clock.monotonicMs() - request.receivedMs > maxWaitMs && !request.operation.isNeverThrottled;
@@ -112,7 +112,9 @@ export class RequestThrottler {
     return true;
   }
 
-  private onDequeued({ requester }: Request): void {
+  /** Precedes the admission, which can answer a request at once and so lead to another `wake`. */
+  private dequeue(): void {
+    const { requester } = this.queue.shift() as Request;
     if (requester) requester.throttledCount--;
   }
 
