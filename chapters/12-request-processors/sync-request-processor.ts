@@ -13,7 +13,7 @@ import { FlushDelay, type FlushDelaySettings } from '#12-request-processors/flus
 import type { RequestProcessor } from '#12-request-processors/prep-request-processor.js';
 
 export interface BatchSettings extends FlushDelaySettings {
-  /** The maximum number of transactions per fsync, or 0 for no limit. */
+  /** The maximum number of transactions per batch, or 0 for no limit. */
   readonly maxBatchSize: number;
 }
 

@@ -35,5 +35,6 @@ export function sameVote(one: Vote, other: Vote): boolean {
   if (one.state === 'looking' || other.state === 'looking') {
     return one.zxid === other.zxid && one.electionEpoch === other.electionEpoch && one.peerEpoch === other.peerEpoch;
   }
-  return one.version > 0 !== other.version > 0 || one.peerEpoch === other.peerEpoch;
+  const isOnlyOneOld = one.version > 0 !== other.version > 0;
+  return isOnlyOneOld || one.peerEpoch === other.peerEpoch;
 }

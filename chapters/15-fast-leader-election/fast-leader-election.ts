@@ -57,15 +57,16 @@ export class FastLeaderElection implements QuorumCnxPeer {
   /** Tells the log and the simulator what happens. It decides nothing. */
   private readonly reporter: ElectionReporter;
   /**
-   * The special cases. Outside them, each call has no effect. Whichever server wins, discovery checks its history again.
+   * The special cases. Outside them, each call has no effect, and `start`, `stop` and `onElected` only keep their state.
+   * None relaxes Zab: the winner still needs a full quorum in discovery, which checks its history again.
    *
-   *     admit                 ignores a vote while its sender is joining without a candidate, or either side lost its disk
-   *     voteToBroadcast       withholds the vote of a leader that lost its quorum, until it hears from a looking voter
+   *     admit                 ignores a looking vote if it names no candidate, or if either server has lost its disk
+   *     voteToBroadcast       has a deposed leader vote in round 0, which never counts, until it hears a looking voter
    *     resendIfMissed        repeats this server's vote to a server that received it before it was looking
    *     canSkipFinalizeWait   is true if the last leader has crashed, and all other voters agree
    *     onReply               lets a new leader give up early if a server that elected it is looking again
    *     tryNewRound           lets a server that is being added to the ensemble run for leader
-   *     acceptLeader          needs fewer followers after an abandoned membership change, or with a configured tiebreaker
+   *     acceptLeader          joins a leader whose quorum lacks only an abandoned membership, or that a tiebreaker chose
    */
   private readonly extensions: ElectionExtensions<ElectionAttempt>;
   /** The number of the round in which the last election ended. */
@@ -222,7 +223,10 @@ export class FastLeaderElection implements QuorumCnxPeer {
     this.reply(sender, vote, config);
   }
 
-  /** Tells a looking sender which server this one votes for or follows. Normally, only voters may reply. */
+  /**
+   * Tells a looking sender which server this one votes for or follows. A voter may always reply, and any other server only
+   * to pass on a newer list of servers.
+   */
   private reply(sender: ServerId, received: Vote, config: string | null): void {
     const { peer, electorate } = this;
     const ownVote = this.attempt?.round.vote ?? peer.currentVote;
@@ -274,7 +278,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
 
   // --------------------------------------------------------------------------------- rounds and attempts
 
-  /** This server as a candidate, ranked by the epoch and the last zxid in its log. */
+  /** This server as a candidate, ranked by its persisted current epoch and then by the last zxid in its log. */
   get candidacy(): Candidate {
     return { leader: this.peer.id, zxid: this.peer.initialVoteZxid(), peerEpoch: this.peer.currentEpoch() };
   }

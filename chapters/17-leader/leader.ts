@@ -103,6 +103,7 @@ export class Leader implements Role, LearnerMaster {
     const { member, leadership } = this;
     const stateSummary = { epoch: member.epochs.current, zxid: member.database.lastAppendedZxid };
     const epoch = await leadership.unlessEnded(proposedEpoch);
+    // If the membership may change and has no version yet, it gets one from this epoch, before NEWLEADER carries it.
     await leadership.unlessEnded(this.adminChanges.versionMembership(epoch));
     await leadership.unlessEnded(this.newEpoch.waitForEpochAck(member.id, stateSummary));
     return { phase: 'synchronization', epoch, deadline };

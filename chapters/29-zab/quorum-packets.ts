@@ -145,7 +145,10 @@ export interface SnapPacket {
   readonly type: typeof PacketType.snap;
   /** The snapshot includes every transaction up to this one, and possibly parts of later ones. */
   readonly zxid: Zxid;
-  /** Zoowalk only, and not part of Zab: after a backup is restored, keeps Apache's learners from replaying their old log. */
+  /**
+   * Not part of Zab. A Zoowalk leader sets it after a backup is restored, and Zoowalk's learners ignore it. Apache's take it
+   * for the snapshot's zxid, which is then higher than anything in their old log, so they never replay that log.
+   */
   readonly epochStartZxid?: Zxid;
 }
 

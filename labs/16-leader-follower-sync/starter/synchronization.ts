@@ -16,8 +16,7 @@
  *     leader   UPTODATE                                                 a quorum has the history: serve clients
  *     learner  ACK
  *
- * An Apache learner that has synchronized but logged nothing since reports the start of its epoch, with the counter 0. No
- * correct leader skips a zxid, so the plan for such a log is only a precaution.
+ * An Apache learner that has synchronized but logged nothing since reports the start of its epoch, with the counter 0.
  *
  * The first ACK promises that this server will vote with the leader's history, so all of it must be durable before that
  * ACK is sent. `chapters/32-storage/truncate-log.ts` does the truncation.
