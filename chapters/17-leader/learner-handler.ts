@@ -115,7 +115,7 @@ export class LearnerHandler {
     const { epoch, lastZxid } = await master.negotiateEpoch(handshake, learner.id, info.acceptedEpoch);
 
     learner.phase = 'synchronization';
-    // Reads older transactions from the log if a DIFF needs them, while commits go on, and then calls back once.
+    // Reads older transactions from the log if a DIFF needs them, while commits continue, and then calls back once.
     await withHistoryInMemory(master.member.database, lastZxid, channel, () => this.startTransfer(learner, lastZxid));
     await this.proposeNewLeader(epoch);
 

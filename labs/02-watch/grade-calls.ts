@@ -208,10 +208,11 @@ class Fixture {
     if (isSuppressed && held & STANDARD) reach(WATCH_SITUATIONS.suppressedOneShot);
   }
 
-  /** The first released starter had no `entries` method, so a file written for it is queried with `contains`. */
+  /** In a file written for the first released starter, `entries` lists nothing, so that file is queried with `contains`. */
   private entries(): Iterable<readonly [string, Iterable<readonly [Watcher, number]>]> {
     const { watches } = this;
-    if (typeof watches.entries === 'function') return watches.entries();
+    const listed = [...(watches.entries?.() ?? [])];
+    if (listed.length > 0) return listed;
     return ['/', ...PATHS].map((path) => {
       const modes = [...this.listeners.values()].map((watcher) => [watcher, modesOf(watches, path, watcher)] as const);
       return [path, modes.filter(([, mode]) => mode !== 0)];

@@ -46,7 +46,7 @@ export class LeaderHealth {
     }
   }
 
-  /** Zoowalk only: steps down if this server's disk has stalled, and the followers can go on without it. */
+  /** Zoowalk only: steps down if this server's disk has stalled, and the followers form a quorum without it. */
   checkOwnDisk(): void {
     const reason = this.server.backlog.logStallReason;
     if (reason !== null && this.member.verifier.containsQuorum(this.followerIds)) this.leadership.stepDown(reason);
