@@ -58,15 +58,18 @@ export class FastLeaderElection implements QuorumCnxPeer {
   private readonly reporter: ElectionReporter;
   /**
    * The special cases. Outside them, each call has no effect, and `start`, `stop` and `onElected` only keep their state.
-   * None relaxes Zab: the winner still needs a full quorum in discovery, which checks its history again.
+   * None relaxes Zab: the winner still needs a quorum in discovery, which checks its history again.
    *
-   *     admit                 ignores a looking vote if it names no candidate, or if either server has lost its disk
-   *     voteToBroadcast       has a deposed leader vote in round 0, which never counts, until it hears a looking voter
+   *     admit                 ignores a looking vote if it names no candidate, or if either server has lost its disk and
+   *                           has not synchronized with a leader since
+   *     voteToBroadcast       has a deposed leader vote in round 0, which never counts, until it hears a looking voter,
+   *                           so that a server that can send but not receive is not elected again
    *     resendIfMissed        repeats this server's vote to a server that received it before it was looking
    *     canSkipFinalizeWait   is true if the last leader has crashed, and all other voters agree
    *     onReply               lets a new leader give up early if a server that elected it is looking again
    *     tryNewRound           lets a server that is being added to the ensemble run for leader
-   *     acceptLeader          joins a leader whose quorum lacks only an abandoned membership, or that a tiebreaker chose
+   *     acceptLeader          joins a leader that the oracle chose, or whose quorum lacks only the servers of a
+   *                           membership change that this server logged but that was never committed
    */
   private readonly extensions: ElectionExtensions<ElectionAttempt>;
   /** The number of the round in which the last election ended. */

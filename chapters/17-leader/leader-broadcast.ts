@@ -135,7 +135,7 @@ export class LeaderBroadcast implements Broadcast {
     this.pingRounds.startRound(world.clock.monotonicMs(), this.throttle.isThrottling);
     this.learners.ping(this.server.proposals.pingZxid);
     const syncedIds = new Set([id, ...this.learners.syncedIds]);
-    // Consults a configured tiebreaker, and steps down if, for example, a voter that it needs is connected as an observer.
+    // Consults the oracle, if any, and steps down if, for example, a voter that it needs is connected as an observer.
     this.health.checkMembership(syncedIds);
     if (verifier.containsQuorum(syncedIds)) {
       this.quorumCheckTimer = world.clock.schedule(this.timeouts.pingIntervalMs, () => this.checkQuorum());

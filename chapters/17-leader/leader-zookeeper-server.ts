@@ -73,7 +73,8 @@ export class LeaderZooKeeperServer {
   private readonly stats: LeaderStats;
   /**
    * Null unless clients may change the membership. Such a change is a write whose COMMIT becomes COMMITANDACTIVATE. It
-   * first waits at a gate while the leader tests its disk, and later requests wait behind it.
+   * first waits at a gate while the leader tests its disk, because a server that cannot save the new membership has to
+   * stop. Later requests wait behind it.
    */
   private readonly reconfig: ReconfigCoordinator | null;
 
