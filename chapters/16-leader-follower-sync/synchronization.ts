@@ -80,7 +80,7 @@ export function planSync(
   if (commonTxn === undefined) return { kind: 'snap' };
   if (commonTxn.zxid === learnerZxid || isEpochStart(learnerZxid)) return { kind: 'diff', missing };
   // The learner's history has diverged. Across epochs, the point of divergence is unknown. Within one, nothing can be
-  // missing unless the leader's log skips a zxid.
+  // missing, because zxids are consecutive: the second condition is only defensive.
   const [firstMissing] = missing;
   if (firstMissing === undefined || epochOf(firstMissing.zxid) === epochOf(learnerZxid)) {
     return { kind: 'trunc', truncZxid: commonTxn.zxid, missing };

@@ -31,7 +31,7 @@ export class LeaderBroadcast implements Broadcast {
   private readonly learners: LearnerRegistry;
   private readonly leadership: Leadership;
   private readonly timeouts: LeaderTimeouts;
-  /** Holds back the learners' requests while too many bytes are uncommitted. */
+  /** Holds back the learners' requests, but never their ACKs, while too many bytes are uncommitted. */
   private readonly throttle: LearnerThrottle<LearnerProgress>;
   /**
    * Learners report their active sessions in reply to a PING. If the leader is late in pinging or reading, this holds back

@@ -142,6 +142,7 @@ export class LearnerHandler {
     const { channel, master } = this;
     const { database, world } = master.member;
     // `forceSnapshot` applies only to a leader that has a snapshot but not the log that led to it, as after a restore.
+    // Zxids alone then do not identify the data, and the usual plan could leave the learner with a different tree.
     const { description, sent } =
       forceSnapshot(channel, master.member, lastZxid) ?? syncFollower(channel, database, lastZxid);
     // If `startForwarding` turns the learner away, nothing awaits the snapshot.

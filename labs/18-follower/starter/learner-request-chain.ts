@@ -35,6 +35,7 @@ export interface LeaderLink {
 
 export class LearnerRequestChain implements RequestChain {
   readonly mode: 'follower' | 'observer';
+  /** These make the server keep the bytes of a write for its REQUEST, and have a `sync` wait for the leader. */
   readonly forwardsWrites = true;
   readonly isReplicated = true;
   private readonly member: EnsembleMember;
