@@ -103,7 +103,8 @@ export class Leader implements Role, LearnerMaster {
     const { member, leadership } = this;
     const stateSummary = { epoch: member.epochs.current, zxid: member.database.lastAppendedZxid };
     const epoch = await leadership.unlessEnded(proposedEpoch);
-    // If the membership may change and has no version yet, it gets one from this epoch, before NEWLEADER carries it.
+    // A membership that may change needs a version, a zxid by which servers tell which one is newer. If it has none yet, it
+    // gets the start of this epoch before NEWLEADER carries it. That changes no voter and no quorum.
     await leadership.unlessEnded(this.adminChanges.versionMembership(epoch));
     await leadership.unlessEnded(this.newEpoch.waitForEpochAck(member.id, stateSummary));
     return { phase: 'synchronization', epoch, deadline };
