@@ -218,7 +218,8 @@ export class ServerCnxnFactory implements CnxnRegistry {
 
   /** Marks a connection as having output for the next `flush`. */
   scheduleFlush(cnxn: ServerCnxn): void {
-    if (this.unflushed.at(-1) !== cnxn) this.unflushed.push(cnxn);
+    const { unflushed } = this;
+    if (unflushed.length === 0 || unflushed[unflushed.length - 1] !== cnxn) unflushed.push(cnxn);
   }
 
   flush(): void {

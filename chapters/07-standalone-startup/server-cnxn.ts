@@ -18,7 +18,7 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { KeeperState } from '#06-network-protocol/event-types.js';
 import { FrameLengthError } from '#06-network-protocol/framing.js';
 import { readConnectRequest, writeConnectResponse } from '#06-network-protocol/handshake.js';
-import { hex, NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
+import { hex, type Zxid } from '#06-network-protocol/ids.js';
 import { Xid } from '#06-network-protocol/xids.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
 import type { BacklogLimit } from '#07-standalone-startup/back-pressure/backlog-limit.js';
@@ -269,7 +269,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   beginReply(xid: number): BinaryOutputArchive {
     const archive = this.output.beginFrame();
     archive.writeInt(xid);
-    archive.writeLong(NO_ZXID);
+    archive.writeLongNumber(0);
     archive.writeInt(0);
     return archive;
   }

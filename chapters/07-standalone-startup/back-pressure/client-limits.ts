@@ -19,6 +19,8 @@ export class ClientLimits {
   readonly connectionThrottle: ConnectionThrottle;
   readonly requestBudget: RequestBudget;
   private readonly config: ServerConfig;
+  /** Read twice per request, and a lookup in the large `config` is slow. */
+  private readonly largeRequestThresholdBytes: number;
   private readonly stats: ServerStats;
   private readonly inProcess: RequestsInProcess;
   private readonly throttler: Pick<RequestThrottler, 'queueLength'>;
@@ -32,6 +34,7 @@ export class ClientLimits {
     onRoom: () => void,
   ) {
     this.config = config;
+    this.largeRequestThresholdBytes = config.largeRequestThresholdBytes;
     this.stats = stats;
     this.inProcess = inProcess;
     this.throttler = throttler;
@@ -65,7 +68,7 @@ export class ClientLimits {
   }
 
   isLarge(frameBytes: number): boolean {
-    const { largeRequestThresholdBytes } = this.config;
+    const { largeRequestThresholdBytes } = this;
     return largeRequestThresholdBytes !== -1 && frameBytes > largeRequestThresholdBytes;
   }
 }
