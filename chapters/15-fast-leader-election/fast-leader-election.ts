@@ -59,6 +59,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
   /**
    * The special cases. Outside them, each call has no effect, and `start`, `stop` and `onElected` only keep their state.
    * None relaxes Zab: the winner still needs a quorum in discovery, which checks its history again.
+   * Apache's election also handles a lost disk, the oracle and `onReply`. The other cases are Zoowalk's own.
    *
    *     admit                 ignores a looking vote if it names no candidate, or if either server has lost its disk and
    *                           has not synchronized with a leader since

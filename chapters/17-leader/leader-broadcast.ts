@@ -31,11 +31,11 @@ export class LeaderBroadcast implements Broadcast {
   private readonly learners: LearnerRegistry;
   private readonly leadership: Leadership;
   private readonly timeouts: LeaderTimeouts;
-  /** Holds back the learners' requests, but never their ACKs, while too many bytes are uncommitted. */
+  /** Zoowalk only: holds back the learners' requests, but never their ACKs, while too many bytes are uncommitted. */
   private readonly throttle: LearnerThrottle<LearnerProgress>;
   /**
-   * Learners report their active sessions in reply to a PING. If the leader is late in pinging or reading, this holds back
-   * the time up to which it may expire sessions.
+   * Learners report their active sessions in reply to a PING. If the leader is late in pinging or reading, Zoowalk holds
+   * back the time up to which it may expire sessions.
    */
   private readonly pingRounds: PingRounds;
   /** Handles the failures that leave a connection open, such as a hung disk, by dropping a follower or stepping down. */

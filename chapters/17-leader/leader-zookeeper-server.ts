@@ -72,9 +72,9 @@ export class LeaderZooKeeperServer {
   private readonly log: MemberLog;
   private readonly stats: LeaderStats;
   /**
-   * Null unless clients may change the membership. Such a change is a write whose COMMIT becomes COMMITANDACTIVATE. It
-   * first waits at a gate while the leader tests its disk, because a server that cannot save the new membership has to
-   * stop. Later requests wait behind it.
+   * Null unless clients may change the membership. Such a change is a write whose COMMIT becomes COMMITANDACTIVATE. In
+   * Zoowalk it first waits at a gate while the leader tests its disk, because a server that cannot save the new
+   * membership has to stop. Later requests wait behind it.
    */
   private readonly reconfig: ReconfigCoordinator | null;
 

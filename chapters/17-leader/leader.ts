@@ -50,8 +50,8 @@ export class Leader implements Role, LearnerMaster {
   /** Runs a `LearnerHandler` for each connection, and keeps the progress of each learner. */
   private readonly learners: LearnerRegistry;
   /**
-   * What an operator has asked for, if anything: a new membership, or a backup to restore. It becomes part of the
-   * leader's history, and so commits with NEWLEADER. By default, every call to it does nothing.
+   * What an operator has asked for, if anything: a new membership, or in Zoowalk a backup to restore. It becomes
+   * part of the leader's history, and so commits with NEWLEADER. By default, every call to it does nothing.
    */
   private readonly adminChanges: AdminChanges;
 
@@ -115,7 +115,7 @@ export class Leader implements Role, LearnerMaster {
     const { member, leadership } = this;
     await leadership.unlessEnded(this.adminChanges.installBackup(epoch));
     await leadership.unlessEnded(this.newEpoch.waitForNewLeaderAck(member.id));
-    // Zab needs no snapshot here, but Apache's leader takes one. It cannot be truncated, so it waits for this commit.
+    // Zab needs no snapshot here, but Apache's leader takes one. It cannot be truncated, so ours waits for the quorum.
     await leadership.unlessEnded(member.database.snapshotter.takeIfChanged());
     deadline.cancel();
     this.adminChanges.commit();

@@ -91,8 +91,8 @@ export class LearnerHandler {
   private readonly channel: QuorumChannel;
   private readonly master: LearnerMaster;
   /**
-   * Closes the connection if the learner is too slow or silent for its phase, which ends `run`. If the tree is large, it
-   * has LEADERINFO ask the learner for keep-alive packets during the transfer.
+   * Closes the connection if the learner is too slow or silent for its phase, which ends `run`. If the tree is large,
+   * Zoowalk's LEADERINFO asks the learner for keep-alive packets during the transfer.
    */
   private readonly limits: LearnerLimits;
 
@@ -141,7 +141,7 @@ export class LearnerHandler {
   private startTransfer(learner: LearnerProgress, lastZxid: Zxid): Promise<void> {
     const { channel, master } = this;
     const { database, world } = master.member;
-    // `forceSnapshot` applies only to a leader that has a snapshot but not the log that led to it, as after a restore.
+    // Zoowalk's `forceSnapshot` is for a leader that has a snapshot but not the log that led to it, as after a restore.
     // Zxids alone then do not identify the data, and the usual plan could leave the learner with a different tree.
     const { description, sent } =
       forceSnapshot(channel, master.member, lastZxid) ?? syncFollower(channel, database, lastZxid);

@@ -188,7 +188,7 @@ export class Database {
   // ---------------------------------------------------------------------------------------- in an ensemble
 
   /**
-   * Fsyncs what this server found on disk at startup. Call this before it votes, since other servers then rely on its log.
+   * Zoowalk only: fsyncs what was on disk at startup. Call this before voting, since other servers then rely on the log.
    * @throws {DiskError} (as a rejection)
    */
   makeDurable(): Promise<void> {

@@ -21,7 +21,7 @@ export type HistoryRelation =
 
 const NODES_PER_SLICE = 20_000;
 
-/** Yields between slices of a large tree. Neither tree may change meanwhile */
+/** Yields between slices of a large tree. Neither tree may change meanwhile. */
 export async function compareHistories(old: DataTree, next: DataTree, clock: Clock): Promise<HistoryRelation> {
   let hasUserNodes = false;
   let hasCommonNode = false;
