@@ -15,7 +15,7 @@ import {
   type StartUpResult,
 } from './results.js';
 import { type BenchServer, startServer } from './servers/bench-server.node.js';
-import { type Competitor, nameOf } from './servers/competitors.node.js';
+import { type Competitor, isCanned, nameOf } from './servers/competitors.node.js';
 import { startEnsemble } from './servers/ensemble.node.js';
 import { measureFailover } from './servers/failover.node.js';
 import { createTlsSetup, type TlsSetup } from './servers/tls.node.js';
@@ -112,7 +112,7 @@ export async function interleaveFailovers(
   for (let round = 1; round <= settings.startUpRounds; round++) {
     const results: FailoverResult[] = [];
     for (const kind of kinds) {
-      if (kind === 'echo') throw new Error('the echo server cannot run as an ensemble');
+      if (isCanned(kind)) throw new Error(`the ${kind} server cannot run as an ensemble`);
       progress(`failover: round ${round} of ${settings.startUpRounds}, ${nameOf(kind)}`);
       const voters = Math.max(settings.members, MIN_FAILOVER_MEMBERS);
       results.push(await measureFailover(kind, voters, settings.failover?.fault ?? 'crash'));
@@ -122,11 +122,11 @@ export async function interleaveFailovers(
   return { name: 'failover', rounds };
 }
 
-const pidsOf = ({ members }: BenchServer): number[] => members.map(({ pid }) => pid);
+export const pidsOf = ({ members }: BenchServer): number[] => members.map(({ pid }) => pid);
 
 function startServers(kind: Competitor, topology: Topology, tls?: TlsSetup): Promise<BenchServer> {
   if (isStandalone(topology)) return startServer(kind, { tls });
-  if (kind === 'echo') throw new Error('the echo server cannot run as an ensemble');
+  if (isCanned(kind)) throw new Error(`the ${kind} server cannot run as an ensemble`);
   return startEnsemble(kind, topology, tls);
 }
 

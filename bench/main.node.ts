@@ -43,9 +43,9 @@ async function run(args: string[], options: Options): Promise<void> {
   const usageError = findUsageError(names, options);
   if (usageError !== null) command.error(usageError);
   const servers = await prepareServers(names, options);
-  const { members: topologies, nodes, waiters } = options;
+  const { members: topologies, nodes, waiters, watchers } = options;
   const settings = settingsOf(options);
-  const plan = { servers, settings, loads: selectedLoads(options), topologies, nodes, waiters, progress };
+  const plan = { servers, settings, loads: selectedLoads(options), topologies, nodes, waiters, watchers, progress };
   process.exitCode = await measure(names, plan, options);
   process.exit();
 }
@@ -57,7 +57,7 @@ async function prepareServers(names: readonly string[], options: Options): Promi
   const commits = new Set<string>();
   let otherNodes: Competitor[] = [];
   try {
-    for (const revision of vs) if (revision !== 'apache') commits.add(await resolveRevision(revision));
+    for (const name of vs) if (name !== 'apache' && name !== 'ceiling') commits.add(await resolveRevision(name));
     if (node !== undefined) otherNodes = [onOtherNode(node)];
   } catch (error) {
     command.error((error as Error).message);
@@ -77,7 +77,7 @@ async function prepareServers(names: readonly string[], options: Options): Promi
     }
     servers.push(build);
   }
-  return [...servers, ...otherNodes];
+  return [...servers, ...otherNodes, ...(vs.includes('ceiling') ? (['ceiling'] as const) : [])];
 }
 
 /** A stale bundle loads the sources through tsx, which distorts startup times and comparisons with revisions. */
@@ -142,6 +142,7 @@ function emptyResults(names: readonly string[], { servers, settings }: BenchPlan
     storage: null,
     successors: null,
     restart: null,
+    fanOut: [],
   };
 }
 

@@ -3,7 +3,7 @@
 import type { LoadResult } from './load/load-plan.js';
 import type { Topology } from './servers/topology.js';
 
-export const serverKinds = ['ours', 'apache', 'echo'] as const;
+export const serverKinds = ['ours', 'apache', 'echo', 'ceiling'] as const;
 export type ServerKind = (typeof serverKinds)[number];
 
 /** Zoowalk at another revision, or on another Node.js. Exactly one of `commit` and `node` is null. */
@@ -22,7 +22,10 @@ export interface BenchResults {
   readonly commit: string | null;
   readonly machine: Machine;
   readonly settings: Settings;
-  /** Server kinds and names of variants, in the order in which a round runs them. The first is compared with the rest. */
+  /**
+   * Server kinds and names of variants, in the order in which a round runs them. The first is compared with the rest.
+   * The ceiling server is last, and the rounds of a benchmark that it does not apply to end before it.
+   */
   readonly servers: readonly string[];
   /** Absent in older results. */
   readonly variants?: readonly Variant[];
@@ -42,6 +45,8 @@ export interface BenchResults {
   readonly successors?: SuccessorsResult | null;
   /** Absent in older results. */
   readonly restart?: MeasurementSeries<RestartResult> | null;
+  /** One series per number of sessions. Absent in older results. */
+  readonly fanOut?: readonly MeasurementSeries<FanOutResult>[];
 }
 
 export interface Settings {
@@ -58,6 +63,7 @@ export interface Settings {
   /** Absent in older results, whose fault was a crash. */
   readonly failover?: FailoverSettings;
   readonly rounds: number;
+  /** The rounds of the benchmarks that time a single event: startup, failover and fan-out. */
   readonly startUpRounds: number;
   readonly warmUpSeconds: number;
   readonly measuredSeconds: number;
@@ -98,6 +104,12 @@ export interface FailoverResult {
   readonly failoverMs: number;
   /** Whether the benchmark stopped waiting, which makes `failoverMs` a lower bound. Absent in older results. */
   readonly isTimedOut?: boolean;
+}
+
+export interface FanOutResult {
+  readonly sessions: number;
+  /** Time from sending a write until the last watching session is notified. */
+  readonly lastNotifiedMs: number;
 }
 
 /** A server that is filled with znodes, killed under write load, and started again. */

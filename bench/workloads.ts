@@ -43,9 +43,11 @@ export interface Workload {
 
 const DATA_NODES = 100;
 const PARENTS = 100;
-const CHILDREN = 10;
-const MULTI_STEPS = 10;
-const DATA = Buffer.alloc(100, 'zoowalk ');
+export const CHILDREN = 10;
+export const MULTI_STEPS = 10;
+/** The znode of the watch fan-out benchmark. */
+export const WATCHED_PATH = '/bench-watched';
+export const DATA: Buffer = Buffer.alloc(100, 'zoowalk ');
 const OPEN_ACL: ACL[] = [{ perms: 31, id: { scheme: 'world', id: 'anyone' } }];
 const ANY_VERSION = -1;
 
@@ -166,7 +168,7 @@ function multiPaths(session: number): string[] {
   return Array.from({ length: MULTI_STEPS }, (_, step) => `/bench/create/##/${session}-########-${step}`);
 }
 
-function create(path: string, data: Buffer = Buffer.alloc(0)): RequestTemplate {
+export function create(path: string, data: Buffer = Buffer.alloc(0)): RequestTemplate {
   return requestTemplate(OpCode.create, CreateRequest, createRecord(path, data));
 }
 

@@ -1,14 +1,16 @@
 /** The table of benchmarks: what each one measures, about how long it takes, and how to run it. */
 import { installedClients, measureClients } from '../clients/measure.node.js';
+import { measureFanOut } from '../fanout/measure.node.js';
 import { interleaveFailovers, interleaveLoads, interleaveStartUps, type Progress } from '../interleave.node.js';
 import type { Load } from '../load/load-plan.js';
+import { assertCanOpen } from '../load/open-files.node.js';
 import { lockClients, measureLock } from '../lock/measure.node.js';
 import { measureMemory } from '../memory/measure.node.js';
 import { microBenchmarks, runMicro } from '../micro/run-micro.node.js';
 import { measureRestarts } from '../restart/measure.node.js';
 import { type BenchResults, DEFAULT_NODES, type Settings } from '../results.js';
 import type { Competitor } from '../servers/competitors.node.js';
-import { formatTopology, rolesOf, type Topology } from '../servers/topology.js';
+import { formatTopology, isStandalone, rolesOf, type Topology } from '../servers/topology.js';
 import { measureStorage } from '../storage/measure.node.js';
 import { measureSuccessors } from '../successors/measure.node.js';
 import { type Workload, workloads } from '../workloads.js';
@@ -21,6 +23,8 @@ export interface BenchPlan {
   readonly topologies: readonly Topology[];
   readonly nodes: number;
   readonly waiters: number;
+  /** The numbers of watching sessions. */
+  readonly watchers: readonly number[];
   readonly progress: Progress;
 }
 
@@ -37,6 +41,18 @@ export interface Benchmark {
 const RUN_OVERHEAD_SECONDS = 2;
 const WORKLOAD_OVERHEAD_SECONDS = 8;
 const RUNS_PER_CLIENT = 7;
+
+const fanOut: Benchmark = {
+  summary: 'time from one write until the last watching session is notified',
+  estimateSeconds: ({ servers, settings, watchers }) =>
+    servers.length * watchers.reduce((sum, sessions) => sum + 8 + (settings.startUpRounds * sessions) / 6000, 0),
+  async run({ watchers, servers, settings, progress }, results) {
+    assertCanOpen(Math.max(...watchers));
+    for (const sessions of watchers) {
+      results.fanOut = [...(results.fanOut ?? []), await measureFanOut(sessions, servers, settings, progress)];
+    }
+  },
+};
 
 const others: Readonly<Record<string, Benchmark>> = {
   startup: {
@@ -108,8 +124,22 @@ const others: Readonly<Record<string, Benchmark>> = {
 
 export const benchmarks: ReadonlyMap<string, Benchmark> = new Map([
   ...[...workloads.values()].map((workload) => [workload.name, loadBenchmark(workload)] as const),
-  ...Object.entries(others),
+  ['fanout', fanOut],
+  ...Object.entries(others).map(([name, benchmark]) => [name, onRealServers(benchmark)] as const),
 ]);
+
+const withoutCeiling = (plan: BenchPlan): BenchPlan => ({
+  ...plan,
+  servers: plan.servers.filter((server) => server !== 'ceiling'),
+});
+
+function onRealServers({ summary, estimateSeconds, run }: Benchmark): Benchmark {
+  return {
+    summary,
+    estimateSeconds: (plan) => estimateSeconds(withoutCeiling(plan)),
+    run: (plan, results) => run(withoutCeiling(plan), results),
+  };
+}
 
 function loadBenchmark({ name, summary }: Workload): Benchmark {
   return {
@@ -119,8 +149,10 @@ function loadBenchmark({ name, summary }: Workload): Benchmark {
       const loadSeconds = roles * loads.length * secondsPerLoad(settings);
       return servers.length * (topologies.length * WORKLOAD_OVERHEAD_SECONDS + loadSeconds);
     },
-    async run({ servers, settings, loads, topologies, progress }, results) {
+    async run(plan, results) {
+      const { settings, loads, topologies, progress } = plan;
       for (const topology of topologies) {
+        const { servers } = isStandalone(topology) && !settings.isTls ? plan : withoutCeiling(plan);
         const title = topologies.length === 1 ? name : `${name} ${formatTopology(topology)}`;
         await interleaveLoads(title, { workload: name, topology }, loads, servers, settings, progress, (load) => {
           results.loads = [...results.loads, load];

@@ -14,7 +14,7 @@ import { workloads } from '../workloads.js';
 import { benchmarks } from './benchmarks.node.js';
 
 export interface Options {
-  /** `apache`, or git revisions. */
+  /** `apache`, `ceiling`, or git revisions. */
   readonly vs?: readonly string[];
   readonly node?: string;
   readonly only: ServerKind;
@@ -25,6 +25,7 @@ export interface Options {
   readonly tls?: true;
   readonly fault?: FailoverSettings['fault'];
   readonly waiters: number;
+  readonly watchers: readonly number[];
   readonly nodes: number;
   readonly rounds?: number;
   readonly seconds: number;
@@ -45,6 +46,7 @@ Examples:
   npm run bench get set -- --vs apache,HEAD~10 --load 10:16
   npm run bench get set -- --vs apache --node /opt/node/bin/node
   npm run bench get set -- --vs apache --rate 10000
+  npm run bench set fanout -- --vs apache,ceiling
   npm run bench restart -- --vs apache
   npm run bench failover -- --vs apache --fault one-way --rounds 3`;
 
@@ -90,6 +92,11 @@ export function findUsageError(names: readonly string[], options: Options): stri
   if (options.only === 'echo' && names.includes('restart')) {
     return 'the echo server stores nothing, so run restart without --only echo';
   }
+  const needsRealServer =
+    options.tls || needsEnsemble(names, options) || names.some((name) => !workloads.has(name) && name !== 'fanout');
+  if (options.only === 'ceiling' && needsRealServer) {
+    return 'the ceiling server runs only the workloads and fanout, standalone and without TLS';
+  }
   const { rate } = options;
   if (rate === undefined) return null;
   const pacedNames = [...workloads.values()].filter(({ seed, isChurn }) => !seed && !isChurn).map(({ name }) => name);
@@ -117,7 +124,7 @@ function addServerOptions(command: Command): void {
     .optionsGroup('Servers:')
     .option(
       '--vs <list>',
-      'comma-separated servers to compare with, in interleaved runs: apache, or git revisions, which are built once and cached in .scratch/revisions/',
+      'comma-separated servers to compare with, in interleaved runs: apache, ceiling (a Node.js server that only logs writes and sends canned replies), or git revisions, which are built once and cached in .scratch/revisions/',
       parseCompetitors,
     )
     .option('--node <path>', 'also compare with this checkout on another Node.js executable')
@@ -160,6 +167,11 @@ function addLoadOptions(command: Command): void {
       ).choices(failoverFaults),
     )
     .option('--waiters <number>', 'number of waiters in lock', parseNumber(1, 10_000, true), 1000)
+    .addOption(
+      new Option('--watchers <list>', 'comma-separated numbers of watching sessions in fanout')
+        .argParser((text) => text.split(',').map(parseNumber(1, 60_000, true)))
+        .default([1000, 10_000], '1000,10000'),
+    )
     .option(
       '--nodes <number>',
       'number of znodes in restart and storage',
@@ -168,7 +180,7 @@ function addLoadOptions(command: Command): void {
     )
     .option(
       '--rounds <number>',
-      `number of rounds (default: ${rounds}, or ${startUpRounds} for startup and failover)`,
+      `number of rounds (default: ${rounds}, or ${startUpRounds} for startup, failover and fanout)`,
       parseNumber(1, 1000, true),
     )
     .option('--seconds <number>', 'measured duration of each run', parseNumber(0.1, 3600), measuredSeconds)
@@ -182,7 +194,8 @@ function addLoadOptions(command: Command): void {
 
 function parseCompetitors(text: string, earlier: readonly string[] = []): string[] {
   const names = text.split(',').map((name) => name.trim());
-  if (names.includes('')) throw new InvalidArgumentError('Expected apache or git revisions, such as apache,HEAD~1.');
+  if (names.includes(''))
+    throw new InvalidArgumentError('Expected apache, ceiling or git revisions, such as apache,HEAD~1.');
   return [...earlier, ...names];
 }
 

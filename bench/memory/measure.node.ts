@@ -18,6 +18,7 @@ import { Xid } from '#06-network-protocol/xids.js';
 import { rssBytesOf } from '#testing/processes/process-stat.node.js';
 import type { Progress } from '../interleave.node.js';
 import { assertSessionOpened, connectFrame } from '../load/handshake.js';
+import { assertCanOpen } from '../load/open-files.node.js';
 import type { FootprintResult, MemoryResult } from '../results.js';
 import { type BenchMember, type BenchServer, startServer } from '../servers/bench-server.node.js';
 import { type Competitor, nameOf } from '../servers/competitors.node.js';
@@ -39,6 +40,7 @@ const STEADY_TIMEOUT_MS = 30_000;
 
 /** @throws {Error} (as a rejection) if the server fails to start, rejects a session or closes a connection */
 export async function measureMemory(kind: Competitor, progress: Progress): Promise<MemoryResult> {
+  assertCanOpen(SESSIONS);
   const sessions = await measureFootprint(kind, 'idle sessions', SESSIONS, progress, (port, idle) =>
     openSessions(port, SESSIONS, idle),
   );

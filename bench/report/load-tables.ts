@@ -40,7 +40,7 @@ export function hasBusyGenerator({ rounds }: MeasurementSeries<LoadResult>): boo
 function closedLoopLines({ servers, loads }: BenchResults): string[] {
   const rows = loads.flatMap(({ name, rounds }) => [
     [name],
-    ...servers.map((server, i): Row => {
+    ...servers.slice(0, rounds[0]?.length).map((server, i): Row => {
       const medianOf = (value: (result: LoadResult) => number): number => median(column(rounds, i).map(value));
       const generatorCores = medianOf((result) => result.generatorCores);
       return [
@@ -65,7 +65,7 @@ function closedLoopLines({ servers, loads }: BenchResults): string[] {
 function openLoopLines({ servers, loads }: BenchResults, rate: number): string[] {
   const rows = loads.flatMap(({ name, rounds }) => [
     [name],
-    ...servers.map((server, i): Row => {
+    ...servers.slice(0, rounds[0]?.length).map((server, i): Row => {
       const results = column(rounds, i);
       const mark = results.every((result) => isSustained(result, rate)) ? '' : '*';
       return [

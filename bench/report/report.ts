@@ -5,6 +5,7 @@ import type {
   BenchResults,
   ClientResult,
   FailoverResult,
+  FanOutResult,
   LockResult,
   Machine,
   MeasurementSeries,
@@ -33,10 +34,12 @@ import {
 type Servers = readonly string[];
 
 export function formatReport(results: BenchResults): string {
-  const { servers, loads, startUp, restart, failover, memory, micro, clients, lock, storage, successors } = results;
+  const { loads, startUp, restart, failover, memory, micro, clients, lock, storage, successors, fanOut = [] } = results;
+  const servers = results.servers.filter((server) => server !== 'ceiling');
   const sections = [
     [...machineLines(results.machine), ...(results.variants ?? []).map(variantLine)],
     loads.length > 0 && loadLines(results),
+    ...fanOut.map((series) => fanOutLines(results.servers, series)),
     startUp && startUpLines(servers, startUp),
     restart && restartLines(servers, restart),
     failover && failoverLines(servers, failover, results.settings),
@@ -46,6 +49,10 @@ export function formatReport(results: BenchResults): string {
     storage && storageLines(servers, storage),
     successors && ['ZooKeeper and its successors. Medians of all rounds.', '', ...successorLines(successors)],
     micro.length > 0 && formatTable([['', 'calls/s', '±', 'ns'], ...micro.map(microRow)], 1),
+    isCeilingLeftOut(results) && [
+      'The ceiling server is left out where it does not apply: it runs only fanout',
+      'and standalone workloads without TLS.',
+    ],
   ];
   return `${sections.flatMap((lines) => (lines ? lines.join('\n') : [])).join('\n\n')}\n`;
 }
@@ -61,6 +68,23 @@ function machineLines(machine: Machine): string[] {
 
 function variantLine({ name, commit, node }: Variant): string {
   return `${name} is ${commit === null ? `this checkout on Node ${node}` : `Zoowalk at commit ${commit}`}`;
+}
+
+function isCeilingLeftOut(results: BenchResults): boolean {
+  const { servers, loads, startUp, restart, failover, memory, clients, lock, storage, successors } = results;
+  return (
+    servers.includes('ceiling') &&
+    (loads.some(({ rounds }) => rounds[0]?.length !== servers.length) ||
+      [startUp, restart, failover, lock, storage, successors, ...memory, ...clients].some(Boolean))
+  );
+}
+
+function fanOutLines(servers: Servers, { name, rounds }: MeasurementSeries<FanOutResult>): string[] {
+  return [
+    `Time from sending a write until the last of ${name} is notified.`,
+    '',
+    ...spreadTable(servers, rounds, [['fan-out, ms', ({ lastNotifiedMs }) => lastNotifiedMs]]),
+  ];
 }
 
 function startUpLines(servers: Servers, { rounds }: MeasurementSeries<StartUpResult>): string[] {

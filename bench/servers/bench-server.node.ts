@@ -12,7 +12,7 @@ import { isApacheServerInstalled, startApacheServer } from '#testing/peers/apach
 import { spawnManaged } from '#testing/processes/child-process.node.js';
 import { repositoryRoot, TSX_ARGS } from '../repository.node.js';
 import { createScratchDir } from '../scratch-dir.node.js';
-import { type Competitor, nameOf, OUR_PROGRAM, programOf } from './competitors.node.js';
+import { type Competitor, isCanned, nameOf, OUR_PROGRAM, programOf } from './competitors.node.js';
 import { waitForFirstSession } from './first-session.node.js';
 import type { TlsSetup } from './tls.node.js';
 import type { Role } from './topology.js';
@@ -53,7 +53,7 @@ export interface BenchMember {
 /** Long enough to load a million nodes on a busy machine. */
 const START_TIMEOUT_MS = 120_000;
 const APACHE_HEAP_MB = 4096;
-const ECHO_SERVER = join(repositoryRoot, 'bench/servers/echo-server.node.ts');
+const CANNED_SERVER = join(repositoryRoot, 'bench/ceiling/main.node.ts');
 
 /** The configuration of both servers: defaults, except for settings that would interfere with the benchmark. */
 const commonConfig = {
@@ -141,7 +141,7 @@ async function startApache(dataDir: string, port: number, config: ZooCfg): Promi
   return { pid: server.pid, output: () => server.logText(), kill: async () => server[Symbol.asyncDispose]() };
 }
 
-/** Starts Zoowalk or the echo server. */
+/** Starts Zoowalk, the ceiling server or the echo server. */
 async function startNode(
   kind: Exclude<Competitor, 'apache'>,
   dir: string,
@@ -153,8 +153,9 @@ async function startNode(
   const output = () => readFileSync(outputPath, 'utf8');
   const outputFile = openSync(outputPath, 'w');
   const { nodePath, bundle } = programOf(kind);
-  const args =
-    kind === 'echo' ? [...TSX_ARGS, ECHO_SERVER, String(port)] : [bundle, 'server', writeConfig(dir, port, config)];
+  const args = isCanned(kind)
+    ? [...TSX_ARGS, CANNED_SERVER, String(port), ...(kind === 'ceiling' ? [join(dir, 'data')] : [])]
+    : [bundle, 'server', writeConfig(dir, port, config)];
   const child = spawnManaged(nodePath, args, {
     cwd: repositoryRoot,
     stdio: ['ignore', outputFile, outputFile],

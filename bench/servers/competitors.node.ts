@@ -23,6 +23,9 @@ const VERSION_TIMEOUT_MS = 30_000;
 
 export const nameOf = (server: Competitor): string => (typeof server === 'string' ? server : server.variant.name);
 
+/** Whether the server only sends canned replies. */
+export const isCanned = (server: Competitor): server is 'echo' | 'ceiling' => server === 'echo' || server === 'ceiling';
+
 export const programOf = (server: Competitor): Program => (typeof server === 'string' ? OUR_PROGRAM : server);
 
 /**

@@ -5,7 +5,7 @@ import { type Competitor, nameOf, programOf } from './competitors.node.js';
 import type { TlsSetup } from './tls.node.js';
 import type { Role, Topology } from './topology.js';
 
-export type EnsembleKind = Exclude<Competitor, 'echo'>;
+export type EnsembleKind = Exclude<Competitor, 'echo' | 'ceiling'>;
 
 /** Smaller than a standalone server's heap, so that all members fit in memory. */
 const APACHE_HEAP_MB = 2048;

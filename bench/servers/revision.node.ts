@@ -35,7 +35,7 @@ export async function resolveRevision(revision: string, root: string = repositor
   if (exitCode === 0) return stdout.trim();
   if (exitCode !== 1) throw new Error(`--vs ${revision} needs git, which failed: ${stderr.trim()}`);
   throw new Error(
-    `unknown revision "${revision}": --vs takes apache, a commit, a tag or a branch.\n` +
+    `unknown revision "${revision}": --vs takes apache, ceiling, a commit, a tag or a branch.\n` +
       'In a shallow clone, get the history with: git fetch --unshallow',
   );
 }
