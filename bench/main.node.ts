@@ -1,11 +1,4 @@
-/**
- * The benchmark command: `npm run bench [name…] -- [options]`. README.md explains how to read the results.
- *
- * Exit codes: 0 success, 1 a run failed, 2 usage error.
- */
-import { statSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { hasSourceNewerThan } from '#runtime/node/stale-bundle.node.js';
 import { type Benchmark, type BenchPlan, benchmarks, type PartialResults } from './command/benchmarks.node.js';
 import {
   createCommand,
@@ -22,7 +15,7 @@ import { repositoryRoot } from './repository.node.js';
 import { type BenchResults, DEFAULT_SETTINGS, type Settings } from './results.js';
 import { saveResults } from './saved/store.node.js';
 import { findMissingPrerequisite } from './servers/bench-server.node.js';
-import { type Competitor, nameOf, OUR_PROGRAM, onOtherNode } from './servers/competitors.node.js';
+import { type Competitor, isOurBuildStale, nameOf, onOtherNode } from './servers/competitors.node.js';
 import { ENSEMBLE_TIMING } from './servers/ensemble.node.js';
 import { buildRevision, hasReplication, resolveRevision } from './servers/revision.node.js';
 import type { Topology } from './servers/topology.js';
@@ -65,7 +58,8 @@ async function prepareServers(names: readonly string[], options: Options): Promi
   for (const server of names.some((name) => name !== 'micro') ? servers : []) {
     const reason = findMissingPrerequisite(server);
     if (reason !== null) fail(reason);
-    if (server === 'ours') warnIfStale();
+    if (server === 'ours' && isOurBuildStale())
+      progress('warning: dist/ is stale, which distorts results; run npm run build');
   }
   for (const commit of commits) {
     const build = await buildRevision(commit, progress).catch((error: Error) => fail(error.message));
@@ -78,13 +72,6 @@ async function prepareServers(names: readonly string[], options: Options): Promi
     servers.push(build);
   }
   return [...servers, ...otherNodes, ...(vs.includes('ceiling') ? (['ceiling'] as const) : [])];
-}
-
-/** A stale bundle loads the sources through tsx, which distorts startup times and comparisons with revisions. */
-function warnIfStale(): void {
-  if (hasSourceNewerThan(join(repositoryRoot, 'chapters'), statSync(OUR_PROGRAM.bundle).mtimeMs)) {
-    progress('warning: dist/ is stale, which distorts results; run npm run build');
-  }
 }
 
 function settingsOf(options: Options): Settings {

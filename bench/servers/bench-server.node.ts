@@ -104,6 +104,8 @@ export async function startServer(
 async function launch(kind: Competitor, dir: string, zooCfg: ZooCfg, caCert?: string): Promise<StandaloneServer> {
   const dataDir = join(dir, 'data');
   const port = await freePort();
+  // The first call copies the build, which must not count as startup time.
+  programOf(kind);
   const startMs = performance.now();
   const ready = waitForFirstSession(port, START_TIMEOUT_MS);
   const starting = kind === 'apache' ? startApache(dataDir, port, zooCfg) : startNode(kind, dir, port, zooCfg, ready);

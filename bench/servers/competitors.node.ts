@@ -1,8 +1,11 @@
 /** The servers that a benchmark compares: the built-in kinds, and Zoowalk at another revision or on another Node.js. */
 import { spawnSync } from 'node:child_process';
+import { cpSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
+import { hasSourceNewerThan } from '#runtime/node/stale-bundle.node.js';
 import { repositoryRoot } from '../repository.node.js';
 import type { ServerKind, Variant } from '../results.js';
+import { createScratchDir } from '../scratch-dir.node.js';
 
 export type Competitor = ServerKind | VariantBuild;
 
@@ -17,7 +20,11 @@ export interface VariantBuild extends Program {
   readonly variant: Variant;
 }
 
-export const OUR_PROGRAM: Program = { nodePath: process.execPath, bundle: join(repositoryRoot, 'dist/zoowalk.js') };
+export const BUNDLE = 'dist/zoowalk.js';
+/** The package.json tells Node.js the module format of the bundle. */
+export const BUILD_FILES: readonly string[] = ['dist', 'package.json'];
+
+export const OUR_PROGRAM: Program = { nodePath: process.execPath, bundle: join(repositoryRoot, BUNDLE) };
 
 const VERSION_TIMEOUT_MS = 30_000;
 
@@ -26,7 +33,22 @@ export const nameOf = (server: Competitor): string => (typeof server === 'string
 /** Whether the server only sends canned replies. */
 export const isCanned = (server: Competitor): server is 'echo' | 'ceiling' => server === 'echo' || server === 'ceiling';
 
-export const programOf = (server: Competitor): Program => (typeof server === 'string' ? OUR_PROGRAM : server);
+/** A stale bundle loads the sources through tsx, which distorts startup times and comparisons with revisions. */
+export const isOurBuildStale = (): boolean =>
+  hasSourceNewerThan(join(repositoryRoot, 'chapters'), statSync(OUR_PROGRAM.bundle).mtimeMs);
+
+let ourBundle: string | undefined;
+
+/**
+ * This checkout's build runs from a copy, like an installed package or a revision. Next to its sources, it would scan
+ * them for changes at every start, which costs time and memory. A stale build stays there, because it needs them.
+ */
+export function programOf(server: Competitor): Program {
+  const program = typeof server === 'string' ? OUR_PROGRAM : server;
+  if (server === 'apache' || isCanned(server) || program.bundle !== OUR_PROGRAM.bundle) return program;
+  ourBundle ??= isOurBuildStale() ? program.bundle : copyOurBuild();
+  return { nodePath: program.nodePath, bundle: ourBundle };
+}
 
 /**
  * Returns this checkout's build on another Node.js.
@@ -43,4 +65,10 @@ export function onOtherNode(path: string): VariantBuild {
     throw new Error(`cannot use ${nodePath}: ${reason}\nGive --node an executable, such as /opt/node/bin/node.`);
   }
   return { ...OUR_PROGRAM, nodePath, variant: { name: `node${major}`, commit: null, node } };
+}
+
+function copyOurBuild(): string {
+  const dir = createScratchDir('build');
+  for (const name of BUILD_FILES) cpSync(join(repositoryRoot, name), join(dir, name), { recursive: true });
+  return join(dir, BUNDLE);
 }

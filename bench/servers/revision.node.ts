@@ -9,11 +9,8 @@ import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-dir
 import { runProgram } from '#testing/processes/child-process.node.js';
 import { commandLine } from '../../scripts/programs.node.js';
 import { repositoryRoot } from '../repository.node.js';
-import type { VariantBuild } from './competitors.node.js';
+import { BUILD_FILES, BUNDLE, type VariantBuild } from './competitors.node.js';
 
-const BUNDLE = 'dist/zoowalk.js';
-/** The package.json tells Node.js the module format of the bundle. */
-const KEPT_FILES = ['dist', 'package.json'];
 const STEP_TIMEOUT_MS = 600_000;
 const QUOTED_LINES = 20;
 
@@ -99,7 +96,7 @@ async function runStep(title: string, [command, args]: [string, string[]], cwd: 
 function copyToCache(sources: string, cached: string): void {
   mkdirSync(dirname(cached), { recursive: true });
   const staging = mkdtempSync(`${cached}-`);
-  for (const name of KEPT_FILES) cpSync(join(sources, name), join(staging, name), { recursive: true });
+  for (const name of BUILD_FILES) cpSync(join(sources, name), join(staging, name), { recursive: true });
   rmSync(cached, { recursive: true, force: true });
   renameSync(staging, cached);
 }
