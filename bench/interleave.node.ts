@@ -8,6 +8,7 @@ import { cpuSecondsOf, rssBytesOf } from '#testing/processes/process-stat.node.j
 import { formatLoad, type Load, type LoadResult } from './load/load-plan.js';
 import { runLoad } from './load/run-load.node.js';
 import {
+  DEFAULT_SETTINGS,
   type FailoverResult,
   type MeasurementSeries,
   MIN_FAILOVER_MEMBERS,
@@ -22,7 +23,6 @@ import { createTlsSetup, type TlsSetup } from './servers/tls.node.js';
 import { isStandalone, type Role, rolesOf, type Topology } from './servers/topology.js';
 
 /** The initial warm-up of a newly started server, at a load high enough to exercise all of its hot paths. */
-const FIRST_WARM_UP_MS = 5_000;
 const FIRST_WARM_UP_LOAD: Load = { sessions: 10, outstanding: 16 };
 
 /** A server is idle when it uses less than this fraction of a core over one polling interval. */
@@ -53,6 +53,7 @@ export async function interleaveLoads(
   progress: Progress,
   onResult: (result: MeasurementSeries<LoadResult>) => void,
 ): Promise<void> {
+  const { firstWarmUpSeconds = DEFAULT_SETTINGS.firstWarmUpSeconds } = settings;
   const tls = settings.isTls ? createTlsSetup() : undefined;
   const servers: BenchServer[] = [];
   for (const kind of kinds) {
@@ -60,7 +61,7 @@ export async function interleaveLoads(
     const server = await startServers(kind, topology, tls);
     servers.push(server);
     // All of it counts as measured, because a short measured interval fails if the cold server pauses during it.
-    await loadServer(server, workload, FIRST_WARM_UP_LOAD, 0, FIRST_WARM_UP_MS);
+    await loadServer(server, workload, FIRST_WARM_UP_LOAD, 0, firstWarmUpSeconds * 1000);
   }
   const roles = settings.isPerRole ? rolesOf(topology) : [undefined];
   for (const { load, role } of loads.flatMap((load) => roles.map((role) => ({ load, role })))) {

@@ -1,14 +1,17 @@
-import { join, relative } from 'node:path';
+import { relative } from 'node:path';
 import { type Benchmark, type BenchPlan, benchmarks, type PartialResults } from './command/benchmarks.node.js';
 import {
   createCommand,
   findUsageError,
   needsEnsemble,
   type Options,
+  pageOverrides,
   rejectOptionsConsumedByNpm,
   selectedLoads,
   selectedNames,
 } from './command/options.node.js';
+import { runPage } from './page/command.node.js';
+import { planSteps } from './page/plan.js';
 import { currentCommit, describeMachine } from './report/machine.node.js';
 import { formatReport } from './report/report.js';
 import { repositoryRoot } from './repository.node.js';
@@ -28,7 +31,15 @@ rejectOptionsConsumedByNpm(command);
 await command.parseAsync();
 
 async function run(args: string[], options: Options): Promise<void> {
+  if (args.includes('page')) {
+    const overrides = pageOverrides(command);
+    const commands = planSteps(overrides).map((step) => `npm run bench ${step}`);
+    if (options.list) console.log(commands.join('\n'));
+    else await runPage(overrides, options, progress).catch((error: Error) => fail(error.message));
+    return;
+  }
   if (options.list) {
+    console.log(`${'page'.padEnd(12)}the fixed plan behind the published figures`);
     for (const [name, { summary }] of benchmarks) console.log(`${name.padEnd(12)}${summary}`);
     return;
   }
@@ -85,6 +96,7 @@ function settingsOf(options: Options): Settings {
     failover: { fault: options.fault ?? 'crash', ...ENSEMBLE_TIMING },
     rounds: options.rounds ?? DEFAULT_SETTINGS.rounds,
     startUpRounds: options.rounds ?? DEFAULT_SETTINGS.startUpRounds,
+    firstWarmUpSeconds: options.firstWarmUp,
     warmUpSeconds: options.warmUp,
     measuredSeconds: options.seconds,
   };
@@ -104,7 +116,7 @@ async function measure(names: readonly string[], plan: BenchPlan, options: Optio
   }
   process.stdout.write(options.json ? `${JSON.stringify(results, null, 2)}\n` : formatReport(results));
   if (failure !== null) {
-    progress(`failed; the results above are partial. ${failure.message}`);
+    progress(`failed; the results are partial. ${failure.message}`);
     return 1;
   }
   if (options.save) save(results, names, options);
@@ -136,7 +148,7 @@ function emptyResults(names: readonly string[], { servers, settings }: BenchPlan
 function save(results: BenchResults, names: readonly string[], { fault, rate }: Options): void {
   const others = results.servers.slice(1).map((server) => `vs-${server}`);
   const name = [...names, fault, rate && `at-${rate}`, ...others].filter(Boolean).join('-');
-  const path = saveResults(join(repositoryRoot, 'bench'), results, name);
+  const path = saveResults(repositoryRoot, results, name);
   progress(`saved to ${relative(repositoryRoot, path)}`);
 }
 

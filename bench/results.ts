@@ -49,6 +49,19 @@ export interface BenchResults {
   readonly fanOut?: readonly MeasurementSeries<FanOutResult>[];
 }
 
+/** A run of `npm run bench page`. */
+export interface PageRun {
+  /** Whether options changed the plan. */
+  readonly isTrial: boolean;
+  readonly steps: readonly PageStep[];
+}
+
+export interface PageStep {
+  /** What follows `npm run bench` in the command of this step. */
+  readonly args: string;
+  readonly results: BenchResults;
+}
+
 export interface Settings {
   /** The number of voters. With several topologies, that of the first. */
   readonly members: number;
@@ -65,6 +78,8 @@ export interface Settings {
   readonly rounds: number;
   /** The rounds of the benchmarks that time a single event: startup, failover and fan-out. */
   readonly startUpRounds: number;
+  /** The warm-up of a newly started server. Absent in older results. */
+  readonly firstWarmUpSeconds?: number;
   readonly warmUpSeconds: number;
   readonly measuredSeconds: number;
 }
@@ -80,7 +95,13 @@ export interface FailoverSettings {
 
 export const DEFAULT_NODES = 1_000_000;
 
-export const DEFAULT_SETTINGS = { rounds: 3, startUpRounds: 7, warmUpSeconds: 1, measuredSeconds: 3 } as const;
+export const DEFAULT_SETTINGS = {
+  rounds: 3,
+  startUpRounds: 7,
+  firstWarmUpSeconds: 5,
+  warmUpSeconds: 1,
+  measuredSeconds: 3,
+} as const;
 
 /** The smallest ensemble that tolerates the loss of a member. */
 export const MIN_FAILOVER_MEMBERS = 3;

@@ -17,7 +17,8 @@ export function createScratchDir(name: string): string {
     mkdirSync(parent, { recursive: true });
     root = mkdtempSync(join(parent, 'bench-'));
     process.once('exit', cleanUp);
-    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, exitOnSignal);
+    // The handlers stay installed, so that a repeated signal cannot interrupt the cleanup.
+    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, exitOnSignal);
   }
   return mkdtempSync(join(root, `${name}-`));
 }

@@ -39,7 +39,7 @@ export interface Benchmark {
 
 /** Time per run for starting the generator, waiting for idle and cleaning up. */
 const RUN_OVERHEAD_SECONDS = 2;
-const WORKLOAD_OVERHEAD_SECONDS = 8;
+const WORKLOAD_OVERHEAD_SECONDS = 3;
 const RUNS_PER_CLIENT = 7;
 
 const fanOut: Benchmark = {
@@ -147,7 +147,8 @@ function loadBenchmark({ name, summary }: Workload): Benchmark {
     estimateSeconds({ servers, settings, loads, topologies }) {
       const roles = topologies.reduce((sum, topology) => sum + (settings.isPerRole ? rolesOf(topology).length : 1), 0);
       const loadSeconds = roles * loads.length * secondsPerLoad(settings);
-      return servers.length * (topologies.length * WORKLOAD_OVERHEAD_SECONDS + loadSeconds);
+      const startSeconds = WORKLOAD_OVERHEAD_SECONDS + (settings.firstWarmUpSeconds ?? 0);
+      return servers.length * (topologies.length * startSeconds + loadSeconds);
     },
     async run(plan, results) {
       const { settings, loads, topologies, progress } = plan;

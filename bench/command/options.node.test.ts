@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { createCommand, findUsageError, type Options, selectedNames } from './options.node.js';
+import { planSteps } from '../page/plan.js';
+import { createCommand, findUsageError, type Options, pageOverrides, selectedNames } from './options.node.js';
 
 /** @returns the usage error, or null */
 function check(commandLine: string): string | null {
@@ -8,6 +9,7 @@ function check(commandLine: string): string | null {
     .configureOutput({ writeErr() {} });
   try {
     command.parse(commandLine.split(' '), { from: 'user' });
+    if (command.args.includes('page')) pageOverrides(command);
   } catch (error) {
     return (error as Error).message;
   }
@@ -33,8 +35,22 @@ test.each([
   ['restart --only ceiling', 'runs only the workloads'],
   ['set --only ceiling --members 3', 'standalone'],
   ['fanout --watchers 10,', 'Expected an integer'],
+  ['page get', 'cannot be combined'],
+  ['page --vs HEAD', '--vs does not apply to page'],
+  ['get --resume', 'applies only to page'],
   ['churn --rate 100', 'does not apply to churn'],
   ['delete --rate 100', 'does not apply to delete'],
   ['restart --rate 100', 'does not apply to restart'],
   ['get --rate 5', 'use fewer sessions'],
 ])('rejects %s', (commandLine, message) => expect(check(commandLine)).toContain(message));
+
+test.each(planSteps())('accepts the step %s', (step) => expect(check(step.replace(' -- ', ' '))).toBeNull());
+
+test('only the options on the command line scale the plan of page', () => {
+  const command = createCommand().parse('page --save --rounds 2 --warm-up 0 --nodes 5000'.split(' '), { from: 'user' });
+  const steps = planSteps(pageOverrides(command));
+  expect(steps).toContain('restart -- --vs apache --nodes 5000 --rounds 2');
+  expect(steps.find((step) => step.startsWith('churn'))).toMatch(
+    /--rounds 2 --seconds 1.5 --warm-up 0 --first-warm-up 1$/,
+  );
+});

@@ -1,6 +1,7 @@
 /** The command line of `npm run bench`: its options, their help text, and the combinations that are usage errors. */
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { type Load, parseLoad } from '../load/load-plan.js';
+import { MIN_FIRST_WARM_UP_SECONDS, type Overrides, SCALING_FLAGS } from '../page/plan.js';
 import {
   DEFAULT_NODES,
   DEFAULT_SETTINGS,
@@ -30,6 +31,8 @@ export interface Options {
   readonly rounds?: number;
   readonly seconds: number;
   readonly warmUp: number;
+  readonly firstWarmUp: number;
+  readonly resume?: true;
   readonly save?: true;
   readonly json?: true;
   readonly list?: true;
@@ -43,6 +46,7 @@ const DEFAULT_RATE_LOAD = '10:1000';
 
 const EXAMPLES = `
 Examples:
+  npm run bench page -- --save
   npm run bench get set -- --vs apache,HEAD~10 --load 10:16
   npm run bench get set -- --vs apache --node /opt/node/bin/node
   npm run bench get set -- --vs apache --rate 10000
@@ -62,9 +66,10 @@ export function createCommand(): Command {
   addLoadOptions(command);
   return command
     .optionsGroup('Output:')
-    .option('--save', 'save the results to bench/results/, and update the tables of bench/README.md')
+    .option('--save', 'save the results to bench/results/; with page, also update the published figures')
+    .option('--resume', 'with page: run only the steps that the last run did not complete')
     .option('--json', 'print JSON instead of tables')
-    .option('--list', 'list the benchmarks');
+    .option('--list', 'list the benchmarks; with page, list its steps');
 }
 
 export function selectedNames(names: readonly string[], { rate }: Options): string[] {
@@ -83,6 +88,7 @@ export function needsEnsemble(names: readonly string[], { members }: Options): b
 export function findUsageError(names: readonly string[], options: Options): string | null {
   const unknown = names.find((name) => !benchmarks.has(name));
   if (unknown !== undefined) return `unknown benchmark "${unknown}"; use --list to see the available ones`;
+  if (options.resume) return '--resume applies only to page: npm run bench page -- --resume';
   if (options.perRole && options.members.some((topology) => rolesOf(topology).length === 0)) {
     return '--per-role needs an ensemble, because a standalone server has no roles: use --members 3 or 3+1';
   }
@@ -107,6 +113,23 @@ export function findUsageError(names: readonly string[], options: Options): stri
     return `--rate ${rate} is less than one request per second and session;\nraise it, or use fewer sessions: --load 1:1000`;
   }
   return null;
+}
+
+/** Returns the options that scale the plan of `page`. Any that would change what it measures is a usage error. */
+export function pageOverrides(command: Command): Overrides {
+  if (command.args.length > 1) command.error('page runs a fixed plan, so it cannot be combined with other benchmarks');
+  const overrides: Record<string, string> = {};
+  for (const option of command.options) {
+    const [flag, key] = [`--${option.name()}`, option.attributeName()];
+    if (command.getOptionValueSource(key) !== 'cli' || ['save', 'resume', 'json', 'list'].includes(key)) continue;
+    if (!SCALING_FLAGS.includes(flag)) {
+      command.error(
+        `${flag} does not apply to page, which runs a fixed plan. To scale it, use:\n${SCALING_FLAGS.join(' ')}`,
+      );
+    }
+    overrides[flag] = String(command.getOptionValue(key));
+  }
+  return overrides;
 }
 
 /** In `npm run bench --save`, npm consumes `--save` and passes on only an environment variable. */
@@ -189,6 +212,12 @@ function addLoadOptions(command: Command): void {
       'unmeasured warm-up before each run, at the same load',
       parseNumber(0, 3600),
       warmUpSeconds,
+    )
+    .option(
+      '--first-warm-up <seconds>',
+      'unmeasured warm-up of each newly started server in a workload',
+      parseNumber(MIN_FIRST_WARM_UP_SECONDS, 3600),
+      DEFAULT_SETTINGS.firstWarmUpSeconds,
     );
 }
 

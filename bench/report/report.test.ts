@@ -34,6 +34,11 @@ describe('formatReport', () => {
     `);
   });
 
+  test('says that the ceiling server was left out, and gives it no row', () => {
+    const text = formatReport({ ...results, servers: [...results.servers, 'ceiling'] });
+    expect(text.match(/.*ceiling.*/g)).toEqual([expect.stringContaining('is left out')]);
+  });
+
   test('widens the first column for the names of per-role loads', () => {
     const loads = results.loads.map((load) => ({ ...load, name: 'set 1:1 follower' }));
     const settings = { ...results.settings, members: 3, isPerRole: true };

@@ -1,33 +1,38 @@
-/** Formats current results as text. The site's pages use this too, so it imports only types. */
-import type { Machine } from '../results.js';
-import type { Run } from './current-results.js';
-import type { Comparison, Unit } from './metrics.js';
+/** Formats published results as text. The site's pages use this too, so it imports only types. */
+import type { Spread } from '../report/statistics.js';
+import type { PageRun, PageStep } from '../results.js';
+import type { Unit } from './metrics.js';
+
+export const TRIAL_NOTE = 'This run was a trial with other settings than the full plan, so do not rely on its figures.';
 
 /** Three significant digits: `479,000 ops/s`, `0.0871 ms`. */
 export const formatValue = (value: number, unit: Unit): string =>
   `${value.toLocaleString('en-US', { maximumSignificantDigits: 3 })} ${unit}`.trimEnd();
 
 /** `9.53 (8.82 to 10.6)`, or only the ratio if all rounds gave the same one. */
-export function formatComparison({ ratio }: Comparison): string {
+export function formatRatioRange(ratio: Spread): string {
   const median = formatRatio(ratio.median);
   return ratio.min === ratio.max ? median : `${median} (${formatRatio(ratio.min)} to ${formatRatio(ratio.max)})`;
 }
 
-export const formatDate = (isoTime: string): string =>
-  new Date(isoTime).toLocaleDateString('en-US', { dateStyle: 'long', timeZone: 'UTC' });
+export const formatShare = (share: number): string => `${Math.round(100 * share)}%`;
 
-/** Gives the date, the machine, the versions and the rounds, in complete sentences. */
-export function describeRun({ startedAt, machine, rounds, timing }: Run): string {
-  const duration = timing ? ` of ${timing.measuredSeconds} s, after a warm-up of ${timing.warmUpSeconds} s` : '';
+/** Gives the date, the commit, the machine and the versions, in complete sentences. */
+export function describeRun(run: PageRun): string {
+  const { startedAt, commit } = (run.steps[0] as PageStep).results;
+  const date = new Date(startedAt).toLocaleDateString('en-US', { dateStyle: 'long', timeZone: 'UTC' });
+  const fsyncs = run.steps.map(({ results }) => results.machine.fsyncsPerSecond);
+  const [min, max] = [Math.min(...fsyncs), Math.max(...fsyncs)].map((rate) => formatValue(rate, ''));
   return [
-    `Measured on ${formatDate(startedAt)}, on ${formatMachine(machine)}.`,
-    `The disk completed ${formatValue(machine.fsyncsPerSecond, '')} fsyncs per second.`,
-    `Each figure is ${rounds === 1 ? 'from a single round' : `the median of ${rounds} rounds`}${duration}.`,
+    `Measured on ${date}, ${commit === null ? '' : `at commit ${commit.slice(0, 7)}, `}on ${formatMachine(run)}.`,
+    `The disk completed ${min} to ${max} fsyncs per second.`,
+    ...(run.isTrial ? [TRIAL_NOTE] : []),
   ].join(' ');
 }
 
 /** `2 cores (AMD EPYC) with Node.js 20.20.2 and Apache ZooKeeper 3.8.0 on Java 17.0.15`. */
-export function formatMachine({ cores, cpu, node, java, apacheVersion }: Machine): string {
+export function formatMachine({ steps }: PageRun): string {
+  const { cores, cpu, node, java, apacheVersion } = (steps[0] as PageStep).results.machine;
   const apache = apacheVersion === null ? '' : ` and Apache ZooKeeper ${apacheVersion} on Java ${java}`;
   return `${cores} cores (${cpu}) with Node.js ${node.replace(/^v/, '')}${apache}`;
 }

@@ -1,16 +1,11 @@
-/** Turns one saved run into measurements: an ID, metrics, and the command that repeats it. */
+/** Turns the published run into measurements: an ID, metrics, and the command that repeats it. */
 import { formatLoad, isSustained, type Load, type LoadResult, parseLoad } from '../load/load-plan.js';
 import { hasBusyGenerator } from '../report/load-tables.js';
-import {
-  type BenchResults,
-  DEFAULT_NODES,
-  DEFAULT_SETTINGS,
-  type Machine,
-  type MeasurementSeries,
-  MIN_FAILOVER_MEMBERS,
-} from '../results.js';
+import { type BenchResults, type MeasurementSeries, MIN_FAILOVER_MEMBERS, type PageRun } from '../results.js';
 import { formatTopology, isStandalone, parseTopologies, type Role, type Topology } from '../servers/topology.js';
 import {
+  APACHE,
+  CEILING,
   footprintMetric,
   type Lineup,
   loadMetrics,
@@ -20,14 +15,11 @@ import {
   restartMetrics,
   serverMetric,
 } from './metrics.js';
-import { type RunView, type VariantKind, viewsOf } from './views.js';
 
 export interface Measurement {
-  /** Equal for two runs exactly if they measured the same thing. It is valid in a URL fragment. */
+  /** Unique within a run, and valid in a URL fragment. */
   readonly id: string;
-  readonly kind: 'load' | 'failover' | 'startup' | 'restart' | 'memory' | 'lock';
-  /** The kind of variant that Zoowalk is compared with, or null for a result of the main tables. */
-  readonly variantKind: VariantKind | null;
+  readonly kind: 'load' | 'fanout' | 'failover' | 'startup' | 'restart' | 'memory' | 'lock';
   /** Null unless `kind` is `load`. */
   readonly setup: LoadSetup | null;
   /** What was measured, in the notation of the command line for a load, and otherwise in words. */
@@ -35,7 +27,6 @@ export interface Measurement {
   readonly metrics: readonly Metric[];
   /** Sentences that qualify the figures. */
   readonly notes: readonly string[];
-  readonly run: Run;
   /** Repeats this measurement. */
   readonly command: string;
 }
@@ -52,52 +43,29 @@ export interface LoadSetup {
   readonly isGeneratorBusy: boolean;
 }
 
-export interface Run {
-  /** ISO 8601. */
-  readonly startedAt: string;
-  readonly machine: Machine;
-  readonly rounds: number;
-  /** Null unless the run applied a load for a fixed time. */
-  readonly timing: { readonly warmUpSeconds: number; readonly measuredSeconds: number } | null;
+type Draft = Pick<Measurement, 'id' | 'kind' | 'name' | 'metrics'> & Partial<Measurement>;
+
+const SERVER_NAMES: Readonly<Record<string, string>> = { ours: 'Zoowalk', apache: APACHE, ceiling: CEILING };
+
+export function measurementsOf({ steps }: PageRun): Measurement[] {
+  return steps.flatMap(({ args, results }) => {
+    const servers = results.servers.map((server) => SERVER_NAMES[server] ?? server);
+    return [
+      ...results.loads.map((series) => loadMeasurement(results, servers, series)),
+      ...fanOutMeasurements(results, servers),
+      ...failoverMeasurements(results, servers),
+      ...startUpMeasurements(results, servers),
+      ...restartMeasurements(results, servers),
+      ...memoryMeasurements(results, servers),
+      ...lockMeasurements(results),
+    ].map((draft) => ({ setup: null, notes: [], ...draft, command: `npm run bench ${args}` }));
+  });
 }
 
-type Draft = Omit<Measurement, 'variantKind' | 'notes'> & Partial<Pick<Measurement, 'notes'>>;
-
-export function measurementsOf(results: BenchResults): Measurement[] {
-  const ofServers = viewsOf(results).flatMap((view) =>
-    [
-      ...results.loads.map((series) => loadMeasurement(view, series)),
-      ...failoverMeasurements(view),
-      ...startUpMeasurements(view),
-      ...restartMeasurements(view),
-      ...memoryMeasurements(view),
-    ].map((draft) => complete(draft, view.variantKind)),
-  );
-  // The lock benchmark compares clients, and ignores `--vs` and `--node`.
-  return [...ofServers, ...lockMeasurements(results).map((draft) => complete(draft, null))];
-}
-
-function complete(draft: Draft, variantKind: VariantKind | null): Measurement {
-  return { notes: [], ...draft, variantKind, id: variantKind === null ? draft.id : `${draft.id}-vs-${variantKind}` };
-}
-
-function loadMeasurement(view: RunView, series: MeasurementSeries<LoadResult>): Draft {
-  const { results, servers } = view;
+function loadMeasurement(results: BenchResults, servers: Lineup, series: MeasurementSeries<LoadResult>): Draft {
   const setup = parseSetup(results, series);
   const { workload, load, topology, role, isTls, rate } = setup;
-  const { warmUpSeconds, measuredSeconds } = results.settings;
   const size = isStandalone(topology) ? null : formatTopology(topology);
-  const options = [
-    ...(size === null ? [] : [`--members ${size}`]),
-    `--load ${formatLoad(load)}`,
-    ...(rate === null ? [] : [`--rate ${rate}`]),
-    ...(role === null ? [] : ['--per-role']),
-    ...(isTls ? ['--tls'] : []),
-    ...optionUnlessDefault('--rounds', series.rounds.length, DEFAULT_SETTINGS.rounds),
-    ...optionUnlessDefault('--seconds', measuredSeconds, DEFAULT_SETTINGS.measuredSeconds),
-    ...optionUnlessDefault('--warm-up', warmUpSeconds, DEFAULT_SETTINGS.warmUpSeconds),
-    ...view.options,
-  ];
   return {
     id: [workload, load.sessions, load.outstanding, size && `on-${size}`, role, isTls && 'tls', rate && `at-${rate}`]
       .filter(Boolean)
@@ -109,8 +77,6 @@ function loadMeasurement(view: RunView, series: MeasurementSeries<LoadResult>): 
     notes: serversWhere(servers, series, (result) => rate !== null && !isSustained(result, rate)).map(
       (server) => `${server} did not sustain the rate in every round, so its latency includes a growing backlog.`,
     ),
-    run: { ...runOf(results, series.rounds.length), timing: { warmUpSeconds, measuredSeconds } },
-    command: commandLine(workload, options),
   };
 }
 
@@ -122,8 +88,7 @@ function parseSetup({ settings }: BenchResults, series: MeasurementSeries<LoadRe
   return {
     workload,
     load: parseLoad(load),
-    // The oldest results have neither field and are all standalone.
-    topology: topology ?? { voters: settings.members ?? 1, observers: 0 },
+    topology: topology ?? { voters: settings.members, observers: 0 },
     role: (role as Role | undefined) ?? null,
     isTls: settings.isTls ?? false,
     rate: settings.rate ?? null,
@@ -131,91 +96,60 @@ function parseSetup({ settings }: BenchResults, series: MeasurementSeries<LoadRe
   };
 }
 
-function failoverMeasurements(view: RunView): Draft[] {
-  const { results, servers } = view;
-  const { failover, settings } = results;
+function fanOutMeasurements({ fanOut = [] }: BenchResults, servers: Lineup): Draft[] {
+  return fanOut.map(({ rounds }) => {
+    const sessions = rounds[0]?.[0]?.sessions ?? 0;
+    return {
+      id: `fanout-${sessions}`,
+      kind: 'fanout',
+      name: `${sessions.toLocaleString('en-US')} watching sessions`,
+      metrics: [
+        serverMetric('Time to the last notification', 'ms', servers, rounds, (result) => result.lastNotifiedMs),
+      ],
+    };
+  });
+}
+
+function failoverMeasurements({ failover, settings }: BenchResults, servers: Lineup): Draft[] {
   if (!failover) return [];
-  const oneWay = settings.failover?.fault === 'one-way' ? settings.failover : null;
+  const isOneWay = settings.failover?.fault === 'one-way';
   const members = Math.max(settings.members, MIN_FAILOVER_MEMBERS);
-  const options = [
-    ...optionUnlessDefault('--members', members, MIN_FAILOVER_MEMBERS),
-    ...(oneWay ? ['--fault one-way'] : []),
-    ...optionUnlessDefault('--rounds', failover.rounds.length, DEFAULT_SETTINGS.startUpRounds),
-    ...view.options,
-  ];
   return [
     {
-      id: `failover-on-${members}${oneWay ? '-one-way' : ''}`,
+      id: `failover-on-${members}${isOneWay ? '-one-way' : ''}`,
       kind: 'failover',
-      setup: null,
-      name: `The leader of ${members} servers ${oneWay ? 'can send but not receive' : 'is killed'}`,
+      name: `The leader of ${members} servers ${isOneWay ? 'can send but not receive' : 'is killed'}`,
       metrics: [serverMetric('Time to the next write', 'ms', servers, failover.rounds, ({ failoverMs }) => failoverMs)],
-      notes: [
-        ...(oneWay ? [`tickTime was ${oneWay.tickTimeMs} ms and syncLimit was ${oneWay.syncLimit} ticks.`] : []),
-        ...serversWhere(servers, failover, ({ isTimedOut }) => isTimedOut === true).map(
-          (server) => `${server} did not recover in every round, so its time is a lower bound.`,
-        ),
-      ],
-      run: runOf(results, failover.rounds.length),
-      command: commandLine('failover', options),
+      notes: serversWhere(servers, failover, ({ isTimedOut }) => isTimedOut === true).map(
+        (server) => `${server} did not recover in every round, so its time is a lower bound.`,
+      ),
     },
   ];
 }
 
-function restartMeasurements(view: RunView): Draft[] {
-  const { restart } = view.results;
+function restartMeasurements({ restart }: BenchResults, servers: Lineup): Draft[] {
   const nodes = restart?.rounds[0]?.[0]?.nodes;
   if (!restart || nodes === undefined) return [];
-  const options = [
-    ...optionUnlessDefault('--nodes', nodes, DEFAULT_NODES),
-    ...optionUnlessDefault('--rounds', restart.rounds.length, DEFAULT_SETTINGS.rounds),
-    ...view.options,
-  ];
-  return [
-    {
-      id: `restart-${nodes}`,
-      kind: 'restart',
-      setup: null,
-      name: `A server with ${nodes.toLocaleString('en-US')} znodes is killed under write load`,
-      metrics: restartMetrics(view.servers, restart),
-      run: runOf(view.results, restart.rounds.length),
-      command: commandLine('restart', options),
-    },
-  ];
+  const name = `${nodes.toLocaleString('en-US')} znodes`;
+  return [{ id: `restart-${nodes}`, kind: 'restart', name, metrics: restartMetrics(servers, restart) }];
 }
 
-function startUpMeasurements(view: RunView): Draft[] {
-  const { results, servers } = view;
-  const { startUp } = results;
+function startUpMeasurements({ startUp }: BenchResults, servers: Lineup): Draft[] {
   if (!startUp) return [];
   const { rounds } = startUp;
   const metrics = [serverMetric('Time to the first session', 'ms', servers, rounds, ({ startUpMs }) => startUpMs)];
   if (rounds.flat().every(({ rssBytes }) => rssBytes !== null)) {
     metrics.push(serverMetric('Resident memory', 'MB', servers, rounds, ({ rssBytes }) => (rssBytes ?? 0) / 1e6));
   }
-  const options = [...optionUnlessDefault('--rounds', rounds.length, DEFAULT_SETTINGS.startUpRounds), ...view.options];
-  return [
-    {
-      id: 'startup-empty',
-      kind: 'startup',
-      setup: null,
-      name: 'A standalone server starts without data',
-      metrics,
-      run: runOf(results, rounds.length),
-      command: commandLine('startup', options),
-    },
-  ];
+  return [{ id: 'startup-empty', kind: 'startup', name: 'Startup without data', metrics }];
 }
 
-function memoryMeasurements(view: RunView): Draft[] {
-  const { results, servers } = view;
-  const { memory } = results;
+function memoryMeasurements({ memory }: BenchResults, servers: Lineup): Draft[] {
   const [first] = memory;
   if (first === undefined) return [];
   return (['sessions', 'watches'] as const).map((items) => ({
     id: `memory-${items}`,
     kind: 'memory',
-    setup: null,
     name: `${first[items].count.toLocaleString('en-US')} ${items === 'sessions' ? 'idle sessions' : items}`,
     metrics: [
       footprintMetric(
@@ -224,46 +158,23 @@ function memoryMeasurements(view: RunView): Draft[] {
         memory.map((ofServer) => ofServer[items]),
       ),
     ],
-    run: runOf(results, 1),
-    command: commandLine('memory', view.options),
   }));
 }
 
-function lockMeasurements(results: BenchResults): Draft[] {
-  const rounds = results.lock?.rounds ?? [];
-  const waiters = rounds[0]?.[0]?.count;
-  if (waiters === undefined) return [];
-  const options = [`--waiters ${waiters}`, ...optionUnlessDefault('--rounds', rounds.length, DEFAULT_SETTINGS.rounds)];
-  return [
-    {
-      id: `lock-${waiters}`,
-      kind: 'lock',
-      setup: null,
-      name: `${waiters.toLocaleString('en-US')} waiters for one lock`,
-      metrics: lockMetrics(rounds),
-      run: runOf(results, rounds.length),
-      command: commandLine('lock', options),
-    },
-  ];
-}
-
-function runOf({ startedAt, machine }: BenchResults, rounds: number): Run {
-  return { startedAt, machine, rounds, timing: null };
+function lockMeasurements({ lock }: BenchResults): Draft[] {
+  const waiters = lock?.rounds[0]?.[0]?.count;
+  if (!lock || waiters === undefined) return [];
+  const name = `${waiters.toLocaleString('en-US')} lock waiters`;
+  return [{ id: `lock-${waiters}`, kind: 'lock', name, metrics: lockMetrics(lock.rounds) }];
 }
 
 /** The names of the servers for which the condition holds in at least one round. */
 function serversWhere<Result>(
-  { ours, others }: Lineup,
+  servers: Lineup,
   { rounds }: MeasurementSeries<Result>,
   condition: (result: Result) => boolean,
 ): string[] {
-  return [{ name: 'Zoowalk', index: ours }, ...others]
-    .filter(({ index }) => rounds.some((round) => condition(round[index] as Result)))
-    .map(({ name }) => name);
+  return servers.filter((_, index) =>
+    rounds.some((round) => index < round.length && condition(round[index] as Result)),
+  );
 }
-
-const optionUnlessDefault = (flag: string, value: number, byDefault: number): string[] =>
-  value === byDefault ? [] : [`${flag} ${value}`];
-
-const commandLine = (name: string, options: readonly string[]): string =>
-  ['npm run bench', name, ...(options.length > 0 ? ['--', ...options] : [])].join(' ');

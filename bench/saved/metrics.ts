@@ -14,6 +14,8 @@ export interface Metric {
   readonly ours: Spread;
   /** Empty if only Zoowalk was measured. */
   readonly others: readonly Alternative[];
+  /** Zoowalk's speed as a fraction of the ceiling server's, as the median of the rounds. Null if there is none. */
+  readonly ceilingShare: number | null;
 }
 
 export interface Alternative {
@@ -30,14 +32,12 @@ export interface Comparison {
   readonly verdict: 'ahead' | 'behind' | 'unclear' | 'unrepeated';
 }
 
-/** The servers that a measurement shows, each by the index of its result within a round. */
-export interface Lineup {
-  readonly ours: number;
-  readonly others: readonly { readonly name: string; readonly index: number }[];
-}
+/** The names of the servers in the order of a round, with Zoowalk first. */
+export type Lineup = readonly string[];
 
 export const APACHE = 'Apache';
-export const LIVE_HEAP = 'Apache, live heap';
+export const CEILING = 'Ceiling';
+const LIVE_HEAP = 'Apache, live heap';
 
 type Samples = readonly number[];
 
@@ -46,7 +46,8 @@ const LOCK_RECIPES: Readonly<Record<string, string>> = { curator: 'Curator' };
 export function loadMetrics(servers: Lineup, { rounds }: MeasurementSeries<LoadResult>): Metric[] {
   return [
     serverMetric('Throughput', 'ops/s', servers, rounds, ({ opsPerSecond }) => opsPerSecond),
-    serverMetric('p99 latency', 'ms', servers, rounds, ({ p99Us }) => p99Us / 1000),
+    // The ceiling handles more requests in a closed loop, so its tail latency is not a bound.
+    { ...serverMetric('p99 latency', 'ms', servers, rounds, ({ p99Us }) => p99Us / 1000), ceilingShare: null },
   ];
 }
 
@@ -85,15 +86,24 @@ export function serverMetric<Result>(
   rounds: readonly (readonly Result[])[],
   value: (result: Result) => number,
 ): Metric {
-  const samplesOf = (index: number): Samples => column(rounds, index).map(value);
-  const others = servers.others.map(({ name, index }) => [name, samplesOf(index)] as const);
-  return metric(label, unit, samplesOf(servers.ours), others);
+  const better = unit === 'ops/s' ? 'higher' : 'lower';
+  const samplesOf = (name: string): Samples => column(rounds, servers.indexOf(name)).map(value);
+  const ours = column(rounds, 0).map(value);
+  const names = servers.slice(1, rounds[0]?.length);
+  const others = names.map((name) => ({
+    name,
+    value: spreadOf(samplesOf(name)),
+    comparison: name === CEILING ? null : compare(ours, samplesOf(name), better),
+  }));
+  const ceiling = names.includes(CEILING) ? samplesOf(CEILING) : null;
+  const share = ceiling && (better === 'higher' ? ratioSpread(ours, ceiling) : ratioSpread(ceiling, ours));
+  return { label, unit, better, ours: spreadOf(ours), others, ceilingShare: share?.median ?? null };
 }
 
 /** Adds Apache's live heap, because the JVM's resident memory also holds garbage. */
 export function footprintMetric(label: string, servers: Lineup, footprints: readonly FootprintResult[]): Metric {
   const resident = serverMetric(label, 'bytes', servers, [footprints], ({ rssBytes, count }) => rssBytes / count);
-  const apache = footprints[servers.others.find(({ name }) => name === APACHE)?.index ?? -1];
+  const apache = footprints[servers.indexOf(APACHE)];
   if (apache === undefined || apache.heapBytes === null) return resident;
   const heap = { name: LIVE_HEAP, value: spreadOf([apache.heapBytes / apache.count]), comparison: null };
   return { ...resident, others: [...resident.others, heap] };
@@ -101,12 +111,9 @@ export function footprintMetric(label: string, servers: Lineup, footprints: read
 
 /** @param rounds each has one result per client, with Zoowalk's first */
 export function lockMetrics(rounds: readonly (readonly LockResult[])[]): Metric[] {
-  const lockMetric = (label: string, unit: Unit, value: (result: LockResult) => number): Metric => {
-    const [ours, ...others] = (rounds[0] ?? []).map(
-      ({ client }, index) => [LOCK_RECIPES[client] ?? client, column(rounds, index).map(value)] as const,
-    );
-    return metric(label, unit, ours?.[1] ?? [], others);
-  };
+  const clients = (rounds[0] ?? []).map(({ client }) => LOCK_RECIPES[client] ?? client);
+  const lockMetric = (label: string, unit: Unit, value: (result: LockResult) => number): Metric =>
+    serverMetric(label, unit, clients, rounds, value);
   // The counts include a few requests outside the handovers, which must not decide a comparison.
   const toTenths = (count: number): number => Math.round(count * 10) / 10;
   return [
@@ -114,21 +121,6 @@ export function lockMetrics(rounds: readonly (readonly LockResult[])[]): Metric[
     lockMetric('Requests per handover', '', ({ requestsPerHandover }) => toTenths(requestsPerHandover)),
     lockMetric('Notifications per handover', '', ({ eventsPerHandover }) => toTenths(eventsPerHandover)),
   ];
-}
-
-function metric(label: string, unit: Unit, ours: Samples, others: readonly (readonly [string, Samples])[]): Metric {
-  const better = unit === 'ops/s' ? 'higher' : 'lower';
-  return {
-    label,
-    unit,
-    better,
-    ours: spreadOf(ours),
-    others: others.map(([name, theirs]) => ({
-      name,
-      value: spreadOf(theirs),
-      comparison: compare(ours, theirs, better),
-    })),
-  };
 }
 
 function compare(ours: Samples, theirs: Samples, better: Metric['better']): Comparison {

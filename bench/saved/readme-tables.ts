@@ -1,43 +1,35 @@
-/** Generates the result tables of README.md, each between `<!-- results: NAME -->` and `<!-- end of results -->`. */
+/** Formats the result tables of bench/README.md, one per section. */
 import { formatTopology, isStandalone } from '../servers/topology.js';
-import { groupBy, type Measurement } from './current-results.js';
-import { describeRun, formatComparison, formatValue } from './format.js';
-import { type Alternative, LIVE_HEAP, type Metric } from './metrics.js';
+import { formatRatioRange, formatShare, formatValue } from './format.js';
+import type { Measurement } from './measurements.js';
+import { CEILING, type Metric } from './metrics.js';
 
-const BLOCK = /(<!-- results: (\w+) -->)[\s\S]*?(<!-- end of results -->)/g;
-const NO_RESULTS = 'No result has been saved.';
-const NOT_MEASURED = 'not measured';
+type Measurements = readonly [Measurement, ...Measurement[]];
+/** Cells by the titles of their columns. */
+type Row = Record<string, string>;
 
-export function updateResultTables(markdown: string, current: readonly Measurement[]): string {
-  return markdown.replace(BLOCK, (_, start: string, name: string, end: string) => {
-    const measurements = current.filter((measurement) => blockOf(measurement) === name);
-    const runs = groupBy(measurements, ({ run }) => run.startedAt);
-    const tables = runs.flatMap((ofRun) => [
-      describeRun(ofRun[0].run),
-      tableOf(ofRun),
-      ...ofRun.flatMap((measurement) => measurement.notes.map((note) => `${titleOf(measurement)}: ${note}`)),
-    ]);
-    return [start, ...(tables.length > 0 ? tables : [NO_RESULTS]), end].join('\n\n');
-  });
+const LOAD = 'Workload and load';
+const BUSY_NOTE = '† At least one of the servers nearly saturated the load generator, and may be faster than shown.';
+
+const SECTIONS: Readonly<Record<Measurement['kind'], string>> = {
+  load: 'standalone-throughput',
+  fanout: 'watch-fan-out',
+  failover: 'failover',
+  startup: 'startup',
+  restart: 'restart-after-a-crash',
+  memory: 'memory-per-session-and-per-watch',
+  lock: 'lock-contention',
+};
+
+/** The anchor of the section's heading, which is also the name of its generated block. */
+export function sectionOf({ kind, setup }: Measurement): string {
+  if (setup?.rate) return 'latency-at-a-fixed-rate';
+  if (setup?.isTls) return 'tls';
+  if (setup?.role) return 'one-sequential-writer';
+  return setup && !isStandalone(setup.topology) ? 'ensemble-throughput' : SECTIONS[kind];
 }
 
-function blockOf({ kind, variantKind, setup }: Measurement): string {
-  if (variantKind !== null) return variantKind;
-  if (setup === null) return kind;
-  if (setup.rate !== null) return 'rate';
-  if (setup.isTls) return 'tls';
-  if (setup.role !== null) return 'roles';
-  return isStandalone(setup.topology) ? 'standalone' : 'ensemble';
-}
-
-function tableOf(measurements: readonly [Measurement, ...Measurement[]]): string {
-  const [{ variantKind, setup }] = measurements;
-  if (variantKind !== null) return variantTable(measurements);
-  if (setup === null) return metricTable(measurements);
-  return setup.rate === null ? loadTable(measurements) : rateTable(measurements);
-}
-
-function titleOf({ name, setup }: Measurement): string {
+export function titleOf({ name, setup }: Measurement): string {
   if (setup === null) return name;
   const { topology, role, rate, isTls } = setup;
   const size = isStandalone(topology) ? null : `${formatTopology(topology)} servers`;
@@ -45,65 +37,69 @@ function titleOf({ name, setup }: Measurement): string {
   return [`\`${name}\``, size, role, isTls && 'TLS', pace].filter(Boolean).join(', ');
 }
 
-/** One row per server, and one column per metric. */
-function rateTable(measurements: readonly [Measurement, ...Measurement[]]): string {
-  const rows = measurements.flatMap((measurement) => {
-    const { metrics } = measurement;
-    const others = (metrics[0]?.others ?? []).map(({ name }, i) => [
-      name,
-      ...metrics.map((metric) => valueCells(metric, metric.others[i])[1]),
-    ]);
-    const ours = ['Zoowalk', ...metrics.map(({ ours, unit }) => formatValue(ours.median, unit))];
-    return [ours, ...others].map((cells) => [titleOf(measurement), ...cells]);
-  });
-  return formatTable(['Workload and load', 'Server', ...measurements[0].metrics.map(({ label }) => label)], rows);
-}
-
-/** One row per metric, and two columns per alternative. */
-function variantTable(measurements: readonly [Measurement, ...Measurement[]]): string {
-  const names = (measurements[0].metrics[0]?.others ?? []).map(({ name }) => name).filter((name) => name !== LIVE_HEAP);
-  const rows = measurements.flatMap((measurement) =>
-    measurement.metrics.map((metric) => [
-      titleOf(measurement),
-      metric.label,
-      formatValue(metric.ours.median, metric.unit),
-      ...names.flatMap((_, i) => valueCells(metric, metric.others[i]).slice(1)),
-    ]),
-  );
-  return formatTable(
-    ['Scenario', 'Measurement', 'Zoowalk', ...names.flatMap((name) => [name, `Ratio to ${name}`])],
-    rows,
-  );
-}
-
-function loadTable(measurements: readonly Measurement[]): string {
-  const header = ['Workload and load', 'Zoowalk', 'Apache', 'Ratio', 'Zoowalk, p99', 'Apache, p99', 'Ratio, p99'];
-  const rows = measurements.map((measurement) => [
-    titleOf(measurement),
-    ...measurement.metrics.flatMap((metric) => valueCells(metric, metric.others[0])),
-  ]);
-  return formatTable(header, rows);
-}
-
-function metricTable(measurements: readonly Measurement[]): string {
-  const rows = measurements.flatMap(({ name, metrics }) =>
-    metrics.flatMap((metric) =>
-      (metric.others.length > 0 ? metric.others : [undefined]).map((other) => {
-        const [ours, theirs, ratio] = valueCells(metric, other);
-        return [name, metric.label, ours, other ? `${other.name}: ${theirs}` : theirs, ratio];
-      }),
-    ),
-  );
-  return formatTable(['Scenario', 'Measurement', 'Zoowalk', 'Compared with', 'Ratio'], rows);
-}
-
-function valueCells({ ours, unit }: Metric, other: Alternative | undefined): [string, string, string] {
+export function formatSection(measurements: Measurements): string {
+  const [{ setup }] = measurements;
+  const rows = measurements.flatMap(setup === null ? metricRows : setup.rate === null ? loadRows : rateRows);
+  const header = [...new Set(rows.flatMap(Object.keys))];
   return [
-    formatValue(ours.median, unit),
-    other ? formatValue(other.value.median, unit) : NOT_MEASURED,
-    other?.comparison ? formatComparison(other.comparison) : 'not computed',
+    formatMarkdownTable(
+      header,
+      rows.map((row) => header.map((title) => row[title] ?? 'not measured')),
+    ),
+    ...(measurements.some(({ setup }) => setup?.isGeneratorBusy) ? [BUSY_NOTE] : []),
+    ...measurements.flatMap((measurement) => measurement.notes.map((note) => `${titleOf(measurement)}: ${note}`)),
+  ].join('\n\n');
+}
+
+export const formatMarkdownTable = (header: readonly string[], rows: readonly (readonly string[])[]): string =>
+  [
+    `| ${header.join(' | ')} |`,
+    `|${'---|'.repeat(header.length)}`,
+    ...rows.map((cells) => `| ${cells.join(' | ')} |`),
+  ].join('\n');
+
+const markedTitleOf = (measurement: Measurement): string =>
+  `${titleOf(measurement)}${measurement.setup?.isGeneratorBusy ? '†' : ''}`;
+
+/** The units are in the header, and the ceiling appears only as a share, because the table is wide. */
+function loadRows(measurement: Measurement): Row[] {
+  const row: Row = { [LOAD]: markedTitleOf(measurement) };
+  for (const { unit, ours, others, ceilingShare } of measurement.metrics) {
+    const [quantity, ratio] = unit === 'ops/s' ? [unit, 'Ratio'] : [`p99 ${unit}`, 'Ratio, p99'];
+    row[`Zoowalk, ${quantity}`] = formatValue(ours.median, '');
+    for (const { name, value, comparison } of others) {
+      if (name !== CEILING) row[`${name}, ${quantity}`] = formatValue(value.median, '');
+      if (comparison) row[ratio] = formatRatioRange(comparison.ratio);
+    }
+    if (ceilingShare !== null) row['Share of ceiling'] = formatShare(ceilingShare);
+  }
+  return [row];
+}
+
+/** One row per server, and one column per percentile. */
+function rateRows(measurement: Measurement): Row[] {
+  const latencies = measurement.metrics.filter(({ unit }) => unit === 'ms');
+  const rowOf = (server: string, medianOf: (metric: Metric) => number): Row => ({
+    [LOAD]: markedTitleOf(measurement),
+    Server: server,
+    ...Object.fromEntries(latencies.map((metric) => [metric.label, formatValue(medianOf(metric), metric.unit)])),
+  });
+  return [
+    rowOf('Zoowalk', ({ ours }) => ours.median),
+    ...(latencies[0]?.others ?? []).map(({ name }, i) =>
+      rowOf(name, ({ others }) => others[i]?.value.median ?? Number.NaN),
+    ),
   ];
 }
 
-const formatTable = (header: readonly string[], rows: readonly (readonly string[])[]): string =>
-  [header, header.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+function metricRows({ name: scenario, metrics }: Measurement): Row[] {
+  return metrics.map(({ label, unit, ours, others, ceilingShare }) => {
+    const row: Row = { Scenario: scenario, Measurement: label, Zoowalk: formatValue(ours.median, unit) };
+    for (const { name, value, comparison } of others) {
+      row[name] = formatValue(value.median, unit);
+      if (comparison) row[`Ratio to ${name}`] = formatRatioRange(comparison.ratio);
+    }
+    if (ceilingShare !== null) row['Share of ceiling'] = formatShare(ceilingShare);
+    return row;
+  });
+}

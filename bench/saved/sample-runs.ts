@@ -1,11 +1,17 @@
 /** Builds small saved runs for tests. */
 import type { LoadResult } from '../load/load-plan.js';
-import { type BenchResults, DEFAULT_SETTINGS, type MeasurementSeries, type Settings } from '../results.js';
+import {
+  type BenchResults,
+  DEFAULT_SETTINGS,
+  type MeasurementSeries,
+  type PageRun,
+  type Settings,
+} from '../results.js';
 
-/** A run of Zoowalk and Apache's server, standalone, on a day of January 2026. */
-export function sampleRun(day: number, results: Partial<BenchResults>, settings: Partial<Settings> = {}): BenchResults {
+/** A run of Zoowalk and Apache's server, standalone. */
+export function sampleRun(results: Partial<BenchResults>, settings: Partial<Settings> = {}): BenchResults {
   return {
-    startedAt: `2026-01-${String(day).padStart(2, '0')}T23:30:00.000Z`,
+    startedAt: '2026-01-01T23:30:00.000Z',
     commit: null,
     machine: {
       cpu: 'Some CPU',
@@ -28,6 +34,12 @@ export function sampleRun(day: number, results: Partial<BenchResults>, settings:
     ...results,
   };
 }
+
+/** The arguments of the steps are `step-0`, `step-1`, and so on. */
+export const samplePage = (...runs: BenchResults[]): PageRun => ({
+  isTrial: false,
+  steps: runs.map((results, i) => ({ args: `step-${i}`, results })),
+});
 
 /** @param rounds each server's throughput in each round. Its p99 latency is the time for 1,000 operations. */
 export function sampleLoad(

@@ -1,21 +1,19 @@
-/** Arranges the current benchmark results as the charts of the benchmarks page, and describes them in words. */
-import { join } from 'node:path';
-import { groupBy, type LoadSetup, type Measurement } from '../../bench/saved/current-results';
-import { describeRun, formatMachine } from '../../bench/saved/format';
-import { readCurrentResults } from '../../bench/saved/store.node';
-import type { VariantKind } from '../../bench/saved/views';
+/** Arranges the published benchmark results as the charts of the benchmarks page, and describes them in words. */
+import { describeRun } from '../../bench/saved/format';
+import { type LoadSetup, type Measurement, measurementsOf } from '../../bench/saved/measurements';
+import { readPageRun } from '../../bench/saved/store.node';
 import { isStandalone } from '../../bench/servers/topology';
 import { project } from '../book';
 import { type TestedFacts, testedFactsByChapter } from './tested-facts';
 
 export interface BenchmarksData {
-  /** The distinct machines and versions on which Apache's server was measured. */
-  readonly machines: readonly string[];
+  /** The date, the machine and the versions, in complete sentences. */
+  readonly runDescription: string;
   readonly charts: readonly Chart[];
   readonly coverage: readonly TestedFacts[];
 }
 
-export type SectionId = 'ensemble' | 'standalone' | 'rate' | VariantKind | Exclude<Measurement['kind'], 'load'>;
+export type SectionId = 'ensemble' | 'standalone' | 'rate' | Exclude<Measurement['kind'], 'load'>;
 
 /** One workload on one kind of deployment, or one of the other benchmarks. */
 export interface Chart {
@@ -24,13 +22,11 @@ export interface Chart {
   readonly title: string | null;
   readonly about: string | null;
   readonly rows: readonly ChartRow[];
-  readonly runs: readonly { readonly description: string; readonly commands: readonly string[] }[];
+  readonly commands: readonly string[];
 }
 
 export interface ChartRow extends Pick<Measurement, 'id' | 'metrics' | 'notes'> {
   readonly label: string;
-  /** ISO 8601. */
-  readonly measuredAt: string;
   readonly isGeneratorBusy: boolean;
 }
 
@@ -56,46 +52,43 @@ const WORKLOADS: ReadonlyMap<string, readonly [string, string]> = new Map([
 ]);
 
 export function benchmarksData(): BenchmarksData {
-  const current = readCurrentResults(join(project, 'bench'));
-  const machines = current.map(({ run }) => run.machine).filter(({ apacheVersion }) => apacheVersion !== null);
+  const run = readPageRun(project);
   return {
-    machines: [...new Set(machines.map(formatMachine))],
-    charts: chartsOf(current),
+    runDescription: describeRun(run),
+    charts: chartsOf(measurementsOf(run)),
     coverage: testedFactsByChapter(),
   };
 }
 
-export function chartsOf(current: readonly Measurement[]): Chart[] {
-  const sorted = current.toSorted((a, b) =>
-    a.setup && b.setup ? compareSetups(a.setup, b.setup) : order(a) - order(b),
-  );
+export function chartsOf(all: readonly Measurement[]): Chart[] {
+  const sorted = all.toSorted((a, b) => (a.setup && b.setup ? compareSetups(a.setup, b.setup) : order(a) - order(b)));
   const chartKey = (measurement: Measurement): string =>
     `${sectionOf(measurement)} ${measurement.setup ? titleOf(measurement.setup) : measurement.kind}`;
-  return groupBy(sorted, chartKey).map((measurements) => {
+  return [...new Set(sorted.map(chartKey))].map((key) => {
+    const measurements = sorted.filter((measurement) => chartKey(measurement) === key) as [
+      Measurement,
+      ...Measurement[],
+    ];
     const [{ setup }] = measurements;
     return {
       section: sectionOf(measurements[0]),
       title: setup && titleOf(setup),
       about: (setup && WORKLOADS.get(setup.workload)?.[1]) ?? null,
       rows: measurements.map(rowOf),
-      runs: groupBy(measurements, ({ run }) => run.startedAt).map((ofRun) => ({
-        description: describeRun(ofRun[0].run),
-        commands: [...new Set(ofRun.map(({ command }) => command))],
-      })),
+      commands: [...new Set(measurements.map(({ command }) => command))],
     };
   });
 }
 
-function sectionOf({ kind, variantKind, setup }: Measurement): SectionId {
-  if (variantKind !== null) return variantKind;
+function sectionOf({ kind, setup }: Measurement): SectionId {
   if (kind !== 'load') return kind;
   if (setup?.rate) return 'rate';
   return setup && isStandalone(setup.topology) ? 'standalone' : 'ensemble';
 }
 
-function rowOf({ id, name, setup, metrics, notes, run }: Measurement): ChartRow {
+function rowOf({ id, name, setup, metrics, notes }: Measurement): ChartRow {
   const label = setup ? describeLoad(setup) : name;
-  return { id, label, metrics, notes, measuredAt: run.startedAt, isGeneratorBusy: setup?.isGeneratorBusy ?? false };
+  return { id, label, metrics, notes, isGeneratorBusy: setup?.isGeneratorBusy ?? false };
 }
 
 function titleOf({ workload, topology, isTls }: LoadSetup): string {

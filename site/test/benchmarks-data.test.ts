@@ -1,49 +1,34 @@
-/** Tests the data of the benchmarks page. bench/saved/ tests how the current results are selected. */
+/** Tests the data of the benchmarks page. bench/saved/ tests how results are summarized. */
 import { describe, expect, test } from 'vitest';
 import type { BenchResults } from '../../bench/results';
-import { currentResults } from '../../bench/saved/current-results';
-import { sampleLoad, sampleRun } from '../../bench/saved/sample-runs';
+import { measurementsOf } from '../../bench/saved/measurements';
+import { sampleLoad, samplePage, sampleRun } from '../../bench/saved/sample-runs';
 import { parseTopologies } from '../../bench/servers/topology';
 import { chartsOf } from '../plugins/benchmarks';
 import { citedFacts } from '../plugins/tested-facts';
 
 describe('chartsOf', () => {
   const outline = (...runs: BenchResults[]): unknown[] =>
-    chartsOf(currentResults(runs)).map(({ section, title, rows }) => [section, title, rows.map(({ label }) => label)]);
+    chartsOf(measurementsOf(samplePage(...runs))).map(({ section, title, rows }) => [
+      section,
+      title,
+      rows.map(({ label }) => label),
+    ]);
 
-  test('merges runs into one chart per workload, from the lightest load to the heaviest', () => {
-    const older = sampleRun(1, { loads: ['get 1:1', 'get 10:16'].map((name) => sampleLoad(name)) });
-    const newer = sampleRun(2, { loads: ['set 10:1', 'get 10:16'].map((name) => sampleLoad(name)) });
-    expect(outline(older, newer)).toEqual([
+  test('has one chart per workload, from the lightest load to the heaviest', () => {
+    const run = sampleRun({ loads: ['set 10:1', 'get 10:16', 'get 1:1'].map((name) => sampleLoad(name)) });
+    expect(outline(run)).toEqual([
       ['standalone', 'Reads', ['1 client with 1 request in flight', '10 clients, each with 16 requests in flight']],
       ['standalone', 'Writes', ['10 clients, each with 1 request in flight']],
     ]);
-    expect(chartsOf(currentResults([older, newer]))[0]?.runs).toEqual([
-      { description: expect.stringContaining('January 1,'), commands: ['npm run bench get -- --load 1:1 --vs apache'] },
-      {
-        description: expect.stringContaining('January 2,'),
-        commands: ['npm run bench get -- --load 10:16 --vs apache'],
-      },
-    ]);
+    expect(chartsOf(measurementsOf(samplePage(run)))[0]?.commands).toEqual(['npm run bench step-0']);
   });
 
-  test('gives a fixed rate, a revision and another Node.js their own sections', () => {
-    const loads = [sampleLoad('set 1:1', [[3, 2, 1]])];
-    const variants = [
-      { name: 'abc1234', commit: 'abc1234def', node: null },
-      { name: 'node26', commit: null, node: 'v26.1.0' },
-    ];
-    expect(
-      outline(
-        sampleRun(3, { loads }),
-        sampleRun(2, { loads, variants, servers: ['ours', 'abc1234', 'node26'] }),
-        sampleRun(1, { loads }, { rate: 2000 }),
-      ),
-    ).toEqual([
-      ['standalone', 'Writes', ['1 client with 1 request in flight']],
-      ['revisions', 'Writes', ['1 client with 1 request in flight']],
-      ['node', 'Writes', ['1 client with 1 request in flight']],
+  test('gives a fixed rate and the fan-out their own sections', () => {
+    const fanOut = [{ name: '1000 sessions', rounds: [[{ sessions: 1000, lastNotifiedMs: 10 }]] }];
+    expect(outline(sampleRun({ fanOut }), sampleRun({ loads: [sampleLoad('set 1:1')] }, { rate: 2000 }))).toEqual([
       ['rate', 'Writes', ['2,000 requests per second from 1 client']],
+      ['fanout', null, ['1,000 watching sessions']],
     ]);
   });
 
@@ -52,10 +37,10 @@ describe('chartsOf', () => {
     const observer = { members: 3, layouts: parseTopologies('3+1'), isPerRole: true };
     expect(
       outline(
-        sampleRun(1, { loads }),
-        sampleRun(2, { loads }, { isTls: true }),
-        sampleRun(3, { loads }, { members: 3 }),
-        sampleRun(4, { loads: [sampleLoad('set 1:1 observer')] }, observer),
+        sampleRun({ loads }),
+        sampleRun({ loads }, { isTls: true }),
+        sampleRun({ loads }, { members: 3 }),
+        sampleRun({ loads: [sampleLoad('set 1:1 observer')] }, observer),
       ),
     ).toEqual([
       ['standalone', 'Writes', ['1 client with 1 request in flight']],

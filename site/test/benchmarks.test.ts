@@ -2,17 +2,13 @@
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import type { Measurement } from '../../bench/saved/current-results.js';
 import { formatValue } from '../../bench/saved/format.js';
-import { readCurrentResults } from '../../bench/saved/store.node.js';
+import { type Measurement, measurementsOf } from '../../bench/saved/measurements.js';
+import { readPageRun } from '../../bench/saved/store.node.js';
 import { readFacts } from '../../chapters/testing/harness/facts.node.js';
 import { accessibilityProblems, describeSite, NARROW } from './browser.js';
 
-const current = readCurrentResults(join(import.meta.dirname, '../../bench'));
-
-/** A section without saved results is left out. */
-const ifSaved = (title: string, isInSection: (result: Measurement) => boolean): string[] =>
-  current.some(isInSection) ? [title] : [];
+const current = measurementsOf(readPageRun(join(import.meta.dirname, '../..')));
 
 const openAllDetails = (page: Page): Promise<void> =>
   page.locator('main details').evaluateAll((all) => {
@@ -22,7 +18,7 @@ const openAllDetails = (page: Page): Promise<void> =>
 describeSite('the benchmarks page', (site) => {
   test('shows each current result once, as text and as bars in proportion', async () => {
     await site.visit('/benchmarks', {}, async (page) => {
-      expect(await page.locator('[data-chart] time').count()).toBe(current.length);
+      expect(await page.locator('[data-chart] [data-row]').count()).toBe(current.length);
       for (const { id, metrics } of current) {
         const figures = await page.locator(`[id="${id}"] figure`).evaluateAll((all) =>
           all.map((figure) => ({
@@ -52,23 +48,23 @@ describeSite('the benchmarks page', (site) => {
         'Ensembles',
         'Failover',
         'Standalone server',
-        ...ifSaved('Latency at a fixed rate', ({ setup, variantKind }) => Boolean(setup?.rate) && variantKind === null),
+        'Latency at a fixed rate',
+        'Watch fan-out',
         'Startup',
-        ...ifSaved('Restart after a crash', ({ kind, variantKind }) => kind === 'restart' && variantKind === null),
+        'Restart after a crash',
         'Memory',
         'Locks',
-        ...ifSaved('Node.js versions', ({ variantKind }) => variantKind === 'node'),
-        ...ifSaved('Earlier revisions', ({ variantKind }) => variantKind === 'revisions'),
         'Method and limits',
         'Fact coverage',
       ]);
       expect(await page.locator('main').innerText()).not.toMatch(/\d:\d/);
 
       const chart = page.locator('[data-chart]', { has: page.locator('#set-10-16-on-3') });
-      await chart.getByText('Machine, rounds and commands').press('Enter');
+      await chart.getByText('Commands').press('Enter');
       const text = await chart.innerText();
       expect(text).toContain('10 clients, each with 16 requests in flight');
-      expect(text).toContain('npm run bench set -- --members 3 --load 10:16');
+      expect(text).toContain('npm run bench set -- --vs apache --load 10:1,10:16 --members 3');
+      expect(await page.locator('#set-10-16').innerText()).toMatch(/reaches \d+% of the ceiling/);
     });
   });
 
@@ -82,7 +78,7 @@ describeSite('the benchmarks page', (site) => {
           metrics.flatMap(({ others }) =>
             others.filter(({ comparison }) => comparison?.verdict === verdict).map(() => id),
           );
-        const ids = current.filter(({ variantKind }) => variantKind === null).flatMap(idsOf);
+        const ids = current.flatMap(idsOf);
         const links = page.locator('details', { hasText: title }).locator('a');
         const targets = await links.evaluateAll((all) => all.map((link) => link.getAttribute('href')?.split('#')[1]));
         expect(targets.sort()).toEqual(ids.sort());

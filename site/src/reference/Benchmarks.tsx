@@ -1,4 +1,4 @@
-/** The benchmarks page: the current result of each measurement, the method, and the fact coverage. */
+/** The benchmarks page: the results of one run, the method, and the fact coverage. */
 import Link from '@docusaurus/Link';
 import Heading from '@theme/Heading';
 import Layout from '@theme/Layout';
@@ -22,17 +22,15 @@ const SECTIONS: readonly Section[] = [
     id: 'ensemble',
     title: 'Ensembles',
     about:
-      'An ensemble acknowledges a write once a quorum of its servers has logged it. All servers run on one machine, so these results include no network delay. Clients are spread over the servers unless a row names the one that they use. The rows for a single client had a longer warm-up than the others, which gives the JVM more time to reach its full speed.',
+      'An ensemble acknowledges a write once a quorum of its servers has logged it. All servers run on one machine, so these results include no network delay. Clients are spread over the servers unless a row names the one that they use.',
   },
   {
     id: 'failover',
     title: 'Failover',
     about: (
       <>
-        The benchmark measures the time from a fault of the leader until a client of the other servers completes a
-        write. After <code>SIGKILL</code>, most of it is the{' '}
-        <Link to="/chapters/15-fast-leader-election">leader election</Link>. A leader that can send but not receive
-        takes much longer to detect, because its connections stay open until <code>syncLimit</code> ticks have passed.
+        The benchmark measures the time from killing the leader until a client of the other servers completes a write.
+        Most of it is the <Link to="/chapters/15-fast-leader-election">leader election</Link>.
       </>
     ),
   },
@@ -47,6 +45,12 @@ const SECTIONS: readonly Section[] = [
     title: 'Latency at a fixed rate',
     about:
       'Clients send requests on a fixed schedule, whether or not earlier ones have been answered. Latency runs from the time at which a request was due, so a pause counts against every request that it delays.',
+  },
+  {
+    id: 'fanout',
+    title: 'Watch fan-out',
+    about:
+      'Every session watches the same znode. The time runs from sending one write until the last session is notified, and the benchmark checks that each one receives exactly one notification.',
   },
   {
     id: 'startup',
@@ -78,18 +82,6 @@ const SECTIONS: readonly Section[] = [
       </>
     ),
   },
-  {
-    id: 'node',
-    title: 'Node.js versions',
-    about:
-      'The same build of Zoowalk runs on two versions of Node.js. The bar named Zoowalk uses the version that is listed under the chart. The summary does not count these comparisons.',
-  },
-  {
-    id: 'revisions',
-    title: 'Earlier revisions',
-    about:
-      'Zoowalk is compared with builds of its own earlier commits, which shows regressions. The summary does not count these comparisons.',
-  },
 ];
 
 export default function Benchmarks({ data }: { readonly data: BenchmarksData }): ReactNode {
@@ -108,10 +100,8 @@ export default function Benchmarks({ data }: { readonly data: BenchmarksData }):
       <main className={`${reference.page} ${styles.page}`}>
         <h1>Benchmarks and conformance</h1>
         <p>
-          This page compares Zoowalk with Apache ZooKeeper and shows the newest result of each measurement.
-          {data.machines.length > 0 && ` The comparisons ran on ${data.machines.join(', or on ')}.`} The servers and
-          their clients share one machine, so the results do not predict how they compare on many cores or across a
-          network.
+          This page compares Zoowalk with Apache ZooKeeper. {data.runDescription} The servers and their clients share
+          one machine, so the results do not predict how they compare on many cores or across a network.
         </p>
         <nav aria-label="On this page" className={styles.contents}>
           {links.map(({ id, title }) => (

@@ -1,13 +1,12 @@
-/** One chart: a row of paired bars for each measurement, followed by the machine and the commands. */
+/** One chart: a row of paired bars for each measurement, followed by the commands. */
 import useBrokenLinks from '@docusaurus/useBrokenLinks';
 import type { ReactNode } from 'react';
-import { formatDate } from '../../../../bench/saved/format';
 import type { Chart, ChartRow } from '../../../plugins/benchmarks';
 import styles from './benchmarks.module.css';
 import MetricBars from './MetricBars';
 
 export default function ChartCard({ chart }: { readonly chart: Chart }): ReactNode {
-  const { title, about, rows, runs } = chart;
+  const { title, about, rows, commands } = chart;
   return (
     <div className={styles.card} data-chart>
       {title !== null && (
@@ -20,32 +19,26 @@ export default function ChartCard({ chart }: { readonly chart: Chart }): ReactNo
         <Row key={row.id} row={row} Title={title === null ? 'h3' : 'h4'} />
       ))}
       <details>
-        <summary>Machine, rounds and commands</summary>
-        {runs.map(({ description, commands }) => (
-          <div key={commands.join()}>
-            <p>{description}</p>
-            <ul>
-              {commands.map((command) => (
-                <li key={command}>
-                  <code>{command}</code>
-                </li>
-              ))}
-            </ul>
-          </div>
-        ))}
+        <summary>Commands</summary>
+        <ul>
+          {commands.map((command) => (
+            <li key={command}>
+              <code>{command}</code>
+            </li>
+          ))}
+        </ul>
       </details>
     </div>
   );
 }
 
 function Row({ row, Title }: { readonly row: ChartRow; readonly Title: 'h3' | 'h4' }): ReactNode {
-  const { id, label, measuredAt, metrics, notes, isGeneratorBusy } = row;
+  const { id, label, metrics, notes, isGeneratorBusy } = row;
   useBrokenLinks().collectAnchor(id);
   return (
-    <div id={id} className={styles.row}>
+    <div id={id} className={styles.row} data-row>
       <div className={styles.load}>
         <Title>{label}</Title>
-        <time dateTime={measuredAt}>{formatDate(measuredAt)}</time>
         {isGeneratorBusy && <p>The load generator was nearly saturated, so a server may be faster than shown.</p>}
         {notes.map((note) => (
           <p key={note}>{note}</p>

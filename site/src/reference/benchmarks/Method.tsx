@@ -22,6 +22,10 @@ export function HowToRead(): ReactNode {
           median, with the range in parentheses, so it can differ from the quotient of the two bars. If the range
           includes 1, there is no clear difference.
         </li>
+        <li>
+          The <b>ceiling</b> is a Node.js server that only splits frames, fsyncs writes and sends canned replies. It
+          shows how much room is left on this runtime. The summary does not count it as a competitor.
+        </li>
       </ul>
     </section>
   );
@@ -35,9 +39,9 @@ export function Method(): ReactNode {
       </Heading>
       <p>
         Zoowalk and Apache ZooKeeper use the same configuration and the same disk, and both fsync every write before
-        they acknowledge it. A newly started server first handles five seconds of load. Each round then applies the same
-        load to one server and to the other, after a further warm-up, so background activity affects both about equally.
-        A single error reply fails the run. The results have these limits:
+        they acknowledge it. A newly started server first warms up under load. Each round then applies the same load to
+        one server and to the other, after a further warm-up, so background activity affects both about equally. A
+        single error reply fails the run. The results have these limits:
       </p>
       <ul>
         <li>
@@ -46,7 +50,7 @@ export function Method(): ReactNode {
           probably favor Apache's server.
         </li>
         <li>
-          <b>Short warm-ups favor Zoowalk.</b> The JVM keeps getting faster after the few seconds that it gets here.
+          <b>Short warm-ups favor Zoowalk.</b> The JVM keeps getting faster after the warm-up that it gets here.
         </li>
         <li>
           <b>Short runs hide deferred work,</b> such as snapshots and garbage collections. The range of a few rounds is
@@ -64,14 +68,13 @@ export function Method(): ReactNode {
           persist data on fsync.
         </li>
         <li>
-          <b>Rows come from different days and commits,</b> and the speed of the machine varies. Compare figures only
-          within a row.
+          <b>The speed of the machine varies during a run.</b> Compare figures only within a row.
         </li>
       </ul>
       <p>
-        Each chart ends with its machine, its versions and the commands that repeat it. Add <code>--save</code> to a
-        command to put your own result on this page. <code>bench/README.md</code> in the repository has the full method,
-        and results for TLS, larger ensembles, large data trees and client libraries.
+        <code>npm run bench page -- --save</code> repeats the whole run and puts your own results on this page.{' '}
+        <code>bench/README.md</code> in the repository has the full method, and commands for larger ensembles, large
+        data trees and client libraries.
       </p>
     </section>
   );

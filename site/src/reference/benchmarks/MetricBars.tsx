@@ -1,12 +1,12 @@
 /** Draws one metric as horizontal bars from zero. The bars only repeat the text, so a screen reader loses nothing. */
 import type { CSSProperties, ReactNode } from 'react';
 import type { Spread } from '../../../../bench/report/statistics';
-import { formatComparison, formatValue } from '../../../../bench/saved/format';
+import { formatRatioRange, formatShare, formatValue } from '../../../../bench/saved/format';
 import type { Alternative, Comparison, Metric, Unit } from '../../../../bench/saved/metrics';
 import styles from './benchmarks.module.css';
 
 export default function MetricBars({ metric }: { readonly metric: Metric }): ReactNode {
-  const { label, unit, better, ours, others } = metric;
+  const { label, unit, better, ours, others, ceilingShare } = metric;
   const scaleMax = Math.max(ours.max, ...others.map(({ value }) => value.max));
   return (
     <figure className={styles.metric}>
@@ -23,6 +23,7 @@ export default function MetricBars({ metric }: { readonly metric: Metric }): Rea
       {others.map((other) => (
         <Verdict key={other.name} other={other} />
       ))}
+      {ceilingShare !== null && <p>Zoowalk reaches {formatShare(ceilingShare)} of the ceiling's speed.</p>}
     </figure>
   );
 }
@@ -64,7 +65,8 @@ function Verdict({ other: { name, comparison } }: { readonly other: Alternative 
   };
   return (
     <p data-verdict={comparison.verdict}>
-      <b>{verdicts[comparison.verdict]}</b>: <span className={styles.ratio}>ratio {formatComparison(comparison)}</span>
+      <b>{verdicts[comparison.verdict]}</b>:{' '}
+      <span className={styles.ratio}>ratio {formatRatioRange(comparison.ratio)}</span>
     </p>
   );
 }

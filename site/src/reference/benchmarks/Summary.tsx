@@ -2,7 +2,7 @@
 import Link from '@docusaurus/Link';
 import Heading from '@theme/Heading';
 import type { ReactNode } from 'react';
-import { formatComparison } from '../../../../bench/saved/format';
+import { formatRatioRange } from '../../../../bench/saved/format';
 import type { Comparison } from '../../../../bench/saved/metrics';
 import type { Chart } from '../../../plugins/benchmarks';
 import styles from './benchmarks.module.css';
@@ -16,9 +16,7 @@ interface Finding {
 }
 
 export default function Summary({ charts }: { readonly charts: readonly Chart[] }): ReactNode {
-  // These two sections compare Zoowalk with itself.
-  const againstOthers = charts.filter(({ section }) => section !== 'revisions' && section !== 'node');
-  const findings = againstOthers.flatMap(findingsOf).filter(({ comparison }) => comparison.verdict !== 'unrepeated');
+  const findings = charts.flatMap(findingsOf).filter(({ comparison }) => comparison.verdict !== 'unrepeated');
   const withVerdict = (verdict: Comparison['verdict']): Finding[] =>
     findings.filter(({ comparison }) => comparison.verdict === verdict);
   const [ahead, behind, unclear] = [withVerdict('ahead'), withVerdict('behind'), withVerdict('unclear')];
@@ -29,8 +27,7 @@ export default function Summary({ charts }: { readonly charts: readonly Chart[] 
       </Heading>
       <p>
         Of the {findings.length} comparisons that ran for several rounds, Zoowalk is ahead in {ahead.length} and behind
-        in {behind.length}, and {unclear.length} show no clear difference. Its lead in throughput is largest when
-        clients keep many requests in flight.
+        in {behind.length}, and {unclear.length} show no clear difference.
       </p>
       <FindingList title="Where Zoowalk is behind" findings={behind} isOpen />
       <FindingList title="Where there is no clear difference" findings={unclear} isOpen={false} />
@@ -54,7 +51,7 @@ function FindingList({ title, findings, isOpen }: ListProps): ReactNode {
           <li key={`${rowId} ${metric} ${alternative}`}>
             <Link to={`#${rowId}`}>{scenario}</Link>{' '}
             <span>
-              {metric}: {formatComparison(comparison)} times {alternative}'s
+              {metric}: {formatRatioRange(comparison.ratio)} times {alternative}'s
             </span>
           </li>
         ))}
