@@ -21,15 +21,14 @@ export interface ReceivedConnectRequest {
  * @throws {ArchiveError} if the frame is truncated
  */
 export function readConnectRequest(archive: BinaryInputArchive): ReceivedConnectRequest {
-  const withoutReadOnly = {
-    protocolVersion: archive.readInt(),
-    lastZxidSeen: archive.readLong() as Zxid,
-    timeOut: archive.readInt(),
-    sessionId: archive.readLong() as SessionId,
-    passwd: archive.readBuffer(),
-  };
+  const protocolVersion = archive.readInt();
+  const lastZxidSeen = archive.readLong() as Zxid;
+  const timeOut = archive.readInt();
+  const sessionId = archive.readLong() as SessionId;
+  const passwd = archive.readBuffer();
   const hasReadOnlyField = archive.remainingBytes > 0;
-  return { request: { ...withoutReadOnly, readOnly: hasReadOnlyField && archive.readBoolean() }, hasReadOnlyField };
+  const readOnly = hasReadOnlyField && archive.readBoolean();
+  return { request: { protocolVersion, lastZxidSeen, timeOut, sessionId, passwd, readOnly }, hasReadOnlyField };
 }
 
 /**

@@ -20,6 +20,7 @@ import { OutputPool } from '#07-standalone-startup/output-pool.js';
 import { type CnxnRegistry, type CnxnServer, ServerCnxn } from '#07-standalone-startup/server-cnxn.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
 import { ServerStats } from '#12-request-processors/stats/server-stats.js';
+import { ChurnMap } from '#runtime/churn-map.js';
 import { formatAddress, isLoopback, isWildcard } from '#runtime/network-error.js';
 import type { HandshakeStats } from '#security/tls/handshake-stats.js';
 
@@ -47,13 +48,13 @@ export class ServerCnxnFactory implements CnxnRegistry {
   private readonly networks: ClientNetworks;
   private readonly log: Log;
   private readonly config: ServerConfig;
-  private readonly cnxns = new Set<ServerCnxn>();
+  /** All connections, each with its sessionless timer if that is running. */
+  private readonly cnxns = new ChurnMap<ServerCnxn, Timer | null>();
   private readonly countByHost = new Map<string, number>();
-  private readonly bySession = new Map<SessionId, ServerCnxn>();
+  private readonly bySession = new ChurnMap<SessionId, ServerCnxn>();
   /** Each session's request order, which outlives its connections. */
   private readonly sessionQueues = new WeakMap<Session, ServerCnxn['order']>();
-  private readonly sessionless = new Map<ServerCnxn, Timer>();
-  private readonly pausedCnxns = new Set<ServerCnxn>();
+  private pausedCnxns = new Set<ServerCnxn>();
   readonly outputPool = new OutputPool();
   readonly backlogLimit: BacklogLimit;
   private unflushed: ServerCnxn[] = [];
@@ -175,7 +176,7 @@ export class ServerCnxnFactory implements CnxnRegistry {
   }
 
   closeConnections(): void {
-    for (const cnxn of [...this.cnxns]) cnxn.close();
+    for (const cnxn of this.cnxns.keys()) cnxn.close();
   }
 
   get size(): number {
@@ -183,7 +184,7 @@ export class ServerCnxnFactory implements CnxnRegistry {
   }
 
   get connections(): readonly ServerCnxn[] {
-    return [...this.cnxns];
+    return this.cnxns.keys();
   }
 
   /** Attaches a session to a connection, and closes the session's previous connection. */
@@ -205,9 +206,9 @@ export class ServerCnxnFactory implements CnxnRegistry {
 
   /** Unregisters a closed connection. */
   remove(cnxn: ServerCnxn): void {
+    this.cancelSessionlessTimer(cnxn);
     if (!this.cnxns.delete(cnxn)) return;
     this.pausedCnxns.delete(cnxn);
-    this.cancelSessionlessTimer(cnxn);
     const { host } = cnxn.remote;
     const remaining = (this.countByHost.get(host) ?? 1) - 1;
     if (remaining === 0) this.countByHost.delete(host);
@@ -236,8 +237,8 @@ export class ServerCnxnFactory implements CnxnRegistry {
   /** Resumes the paused connections that are ready. Called when the server completes a batch. */
   resumePaused(): void {
     if (this.pausedCnxns.size === 0) return;
-    const paused = [...this.pausedCnxns];
-    this.pausedCnxns.clear();
+    const paused = this.pausedCnxns;
+    this.pausedCnxns = new Set();
     for (const cnxn of paused) if (!cnxn.resumeIfReady()) this.pausedCnxns.add(cnxn);
   }
 
@@ -263,7 +264,7 @@ export class ServerCnxnFactory implements CnxnRegistry {
       cnxn.close();
       return;
     }
-    this.cnxns.add(cnxn);
+    this.cnxns.set(cnxn, null);
     this.countByHost.set(host, hostCount + 1);
     this.countNonMtls(cnxn);
     this.startSessionlessTimer(cnxn);
@@ -277,9 +278,9 @@ export class ServerCnxnFactory implements CnxnRegistry {
 
   /** Limits how long a connection stays open before it has a session, or while it is closing. */
   startSessionlessTimer(cnxn: ServerCnxn): void {
-    if (this.sessionless.has(cnxn)) return;
+    if (this.cnxns.get(cnxn) !== null) return;
     const { sessionlessConnectionTimeoutMs } = this.config;
-    this.sessionless.set(
+    this.cnxns.set(
       cnxn,
       this.clock.schedule(sessionlessConnectionTimeoutMs, () => {
         this.stats.sessionlessExpired++;
@@ -289,8 +290,10 @@ export class ServerCnxnFactory implements CnxnRegistry {
   }
 
   private cancelSessionlessTimer(cnxn: ServerCnxn): void {
-    this.sessionless.get(cnxn)?.cancel();
-    this.sessionless.delete(cnxn);
+    const timer = this.cnxns.get(cnxn);
+    if (!timer) return;
+    timer.cancel();
+    this.cnxns.set(cnxn, null);
   }
 }
 

@@ -6,7 +6,6 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setFlagsFromString } from 'node:v8';
 import { Command, Option } from 'commander';
 import { type Address, DiskError, type Log, NetworkError, type World } from '#00-introduction/world.js';
 import { loadAuthSchemes } from '#07-standalone-startup/config/auth-scheme-loader.node.js';
@@ -38,6 +37,7 @@ import { type Properties, propertyOption } from '#commands/server/property-optio
 import { waitForShutdownSignal } from '#commands/server/shutdown-signal.node.js';
 import { launchServer } from '#commands/server/start-server.node.js';
 import { formatTestModeHelp, runTestMode, TEST_OPTION_HELP } from '#commands/server/test-mode/test-mode.node.js';
+import { tuneV8 } from '#commands/server/tune-v8.node.js';
 import { formatAddress, isWildcard } from '#runtime/network-error.js';
 import { absolutePath } from '#runtime/node/real-disk.node.js';
 import { LOG_FORMATS, type LogFormat, RealLog } from '#runtime/node/real-log.node.js';
@@ -45,12 +45,6 @@ import { realWorld } from '#runtime/node/real-world.node.js';
 
 const DEFAULT_PORT = '2181';
 const DEFAULT_DATA_DIR = 'zoowalk-data';
-
-/**
- * A request passes through many small functions, and V8's default limits inline only some of them. These limits make a
- * create about 10% faster.
- */
-const V8_INLINING_FLAGS = ['--max-inlined-bytecode-size=1000', '--max-inlined-bytecode-size-cumulative=4000'];
 
 const TEST_COMMANDS_HELP = `\
   drop               close all client connections
@@ -158,8 +152,8 @@ async function runServer(
     // Wait until startup has succeeded, so that a failed one leaves nothing behind.
     if (isNewDataDir && path === undefined && properties.dataDir === undefined) writeGitignore(dataDir);
     printBanner(formatBanner(address, configuration));
-    // Set the flags last, because Node.js recompiles any built-in module that is loaded after a flag has changed.
-    for (const flag of V8_INLINING_FLAGS) setFlagsFromString(flag);
+    // This comes last, because Node.js recompiles any built-in module that is loaded after a flag has changed.
+    tuneV8();
   } catch (error) {
     return reportStartupFailure(error, log, printError);
   }
