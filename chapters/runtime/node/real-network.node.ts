@@ -4,6 +4,7 @@
  *
  * As in Apache ZooKeeper, a peer's half-close closes the connection. Data that was already written is still sent.
  */
+
 import type { Buffer } from 'node:buffer';
 import { randomInt } from 'node:crypto';
 import net from 'node:net';
@@ -20,6 +21,7 @@ import {
 import type { Resolution } from '#runtime/dns/host-resolver.js';
 import { systemResolver } from '#runtime/dns/system-resolver.node.js';
 import { formatAddress, networkError } from '#runtime/network-error.js';
+import { NO_BYTES } from '#runtime/no-bytes.js';
 
 /** How long an ended, fully flushed connection waits for the peer to close its side. */
 const LINGER_MS = 2000;
@@ -216,9 +218,11 @@ class RealConnection implements Connection {
 
   write(bytes: Uint8Array): boolean {
     if (this.ended || !this.socket.writable) return true;
-    this.socket.write(bytes, this.afterWrite);
+    this.socket.write(bytes);
     if (this.socket.writableLength === 0) return true;
     this.needsDrain = true;
+    // Only a write that has to wait gets a callback, because Node schedules a tick for each one.
+    this.socket.write(NO_BYTES, this.afterWrite);
     return false;
   }
 
@@ -258,7 +262,7 @@ class RealConnection implements Connection {
     this.socket.destroy();
   }
 
-  /** Runs after every write, because Node emits 'drain' only if the high-water mark was exceeded. */
+  /** Stands in for 'drain', which Node emits only if the high-water mark was exceeded. */
   private readonly afterWrite = (): void => {
     if (!this.needsDrain || this.socket.destroyed || this.socket.writableLength > 0) return;
     this.needsDrain = false;
