@@ -16,6 +16,7 @@
  * Invariants: at least half of the slots are free; no free slot lies between a key's home slot and its actual slot;
  * gaps make up at most half of each array, plus `MIN_GAPS`.
  */
+import { ChunkedArray } from '#01-data-model/memory/chunked-array.js';
 import { reportMemoryGrowth } from '#01-data-model/memory/memory-growth.js';
 import { pathHash } from '#01-data-model/node-path.js';
 
@@ -40,8 +41,8 @@ export interface Cursor {
 
 export class PathMap<V extends object> {
   /** In insertion order, starting at index 1. A deleted entry leaves an undefined gap. */
-  private paths: (string | undefined)[] = [undefined];
-  private valuesByIndex: (V | undefined)[] = [undefined];
+  private paths = new ChunkedArray<string | undefined>(undefined);
+  private valuesByIndex = new ChunkedArray<V | undefined>(undefined);
   private slots = new Int32Array(2 * MIN_SLOTS);
   /** The previous table during an incremental rehash. Its slots from `rehashPosition` on have not been migrated yet. */
   private oldSlots: Int32Array | null = null;
@@ -63,7 +64,7 @@ export class PathMap<V extends object> {
     const index = this.indexAt(this.slotOf(path), path);
     if (index === FREE) return undefined;
     this.cachedPath = path;
-    this.cachedValue = this.valuesByIndex[index];
+    this.cachedValue = this.valuesByIndex.get(index);
     return this.cachedValue;
   }
 
@@ -83,7 +84,7 @@ export class PathMap<V extends object> {
       reportMemoryGrowth(ENTRY_BYTES + path.length);
       if (4 * this.count > this.slots.length) this.resize(2 * this.slots.length);
     } else {
-      this.valuesByIndex[index] = value;
+      this.valuesByIndex.set(index, value);
       if (path === this.cachedPath) this.cachedValue = value;
     }
     if (this.oldSlots !== null) this.rehash(REHASH_BATCH_SLOTS);
@@ -95,8 +96,8 @@ export class PathMap<V extends object> {
     const slot = this.slotOf(path);
     const index = this.indexAt(slot, path);
     if (index === FREE) return false;
-    this.paths[index] = undefined;
-    this.valuesByIndex[index] = undefined;
+    this.paths.set(index, undefined);
+    this.valuesByIndex.set(index, undefined);
     if (this.slots[slot + 1] !== FREE) this.freeSlot(slot);
     if (path === this.cachedPath) this.cachedValue = undefined;
     this.count--;
@@ -112,7 +113,7 @@ export class PathMap<V extends object> {
     const cursor = this.openCursor();
     try {
       for (let value = this.next(cursor); value !== undefined; value = this.next(cursor)) {
-        yield [this.paths[cursor.nextIndex - 1] as string, value];
+        yield [this.paths.get(cursor.nextIndex - 1) as string, value];
       }
     } finally {
       this.closeCursor(cursor);
@@ -129,7 +130,7 @@ export class PathMap<V extends object> {
   /** @returns undefined after the last entry */
   next(cursor: Cursor, endIndex: number = this.paths.length): V | undefined {
     while (cursor.nextIndex < endIndex) {
-      const value = this.valuesByIndex[cursor.nextIndex++];
+      const value = this.valuesByIndex.get(cursor.nextIndex++);
       if (value !== undefined) return value;
     }
     return undefined;
@@ -162,7 +163,7 @@ export class PathMap<V extends object> {
     const hash = pathHash(path);
     let probe = (hash << 1) & lastSlot;
     for (let index = slots[probe + 1] as number; index !== FREE; index = slots[probe + 1] as number) {
-      if (slots[probe] === hash && this.paths[index] === path) return probe;
+      if (slots[probe] === hash && this.paths.get(index) === path) return probe;
       probe = (probe + 2) & lastSlot;
     }
     return probe;
@@ -206,7 +207,7 @@ export class PathMap<V extends object> {
     const end = Math.min(this.rehashPosition + 2 * count, oldSlots.length);
     for (let from = this.rehashPosition; from < end; from += 2) {
       const index = oldSlots[from + 1] as number;
-      if (index === FREE || paths[index] === undefined) continue;
+      if (index === FREE || paths.get(index) === undefined) continue;
       let probe = ((oldSlots[from] as number) << 1) & (slots.length - 2);
       while (slots[probe + 1] !== FREE) probe = (probe + 2) & (slots.length - 2);
       slots[probe] = oldSlots[from] as number;
@@ -220,14 +221,15 @@ export class PathMap<V extends object> {
     this.rehash(Number.POSITIVE_INFINITY);
     const { slots, paths, valuesByIndex } = this;
     const newIndexes = new Int32Array(paths.length + 1);
-    const livePaths: (string | undefined)[] = [undefined];
-    const liveValues: (V | undefined)[] = [undefined];
-    for (let index = 1; index <= paths.length; index++) {
+    const livePaths = new ChunkedArray<string | undefined>(undefined);
+    const liveValues = new ChunkedArray<V | undefined>(undefined);
+    for (let index = 1; index < paths.length; index++) {
       newIndexes[index] = livePaths.length;
-      if (paths[index] === undefined) continue;
-      livePaths.push(paths[index]);
-      liveValues.push(valuesByIndex[index]);
+      if (paths.get(index) === undefined) continue;
+      livePaths.push(paths.get(index));
+      liveValues.push(valuesByIndex.get(index));
     }
+    newIndexes[paths.length] = livePaths.length;
     for (let probe = 1; probe < slots.length; probe += 2) slots[probe] = newIndexes[slots[probe] as number] as number;
     for (const cursor of this.cursors) {
       cursor.nextIndex = newIndexes[cursor.nextIndex] as number;
