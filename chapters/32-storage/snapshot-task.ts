@@ -6,6 +6,7 @@
  *
  * The file gets its final name only after it is complete and fsynced.
  */
+
 import { type Disk, DiskError, type DiskFile } from '#00-introduction/world.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
 import { DIGEST_VERSION } from '#01-data-model/digest/tree-digest.js';
@@ -15,12 +16,14 @@ import { formatSnapshotName, type SnapshotCompression } from '#20-data-files/fil
 import { createCompressor } from '#20-data-files/io/snapshot-compression.js';
 import { EMPTY_DIGEST } from '#20-data-files/snapshot-format.js';
 import { type SnapshotTrailer, SnapshotWriter } from '#20-data-files/snapshot-writer.js';
+import { WriteBehind } from '#32-storage/snapshot/write-behind.js';
 import type { SnapshotThrottle } from '#32-storage/snapshot-throttle.js';
 import { FuzzyView, PointInTimeView, type TreeView } from '#32-storage/tree-view.js';
 
 const SLICE_BYTES = 0x4_0000;
-/** For a throttled snapshot. A single fsync at the end would keep the disk busy for long enough to stall client writes. */
-const FSYNC_INTERVAL_BYTES = 0x10_0000;
+/** A throttled snapshot shares the disk with client writes, so its fsyncs must be short. */
+const THROTTLED_FSYNC_INTERVAL_BYTES = 0x10_0000;
+const FSYNC_INTERVAL_BYTES = 0x100_0000;
 /** The size of a node without its path and data: their length fields, the ACL ID and the stat. */
 const NODE_OVERHEAD_BYTES = 76;
 /** The name prefix of a file that is still being written. Startup removes such files. */
@@ -83,31 +86,23 @@ async function writeSnapshot(
   // Before the first await: the header and the view have to match the zxid in the file's name.
   const view = settings.isPointInTime ? new PointInTimeView(tree) : new FuzzyView(tree);
   let opened: DiskFile | null = null;
-  let positionBytes = 0;
-  let syncedBytes = 0;
   try {
     const pointInTimeTrailer = settings.isPointInTime ? trailerOf(tree, settings) : null;
     const writer = new SnapshotWriter();
     writer.writeHeader(sessionTimeoutsMs, view.acls);
-    const file = await disk.openAsync(path, 'create');
-    opened = file;
+    opened = await disk.openAsync(path, 'create');
+    const file = new WriteBehind(opened, settings.throttle ? THROTTLED_FSYNC_INTERVAL_BYTES : FSYNC_INTERVAL_BYTES);
     const compress = createCompressor(settings.compression ?? 'none', disk);
     while (writeSlice(writer, view)) {
       const drained = writer.drain();
       const sliceElapsedMs = settings.throttle?.sliceElapsedMs ?? 0;
-      const slice = await compress(drained);
-      await file.write(slice, positionBytes);
-      positionBytes += slice.length;
-      if (settings.throttle && positionBytes - syncedBytes >= FSYNC_INTERVAL_BYTES) {
-        await file.sync();
-        syncedBytes = positionBytes;
-      }
+      await file.append(await compress(drained));
       await settings.throttle?.pauseAfterSlice(sliceElapsedMs, drained.length);
     }
     view.close();
     writer.finish(pointInTimeTrailer ?? trailerOf(tree, settings));
-    await file.write(await compress(writer.drain()), positionBytes);
-    await file.sync();
+    await file.append(await compress(writer.drain()));
+    await file.finish();
   } finally {
     view.close();
     opened?.close();
