@@ -104,6 +104,7 @@ export class LockNode {
   private readonly unsubscribe: () => void;
   /** Whether this contender has acquired the lock. It may have lost it since. */
   private isHeld = false;
+  private isWatchingOwnNode = false;
   /** Called whenever a waiting contender should check the queue again. */
   private wake = (): void => {};
 
@@ -176,21 +177,23 @@ export class LockNode {
     }
   }
 
-  /** Lists the directory's children. Also sets a watch on this contender's node, pipelined in the same round trip. */
+  /** Lists the directory's children. Also sets a watch on this contender's node if it has none, pipelined in the same round trip. */
   private async listContenders(signal: AbortSignal): Promise<string[]> {
     const [, { children }] = await Promise.all([
-      this.client.exists(this.path, { watch: this.onOwnNodeEvent, signal }),
+      this.isWatchingOwnNode ? null : this.client.exists(this.path, { watch: this.onOwnNodeEvent, signal }),
       this.client.getChildren(this.lockSpec.directory, {
         watch: this.lockSpec.watchesAllChildren ? this.onChildrenChanged : false,
         signal,
       }),
     ]);
+    this.isWatchingOwnNode = true;
     return children;
   }
 
   private readonly onChildrenChanged = (): void => this.wake();
 
   private readonly onOwnNodeEvent = ({ type }: WatchedEvent): void => {
+    this.isWatchingOwnNode = false;
     if (type === 'NodeDeleted') this.invalidate(ErrorCode.NoNode, 'the lock node was deleted');
     if (type === 'NodeDataChanged') this.rewatchOwnNode();
   };
@@ -206,7 +209,8 @@ export class LockNode {
   /** Reports that another client may hold the lock, now or soon. */
   private invalidate(code: ErrorCode, reason: string): void {
     // A contender that is still waiting has no lock to lose, and only checks the queue again.
-    if (this.isHeld) this.controller.abort(new KeeperException(code, this.path, reason));
+    if (this.isHeld && !this.controller.signal.aborted)
+      this.controller.abort(new KeeperException(code, this.path, reason));
     this.wake();
   }
 

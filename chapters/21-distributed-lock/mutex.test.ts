@@ -59,6 +59,20 @@ describe('Mutex', () => {
     expect((await zoo.settle(third)).token).toBeGreaterThan(held.token);
   });
 
+  test('a waiter sets the watch on its own node once, and still notices the deletion as a holder', async () => {
+    const { zoo, alice, bob } = await start();
+    const first = await zoo.settle(alice.mutex.acquire());
+    const exists = vi.spyOn(bob.client, 'exists');
+    const second = bob.mutex.acquire();
+    await zoo.simulation.runFor(100);
+    await zoo.settle(first.release());
+    const { path, signal } = await zoo.settle(second);
+    expect([exists.mock.calls.length, signal.aborted]).toEqual([1, false]);
+    await zoo.settle(alice.client.delete(path));
+    await zoo.simulation.runFor(100);
+    expect(signal.aborted).toBe(true);
+  });
+
   test('wakes only the next waiter on release', async () => {
     const { zoo, alice, connect } = await start();
     const lock = await zoo.settle(alice.mutex.acquire());

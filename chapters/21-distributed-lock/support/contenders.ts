@@ -77,6 +77,15 @@ export async function contend(session: ZooKeeper, spec: ContenderSpec, limits: W
  * flight, and one that `exists` sets on a contender's node that is gone and will never be created again.
  */
 export function withoutStrayWatches(session: ZooKeeper): ZooKeeper {
+  const view = guardedViews.get(session) ?? createGuardedView(session);
+  guardedViews.set(session, view);
+  return view;
+}
+
+/** Contenders inherit from these views, and a new prototype for each would defeat V8's inline caches in the whole client. */
+const guardedViews = new WeakMap<ZooKeeper, ZooKeeper>();
+
+function createGuardedView(session: ZooKeeper): ZooKeeper {
   const guard =
     <T>(read: (path: string, options?: WatchOptions) => Promise<T>) =>
     async (path: string, options?: WatchOptions): Promise<T> => {
