@@ -1,8 +1,12 @@
 /**
  * The waiters of the lock benchmark: `wait.node.ts <port> <path> <count>`. Prints `done` after each has held the lock.
  */
-import { connect } from '#10-client-cnxn/connect.node.js';
-import { Mutex } from '#21-distributed-lock/mutex.js';
+import { createRequire } from 'node:module';
+import type * as zoowalk from '#client.node.js';
+
+// The built package, as users run it. tsx adds work to the creation of every closure and every stack trace.
+process.setSourceMapsEnabled(false);
+const { connect, Mutex }: typeof zoowalk = createRequire(import.meta.url)('../../dist/client.cjs');
 
 const [port, path = '', count] = process.argv.slice(2);
 const client = await connect(`127.0.0.1:${port}`);
