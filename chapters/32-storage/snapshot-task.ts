@@ -16,7 +16,7 @@ import { formatSnapshotName, type SnapshotCompression } from '#20-data-files/fil
 import { createCompressor } from '#20-data-files/io/snapshot-compression.js';
 import { EMPTY_DIGEST } from '#20-data-files/snapshot-format.js';
 import { type SnapshotTrailer, SnapshotWriter } from '#20-data-files/snapshot-writer.js';
-import { WriteBehind } from '#32-storage/snapshot/write-behind.js';
+import { SnapshotFile } from '#32-storage/snapshot/snapshot-file.js';
 import type { SnapshotThrottle } from '#32-storage/snapshot-throttle.js';
 import { FuzzyView, PointInTimeView, type TreeView } from '#32-storage/tree-view.js';
 
@@ -91,7 +91,7 @@ async function writeSnapshot(
     const writer = new SnapshotWriter();
     writer.writeHeader(sessionTimeoutsMs, view.acls);
     opened = await disk.openAsync(path, 'create');
-    const file = new WriteBehind(opened, settings.throttle ? THROTTLED_FSYNC_INTERVAL_BYTES : FSYNC_INTERVAL_BYTES);
+    const file = new SnapshotFile(opened, settings.throttle ? THROTTLED_FSYNC_INTERVAL_BYTES : FSYNC_INTERVAL_BYTES);
     const compress = createCompressor(settings.compression ?? 'none', disk);
     while (writeSlice(writer, view)) {
       const drained = writer.drain();
