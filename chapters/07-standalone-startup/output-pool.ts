@@ -5,7 +5,7 @@
 import { ReplyArchive } from '#12-request-processors/replies/reply-archive.js';
 
 /** Small, because a change that triggers thousands of watches needs a new buffer for each connection. Pooled ones grow. */
-const INITIAL_CAPACITY_BYTES = 128;
+const INITIAL_CAPACITY_BYTES = 256;
 const MAX_POOLED_CAPACITY_BYTES = 0x4_0000;
 const MAX_POOLED_ARCHIVES = 64;
 

@@ -218,11 +218,12 @@ class RealConnection implements Connection {
 
   write(bytes: Uint8Array): boolean {
     if (this.ended || !this.socket.writable) return true;
-    this.socket.write(bytes);
+    // Node schedules a tick for each callback, so only a write that has to wait gets one. Over TLS, every write does.
+    const isTls = 'encrypted' in this.socket;
+    this.socket.write(bytes, isTls ? this.afterWrite : undefined);
     if (this.socket.writableLength === 0) return true;
     this.needsDrain = true;
-    // Only a write that has to wait gets a callback, because Node schedules a tick for each one.
-    this.socket.write(NO_BYTES, this.afterWrite);
+    if (!isTls) this.socket.write(NO_BYTES, this.afterWrite);
     return false;
   }
 
