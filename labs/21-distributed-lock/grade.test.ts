@@ -296,7 +296,7 @@ budget(
     name: 'a handoff takes few requests',
     invariant: CHEAP_HANDOFF,
     unit: 'requests per handoff',
-    reference: 8.8,
+    reference: 7.6,
     limit: 13,
   },
   async (attempt) => (await measureHandoffs(attempt)).requests,

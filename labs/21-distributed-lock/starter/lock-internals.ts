@@ -126,17 +126,25 @@ export class LockNode {
   /** Lists the directory's children. Also sets a watch on this contender's node if it has none, pipelined in the same round trip. */
   private async listContenders(signal: AbortSignal): Promise<string[]> {
     const [, { children }] = await Promise.all([
-      this.isWatchingOwnNode ? null : this.client.exists(this.path, { watch: this.onOwnNodeEvent, signal }),
+      this.watchOwnNode(signal),
       this.client.getChildren(this.lockSpec.directory, {
         watch: this.lockSpec.watchesAllChildren ? this.onChildrenChanged : false,
         signal,
       }),
     ]);
-    this.isWatchingOwnNode = true;
     return children;
   }
 
   private readonly onChildrenChanged = (): void => this.wake();
+
+  private async watchOwnNode(signal: AbortSignal): Promise<void> {
+    if (this.isWatchingOwnNode) return;
+    this.isWatchingOwnNode = true;
+    await this.client.exists(this.path, { watch: this.onOwnNodeEvent, signal }).catch((error: unknown) => {
+      this.isWatchingOwnNode = false;
+      throw error;
+    });
+  }
 
   private readonly onOwnNodeEvent = ({ type }: WatchedEvent): void => {
     this.isWatchingOwnNode = false;
