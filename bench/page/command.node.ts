@@ -17,6 +17,7 @@ import { type Overrides, PLAN_MINUTES, planSteps } from './plan.js';
 import { runSteps } from './run-steps.node.js';
 
 const CHECKPOINT = '.scratch/page-checkpoint.json';
+const CLIENT_BUNDLE = join(repositoryRoot, 'dist/shared.cjs');
 
 /** @throws {Error} (as a rejection) if the run cannot start, or is incomplete at its end */
 export async function runPage(overrides: Overrides, options: Options, progress: Progress): Promise<void> {
@@ -54,7 +55,9 @@ export async function runPage(overrides: Overrides, options: Options, progress: 
 
 function currentBuildId(): string {
   if (isOurBuildStale()) throw new Error('dist/ is stale, which distorts results; run npm run build');
-  return createHash('sha256').update(readFileSync(OUR_PROGRAM.bundle)).digest('hex');
+  const hash = createHash('sha256').update(process.version);
+  for (const path of [OUR_PROGRAM.bundle, CLIENT_BUNDLE]) hash.update(readFileSync(path));
+  return hash.digest('hex');
 }
 
 /** Each step has its own process, whose exit stops any servers that a failure left running. */

@@ -42,7 +42,7 @@ export function formatSlowerOperations(measurements: readonly Measurement[]): st
     ),
   );
   if (items.length === 0) return 'Zoowalk is not behind in any median throughput, time or p99 latency of that run.';
-  return `Zoowalk is slower in these measurements:\n\n${items.join('\n')}`;
+  return `Zoowalk is behind in these throughputs, times and p99 latencies:\n\n${items.join('\n')}`;
 }
 
 /** Throughput, a time or p99 latency, as opposed to memory, a count or another percentile. */

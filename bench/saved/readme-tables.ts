@@ -9,7 +9,8 @@ type Measurements = readonly [Measurement, ...Measurement[]];
 type Row = Record<string, string>;
 
 const LOAD = 'Workload and load';
-const BUSY_NOTE = '† At least one of the servers nearly saturated the load generator, and may be faster than shown.';
+const BUSY_NOTE =
+  '† The fastest server nearly saturated the load generator. If that is the ceiling, the share is too high.';
 
 const SECTIONS: Readonly<Record<Measurement['kind'], string>> = {
   load: 'standalone-throughput',
