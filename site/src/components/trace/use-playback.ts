@@ -1,6 +1,7 @@
 /** A React hook for the player's position. */
-import { useEffect, useMemo, useState } from 'react';
+import { useMemo, useState } from 'react';
 import type { PlayerStep } from '../../../plugins/traces';
+import { usePlayTimer } from '../play-timer';
 
 export interface Playback {
   /** Without the detail steps, unless the reader has asked for them. */
@@ -24,7 +25,6 @@ export function usePlayback(steps: readonly PlayerStep[]): Playback {
   // An index into all steps, so that the detail switch keeps the reader's place.
   const [index, setIndex] = useState(() => steps.findIndex(({ isDetail }) => !isDetail));
   const [hasDetail, setDetail] = useState(false);
-  const [wantsToPlay, setPlaying] = useState(false);
   const [speed, setSpeed] = useState(1);
   const shown = useMemo(() => steps.filter(({ isDetail }) => hasDetail || !isDetail), [steps, hasDetail]);
   const position = Math.max(
@@ -34,16 +34,8 @@ export function usePlayback(steps: readonly PlayerStep[]): Playback {
   const indexAt = (target: number): number =>
     steps.indexOf(shown[Math.max(0, Math.min(target, shown.length - 1))] as PlayerStep);
   const isAtEnd = position === shown.length - 1;
-  const isPlaying = wantsToPlay && !isAtEnd;
   const next = indexAt(position + 1);
-  useEffect(() => {
-    if (!isPlaying) {
-      setPlaying(false);
-      return;
-    }
-    const timer = setTimeout(() => setIndex(next), STEP_MS / speed);
-    return () => clearTimeout(timer);
-  }, [isPlaying, next, speed]);
+  const [isPlaying, setPlaying] = usePlayTimer(isAtEnd ? null : next, STEP_MS / speed, setIndex);
   return {
     ...{ shown, position, hasDetail, isPlaying, speed, setSpeed, setDetail },
     step: shown[position] as PlayerStep,

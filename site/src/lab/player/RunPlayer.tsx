@@ -1,6 +1,6 @@
 /** Plays the run of a check with the learner's code. It uses nothing of Docusaurus, because page.tsx shows it too. */
 import clsx from 'clsx';
-import { Fragment, type ReactNode, useEffect, useId, useMemo, useState } from 'react';
+import { Fragment, type ReactNode, useId, useMemo, useState } from 'react';
 import type { CheckResult, Trace } from '../../../../labs/runner/grading/result';
 import {
   type PlayedRun,
@@ -9,6 +9,7 @@ import {
   unpackRecording,
 } from '../../../../labs/runner/player/recording';
 import { machinesNamedIn } from '../../../../labs/runner/report/diagram-selection';
+import { usePlayTimer } from '../../components/play-timer';
 import Controls, { Choice } from '../../components/simulation/Controls';
 import panel from '../../components/simulation/styles.module.css';
 import styles from './player.module.css';
@@ -124,18 +125,10 @@ function Verdict({ check: { failure } }: Pick<PlayedRun, 'check'>): ReactNode {
 function usePlayback(visible: readonly number[]) {
   const last = visible.at(-1) as number;
   const [target, setTarget] = useState(last);
-  const [isPlaying, setPlaying] = useState(false);
   const [speed, onSpeed] = useState(1);
   const cursor = snapToVisible(visible, last, target);
-  useEffect(() => {
-    if (!isPlaying) return;
-    if (cursor === last) {
-      setPlaying(false);
-      return;
-    }
-    const timer = setTimeout(() => setTarget(snapToVisible(visible, cursor, cursor + 1)), STEP_MS / speed);
-    return () => clearTimeout(timer);
-  }, [isPlaying, visible, cursor, last, speed]);
+  const next = cursor === last ? null : snapToVisible(visible, cursor, cursor + 1);
+  const [isPlaying, setPlaying] = usePlayTimer(next, STEP_MS / speed, setTarget);
   const onSeek = (step: number): void => {
     setPlaying(false);
     setTarget(snapToVisible(visible, cursor, step));
