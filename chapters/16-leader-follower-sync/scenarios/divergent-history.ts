@@ -1,7 +1,16 @@
 /** Scenario: a former leader rejoins with a history that has diverged from the ensemble's. */
 import { PacketType } from '#29-zab/quorum-packets.js';
 import { untilPacketSent } from '#simulator/player/ensemble-conditions.js';
-import type { EnsembleScenario, EnsembleScenarioContext } from '#simulator/player/ensemble-scenario.js';
+import type { EnsembleRun } from '#simulator/player/ensemble-run.js';
+import type { EnsembleScenarioContext } from '#simulator/player/ensemble-scenario.js';
+import { faults } from '#simulator/player/story/ensemble/faults.js';
+import { leadership } from '#simulator/player/story/ensemble/leadership.js';
+import { describeValues } from '#simulator/player/story/ensemble/members.js';
+import type { EnsembleStory } from '#simulator/player/story/ensemble/narrator.js';
+import { pathOf } from '#simulator/player/story/ensemble/requests.js';
+import { synchronizations } from '#simulator/player/story/ensemble/synchronization.js';
+import { except, type Moment, only } from '#simulator/player/story/moment.js';
+import type { Caption } from '#simulator/player/story/story.js';
 
 /** Long enough for the others to elect a new leader. */
 const DOWNTIME_MS = 15_000;
@@ -14,7 +23,7 @@ const MODE_CAPTIONS: ReadonlyMap<number, string> = new Map([
   [PacketType.snap, 'The two logs continue in different epochs. SNAP replaces all the data of zoo3.'],
 ]);
 
-export const divergentHistory: EnsembleScenario = {
+export const divergentHistory: EnsembleStory = {
   title: 'A former leader rejoins',
   description:
     'zoo3, the leader, loses power, and the others elect zoo2. After 15 seconds, zoo3 restarts. Choose what happens before the crash and during the downtime.',
@@ -51,7 +60,58 @@ export const divergentHistory: EnsembleScenario = {
     const values = zoo.members.map(({ peer }) => String(peer?.database.tree.get('/payout')?.data));
     return new Set(values).size === 1 ? `all three hold ${values[0]}` : `they hold ${values.join(', ')}`;
   },
+  story: {
+    question: "If a write is on a server's disk, is it there to stay?",
+    opening: 'zoo3 leads. It will fail, and return after the others have moved on without it.',
+    moments,
+    ending,
+  },
 };
+
+function moments(run: EnsembleRun): Moment[] {
+  const pathOfLast = (name: string): Moment[] =>
+    pathOf(
+      run,
+      run.calls.findLast(({ client }) => client === name),
+    );
+  return [
+    ...except(faults(run), 'heal'),
+    ...only(pathOfLast('w3'), 'first-copy').map((moment) => ({ ...moment, ...loggedAlone(run, moment) })),
+    ...only(leadership(run), 'established'),
+    ...only(pathOfLast('w1'), 'commit'),
+    ...synchronizations(run),
+    ...only(leadership(run), 'rejoined'),
+  ];
+}
+
+/** Tells both of w3's writes in one step. */
+function loggedAlone(run: EnsembleRun, { frame, focus }: Moment): Partial<Moment> {
+  const sent = run.calls
+    .filter(({ client }) => client === 'w3')
+    .flatMap((call) => only(pathOf(run, call), 'request', 'proposal'));
+  const arrows = sent.filter((moment) => moment.frame <= frame).flatMap((moment) => moment.arrows ?? []);
+  return focus[0] === 'zoo3'
+    ? {
+        what: 'w3 sends batch=8 and batch=9, and zoo3 writes them to its disk.',
+        why: 'They have no quorum, so they are not committed, and w3 gets no reply.',
+        arrows,
+      }
+    : {};
+}
+
+function ending(run: EnsembleRun): Caption {
+  const hasTruncated = only(synchronizations(run), 'truncated').length > 0;
+  const values = describeValues(run.frameAt(run.frames.length - 1));
+  return hasTruncated
+    ? {
+        what: `The writes that only zoo3 had logged are gone: ${values}.`,
+        why: 'Logged is not committed. A write is safe only once a quorum has it on disk.',
+      }
+    : {
+        what: `zoo3 had nothing to discard: ${values}.`,
+        why: "A server keeps its log if that is a prefix of the leader's, and receives only the rest.",
+      };
+}
 
 /** Resolves when the write that the reader chose, if any, is committed. */
 async function writeMeanwhile({ zoo, choice, client, wait, narrate }: EnsembleScenarioContext): Promise<void> {

@@ -1,7 +1,19 @@
 /** Scenario: the leader crashes during a write. What is the client told, and does the write survive? */
-import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
 
-export const leaderCrash: EnsembleScenario = {
+import { PacketType } from '#29-zab/quorum-packets.js';
+import { listNames } from '#simulator/player/captions/phrases.js';
+import type { EnsembleRun } from '#simulator/player/ensemble-run.js';
+import { faults } from '#simulator/player/story/ensemble/faults.js';
+import { leadership } from '#simulator/player/story/ensemble/leadership.js';
+import { isCommitted, logOf, memberAt, valuesAt } from '#simulator/player/story/ensemble/members.js';
+import type { EnsembleStory } from '#simulator/player/story/ensemble/narrator.js';
+import { quorumArrows, quorumPackets } from '#simulator/player/story/ensemble/packets.js';
+import { pathOf, zxidOf } from '#simulator/player/story/ensemble/requests.js';
+import { synchronizations } from '#simulator/player/story/ensemble/synchronization.js';
+import { firstFrame, type Moment, only } from '#simulator/player/story/moment.js';
+import type { Caption } from '#simulator/player/story/story.js';
+
+export const leaderCrash: EnsembleStory = {
   title: 'The leader crashes during a write',
   description: 'w1 writes batch=8 through zoo1. A few milliseconds later, zoo3, the leader, loses power.',
   clients: { w1: 1 },
@@ -21,4 +33,68 @@ export const leaderCrash: EnsembleScenario = {
     const isCommitted = String(zoo.leader?.peer?.database.tree.get('/payout')?.data) === 'batch=8';
     return `${result}, write ${isCommitted ? 'committed' : 'discarded'}`;
   },
+  story: {
+    question: 'If a write ends in an error, is it certain that nothing was written?',
+    opening: 'w1 is about to write through zoo1. The leader, zoo3, will lose power in the middle of it.',
+    moments: (run) => [
+      ...only(pathOf(run, run.calls[0]), 'request', 'proposal', 'commit', 'result', 'error'),
+      ...faults(run),
+      ...lastProposals(run),
+      ...only(leadership(run), 'elected', 'established'),
+      ...synchronizations(run),
+    ],
+    ending,
+  },
 };
+
+/** Which followers got the proposal, if the leader failed before they both had it. */
+function lastProposals(run: EnsembleRun): Moment[] {
+  const zxid = run.calls[0] && zxidOf(run, run.calls[0]);
+  const crash = firstFrame(run, ({ stopped }) => stopped.includes('zoo3'));
+  const sent = quorumPackets(run, PacketType.proposal).filter(
+    ({ entry }) => entry.zxid === zxid && entry.from === 'zoo3',
+  );
+  if (!zxid || crash === null || sent.length === 0 || isCommitted(run.frameAt(crash), zxid)) return [];
+  const hasIt = (name: string, index: number): boolean =>
+    logOf(run.frameAt(index), memberAt(run.frameAt(index), name) ?? { id: 0 }).includes(zxid);
+  const arrivals = sent.filter(({ entry }) => entry.arrivedMs !== null);
+  const lastMs = Math.max(...arrivals.map(({ entry }) => entry.arrivedMs ?? 0));
+  const frame = firstFrame(run, ({ atMs }) => atMs >= lastMs, crash) ?? crash;
+  const reached = arrivals.map(({ entry }) => entry.to).filter((name) => hasIt(name, frame));
+  if (reached.length === sent.length) return [];
+  const caption =
+    reached.length === 0
+      ? { what: 'The proposal reaches no follower.', why: 'The servers that are left know nothing about the write.' }
+      : {
+          what: `The proposal reaches only ${listNames(reached)}.`,
+          why: 'The write is not committed, but a server that is still running has it.',
+        };
+  return [
+    {
+      ...caption,
+      kind: 'delivery',
+      frame,
+      focus: reached,
+      arrows: quorumArrows(run, sent),
+      entryIndex: sent[0]?.entryIndex ?? -1,
+    },
+  ];
+}
+
+function ending(run: EnsembleRun): Caption {
+  const hasFailed = run.calls[0]?.end?.error !== null;
+  const hasSurvived = [...valuesAt(run.frameAt(run.frames.length - 1)).values()].includes('batch=8');
+  if (hasFailed)
+    return {
+      what: hasSurvived
+        ? 'w1 saw an error, but its write survived.'
+        : 'w1 saw an error, and this time its write was lost.',
+      why: `ConnectionLoss means "unknown", not "failed". ${hasSurvived ? 'A client must reconnect and read before it retries.' : 'With other timing, the same error hides a write that survived.'}`,
+    };
+  return hasSurvived
+    ? {
+        what: 'w1 was told that its write succeeded, and it survived.',
+        why: 'Only a success is certain. With an earlier crash, w1 gets an error and cannot tell.',
+      }
+    : { what: 'w1 was told that its write succeeded, but it was lost.', why: 'A correct ensemble never allows this.' };
+}

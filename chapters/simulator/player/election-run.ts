@@ -7,7 +7,7 @@ import { type ElectionServer, SimulatedElection } from '#simulator/cluster/elect
 import type { ElectionScenario } from '#simulator/player/election-scenarios.js';
 import { applyLinkAction, isLinkAction, LINK_TIMEOUT_MS, type LinkAction } from '#simulator/player/links.js';
 import { PartitionTracker } from '#simulator/player/partition-tracker.js';
-import { type BaseFrame, createChooser, type RunOptions, SteppedRun } from '#simulator/player/stepped-run.js';
+import { type BaseFrame, type RunOptions, SteppedRun } from '#simulator/player/stepped-run.js';
 
 /** The actions that a reader can apply to the servers of any ensemble. */
 export type ServerAction =
@@ -66,9 +66,9 @@ export class ElectionRun extends SteppedRun<ElectionEntry, ElectionFrame, Electi
   }
 
   private constructor(scenario: ElectionScenario, options: RunOptions<ElectionAction>) {
-    super(options, MAX_FRAMES);
+    super(scenario, options, MAX_FRAMES);
     this.scenario = scenario;
-    this.zoo = new SimulatedElection({ seed: options.seed, ...scenario.plan(createChooser(scenario, options)) });
+    this.zoo = new SimulatedElection({ seed: options.seed, ...scenario.plan(this.choice) });
     this.partitions = new PartitionTracker([...this.zoo.servers.values()].map(({ name }) => name));
     this.zoo.simulation.onEvent(() => this.collectEntries());
     for (const { atMs, act } of scenario.actions ?? []) this.zoo.simulation.schedule(atMs, () => act(this.zoo));

@@ -102,11 +102,11 @@ describe('three servers', () => {
   });
 
   test('a frozen server applies a write late', async () => {
-    const run = await runThree(
-      { kind: 'freeze', server: 1, forMs: 1000 },
-      { kind: 'operation', client: 'w2', line: 'set /payout batch=8' },
-      { kind: 'wait', durationMs: 1000 },
-    );
+    const actions = [
+      { afterFrame: 0, action: { kind: 'freeze', server: 1, forMs: 1000 } },
+      { afterFrame: 1, action: { kind: 'operation', client: 'w2', line: 'set /payout batch=8' } },
+    ] as const;
+    const run = await EnsembleRun.of(threeServers, { seed: 7, actions });
     const batches = run.frames.map(({ servers }) => servers.map((server) => nodesOf(server)[0]?.slice(-1)).join(''));
     expect(batches).toContain('788');
     expect(batches.at(-1)).toBe('888');

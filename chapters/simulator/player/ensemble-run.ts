@@ -4,6 +4,7 @@ import type { Zxid } from '#06-network-protocol/ids.js';
 import type { PeerState } from '#14-leader-election/vote.js';
 import { formatVoteState } from '#15-fast-leader-election/vote-format.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
+import type { ElectionMessageEntry } from '#simulator/cluster/election/election-transcript.js';
 import { type QuorumEntry, QuorumTranscript } from '#simulator/cluster/ensemble/quorum-transcript.js';
 import {
   CLIENT_PORT,
@@ -16,12 +17,13 @@ import { isPing, type PacketEntry, Transcript, type TranscriptEntry } from '#sim
 import type { ServerAction } from '#simulator/player/election-run.js';
 import type { EnsembleScenario, EnsembleScenarioContext } from '#simulator/player/ensemble-scenario.js';
 import { applyLinkAction, isLinkAction, LINK_TIMEOUT_MS } from '#simulator/player/links.js';
-import { type Operation, parseOperation } from '#simulator/player/operation-parser.js';
+import { type Operation, parseOperation, WATCH_STEP } from '#simulator/player/operation-parser.js';
 import { PartitionTracker } from '#simulator/player/partition-tracker.js';
+import type { NarratedStep } from '#simulator/player/scenario.js';
 import type { NoteEntry } from '#simulator/player/scenario-run.js';
-import { ScriptedRun } from '#simulator/player/scripted-run.js';
+import { type ScriptedFrame, ScriptedRun } from '#simulator/player/scripted-run.js';
 import { abbreviateProtectedNames } from '#simulator/player/short-names.js';
-import { type BaseFrame, createChooser, type RunOptions } from '#simulator/player/stepped-run.js';
+import { createChooser, type RunOptions } from '#simulator/player/stepped-run.js';
 import { formatLastOnDisk } from '#simulator/player/views/disk-history.js';
 import { EnsembleLogs, isServing } from '#simulator/player/views/ensemble-logs.js';
 import type { LogsView } from '#simulator/player/views/log-view.js';
@@ -48,7 +50,7 @@ export interface RoleEntry {
 }
 
 /** The state of the run at one step. */
-export interface EnsembleFrame extends BaseFrame {
+export interface EnsembleFrame extends ScriptedFrame {
   readonly servers: readonly MemberFrame[];
   readonly logs: LogsView;
 }
@@ -58,6 +60,8 @@ export interface MemberFrame {
   readonly state: PeerState | 'down';
   /** `leads`, `follows 3`, `looking`, `down`. */
   readonly status: string;
+  /** The ID of its leader, which may be its own; null if it has none. */
+  readonly leader: number | null;
   /** Whether it accepts clients. */
   readonly isServing: boolean;
   readonly isPartitioned: boolean;
@@ -72,7 +76,7 @@ const WARMUP_MS = 3000;
 
 export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, EnsembleAction> {
   readonly zoo: SimulatedEnsemble;
-  private readonly scenario: EnsembleScenario;
+  readonly scenario: EnsembleScenario;
   private readonly context: EnsembleScenarioContext;
   private readonly clients = new Map<string, ZooKeeper>();
   private readonly clientTranscript: Transcript;
@@ -91,8 +95,8 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
   static async of(scenario: EnsembleScenario, options: RunOptions<EnsembleAction>): Promise<EnsembleRun> {
     const run = new EnsembleRun(scenario, options);
     await run.prepare().catch((error: unknown) => Promise.reject(run.serverError ?? error));
-    await run.runScript(scenario.run(run.context));
-    run.rebaseTimestamps();
+    await run.runScript(() => scenario.run(run.context));
+    for (const [index, entry] of run.entries.entries()) (run.entries as EnsembleEntry[])[index] = run.rebase(entry);
     return run;
   }
 
@@ -105,7 +109,7 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
       roles: scenario.roles?.(choice),
     });
     const { simulation, members } = zoo;
-    super(simulation, options, { ...LIMITS, tailMs: scenario.tailMs ?? DEFAULT_TAIL_MS });
+    super(simulation, scenario, options, { ...LIMITS, tailMs: scenario.tailMs ?? DEFAULT_TAIL_MS });
     this.scenario = scenario;
     this.zoo = zoo;
     this.clientTranscript = new Transcript(simulation, CLIENT_PORT);
@@ -119,13 +123,24 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
       wait: (durationMs) => this.wait(durationMs),
       untilAgreed: () => this.untilAgreed(),
       packets: () => this.clientTranscript.entries.filter(isVisiblePacket),
-      narrate: (machine, text) => this.addNote('program', machine, text),
+      narrate: (machine, text, step) => this.addNote('program', machine, text, step),
     };
   }
 
   /** Describes each transaction in the frames' logs: `setData /payout`. */
   get transactions(): ReadonlyMap<Zxid, string> {
     return this.logs.summaries;
+  }
+
+  /** Names each transaction in a word or two: `batch=8`. */
+  labelOf(zxid: Zxid): string {
+    const proposal = this.quorumTranscript.entries.find((entry) => entry.zxid === zxid && entry.label !== null);
+    return this.logs.labels.get(zxid) ?? proposal?.label ?? 'a write';
+  }
+
+  /** The election's notifications, which are not among the entries. */
+  get votes(): ElectionMessageEntry[] {
+    return this.zoo.transcript.entries.flatMap((entry) => (entry.kind === 'message' ? [this.rebase(entry)] : []));
   }
 
   protected override describeFinalState(): string {
@@ -164,6 +179,7 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
     const [first] = this.clients.values();
     if (first) await zoo.settle(first.create('/payout', 'batch=7'));
     await simulation.runFor(100);
+    for (const [name, client] of this.clients) this.recordCallsOf(name, client);
     this.startMs = simulation.nowMs;
     this.clientCursor = this.clientTranscript.entries.length;
     this.quorumCursor = this.quorumTranscript.entries.length;
@@ -182,14 +198,10 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
     return this.zoo.failure ?? (logged ? new Error(`${formatSource(logged)}: ${logged.text}`) : null);
   }
 
-  private rebaseTimestamps(): void {
-    const { startMs } = this;
-    const entries = this.entries as EnsembleEntry[];
-    for (const [index, entry] of entries.entries()) {
-      const atMs = entry.atMs - startMs;
-      if (!('arrivedMs' in entry)) entries[index] = { ...entry, atMs };
-      else entries[index] = { ...entry, atMs, arrivedMs: entry.arrivedMs === null ? null : entry.arrivedMs - startMs };
-    }
+  private rebase<Entry extends EnsembleEntry | ElectionMessageEntry>(entry: Entry): Entry {
+    const atMs = entry.atMs - this.startMs;
+    if (!('arrivedMs' in entry) || entry.arrivedMs === null) return { ...entry, atMs };
+    return { ...entry, atMs, arrivedMs: entry.arrivedMs - this.startMs };
   }
 
   // ------------------------------------------------------------------------------------------- recording
@@ -200,6 +212,7 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
       atMs: this.simulation.nowMs - this.startMs,
       entryCount: this.entries.length,
       blockedLinks: this.simulation.network.blockedLinks,
+      ...this.machineStates([...this.zoo.members.map(({ machine }) => machine.name), ...this.clients.keys()]),
       logs: this.logs.view,
       servers: this.zoo.members.map((member) =>
         memberFrame(member, this.partitions.has(member.machine.name), this.viewer),
@@ -249,11 +262,16 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
     const { peer, failure, machine } = member;
     // A server that was killed or lost power already has an entry for that.
     if (peer !== null) this.addNote('role', machine.name, status);
-    else if (failure !== null) this.addNote('program', machine.name, `stops with an error: ${failure.message}`);
+    else if (failure !== null)
+      this.addNote('program', machine.name, `stops with an error: ${failure.message}`, {
+        kind: 'failure',
+        why: '',
+        arrows: [],
+      });
   }
 
-  private addNote(kind: (NoteEntry | RoleEntry)['kind'], machine: string, text: string): void {
-    this.add({ kind, atMs: this.simulation.nowMs, machine, text });
+  private addNote(kind: (NoteEntry | RoleEntry)['kind'], machine: string, text: string, step?: NarratedStep): void {
+    this.add({ kind, atMs: this.simulation.nowMs, machine, text, ...(step && { step }) });
   }
 
   // ------------------------------------------------------------------------------ script and reader actions
@@ -299,13 +317,17 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
     else if (action.kind === 'freeze') member.machine.freeze(action.forMs);
     else if (action.kind === 'isolate') network.isolate(member.machine.name);
     else network.heal(member.machine.name);
+    // The others notice a silent server only through a timeout.
+    if (action.kind === 'freeze') this.track(this.wait(action.forMs));
+    if (action.kind === 'isolate') this.track(this.wait(LINK_TIMEOUT_MS));
     this.track(this.untilAgreed());
   }
 
   private runOperation(name: string, operation: Operation): void {
     const narrate = (text: string): void => this.addNote('program', name, text);
     const onError = (error: unknown): void => narrate(error instanceof Error ? error.message : String(error));
-    this.track(operation(this.client(name), narrate).then(narrate, onError));
+    const onEvent = (text: string): void => this.addNote('program', name, text, WATCH_STEP);
+    this.track(this.startTyped(() => operation(this.client(name), onEvent)).then(narrate, onError));
   }
 }
 
@@ -314,6 +336,7 @@ export function memberFrame(member: SimulatedMember, isPartitioned: boolean, vie
     id: Number(member.id),
     state: member.state,
     status: formatRole(member),
+    leader: member.leader === null ? null : Number(member.leader),
     isServing: isServing(member),
     isPartitioned,
     view: isServing(member) && member.peer?.server ? viewer.view(member.peer.server) : null,

@@ -6,7 +6,7 @@
 import type { QuorumPeerOptions } from '#08-cluster-startup/quorum-peer.js';
 import type { SimulatedEnsemble, ZooKeeper } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import type { PacketEntry } from '#simulator/cluster/server/transcript.js';
-import type { Choice } from '#simulator/player/scenario.js';
+import type { Choice, Narrate } from '#simulator/player/scenario.js';
 
 export interface EnsembleScenario {
   readonly title: string;
@@ -41,6 +41,5 @@ export interface EnsembleScenarioContext {
   untilAgreed(): Promise<void>;
   /** The packets between clients and servers so far, without pings. */
   packets(): readonly PacketEntry[];
-  /** Adds a note to the machine's lane in the diagram. */
-  narrate(machine: string, text: string): void;
+  readonly narrate: Narrate;
 }

@@ -5,7 +5,9 @@ import { lostReply } from '#13-curator/scenarios/lost-reply.js';
 import { staleCache } from '#13-curator/scenarios/stale-cache.js';
 import { divergentHistory } from '#16-leader-follower-sync/scenarios/divergent-history.js';
 import { pipelinedWrites } from '#17-leader/scenarios/pipelined-writes.js';
+import { quorumWrite } from '#17-leader/scenarios/quorum-write.js';
 import { followerRead } from '#18-follower/scenarios/follower-read.js';
+import { staleRead } from '#18-follower/scenarios/stale-read.js';
 import { observerRead } from '#19-observer/scenarios/observer-read.js';
 import { herdEffect } from '#21-distributed-lock/scenarios/herd-effect.js';
 import { pausedLockHolder } from '#21-distributed-lock/scenarios/paused-lock-holder.js';
@@ -19,6 +21,7 @@ import { earlyEpoch } from '#29-zab/scenarios/bugs/early-epoch.js';
 import { staleSync } from '#29-zab/scenarios/bugs/stale-sync.js';
 import { unappliedProposal } from '#29-zab/scenarios/bugs/unapplied-proposal.js';
 import { leaderCrash } from '#29-zab/scenarios/leader-crash.js';
+import { twoLeaders } from '#29-zab/scenarios/two-leaders.js';
 import { quorumVersusUnanimity } from '#31-two-phase-commit-in-zookeeper/scenarios/quorum-versus-unanimity.js';
 import { capstoneEnsemble } from '#33-outlook/scenarios/capstone-ensemble.js';
 import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
@@ -26,6 +29,9 @@ import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
 export const ensembleScenarios: Readonly<Record<string, EnsembleScenario>> = {
   'three-servers': threeServers,
   'capstone-ensemble': capstoneEnsemble,
+  'quorum-write': quorumWrite,
+  'stale-read': staleRead,
+  'two-leaders': twoLeaders,
   'divergent-history': divergentHistory,
   'pipelined-writes': pipelinedWrites,
   'follower-read': followerRead,

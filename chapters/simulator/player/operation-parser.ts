@@ -5,6 +5,9 @@ import type { ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
 /** Executes a parsed command and returns its result as one line. */
 export type Operation = (client: ZooKeeper, onEvent: (text: string) => void) => Promise<string>;
 
+/** How a story tells the notification of a watch that the reader has set. */
+export const WATCH_STEP = { why: 'A watch fires once, and does not carry the new data. To see it, read again.' };
+
 class OperationSyntaxError extends Error {
   override readonly name = 'OperationSyntaxError';
 }

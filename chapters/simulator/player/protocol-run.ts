@@ -2,7 +2,7 @@
 
 import type { ProtocolEntry, SimulatedNodes } from '#28-two-and-three-phase-commit/simulation/simulated-nodes.js';
 import { applyLinkAction, isLinkAction, type LinkAction } from '#simulator/player/links.js';
-import { type BaseFrame, createChooser, type RunOptions, SteppedRun } from '#simulator/player/stepped-run.js';
+import { type BaseFrame, type RunOptions, SteppedRun } from '#simulator/player/stepped-run.js';
 
 export type ProtocolAction =
   /** Power loss, restart, and isolation from all other nodes. */
@@ -59,8 +59,8 @@ export class ProtocolRun extends SteppedRun<ProtocolEntry, ProtocolFrame, Protoc
   }
 
   private constructor(scenario: ProtocolScenario, options: RunOptions<ProtocolAction>) {
-    super(options, MAX_FRAMES);
-    this.instance = scenario.run(createChooser(scenario, options), options.seed);
+    super(scenario, options, MAX_FRAMES);
+    this.instance = scenario.run(this.choice, options.seed);
   }
 
   get outcome(): string {

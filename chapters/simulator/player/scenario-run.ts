@@ -4,10 +4,10 @@ import type { FileView } from '#simulator/cluster/server/data-views.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
 import { isPing, type TranscriptEntry } from '#simulator/cluster/server/transcript.js';
 import { ChunkRecorder, type RecordedChunk } from '#simulator/player/chunk-recorder.js';
-import type { Scenario, ScenarioContext } from '#simulator/player/scenario.js';
-import { ScriptedRun } from '#simulator/player/scripted-run.js';
+import type { NarratedStep, Scenario, ScenarioContext } from '#simulator/player/scenario.js';
+import { type ScriptedFrame, ScriptedRun } from '#simulator/player/scripted-run.js';
 import { type Action, applyAction } from '#simulator/player/server-actions.js';
-import { type BaseFrame, createChooser, type RunOptions } from '#simulator/player/stepped-run.js';
+import { createChooser, type RunOptions } from '#simulator/player/stepped-run.js';
 import { type ServerView, ServerViewer } from '#simulator/player/views/server-view.js';
 import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import type { SimulationEvent } from '#simulator/world/simulation-event.js';
@@ -20,10 +20,11 @@ export interface NoteEntry {
   readonly atMs: number;
   readonly machine: string;
   readonly text: string;
+  readonly step?: NarratedStep | undefined;
 }
 
 /** The state of the run at one step. */
-export interface Frame extends BaseFrame {
+export interface Frame extends ScriptedFrame {
   /** The number of chunks up to this step. */
   readonly chunkCount: number;
   /** Null while the server is not serving. */
@@ -51,7 +52,7 @@ export class ScenarioRun extends ScriptedRun<RunEntry, Frame, Action> {
   /** Runs the scenario to its end. */
   static async of(scenario: Scenario, options: RunOptions<Action>): Promise<ScenarioRun> {
     const run = new ScenarioRun(scenario, options);
-    await run.runScript(scenario.run(run.context));
+    await run.runScript(() => scenario.run(run.context));
     return run;
   }
 
@@ -63,7 +64,7 @@ export class ScenarioRun extends ScriptedRun<RunEntry, Frame, Action> {
       config: scenario.config?.(choice) ?? {},
     });
     const { tailMs = DEFAULT_TAIL_MS } = scenario;
-    super(zoo.simulation, options, { maxFrames: MAX_FRAMES, tailMs, idleTimeoutMs: IDLE_TIMEOUT_MS });
+    super(zoo.simulation, scenario, options, { maxFrames: MAX_FRAMES, tailMs, idleTimeoutMs: IDLE_TIMEOUT_MS });
     this.scenario = scenario;
     this.seed = options.seed;
     this.zoo = zoo;
@@ -75,7 +76,7 @@ export class ScenarioRun extends ScriptedRun<RunEntry, Frame, Action> {
       choice,
       connect: (name) => this.connect(name),
       wait: (durationMs) => this.wait(durationMs),
-      narrate: (machine, text) => this.add({ kind: 'program', atMs: this.zoo.simulation.nowMs, machine, text }),
+      narrate: (machine, text, step) => this.add({ kind: 'program', atMs: zoo.simulation.nowMs, machine, text, step }),
     };
   }
 
@@ -91,6 +92,7 @@ export class ScenarioRun extends ScriptedRun<RunEntry, Frame, Action> {
       entryCount: this.entries.length,
       chunkCount: this.chunks.length,
       blockedLinks: zoo.simulation.network.blockedLinks,
+      ...this.machineStates(['server', ...this.scenario.clients]),
       server: zoo.server && this.viewer.view(zoo.server),
       files: zoo.dataFiles(),
     };
@@ -107,7 +109,7 @@ export class ScenarioRun extends ScriptedRun<RunEntry, Frame, Action> {
 
   protected applyAction(action: Action): void {
     const client = 'client' in action ? this.clients.get(action.client) : undefined;
-    const work = applyAction(action, this.context, client);
+    const work = this.startTyped(() => applyAction(action, this.context, client));
     if (work === null) return;
     const machineName = 'client' in action ? action.client : 'server';
     this.track(
@@ -126,6 +128,7 @@ export class ScenarioRun extends ScriptedRun<RunEntry, Frame, Action> {
       sessionTimeoutMs: this.scenario.sessionTimeoutMs ?? DEFAULT_SESSION_TIMEOUT_MS,
     });
     this.clients.set(name, client);
+    this.recordCallsOf(name, client);
     return client;
   }
 

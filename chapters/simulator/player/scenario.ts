@@ -5,6 +5,7 @@
 
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import type { SimulatedServer, ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
+import type { Arrow, Card } from '#simulator/player/story/story.js';
 import type { NetworkConditions } from '#simulator/world/network/network-conditions.js';
 
 export interface Scenario {
@@ -41,6 +42,23 @@ export interface ScenarioContext {
   /** Connects a client, which the reader can then send commands through. */
   connect(name: string): Promise<ZooKeeper>;
   wait(durationMs: number): Promise<void>;
-  /** Adds a note to the machine's lane in the diagram. */
-  narrate(machine: string, text: string): void;
+  readonly narrate: Narrate;
+}
+
+/** Adds a note to the machine's lane in the diagram. It must state only what the script has observed. */
+export type Narrate = (machine: string, text: string, step?: NarratedStep) => void;
+
+/** What a note contributes to the story. */
+export interface NarratedStep {
+  /** Makes the note a step, and says why it matters. */
+  readonly why?: string;
+  /** Lets the story's plan find the step. Default: `narration`. */
+  readonly kind?: string;
+  /** What the client's card shows from now on. */
+  readonly status?: string;
+  readonly state?: Card['state'];
+  /** Default: the note's machine. */
+  readonly focus?: readonly string[];
+  /** Default: the packets of the machines in focus since the previous narrated step. */
+  readonly arrows?: readonly Arrow[];
 }

@@ -1,7 +1,15 @@
 /** A stepped run that follows a script, and continues while the script or one of the reader's actions is pending. */
 
-import { type RunOptions, SteppedRun } from '#simulator/player/stepped-run.js';
+import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { type Call, recordCalls } from '#simulator/player/call-recorder.js';
+import { type BaseFrame, type RunOptions, type ScenarioChoices, SteppedRun } from '#simulator/player/stepped-run.js';
 import type { Simulation } from '#simulator/world/simulation.js';
+
+export interface ScriptedFrame extends BaseFrame {
+  /** The machines that have crashed or were killed, and those that are frozen. */
+  readonly stopped: readonly string[];
+  readonly paused: readonly string[];
+}
 
 export interface ScriptLimits {
   /** A longer run is truncated. */
@@ -13,6 +21,8 @@ export interface ScriptLimits {
 }
 
 export abstract class ScriptedRun<Entry, Frame, Action> extends SteppedRun<Entry, Frame, Action> {
+  /** The clients' calls, in the order in which they were made. */
+  readonly calls: Call[] = [];
   protected readonly simulation: Simulation;
   private readonly limits: ScriptLimits;
   private pendingCount = 0;
@@ -22,8 +32,13 @@ export abstract class ScriptedRun<Entry, Frame, Action> extends SteppedRun<Entry
   private scriptEndMs = Number.POSITIVE_INFINITY;
   private lastReaderActionMs = Number.NEGATIVE_INFINITY;
 
-  protected constructor(simulation: Simulation, options: RunOptions<Action>, limits: ScriptLimits) {
-    super(options, limits.maxFrames);
+  protected constructor(
+    simulation: Simulation,
+    scenario: ScenarioChoices,
+    options: RunOptions<Action>,
+    limits: ScriptLimits,
+  ) {
+    super(scenario, options, limits.maxFrames);
     this.simulation = simulation;
     this.limits = limits;
   }
@@ -31,6 +46,12 @@ export abstract class ScriptedRun<Entry, Frame, Action> extends SteppedRun<Entry
   /** The script's result, unless the reader has acted since then; null if the script did not finish. */
   get outcome(): string | null {
     return this.lastReaderActionMs >= this.scriptEndMs ? this.describeFinalState() : this.result;
+  }
+
+  override get script(): 'finished' | 'continued' | 'failed' | 'waiting' {
+    if (this.lastReaderActionMs >= this.scriptEndMs) return 'continued';
+    if (Number.isFinite(this.scriptEndMs)) return 'finished';
+    return this.result === null ? 'waiting' : 'failed';
   }
 
   /** The outcome of a run that the reader has continued past the end of its script. */
@@ -49,14 +70,37 @@ export abstract class ScriptedRun<Entry, Frame, Action> extends SteppedRun<Entry
   }
 
   /** @param script its result is the outcome */
-  protected runScript(script: Promise<string>): Promise<void> {
+  protected runScript(script: () => Promise<string>): Promise<void> {
+    this.opening = this.captureFrame();
     this.track(
-      script.then((result) => {
+      script().then((result) => {
         this.result = result;
         this.scriptEndMs = this.simulation.nowMs;
       }),
     );
     return super.runToEnd();
+  }
+
+  protected recordCallsOf(name: string, client: ZooKeeper): void {
+    const onEnd = (): void => {
+      this.isDirty = true;
+    };
+    recordCalls(client, name, { calls: this.calls, nextFrame: () => this.frames.length, onEnd });
+  }
+
+  /** Starts an operation that the reader typed, and marks its calls as such. */
+  protected startTyped<T>(operation: () => T): T {
+    const first = this.calls.length;
+    const result = operation();
+    this.calls.push(...this.calls.splice(first).map((call) => ({ ...call, isTyped: true })));
+    return result;
+  }
+
+  protected machineStates(names: readonly string[]): Pick<ScriptedFrame, 'stopped' | 'paused'> {
+    return {
+      stopped: names.filter((name) => !this.simulation.machine(name).isRunning),
+      paused: names.filter((name) => this.simulation.machine(name).isFrozen),
+    };
   }
 
   /** Keeps the run going until the promise settles. A rejection becomes the outcome and is never thrown. */

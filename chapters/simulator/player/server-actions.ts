@@ -1,7 +1,7 @@
 /** The actions that a reader can apply to a standalone server and its clients. */
 
 import type { ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
-import { parseOperation } from '#simulator/player/operation-parser.js';
+import { parseOperation, WATCH_STEP } from '#simulator/player/operation-parser.js';
 import type { ScenarioContext } from '#simulator/player/scenario.js';
 
 export type Action =
@@ -73,5 +73,5 @@ async function runOperation(
 ): Promise<string> {
   const operation = parseOperation(line);
   if (client === undefined) throw new Error(`${name} is not connected`);
-  return operation(client, (text) => context.narrate(name, text));
+  return operation(client, (text) => context.narrate(name, text, WATCH_STEP));
 }

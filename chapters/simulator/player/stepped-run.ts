@@ -27,7 +27,7 @@ export interface BaseFrame {
 }
 
 /** The part of a scenario that declares its options. */
-interface ScenarioChoices {
+export interface ScenarioChoices {
   readonly choices?: Readonly<Record<string, readonly string[]>>;
 }
 
@@ -35,15 +35,34 @@ export abstract class SteppedRun<Entry, Frame, Action> {
   /** In chronological order. */
   readonly entries: readonly Entry[] = [];
   readonly frames: readonly Frame[] = [];
+  /** The frames after which the reader acted. */
+  readonly actionFrames: readonly number[] = [];
+  /** Returns the value that the reader selected for one of the scenario's options. */
+  readonly choice: (name: string) => string;
+  /** The state before the script's first action, which may precede the first frame. */
+  protected opening: Frame | null = null;
   /** Whether anything visible has happened since the last frame. */
   protected isDirty = false;
   private readonly actions: readonly ScheduledAction<Action>[];
   private readonly maxFrames: number;
 
   /** @param maxFrames a longer run is truncated */
-  protected constructor({ actions = [] }: RunOptions<Action>, maxFrames: number) {
-    this.actions = actions;
+  protected constructor(scenario: ScenarioChoices, options: RunOptions<Action>, maxFrames: number) {
+    this.choice = createChooser(scenario, options);
+    this.actions = options.actions ?? [];
     this.maxFrames = maxFrames;
+  }
+
+  /** How the scenario's script ended. `continued`: it finished, and then the reader acted. */
+  get script(): 'finished' | 'continued' | 'failed' | 'waiting' {
+    return 'finished';
+  }
+
+  /** @param index -1 for the state before the script's first action */
+  frameAt(index: number): Frame {
+    const frame = index < 0 ? (this.opening ?? this.frames[0]) : this.frames[index];
+    if (frame === undefined) throw new RangeError(`the run has no frame ${index}`);
+    return frame;
   }
 
   protected abstract captureFrame(): Frame;
@@ -54,7 +73,10 @@ export abstract class SteppedRun<Entry, Frame, Action> {
   protected async runToEnd(): Promise<void> {
     this.recordFrame();
     for (let hasProgressed = true; hasProgressed || this.dueActions.length > 0; ) {
-      for (const { action } of this.dueActions) this.performAction(action);
+      for (const { afterFrame, action } of this.dueActions) {
+        (this.actionFrames as number[]).push(afterFrame);
+        this.performAction(action);
+      }
       hasProgressed = await this.runUntilDirty();
       this.recordFrame();
       if (this.frames.length === this.maxFrames) break;

@@ -52,6 +52,10 @@ export class SimulatedMachine {
     return !this.incarnation.hasEnded;
   }
 
+  get isFrozen(): boolean {
+    return this.isRunning && this.incarnation.frozenUntilMs > this.network.timeline.nowMs;
+  }
+
   /**
    * Simulates a power loss. All code on the machine stops, its peers see their connections reset, and the disk loses
    * some or all of the data that was not fsynced.

@@ -29,6 +29,9 @@ export interface QuorumEntry {
   readonly from: string;
   readonly to: string;
   readonly type: number;
+  readonly zxid: bigint;
+  /** Names the transaction that it carries, if any: `batch=8`. */
+  readonly label: string | null;
   /** `ACK 0x100000003` */
   readonly text: string;
 }
@@ -75,7 +78,7 @@ class PacketStreamDecoder {
     this.buffered = Buffer.concat([this.buffered, bytes]);
     const entries: QuorumEntry[] = [];
     for (let packet = this.readPacket(); packet !== null; packet = this.readPacket()) {
-      const { type, sizeBytes } = packet;
+      const { type, zxid, sizeBytes } = packet;
       const entry = {
         kind: 'quorum',
         atMs,
@@ -83,7 +86,8 @@ class PacketStreamDecoder {
         from,
         to,
         type,
-        text: formatPacketSafely(packet),
+        zxid,
+        ...describeSafely(packet),
       } as const;
       this.inFlight.onSent(entry, sizeBytes);
       entries.push(entry);
@@ -129,11 +133,13 @@ const EPOCH_PACKET_TYPES: readonly number[] = [
 const TXN_PACKET_TYPES: readonly number[] = [PacketType.proposal, PacketType.inform];
 
 /** A lab solution may send malformed data, and the transcript of that run must still be readable. */
-function formatPacketSafely(packet: QuorumPacket): string {
+function describeSafely(packet: QuorumPacket): Pick<QuorumEntry, 'text' | 'label'> {
   try {
-    return formatQuorumPacket(packet);
+    const { type, data } = packet;
+    const label = TXN_PACKET_TYPES.includes(type) && data ? labelTxn(decodeTransaction(data).body) : null;
+    return { text: formatQuorumPacket(packet), label };
   } catch {
-    return `${formatQuorumPacket({ ...packet, data: null })} (malformed data)`;
+    return { text: `${formatQuorumPacket({ ...packet, data: null })} (malformed data)`, label: null };
   }
 }
 
@@ -153,4 +159,15 @@ export function formatQuorumPacket(record: QuorumPacket): string {
 export function formatTxnSummary({ type, record }: TxnBody): string {
   const path = record !== null && 'path' in record ? ` ${record.path}` : '';
   return `${opCodeName(type)}${path}`;
+}
+
+/** A name that fits into a picture: data that describes itself, such as `batch=8`, or else `create leader`. */
+export function labelTxn({ type, record }: TxnBody): string {
+  const { path = '', data } = (record ?? {}) as { readonly path?: string; readonly data?: unknown };
+  return labelWrite(opCodeName(type), path, String(data ?? ''));
+}
+
+export function labelWrite(operation: string, path: string, data: string): string {
+  if (/^\w+=\w+$/.test(data)) return data;
+  return `${operation.replace(/(2|Data)$/, '')} ${path.slice(path.lastIndexOf('/') + 1)}`.trim();
 }

@@ -7,3 +7,11 @@ export const listNames = (machines: readonly string[]): string => LIST.format([.
 
 /** Election scenarios have only servers, so they are named by ID. */
 export const displayName = (machine: string): string => machine.replace(/^zk(?=\d)/, 'server ');
+
+/** Selects the words that agree with a list: `byCount(names, 'has', 'have')`. */
+export const byCount = (items: readonly unknown[], one: string, several: string): string =>
+  items.length === 1 ? one : several;
+
+/** `200 ms`, `4 s`, `6.5 s` */
+export const formatDuration = (durationMs: number): string =>
+  durationMs < 1000 ? `${Math.round(durationMs)} ms` : `${Number((durationMs / 1000).toFixed(1))} s`;

@@ -4,13 +4,19 @@ import { hex, NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { parseLogName, parseSnapshotName } from '#20-data-files/file-names.js';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
-import { formatTxnSummary } from '#simulator/cluster/ensemble/quorum-transcript.js';
+import { formatTxnSummary, labelTxn } from '#simulator/cluster/ensemble/quorum-transcript.js';
 import { abbreviateProtectedNames } from '#simulator/player/short-names.js';
 import type { SimulatedDisk } from '#simulator/world/disk/simulated-disk.js';
 
+/** `setData /payout`, and the shorter `batch=8`. */
+interface TxnNames {
+  readonly summary: string;
+  readonly label: string;
+}
+
 export interface DiskHistory {
   /** The transactions in the logs, including those that have not been fsynced. */
-  readonly transactions: ReadonlyMap<Zxid, { readonly summary: string; readonly isDurable: boolean }>;
+  readonly transactions: ReadonlyMap<Zxid, TxnNames & { readonly isDurable: boolean }>;
   /** The zxid of the latest snapshot. */
   readonly snapshotZxid: Zxid;
   /** Null if the file does not exist yet. */
@@ -19,7 +25,7 @@ export interface DiskHistory {
 }
 
 export function readDiskHistory(disk: SimulatedDisk, directory: string): DiskHistory {
-  const transactions = new Map<Zxid, { summary: string; isDurable: boolean }>();
+  const transactions = new Map<Zxid, TxnNames & { isDurable: boolean }>();
   let snapshotZxid = NO_ZXID;
   for (const name of disk.namespace.list(directory)) {
     const snapshot = parseSnapshotName(name);
@@ -27,8 +33,8 @@ export function readDiskHistory(disk: SimulatedDisk, directory: string): DiskHis
     if (!parseLogName(name)) continue;
     const path = `${directory}/${name}`;
     const durable = readSummaries(path, disk.durableBytes(path));
-    for (const [zxid, summary] of readSummaries(path, disk.currentBytes(path))) {
-      transactions.set(zxid, { summary, isDurable: durable.has(zxid) });
+    for (const [zxid, names] of readSummaries(path, disk.currentBytes(path))) {
+      transactions.set(zxid, { ...names, isDurable: durable.has(zxid) });
     }
   }
   const readEpoch = (name: string): number | null => {
@@ -50,11 +56,12 @@ export function formatLastOnDisk({ transactions, snapshotZxid }: DiskHistory): s
   return snapshotZxid === NO_ZXID ? 'nothing' : `a snapshot up to 0x${hex(snapshotZxid)}`;
 }
 
-function readSummaries(path: string, bytes: Buffer | null): Map<Zxid, string> {
-  const summaries = new Map<Zxid, string>();
+function readSummaries(path: string, bytes: Buffer | null): Map<Zxid, TxnNames> {
+  const summaries = new Map<Zxid, TxnNames>();
   try {
     for (const { transaction } of bytes ? readTxnLog(bufferSource(path, bytes)) : []) {
-      summaries.set(transaction.header.zxid, abbreviateProtectedNames(formatTxnSummary(transaction.body)));
+      const { header, body } = transaction;
+      summaries.set(header.zxid, { summary: abbreviateProtectedNames(formatTxnSummary(body)), label: labelTxn(body) });
     }
   } catch {
     // A power loss can tear a file. The view shows the transactions before the torn one.

@@ -27,6 +27,10 @@ export class EnsembleLogs {
     return this.recorder.summaries;
   }
 
+  get labels(): ReadonlyMap<Zxid, string> {
+    return this.recorder.labels;
+  }
+
   diskOf({ machine }: SimulatedMember): DiskHistory {
     return readDiskHistory(machine.disk, DATA_DIR);
   }

@@ -39,6 +39,7 @@ export interface ServerHistory {
 export class LogRecorder {
   /** `setData /payout` for each transaction that has reached a disk. */
   readonly summaries = new Map<Zxid, string>();
+  readonly labels = new Map<Zxid, string>();
   private readonly committed = new Set<Zxid>();
   private previousRows: readonly LogRow[] = [];
 
@@ -63,7 +64,8 @@ export class LogRecorder {
 
   private readLog({ disk, lastAppendedZxid, lastCommittedZxid }: ServerHistory): Map<Zxid, LogCell['storage']> {
     const log = new Map<Zxid, LogCell['storage']>();
-    for (const [zxid, { summary, isDurable }] of disk.transactions) {
+    for (const [zxid, { summary, label, isDurable }] of disk.transactions) {
+      this.labels.set(zxid, label);
       this.summaries.set(zxid, summary);
       log.set(zxid, isDurable ? 'durable' : 'pending');
     }

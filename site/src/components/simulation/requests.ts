@@ -12,6 +12,9 @@ import { ScenarioRun } from '@chapters/simulator/player/scenario-run.js';
 import type { Action } from '@chapters/simulator/player/server-actions.js';
 import { scenarios } from '@chapters/simulator/player/server-scenarios.js';
 import type { RunOptions } from '@chapters/simulator/player/stepped-run.js';
+import { ensembleNarrator } from '@chapters/simulator/player/story/ensemble/narrator.js';
+import type { Story } from '@chapters/simulator/player/story/story.js';
+import { type StoryPlan, tellStory } from '@chapters/simulator/player/story/tell-story.js';
 import type { WorkerRequest, WorkerResponse } from './protocol';
 
 let queue: Promise<unknown> = Promise.resolve();
@@ -57,7 +60,9 @@ const runners = {
   async ensemble(name: string, options: RunOptions<EnsembleAction>) {
     const scenario = findScenario(ensembleScenarios, name);
     const run = await EnsembleRun.of(scenario, options);
-    return { ...toRunView(scenario, run), clients: scenario.clients, transactions: run.transactions };
+    const plan = (scenario as { story?: StoryPlan<EnsembleRun> }).story;
+    const story = tellStory(run, plan ?? { question: scenario.title, opening: scenario.description }, ensembleNarrator);
+    return { ...toRunView(scenario, run, story), clients: scenario.clients, transactions: run.transactions };
   },
   async parties(name: string, options: RunOptions<ProtocolAction>) {
     const scenario = findScenario(protocolScenarios, name);
@@ -87,7 +92,27 @@ interface Run<Entry, Frame> {
   text(): string;
 }
 
-function toRunView<Entry, Frame>({ title, description, choices = {} }: ScenarioInfo, run: Run<Entry, Frame>) {
+const STUB_STEP = {
+  what: 'Not told yet',
+  why: '',
+  frame: 0,
+  scene: { cards: [], links: [] },
+  arrows: [],
+  focus: [],
+  entryIndex: -1,
+};
+const STUB: Story = {
+  steps: [
+    { ...STUB_STEP, kind: 'question' },
+    { ...STUB_STEP, kind: 'ending' },
+  ],
+};
+
+function toRunView<Entry, Frame>(
+  { title, description, choices = {} }: ScenarioInfo,
+  run: Run<Entry, Frame>,
+  story: Story = STUB,
+) {
   const { entries, frames, outcome } = run;
-  return { title, about: description, choices, entries, frames, outcome, text: run.text() };
+  return { title, about: description, choices, entries, frames, outcome, story, text: run.text() };
 }

@@ -1,0 +1,68 @@
+/** Scenario: a partitioned leader is replaced before it notices, and a client writes to each of the two leaders. */
+import type { Call } from '#simulator/player/call-recorder.js';
+import { untilLogFsync, untilLooking } from '#simulator/player/ensemble-conditions.js';
+import { describeReplicas } from '#simulator/player/ensemble-outcomes.js';
+import type { EnsembleRun } from '#simulator/player/ensemble-run.js';
+import { faults } from '#simulator/player/story/ensemble/faults.js';
+import { leadership } from '#simulator/player/story/ensemble/leadership.js';
+import { isCommitted } from '#simulator/player/story/ensemble/members.js';
+import type { EnsembleStory } from '#simulator/player/story/ensemble/narrator.js';
+import { pathOf, zxidOf } from '#simulator/player/story/ensemble/requests.js';
+import { condense, only } from '#simulator/player/story/moment.js';
+import type { Caption } from '#simulator/player/story/story.js';
+
+const FOLLOWERS = ['zoo1', 'zoo2'];
+
+export const twoLeaders: EnsembleStory = {
+  title: 'Two leaders at once',
+  description:
+    'A network failure separates the leader from both followers, who notice first and elect a new leader. Then w3 writes to the old leader, and w1 to the new one.',
+  clients: { w1: 1, w3: 3 },
+  async run({ zoo, client, untilAgreed }) {
+    const write = (name: string, data: string): Promise<unknown> =>
+      client(name)
+        .setData('/payout', data)
+        .catch(() => {});
+    const { network } = zoo.simulation;
+    // The resets reach only the followers. After a silent partition, both sides would time out at about the same time.
+    for (const follower of FOLLOWERS) network.partitionOneWay(follower, 'zoo3');
+    for (const follower of FOLLOWERS) network.breakConnections(follower, 'zoo3');
+    await Promise.all([untilLooking(zoo, 1), untilLooking(zoo, 2)]);
+    for (const follower of FOLLOWERS) network.partition(follower, 'zoo3');
+    await untilAgreed();
+    await client('w1').until('connected');
+    const toOldLeader = write('w3', 'batch=8');
+    await Promise.race([untilLogFsync(zoo, 'zoo3'), toOldLeader]);
+    await Promise.all([write('w1', 'batch=9'), toOldLeader]);
+    return describeReplicas(zoo);
+  },
+  story: {
+    question: 'If two servers both act as the leader, can they commit conflicting writes?',
+    opening: 'zoo3 leads. w3 is connected to it, and w1 to zoo1.',
+    moments(run) {
+      const [toOldLeader, toNewLeader] = run.calls.map((call) => pathOf(run, call));
+      const why = "The followers' connections are reset, but zoo3 gets no signal. To it, they only seem slow.";
+      return [
+        ...faults(run).map((fault) => (fault.frame === 0 ? { ...fault, why } : fault)),
+        ...only(leadership(run), 'elected', 'established', 'step-down'),
+        ...condense(only(toOldLeader ?? [], 'request', 'proposal')),
+        ...condense(only(toNewLeader ?? [], 'request', 'proposal')),
+        ...only(toNewLeader ?? [], 'commit'),
+        ...only(toOldLeader ?? [], 'commit', 'error'),
+      ];
+    },
+    ending,
+  },
+};
+
+function ending(run: EnsembleRun): Caption {
+  const fateOf = (call: Call): string => {
+    const zxid = zxidOf(run, call);
+    const wasCommitted = zxid !== null && isCommitted(run.frameAt(run.frames.length - 1), zxid);
+    return `${call.data} from ${call.client} was ${wasCommitted ? '' : 'never '}committed`;
+  };
+  return {
+    what: `${run.calls.map(fateOf).join(', and ')}.`,
+    why: 'Two servers can believe that they lead, but only one can have a quorum. That is how ZooKeeper prevents split brain.',
+  };
+}

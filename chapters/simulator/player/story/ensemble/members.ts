@@ -1,0 +1,89 @@
+/** What the frames of an ensemble say about its members: who can form a quorum, and who has which transaction. */
+import type { Zxid } from '#06-network-protocol/ids.js';
+import { byCount, listNames } from '#simulator/player/captions/phrases.js';
+import type { EnsembleFrame, EnsembleRun, MemberFrame } from '#simulator/player/ensemble-run.js';
+import { abbreviateProtectedNames } from '#simulator/player/short-names.js';
+import { isCut } from '#simulator/player/story/moment.js';
+import type { LogCell } from '#simulator/player/views/log-view.js';
+
+export const nameOf = ({ id }: Pick<MemberFrame, 'id'>): string => `zoo${id}`;
+
+export const memberAt = (frame: EnsembleFrame, name: string): MemberFrame | undefined =>
+  frame.servers.find((member) => nameOf(member) === name);
+
+export const voterCount = ({ scenario }: EnsembleRun): number => scenario.servers ?? 3;
+
+export const votersAt = (run: EnsembleRun, frame: EnsembleFrame): MemberFrame[] =>
+  frame.servers.slice(0, voterCount(run));
+
+export const isQuorum = (run: EnsembleRun, voters: readonly unknown[]): boolean => voters.length > voterCount(run) / 2;
+
+export const isLeader = ({ id, leader }: MemberFrame): boolean => leader === id;
+
+/** The servers that act as leaders. There are two until a deposed one notices. */
+export const leadersAt = ({ servers }: EnsembleFrame): MemberFrame[] =>
+  servers.filter((member) => isLeader(member) && member.isServing);
+
+export const epochAt = ({ logs }: EnsembleFrame, { id }: MemberFrame): number =>
+  logs.servers[id - 1]?.currentEpoch ?? 0;
+
+/** The running voters that this server can reach, including itself. */
+export function reachOf(run: EnsembleRun, frame: EnsembleFrame, member: MemberFrame): MemberFrame[] {
+  if (member.state === 'down') return [];
+  return votersAt(run, frame).filter((other) => other.state !== 'down' && !isCut(frame, nameOf(member), nameOf(other)));
+}
+
+/** The most voters that any one of them can reach. */
+export const largestGroup = (run: EnsembleRun, frame: EnsembleFrame): MemberFrame[] =>
+  votersAt(run, frame)
+    .map((member) => reachOf(run, frame, member))
+    .reduce((largest, group) => (group.length > largest.length ? group : largest));
+
+/** `2 of 3 servers are a quorum`, `1 of 3 servers is not a quorum` */
+export function describeQuorum(run: EnsembleRun, voters: readonly unknown[]): string {
+  const verb = `${byCount(voters, 'is', 'are')}${isQuorum(run, voters) ? '' : ' not'}`;
+  return `${voters.length} of ${voterCount(run)} servers ${verb} a quorum`;
+}
+
+export const cellOf = ({ logs }: EnsembleFrame, { id }: Pick<MemberFrame, 'id'>, zxid: Zxid): LogCell | null =>
+  logs.rows.find((row) => row.zxid === zxid)?.cells[id - 1] ?? null;
+
+/** The transactions in a server's log, whether or not they are durable yet. */
+export const logOf = ({ logs }: EnsembleFrame, { id }: Pick<MemberFrame, 'id'>): Zxid[] =>
+  logs.rows.filter(({ cells }) => (cells[id - 1]?.storage ?? 'discarded') !== 'discarded').map(({ zxid }) => zxid);
+
+/** The voters that have the transaction on disk. */
+export const holdersOf = (run: EnsembleRun, frame: EnsembleFrame, zxid: Zxid): MemberFrame[] =>
+  votersAt(run, frame).filter((member) => ['durable', 'snapshot'].includes(cellOf(frame, member, zxid)?.storage ?? ''));
+
+/** Whether any server has committed the transaction. */
+export const isCommitted = ({ logs }: EnsembleFrame, zxid: Zxid): boolean =>
+  logs.rows.some((row) => row.zxid === zxid && row.cells.some((cell) => cell?.isCommitted));
+
+export const listMembers = (members: readonly MemberFrame[]): string => listNames(members.map(nameOf));
+
+/** `batch=8 and batch=9`, or `5 transactions` */
+export const listWrites = (run: EnsembleRun, zxids: readonly Zxid[]): string =>
+  zxids.length > 2
+    ? `${zxids.length} transactions`
+    : zxids.map((zxid) => abbreviateProtectedNames(run.labelOf(zxid))).join(' and ');
+
+/** The data of `/payout` that each serving server would return. */
+export const valuesAt = ({ servers }: EnsembleFrame): Map<string, string> =>
+  new Map(
+    servers.flatMap((member) => {
+      const data = member.view?.znodes.find(({ path }) => path === '/payout')?.data;
+      return data === undefined ? [] : [[nameOf(member), data.replaceAll('"', '')] as const];
+    }),
+  );
+
+/** `all three servers have batch=8`, or `zoo1 has batch=7, but zoo2 and zoo3 have batch=8` */
+export function describeValues(frame: EnsembleFrame): string {
+  const values = valuesAt(frame);
+  const clauses = [...new Set(values.values())].map((value) => {
+    const names = [...values.keys()].filter((name) => values.get(name) === value);
+    const subject = names.length === frame.servers.length ? 'all servers' : listNames(names);
+    return `${subject} ${byCount(names, 'has', 'have')} ${value}`;
+  });
+  return clauses.join(', but ') || 'no server is serving';
+}

@@ -1,0 +1,95 @@
+/** Tells the runs of an ensemble. */
+
+import { captionEntry } from '#simulator/player/captions/captions.js';
+import { byCount } from '#simulator/player/captions/phrases.js';
+import type { EnsembleRun } from '#simulator/player/ensemble-run.js';
+import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
+import { interruptedCalls, narration, readerCalls, resultOf } from '#simulator/player/story/clients.js';
+import { faults } from '#simulator/player/story/ensemble/faults.js';
+import { leadership } from '#simulator/player/story/ensemble/leadership.js';
+import {
+  describeQuorum,
+  isQuorum,
+  largestGroup,
+  leadersAt,
+  listMembers,
+  nameOf,
+  reachOf,
+} from '#simulator/player/story/ensemble/members.js';
+import { pathOf } from '#simulator/player/story/ensemble/requests.js';
+import { ensembleScene } from '#simulator/player/story/ensemble/scene.js';
+import { synchronizations } from '#simulator/player/story/ensemble/synchronization.js';
+import { entriesOf, except, type Moment } from '#simulator/player/story/moment.js';
+import type { FinalState, Narrator, StoryPlan } from '#simulator/player/story/tell-story.js';
+
+/** A scenario with the plan of its story. */
+export interface EnsembleStory extends EnsembleScenario {
+  readonly story: StoryPlan<EnsembleRun>;
+}
+
+export const ensembleNarrator: Narrator<EnsembleRun> = {
+  scene: ensembleScene,
+  narration,
+  upsets: (run) => [
+    ...faults(run),
+    ...readerCalls(run).flatMap((call) => except(pathOf(run, call), 'first-copy', 'late-copy')),
+    ...interruptedCalls(run).flatMap((call) => resultOf(run, call)),
+    ...leadership(run),
+    ...except(synchronizations(run), 'diverged'),
+    ...firstLoggedBug(run),
+  ],
+  finalState,
+};
+
+function firstLoggedBug(run: EnsembleRun): Moment[] {
+  return entriesOf(run, 'log')
+    .slice(0, 1)
+    .map(({ entry, entryIndex, frame }) => {
+      return { kind: 'failure', frame, entryIndex, focus: [entry.machine], what: captionEntry(entry), why: '' };
+    });
+}
+
+function finalState(run: EnsembleRun): FinalState {
+  const frame = run.frameAt(run.frames.length - 1);
+  const group = largestGroup(run, frame);
+  const leaders = leadersAt(frame);
+  const leader = leaders.find((member) =>
+    isQuorum(
+      run,
+      reachOf(run, frame, member).filter((voter) => voter.leader === member.id),
+    ),
+  );
+  if (group.length === 0)
+    return { what: 'No server is running.', why: 'Whatever was committed is still on disk.', isTrouble: true };
+  if (leader === undefined) {
+    const stranded =
+      leaders.length === 0
+        ? null
+        : `${listMembers(leaders)} still ${byCount(leaders, 'acts', 'act')} as the leader, but cannot commit.`;
+    return isQuorum(run, group)
+      ? {
+          what: stranded ?? 'The run ends without a leader.',
+          why: `${describeQuorum(run, group)}, but they have not agreed on a leader.`,
+          isTrouble: true,
+        }
+      : {
+          what: stranded ?? 'No quorum, so no leader.',
+          why: `${describeQuorum(run, group)}. ZooKeeper stops rather than risk two different histories.`,
+          isTrouble: true,
+        };
+  }
+  if (frame.servers.length === 1) return { what: `${nameOf(leader)} is serving.`, why: '', isTrouble: false };
+  const reach = reachOf(run, frame, leader).filter((voter) => voter.leader === leader.id);
+  const down = frame.servers.filter(({ state }) => state === 'down');
+  const absent = frame.servers.filter((member) => member.state !== 'down' && member.leader !== leader.id);
+  const clauses = [
+    `${nameOf(leader)} leads`,
+    ...(down.length > 0 ? [`${listMembers(down)} ${byCount(down, 'is', 'are')} down`] : []),
+    ...(absent.length > 0 ? [`${listMembers(absent)} ${byCount(absent, 'does', 'do')} not follow it`] : []),
+  ];
+  return {
+    what: `${clauses.join(', and ')}.`,
+    why: `${describeQuorum(run, reach)}, so the ensemble accepts writes.`,
+    isTrouble: false,
+  };
+}

@@ -1,0 +1,137 @@
+/** Follows one transaction through the atomic broadcast: proposed, logged, acknowledged and committed. */
+import { hex, type Zxid } from '#06-network-protocol/ids.js';
+import { epochOf } from '#29-zab/epochs.js';
+import { PacketType } from '#29-zab/quorum-packets.js';
+import type { QuorumEntry } from '#simulator/cluster/ensemble/quorum-transcript.js';
+import { listNames } from '#simulator/player/captions/phrases.js';
+import type { EnsembleFrame, EnsembleRun, MemberFrame } from '#simulator/player/ensemble-run.js';
+import {
+  cellOf,
+  describeQuorum,
+  epochAt,
+  holdersOf,
+  isQuorum,
+  listMembers,
+  listWrites,
+  memberAt,
+  nameOf,
+  votersAt,
+} from '#simulator/player/story/ensemble/members.js';
+import { quorumArrows, quorumPackets } from '#simulator/player/story/ensemble/packets.js';
+import { firstFrame, isCut, type Located, type Moment } from '#simulator/player/story/moment.js';
+
+interface Broadcast {
+  readonly run: EnsembleRun;
+  readonly zxid: Zxid;
+  readonly label: string;
+  readonly leader: MemberFrame;
+  /** The packets of these types in the leader's term. A new leader's are part of its synchronization. */
+  packets(...types: number[]): Located<QuorumEntry>[];
+  /** The first frame of that term at which the condition holds. */
+  when(condition: (frame: EnsembleFrame) => boolean): number | null;
+}
+
+/** The kinds are `proposal`, `first-copy`, `ack`, `commit` and `late-copy`. A single server has none of them. */
+export function replication(run: EnsembleRun, zxid: Zxid): Moment[] {
+  const start = firstFrame(run, ({ logs }) => logs.rows.some((row) => row.zxid === zxid));
+  if (start === null || run.frameAt(start).servers.length === 1) return [];
+  const leads = (frame: EnsembleFrame, member: MemberFrame): boolean =>
+    member.leader === member.id && BigInt(epochAt(frame, member)) === epochOf(zxid);
+  const leader = run.frameAt(start).servers.find((member) => leads(run.frameAt(start), member));
+  if (leader === undefined) return [];
+  const end =
+    firstFrame(run, (frame) => !frame.servers.some((member) => leads(frame, member)), start) ?? run.frames.length;
+  const broadcast: Broadcast = {
+    ...{ run, zxid, leader, label: listWrites(run, [zxid]) },
+    packets: (...types) => quorumPackets(run, ...types).filter(({ frame }) => frame >= start && frame < end),
+    when: (condition) => firstFrame(run, (frame, index) => index < end && condition(frame), start),
+  };
+  return [...proposal(broadcast), ...copies(broadcast), ...commit(broadcast)];
+}
+
+/** The packets of one broadcast, without the copy that a follower gets when it synchronizes later. */
+function sentAtOnce({ zxid, packets }: Broadcast, ...types: number[]): Located<QuorumEntry>[] {
+  const all = packets(...types).filter(({ entry }) => entry.zxid === zxid);
+  return all.filter(({ entry }) => entry.atMs - (all[0]?.entry.atMs ?? 0) < 5);
+}
+
+function proposal(broadcast: Broadcast): Moment[] {
+  const { run, zxid, label, leader } = broadcast;
+  const sent = sentAtOnce(broadcast, PacketType.proposal);
+  const last = sent.at(-1);
+  if (last === undefined) return [];
+  const frame = run.frameAt(last.frame);
+  // A packet that a later fault destroys is still on its way.
+  const arrows = quorumArrows(run, sent).map((arrow) => ({
+    ...arrow,
+    isLost: isCut(frame, arrow.from, arrow.to) || memberAt(frame, arrow.to)?.state === 'down',
+  }));
+  const why = arrows.every(({ isLost }) => isLost)
+    ? 'The proposal reaches no follower, so it cannot get a quorum.'
+    : `The write gets the next transaction ID (zxid 0x${hex(zxid)}), which fixes its place in every server's log.`;
+  const what = `${nameOf(leader)} proposes ${label} to ${listNames(sent.map(({ entry }) => entry.to).sort())}.`;
+  return [
+    { kind: 'proposal', frame: last.frame, focus: [nameOf(leader)], entryIndex: last.entryIndex, what, why, arrows },
+  ];
+}
+
+/** One moment for each voter that makes the write durable. A follower's is told with its ACK. */
+function copies(broadcast: Broadcast): Moment[] {
+  const { run, zxid, label, leader, packets, when } = broadcast;
+  const commitFrame = commitFrameOf(broadcast) ?? Number.POSITIVE_INFINITY;
+  return votersAt(run, run.frameAt(0)).flatMap((voter): Moment[] => {
+    const name = nameOf(voter);
+    const durable = when((frame) => holdersOf(run, frame, zxid).some(({ id }) => id === voter.id));
+    const acks = packets(PacketType.ack)
+      .filter(({ entry }) => entry.from === name && entry.zxid >= zxid)
+      .slice(0, 1);
+    const frame = voter.id === leader.id ? durable : acks[0]?.frame;
+    if (durable === null || frame === undefined || frame === null || frame < durable) return [];
+    const holders = holdersOf(run, run.frameAt(frame), zxid);
+    const moment = { frame, focus: [name], arrows: quorumArrows(run, acks), entryIndex: acks[0]?.entryIndex ?? -1 };
+    const what = `${name} has ${label} on disk${acks.length > 0 ? ', and acknowledges it' : ''}.`;
+    if (frame >= commitFrame)
+      return frame === commitFrame
+        ? []
+        : [{ ...moment, kind: 'late-copy', what, why: 'The commit did not wait for this server.' }];
+    if (!isQuorum(run, holders))
+      return [
+        {
+          ...moment,
+          kind: 'first-copy',
+          what,
+          why: `${describeQuorum(run, holders)}, so the write could still be lost.`,
+        },
+      ];
+    const why =
+      acks.length > 0
+        ? 'A follower acknowledges only after its fsync, so its copy survives a power loss.'
+        : "The leader's own copy counts like any other.";
+    return [{ ...moment, kind: 'ack', what, why }];
+  });
+}
+
+const commitFrameOf = ({ zxid, leader, when }: Broadcast): number | null =>
+  when((frame) => cellOf(frame, leader, zxid)?.isCommitted === true);
+
+function commit(broadcast: Broadcast): Moment[] {
+  const { run, zxid, label, leader } = broadcast;
+  const committed = commitFrameOf(broadcast);
+  if (committed === null) return [];
+  const { atMs } = run.frameAt(committed);
+  const sent = sentAtOnce(broadcast, PacketType.commit, PacketType.inform).filter(({ entry }) => entry.atMs - atMs < 5);
+  const frame = Math.max(committed, ...sent.map((packet) => packet.frame));
+  const holders = holdersOf(run, run.frameAt(committed), zxid);
+  const copies = `${listMembers(holders) || 'No server'} ${holders.length > 1 ? 'have' : 'has'} it on disk`;
+  return [
+    {
+      kind: 'commit',
+      frame,
+      focus: [nameOf(leader)],
+      entryIndex: sent[0]?.entryIndex ?? -1,
+      what: `${nameOf(leader)} commits ${label}.`,
+      why: `${copies}, ${isQuorum(run, holders) ? 'and' : 'but'} ${describeQuorum(run, holders)}.`,
+      arrows: quorumArrows(run, sent),
+    },
+  ];
+}

@@ -1,0 +1,87 @@
+/** Draws an ensemble: each server with its role and the end of its log, and each client with its last result. */
+import type { Zxid } from '#06-network-protocol/ids.js';
+import type { EnsembleFrame, EnsembleRun, MemberFrame } from '#simulator/player/ensemble-run.js';
+import { abbreviateProtectedNames } from '#simulator/player/short-names.js';
+import { clientCard, znodeRows } from '#simulator/player/story/clients.js';
+import { cellOf, epochAt, isLeader, nameOf, voterCount } from '#simulator/player/story/ensemble/members.js';
+import { entriesOf, isCut } from '#simulator/player/story/moment.js';
+import type { Card, Link, Row, Scene } from '#simulator/player/story/story.js';
+import type { LogCell } from '#simulator/player/views/log-view.js';
+
+const MAX_LOG_ROWS = 4;
+
+/** A single server has nothing to replicate, so it shows its znodes instead of its log. */
+export function ensembleScene(run: EnsembleRun, index: number): Scene {
+  const frame = run.frameAt(index);
+  const servers = frame.servers.map((member): Card => {
+    const card = {
+      name: nameOf(member),
+      label: nameOf(member),
+      kind: 'server',
+      ...roleOf(run, frame, member),
+    } as const;
+    if (frame.servers.length > 1) return { ...card, heading: 'log', rows: logRows(run, frame, member) };
+    return { ...card, heading: 'znodes', rows: member.view === null ? [] : znodeRows(member.view) };
+  });
+  const clients = Object.keys(run.scenario.clients).map((name) => clientCard(run, name, index));
+  return { cards: [...servers, ...clients], links: linksAt(run, index) };
+}
+
+function roleOf(run: EnsembleRun, frame: EnsembleFrame, member: MemberFrame): Pick<Card, 'state' | 'status'> {
+  if (member.state === 'down') return { state: 'down', status: 'down' };
+  if (frame.paused.includes(nameOf(member))) return { state: 'paused', status: 'paused' };
+  if (member.leader === null) return { state: 'waiting', status: 'has no leader' };
+  if (!member.isServing)
+    return { state: 'waiting', status: isLeader(member) ? 'elected' : `joins zoo${member.leader}` };
+  if (frame.servers.length === 1) return { state: 'normal', status: 'ZooKeeper' };
+  if (isLeader(member)) return { state: 'leader', status: `leader, epoch ${epochAt(frame, member)}` };
+  return { state: 'normal', status: `${member.id > voterCount(run) ? 'observes' : 'follows'} zoo${member.leader}` };
+}
+
+/** The last transaction of the setup and those after it, except the ones that open and close sessions. */
+function logRows(run: EnsembleRun, frame: EnsembleFrame, member: MemberFrame): Row[] {
+  const first = run.frameAt(-1).logs.rows.at(-1)?.zxid ?? 0n;
+  const isShown = (zxid: Zxid): boolean => zxid >= first && !run.labelOf(zxid).endsWith('Session');
+  const wasDurable = (zxid: Zxid): boolean =>
+    run.frames.some((any) => cellOf(any, member, zxid)?.storage === 'durable');
+  return frame.logs.rows
+    .flatMap(({ zxid }) => {
+      const cell = isShown(zxid) ? cellOf(frame, member, zxid) : null;
+      const text = abbreviateProtectedNames(run.labelOf(zxid));
+      return cell === null ? [] : [{ key: String(zxid), text, ...describeCell(cell, wasDurable(zxid)) }];
+    })
+    .slice(-MAX_LOG_ROWS);
+}
+
+function describeCell({ storage, isCommitted }: LogCell, wasDurable: boolean): Pick<Row, 'note' | 'tone'> {
+  if (storage === 'discarded') return { note: wasDurable ? 'discarded' : 'lost', tone: 'removed' };
+  if (storage === 'pending') return { note: 'in memory', tone: 'pending' };
+  return isCommitted ? { note: 'committed', tone: 'good' } : { note: 'on disk', tone: 'plain' };
+}
+
+/** The links between the servers, and from each client to the server that it last used. */
+export function linksAt(run: EnsembleRun, index: number): Link[] {
+  const frame = run.frameAt(index);
+  const link = (from: string, to: string, isConnected: boolean): Link => ({
+    from,
+    to,
+    state: isCut(frame, from, to) ? 'cut' : isConnected ? 'connected' : 'idle',
+  });
+  const connects = entriesOf(run, 'packet').filter(
+    ({ entry, frame }) => frame <= index && entry.packet.kind === 'connectResponse',
+  );
+  return [
+    ...frame.servers.flatMap((a, position) =>
+      frame.servers
+        .slice(position + 1)
+        .map((b) => link(nameOf(a), nameOf(b), a.state !== 'down' && b.state !== 'down')),
+    ),
+    ...Object.entries(run.scenario.clients).map(([name, id]) => {
+      const server = connects.findLast(({ entry }) => entry.to === name)?.entry.from ?? nameOf({ id });
+      const isConnected = frame.servers.some(
+        (member) => nameOf(member) === server && member.view?.clients.includes(name),
+      );
+      return link(name, server, isConnected);
+    }),
+  ];
+}

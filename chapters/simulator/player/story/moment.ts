@@ -1,0 +1,93 @@
+/**
+ * The moments that a story is made of. Each is found in a finished run, so it is told only if it happened, whatever the
+ * seed, the faults and the code under test.
+ *
+ * A caption's `what` states only what the run shows at that frame. Its `why` is either derived from the run too, or a
+ * rule that holds in every run.
+ */
+import type { BaseFrame } from '#simulator/player/stepped-run.js';
+import type { Arrow, Caption } from '#simulator/player/story/story.js';
+
+export interface Moment extends Caption {
+  /** Lets a story select moments: `commit`, `crash`. */
+  readonly kind: string;
+  /** The first frame at which all of `what` has happened. */
+  readonly frame: number;
+  readonly focus: readonly string[];
+  readonly arrows?: readonly Arrow[];
+  /** The entry whose code explains it. */
+  readonly entryIndex?: number;
+}
+
+/** The part of a run that every finder of moments needs. */
+export interface Recorded<Entry, Frame extends BaseFrame = BaseFrame> {
+  readonly entries: readonly Entry[];
+  readonly frames: readonly Frame[];
+  /** @param index -1 for the state before the script's first action */
+  frameAt(index: number): Frame;
+}
+
+/** An entry, with its place in the run. */
+export interface Located<Entry> {
+  readonly entry: Entry;
+  readonly entryIndex: number;
+  /** The first frame that includes it. */
+  readonly frame: number;
+}
+
+interface Message {
+  readonly from: string;
+  readonly to: string;
+  readonly arrivedMs: number | null;
+}
+
+export const only = (moments: readonly Moment[], ...kinds: string[]): Moment[] =>
+  moments.filter(({ kind }) => kinds.includes(kind));
+
+export const except = (moments: readonly Moment[], ...kinds: string[]): Moment[] =>
+  moments.filter(({ kind }) => !kinds.includes(kind));
+
+/** Tells consecutive moments in one step, which has the `why` of the last. */
+export function condense(moments: readonly Moment[]): Moment[] {
+  const last = moments.at(-1);
+  const what = moments.map((moment) => moment.what).join(' ');
+  return last ? [{ ...last, what, arrows: moments.flatMap(({ arrows = [] }) => arrows) }] : [];
+}
+
+/** The entries of these kinds, in order. */
+export function entriesOf<Entry extends { readonly kind: string }, Kind extends Entry['kind']>(
+  { entries, frames }: Recorded<Entry>,
+  ...kinds: Kind[]
+): Located<Entry & { readonly kind: Kind }>[] {
+  let frame = 0;
+  return entries.flatMap((entry, entryIndex) => {
+    while ((frames[frame]?.entryCount ?? Number.POSITIVE_INFINITY) <= entryIndex) frame++;
+    const isIncluded = frame < frames.length && kinds.includes(entry.kind as Kind);
+    return isIncluded ? [{ entry: entry as Entry & { readonly kind: Kind }, entryIndex, frame }] : [];
+  });
+}
+
+/** @returns the first frame from `start` on at which the condition holds; null if there is none */
+export function firstFrame<Frame extends BaseFrame>(
+  { frames }: Recorded<unknown, Frame>,
+  condition: (frame: Frame, index: number) => boolean,
+  start = 0,
+): number | null {
+  const index = frames.findIndex((frame, index) => index >= start && condition(frame, index));
+  return index === -1 ? null : index;
+}
+
+/** Whether a partition blocks the link in either direction. */
+export const isCut = ({ blockedLinks }: BaseFrame, a: string, b: string): boolean =>
+  blockedLinks.some(([from, to]) => (from === a && to === b) || (from === b && to === a));
+
+/** A message counts as lost if it never arrives, or if a partition holds it back. */
+export function arrowOf(
+  run: Recorded<unknown>,
+  { entry: { from, to, arrivedMs }, frame }: Located<Message>,
+  label: string,
+  tone: Arrow['tone'],
+): Arrow {
+  const isBlocked = run.frameAt(frame).blockedLinks.some((link) => link[0] === from && link[1] === to);
+  return { from, to, label, tone, isLost: arrivedMs === null || isBlocked };
+}

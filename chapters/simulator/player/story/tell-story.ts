@@ -1,0 +1,84 @@
+/** Assembles the story of a finished run from its moments. */
+import type { Moment } from '#simulator/player/story/moment.js';
+import type { Arrow, Caption, Scene, Story, StoryStep } from '#simulator/player/story/story.js';
+
+/** What one scenario wants to show. */
+export interface StoryPlan<Run> {
+  readonly question: string;
+  /** Describes the first picture. */
+  readonly opening: string | ((run: Run) => string);
+  /** The frame of the first picture, if the run begins with a setup that is not worth telling. */
+  readonly start?: (run: Run) => number;
+  /** Selects the steps. The script's own narration is always told. */
+  readonly moments?: (run: Run) => readonly Moment[];
+  /** Answers the question from a run whose script has finished. Default: the final state. */
+  readonly ending?: (run: Run) => Caption;
+  /** Replaces the narrator's picture. */
+  readonly scene?: (run: Run, frame: number) => Scene;
+}
+
+/** What all stories about one kind of run have in common. */
+export interface Narrator<Run> {
+  /** @param frame -1 for the state before the script's first action */
+  scene(run: Run, frame: number): Scene;
+  /** What the script reported. */
+  narration(run: Run): readonly Moment[];
+  /** Faults and their consequences, which are told from the point where the run leaves its script. */
+  upsets(run: Run): readonly Moment[];
+  finalState(run: Run): FinalState;
+}
+
+export interface FinalState extends Caption {
+  /** Whether it matters more than the scenario's question, as the lack of a quorum does. */
+  readonly isTrouble: boolean;
+}
+
+interface FinishedRun {
+  readonly frames: readonly unknown[];
+  readonly actionFrames: readonly number[];
+  readonly script: 'finished' | 'continued' | 'failed' | 'waiting';
+  readonly outcome: string | null;
+}
+
+export function tellStory<Run extends FinishedRun>(run: Run, plan: StoryPlan<Run>, narrator: Narrator<Run>): Story {
+  const sceneAt = (frame: number): Scene => (plan.scene ?? narrator.scene)(run, frame);
+  // A reader can act before the point at which the plan would start.
+  const start = Math.min(plan.start?.(run) ?? -1, ...run.actionFrames);
+  const opening = typeof plan.opening === 'string' ? plan.opening : plan.opening(run);
+  const question = { kind: 'question', what: plan.question, why: opening, frame: start, focus: [] };
+  const ending = { ...endingOf(run, plan, narrator), kind: 'ending', frame: run.frames.length - 1, focus: [] };
+  const moments: Moment[] = [question, ...momentsOf(run, plan, narrator).filter(({ frame }) => frame > start), ending];
+  return {
+    steps: moments.map(
+      ({ kind, what, why, frame, focus, arrows = [], entryIndex = -1 }): StoryStep => ({
+        ...{ kind, what, why, focus, entryIndex },
+        frame: Math.max(0, frame),
+        scene: sceneAt(frame),
+        arrows: lastInEachDirection(arrows),
+      }),
+    ),
+  };
+}
+
+function momentsOf<Run extends FinishedRun>(run: Run, plan: StoryPlan<Run>, narrator: Narrator<Run>): Moment[] {
+  const hasBrokenDown = run.script === 'failed' || run.script === 'waiting';
+  // Without a reader's action, only the code under test can have broken the script, at an unknown point.
+  const departure = run.actionFrames[0] ?? (hasBrokenDown ? -1 : Number.POSITIVE_INFINITY);
+  const upsets = narrator.upsets(run).filter(({ frame }) => frame > departure);
+  const all = [...(plan.moments?.(run) ?? []), ...upsets, ...narrator.narration(run)];
+  const keys = all.map(({ kind, frame, focus, entryIndex }) => `${kind} ${frame} ${focus} ${entryIndex}`);
+  return all.filter((_, index) => keys.indexOf(keys[index] ?? '') === index).sort((a, b) => a.frame - b.frame);
+}
+
+function endingOf<Run extends FinishedRun>(run: Run, plan: StoryPlan<Run>, narrator: Narrator<Run>): Caption {
+  const { isTrouble, ...state } = narrator.finalState(run);
+  if (run.script === 'finished' && run.actionFrames.length === 0) return plan.ending?.(run) ?? state;
+  if (isTrouble || run.script === 'continued') return state;
+  if (run.script === 'failed') return { what: `The program stops with an error: ${run.outcome}.`, why: state.what };
+  if (run.script === 'waiting') return { what: 'The program is still waiting when the run ends.', why: state.what };
+  // The plan's lesson may not apply to the run that the reader has made.
+  return plan.ending ? { what: plan.ending(run).what, why: state.what } : state;
+}
+
+const lastInEachDirection = (arrows: readonly Arrow[]): Arrow[] =>
+  arrows.filter(({ from, to }, index) => !arrows.slice(index + 1).some((next) => next.from === from && next.to === to));
