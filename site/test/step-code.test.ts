@@ -22,7 +22,7 @@ const inputs = {
     { afterFrame: 15, action: { kind: 'kill', server: 3 } },
   ],
 } as const;
-const PAGE = `/playground/${writeRunLink('', { scenario: 'three-servers', inputs, step: 0, view: null })}`;
+const PAGE = `/playground/${writeRunLink('', { scenario: 'three-servers', inputs, mode: 'packets', step: 0, view: null })}`;
 
 // Computed before the browser starts: a simulated run forbids real timers, and Playwright sets one for every message.
 const run = await EnsembleRun.of(threeServers, inputs);

@@ -10,6 +10,7 @@ const action = fc.oneof(
 );
 const link = fc.record({
   scenario: fc.string(),
+  mode: fc.constantFrom('story', 'packets'),
   step: fc.nat(),
   view: fc.option(fc.string()),
   inputs: fc.record({
@@ -28,9 +29,24 @@ test('a link reproduces the run that it was written for, and replaces an earlier
 });
 
 test('a link keeps the other parameters of the page', () => {
-  const run = { scenario: 'a', step: 1, view: null, inputs: { seed: 2, choices: {}, actions: [] } };
-  expect(writeRunLink('?q=x', run)).toBe('?q=x&run=a&seed=2&step=1');
+  const run = {
+    scenario: 'a',
+    mode: 'story',
+    step: 1,
+    view: null,
+    inputs: { seed: 2, choices: {}, actions: [] },
+  } as const;
+  expect(writeRunLink('?q=x', run)).toBe('?q=x&run=a&seed=2&story=1');
   expect(readRunLink('?q=x')).toBeNull();
+});
+
+test.each([
+  ['&story=3', 'story', 3],
+  ['', 'story', 0],
+  ['&step=40', 'packets', 40],
+  ['&view=logs', 'packets', 0],
+])('a link that ends in "%s" opens the %s at %i', (query, mode, step) => {
+  expect(readRunLink(`?run=three-servers&seed=7${query}`)).toMatchObject({ mode, step });
 });
 
 test('a truncated link is read or rejected with a RunLinkError', () => {
@@ -49,6 +65,7 @@ test('a truncated link is read or rejected with a RunLinkError', () => {
 test.each([
   ['seed', 'seed=-1'],
   ['step', 'seed=1&step=1.5'],
+  ['story', 'seed=1&story=last'],
   ['choices', 'seed=1&choices=[]'],
   ['actions', 'seed=1&actions=[[0,{"kind":"wait"}]]'],
   ['actions', 'seed=1&actions=[[0,{"kind":"wait","durationMs":1e9}]]'],

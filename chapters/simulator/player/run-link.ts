@@ -1,12 +1,15 @@
 /**
  * Stores a run in a URL's query, so that it can be shared. A run is determined by its inputs, so they are all that the
- * link needs: `?run=three-servers&seed=7&step=40&actions=[[0,{"kind":"kill","server":3}]]`.
+ * link needs: `?run=three-servers&seed=7&story=2&actions=[[0,{"kind":"kill","server":3}]]`. With `step` in place of
+ * `story`, it opens the packets at that frame.
  */
 import type { RunOptions, ScheduledAction } from '#simulator/player/stepped-run.js';
 
 export interface RunLink {
   readonly scenario: string;
   readonly inputs: Required<RunOptions<unknown>>;
+  readonly mode: 'story' | 'packets';
+  /** The index of the story's step, or of the frame whose packets are shown. */
   readonly step: number;
   /** The tab that is open; null for the default. */
   readonly view: string | null;
@@ -17,7 +20,7 @@ export class RunLinkError extends Error {
   override readonly name = 'RunLinkError';
 }
 
-const PARAMETERS = ['run', 'seed', 'step', 'view', 'choices', 'actions'] as const;
+const PARAMETERS = ['run', 'seed', 'story', 'step', 'view', 'choices', 'actions'] as const;
 const MAX_ACTIONS = 200;
 const MAX_TEXT_LENGTH = 1000;
 /** Bounds every duration, so that a link cannot keep the reader's browser busy for long. */
@@ -34,12 +37,12 @@ const ACTION_FIELDS: Readonly<Record<string, Readonly<Record<string, 'string' | 
 };
 
 /** @returns `query` with the link's parameters in place of any earlier link's */
-export function writeRunLink(query: string, { scenario, inputs, step, view }: RunLink): string {
+export function writeRunLink(query: string, { scenario, inputs, mode, step, view }: RunLink): string {
   const parameters = new URLSearchParams(query);
   for (const name of PARAMETERS) parameters.delete(name);
   parameters.set('run', scenario);
   parameters.set('seed', String(inputs.seed));
-  parameters.set('step', String(step));
+  parameters.set(mode === 'story' ? 'story' : 'step', String(step));
   if (view !== null) parameters.set('view', view);
   if (Object.keys(inputs.choices).length > 0) parameters.set('choices', JSON.stringify(inputs.choices));
   const actions = inputs.actions.map(({ afterFrame, action }) => [afterFrame, action]);
@@ -66,10 +69,13 @@ export function readRunLink(query: string): RunLink | null {
   const actions = read('actions', '[]', isActionList).map(
     ([afterFrame, action]): ScheduledAction<unknown> => ({ afterFrame, action }),
   );
+  // Only the packets have tabs.
+  const mode = !parameters.has('story') && (parameters.has('step') || parameters.has('view')) ? 'packets' : 'story';
   return {
     scenario,
     inputs: { seed: read('seed', '', isCount), choices: read('choices', '{}', isChoices), actions },
-    step: read('step', '0', isCount),
+    mode,
+    step: read(mode === 'story' ? 'story' : 'step', '0', isCount),
     view: parameters.get('view'),
   };
 }

@@ -14,7 +14,7 @@ interface Props {
   readonly onPlay: () => void;
   readonly onSpeed: (speed: number) => void;
   /** More inputs. */
-  readonly children: ReactNode;
+  readonly children?: ReactNode;
 }
 
 const SPEEDS = [0.5, 1, 2, 4, 16];

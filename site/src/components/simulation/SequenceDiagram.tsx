@@ -15,6 +15,8 @@ interface Props extends Pick<LayoutOptions, 'atMs' | 'isEnd' | 'pauseMs' | 'merg
   readonly firstNewIndex: number;
   readonly selected: number;
   readonly onSelect: (index: number) => void;
+  /** Default: the latest entry. */
+  readonly scrollsTo?: 'selection';
 }
 
 /**
@@ -22,7 +24,7 @@ interface Props extends Pick<LayoutOptions, 'atMs' | 'isEnd' | 'pauseMs' | 'merg
  * size.
  */
 export default function SequenceDiagram(props: Props): ReactNode {
-  const { title, lanes, entries, firstNewIndex, selected, onSelect, ...options } = props;
+  const { title, lanes, entries, firstNewIndex, selected, onSelect, scrollsTo, ...options } = props;
   const [widthPx, widthRef] = useWidth(640);
   const scroller = useRef<HTMLDivElement>(null);
   const diagram = layOutDiagram(entries, { ...options, lanes: lanes.map(({ name }) => name), widthPx });
@@ -30,9 +32,13 @@ export default function SequenceDiagram(props: Props): ReactNode {
   const label = `Sequence diagram, scrollable: ${title}`;
   const hasStatus = lanes.some(({ status }) => status !== undefined);
 
+  const selectedY =
+    diagram.arrows.find(({ index }) => index === selected)?.fromY ??
+    diagram.notes.find(({ index }) => index === selected)?.y;
+  const targetY = scrollsTo === 'selection' ? (selectedY ?? 0) : heightPx;
   useEffect(() => {
-    scroller.current?.scrollTo({ top: heightPx });
-  }, [heightPx]);
+    scroller.current?.scrollTo({ top: targetY - scroller.current.clientHeight / 2 });
+  }, [targetY]);
 
   return (
     <div className={styles.diagram} ref={widthRef}>

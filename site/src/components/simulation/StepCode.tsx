@@ -17,6 +17,7 @@ interface Props {
   readonly entries: readonly unknown[];
   /** The selected entry, or -1. */
   readonly index: number;
+  readonly startsOpen?: boolean;
 }
 
 const RELATIONS: Readonly<Record<StepHandler['relation'], string>> = {
@@ -33,7 +34,7 @@ const REASONS: Readonly<Record<NoHandlerReason, string>> = {
   unknown: 'No function is listed for this step.',
 };
 
-export default function StepCode({ world, scenario, choices, entries, index }: Props): ReactNode {
+export default function StepCode({ world, scenario, choices, entries, index, startsOpen }: Props): ReactNode {
   const { functions = [], reason = null } = stepHandlers({ kind: world, scenario, choices, entries }, index) ?? {};
   const [isOpen, setOpen] = useState(false);
   const [data, setData] = useState<StepCodeData | 'loading' | 'failed'>('loading');
@@ -47,7 +48,12 @@ export default function StepCode({ world, scenario, choices, entries, index }: P
   };
   const [first] = functions;
   return (
-    <details className={styles.stepCode} data-step-code onToggle={(event) => onToggle(event.currentTarget.open)}>
+    <details
+      className={styles.stepCode}
+      open={startsOpen}
+      data-step-code
+      onToggle={(event) => onToggle(event.currentTarget.open)}
+    >
       <summary>
         <span className={styles.headline}>
           {first !== undefined && <Names handler={first} isLost={reason === 'undelivered'} />}

@@ -1,17 +1,14 @@
 import { linkedScenario } from '@chapters/simulator/player/run-link.js';
 import BrowserOnly from '@docusaurus/BrowserOnly';
+import clsx from 'clsx';
 import { lazy, type ReactNode, Suspense, useEffect, useRef, useState } from 'react';
-import type { PanelProps } from './stepped-run';
+import type { PanelProps } from './Panel';
+import Placeholder from './Placeholder';
 import styles from './styles.module.css';
 
-const panels = {
-  server: lazy(() => import('./StandalonePanel')),
-  election: lazy(() => import('./ElectionPanel')),
-  ensemble: lazy(() => import('./EnsemblePanel')),
-  parties: lazy(() => import('./ProtocolPanel')),
-};
+const Panel = lazy(() => import('./Panel'));
 
-interface Props extends PanelProps {
+interface Props extends Omit<PanelProps, 'world'> {
   /** Shows a leader election. */
   readonly election?: boolean;
   /** Shows an ensemble with its clients. */
@@ -20,27 +17,20 @@ interface Props extends PanelProps {
   readonly parties?: boolean;
 }
 
-/**
- * Runs the book's servers in the reader's browser. The simulator loads when the panel nears the viewport, and starts
- * playing when it is visible.
- */
+/** Runs the book's servers in the reader's browser. The simulator loads when the panel nears the viewport. */
 export default function Simulation({ election, ensemble, parties, ...props }: Props): ReactNode {
-  const Panel = panels[election ? 'election' : ensemble ? 'ensemble' : parties ? 'parties' : 'server'];
+  const world = election ? 'election' : ensemble ? 'ensemble' : parties ? 'parties' : 'server';
   return (
-    <div className={styles.simulation}>
-      <BrowserOnly fallback={<NoScriptFallback />}>
+    <div className={clsx(styles.simulation, styles.storyPanel)}>
+      <BrowserOnly fallback={<Placeholder text="This simulation runs in your browser and requires JavaScript." />}>
         {() => (
           <LoadWhenNearViewport scenario={props.scenario}>
-            <Panel {...props} />
+            <Panel key={`${props.scenario} ${props.seed}`} world={world} {...props} />
           </LoadWhenNearViewport>
         )}
       </BrowserOnly>
     </div>
   );
-}
-
-function NoScriptFallback(): ReactNode {
-  return <p className={styles.loading}>This simulation runs in your browser and requires JavaScript.</p>;
 }
 
 /** A link to one of the scenario's runs loads the panel at once, and opens any question that hides it. */
@@ -72,9 +62,7 @@ function LoadWhenNearViewport({
   }, []);
   return (
     <div ref={container} className={styles.place}>
-      {isNear && (
-        <Suspense fallback={<p className={styles.loading}>The simulator is starting …</p>}>{children}</Suspense>
-      )}
+      {isNear && <Suspense fallback={<Placeholder />}>{children}</Suspense>}
     </div>
   );
 }

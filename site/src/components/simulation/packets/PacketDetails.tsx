@@ -1,19 +1,20 @@
 import type { ReactNode } from 'react';
-import type { RunView } from './requests';
-import styles from './styles.module.css';
+import type { RunView } from '../requests';
+import styles from '../styles.module.css';
 
 type Entry = RunView<'server'>['entries'][number];
 
 interface Props {
   readonly entry: Entry | undefined;
-  readonly isInFlight: boolean;
-  readonly onDrop: (() => void) | null;
+  readonly atMs: number;
+  readonly onDrop: () => void;
 }
 
 /** Shows a packet's decoded fields. */
-export default function PacketDetails({ entry, isInFlight, onDrop }: Props): ReactNode {
+export default function PacketDetails({ entry, atMs, onDrop }: Props): ReactNode {
+  const isInFlight = entry?.kind === 'packet' && (entry.arrivedMs === null || entry.arrivedMs > atMs);
   return (
-    <details className={styles.interfere}>
+    <details className={styles.section}>
       <summary>Inspect or drop this packet</summary>
       {entry?.kind === 'packet' ? (
         <p className={styles.what}>
@@ -37,7 +38,7 @@ export default function PacketDetails({ entry, isInFlight, onDrop }: Props): Rea
           <Field name="on the wire" value={`${entry.packet.sizeBytes} bytes`} />
         </dl>
       )}
-      {onDrop !== null && (
+      {entry?.kind === 'packet' && (
         <button type="button" className={styles.button} onClick={onDrop}>
           Drop this message
         </button>

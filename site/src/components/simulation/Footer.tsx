@@ -1,0 +1,64 @@
+/** What applies to a whole run: its seed and choices, its link, and the outcomes of other seeds. */
+import { type ReactNode, useState } from 'react';
+import { Choice, SeedInput } from './Controls';
+import Outcomes from './Outcomes';
+import styles from './styles.module.css';
+import type { Inputs, Run } from './use-run';
+
+interface Props {
+  readonly scenario: string;
+  readonly run: Run;
+  readonly inputs: Inputs;
+  /** The link to the current step. */
+  readonly url: string;
+  readonly hasTally: boolean;
+  /** Starts again without the reader's actions. */
+  readonly onRestart: (changes: Partial<Inputs>) => void;
+}
+
+export default function Footer({ scenario, run, inputs, url, hasTally, onRestart }: Props): ReactNode {
+  const { seed, choices, actions } = inputs;
+  return (
+    <footer className={styles.options}>
+      <div className={styles.inputs}>
+        <b>What if…</b>
+        {Object.entries(run.choices).map(([name, values]) => (
+          <Choice
+            key={name}
+            {...{ name, values }}
+            chosen={choices[name]}
+            onChoose={(value) => onRestart({ choices: { ...choices, [name]: value } })}
+          />
+        ))}
+        <SeedInput seed={seed} onSeed={(value) => onRestart({ seed: value })} />
+      </div>
+      <div className={styles.outcomes}>
+        {actions.length > 0 && (
+          <button type="button" className={styles.button} onClick={() => onRestart({})}>
+            Undo everything
+          </button>
+        )}
+        <CopyLink url={url} />
+        {hasTally && <Outcomes key={JSON.stringify(choices)} world={run.world} {...{ scenario, choices }} />}
+      </div>
+    </footer>
+  );
+}
+
+function CopyLink({ url }: { readonly url: string }): ReactNode {
+  const [result, setResult] = useState({ url: '', text: '' });
+  const copy = async (): Promise<void> => {
+    history.replaceState(history.state, '', url);
+    // Browsers offer the clipboard only on HTTPS and localhost.
+    const isCopied = await navigator.clipboard?.writeText(url).then(
+      () => true,
+      () => false,
+    );
+    setResult({ url, text: isCopied ? 'Link copied' : 'The link is in the address bar' });
+  };
+  return (
+    <button type="button" className={styles.button} onClick={() => void copy()}>
+      {result.url === url ? result.text : 'Copy a link to this step'}
+    </button>
+  );
+}
