@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type BrowserContext, chromium, type Page } from 'playwright-core';
+import { type BrowserContext, chromium, type Locator, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { assertInstalled, chromiumBinary, peers, peersAreRequired } from '../../chapters/testing/peers/peers.node.js';
 import { TEST_BASE_URL, testBuildDirectory } from '../../scripts/site-test-build.node.js';
@@ -19,7 +19,7 @@ const HANG_TIMEOUT_MS = 240_000;
 export interface OpenOptions {
   readonly viewport?: { readonly width: number; readonly height: number };
   readonly dark?: boolean;
-  /** Lets simulations autoplay. Default: emulate `prefers-reduced-motion`. */
+  /** Allows animations. Default: emulate `prefers-reduced-motion`. */
   readonly allowMotion?: boolean;
 }
 
@@ -135,6 +135,18 @@ export async function pageReady(page: Page): Promise<void> {
 export async function revealPredictions(page: Page): Promise<void> {
   const closed = page.locator('[data-predict] > details:not([open]) > summary');
   while ((await closed.count()) > 0) await closed.first().click();
+}
+
+/** Returns a scenario's panel. It loads when it nears the viewport, and may be in the explanation of a prediction. */
+export async function findSimulation(page: Page, scenario: string): Promise<Locator> {
+  await revealPredictions(page);
+  const panel = page.locator(`[data-scenario="${scenario}"]`);
+  for (const place of await page.locator('[class*="simulation_"]').all()) {
+    await place.scrollIntoViewIfNeeded();
+    await place.locator('[data-scenario]').waitFor();
+    if ((await panel.count()) > 0) return panel;
+  }
+  throw new Error(`${page.url()} has no simulation of ${scenario}`);
 }
 
 /**

@@ -35,7 +35,7 @@ describeSite('a lab in the browser', (site) => {
 
       await button(page, 'Simulate: three servers').click();
       const panel = page.locator('[data-scenario="three-servers"]');
-      const formerLeader = panel.locator('fieldset', { hasText: 'server 3' });
+      const formerLeader = panel.locator('fieldset', { hasText: 'zoo3' });
       const finish = async (transcriptLine: string): Promise<void> => {
         await expect.poll(() => panel.locator('[data-transcript]').textContent()).toContain(transcriptLine);
         await button(panel, 'Go to end').click();
@@ -45,7 +45,11 @@ describeSite('a lab in the browser', (site) => {
           .locator('[data-zxid^="2"]', { hasText: 'setData' })
           .locator('[data-mark]')
           .evaluateAll((cells) => cells.map((cell) => cell.getAttribute('data-mark')));
-      await button(formerLeader, 'Kill').click();
+      await button(formerLeader, 'Kill process').click();
+      await button(formerLeader, 'Start').waitFor();
+      await panel.locator('[data-stage]').press('End');
+      await panel.locator('[data-card="zoo2"]', { hasText: 'leader' }).waitFor();
+      await button(panel, /^Packets$/).click();
       await finish('zoo2 leads, serving');
       await panel.getByLabel('Operation').fill('set /payout batch=8');
       await page.keyboard.press('Enter');

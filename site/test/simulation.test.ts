@@ -1,4 +1,4 @@
-/** Tests that the in-browser simulations match the runs in Node, and that their controls work. */
+/** Tests that the in-browser simulations match the runs in Node, and that the controls of their packets work. */
 import type { Locator, Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { leaderCrash } from '../../chapters/29-zab/scenarios/leader-crash.js';
@@ -7,24 +7,24 @@ import { electionScenarios } from '../../chapters/simulator/player/election-scen
 import { EnsembleRun } from '../../chapters/simulator/player/ensemble-run.js';
 import { ScenarioRun } from '../../chapters/simulator/player/scenario-run.js';
 import { scenarios } from '../../chapters/simulator/player/server-scenarios.js';
-import { describeSite, NARROW, revealPredictions } from './browser.js';
+import { describeSite, findSimulation, NARROW } from './browser.js';
 
-const threeWorkers = scenarios['three-workers'];
+const DATA_MODEL = '/chapters/01-data-model';
+const twoUpdates = scenarios['two-updates'];
 const fivePeers = electionScenarios['five-peers'];
-if (threeWorkers === undefined || fivePeers === undefined) throw new Error('a scenario is missing');
+if (twoUpdates === undefined || fivePeers === undefined) throw new Error('a scenario is missing');
 
 // Computed before the browser starts: a simulated run forbids real timers, and Playwright sets one for every message.
 const expected = {
-  server: await ScenarioRun.of(threeWorkers, { seed: 7 }),
+  server: await ScenarioRun.of(twoUpdates, { seed: 7 }),
   election: await ElectionRun.of(fivePeers, { seed: 15 }),
   ensemble: await EnsembleRun.of(leaderCrash, { seed: 7 }),
 };
 
 async function panelOn(page: Page, scenario: string): Promise<Locator> {
-  await revealPredictions(page);
-  await page.locator('[class*="simulation_"]').first().scrollIntoViewIfNeeded();
-  const panel = page.locator(`[data-scenario="${scenario}"]`);
-  await panel.waitFor();
+  const panel = await findSimulation(page, scenario);
+  await panel.getByRole('button', { name: 'Packets', exact: true }).click();
+  await panel.getByRole('slider', { name: 'Step' }).waitFor();
   return panel;
 }
 
@@ -42,8 +42,8 @@ async function rerun(panel: Locator, action: () => Promise<unknown>): Promise<vo
 describeSite('a standalone simulation in the browser', (site) => {
   test('produces the same run as in Node', async () => {
     const run = expected.server;
-    await site.visit('/', {}, async (page) => {
-      const panel = await panelOn(page, 'three-workers');
+    await site.visit(DATA_MODEL, {}, async (page) => {
+      const panel = await panelOn(page, 'two-updates');
       await panel.getByRole('button', { name: 'Go to end' }).click();
       expect(await panel.locator('[data-outcome]').textContent()).toBe(run.outcome);
       expect(await panel.locator('[data-transcript]').textContent()).toBe(run.text());
@@ -52,8 +52,8 @@ describeSite('a standalone simulation in the browser', (site) => {
   });
 
   test('plays, pauses, steps and can be scrubbed by keyboard', async () => {
-    await site.visit('/', {}, async (page) => {
-      const panel = await panelOn(page, 'three-workers');
+    await site.visit(DATA_MODEL, {}, async (page) => {
+      const panel = await panelOn(page, 'two-updates');
       const start = await stepOf(panel);
       // Pause from inside the page: on a slow machine, the run could end before a click from here arrives.
       await panel.evaluate((element, step) => {
@@ -83,27 +83,18 @@ describeSite('a standalone simulation in the browser', (site) => {
     });
   });
 
-  test('autoplays when visible if motion is allowed', async () => {
-    await site.visit('/', { allowMotion: true }, async (page) => {
-      const panel = await panelOn(page, 'three-workers');
-      await panel.getByRole('slider', { name: 'Step' }).scrollIntoViewIfNeeded();
-      await panel.getByLabel('Speed').selectOption('16');
-      await expect.poll(() => panel.locator('[data-outcome]').count()).toBe(1);
-    });
-  });
-
   test('changing the seed changes the run', async () => {
-    await site.visit('/', {}, async (page) => {
-      const panel = await panelOn(page, 'three-workers');
+    await site.visit(DATA_MODEL, {}, async (page) => {
+      const panel = await panelOn(page, 'two-updates');
       await rerun(panel, () => panel.getByLabel('Seed').fill('8'));
     });
   });
 
   test("dropping a message breaks the client's connection", async () => {
-    await site.visit('/', {}, async (page) => {
-      const panel = await panelOn(page, 'three-workers');
+    await site.visit(DATA_MODEL, {}, async (page) => {
+      const panel = await panelOn(page, 'two-updates');
       const caption = panel.locator('[data-caption]');
-      for (let steps = 0; !(await caption.textContent())?.includes('create /payout/leader'); steps++) {
+      for (let steps = 0; !(await caption.textContent())?.includes('setData'); steps++) {
         expect(steps).toBeLessThan(40);
         await panel.getByRole('button', { name: 'Step forward' }).click();
       }
@@ -123,31 +114,34 @@ describeSite('a standalone simulation in the browser', (site) => {
   });
 
   test('in free play, a write survives a server crash and restart', async () => {
-    await site.visit('/playground', { viewport: NARROW }, async (page) => {
+    await site.visit('/playground/?run=free-play&seed=1', { viewport: NARROW }, async (page) => {
       const panel = await panelOn(page, 'free-play');
+      const toEnd = () => panel.getByRole('button', { name: 'Go to end' }).click();
+      const act = (action: () => Promise<unknown>) => rerun(panel, action).then(toEnd);
+      await toEnd();
       const line = panel.getByLabel('Operation');
       const tree = panel.locator('[class*="pane_"]', { hasText: 'Data tree' });
       await line.fill('create -e /payout/leader "it is w1"');
-      await page.keyboard.press('Enter');
+      await act(() => line.press('Enter'));
       await tree.getByText('"it is w1"').waitFor();
       await tree.getByText('ephemeral, owned by w1').waitFor();
 
       await panel.getByRole('radio', { name: 'w2' }).check();
       await line.fill('create /payout/leader w2');
-      await page.keyboard.press('Enter');
+      await act(() => line.press('Enter'));
       await expect
         .poll(() => panel.locator('[data-transcript]').textContent())
         .toContain('w2 NodeExists for /payout/leader');
 
-      await panel.locator('fieldset', { hasText: 'server' }).getByRole('button', { name: 'Crash' }).click();
+      await act(() => panel.getByRole('group', { name: 'server' }).getByRole('button', { name: 'Power off' }).click());
       await tree.getByText('No server is serving').waitFor();
-      await panel.getByRole('button', { name: 'Restart' }).click();
+      await act(() => panel.getByRole('button', { name: 'Restart' }).click());
       await tree.getByText('"it is w1"').waitFor();
 
       await line.fill('crate /x');
       await page.keyboard.press('Enter');
       await panel.getByText('Unknown command "crate".').waitFor();
-      await panel.getByRole('button', { name: 'Undo everything' }).click();
+      await act(() => panel.getByRole('button', { name: 'Undo everything' }).click());
       await expect.poll(() => tree.textContent()).not.toContain('it is w1');
     });
   });
@@ -170,12 +164,13 @@ describeSite('an election in the browser', (site) => {
     });
   });
 
-  test('elects a new leader after a kill and after a partition, and recovers when healed', async () => {
+  test('elects a new leader after a power loss and after a partition, and recovers when healed', async () => {
     await site.visit('/chapters/15-fast-leader-election', { viewport: NARROW }, async (page) => {
       const panel = await panelOn(page, 'five-peers');
       const toEnd = () => panel.getByRole('button', { name: 'Go to end' }).click();
       await toEnd();
-      await server(panel, 5).getByRole('button', { name: 'Kill' }).click();
+      await panel.getByText('Inject a fault').click();
+      await server(panel, 5).getByRole('button', { name: 'Power off' }).click();
       await server(panel, 5).getByRole('button', { name: 'Start' }).waitFor();
       await toEnd();
       expect(await statusOf(panel, 4)).toBe('leads, synchronized');
@@ -265,18 +260,17 @@ describeSite('an ensemble in the browser', (site) => {
 
   test('a write survives on the other servers after the leader is killed', async () => {
     await site.visit('/playground', { viewport: NARROW }, async (page) => {
-      const panel = page.locator('[data-scenario="three-servers"]');
-      await page.locator('[class*="simulation_"]').last().scrollIntoViewIfNeeded();
-      await panel.waitFor();
+      const panel = await panelOn(page, 'three-servers');
       await panel.getByRole('tab', { name: 'Tree' }).click();
       const tree = panel.locator('[data-tree]');
       const toEnd = () => panel.getByRole('button', { name: 'Go to end' }).click();
+      await toEnd();
       await panel.getByLabel('Operation').fill('set /payout batch=8');
       await rerun(panel, () => page.keyboard.press('Enter'));
       await toEnd();
       expect(await tree.textContent()).toBe('/payout"batch=8" version 1');
-      await panel.locator('fieldset', { hasText: 'server 3' }).getByRole('button', { name: 'Kill' }).click();
-      await panel.locator('fieldset', { hasText: 'server 3' }).getByRole('button', { name: 'Start' }).waitFor();
+      await panel.locator('fieldset', { hasText: 'zoo3' }).getByRole('button', { name: 'Kill' }).click();
+      await panel.locator('fieldset', { hasText: 'zoo3' }).getByRole('button', { name: 'Start' }).waitFor();
       await toEnd();
       expect(await panel.locator('[data-outcome]').textContent()).toBe('zoo2 leads; zoo3 is down');
       expect(await tree.textContent()).toBe('/payout"batch=8" version 1');

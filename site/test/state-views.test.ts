@@ -3,7 +3,7 @@ import type { Locator, Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { accessibilityProblems, describeSite, NARROW, pageReady } from './browser.js';
 
-const PLAYGROUND = '/playground/?run=three-servers&seed=7';
+const PLAYGROUND = '/playground/?run=three-servers&seed=7&step=0';
 
 const panelOf = (page: Page): Locator => page.locator('[data-scenario="three-servers"]');
 
@@ -13,13 +13,17 @@ const marksOf = (panel: Locator, zxid: string): Promise<(string | null)[]> =>
     .evaluateAll((cells) => cells.map((cell) => cell.getAttribute('data-mark')));
 
 describeSite('the state of an ensemble', (site) => {
-  test('the logs follow the slider', async () => {
+  test('a link to a frame opens the packets there, and the logs follow the slider', async () => {
     await site.visit('/chapters/16-leader-follower-sync/?run=divergent-history&seed=7&step=34', {}, async (page) => {
       const panel = page.locator('[data-scenario="divergent-history"]');
-      await panel.waitFor();
+      expect(await panel.getByRole('slider', { name: 'Step' }).inputValue()).toBe('34');
       expect(await marksOf(panel, '100000004')).toEqual(['none', 'none', 'durable']);
       await panel.getByRole('slider', { name: 'Step' }).press('End');
       expect(await marksOf(panel, '100000004')).toEqual(['none', 'none', 'discarded']);
+      const ending = await panel.locator('[data-caption]').textContent();
+      await panel.getByRole('button', { name: 'Story' }).click();
+      await panel.locator('[data-stage]').press('End');
+      expect(await panel.locator('[data-caption="ending"]').textContent()).toContain(ending);
     });
   });
 
@@ -46,6 +50,8 @@ describeSite('the state of an ensemble', (site) => {
   test('a truncated link says so, and shows the default run', async () => {
     await site.visit(`${PLAYGROUND}&actions=[[0,`, {}, async (page) => {
       await panelOf(page).getByText('its "actions" parameter is not valid').waitFor();
+      await panelOf(page).getByRole('button', { name: 'Packets', exact: true }).click();
+      await panelOf(page).getByRole('tab', { name: 'Logs' }).waitFor();
       expect(await marksOf(panelOf(page), '100000003')).toEqual(Array(3).fill('committed'));
     });
   });

@@ -1,5 +1,5 @@
 /** Tests the code that a simulation shows for the selected step, and the plugin that extracts it. */
-import type { Locator, Page } from 'playwright-core';
+import type { Locator } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { threeServers } from '../../chapters/08-cluster-startup/scenarios/three-servers.js';
 import { captionStep } from '../../chapters/simulator/player/captions/captions.js';
@@ -8,7 +8,7 @@ import { allHandlers, type Handler } from '../../chapters/simulator/player/handl
 import { writeRunLink } from '../../chapters/simulator/player/run-link.js';
 import { extractStepCode } from '../plugins/step-code';
 import { HIDE_ANSWERS_KEY } from '../src/hide-answers';
-import { accessibilityProblems, describeSite, NARROW, revealPredictions } from './browser.js';
+import { accessibilityProblems, describeSite, findSimulation, NARROW } from './browser.js';
 
 /** A line of the answer to the lab gap in `Proposals.processAck`. */
 const ANSWER = 'this.recordAck(id, ackedZxid)';
@@ -37,18 +37,6 @@ function stepOf(pattern: RegExp): number {
 
 const steps = { ack: stepOf(/^ACK 0x\w+[1-9a-f]$/), leaderInfo: stepOf(/^LEADERINFO/) };
 
-async function panelOn(page: Page, scenario: string): Promise<Locator> {
-  await revealPredictions(page);
-  const panel = page.locator(`[data-scenario="${scenario}"]`);
-  // A panel loads when it nears the viewport.
-  for (const place of await page.locator('[class*="simulation_"]').all()) {
-    await place.scrollIntoViewIfNeeded();
-    await place.locator('[data-scenario]').waitFor();
-    if ((await panel.count()) > 0) break;
-  }
-  return panel;
-}
-
 async function goToStep(panel: Locator, step: number): Promise<Locator> {
   await panel.getByRole('slider', { name: 'Step' }).fill(String(step));
   return panel.locator('[data-step-code]');
@@ -65,7 +53,7 @@ test('a missing symbol or link fails the extraction', () => {
 describeSite("the code of a simulation's step", (site) => {
   test('names both functions, loads the code when it is opened, and stays open', async () => {
     await site.visit(PAGE, {}, async (page) => {
-      const panel = await panelOn(page, 'three-servers');
+      const panel = await findSimulation(page, 'three-servers');
       const code = await goToStep(panel, steps.ack);
       await expect
         .poll(() => summaryOf(code))
@@ -94,7 +82,7 @@ describeSite("the code of a simulation's step", (site) => {
       await page.evaluate((key) => localStorage.setItem(key, 'true'), HIDE_ANSWERS_KEY);
       await page.reload();
       await page.locator('html[data-has-hydrated="true"]').waitFor();
-      const panel = await panelOn(page, 'three-servers');
+      const panel = await findSimulation(page, 'three-servers');
       const code = await goToStep(panel, steps.ack);
       await code.locator('summary').click();
       expect(await code.locator('pre').textContent()).not.toContain(ANSWER);
@@ -107,7 +95,7 @@ describeSite("the code of a simulation's step", (site) => {
 
   test('keeps its height from step to step, and fits a phone', async () => {
     await site.visit(PAGE, { viewport: NARROW, dark: true }, async (page) => {
-      const panel = await panelOn(page, 'three-servers');
+      const panel = await findSimulation(page, 'three-servers');
       const code = panel.locator('[data-step-code]');
       for (const state of ['closed', 'open']) {
         const heights = new Set<number>();
@@ -125,7 +113,8 @@ describeSite("the code of a simulation's step", (site) => {
 
   test('follows the choice between two-phase and three-phase commit', async () => {
     await site.visit('/chapters/28-two-and-three-phase-commit/', {}, async (page) => {
-      const panel = await panelOn(page, 'atomic-commit');
+      const panel = await findSimulation(page, 'atomic-commit');
+      await panel.getByRole('button', { name: 'Packets', exact: true }).click();
       const firstSummary = async (): Promise<string | null> => summaryOf(await goToStep(panel, 0));
       await expect.poll(firstSummary).toBe('Handled by Participant.onPrepare');
       await panel.getByRole('combobox', { name: 'protocol' }).selectOption('three phases');

@@ -56,13 +56,8 @@ function LoadedPanel(props: LoadedProps): ReactNode {
   /** Null while the story is shown. */
   const [packetFrame, setPacketFrame] = useState(link?.mode === 'packets' ? link.step : null);
   const [view, setView] = useState(link?.view ?? null);
-  /** A panel that the reader has not used leaves the address alone. */
-  const [isTouched, setTouched] = useState(false);
   const frame = packetFrame === null ? null : Math.min(packetFrame, run.frames.length - 1);
-  const url = useRunInUrl(
-    { scenario, inputs, view, mode: frame === null ? 'story' : 'packets', step: frame ?? index },
-    isTouched,
-  );
+  const url = useRunInUrl({ scenario, inputs, view, mode: frame === null ? 'story' : 'packets', step: frame ?? index });
   const panel = useRef<HTMLElement>(null);
   useScrollToLink(panel, link !== null);
   const titleId = useId();
@@ -73,17 +68,8 @@ function LoadedPanel(props: LoadedProps): ReactNode {
     story.seek(frame === null || frame === storyFrame ? index : firstStepFrom(steps, frame));
     setPacketFrame(isShown ? (frame ?? storyFrame) : null);
   };
-  const touch = (): void => setTouched(true);
   return (
-    <section
-      ref={panel}
-      className={styles.panel}
-      aria-labelledby={titleId}
-      data-scenario={scenario}
-      onClickCapture={touch}
-      onKeyDownCapture={touch}
-      onChangeCapture={touch}
-    >
+    <section ref={panel} className={styles.panel} aria-labelledby={titleId} data-scenario={scenario}>
       <header className={styles.titleBar}>
         <Title id={titleId}>{run.title}</Title>
         <ModeSwitch showsPackets={frame !== null} onSwitch={showPackets} />
@@ -161,8 +147,15 @@ function StoryMode({ scenario, freePlay = false, story, run }: LoadedProps): Rea
       <div ref={stage}>
         <Stage story={story} onLinkClick={canCut ? toggleLink : undefined} />
       </div>
-      {freePlay && <div className={styles.section}>{faults}</div>}
-      <details className={styles.section} onToggle={(event) => setShowsPackets(event.currentTarget.open)}>
+      {freePlay ? (
+        <div className={styles.section}>{faults}</div>
+      ) : (
+        <details className={styles.section} onToggle={(event) => setShowsFaults(event.currentTarget.open)}>
+          <summary>Inject a fault at this step</summary>
+          {faults}
+        </details>
+      )}
+      <details className={styles.section} onToggle={({ currentTarget }) => setShowsPackets(currentTarget.open)}>
         <summary>Packets and code of this step</summary>
         {showsPackets && (
           <Suspense fallback={<p className={styles.nothing}>The packets are loading …</p>}>
@@ -170,12 +163,6 @@ function StoryMode({ scenario, freePlay = false, story, run }: LoadedProps): Rea
           </Suspense>
         )}
       </details>
-      {!freePlay && (
-        <details className={styles.section} onToggle={(event) => setShowsFaults(event.currentTarget.open)}>
-          <summary>Inject a fault at this step</summary>
-          {faults}
-        </details>
-      )}
     </>
   );
 }

@@ -2,7 +2,7 @@
 import type { NoHandlerReason } from '@chapters/simulator/player/handlers/step.js';
 import { type StepHandler, stepHandlers } from '@chapters/simulator/player/handlers/step-handlers.js';
 import Link from '@docusaurus/Link';
-import { type ReactNode, useLayoutEffect, useRef, useState } from 'react';
+import { type ReactNode, useEffect, useLayoutEffect, useRef, useState } from 'react';
 import type { FunctionCode, StepCodeData } from '../../../plugins/step-code';
 import Snippet from '../Snippet';
 import type { ScenarioKind } from './requests';
@@ -34,25 +34,24 @@ const REASONS: Readonly<Record<NoHandlerReason, string>> = {
   unknown: 'No function is listed for this step.',
 };
 
-export default function StepCode({ world, scenario, choices, entries, index, startsOpen }: Props): ReactNode {
+export default function StepCode({ world, scenario, choices, entries, index, startsOpen = false }: Props): ReactNode {
   const { functions = [], reason = null } = stepHandlers({ kind: world, scenario, choices, entries }, index) ?? {};
-  const [isOpen, setOpen] = useState(false);
+  const [isOpen, setOpen] = useState(startsOpen);
   const [data, setData] = useState<StepCodeData | 'loading' | 'failed'>('loading');
-  const onToggle = (opens: boolean): void => {
-    setOpen(opens);
-    if (!opens) return;
+  useEffect(() => {
+    if (!isOpen) return;
     import('@step-code').then(
       (module) => setData(module.default),
       () => setData('failed'),
     );
-  };
+  }, [isOpen]);
   const [first] = functions;
   return (
     <details
       className={styles.stepCode}
       open={startsOpen}
       data-step-code
-      onToggle={(event) => onToggle(event.currentTarget.open)}
+      onToggle={(event) => setOpen(event.currentTarget.open)}
     >
       <summary>
         <span className={styles.headline}>

@@ -33,11 +33,15 @@ export function useLinkedRun(scenario: string): LinkedRun {
 }
 
 /**
- * @param isActive whether the address bar should follow the run
+ * Makes the address bar follow the run, once the reader has changed something.
  * @returns the URL of the run
  */
-export function useRunInUrl(link: RunLink, isActive: boolean): string {
+export function useRunInUrl(link: RunLink): string {
   const url = location.origin + location.pathname + writeRunLink(location.search, link);
+  const query = writeRunLink('', link);
+  const [untouchedQuery, setUntouchedQuery] = useState<string | null>(query);
+  if (untouchedQuery !== null && untouchedQuery !== query) setUntouchedQuery(null);
+  const isActive = untouchedQuery === null;
   useEffect(() => {
     if (!isActive) return;
     const timer = setTimeout(() => history.replaceState(history.state, '', url), URL_DELAY_MS);

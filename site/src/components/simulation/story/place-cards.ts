@@ -67,16 +67,17 @@ type Arrangement = (index: number, size: Size) => { x: number; y: number };
 /** @param column from -1 at the left edge to 1 at the right edge */
 const xOf = (column: number, width: number): number => WIDTH / 2 + column * ((WIDTH - width) / 2 - MARGIN);
 
+/** @param minPitch the least distance between the centers of two rows, which spreads out small cards */
 const arrangement =
-  (gap: number, places: readonly (readonly [column: number, row: number])[]): Arrangement =>
+  (gap: number, places: readonly (readonly [column: number, row: number])[], minPitch = 0): Arrangement =>
   (index, { width, height }) => {
     const [column, row] = places[index] ?? [0, 0];
-    return { x: xOf(column, width), y: row * (height + gap) };
+    return { x: xOf(column, width), y: row * Math.max(height + gap, minPitch) };
   };
 
 // biome-ignore format: one shape per line
 const [TRIANGLE, DIAMOND, PENTAGON] = [
-  arrangement(GAP + 16, [[0, 0], [-1, 1], [1, 1]]),
+  arrangement(GAP + 16, [[0, 0], [-1, 1], [1, 1]], 170),
   arrangement(GAP - 6, [[0, 0], [-1, 1], [0, 2], [1, 1]]),
   arrangement(GAP - 6, [[0, 0], [-1, 0.95], [-0.8, 2], [0.8, 2], [1, 0.95]]),
 ];
