@@ -24,8 +24,8 @@ const GAP = 58;
 const BEAM_WIDTH = 24;
 
 type Size = Omit<CardBox, 'x' | 'y'>;
-/** A place for a client. `side` says whether its card hangs below `y` (1), stands on it (-1) or is centered (0). */
-type Slot = readonly [x: number, y: number, side: -1 | 0 | 1];
+/** A place for a client. `side` says whether its card hangs below `y` (1) or stands on it (-1). */
+type Slot = readonly [x: number, y: number, side: -1 | 1];
 
 export function placeCards(steps: readonly StoryStep[]): Placement {
   const cards = steps[0]?.scene.cards ?? [];
@@ -36,10 +36,8 @@ export function placeCards(steps: readonly StoryStep[]): Placement {
 
   const size = sizeOf(versionsOf(servers), servers.length === 1 ? 330 : servers.length > 4 ? 114 : 130);
   const centers = arrangeServers(servers.length, clients.length > 0);
-  // Without a leader, the first server is the one that talks to all others, like the coordinator of two-phase commit.
-  const top =
-    versionsOf(servers.slice(1)).some(({ state }) => state === 'leader') || clients.length > 0 ? servers.length - 1 : 0;
-  const order = centers === GRID ? servers : [...servers.slice(top, top + 1), ...servers.toSpliced(top, 1)];
+  // The top is for the usual leader, which is the last server, or for the coordinator of a commit protocol.
+  const order = centers === GRID || centers === DIAMOND ? servers : [...servers.slice(-1), ...servers.slice(0, -1)];
   const boxes = new Map(order.map((name, index) => [name, { ...size, ...centers(index, size) }]));
 
   const clientWidth = servers.length > 1 ? CLIENT_WIDTH : clients.length <= 2 ? 130 : 108;
