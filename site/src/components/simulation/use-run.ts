@@ -4,14 +4,13 @@ import type { EnsembleAction } from '@chapters/simulator/player/ensemble-run.js'
 import type { ProtocolAction } from '@chapters/simulator/player/protocol-run.js';
 import type { Action as StandaloneAction } from '@chapters/simulator/player/server-actions.js';
 import type { RunOptions } from '@chapters/simulator/player/stepped-run.js';
-import type { Story } from '@chapters/simulator/player/story/story.js';
 import { useCallback, useContext, useRef, useState } from 'react';
 import type { RunView, ScenarioKind } from './requests';
 import { SimulatorContext } from './simulator';
 
 /** A run of any kind. `world` tells which. */
 export type Run<W extends ScenarioKind = ScenarioKind> = {
-  [Kind in W]: RunView<Kind> & { readonly world: Kind; readonly story: Story };
+  [Kind in W]: RunView<Kind> & { readonly world: Kind };
 }[W];
 
 export type Action = StandaloneAction | ElectionAction | EnsembleAction | ProtocolAction;
