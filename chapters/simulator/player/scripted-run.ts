@@ -22,7 +22,7 @@ export interface ScriptLimits {
 
 export abstract class ScriptedRun<Entry, Frame, Action> extends SteppedRun<Entry, Frame, Action> {
   /** The clients' calls, in the order in which they were made. */
-  readonly calls: Call[] = [];
+  readonly allCalls: Call[] = [];
   protected readonly simulation: Simulation;
   private readonly limits: ScriptLimits;
   private pendingCount = 0;
@@ -46,6 +46,11 @@ export abstract class ScriptedRun<Entry, Frame, Action> extends SteppedRun<Entry
   /** The script's result, unless the reader has acted since then; null if the script did not finish. */
   get outcome(): string | null {
     return this.lastReaderActionMs >= this.scriptEndMs ? this.describeFinalState() : this.result;
+  }
+
+  /** The script's calls, without those that the reader typed. */
+  get calls(): readonly Call[] {
+    return this.allCalls.filter(({ isTyped }) => !isTyped);
   }
 
   override get script(): 'finished' | 'continued' | 'failed' | 'waiting' {
@@ -85,14 +90,14 @@ export abstract class ScriptedRun<Entry, Frame, Action> extends SteppedRun<Entry
     const onEnd = (): void => {
       this.isDirty = true;
     };
-    recordCalls(client, name, { calls: this.calls, nextFrame: () => this.frames.length, onEnd });
+    recordCalls(client, name, { calls: this.allCalls, nextFrame: () => this.frames.length, onEnd });
   }
 
   /** Starts an operation that the reader typed, and marks its calls as such. */
   protected startTyped<T>(operation: () => T): T {
-    const first = this.calls.length;
+    const first = this.allCalls.length;
     const result = operation();
-    this.calls.push(...this.calls.splice(first).map((call) => ({ ...call, isTyped: true })));
+    this.allCalls.push(...this.allCalls.splice(first).map((call) => ({ ...call, isTyped: true })));
     return result;
   }
 

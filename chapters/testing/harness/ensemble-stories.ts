@@ -100,7 +100,7 @@ const each = (
   );
 
 const endedCall = ({ run, step }: Facts, client: string | undefined) =>
-  run.calls.filter((call) => call.client === client && call.end?.frame === step.frame);
+  run.allCalls.filter((call) => call.client === client && call.end?.frame === step.frame);
 
 export const ENSEMBLE_CLAIMS: readonly Claim<EnsembleRun>[] = [
   // Faults and quorums.

@@ -11,7 +11,7 @@ import type { Arrow, Card, Row } from '#simulator/player/story/story.js';
 import type { ServerView } from '#simulator/player/views/server-view.js';
 
 export interface ClientRun extends Recorded<EnsembleEntry, ScriptedFrame> {
-  readonly calls: readonly Call[];
+  readonly allCalls: readonly Call[];
 }
 
 /** The steps that the script reported through `narrate`, each with its machine's latest packets. */
@@ -48,7 +48,7 @@ export function clientCard(run: ClientRun, name: string, index: number): Card {
     call.client === name &&
     call.startFrame <= index &&
     (exchangeOf(run, call).request ?? call.end ?? { frame: 0 }).frame <= index;
-  const call = reports.length > 0 ? undefined : run.calls.findLast(isUnderWay);
+  const call = reports.length > 0 ? undefined : run.allCalls.findLast(isUnderWay);
   return { ...card, ...(call ? statusOfCall(call, index) : { state: 'normal', status: 'client' }) };
 }
 
@@ -101,7 +101,7 @@ export function exchangeOf(run: ClientRun, call: Call): Record<'request' | 'repl
   const isSame = ({ client, method, path, data }: Call): boolean =>
     client === call.client && method === call.method && path === call.path && data === call.data;
   // Identical calls that are made at once are sent in order.
-  const position = run.calls.filter((other) => isSame(other) && other.startFrame === call.startFrame).indexOf(call);
+  const position = run.allCalls.filter((other) => isSame(other) && other.startFrame === call.startFrame).indexOf(call);
   const request = packets.filter(({ entry: { from, text, packet }, frame }) => {
     const { path, data } = (packet.details.record ?? {}) as { readonly path?: string; readonly data?: unknown };
     const method = text.startsWith(call.method) ? call.method : null;
@@ -167,10 +167,10 @@ export function resultOf(run: ClientRun, call: Call): Moment[] {
 export const isWrite = ({ method }: Call): boolean => ['create', 'delete', 'setData'].includes(method);
 
 /** The calls of the operations that the reader typed. */
-export const readerCalls = (run: ClientRun): Call[] => run.calls.filter(({ isTyped }) => isTyped);
+export const readerCalls = (run: ClientRun): Call[] => run.allCalls.filter(({ isTyped }) => isTyped);
 
 /** The calls that a fault made fail: the first of each client's consecutive failures. */
-export function interruptedCalls({ calls }: ClientRun): Call[] {
+export function interruptedCalls({ allCalls: calls }: ClientRun): Call[] {
   const isInterrupted = (call: Call | undefined): boolean =>
     call?.end?.error === 'ConnectionLoss' || call?.end?.error === 'SessionExpired';
   return calls.filter(
