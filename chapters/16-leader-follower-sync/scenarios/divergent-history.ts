@@ -9,7 +9,7 @@ import { describeValues } from '#simulator/player/story/ensemble/members.js';
 import type { EnsembleStory } from '#simulator/player/story/ensemble/narrator.js';
 import { pathOf } from '#simulator/player/story/ensemble/requests.js';
 import { synchronizations } from '#simulator/player/story/ensemble/synchronization.js';
-import { except, type Moment, only } from '#simulator/player/story/moment.js';
+import { except, isCut, type Moment, only } from '#simulator/player/story/moment.js';
 import type { Caption } from '#simulator/player/story/story.js';
 
 /** Long enough for the others to elect a new leader. */
@@ -62,7 +62,8 @@ export const divergentHistory: EnsembleStory = {
   },
   story: {
     question: "If a write is on a server's disk, is it there to stay?",
-    opening: 'zoo3 leads. It will fail, and return after the others have moved on without it.',
+    opening:
+      'zoo3 leads three servers, and w1 and w3 are clients. zoo3 will fail, and return after the others have moved on.',
     moments,
     ending,
   },
@@ -80,7 +81,8 @@ function moments(run: EnsembleRun): Moment[] {
     ...only(leadership(run), 'established'),
     ...only(pathOfLast('w1'), 'commit'),
     ...synchronizations(run),
-    ...only(leadership(run), 'rejoined'),
+    // With a write in the meantime, the story is long enough.
+    ...(run.calls.some(({ client }) => client === 'w1') ? [] : only(leadership(run), 'rejoined')),
   ];
 }
 
@@ -90,10 +92,11 @@ function loggedAlone(run: EnsembleRun, { frame, focus }: Moment): Partial<Moment
     .filter(({ client }) => client === 'w3')
     .flatMap((call) => only(pathOf(run, call), 'request', 'proposal'));
   const arrows = sent.filter((moment) => moment.frame <= frame).flatMap((moment) => moment.arrows ?? []);
-  return focus[0] === 'zoo3'
+  const isAlone = ['zoo1', 'zoo2'].every((name) => isCut(run.frameAt(frame), 'zoo3', name));
+  return isAlone && focus[0] === 'zoo3'
     ? {
         what: 'w3 sends batch=8 and batch=9, and zoo3 writes them to its disk.',
-        why: 'They have no quorum, so they are not committed, and w3 gets no reply.',
+        why: 'The proposals reach no follower. Without a quorum, they are not committed, and w3 has no reply.',
         arrows,
       }
     : {};

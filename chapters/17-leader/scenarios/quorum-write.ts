@@ -18,7 +18,8 @@ export const quorumWrite: EnsembleStory = {
   },
   story: {
     question: 'How many servers must have a write before the client is told "OK"?',
-    opening: 'Each of three servers keeps a log of all writes. The disk of zoo2 is slow, and w1 is about to write.',
+    opening:
+      'Each of three servers keeps a log of all writes. The disk of zoo2 is slow, and the client w1 is about to write.',
     moments: (run) => pathOf(run, run.calls[0]),
     ending(run) {
       const [write] = run.calls;

@@ -20,7 +20,8 @@ export const staleRead: EnsembleStory = {
   },
   story: {
     question: 'After a write has succeeded, does every client see it?',
-    opening: 'w1 is connected to the leader, and w2 to zoo1. Messages from the leader to zoo1 take half a second.',
+    opening:
+      'The client w1 is connected to the leader, and w2 to zoo1. Messages from the leader to zoo1 take half a second.',
     moments(run) {
       const [write, ...others] = run.calls;
       // The COMMIT for zoo1 is still on its way, so the picture must not show it arriving.
@@ -34,7 +35,7 @@ export const staleRead: EnsembleStory = {
       const [first, second] = [before?.end?.value, after?.end?.value];
       return {
         what: `After batch=8 had succeeded, w2 read ${first}. After a sync, it read ${second}.`,
-        why: "Reads are local, which makes them fast but possibly stale. To see another client's latest write, call sync first.",
+        why: "Reads are local, which makes them fast but possibly stale. A sync makes the client's server catch up with the leader first.",
       };
     },
   },

@@ -35,7 +35,7 @@ export const leaderCrash: EnsembleStory = {
   },
   story: {
     question: 'If a write ends in an error, is it certain that nothing was written?',
-    opening: 'w1 is about to write through zoo1. The leader, zoo3, will lose power in the middle of it.',
+    opening: 'The client w1 is about to write through zoo1. The leader, zoo3, will lose power in the middle of it.',
     moments: (run) => [
       ...only(pathOf(run, run.calls[0]), 'request', 'proposal', 'commit', 'result', 'error'),
       ...faults(run),

@@ -8,7 +8,7 @@ import { leadership } from '#simulator/player/story/ensemble/leadership.js';
 import { isCommitted } from '#simulator/player/story/ensemble/members.js';
 import type { EnsembleStory } from '#simulator/player/story/ensemble/narrator.js';
 import { pathOf, zxidOf } from '#simulator/player/story/ensemble/requests.js';
-import { condense, only } from '#simulator/player/story/moment.js';
+import { condense, type Moment, only } from '#simulator/player/story/moment.js';
 import type { Caption } from '#simulator/player/story/story.js';
 
 const FOLLOWERS = ['zoo1', 'zoo2'];
@@ -38,31 +38,34 @@ export const twoLeaders: EnsembleStory = {
   },
   story: {
     question: 'If two servers both act as the leader, can they commit conflicting writes?',
-    opening: 'zoo3 leads. w3 is connected to it, and w1 to zoo1.',
-    moments(run) {
-      const [toOldLeader, toNewLeader] = run.calls.map((call) => pathOf(run, call));
-      const why = "The followers' connections are reset, but zoo3 gets no signal. To it, they only seem slow.";
-      return [
-        ...faults(run).map((fault) => (fault.frame === 0 ? { ...fault, why } : fault)),
-        ...only(leadership(run), 'elected', 'established', 'step-down'),
-        ...condense(only(toOldLeader ?? [], 'request', 'proposal')),
-        ...condense(only(toNewLeader ?? [], 'request', 'proposal')),
-        ...only(toNewLeader ?? [], 'commit'),
-        ...only(toOldLeader ?? [], 'commit', 'error'),
-      ];
-    },
+    opening: 'zoo3 is the leader of three servers. The client w3 is connected to it, and the client w1 to zoo1.',
+    moments,
     ending,
   },
 };
+
+function moments(run: EnsembleRun): Moment[] {
+  const [toOldLeader = [], toNewLeader = []] = run.calls.map((call) => pathOf(run, call));
+  const unnoticed = 'The followers notice, because their connections are reset. To zoo3, they only seem slow.';
+  const majority = 'An election needs only a quorum: two of the three servers. It does not need the old leader.';
+  return [
+    ...faults(run).map((fault) => (fault.frame === 0 ? { ...fault, why: unnoticed } : fault)),
+    ...only(leadership(run), 'elected').map((moment, index) => (index === 0 ? { ...moment, why: majority } : moment)),
+    ...only(leadership(run), 'established', 'step-down'),
+    ...condense(only(toOldLeader, 'request', 'proposal')),
+    ...only(toNewLeader, 'request', 'commit', 'result'),
+    ...only(toOldLeader, 'commit'),
+  ];
+}
 
 function ending(run: EnsembleRun): Caption {
   const fateOf = (call: Call): string => {
     const zxid = zxidOf(run, call);
     const wasCommitted = zxid !== null && isCommitted(run.frameAt(run.frames.length - 1), zxid);
-    return `${call.data} from ${call.client} was ${wasCommitted ? '' : 'never '}committed`;
+    return `${call.client}'s write of ${call.data} was ${wasCommitted ? '' : 'never '}committed`;
   };
   return {
-    what: `${run.calls.map(fateOf).join(', and ')}.`,
+    what: `${run.calls.map(fateOf).join('; ')}.`,
     why: 'Two servers can believe that they lead, but only one can have a quorum. That is how ZooKeeper prevents split brain.',
   };
 }

@@ -28,11 +28,11 @@ const checker = new StoryChecker([
     frame.servers.slice(0, 2).every((member) => cells('batch=8', member).length > 0 === (`zoo${member.id}` === name)),
   ),
   claim(
-    /batch=8 from w3 was (never )?committed/,
+    /w3's write of batch=8 was (never )?committed/,
     ([never], { cells }) => cells('batch=8').some(isCommitted) === !never,
   ),
   claim(
-    /batch=9 from w1 was (never )?committed/,
+    /w1's write of batch=9 was (never )?committed/,
     ([never], { cells }) => cells('batch=9').some(isCommitted) === !never,
   ),
   claim(/that only zoo3 had logged are gone/, (_, { cells }) =>
@@ -45,7 +45,7 @@ const checker = new StoryChecker([
 
 test.each([
   ['quorum-write', quorumWrite, 'w1 got its reply when 2 of 3 servers had the write on disk'],
-  ['two-leaders', twoLeaders, 'batch=8 from w3 was never committed, and batch=9 from w1 was committed'],
+  ['two-leaders', twoLeaders, "batch=8 was never committed; w1's write of batch=9 was committed"],
   ['leader-failover', leaderCrash, 'w1 saw an error, but its write survived'],
   ['divergent-history', divergentHistory, 'The writes that only zoo3 had logged are gone'],
   ['stale-read', staleRead, 'w2 read batch=7. After a sync, it read batch=8'],
