@@ -84,9 +84,7 @@ test('the timeline of the paused lock holder', async () => {
     if (text.includes('closeSession'))
       return [[formatRoundedMs(atMs), machine, "expires `w1`'s session and deletes its znode"]];
     if (entry.kind === 'freeze') return [[formatRoundedMs(atMs), machine, 'pauses']];
-    return entry.kind === 'program' && !text.startsWith('SessionExpired')
-      ? [[formatRoundedMs(atMs), machine, text]]
-      : [];
+    return entry.kind === 'program' && /^(acquires|pays)/.test(text) ? [[formatRoundedMs(atMs), machine, text]] : [];
   });
   const plain = rows.map((row) => row.map((cell) => cell.replace(/^`(\w+)`$/, '$1')));
   const expectedRows = events.map(([atMs, machineName, text = '']) => [

@@ -1,6 +1,6 @@
 /** The resource's side of fencing: rejects requests from clients that have lost the lock without knowing it. */
 export class Fence {
-  private highestToken = 0n;
+  highestToken = 0n;
 
   /** @returns false if a higher token has already been seen */
   accept(token: bigint): boolean {

@@ -10,7 +10,8 @@ import { followerRead } from '#18-follower/scenarios/follower-read.js';
 import { staleRead } from '#18-follower/scenarios/stale-read.js';
 import { observerRead } from '#19-observer/scenarios/observer-read.js';
 import { herdEffect } from '#21-distributed-lock/scenarios/herd-effect.js';
-import { pausedLockHolder } from '#21-distributed-lock/scenarios/paused-lock-holder.js';
+import { lockMoves } from '#21-distributed-lock/scenarios/lock-moves.js';
+import { fencingToken, pausedLockHolder } from '#21-distributed-lock/scenarios/paused-lock-holder.js';
 import { clockSetBack } from '#22-distributed-id/scenarios/clock-set-back.js';
 import { strategyComparison } from '#23-load-balancing/scenarios/strategy-comparison.js';
 import { zombieController } from '#24-kafka-and-dubbo/scenarios/zombie-controller.js';
@@ -39,7 +40,9 @@ export const ensembleScenarios: Readonly<Record<string, EnsembleScenario>> = {
   'quorum-versus-unanimity': quorumVersusUnanimity,
   'observer-read': observerRead,
   'herd-effect': herdEffect,
+  'lock-moves': lockMoves,
   'paused-lock-holder': pausedLockHolder,
+  'fencing-token': fencingToken,
   'strategy-comparison': strategyComparison,
   'lost-reply': lostReply,
   'stale-cache': staleCache,

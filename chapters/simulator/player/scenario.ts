@@ -5,7 +5,7 @@
 
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import type { SimulatedServer, ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
-import type { Arrow, Card } from '#simulator/player/story/story.js';
+import type { Arrow, Card, Row } from '#simulator/player/story/story.js';
 import type { NetworkConditions } from '#simulator/world/network/network-conditions.js';
 
 export interface Scenario {
@@ -52,11 +52,15 @@ export type Narrate = (machine: string, text: string, step?: NarratedStep) => vo
 export interface NarratedStep {
   /** Makes the note a step, and says why it matters. */
   readonly why?: string;
+  /** The step's first sentence. Default: the note's text. */
+  readonly what?: string;
   /** Lets the story's plan find the step. Default: `narration`. */
   readonly kind?: string;
   /** What the client's card shows from now on. */
   readonly status?: string;
   readonly state?: Card['state'];
+  /** What the client's card lists from now on. */
+  readonly rows?: readonly Row[];
   /** Default: the note's machine. */
   readonly focus?: readonly string[];
   /** Default: the packets of the machines in focus since the previous narrated step. */

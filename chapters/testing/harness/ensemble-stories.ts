@@ -68,6 +68,13 @@ export const claim = (
   },
 ];
 
+/** The entries up to the step that match, as `w1 acquires the lock` or `zoo1>w2 event NodeDeleted /payout`. */
+export const linesMatching = ({ run, frame }: Facts, pattern: RegExp): string[] =>
+  run.entries
+    .slice(0, frame.entryCount)
+    .map((entry) => `${'arrivedMs' in entry ? `${entry.from}>${entry.to}` : entry.machine} ${entry.text}`)
+    .filter((line) => pattern.test(line));
+
 const SERVERS = '((?:zoo\\d(?:, and |, | and )?)+)';
 const WRITE = '(batch=\\d+)';
 const pattern = (source: string): RegExp =>

@@ -4,6 +4,7 @@ import type { PacketEntry } from '#simulator/cluster/server/transcript.js';
 import type { Call } from '#simulator/player/call-recorder.js';
 import { captionEntry } from '#simulator/player/captions/captions.js';
 import type { EnsembleEntry } from '#simulator/player/ensemble-run.js';
+import type { NoteEntry } from '#simulator/player/scenario-run.js';
 import type { ScriptedFrame } from '#simulator/player/scripted-run.js';
 import { abbreviateProtectedNames, baseName } from '#simulator/player/short-names.js';
 import { arrowOf, entriesOf, type Located, type Moment, type Recorded } from '#simulator/player/story/moment.js';
@@ -28,17 +29,23 @@ export function narration(run: ClientRun): Moment[] {
     );
     return {
       ...{ kind, frame, focus, why },
-      what: captionEntry(entry),
+      what: entry.step?.what ?? captionEntry(entry),
       arrows: arrows ?? recent.map((packet) => packetArrow(run, packet)),
       entryIndex: recent.at(-1)?.entryIndex ?? entryIndex,
     };
   });
 }
 
+/** The script's notes of these kinds, in order. */
+export const notesOf = (run: ClientRun, ...kinds: string[]): Located<NoteEntry>[] =>
+  entriesOf(run, 'program').filter(({ entry }) => kinds.includes(entry.step?.kind ?? ''));
+
 /** A client shows the last status that the script reported for it, or else its last call. */
 export function clientCard(run: ClientRun, name: string, index: number): Card {
   const frame = run.frameAt(index);
-  const card = { name, label: name, kind: 'client', heading: '', rows: [] } as const;
+  const notes = entriesOf(run, 'program').filter((note) => note.entry.machine === name && note.frame <= index);
+  const rows = notes.findLast(({ entry }) => entry.step?.rows)?.entry.step?.rows ?? [];
+  const card = { name, label: name, kind: 'client', heading: '', rows } as const;
   if (frame.stopped.includes(name)) return { ...card, state: 'down', status: 'down' };
   if (frame.paused.includes(name)) return { ...card, state: 'paused', status: 'paused' };
   const reports = entriesOf(run, 'program').filter(({ entry }) => entry.machine === name && entry.step?.status);

@@ -31,6 +31,7 @@ function explain(run: EnsembleRun, fault: Fault): string {
     case 'freeze':
       return 'A long garbage collection can do this. The process sends no heartbeats, and does not notice the gap.';
     case 'restart':
+      if (servers.length > 0 && frame.servers.length === 1) return 'It has only what is on its disk.';
       return servers.length === 0
         ? ''
         : `${byCount(servers, 'It has', 'Each has')} only what is on its disk, and must find the leader before it serves clients.`;

@@ -18,6 +18,7 @@ import {
 } from '#simulator/player/story/ensemble/members.js';
 import { pathOf } from '#simulator/player/story/ensemble/requests.js';
 import { ensembleScene } from '#simulator/player/story/ensemble/scene.js';
+import { expiries, isSingle, recoveries } from '#simulator/player/story/ensemble/single-server.js';
 import { synchronizations } from '#simulator/player/story/ensemble/synchronization.js';
 import { entriesOf, except, type Moment } from '#simulator/player/story/moment.js';
 import type { FinalState, Narrator, StoryPlan } from '#simulator/player/story/tell-story.js';
@@ -32,9 +33,11 @@ export const ensembleNarrator: Narrator<EnsembleRun> = {
   narration,
   upsets: (run) => [
     ...faults(run),
-    ...readerCalls(run).flatMap((call) => except(pathOf(run, call), 'first-copy', 'late-copy')),
+    ...readerCalls(run).flatMap((call) =>
+      isSingle(run) ? resultOf(run, call) : except(pathOf(run, call), 'first-copy', 'late-copy'),
+    ),
     ...interruptedCalls(run).flatMap((call) => resultOf(run, call)),
-    ...leadership(run),
+    ...(isSingle(run) ? [...recoveries(run), ...expiries(run)] : leadership(run)),
     ...except(synchronizations(run), 'diverged'),
     ...firstLoggedBug(run),
   ],
@@ -61,6 +64,14 @@ function finalState(run: EnsembleRun): FinalState {
   );
   if (group.length === 0)
     return { what: 'No server is running.', why: 'Whatever was committed is still on disk.', isTrouble: true };
+  if (isSingle(run)) {
+    const what = `zoo1 ${leader ? 'is serving' : 'is running, but does not serve'} clients.`;
+    return {
+      what,
+      why: 'With a single server, the service is available only while that server is.',
+      isTrouble: !leader,
+    };
+  }
   if (leader === undefined) {
     const stranded =
       leaders.length === 0
@@ -78,7 +89,6 @@ function finalState(run: EnsembleRun): FinalState {
           isTrouble: true,
         };
   }
-  if (frame.servers.length === 1) return { what: `${nameOf(leader)} is serving.`, why: '', isTrouble: false };
   const reach = reachOf(run, frame, leader).filter((voter) => voter.leader === leader.id);
   const down = frame.servers.filter(({ state }) => state === 'down');
   const absent = frame.servers.filter((member) => member.state !== 'down' && member.leader !== leader.id);

@@ -30,6 +30,7 @@ export function ensembleScene(run: EnsembleRun, index: number): Scene {
 function roleOf(run: EnsembleRun, frame: EnsembleFrame, member: MemberFrame): Pick<Card, 'state' | 'status'> {
   if (member.state === 'down') return { state: 'down', status: 'down' };
   if (frame.paused.includes(nameOf(member))) return { state: 'paused', status: 'paused' };
+  if (frame.servers.length === 1 && !member.isServing) return { state: 'waiting', status: 'starting' };
   if (member.leader === null) return { state: 'waiting', status: 'has no leader' };
   if (!member.isServing)
     return { state: 'waiting', status: isLeader(member) ? 'elected' : `joins zoo${member.leader}` };
