@@ -6,7 +6,8 @@ import type { PlannedServer } from '#simulator/cluster/election/election-plan.js
 import type { ElectionEntry, ElectionMessageEntry } from '#simulator/cluster/election/election-transcript.js';
 import { SimulatedElection } from '#simulator/cluster/election/simulated-election.js';
 import { type ElectionAction, ElectionRun } from '#simulator/player/election-run.js';
-import { type ElectionScenario, electionScenarios } from '#simulator/player/election-scenarios.js';
+import type { ElectionScenario } from '#simulator/player/election-scenario.js';
+import { electionScenarios } from '#simulator/player/election-scenarios.js';
 import { chapterText, formatRoundedMs } from '#testing/harness/chapter-text.node.js';
 import { proves } from '#testing/harness/proves.js';
 

@@ -1,7 +1,8 @@
 /** Tests the site's election scenarios and the reader's actions on them. */
 import { describe, expect, test } from 'vitest';
 import { type ElectionAction, ElectionRun } from '#simulator/player/election-run.js';
-import { type ElectionScenario, electionScenarios } from '#simulator/player/election-scenarios.js';
+import type { ElectionScenario } from '#simulator/player/election-scenario.js';
+import { electionScenarios } from '#simulator/player/election-scenarios.js';
 import type { RunOptions } from '#simulator/player/stepped-run.js';
 
 function scenario(name: string): ElectionScenario {

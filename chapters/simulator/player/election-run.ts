@@ -1,17 +1,23 @@
 /** Runs an election scenario step by step, until the servers agree on a leader or time runs out. */
+import { InvariantViolation } from '#00-introduction/invariant.js';
 import { hex } from '#06-network-protocol/ids.js';
 import type { PeerState } from '#14-leader-election/vote.js';
+import type { Candidate } from '#15-fast-leader-election/election-round.js';
 import { formatVoteState } from '#15-fast-leader-election/vote-format.js';
 import type { ElectionEntry } from '#simulator/cluster/election/election-transcript.js';
-import { type ElectionServer, SimulatedElection } from '#simulator/cluster/election/simulated-election.js';
-import type { ElectionScenario } from '#simulator/player/election-scenarios.js';
+import {
+  type ElectionServer,
+  SimulatedElection,
+  type SimulatedElectionOptions,
+} from '#simulator/cluster/election/simulated-election.js';
+import type { ElectionScenario } from '#simulator/player/election-scenario.js';
 import { applyLinkAction, isLinkAction, LINK_TIMEOUT_MS, type LinkAction } from '#simulator/player/links.js';
 import { PartitionTracker } from '#simulator/player/partition-tracker.js';
 import { type BaseFrame, type RunOptions, SteppedRun } from '#simulator/player/stepped-run.js';
 
 /** The actions that a reader can apply to the servers of any ensemble. */
 export type ServerAction =
-  /** A crash, a restart, isolation from all other machines, and the end of that isolation. */
+  /** A power loss, a restart, isolation from all other machines, and the end of that isolation. */
   | { readonly kind: 'kill' | 'start' | 'isolate' | 'heal'; readonly server: number }
   | LinkAction
   | { readonly kind: 'heal all' }
@@ -25,6 +31,13 @@ export interface ElectionFrame extends BaseFrame {
   readonly servers: readonly ServerFrame[];
 }
 
+/** A server as a candidate: its epoch, and the number of writes that it has logged in that epoch. */
+export interface Candidacy {
+  readonly id: number;
+  readonly epoch: number;
+  readonly writes: number;
+}
+
 /** One server's state, and the votes that it has received. */
 export interface ServerFrame {
   readonly id: number;
@@ -35,6 +48,9 @@ export interface ServerFrame {
   readonly round: number | null;
   /** `epoch 1, zxid 0x100000005` */
   readonly log: string;
+  readonly candidacy: Candidacy;
+  /** The candidate that it votes for, or its leader; null if it has not voted since it started. */
+  readonly vote: Candidacy | null;
   /** Whether it is synchronized with its leader, or with a quorum of followers. */
   readonly isEstablished: boolean;
   readonly isPartitioned: boolean;
@@ -52,23 +68,41 @@ const ACTION_MARGIN_MS = 1;
 
 export class ElectionRun extends SteppedRun<ElectionEntry, ElectionFrame, ElectionAction> {
   readonly zoo: SimulatedElection;
-  private readonly scenario: ElectionScenario;
+  readonly scenario: ElectionScenario;
+  /** Whether the run was stopped for its length, as when a wrong election sends votes without end. */
+  isCutShort = false;
+  private readonly lastStartMs: number;
   private readonly partitions: PartitionTracker;
   private transcriptCursor = 0;
   private lastActionMs = 0;
   private waitsUntilMs = 0;
 
-  /** Runs the scenario to its end. */
-  static async of(scenario: ElectionScenario, options: RunOptions<ElectionAction>): Promise<ElectionRun> {
-    const run = new ElectionRun(scenario, options);
-    await run.runToEnd();
+  /**
+   * Runs the scenario to its end.
+   * @param code by default, a wrong result does not stop the run, so that its story can show the consequences
+   */
+  static async of(
+    scenario: ElectionScenario,
+    options: RunOptions<ElectionAction>,
+    code: SimulatedElectionOptions = { isChecked: false },
+  ): Promise<ElectionRun> {
+    const run = new ElectionRun(scenario, options, code);
+    try {
+      await run.runToEnd();
+      run.isCutShort = run.frames.length === MAX_FRAMES;
+    } catch (error) {
+      run.isCutShort = error instanceof InvariantViolation && error.invariant === 'message-rate-is-bounded';
+      if (!run.isCutShort) throw error;
+    }
     return run;
   }
 
-  private constructor(scenario: ElectionScenario, options: RunOptions<ElectionAction>) {
+  private constructor(scenario: ElectionScenario, options: RunOptions<ElectionAction>, code: SimulatedElectionOptions) {
     super(scenario, options, MAX_FRAMES);
     this.scenario = scenario;
-    this.zoo = new SimulatedElection({ seed: options.seed, ...scenario.plan(this.choice) });
+    const plan = scenario.plan(this.choice);
+    this.lastStartMs = Math.max(...plan.servers.map(({ startMs }) => startMs));
+    this.zoo = new SimulatedElection({ seed: options.seed, ...plan }, code);
     this.partitions = new PartitionTracker([...this.zoo.servers.values()].map(({ name }) => name));
     this.zoo.simulation.onEvent(() => this.collectEntries());
     for (const { atMs, act } of scenario.actions ?? []) this.zoo.simulation.schedule(atMs, () => act(this.zoo));
@@ -102,17 +136,18 @@ export class ElectionRun extends SteppedRun<ElectionEntry, ElectionFrame, Electi
 
   private get quietFromMs(): number {
     const actions = this.scenario.actions ?? [];
-    return Math.max(this.waitsUntilMs, ...actions.map(({ atMs }) => atMs + ACTION_MARGIN_MS));
+    return Math.max(this.waitsUntilMs, this.lastStartMs, ...actions.map(({ atMs }) => atMs + ACTION_MARGIN_MS));
   }
 
   private get deadlineMs(): number {
     return Math.max(this.lastActionMs, this.quietFromMs) + IDLE_TIMEOUT_MS;
   }
 
-  /** Whether all running, reachable servers are synchronized with a leader that is one of them. */
+  /** Whether all running, reachable servers are a quorum, and synchronized with a leader that is one of them. */
   private isSettled(): boolean {
     const servers = [...this.zoo.servers.values()];
     const unavailable = servers.filter((server) => !server.isRunning || this.partitions.has(server.name));
+    if (unavailable.length >= servers.length / 2) return false;
     const { leader } = this.zoo;
     return (
       leader !== null && !unavailable.includes(leader) && this.zoo.isSettled(unavailable.map(({ id }) => Number(id)))
@@ -174,11 +209,19 @@ export function serverFrame(server: ElectionServer, isPartitioned: boolean): Ser
     status: vote === null ? 'down' : formatVoteState(vote),
     round: vote === null ? null : Number(vote.electionEpoch),
     log: `epoch ${candidate.peerEpoch}, zxid 0x${hex(candidate.zxid)}`,
+    candidacy: toCandidacy(candidate),
+    vote: vote === null ? null : toCandidacy(vote),
     isEstablished,
     isPartitioned,
     receivedVotes: [...votes].map(([sender, peerVote]) => [Number(sender), Number(peerVote.leader)] as const),
   };
 }
+
+const toCandidacy = ({ leader, peerEpoch, zxid }: Candidate): Candidacy => ({
+  id: Number(leader),
+  epoch: Number(peerEpoch),
+  writes: Number(BigInt.asUintN(32, zxid)),
+});
 
 /** Hides handshakes, connection events, restarts and log lines, so that the votes stand out. */
 function isHidden(entry: ElectionEntry): boolean {

@@ -12,6 +12,7 @@ import { ScenarioRun } from '@chapters/simulator/player/scenario-run.js';
 import type { Action } from '@chapters/simulator/player/server-actions.js';
 import { scenarios } from '@chapters/simulator/player/server-scenarios.js';
 import type { RunOptions } from '@chapters/simulator/player/stepped-run.js';
+import { tellElection } from '@chapters/simulator/player/story/election/narrator.js';
 import { ensembleNarrator } from '@chapters/simulator/player/story/ensemble/narrator.js';
 import type { Story } from '@chapters/simulator/player/story/story.js';
 import { type StoryPlan, tellStory } from '@chapters/simulator/player/story/tell-story.js';
@@ -55,7 +56,8 @@ const runners = {
   },
   async election(name: string, options: RunOptions<ElectionAction>) {
     const scenario = findScenario(electionScenarios, name);
-    return toRunView(scenario, await ElectionRun.of(scenario, options));
+    const run = await ElectionRun.of(scenario, options);
+    return toRunView(scenario, run, tellElection(run, scenario.story));
   },
   async ensemble(name: string, options: RunOptions<EnsembleAction>) {
     const scenario = findScenario(ensembleScenarios, name);

@@ -13,8 +13,7 @@ import {
 import { linksAt } from '#simulator/player/story/ensemble/scene.js';
 import { type Fault, findFaults } from '#simulator/player/story/faults.js';
 import { isCut, type Moment } from '#simulator/player/story/moment.js';
-
-const SILENCE = 'A partition is silent: only a timeout reveals it.';
+import { SILENT_PARTITION } from '#simulator/player/story/quorum.js';
 
 export function faults(run: EnsembleRun): Moment[] {
   const links = linksAt(run, -1).map(({ from, to }) => [from, to] as const);
@@ -39,7 +38,7 @@ function explain(run: EnsembleRun, fault: Fault): string {
       return 'Messages that the network held back can arrive now.';
     case 'partition':
       if (!hasServerLinkChanged) return 'The session lives on until its timeout expires.';
-      return `${describeSides(run, fault)} ${SILENCE}`;
+      return `${describeSides(run, fault)} ${SILENT_PARTITION}`;
     default:
       return servers.length === 0 ? 'The session lives on until its timeout expires.' : describeSurvivors(run, fault);
   }

@@ -15,10 +15,12 @@ import {
   logOf,
   nameOf,
   reachOf,
+  voterCount,
   votersAt,
 } from '#simulator/player/story/ensemble/members.js';
 import { quorumArrows, quorumPackets } from '#simulator/player/story/ensemble/packets.js';
 import { entriesOf, firstFrame, type Moment } from '#simulator/player/story/moment.js';
+import { explainStepDown } from '#simulator/player/story/quorum.js';
 
 /** A server's state in two successive frames. */
 interface Change {
@@ -107,10 +109,7 @@ function looking(run: EnsembleRun, changes: readonly [Change, ...Change[]]): Mom
 
 function stepDown(run: EnsembleRun, { frame, before, after }: Change): Moment {
   const reach = reachOf(run, run.frameAt(frame), after);
-  const rule = before.isServing
-    ? 'A leader gives up when it no longer hears from a quorum'
-    : 'An elected server gives up unless a quorum synchronizes with it in time';
-  const why = isQuorum(run, reach) ? `${rule}.` : `${rule}, and ${describeQuorum(run, reach)}.`;
+  const why = explainStepDown(before.isServing, reach.length, voterCount(run));
   return { kind: 'step-down', frame, focus: [nameOf(after)], what: `${nameOf(after)} steps down.`, why };
 }
 

@@ -4,6 +4,7 @@ import { byCount, listNames } from '#simulator/player/captions/phrases.js';
 import type { EnsembleFrame, EnsembleRun, MemberFrame } from '#simulator/player/ensemble-run.js';
 import { abbreviateProtectedNames } from '#simulator/player/short-names.js';
 import { isCut } from '#simulator/player/story/moment.js';
+import { describeCount, isMajority } from '#simulator/player/story/quorum.js';
 import type { LogCell } from '#simulator/player/views/log-view.js';
 
 export const nameOf = ({ id }: Pick<MemberFrame, 'id'>): string => `zoo${id}`;
@@ -16,7 +17,8 @@ export const voterCount = ({ scenario }: EnsembleRun): number => scenario.server
 export const votersAt = (run: EnsembleRun, frame: EnsembleFrame): MemberFrame[] =>
   frame.servers.slice(0, voterCount(run));
 
-export const isQuorum = (run: EnsembleRun, voters: readonly unknown[]): boolean => voters.length > voterCount(run) / 2;
+export const isQuorum = (run: EnsembleRun, voters: readonly unknown[]): boolean =>
+  isMajority(voters.length, voterCount(run));
 
 export const isLeader = ({ id, leader }: MemberFrame): boolean => leader === id;
 
@@ -40,10 +42,8 @@ export const largestGroup = (run: EnsembleRun, frame: EnsembleFrame): MemberFram
     .reduce((largest, group) => (group.length > largest.length ? group : largest));
 
 /** `2 of 3 servers are a quorum`, `1 of 3 servers is not a quorum` */
-export function describeQuorum(run: EnsembleRun, voters: readonly unknown[]): string {
-  const verb = `${byCount(voters, 'is', 'are')}${isQuorum(run, voters) ? '' : ' not'}`;
-  return `${voters.length} of ${voterCount(run)} servers ${verb} a quorum`;
-}
+export const describeQuorum = (run: EnsembleRun, voters: readonly unknown[]): string =>
+  describeCount(voters.length, voterCount(run));
 
 export const cellOf = ({ logs }: EnsembleFrame, { id }: Pick<MemberFrame, 'id'>, zxid: Zxid): LogCell | null =>
   logs.rows.find((row) => row.zxid === zxid)?.cells[id - 1] ?? null;

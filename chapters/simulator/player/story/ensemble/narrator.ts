@@ -15,12 +15,14 @@ import {
   listMembers,
   nameOf,
   reachOf,
+  voterCount,
 } from '#simulator/player/story/ensemble/members.js';
 import { pathOf } from '#simulator/player/story/ensemble/requests.js';
 import { ensembleScene } from '#simulator/player/story/ensemble/scene.js';
 import { expiries, isSingle, recoveries } from '#simulator/player/story/ensemble/single-server.js';
 import { synchronizations } from '#simulator/player/story/ensemble/synchronization.js';
 import { entriesOf, except, type Moment } from '#simulator/player/story/moment.js';
+import { NO_SERVER, withoutLeader } from '#simulator/player/story/quorum.js';
 import type { FinalState, Narrator, StoryPlan } from '#simulator/player/story/tell-story.js';
 
 /** A scenario with the plan of its story. */
@@ -62,8 +64,7 @@ function finalState(run: EnsembleRun): FinalState {
       reachOf(run, frame, member).filter((voter) => voter.leader === member.id),
     ),
   );
-  if (group.length === 0)
-    return { what: 'No server is running.', why: 'Whatever was committed is still on disk.', isTrouble: true };
+  if (group.length === 0) return NO_SERVER;
   if (isSingle(run)) {
     const what = `zoo1 ${leader ? 'is serving' : 'is running, but does not serve'} clients.`;
     return {
@@ -77,17 +78,7 @@ function finalState(run: EnsembleRun): FinalState {
       leaders.length === 0
         ? null
         : `${listMembers(leaders)} still ${byCount(leaders, 'acts', 'act')} as the leader, but cannot commit.`;
-    return isQuorum(run, group)
-      ? {
-          what: stranded ?? 'The run ends without a leader.',
-          why: `${describeQuorum(run, group)}, but they have not agreed on a leader.`,
-          isTrouble: true,
-        }
-      : {
-          what: stranded ?? 'No quorum, so no leader.',
-          why: `${describeQuorum(run, group)}. ZooKeeper stops rather than risk two different histories.`,
-          isTrouble: true,
-        };
+    return withoutLeader(group.length, voterCount(run), stranded);
   }
   const reach = reachOf(run, frame, leader).filter((voter) => voter.leader === leader.id);
   const down = frame.servers.filter(({ state }) => state === 'down');

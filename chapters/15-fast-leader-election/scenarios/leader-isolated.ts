@@ -1,0 +1,53 @@
+/** Scenario: a partition cuts off the leader, and the other two servers replace it before it notices. */
+import { formatDuration } from '#simulator/player/captions/phrases.js';
+import type { ElectionRun } from '#simulator/player/election-run.js';
+import { createVoters } from '#simulator/player/election-scenario.js';
+import type { ElectionStory } from '#simulator/player/story/election/narrator.js';
+import { leadersAt, workingLeaderAt } from '#simulator/player/story/election/servers.js';
+
+const PARTITION_MS = 3000;
+
+export const leaderIsolated: ElectionStory = {
+  title: 'The leader is isolated',
+  description:
+    'Three servers have elected a leader. At 3,000 ms, a network partition isolates it. At 14,000 ms, the partition heals.',
+  plan: () => ({ servers: createVoters(3, () => ({})), network: 'ideal' }),
+  actions: [
+    {
+      atMs: PARTITION_MS,
+      act: ({ leader, simulation }) => {
+        if (leader) simulation.network.isolate(leader.name);
+      },
+    },
+    { atMs: 14_000, act: ({ simulation }) => simulation.network.heal() },
+  ],
+  story: {
+    question: 'What happens when the network cuts the leader off, but it keeps running?',
+    opening:
+      "Each card counts a server's writes in each epoch, which is one leader's term. The writes and the timeouts come from a stand-in for the rest of ZooKeeper.",
+    start(run) {
+      const before = run.frames.findLastIndex(({ atMs }) => atMs < PARTITION_MS);
+      return workingLeaderAt(run.frameAt(before)) ? before : -1;
+    },
+    ending(run) {
+      const id = workingLeaderAt(run.frameAt(run.frames.length - 1))?.id;
+      const overlapMs = overlapMsOf(run);
+      const overlap =
+        overlapMs === null
+          ? 'There were never two leaders at once'
+          : `For ${formatDuration(overlapMs)} of this run, there were two leaders`;
+      return {
+        what: `Server ${id} leads. ${overlap}.`,
+        why: 'An election cannot stop a server from believing that it leads. The quorum prevents split brain: a leader that is cut off cannot commit anything.',
+      };
+    },
+  },
+};
+
+/** The total time with more than one leader; null if there never was. */
+function overlapMsOf({ frames }: ElectionRun): number | null {
+  const spans = frames.flatMap((frame, index) =>
+    leadersAt(frame).length > 1 ? [(frames[index + 1] ?? frame).atMs - frame.atMs] : [],
+  );
+  return spans.length === 0 ? null : spans.reduce((sum, span) => sum + span);
+}

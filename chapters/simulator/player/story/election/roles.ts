@@ -1,0 +1,165 @@
+/** Finds how elections end: who leads and follows, whether that is right, and what synchronization does to the logs. */
+import { FINALIZE_WAIT_MS } from '#15-fast-leader-election/election-round.js';
+import { byCount, listNames } from '#simulator/player/captions/phrases.js';
+import type { ElectionRun, ServerFrame } from '#simulator/player/election-run.js';
+import {
+  type Change,
+  causesOf,
+  changesOf,
+  elapsedMs,
+  type Group,
+  groupChanges,
+  heldSince,
+  roleEntryOf,
+  voteArrows,
+} from '#simulator/player/story/election/changes.js';
+import { historiesAt, lostWrites } from '#simulator/player/story/election/history.js';
+import {
+  choiceOf,
+  compareCandidates,
+  compareHistories,
+  describeQuorum,
+  isQuorum,
+  leadersAt,
+  list,
+  machineOf,
+  reachOf,
+} from '#simulator/player/story/election/servers.js';
+import type { Moment } from '#simulator/player/story/moment.js';
+
+type Told = Omit<Moment, 'frame' | 'focus'> & Partial<Moment>;
+
+/** Frames are timed in floating point, so a full wait can seem a little shorter. */
+const FULL_WAIT_MS = FINALIZE_WAIT_MS - 0.001;
+
+/** The kinds are `elected`, `wrong-leader`, `two-leaders`, `dead-leader`, `joined` and `synchronized`. */
+export function roles(run: ElectionRun): Moment[] {
+  const decisions = changesOf(run, (before, after) => before.state === 'looking' && hasRole(after));
+  const isJoining = ({ frame, before, after }: Change): boolean =>
+    choiceOf(before) !== choiceOf(after) && leadersAt(run.frameAt(frame - 1)).some(({ id }) => id === choiceOf(after));
+  const synchronizations = changesOf(run, (before, after) => after.isEstablished && !before.isEstablished);
+  const tell = (changes: readonly Change[], describe: (run: ElectionRun, group: Group) => Told | null): Moment[] =>
+    groupChanges(run, changes, ({ after }) => choiceOf(after)).flatMap((group) => {
+      const told = describe(run, group);
+      const entryIndex = roleEntryOf(run, group.first)?.entryIndex ?? -1;
+      return told === null ? [] : [{ frame: group.frame, focus: group.focus, entryIndex, ...told }];
+    });
+  return [
+    ...tell(
+      decisions.filter((change) => !isJoining(change)),
+      decided,
+    ),
+    ...tell(decisions.filter(isJoining), joined),
+    ...tell(synchronizations, synchronized),
+  ];
+}
+
+const hasRole = ({ state }: ServerFrame): boolean => state === 'leading' || state === 'following';
+
+function decided(run: ElectionRun, group: Group): Told {
+  const now = run.frameAt(group.frame);
+  const id = choiceOf(group.first.after);
+  const followers = group.members.filter((member) => member.id !== id);
+  const follow = `${list(followers)} ${byCount(followers, 'follows', 'follow')}`;
+  if (now.servers[id - 1]?.state === 'down') {
+    return {
+      kind: 'dead-leader',
+      what: `${follow} server ${id}, although it is down.`,
+      why: 'Its vote spread before it lost power, and an election does not check that the winner is still alive. A follower finds out only when it cannot connect.',
+    };
+  }
+  const win = group.changes.find(({ after }) => after.id === id);
+  if (win === undefined) {
+    const why = 'Each server ends its election by itself, so one can follow a candidate before that knows it has won.';
+    const isLeading = now.servers[id - 1]?.state === 'leading';
+    return {
+      kind: 'elected',
+      what: `${follow} server ${id}.`,
+      why: isLeading ? 'Each server ends its election by itself, from the votes that it has received.' : why,
+    };
+  }
+  const mistake = findMistake(run, win);
+  const leaders = leadersAt(now).sort((a, b) => (a.round ?? 0) - (b.round ?? 0));
+  if (leaders.length > 1) {
+    const names = listNames(leaders.map((leader) => `server ${leader.id} from round ${leader.round}`));
+    return {
+      kind: mistake === null ? 'two-leaders' : 'wrong-leader',
+      focus: leaders.map(machineOf),
+      what: `server ${id} wins, so there are ${leaders.length === 2 ? 'two' : leaders.length} leaders at once: ${names}.`,
+      why:
+        mistake ??
+        'Nothing tells a leader that another has been elected. That is safe, because it can commit a write only with a quorum of followers.',
+    };
+  }
+  const what = `server ${id} becomes the leader${followers.length > 0 ? `, and ${follow} it` : ''}.`;
+  return {
+    kind: mistake === null ? 'elected' : 'wrong-leader',
+    what,
+    why: mistake ?? explainWin(run, group, win.after),
+  };
+}
+
+/** The servers that have voted for the winner in its round, or have followed it. */
+function supportersOf(run: ElectionRun, { frame, after: winner }: Change): ServerFrame[] {
+  const votes = run.frames
+    .slice(0, frame + 1)
+    .flatMap(({ servers }) => servers.filter(({ vote, round }) => vote?.id === winner.id && round === winner.round));
+  return [...new Map(votes.toReversed().map((server) => [server.id, server])).values()];
+}
+
+/** @returns null if a correct election could have had this winner */
+function findMistake(run: ElectionRun, win: Change): string | null {
+  const now = run.frameAt(win.frame);
+  const supporters = supportersOf(run, win);
+  if (!isQuorum(now, supporters.length))
+    return `server ${win.after.id} won with too few votes: ${describeQuorum(now, supporters.length)}.`;
+  const ahead = supporters.filter(
+    ({ state, candidacy, vote }) => state === 'looking' && vote !== null && compareHistories(candidacy, vote) > 0,
+  );
+  if (ahead.length === 0) return null;
+  return `A stale server won: ${list(ahead)} voted for server ${win.after.id} despite having a more recent history.`;
+}
+
+function explainWin(run: ElectionRun, { frame, changes }: Group, winner: ServerFrame): string {
+  const now = run.frameAt(frame);
+  const better = reachOf(now, winner).filter(({ candidacy }) => compareCandidates(candidacy, winner.candidacy) > 0);
+  if (better.length > 0)
+    return `${list(better)} ${byCount(better, 'ranks', 'rank')} higher, but the others settled first. A winner has to be the best only among those who vote for it.`;
+  const hasWaited = changes.every((change) => elapsedMs(run, heldSince(run, change), change.frame) >= FULL_WAIT_MS);
+  return `${hasWaited ? `Their votes have not changed for ${FINALIZE_WAIT_MS} ms. ` : ''}No server announces the result: each one decides from the votes that it has received.`;
+}
+
+function joined(run: ElectionRun, { frame, first, members, changes }: Group): Told {
+  const leader = run.frameAt(frame).servers[choiceOf(first.after) - 1] ?? first.after;
+  const isBetter = members.some(({ candidacy }) => compareCandidates(candidacy, leader.candidacy) > 0);
+  const replies = changes
+    .flatMap((change) => causesOf(run, change))
+    .filter(({ entry }) => entry.vote?.state !== 'looking');
+  return {
+    kind: 'joined',
+    what: `${list(members)} ${byCount(members, 'learns', 'learn')} that server ${leader.id} already leads, and ${byCount(members, 'follows', 'follow')} it.`,
+    why: `A server that comes late joins the existing leader${isBetter ? ', even if it ranks higher itself' : ''}. Another election would only interrupt the service.`,
+    arrows: voteArrows(run, replies),
+  };
+}
+
+/** Told when a leader starts its epoch. Followers that synchronize later need no step of their own. */
+function synchronized(run: ElectionRun, { frame, members }: Group): Told | null {
+  const leader = members.find(({ state }) => state === 'leading');
+  if (leader === undefined) return null;
+  const followers = members.filter((member) => member !== leader);
+  const copy =
+    followers.length > 0 ? `, and ${list(followers)} ${byCount(followers, 'copies', 'copy')} its history` : '';
+  const lost = lostWrites(run, historiesAt(run, frame)[leader.id - 1]);
+  return {
+    kind: 'synchronized',
+    what: `server ${leader.id} starts epoch ${leader.candidacy.epoch}${copy}.`,
+    why:
+      lost === null
+        ? "An epoch is one leader's term of office. The leader's history becomes everyone's, which is why it must not lack a committed write."
+        : `The leader's history replaces the others. That erases ${lost}, which a quorum had logged.`,
+    arrows: followers.map((follower) => {
+      return { from: machineOf(leader), to: machineOf(follower), label: 'history', tone: 'event', isLost: false };
+    }),
+  };
+}
