@@ -165,6 +165,21 @@ export const ELECTION_CLAIMS: readonly Claim<ElectionRun>[] = [
   claim('^Server (\\d) starts epoch (\\d+), and SERVERS cop', ([id, epoch, names], { servers }) =>
     servers(`${id} ${names}`).every(({ log, isEstablished }) => isEstablished && log.startsWith(`epoch ${epoch},`)),
   ),
+  claim(
+    '^Server (\\d) learns that server (\\d).*It must discard (\\d+) write',
+    ([id, leader, count], { step, servers }) => {
+      const epoch = `epoch ${servers(id)[0]?.candidacy.epoch}`;
+      const [own, kept] = [id, leader].map((any) =>
+        step.scene.cards[Number(any) - 1]?.rows.find(({ text }) => text === epoch),
+      );
+      // The leader's card has no row for an epoch that it skipped, or that is too old.
+      return (
+        own === undefined ||
+        kept === undefined ||
+        Number.parseInt(own.note, 10) - Number.parseInt(kept.note, 10) === Number(count)
+      );
+    },
+  ),
   // Endings.
   claim(
     '^Server (\\d) leads\\. It (started|did not start) with the most recent',

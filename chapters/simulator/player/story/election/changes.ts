@@ -111,7 +111,7 @@ export function voteArrows(run: ElectionRun, notifications: readonly Notificatio
     const { leader, state } = notification.entry.vote ?? {};
     return state === 'looking'
       ? arrowOf(run, notification, `vote for ${leader}`, 'request')
-      : arrowOf(run, notification, `${leader} leads`, 'reply');
+      : arrowOf(run, notification, `leader is ${leader}`, 'reply');
   });
 }
 

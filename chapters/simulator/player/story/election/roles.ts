@@ -13,7 +13,7 @@ import {
   roleEntryOf,
   voteArrows,
 } from '#simulator/player/story/election/changes.js';
-import { historiesAt, lostWrites } from '#simulator/player/story/election/history.js';
+import { describeWrites, historiesAt, lostWrites, writesIn } from '#simulator/player/story/election/history.js';
 import {
   choiceOf,
   compareCandidates,
@@ -132,13 +132,19 @@ function explainWin(run: ElectionRun, { frame, changes }: Group, winner: ServerF
 function joined(run: ElectionRun, { frame, first, members, changes }: Group): Told {
   const leader = run.frameAt(frame).servers[choiceOf(first.after) - 1] ?? first.after;
   const isBetter = members.some(({ candidacy }) => compareCandidates(candidacy, leader.candidacy) > 0);
+  const { epoch, writes } = first.after.candidacy;
+  const kept = writesIn(historiesAt(run, frame)[leader.id - 1], epoch);
+  const consequence =
+    members.length === 1 && kept < writes
+      ? `It must discard ${describeWrites(run, epoch, kept, writes)}, which the leader lacks. Only what a quorum has logged is sure to survive.`
+      : 'Another election would only interrupt the service.';
   const replies = changes
     .flatMap((change) => causesOf(run, change))
     .filter(({ entry }) => entry.vote?.state !== 'looking');
   return {
     kind: 'joined',
     what: `${list(members)} ${byCount(members, 'learns', 'learn')} that server ${leader.id} already leads, and ${byCount(members, 'follows', 'follow')} it.`,
-    why: `A server that comes late joins the existing leader${isBetter ? ', even if it ranks higher itself' : ''}. Another election would only interrupt the service.`,
+    why: `A server that comes late joins the existing leader${isBetter ? ', even if it ranks higher itself' : ''}. ${consequence}`,
     arrows: voteArrows(run, replies),
   };
 }
