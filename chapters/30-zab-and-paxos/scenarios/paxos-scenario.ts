@@ -1,11 +1,12 @@
 /** Scenario: servers propose different values, and Paxos chooses one. */
 
 import { PaxosCluster } from '#30-zab-and-paxos/simulation/paxos-cluster.js';
-import type { ProtocolScenario } from '#simulator/player/protocol-run.js';
+import type { ProtocolStory } from '#simulator/player/story/protocol/narrator.js';
+import { paxosPlan } from '#simulator/player/story/protocol/paxos.js';
 
 const PROPOSALS = ['w1 leads', 'w2 leads', 'w3 leads'];
 
-export const oneValue: ProtocolScenario = {
+export const oneValue: ProtocolStory = {
   title: 'Paxos chooses one value',
   description:
     'zoo1 proposes w1 as the leader, zoo2 proposes w2, and zoo3 proposes w3. Crash, partition and restart the servers, and try to get two different values chosen.',
@@ -28,4 +29,5 @@ export const oneValue: ProtocolScenario = {
         cluster.chosen.size === 0 ? 'no server has learned a chosen value' : [...cluster.chosen].join(' and '),
     };
   },
+  story: paxosPlan,
 };

@@ -2,7 +2,8 @@
 
 import type { CommitRule } from '#33-outlook/raft-server.js';
 import { RaftCluster } from '#33-outlook/simulation/raft-cluster.js';
-import type { ProtocolScenario } from '#simulator/player/protocol-run.js';
+import type { ProtocolStory } from '#simulator/player/story/protocol/narrator.js';
+import { raftPlan } from '#simulator/player/story/protocol/raft.js';
 
 type Action = 'campaign' | 'start' | 'kill' | 'pay batch=7' | 'pay batch=8';
 
@@ -31,10 +32,10 @@ const CRASH_POINTS: Readonly<Record<CommitRule, Readonly<Record<string, number>>
   'as soon as a majority has it': { zoo1: 6, zoo3: 10 },
 };
 
-export const earlierTerm: ProtocolScenario = {
+export const earlierTerm: ProtocolStory = {
   title: 'Committing an entry from an earlier term',
   description:
-    'zoo1 is the leader and logs batch=7. Then zoo3 becomes the leader and logs batch=8. Each crashes before replicating its entry, and then zoo1 returns. Which entry is committed, and which server can be elected next?',
+    'zoo1 is the leader and logs batch=7. Then zoo3 becomes the leader and logs an entry of its own. Each crashes before replicating its entry, and then zoo1 returns. Which entry is committed, and which server can be elected next?',
   choices: { 'an older entry commits': ['with an entry of the current term', 'as soon as a majority has it'] },
   run(choice, seed) {
     const commitRule = choice('an older entry commits') as CommitRule;
@@ -52,8 +53,10 @@ export const earlierTerm: ProtocolScenario = {
       },
       isFinished: () => nodes.simulation.nowMs >= startMs + DURATION_MS,
       outcome: () => formatOutcome(cluster),
+      acknowledged: () => paymentsOf(cluster),
     };
   },
+  story: raftPlan,
 };
 
 function applyAction(cluster: RaftCluster, name: string, action: Action): void {
@@ -65,8 +68,12 @@ function applyAction(cluster: RaftCluster, name: string, action: Action): void {
   else if (server?.leaderTerm) server.propose(action.replace('pay ', ''));
 }
 
-function formatOutcome({ confirmed, lost }: RaftCluster): string {
-  const payments = [...confirmed].filter((value) => value.startsWith('batch='));
+const paymentsOf = ({ confirmed }: RaftCluster): string[] =>
+  [...confirmed].filter((value) => value.startsWith('batch='));
+
+function formatOutcome(cluster: RaftCluster): string {
+  const { lost } = cluster;
+  const payments = paymentsOf(cluster);
   if (lost.length > 0) return `${lost.join(' and ')} was acknowledged to w1 and then lost`;
   return payments.length > 0
     ? `${payments.join(' and ')} was acknowledged and is still in the log`

@@ -12,12 +12,18 @@ export type ProtocolAction =
   | { readonly kind: 'wait'; readonly durationMs: number };
 
 export interface ProtocolFrame extends BaseFrame {
-  readonly nodes: readonly {
-    readonly name: string;
-    readonly status: string;
-    readonly isRunning: boolean;
-    readonly isPartitioned: boolean;
-  }[];
+  readonly nodes: readonly NodeFrame[];
+  /** The writes that a client has been told are committed. */
+  readonly acknowledged: readonly string[];
+}
+
+export interface NodeFrame {
+  readonly name: string;
+  readonly status: string;
+  readonly isRunning: boolean;
+  readonly isPartitioned: boolean;
+  /** What it has persisted, oldest first. Each protocol has its own kinds. */
+  readonly records: readonly { readonly kind: string }[];
 }
 
 export interface ProtocolScenario {
@@ -37,6 +43,8 @@ export interface ScenarioInstance {
   isFinished(): boolean;
   /** A short description of the result. */
   outcome(): string;
+  /** The writes that a client has been told are committed, if the protocol has clients. */
+  acknowledged?(): readonly string[];
 }
 
 const MAX_FRAMES = 300;
@@ -54,6 +62,10 @@ export class ProtocolRun extends SteppedRun<ProtocolEntry, ProtocolFrame, Protoc
     const run = new ProtocolRun(scenario, options);
     run.instance.nodes.listen((entry) => run.add(entry));
     await run.instance.start();
+    // Starting already sends the first messages, and may crash the sender.
+    const first = run.captureFrame();
+    const nodes = first.nodes.map((node) => ({ ...node, status: '', isRunning: true }));
+    run.opening = { ...first, entryCount: 0, nodes };
     await run.runToEnd();
     return run;
   }
@@ -85,8 +97,9 @@ export class ProtocolRun extends SteppedRun<ProtocolEntry, ProtocolFrame, Protoc
       simulation.nowMs + (isFinished ? TAIL_MS : 0),
       this.quietFromMs + (isFinished ? 0 : IDLE_TIMEOUT_MS),
     );
-    await simulation.run({ until: () => this.isDirty, untilMs });
-    return this.isDirty;
+    const hasJustFinished = (): boolean => !isFinished && this.instance.isFinished();
+    await simulation.run({ until: () => this.isDirty || hasJustFinished(), untilMs });
+    return this.isDirty || (hasJustFinished() && simulation.nowMs < untilMs && this.runUntilDirty());
   }
 
   protected captureFrame(): ProtocolFrame {
@@ -100,7 +113,9 @@ export class ProtocolRun extends SteppedRun<ProtocolEntry, ProtocolFrame, Protoc
         status: nodes.node(name)?.status ?? 'is down',
         isRunning: nodes.isRunning(name),
         isPartitioned: nodes.isPartitioned(name),
+        records: [...nodes.persistedBy(name)],
       })),
+      acknowledged: this.instance.acknowledged?.() ?? [],
     };
   }
 

@@ -1,55 +1,12 @@
 /** The scenarios of the small protocols, by the names that pages use. */
 
-import { COORDINATOR, CommitCluster, type Protocol } from '#28-two-and-three-phase-commit/simulation/commit-cluster.js';
+import { atomicCommit } from '#28-two-and-three-phase-commit/scenarios/atomic-commit.js';
 import { oneValue } from '#30-zab-and-paxos/scenarios/paxos-scenario.js';
 import { earlierTerm } from '#33-outlook/scenarios/raft-scenario.js';
-import type { ProtocolScenario } from '#simulator/player/protocol-run.js';
+import type { ProtocolStory } from '#simulator/player/story/protocol/narrator.js';
 
-const CRASH_POINTS: Readonly<Record<string, Readonly<Record<Protocol, number>>>> = {
-  never: { 'two phases': 0, 'three phases': 0 },
-  'after requesting all votes': { 'two phases': 3, 'three phases': 3 },
-  'after logging its decision': { 'two phases': 4, 'three phases': 7 },
-  'after notifying one participant': { 'two phases': 5, 'three phases': 8 },
-};
-
-/** At this time, the coordinator's message has reached one side of the partition but not the other. */
-const PARTITION_AFTER_MS = 3.5;
-
-export const protocolScenarios: Readonly<Record<string, ProtocolScenario>> = {
+export const protocolScenarios: Readonly<Record<string, ProtocolStory>> = {
   'one-value': oneValue,
   'earlier-term': earlierTerm,
-  'atomic-commit': {
-    title: 'Atomic commit: two phases or three',
-    description:
-      'w1 coordinates the payout of batch=7: bank1 debits the account, bank2 credits the recipients, and ledger records the transfer. Kill or isolate them, and see which ones block.',
-    choices: {
-      protocol: ['two phases', 'three phases'],
-      'w1 crashes': Object.keys(CRASH_POINTS),
-      network: ['healthy', 'w1 and bank1 are partitioned from the others'],
-    },
-    run(choice, seed) {
-      const protocol = choice('protocol') as Protocol;
-      const cluster = new CommitCluster(protocol, { seed });
-      const { nodes } = cluster;
-      const crashPoint = CRASH_POINTS[choice('w1 crashes')]?.[protocol] ?? 0;
-      if (crashPoint > 0) nodes.crashAfter(COORDINATOR, crashPoint);
-      return {
-        nodes,
-        async start() {
-          await cluster.begin();
-          if (choice('network') === 'healthy') return;
-          nodes.simulation.schedule(PARTITION_AFTER_MS, () => nodes.partition(COORDINATOR, 'bank1'));
-        },
-        isFinished: () => !cluster.outcomes().includes('waits') && !cluster.outcomes().includes('nothing'),
-        outcome: () => formatOutcome(cluster),
-      };
-    },
-  },
+  'atomic-commit': atomicCommit,
 };
-
-function formatOutcome(cluster: CommitCluster): string {
-  const outcomes = new Set(cluster.outcomes());
-  if (outcomes.has('commit') && outcomes.has('abort')) return 'inconsistent: some committed and some aborted';
-  if (outcomes.has('waits')) return 'blocked: some are waiting for the decision';
-  return outcomes.has('commit') ? 'all committed' : 'none committed';
-}

@@ -14,6 +14,7 @@ import { scenarios } from '@chapters/simulator/player/server-scenarios.js';
 import type { RunOptions } from '@chapters/simulator/player/stepped-run.js';
 import { tellElection } from '@chapters/simulator/player/story/election/narrator.js';
 import { ensembleNarrator } from '@chapters/simulator/player/story/ensemble/narrator.js';
+import { tellProtocol } from '@chapters/simulator/player/story/protocol/narrator.js';
 import type { Story } from '@chapters/simulator/player/story/story.js';
 import { type StoryPlan, tellStory } from '@chapters/simulator/player/story/tell-story.js';
 import type { WorkerRequest, WorkerResponse } from './protocol';
@@ -68,7 +69,8 @@ const runners = {
   },
   async parties(name: string, options: RunOptions<ProtocolAction>) {
     const scenario = findScenario(protocolScenarios, name);
-    return toRunView(scenario, await ProtocolRun.of(scenario, options));
+    const run = await ProtocolRun.of(scenario, options);
+    return toRunView(scenario, run, tellProtocol(run, scenario.story));
   },
 };
 
