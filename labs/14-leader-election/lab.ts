@@ -7,7 +7,7 @@ export default defineLab({
   effortMinutes: [40, 80],
   after: [],
   points: 31,
-  simulations: ['three-servers', 'five-peers'],
+  simulations: ['three-servers', 'latest-history', 'five-peers'],
   gaps: [
     {
       id: '14.1',

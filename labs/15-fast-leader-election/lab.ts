@@ -7,7 +7,7 @@ export default defineLab({
   effortMinutes: [90, 180],
   after: ['14'],
   points: 52,
-  simulations: ['three-servers', 'five-peers', 'leader-isolated'],
+  simulations: ['three-servers', 'latest-history', 'five-peers', 'leader-isolated'],
   gaps: [
     {
       id: '15.1',

@@ -118,7 +118,7 @@ function ask(run: ProtocolRun, { frame, first, items }: Burst<Message>): Moment 
   );
   const whyTwoPhase = isAnswered
     ? 'A participant in doubt cannot decide by itself, but any node that knows the decision can pass it on.'
-    : 'No answer comes. Committing is unsafe, because w1 may have aborted, and aborting is unsafe, because w1 may have committed.';
+    : 'No answer comes. For all that a participant knows, w1 may have committed or aborted, so either guess could split the transaction.';
   const whyThreePhase = hasRestarted(run, first.entry.from, frame)
     ? 'The others may have decided while it was down, so it must not decide by itself.'
     : 'In three-phase commit, a participant takes over from a silent coordinator. It cannot tell a crash from a partition.';
