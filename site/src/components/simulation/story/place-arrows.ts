@@ -100,6 +100,8 @@ function placeLabel(path: Path, width: number, { taken, others, height }: Surrou
         const box = { ...center, width, height: LABEL_HEIGHT };
         const covered = taken.reduce((area, other) => area + overlapArea(box, other), 0);
         let cost = (covered > 0 ? COLLISION_COST + covered : 0) + distance(center, middle) / 4;
+        // The middle of the picture is the most crowded part.
+        cost += (WIDTH / 2 - Math.abs(center.x - WIDTH / 2)) / 16;
         if (cost >= best.cost) continue;
         cost += 5 * Math.min(...path.map((point) => distance(point, nearestPointOf(box, point))));
         cost += 6 * others.filter((point) => contains(box, point, 2)).length;

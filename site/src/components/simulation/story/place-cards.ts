@@ -77,7 +77,7 @@ const arrangement =
 const [TRIANGLE, DIAMOND, PENTAGON] = [
   arrangement(GAP + 16, [[0, 0], [-1, 1], [1, 1]], 170),
   arrangement(GAP - 6, [[0, 0], [-1, 1], [0, 2], [1, 1]]),
-  arrangement(GAP - 6, [[0, 0], [-1, 0.95], [-0.8, 2], [0.8, 2], [1, 0.95]]),
+  arrangement(GAP - 6, [[0, 0], [-1, 0.95], [-0.68, 2], [0.68, 2], [1, 0.95]]),
 ];
 const GRID: Arrangement = (index, { width, height }) => ({
   x: xOf(index % 2 === 0 ? -1 : 1, width),
@@ -122,7 +122,7 @@ function placeInRows(all: ReadonlyMap<string, Size>, server: Boxes, pairs: reado
     const [rowTop] = extentOf(boxes.map(([, box]) => box));
     boxes.push([
       outsider[0],
-      boxAt([WIDTH / 2, rowTop - (above === 2 ? GAP / 2 : GAP), -1], { ...outsider[1], width: 130 }),
+      boxAt([WIDTH / 2, rowTop - (above === 2 ? GAP - 16 : GAP), -1], { ...outsider[1], width: 130 }),
     ]);
   }
   return new Map([...server, ...boxes]);
