@@ -23,7 +23,7 @@ export default function Picture({ steps, index, onLinkClick }: Props): ReactNode
     const cuts = links.filter(({ link }) => link.state === 'cut').map(({ path }) => pointAt(path, 0.5));
     return { links, arrows: placeArrows(placement, step?.arrows ?? [], cuts) };
   }, [placement, step]);
-  if (step === undefined) return null;
+  if (step === undefined || step.scene.cards.length === 0) return null;
 
   const { cards } = step.scene;
   const labelOf = (name: string): string => cards.find((card) => card.name === name)?.label ?? name;
