@@ -2,14 +2,15 @@
 
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { Mutex } from '#21-distributed-lock/mutex.js';
+import { herdStory } from '#21-distributed-lock/scenarios/herd-effect-story.js';
+import { LOCK_PATH } from '#21-distributed-lock/scenarios/lock-queue.js';
 import { HerdLock } from '#21-distributed-lock/simulation/herd-lock.js';
 import type { PacketEntry } from '#simulator/cluster/server/transcript.js';
-import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
+import type { EnsembleStory } from '#simulator/player/story/ensemble/narrator.js';
 
-const PATH = '/payout/lock';
 const SETTLE_MS = 20;
 
-export const herdEffect: EnsembleScenario = {
+export const herdEffect: EnsembleStory = {
   title: 'The herd effect',
   description:
     'w1 holds the lock while other workers wait for it. Each worker releases the lock as soon as it acquires it. Choose which node the waiters watch.',
@@ -19,27 +20,31 @@ export const herdEffect: EnsembleScenario = {
   async run({ choice, client, wait, narrate, packets }) {
     const acquire = choice('waiters watch') === 'the lock' ? acquireHerdLock : acquireMutex;
     const first = await acquire(client('w1'));
-    narrate('w1', 'acquires the lock');
+    narrate('w1', 'acquires the lock', { kind: 'acquired' });
     const waiters = Array.from({ length: Number(choice('waiters')) }, async (_, index) => {
       const name = `w${index + 2}`;
       const lock = await acquire(client(name));
-      narrate(name, 'acquires the lock');
+      narrate(name, 'acquires the lock', { kind: 'acquired' });
       await lock.release();
     });
+    // A waiter can fail before the script awaits it.
+    const done = Promise.all(waiters);
+    done.catch(() => {});
     await wait(SETTLE_MS);
     const packetsBefore = packets().length;
-    narrate('w1', 'releases the lock');
+    narrate('w1', 'releases the lock', { kind: 'releasing' });
     await first.release();
-    await Promise.all(waiters);
+    await done;
     const packetsAfter = packets().slice(packetsBefore);
     return `woken: ${countWakeups(packetsAfter)}; messages: ${packetsAfter.length}`;
   },
+  story: herdStory,
 };
 
-const acquireMutex = (client: ZooKeeper) => new Mutex(client, PATH).acquire();
+const acquireMutex = (client: ZooKeeper) => new Mutex(client, LOCK_PATH).acquire();
 
 async function acquireHerdLock(client: ZooKeeper): Promise<HerdLock> {
-  const lock = new HerdLock(client, PATH);
+  const lock = new HerdLock(client, LOCK_PATH);
   await lock.acquire();
   return lock;
 }

@@ -36,10 +36,6 @@ export function queueRows(run: EnsembleRun, frame: number): Row[] {
   });
 }
 
-/** The first frame with a contender in the queue, which skips the creation of the lock's directory. */
-export const firstContender = (run: EnsembleRun): number =>
-  firstFrame(run, (_, frame) => queueOf(viewAt(run, frame)).length > 0) ?? 0;
-
 /** The waiter has joined the queue, and watches another contender's znode. */
 export function queued(run: EnsembleRun, waiter: string): Moment[] {
   const watchedAt = (frame: number): ZnodeView | undefined =>
@@ -64,7 +60,7 @@ export function queued(run: EnsembleRun, waiter: string): Moment[] {
 }
 
 /** The notifications that a znode of the lock was deleted. */
-export const deletionEvents = (run: EnsembleRun): Located<PacketEntry>[] =>
+const deletionEvents = (run: EnsembleRun): Located<PacketEntry>[] =>
   entriesOf(run, 'packet').filter(({ entry }) => entry.text.startsWith(`event NodeDeleted ${LOCK_PATH}`));
 
 /** Tells an expiry together with the notification that it causes. */

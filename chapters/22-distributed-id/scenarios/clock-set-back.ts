@@ -1,13 +1,14 @@
 /** Scenario: a worker generates time-based IDs, and its clock is set back. */
 import type { Clock } from '#00-introduction/world.js';
+import { clockStory, paymentStep, setBackStep } from '#22-distributed-id/scenarios/clock-set-back-story.js';
 import { composeSnowflake, parseSnowflake, tickAt } from '#22-distributed-id/snowflake.js';
 import { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
-import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
+import type { EnsembleStory } from '#simulator/player/story/ensemble/narrator.js';
 
 const PAYMENTS = 8;
 const PAYMENT_INTERVAL_MS = 2;
 
-export const clockSetBack: EnsembleScenario = {
+export const clockSetBack: EnsembleStory = {
   title: 'The clock is set back',
   description:
     'w1 makes eight payments and gives each a time-based ID. After the fourth, its clock is corrected. Choose where w1 gets its timestamps.',
@@ -19,27 +20,26 @@ export const clockSetBack: EnsembleScenario = {
   },
   async run({ zoo, choice, client, wait, narrate }) {
     const { clock } = client('w1').world;
-    const ids =
-      choice('w1 uses') === 'its clock alone'
-        ? new NaiveSnowflakeIds(clock)
-        : new SnowflakeIds(client('w1'), '/payout/ids');
-    const isSetBack = choice('its clock') === 'is set back by 6 ms';
-    const payments = new Map<bigint, number>();
-    let duplicates = 0;
+    await wait(0);
+    const isReserved = choice('w1 uses') === 'reserved timestamps';
+    const generator = isReserved ? new SnowflakeIds(client('w1'), '/payout/ids') : new NaiveSnowflakeIds(clock);
+    const ids: bigint[] = [];
     for (let payment = 1; payment <= PAYMENTS; payment++) {
-      if (payment === PAYMENTS / 2 + 1 && isSetBack) zoo.simulation.machine('w1').jumpWallClock(-6);
-      const id = await ids.next();
-      const earlierPayment = payments.get(id);
-      if (earlierPayment !== undefined) duplicates++;
-      narrate(
-        'w1',
-        `payment ${payment}: ${describeId(id)}${earlierPayment === undefined ? '' : `, same as payment ${earlierPayment}`}`,
-      );
-      payments.set(id, payment);
+      if (payment === PAYMENTS / 2 + 1 && choice('its clock') === 'is set back by 6 ms') {
+        zoo.simulation.machine('w1').jumpWallClock(-6);
+        narrate('w1', 'its clock is set back by 6 ms', setBackStep(clock.wallMs()));
+        await wait(0);
+      }
+      const id = await generator.next();
+      const repetition = ids.includes(id) ? `, same as payment ${ids.indexOf(id) + 1}` : '';
+      ids.push(id);
+      narrate('w1', `payment ${payment}: ${describeId(id)}${repetition}`, paymentStep(ids, clock.wallMs(), isReserved));
       await wait(PAYMENT_INTERVAL_MS);
     }
+    const duplicates = ids.length - new Set(ids).size;
     return duplicates === 0 ? 'every payment has a unique ID' : `${duplicates} payments have a duplicate ID`;
   },
+  story: clockStory,
 };
 
 /** The obvious implementation, which trusts the clock. */

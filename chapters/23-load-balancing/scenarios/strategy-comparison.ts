@@ -3,10 +3,16 @@
  * crashed.
  */
 
+import {
+  queueStep,
+  reportStep,
+  STARTS,
+  strategyStory,
+} from '#23-load-balancing/scenarios/strategy-comparison-story.js';
 import { runPayoutService, type WorkerFault } from '#23-load-balancing/simulation/payout-service.js';
 import type { RequestStats } from '#23-load-balancing/simulation/request-workload.js';
 import type { StrategyName } from '#23-load-balancing/strategies.js';
-import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
+import type { EnsembleStory } from '#simulator/player/story/ensemble/narrator.js';
 
 const STRATEGIES: Readonly<Record<string, StrategyName>> = {
   random: 'random',
@@ -20,7 +26,7 @@ const FAULTS: readonly WorkerFault[] = ['is five times as slow', 'crashes', 'is 
 const DURATION_MS = 2000;
 const REPORT_INTERVAL_MS = 250;
 
-export const strategyComparison: EnsembleScenario = {
+export const strategyComparison: EnsembleStory = {
   title: 'Load balancing strategies',
   description:
     'Two shops send 150 requests per second to three workers, each of which can handle about 100. Choose the strategy and the state of w3.',
@@ -35,14 +41,23 @@ export const strategyComparison: EnsembleScenario = {
       options: { strategy: STRATEGIES[choice('strategy')] ?? 'random' },
       fault: choice('w3') as WorkerFault,
     };
+    let reportQueues = (): void => {};
     const stats = await runPayoutService(service, DURATION_MS, async (workers) => {
-      for (let elapsedMs = 0; elapsedMs < DURATION_MS; elapsedMs += REPORT_INTERVAL_MS) {
+      reportQueues = () => {
+        for (const [name, worker] of workers) narrate(name, `queue length ${worker.queueLength}`, queueStep(worker));
+      };
+      narrate('shop1', 'starts to send requests', STARTS);
+      for (let elapsedMs = REPORT_INTERVAL_MS; elapsedMs <= DURATION_MS; elapsedMs += REPORT_INTERVAL_MS) {
         await wait(REPORT_INTERVAL_MS);
-        for (const [name, { queueLength }] of workers) narrate(name, `queue length ${queueLength}`);
+        reportQueues();
+        const sent = [...workers].map(([name, { received }]) => `${received} to ${name}`).join(', ');
+        narrate('shop1', `The shops have sent ${sent}.`, reportStep(workers, elapsedMs, choice('strategy')));
       }
     });
+    reportQueues();
     return summarizeLatency(stats);
   },
+  story: strategyStory,
 };
 
 function summarizeLatency({ latenciesMs, total }: RequestStats): string {

@@ -24,6 +24,8 @@ export type Shop = Pick<Balancer, 'call'>;
 export class Worker {
   /** The number of unanswered requests. */
   queueLength = 0;
+  /** The number of requests so far. */
+  received = 0;
   private readonly machine: SimulatedMachine;
   private readonly random: SeededRandom;
   private readonly slowdown: number;
@@ -38,6 +40,7 @@ export class Worker {
 
   handleRequest(): Promise<void> {
     const { clock } = this.machine.world;
+    this.received++;
     this.queueLength++;
     const nowMs = clock.monotonicMs();
     this.freeAtMs = Math.max(nowMs, this.freeAtMs) + this.slowdown * this.random.betweenMs(SERVICE_TIME_MS);

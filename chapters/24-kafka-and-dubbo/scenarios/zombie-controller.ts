@@ -3,13 +3,15 @@
 import { Broker } from '#24-kafka-and-dubbo/broker.js';
 import type { LeaderAndIsrRequest } from '#24-kafka-and-dubbo/controller.js';
 import { encodeTopic, topicPath } from '#24-kafka-and-dubbo/kafka-layout.js';
-import type { EnsembleScenario, EnsembleScenarioContext } from '#simulator/player/ensemble-scenario.js';
+import { deliveryStep, zombieStory } from '#24-kafka-and-dubbo/scenarios/zombie-controller-story.js';
+import type { EnsembleScenarioContext } from '#simulator/player/ensemble-scenario.js';
+import type { EnsembleStory } from '#simulator/player/story/ensemble/narrator.js';
 
 const SESSION_TIMEOUT_MS = 4000;
 /** The one-way latency between brokers. */
 const NETWORK_LATENCY_MS = 2;
 
-export const zombieController: EnsembleScenario = {
+export const zombieController: EnsembleStory = {
   title: 'A zombie controller',
   description:
     'Three brokers replicate the topic payments. w1 is both its leader and the controller. It finds that w3 has fallen behind, and pauses before it has notified the other brokers.',
@@ -30,6 +32,7 @@ export const zombieController: EnsembleScenario = {
     const pauseMs = 1000 * Number.parseInt(choice('w1 pauses for'), 10);
     cluster.beforeSend = () => {
       cluster.beforeSend = () => {};
+      for (const id of [2, 3]) cluster.lastMessage.delete(id);
       narrate('w1', 'pauses just before sending its requests');
       zoo.simulation.machine('w1').freeze(pauseMs);
     };
@@ -37,6 +40,7 @@ export const zombieController: EnsembleScenario = {
     await wait(pauseMs + 1000);
     return cluster.acceptedStaleRequest ? 'brokers reverted to w1 as the leader' : 'no broker accepted a stale request';
   },
+  story: zombieStory,
 };
 
 class KafkaCluster {
@@ -45,7 +49,8 @@ class KafkaCluster {
   private readonly stage: EnsembleScenarioContext;
   /** Whether any broker has applied a request from a stale controller epoch. */
   acceptedStaleRequest = false;
-  private readonly lastMessage = new Map<number, string>();
+  /** What each broker last reported, so that repeated requests are not narrated. */
+  readonly lastMessage = new Map<number, string>();
 
   constructor(stage: EnsembleScenarioContext) {
     this.stage = stage;
@@ -57,7 +62,7 @@ class KafkaCluster {
     const { clock } = zoo.simulation.machine(name).world;
     const sendRequest = (to: number, request: LeaderAndIsrRequest): void => {
       this.beforeSend();
-      clock.schedule(NETWORK_LATENCY_MS, () => this.deliver(to, request));
+      clock.schedule(NETWORK_LATENCY_MS, () => this.deliver(name, to, request));
     };
     let isFirst = true;
     const connect = async () => {
@@ -68,12 +73,14 @@ class KafkaCluster {
     this.brokers.set(id, await Broker.start(connect, { id, host: name, port: 9092, sendRequest }));
   }
 
-  private deliver(to: number, request: LeaderAndIsrRequest): void {
+  private deliver(from: string, to: number, request: LeaderAndIsrRequest): void {
     const { controllerEpoch, state } = request;
     const isCurrent = this.brokers.get(to)?.handleLeaderAndIsr(request) ?? false;
     const isApplied = isCurrent || this.stage.choice('a stale request') === 'is accepted';
     const message = `${isApplied ? 'accepts' : 'rejects'} a request from epoch ${controllerEpoch}: w${state.leader} leads`;
-    if (this.lastMessage.get(to) !== message) this.stage.narrate(`w${to}`, message);
+    const verdict = isCurrent ? 'accepted' : isApplied ? 'reverted' : 'rejected';
+    const step = deliveryStep(verdict, from, `w${to}`, controllerEpoch, `w${state.leader}`);
+    if (this.lastMessage.get(to) !== message) this.stage.narrate(`w${to}`, message, step);
     this.lastMessage.set(to, message);
     this.acceptedStaleRequest ||= isApplied && !isCurrent;
   }

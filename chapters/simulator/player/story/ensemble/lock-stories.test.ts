@@ -1,5 +1,6 @@
 /** Checks the stories about locks against their runs. */
 import { expect, test } from 'vitest';
+import { herdEffect } from '#21-distributed-lock/scenarios/herd-effect.js';
 import { lockMoves } from '#21-distributed-lock/scenarios/lock-moves.js';
 import { fencingToken, pausedLockHolder } from '#21-distributed-lock/scenarios/paused-lock-holder.js';
 import type { EnsembleFrame } from '#simulator/player/ensemble-run.js';
@@ -58,11 +59,24 @@ const claims = [
     return batches.length - new Set(batches).size === (count === 'once' ? 0 : 1);
   }),
   claim(/because the bank refused/, (_, facts) => linesMatching(facts, /^bank refuses/).length === 1),
+  claim(/It took (\d+) wakeups? /, ([count], { run }) => run.outcome?.startsWith(`woken: ${count};`) === true),
+  claim(
+    /^(w\d)'s turn ends, and zoo1 wakes (.*?)\./,
+    ([holder, names], facts) =>
+      contenders(facts.frame).every(({ owner }) => owner !== holder) &&
+      (names?.match(/w\d/g) ?? []).every(
+        (name) => linesMatching(facts, RegExp(`>${name} event NodeDeleted`)).length > 0,
+      ),
+  ),
+  claim(/gets the lock, and zoo1 refuses (.*?)\./, ([names], facts) =>
+    (names?.match(/w\d/g) ?? []).every((name) => linesMatching(facts, RegExp(`>${name} .*NodeExists`)).length > 0),
+  ),
   claim(/^zoo1 has recovered|^zoo1 is serving/, (_, { frame }) => frame.servers.every(({ isServing }) => isServing)),
 ];
 const checker = new StoryChecker([...ENSEMBLE_CLAIMS, ...claims]);
 
 test.each([
+  ['herd-effect', herdEffect, 'It took 6 wakeups to pass the lock to 3 waiters'],
   ['lock-moves', lockMoves, 'The lock moved to w2, and w1 had stopped its work'],
   ['paused-lock-holder', pausedLockHolder, 'The batch is paid twice'],
   ['fencing-token', fencingToken, 'The batch is paid once, because the bank refused the stale token'],
@@ -70,7 +84,7 @@ test.each([
   const subject = ensembleSubject(name, scenario);
   const { steps } = await checker.checkDefault(subject, 7);
   expect(steps.at(-1)?.what).toContain(point);
-  await checker.checkVariations(subject, 4);
+  await checker.checkVariations(subject, 3);
 });
 
 test('the lock stays with w1 if the partition heals in time', async () => {

@@ -1,5 +1,6 @@
 /** Stories about clients need only one server. What matters about it is its znodes and sessions, not its log. */
 import type { EnsembleRun } from '#simulator/player/ensemble-run.js';
+import { interruptedCalls, readerCalls } from '#simulator/player/story/clients.js';
 import { ensembleScene } from '#simulator/player/story/ensemble/scene.js';
 import { entriesOf, type Moment } from '#simulator/player/story/moment.js';
 import type { Row, Scene } from '#simulator/player/story/story.js';
@@ -60,4 +61,12 @@ export function expiries(run: EnsembleRun): Moment[] {
       ];
     });
   });
+}
+
+/** Leaves out the clients that a story does not need, unless a fault or the reader brings them into it. */
+export function withoutClients(run: EnsembleRun, { cards, links }: Scene, names: readonly string[]): Scene {
+  const involved = [...readerCalls(run), ...interruptedCalls(run)].map(({ client }) => client);
+  const cut = run.frames.flatMap(({ blockedLinks }) => blockedLinks.flat());
+  const isShown = (name: string): boolean => !names.includes(name) || involved.includes(name) || cut.includes(name);
+  return { cards: cards.filter(({ name }) => isShown(name)), links: links.filter(({ from }) => isShown(from)) };
 }
