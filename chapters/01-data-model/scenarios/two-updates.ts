@@ -1,12 +1,13 @@
 /** A scenario in which two workers increment the same counter. Conditional writes prevent lost updates. */
 
+import { story } from '#01-data-model/scenarios/two-updates-story.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { ANY_VERSION } from '#12-request-processors/operations/versions.js';
 import type { ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
-import type { Scenario } from '#simulator/player/scenario.js';
+import type { ServerStory } from '#simulator/player/story/standalone/narrator.js';
 import { DEFAULT_NETWORK } from '#simulator/world/network/network-conditions.js';
 
-export const twoUpdates: Scenario = {
+export const twoUpdates: ServerStory = {
   title: 'Two workers increment the same counter',
   description:
     'w1 has paid 10 orders and w2 has paid 20. Each reads /payout/done, adds its own count, and writes the sum, either conditionally on the version that it read or with -1, which matches any version.',
@@ -36,4 +37,5 @@ export const twoUpdates: Scenario = {
     const { data } = await w1.getData('/payout/done');
     return `/payout/done is ${data}`;
   },
+  story,
 };

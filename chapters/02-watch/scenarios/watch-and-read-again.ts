@@ -1,11 +1,15 @@
 /** A scenario in which a client rereads a node after every event. It sees the last value, but may skip earlier ones. */
 
-import type { Scenario } from '#simulator/player/scenario.js';
+import { story } from '#02-watch/scenarios/watch-and-read-again-story.js';
+import type { ServerStory } from '#simulator/player/story/standalone/narrator.js';
 import { DEFAULT_NETWORK } from '#simulator/world/network/network-conditions.js';
 
 const BATCHES = ['batch=100', 'batch=200', 'batch=300', 'batch=400', 'batch=500'];
 
-export const watchAndReadAgain: Scenario = {
+/** A call fails only after a reader's fault, and the story tells that. */
+const ignore = (): void => {};
+
+export const watchAndReadAgain: ServerStory = {
   title: 'Watch, get notified, read again',
   description:
     'w1 sets /payout/config five times, 2 ms apart. w2 reads it with a watch and reads it again after every notification. With a one-shot watch, each read also sets a new watch.',
@@ -25,17 +29,19 @@ export const watchAndReadAgain: Scenario = {
       valuesRead.push(String(data).slice('batch='.length));
       narrate('w2', `reads ${data}`);
     };
-    const onChange = (): void => {
+    const onChange = ({ type }: { readonly type: string }): void => {
+      if (type === 'None') return;
       events++;
-      void readAgain();
+      readAgain().catch(ignore);
     };
     if (!isOneShot) await w2.addWatch('/payout/config', { watch: onChange });
     await readAgain();
     for (const batch of BATCHES) {
-      void w1.setData('/payout/config', batch);
+      w1.setData('/payout/config', batch).catch(ignore);
       await wait(2);
     }
     await wait(50);
     return `${events} events; w2 read ${valuesRead.join(', ')}`;
   },
+  story,
 };

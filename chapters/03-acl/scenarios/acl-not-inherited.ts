@@ -1,10 +1,11 @@
 /** A scenario that shows that ACLs are not inherited: a protected node does not protect its children. */
 
+import { story } from '#03-acl/scenarios/acl-not-inherited-story.js';
 import { errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
 import { CREATOR_ALL_ACL, OPEN_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
-import type { Scenario } from '#simulator/player/scenario.js';
+import type { ServerStory } from '#simulator/player/story/standalone/narrator.js';
 
-export const aclNotInherited: Scenario = {
+export const aclNotInherited: ServerStory = {
   title: 'An open node below a protected node',
   description:
     "w1 creates /payout, which only its team may access, and /payout/orders below it. A guest without the team's password tries to read the orders and then to take them over by replacing their ACL.",
@@ -35,4 +36,5 @@ export const aclNotInherited: Scenario = {
     const canRead = await attempt('w1', 'reads /payout/orders', w1.getData('/payout/orders'));
     return canRead ? 'w1 still has its orders' : 'w1 is locked out of its orders';
   },
+  story,
 };

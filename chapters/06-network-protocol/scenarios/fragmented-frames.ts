@@ -1,12 +1,13 @@
 /** A scenario in which the network splits and coalesces packets in every way that TCP allows. */
 
+import { story } from '#06-network-protocol/scenarios/fragmented-frames-story.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
-import type { Scenario } from '#simulator/player/scenario.js';
+import type { ServerStory } from '#simulator/player/story/standalone/narrator.js';
 import { DEFAULT_NETWORK } from '#simulator/world/network/network-conditions.js';
 
 const REPETITIONS = 2;
 
-export const fragmentedFrames: Scenario = {
+export const fragmentedFrames: ServerStory = {
   title: 'Frames split by the network',
   description:
     'Two workers talk to the server over a network that splits chunks, coalesces them, and sometimes delivers single bytes.',
@@ -31,4 +32,5 @@ export const fragmentedFrames: Scenario = {
     await w1.close();
     return 'all replies have arrived';
   },
+  story,
 };

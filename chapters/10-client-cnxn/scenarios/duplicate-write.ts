@@ -1,10 +1,9 @@
 /** Scenario: a reply is lost, and an application that retries blindly pays an order twice. */
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
-import type { Scenario } from '#simulator/player/scenario.js';
+import { isOrder, ORDER_PREFIX, story } from '#10-client-cnxn/scenarios/duplicate-write-story.js';
+import type { ServerStory } from '#simulator/player/story/standalone/narrator.js';
 
-const ORDER_PREFIX = '/payout/order-17-';
-
-export const duplicateWrite: Scenario = {
+export const duplicateWrite: ServerStory = {
   title: 'Paid twice',
   description:
     'w1 adds order 17 to the payout as a sequential node, and loses its connection a moment later. What should the application do?',
@@ -26,7 +25,6 @@ export const duplicateWrite: Scenario = {
     const added = add();
     await wait(Number.parseInt(choice('connection lost after'), 10));
     zoo.simulation.network.breakConnections('w1', 'server');
-    const isOrder = (name: string): boolean => name.includes('order-17-');
     if (!(await added)) {
       const checksFirst = choice('application') === 'checks first';
       if (checksFirst && (await w1.getChildren('/payout')).children.some(isOrder))
@@ -36,4 +34,5 @@ export const duplicateWrite: Scenario = {
     const count = zoo.nodes().filter(({ path }) => isOrder(path)).length;
     return `order 17 is paid ${count === 1 ? 'once' : `${count} times`}`;
   },
+  story,
 };

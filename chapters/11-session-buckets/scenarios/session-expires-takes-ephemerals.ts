@@ -2,13 +2,22 @@
  * A scenario in which the leading worker is partitioned from the server. Its session expires and its ephemeral node is
  * deleted.
  */
+import { watchDeletion } from '#00-introduction/scenarios/watch-deletion.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
-import type { Scenario } from '#simulator/player/scenario.js';
+import { formatDuration } from '#simulator/player/captions/phrases.js';
+import type { ScenarioRun } from '#simulator/player/scenario-run.js';
+import { arrowOf, except, type Moment, only } from '#simulator/player/story/moment.js';
+import { faults } from '#simulator/player/story/standalone/faults.js';
+import { LEADER, leaderPicture, takesLead, watchesLeader } from '#simulator/player/story/standalone/leader-znode.js';
+import type { ServerStory } from '#simulator/player/story/standalone/narrator.js';
+import { after, notifications, packetsLike, SERVER } from '#simulator/player/story/standalone/requests.js';
+import { sceneOf } from '#simulator/player/story/standalone/scene.js';
+import { connectionChanges, sessionEnds } from '#simulator/player/story/standalone/sessions.js';
 
 const PARTITION_START_MS = 10_000;
 const PARTITION_DURATION_MS = 12_000;
 
-export const sessionExpiresTakesEphemerals: Scenario = {
+export const sessionExpiresTakesEphemerals: ServerStory = {
   title: 'Session expiry deletes ephemeral nodes',
   description:
     'The session timeout is 6 s and a tick is 2 s. w1 is the leader, and w2 watches it. At 10 s, w1 is partitioned from the server for 12 s.',
@@ -25,9 +34,7 @@ export const sessionExpiresTakesEphemerals: Scenario = {
     });
     await w1.create('/payout');
     await w1.create('/payout/leader', 'w1', { mode: CreateMode.ephemeral });
-    const leaderDeleted = new Promise<number>((resolve) => {
-      void w2.exists('/payout/leader', { watch: () => resolve(zoo.simulation.nowMs) });
-    });
+    const leaderDeleted = watchDeletion(zoo, w2, LEADER);
     await wait(PARTITION_START_MS - zoo.simulation.nowMs);
     zoo.simulation.network.partition('w1', 'server');
     const deletedMs = await leaderDeleted;
@@ -36,4 +43,65 @@ export const sessionExpiresTakesEphemerals: Scenario = {
     zoo.simulation.network.heal('w1', 'server');
     return `w2 was notified ${((deletedMs - PARTITION_START_MS) / 1000).toFixed(1)} s after the partition`;
   },
+  story: {
+    question: 'The leader is cut off from the server, but keeps running. Does it find out before it is replaced?',
+    opening:
+      'w1, w2 and w3 are workers, each with a session that has a timeout of 6 s. The worker that holds the znode /payout/leader leads.',
+    start: after('create', '/payout'),
+    scene: sceneOf(leaderPicture('w1')),
+    moments(run) {
+      const changes = except(connectionChanges(run), 'connected').map((moment) =>
+        moment.kind === 'disconnected'
+          ? {
+              ...moment,
+              why: 'A client waits only two thirds of the timeout for a reply. A leader must stop working now, because its session may expire without its knowing.',
+            }
+          : moment,
+      );
+      return [
+        ...takesLead(run),
+        ...watchesLeader(run),
+        ...lastHeartbeat(run),
+        ...only(faults(run), 'partition'),
+        ...sessionEnds(run),
+        ...notifications(run),
+        ...changes,
+      ];
+    },
+    ending(run) {
+      const timeOf = (moments: Moment[], kind: string): number | undefined => {
+        const moment = only(moments, kind).find(({ focus }) => focus.includes('w1'));
+        return moment && run.frameAt(moment.frame).atMs;
+      };
+      const [noticedMs, expiredMs] = [
+        timeOf(connectionChanges(run), 'disconnected'),
+        timeOf(sessionEnds(run), 'expiry'),
+      ];
+      const why =
+        'The partition has healed, but an expired session never comes back. A leader must stop when it is disconnected, and not wait to hear of the expiry.';
+      if (noticedMs === undefined || expiredMs === undefined || noticedMs > expiredMs)
+        return { what: `${LEADER} was deleted before w1 noticed anything.`, why: '' };
+      return {
+        what: `w1 noticed that it was disconnected ${formatDuration(expiredMs - noticedMs)} before the server expired its session.`,
+        why,
+      };
+    },
+  },
 };
+
+/** The last of w1's pings before the script's partition. */
+function lastHeartbeat(run: ScenarioRun): Moment[] {
+  const pong = packetsLike(run, 'pong').findLast(({ entry }) => entry.to === 'w1' && entry.atMs < PARTITION_START_MS);
+  if (pong === undefined) return [];
+  return [
+    {
+      ...{ kind: 'heartbeat', frame: pong.frame, entryIndex: pong.entryIndex, focus: ['w1'] },
+      what: 'w1 has nothing to ask, so it sends the server a ping every 2 s.',
+      why: "Any message renews the session. The server moves its deadline to 6 s from now, rounded up to the next tick of the server's 2 s timer.",
+      arrows: [
+        { from: 'w1', to: SERVER, label: 'ping', tone: 'request', isLost: false },
+        arrowOf(run, pong, 'reply', 'reply'),
+      ],
+    },
+  ];
+}

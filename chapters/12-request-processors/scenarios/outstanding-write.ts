@@ -2,18 +2,19 @@
 
 import { errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
-import type { Scenario } from '#simulator/player/scenario.js';
+import { story } from '#12-request-processors/scenarios/outstanding-write-story.js';
+import type { ServerStory } from '#simulator/player/story/standalone/narrator.js';
 
 const SYNC_MS = 40;
 const SECOND_CREATE_DELAY_MS = 10;
 
-export const outstandingWrite: Scenario = {
+export const outstandingWrite: ServerStory = {
   title: 'NodeExists for a node that is not visible yet',
   description:
     'An fsync takes 40 ms. w1 creates /payout/leader. 10 ms later, during the fsync, w2 creates the same node and w3 checks whether it exists.',
   clients: ['w1', 'w2', 'w3'],
   choices: { power: ['stays', 'fails'] },
-  shows: { disk: true },
+  shows: { disk: true, log: true },
   async run({ zoo, choice, connect, wait, narrate }) {
     await zoo.start();
     const [w1, w2, w3] = await Promise.all(['w1', 'w2', 'w3'].map(connect));
@@ -34,6 +35,8 @@ export const outstandingWrite: Scenario = {
     narrate('w3', seen === null ? 'sees no leader' : 'sees a leader');
     if (choice('power') === 'fails') {
       zoo.crash();
+      // Gives the outage a frame of its own.
+      await wait(0);
       await zoo.restart();
     }
     const results = [await first, await second];
@@ -42,4 +45,5 @@ export const outstandingWrite: Scenario = {
     const after = await w3.exists('/payout/leader');
     return `w1: ${results[0]}, w2: ${results[1]}, w3 saw ${seen === null ? 'none' : 'one'}, then ${after === null ? 'none' : 'one'}`;
   },
+  story,
 };

@@ -6,16 +6,23 @@
 import { sortLogNames, sortSnapshotNames, VERSION_DIR } from '#20-data-files/file-names.js';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
 import { readSnapshot } from '#20-data-files/snapshot-reader.js';
+import {
+  LARGE_PATH,
+  LOG_DELETED,
+  NODES,
+  SNAPSHOT_FINISHED,
+  SNAPSHOT_STARTED,
+  story,
+} from '#32-storage/scenarios/fuzzy-snapshot-story.js';
 import type { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
-import type { Scenario } from '#simulator/player/scenario.js';
+import type { ServerStory } from '#simulator/player/story/standalone/narrator.js';
 
-const NODES = ['/payout/w1', '/payout/w2'] as const;
 /** Is written between the two nodes and fills a snapshot slice. */
-const LARGE_NODE = { path: '/payout/w1-notes', data: 'x'.repeat(300_000) };
+const LARGE_NODE = { path: LARGE_PATH, data: 'x'.repeat(300_000) };
 /** The time to write a slice, long enough for a transaction to run in between. */
 const SLICE_MS = 20;
 
-export const fuzzySnapshot: Scenario = {
+export const fuzzySnapshot: ServerStory = {
   title: 'A fuzzy snapshot',
   description:
     'w1 has 100 orders to pay and w2 has none. While a snapshot is being written, one transaction moves 60 of them to w2. Then the server loses power. Can it recover without the transaction log?',
@@ -24,7 +31,7 @@ export const fuzzySnapshot: Scenario = {
   // The first snapshot starts at the seventh write or later, after the nodes have been created.
   config: () => ({ snapCount: 14 }),
   shows: { disk: true },
-  async run({ zoo, choice, connect, narrate }) {
+  async run({ zoo, choice, connect, wait, narrate }) {
     await zoo.start();
     const w1 = await connect('w1');
     await w1.create('/payout');
@@ -34,21 +41,29 @@ export const fuzzySnapshot: Scenario = {
     zoo.machine.disk.faults.writeMs = [SLICE_MS, SLICE_MS];
     const snapshot = nextSnapshot(zoo);
     while (!snapshot.isStarted) await w1.setData('/payout', 'open');
+    narrate('server', 'The server has started to write a snapshot.', SNAPSHOT_STARTED);
     await w1.multi([
       { op: 'setData', path: NODES[0], data: '40' },
       { op: 'setData', path: NODES[1], data: '60' },
     ]);
     await snapshot.finished;
-    narrate('server', `the snapshot contains ${formatSnapshotOrders(zoo)}`);
+    narrate('server', `The finished snapshot contains ${formatSnapshotOrders(zoo)}.`, SNAPSHOT_FINISHED);
+    // These waits give the snapshot and the outage frames of their own.
+    await wait(0);
     zoo.crash();
+    await wait(0);
     zoo.machine.restart();
-    if (choice('transaction log') === 'deleted') removeLogs(zoo);
+    if (choice('transaction log') === 'deleted') {
+      removeLogs(zoo);
+      narrate('server', 'An operator deletes the transaction log.', LOG_DELETED);
+    }
     await zoo.start();
     const w2 = await connect('w2');
     const [first, second] = await Promise.all(NODES.map((path) => w2.getData(path)));
     narrate('w2', `reads ${first?.data} and ${second?.data}`);
     return `w1 has ${first?.data} orders, w2 has ${second?.data}`;
   },
+  story,
 };
 
 function nextSnapshot(zoo: SimulatedServer): { readonly isStarted: boolean; readonly finished: Promise<void> } {

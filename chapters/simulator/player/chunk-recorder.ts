@@ -11,6 +11,7 @@ export interface RecordedChunk {
   readonly atMs: number;
   readonly from: string;
   readonly to: string;
+  readonly connection: number;
   readonly bytes: Uint8Array;
   /** The size of the incomplete frame that the parser holds after this chunk. */
   readonly bufferedBytes: number;
@@ -51,7 +52,15 @@ export class ChunkRecorder {
     );
     const packets = sent.slice(stream.reportedPackets, stream.reportedPackets + frames).map(({ text }) => text);
     stream.reportedPackets += frames;
-    return { atMs, from, to, bytes: Uint8Array.from(bytes), bufferedBytes: stream.parser.bufferedBytes, packets };
+    return {
+      atMs,
+      from,
+      to,
+      connection,
+      bytes: Uint8Array.from(bytes),
+      bufferedBytes: stream.parser.bufferedBytes,
+      packets,
+    };
   }
 }
 

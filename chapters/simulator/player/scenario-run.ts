@@ -1,5 +1,7 @@
 /** Runs a scenario with a standalone server and its clients, step by step. */
 
+import type { KeeperStateName } from '#06-network-protocol/event-types.js';
+import { VERSION_DIR } from '#20-data-files/file-names.js';
 import type { FileView } from '#simulator/cluster/server/data-views.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
 import { isPing, type TranscriptEntry } from '#simulator/cluster/server/transcript.js';
@@ -8,6 +10,7 @@ import type { NarratedStep, Scenario, ScenarioContext } from '#simulator/player/
 import { type ScriptedFrame, ScriptedRun } from '#simulator/player/scripted-run.js';
 import { type Action, applyAction } from '#simulator/player/server-actions.js';
 import { createChooser, type RunOptions } from '#simulator/player/stepped-run.js';
+import { type LoggedTransaction, readDiskHistory } from '#simulator/player/views/disk-history.js';
 import { type ServerView, ServerViewer } from '#simulator/player/views/server-view.js';
 import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import type { SimulationEvent } from '#simulator/world/simulation-event.js';
@@ -30,6 +33,10 @@ export interface Frame extends ScriptedFrame {
   /** Null while the server is not serving. */
   readonly server: ServerView | null;
   readonly files: readonly FileView[];
+  /** Empty unless the scenario shows the log. */
+  readonly log: readonly LoggedTransaction[];
+  /** What each client that has connected believes about its session. */
+  readonly clientStates: Readonly<Record<string, KeeperStateName>>;
 }
 
 const MAX_FRAMES = 600;
@@ -80,6 +87,10 @@ export class ScenarioRun extends ScriptedRun<RunEntry, Frame, Action> {
     };
   }
 
+  get sessionTimeoutMs(): number {
+    return this.scenario.sessionTimeoutMs ?? DEFAULT_SESSION_TIMEOUT_MS;
+  }
+
   /** The run as text. The same seed and actions give the same text. */
   text(): string {
     return this.entries.map((entry) => `${entry.atMs.toFixed(3)} ${formatSource(entry)} ${entry.text}\n`).join('');
@@ -87,6 +98,7 @@ export class ScenarioRun extends ScriptedRun<RunEntry, Frame, Action> {
 
   protected captureFrame(): Frame {
     const { zoo } = this;
+    const logDirectory = `${zoo.config.dataLogDir}/${VERSION_DIR}`;
     return {
       atMs: zoo.simulation.nowMs,
       entryCount: this.entries.length,
@@ -95,6 +107,8 @@ export class ScenarioRun extends ScriptedRun<RunEntry, Frame, Action> {
       ...this.machineStates(['server', ...this.scenario.clients]),
       server: zoo.server && this.viewer.view(zoo.server),
       files: zoo.dataFiles(),
+      log: this.scenario.shows?.log ? [...readDiskHistory(zoo.machine.disk, logDirectory).transactions.values()] : [],
+      clientStates: Object.fromEntries([...this.clients].map(([name, { state }]) => [name, state])),
     };
   }
 
@@ -124,9 +138,8 @@ export class ScenarioRun extends ScriptedRun<RunEntry, Frame, Action> {
   }
 
   private async connect(name: string): Promise<ZooKeeper> {
-    const client = await this.zoo.connect(name, {
-      sessionTimeoutMs: this.scenario.sessionTimeoutMs ?? DEFAULT_SESSION_TIMEOUT_MS,
-    });
+    this.clients.delete(name);
+    const client = await this.zoo.connect(name, { sessionTimeoutMs: this.sessionTimeoutMs });
     this.clients.set(name, client);
     this.recordCallsOf(name, client);
     return client;

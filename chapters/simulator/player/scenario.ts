@@ -23,7 +23,7 @@ export interface Scenario {
   /** Default: an ideal network with a constant latency of 1 ms. */
   readonly network?: Partial<NetworkConditions>;
   /** What to show in addition to packets and faults. */
-  readonly shows?: { readonly disk?: boolean; readonly chunks?: boolean; readonly pings?: boolean };
+  readonly shows?: Readonly<Partial<Record<'disk' | 'log' | 'chunks' | 'pings', boolean>>>;
   /** The session timeout that the clients request. Default: 10 s. */
   readonly sessionTimeoutMs?: number;
   /** How long the run continues after the script ends. Default: 20 ms. */

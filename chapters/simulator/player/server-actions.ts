@@ -19,6 +19,11 @@ export type Action =
   | { readonly kind: 'wait'; readonly durationMs: number };
 
 const SERVER = 'server';
+const NOT_CONNECTED_STEP = {
+  kind: 'unsent',
+  why: 'A client needs a session before it can make a request.',
+  arrows: [],
+};
 
 /**
  * @param client the action's client, if it has one that is connected
@@ -72,6 +77,9 @@ async function runOperation(
   client: ZooKeeper | undefined,
 ): Promise<string> {
   const operation = parseOperation(line);
-  if (client === undefined) throw new Error(`${name} is not connected`);
+  if (client === undefined || !context.zoo.simulation.machine(name).isRunning) {
+    context.narrate(name, `${name} is not connected, so it cannot send the command.`, NOT_CONNECTED_STEP);
+    return '';
+  }
   return operation(client, (text) => context.narrate(name, text, WATCH_STEP));
 }

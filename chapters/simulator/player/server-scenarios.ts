@@ -13,9 +13,9 @@ import { duplicateWrite } from '#10-client-cnxn/scenarios/duplicate-write.js';
 import { sessionExpiresTakesEphemerals } from '#11-session-buckets/scenarios/session-expires-takes-ephemerals.js';
 import { outstandingWrite } from '#12-request-processors/scenarios/outstanding-write.js';
 import { fuzzySnapshot } from '#32-storage/scenarios/fuzzy-snapshot.js';
-import type { Scenario } from '#simulator/player/scenario.js';
+import type { ServerStory } from '#simulator/player/story/standalone/narrator.js';
 
-export const scenarios: Readonly<Record<string, Scenario>> = {
+export const scenarios: Readonly<Record<string, ServerStory>> = {
   'three-workers': threeWorkers,
   'crash-loses-unsynced-write': crashLosesUnsyncedWrite,
   'fragmented-frames': fragmentedFrames,

@@ -14,9 +14,13 @@ interface TxnNames {
   readonly label: string;
 }
 
+export interface LoggedTransaction extends TxnNames {
+  readonly isDurable: boolean;
+}
+
 export interface DiskHistory {
   /** The transactions in the logs, including those that have not been fsynced. */
-  readonly transactions: ReadonlyMap<Zxid, TxnNames & { readonly isDurable: boolean }>;
+  readonly transactions: ReadonlyMap<Zxid, LoggedTransaction>;
   /** The zxid of the latest snapshot. */
   readonly snapshotZxid: Zxid;
   /** Null if the file does not exist yet. */
@@ -25,7 +29,7 @@ export interface DiskHistory {
 }
 
 export function readDiskHistory(disk: SimulatedDisk, directory: string): DiskHistory {
-  const transactions = new Map<Zxid, TxnNames & { isDurable: boolean }>();
+  const transactions = new Map<Zxid, LoggedTransaction>();
   let snapshotZxid = NO_ZXID;
   for (const name of disk.namespace.list(directory)) {
     const snapshot = parseSnapshotName(name);

@@ -15,6 +15,7 @@ import type { RunOptions } from '@chapters/simulator/player/stepped-run.js';
 import { tellElection } from '@chapters/simulator/player/story/election/narrator.js';
 import { ensembleNarrator } from '@chapters/simulator/player/story/ensemble/narrator.js';
 import { tellProtocol } from '@chapters/simulator/player/story/protocol/narrator.js';
+import { standaloneNarrator } from '@chapters/simulator/player/story/standalone/narrator.js';
 import type { Story } from '@chapters/simulator/player/story/story.js';
 import { type StoryPlan, tellStory } from '@chapters/simulator/player/story/tell-story.js';
 import type { WorkerRequest, WorkerResponse } from './protocol';
@@ -48,7 +49,7 @@ const runners = {
     const run = await ScenarioRun.of(scenario, options);
     const { clients, serverLabel = 'server', shows = {} } = scenario;
     return {
-      ...toRunView(scenario, run),
+      ...toRunView(scenario, run, tellStory(run, scenario.story, standaloneNarrator)),
       clients,
       serverLabel,
       showsChunks: shows.chunks ?? false,

@@ -1,0 +1,127 @@
+/** The story of requests that the network splits and merges. */
+
+import type { RecordedChunk } from '#simulator/player/chunk-recorder.js';
+import type { ScenarioRun } from '#simulator/player/scenario-run.js';
+import { firstFrame, type Moment } from '#simulator/player/story/moment.js';
+import { SERVER } from '#simulator/player/story/standalone/requests.js';
+import { sceneOf } from '#simulator/player/story/standalone/scene.js';
+import type { Row } from '#simulator/player/story/story.js';
+import type { StoryPlan } from '#simulator/player/story/tell-story.js';
+
+const LENGTH_BYTES = 4;
+
+interface Arrival extends RecordedChunk {
+  readonly frame: number;
+  /** What the parser held before this chunk. */
+  readonly heldBytes: number;
+}
+
+export const story: StoryPlan<ScenarioRun> = {
+  question: 'TCP delivers bytes, not messages. How does the server know where a request ends?',
+  opening:
+    'w1 and w2 are clients. They send each request as one frame, but the network splits and merges the bytes into chunks as it likes.',
+  start: (run) => firstFrame(run, ({ server }) => server !== null) ?? -1,
+  scene: sceneOf({ heading: 'frame parser', rows: parserRows }),
+  moments(run) {
+    const chunks = arrivals(run);
+    const whole = chunks.find(
+      ({ packets, heldBytes, bufferedBytes }) => packets.length === 1 && heldBytes + bufferedBytes === 0,
+    );
+    const split = chunks.find(
+      ({ packets, heldBytes, bytes }) => packets.length === 0 && heldBytes === 0 && bytes.length >= LENGTH_BYTES,
+    );
+    const rest = chunks.find(
+      ({ from, frame, packets }) => from === split?.from && frame > split.frame && packets.length > 0,
+    );
+    const tiny = chunks.find(({ packets, bufferedBytes }) => packets.length === 0 && bufferedBytes < LENGTH_BYTES);
+    const merged = chunks.find(({ packets }) => packets.length > 1);
+    return [
+      ...tell(
+        whole,
+        'exactly one frame',
+        'A frame begins with 4 bytes that give the length of the rest. Here, all of it has arrived at once.',
+      ),
+      ...tell(
+        split,
+        'only the beginning of a frame',
+        'The length says that more is to come, so the server keeps the bytes in a buffer and waits.',
+      ),
+      ...tell(
+        rest,
+        'the end of the buffered frame',
+        'The buffer now has as many bytes as the length announced, so the server can decode the request.',
+      ),
+      ...tell(
+        tiny,
+        'only a part of the length field',
+        'Even the 4 bytes of the length can be split. The parser must be able to stop after any byte.',
+      ),
+      ...tell(
+        merged,
+        `the ends of ${merged?.packets.length} frames`,
+        'One read from a socket can complete several requests, so the parser loops until no whole frame is left.',
+      ),
+    ];
+  },
+  ending(run) {
+    const chunks = arrivals(run);
+    return {
+      what: `The server received ${chunks.length} chunks, and decoded ${chunks.flatMap(({ packets }) => packets).length} requests from them.`,
+      why: 'The boundaries of chunks mean nothing. Only the length at the start of each frame says where a message ends.',
+    };
+  },
+};
+
+/** The chunks that reach the server. */
+function arrivals(run: ScenarioRun): Arrival[] {
+  return run.chunks.flatMap((chunk, index) => {
+    const frame = firstFrame(run, ({ chunkCount }) => chunkCount > index);
+    const previous = run.chunks
+      .slice(0, index)
+      .findLast(({ from, connection }) => from === chunk.from && connection === chunk.connection);
+    return chunk.to === SERVER && frame !== null ? { ...chunk, frame, heldBytes: previous?.bufferedBytes ?? 0 } : [];
+  });
+}
+
+const formatBytes = (count: number): string => `${count} ${count === 1 ? 'byte' : 'bytes'}`;
+
+function tell(chunk: Arrival | undefined, content: string, why: string): Moment[] {
+  if (chunk === undefined) return [];
+  const { from, frame, bytes } = chunk;
+  const label = formatBytes(bytes.length);
+  const arrows = [{ from, to: SERVER, label, tone: 'request', isLost: false } as const];
+  return [
+    {
+      kind: 'chunk',
+      frame,
+      focus: [SERVER],
+      arrows,
+      why,
+      what: `A chunk of ${label} arrives from ${from}. It holds ${content}.`,
+    },
+  ];
+}
+
+/** What the latest chunk has done to its connection's parser. */
+function parserRows(run: ScenarioRun, index: number): Row[] {
+  const chunk = arrivals(run).findLast(({ frame }) => frame <= index);
+  if (chunk === undefined || run.frameAt(index).server === null) return [];
+  const { from, bytes, bufferedBytes, packets } = chunk;
+  return [
+    { key: 'chunk', text: `last chunk from ${from}`, note: formatBytes(bytes.length), tone: 'plain' },
+    {
+      key: 'buffer',
+      text: 'buffer',
+      note: bufferedBytes === 0 ? 'empty' : formatBytes(bufferedBytes),
+      tone: bufferedBytes === 0 ? 'plain' : 'pending',
+    },
+    ...packets.map(
+      (text, position): Row => ({
+        key: `packet ${position}`,
+        text: text.replace(/^(\S+)( \/\S*)?.*/, '$1$2'),
+        note: 'decoded',
+        tone: 'good',
+      }),
+    ),
+  ];
+}

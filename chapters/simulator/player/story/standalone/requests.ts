@@ -1,0 +1,142 @@
+/** Follows the clients' calls to a standalone server, and the notifications that their watches cause. */
+import type { PacketEntry } from '#simulator/cluster/server/transcript.js';
+import type { Call } from '#simulator/player/call-recorder.js';
+import { listNames } from '#simulator/player/captions/phrases.js';
+import type { ScenarioRun } from '#simulator/player/scenario-run.js';
+import { describeCall, exchangeOf, isWrite, packetArrow, resultOf } from '#simulator/player/story/clients.js';
+import { entriesOf, firstFrame, isCut, type Located, type Moment } from '#simulator/player/story/moment.js';
+import type { Caption } from '#simulator/player/story/story.js';
+
+export const SERVER = 'server';
+
+export type Packet = Located<PacketEntry>;
+
+/** The fields of requests, replies and events that stories use. */
+interface PacketRecord {
+  readonly path?: string;
+  readonly data?: unknown;
+  readonly version?: number;
+  readonly stat?: { readonly version: number };
+  readonly acl?: readonly { readonly id: { readonly scheme: string } }[];
+}
+
+export const recordOf = (packet: Packet | undefined): PacketRecord => packet?.entry.packet.details.record ?? {};
+
+/** @param prefix the beginning of their text: `getData ok`, `event` */
+export const packetsLike = (run: ScenarioRun, prefix: string): Packet[] =>
+  entriesOf(run, 'packet').filter(({ entry }) => entry.text.replace(/^reply #\d+ /, '').startsWith(prefix));
+
+/** The script's calls of one method on one path. */
+export const callsTo = (run: ScenarioRun, method: Call['method'], path: string): Call[] =>
+  run.calls.filter((call) => call.method === method && call.path === path);
+
+/** For a plan's `start`: the frame at which the script's first such call returned. */
+export const after =
+  (method: Call['method'], path: string) =>
+  (run: ScenarioRun): number =>
+    Math.min(callsTo(run, method, path)[0]?.end?.frame ?? -1, run.frames.length - 1);
+
+/**
+ * The frame that shows a call's result; null if it never returned. If nothing disturbs the reply, that is when the
+ * server sends it, because the server's state at its arrival may already contradict it.
+ */
+export function settledFrame(run: ScenarioRun, call: Call): number | null {
+  const { end, client } = call;
+  if (end === null || end.frame >= run.frames.length) return null;
+  const { reply } = exchangeOf(run, call);
+  if (reply === undefined || end.error === 'ConnectionLoss' || end.error === 'SessionExpired') return end.frame;
+  const faults = entriesOf(run, 'crash', 'kill', 'break', 'partition');
+  const isDisturbed =
+    isCut(run.frameAt(reply.frame), client, SERVER) ||
+    faults.some(({ frame }) => frame > reply.frame && frame < end.frame);
+  return isDisturbed ? end.frame : reply.frame;
+}
+
+/** Captions for the ways in which a call can end: `OK`, or the name of an error. */
+export type Captions = Readonly<Record<string, Partial<Caption>>>;
+
+const WRITE_RULE = 'The server logs a write and applies it before it replies.';
+const READ_RULE = 'The server answers a read from memory.';
+
+/** A call in one step, with its request and its reply. */
+export function answerTo(run: ScenarioRun, call: Call | undefined, captions: Captions = {}): Moment[] {
+  const frame = call ? settledFrame(run, call) : null;
+  if (!call || frame === null) return [];
+  const { request, reply } = exchangeOf(run, call);
+  const packets = call.end?.error === 'ConnectionLoss' ? [reply ?? request] : [request, reply];
+  return resultOf(run, call).map((moment) => ({
+    ...moment,
+    frame,
+    why: moment.kind === 'error' ? moment.why : isWrite(call) ? WRITE_RULE : READ_RULE,
+    arrows: packets.flatMap((packet) => (packet ? packetArrow(run, packet) : [])),
+    ...captions[call.end?.error ?? 'OK'],
+  }));
+}
+
+/** The result of a call whose request has its own step. */
+export const replyTo = (run: ScenarioRun, call: Call | undefined, captions: Captions = {}): Moment[] =>
+  answerTo(run, call, captions).map((moment) => ({
+    ...moment,
+    arrows: (moment.arrows ?? []).filter(({ from }) => from === SERVER),
+  }));
+
+export function requestOf(run: ScenarioRun, call: Call | undefined, caption: Partial<Caption>): Moment[] {
+  const request = call && exchangeOf(run, call).request;
+  if (!call || !request) return [];
+  const { frame, entryIndex } = request;
+  const what = `${call.client} asks the server to ${describeCall(call)}.`;
+  const arrows = [packetArrow(run, request)];
+  return [{ kind: 'request', frame, entryIndex, focus: [call.client], arrows, what, why: '', ...caption }];
+}
+
+/** Tells the same moment of several clients in one step, once it has happened to all of them. */
+export function together(moments: readonly Moment[], caption: (clients: string[]) => Partial<Caption>): Moment[] {
+  const last = moments.toSorted((a, b) => a.frame - b.frame).at(-1);
+  const focus = [...new Set(moments.flatMap((moment) => moment.focus))].sort();
+  return last ? [{ ...last, focus, arrows: moments.flatMap(({ arrows = [] }) => arrows), ...caption(focus) }] : [];
+}
+
+/** A call that the reader typed. If it is held up, that is a step of its own. */
+export function typedCall(run: ScenarioRun, call: Call): Moment[] {
+  const { client, startFrame: frame, end } = call;
+  const answer = answerTo(run, call);
+  if (frame >= run.frames.length || end?.frame === frame) return answer;
+  if (run.frameAt(frame).clientStates[client] === 'Disconnected') {
+    const what = `${client} wants to ${describeCall(call)}, but has no connection.`;
+    const why = 'The client library holds the request while it tries to reconnect.';
+    return [{ kind: 'unsent', frame, focus: [client], what, why }, ...answer];
+  }
+  const request = requestOf(run, call, { why: 'The request does not get through, but the client cannot see that.' });
+  return [...request.filter(({ arrows }) => arrows?.[0]?.isLost), ...answer];
+}
+
+/** The frame at which a packet arrives; null if it never does. */
+export const arrivalOf = (run: ScenarioRun, { entry: { arrivedMs }, frame }: Packet): number | null =>
+  arrivedMs === null ? null : firstFrame(run, ({ atMs }) => atMs >= arrivedMs, frame);
+
+const CHANGES: Readonly<Record<string, string>> = {
+  NodeCreated: 'was created',
+  NodeDeleted: 'was deleted',
+  NodeDataChanged: 'has changed',
+  NodeChildrenChanged: 'has gained or lost a child',
+};
+
+/** The watch notifications that reach their clients. One change is one step, however many clients watch it. */
+export function notifications(run: ScenarioRun): Moment[] {
+  const events = packetsLike(run, 'event').filter((event) => arrivalOf(run, event) !== null);
+  const keyOf = ({ entry }: Packet): string => `${entry.text} ${Math.round((entry.arrivedMs ?? 0) / 10)}`;
+  return [...new Set(events.map(keyOf))].flatMap((key) => {
+    const [, type = '', path] = key.split(' ');
+    const copies = events
+      .filter((event) => keyOf(event) === key)
+      .map((event) => ({
+        ...{ kind: 'notified', what: '', focus: [event.entry.to], entryIndex: event.entryIndex },
+        frame: arrivalOf(run, event) ?? event.frame,
+        why: 'A notification says that the znode has changed, but carries no data. To see its state, read it again.',
+        arrows: [packetArrow(run, event)],
+      }));
+    return together(copies, (clients) => ({
+      what: `The server notifies ${listNames(clients)} that ${path} ${CHANGES[type] ?? 'has changed'}.`,
+    }));
+  });
+}
