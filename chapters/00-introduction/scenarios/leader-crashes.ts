@@ -50,7 +50,7 @@ export const leaderCrashes: ServerStory = {
       ...answerTo(run, callsTo(run, 'create', LEADER)[1], {
         OK: {
           what: `w2 creates ${LEADER}, and is the new leader.`,
-          why: 'The path is free again, and no operator had to clean up after w1.',
+          why: 'The path is free again, so the same rule picks the next leader.',
         },
       }),
     ],

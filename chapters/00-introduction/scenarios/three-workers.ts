@@ -60,7 +60,7 @@ export const threeWorkers: ServerStory = {
         return { what: `No worker was told that it had created ${LEADER}, so none became the leader.`, why: '' };
       return {
         what: `${byCount(winners, 'Only ', '')}${listNames(winners)} created ${LEADER}, and so became the leader.`,
-        why: 'The workers never talked to each other. The znode is ephemeral: if its creator dies, the server deletes it and notifies the watchers.',
+        why: 'The workers never talked to each other. The znode is ephemeral: if its creator dies, the server soon deletes it and notifies the watchers.',
       };
     },
   },

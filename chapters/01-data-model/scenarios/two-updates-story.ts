@@ -4,7 +4,14 @@ import type { Call } from '#simulator/player/call-recorder.js';
 import type { ScenarioRun } from '#simulator/player/scenario-run.js';
 import { exchangeOf } from '#simulator/player/story/clients.js';
 import type { Moment } from '#simulator/player/story/moment.js';
-import { after, answerTo, callsTo, recordOf, settledFrame } from '#simulator/player/story/standalone/requests.js';
+import {
+  after,
+  answerTo,
+  callsTo,
+  recordOf,
+  relabel,
+  settledFrame,
+} from '#simulator/player/story/standalone/requests.js';
 import { sceneOf, sessionRows, treeRows, watchRows } from '#simulator/player/story/standalone/scene.js';
 import type { StoryPlan } from '#simulator/player/story/tell-story.js';
 
@@ -13,7 +20,7 @@ const COUNTER = '/payout/done';
 export const story: StoryPlan<ScenarioRun> = {
   question: 'Two workers add to the same counter at the same time. Do both additions count?',
   opening:
-    'The znode /payout/done counts paid orders. w1 wants to add 10, and w2 wants to add 20. Each must read the count, add to it, and write the sum back.',
+    'The znode /payout/done counts paid orders. w1 wants to add 10, and w2 wants to add 20. Each reads the count, and writes back the sum.',
   start: after('create', COUNTER),
   scene: sceneOf({
     rows: (run, index) => [
@@ -46,7 +53,7 @@ export const story: StoryPlan<ScenarioRun> = {
         why: 'Both writes succeeded, but one overwrote the other. Passing the version that was read prevents this lost update.',
       };
     return {
-      what: 'The counter ends at 30, so both additions count.',
+      what: `The counter ends at 30${run.allCalls.length === run.calls.length ? ', so both additions count' : ''}.`,
       why:
         run.choice('version') === 'any'
           ? 'That was luck: this time, one worker finished before the other one read. Try another seed.'
@@ -75,12 +82,8 @@ function tellRead(run: ScenarioRun, call: Call, reads: readonly Call[]): Moment[
   const why =
     reasons.find((reason) => typeof reason === 'string') ??
     'Every znode has a version, which goes up by one with each change to its data.';
-  return answerTo(run, call, {
-    OK: {
-      what: `${call.client} reads the counter${isRetry ? ' again' : ''}: ${call.end?.value}, at version ${version}.`,
-      why,
-    },
-  });
+  const what = `${call.client} reads the counter${isRetry ? ' again' : ''}: ${call.end?.value}, at version ${version}.`;
+  return relabel(answerTo(run, call, { OK: { what, why } }), 'read', `${call.end?.value}, v${version}`);
 }
 
 function tellWrite(run: ScenarioRun, call: Call): Moment[] {
@@ -99,14 +102,14 @@ function tellWrite(run: ScenarioRun, call: Call): Moment[] {
     reasons.find((reason) => typeof reason === 'string') ??
     `The counter had not changed since ${client} read it, so the sum is right. The version is now ${version}.`;
   const label = isConditional ? `set ${data} if v${seen}` : `set ${data}`;
-  return answerTo(run, call, {
-    OK: { what: `${attempt} The server accepts.`, why },
-    BadVersion: {
-      what: `${attempt} The server refuses.`,
-      why: `The version has moved on, so the sum is out of date. Writing it would have erased a change that ${client} never saw.`,
-    },
-  }).map((moment) => ({
-    ...moment,
-    arrows: (moment.arrows ?? []).map((arrow) => (arrow.from === client ? { ...arrow, label } : arrow)),
-  }));
+  return relabel(
+    answerTo(run, call, {
+      OK: { what: `${attempt} The server accepts.`, why },
+      BadVersion: {
+        what: `${attempt} The server refuses.`,
+        why: `The version has moved on, so the sum is out of date. Writing it would have erased a change that ${client} never saw.`,
+      },
+    }),
+    label,
+  );
 }

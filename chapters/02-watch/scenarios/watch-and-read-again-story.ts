@@ -10,6 +10,7 @@ import {
   type Packet,
   packetsLike,
   recordOf,
+  relabel,
   SERVER,
   settledFrame,
 } from '#simulator/player/story/standalone/requests.js';
@@ -71,8 +72,7 @@ export const story: StoryPlan<ScenarioRun> = {
   }),
   moments(run) {
     const all = [...silentChanges(run), ...firings(run), ...reads(run)].sort((a, b) => a.frame - b.frame);
-    // Of several moments of one kind in a row, the last one says it all.
-    const told = all.filter(({ kind }, index) => kind !== all[index + 1]?.kind);
+    const told = mergeRepeats(all);
     const reasons = REASONS[isOneShot(run) ? 'oneShot' : 'persistent'];
     return told.map((moment, index) => {
       const count = only(told.slice(0, index), moment.kind).length;
@@ -113,10 +113,28 @@ function valuesSeen(run: ScenarioRun, index: number): string[] {
   return [...new Set(done.map(({ end }) => numberIn(end?.value ?? '')))];
 }
 
+/** Tells moments of one kind in a row in one step. Writes are listed, and of reads the last one says it all. */
+function mergeRepeats(moments: readonly Moment[]): Moment[] {
+  return moments.flatMap((moment, index) => {
+    if (moment.kind === moments[index + 1]?.kind) return [];
+    const first = moments.findLastIndex(({ kind }, other) => other < index && kind !== moment.kind) + 1;
+    const writer = moment.what.split(' ')[0];
+    const values = moments
+      .slice(first, index + 1)
+      .flatMap(({ what }) => (what.startsWith(`${writer} writes`) ? (what.match(/batch=\d+/) ?? []) : []));
+    if (new Set(values).size < 2) return moment;
+    return {
+      ...moment,
+      what: moment.what.replace(/batch=\d+/, listNames(values)).replace('a notification', 'notifications'),
+    };
+  });
+}
+
 function reads(run: ScenarioRun): Moment[] {
   return callsTo(run, 'getData', CONFIG).flatMap((call, index) => {
     const watch = isOneShot(run) ? `, and sets a ${index === 0 ? '' : 'new '}watch` : '';
-    return only(answerTo(run, call, { OK: { what: `w2 reads ${call.end?.value || 'no data'}${watch}.` } }), 'result');
+    const answer = answerTo(run, call, { OK: { what: `w2 reads ${call.end?.value || 'no data'}${watch}.` } });
+    return relabel(only(answer, 'result'), isOneShot(run) ? 'get + watch' : 'get');
   });
 }
 

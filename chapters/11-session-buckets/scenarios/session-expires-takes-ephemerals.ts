@@ -69,21 +69,17 @@ export const sessionExpiresTakesEphemerals: ServerStory = {
       ];
     },
     ending(run) {
-      const timeOf = (moments: Moment[], kind: string): number | undefined => {
-        const moment = only(moments, kind).find(({ focus }) => focus.includes('w1'));
-        return moment && run.frameAt(moment.frame).atMs;
-      };
-      const [noticedMs, expiredMs] = [
-        timeOf(connectionChanges(run), 'disconnected'),
-        timeOf(sessionEnds(run), 'expiry'),
-      ];
-      const why =
-        'The partition has healed, but an expired session never comes back. A leader must stop when it is disconnected, and not wait to hear of the expiry.';
-      if (noticedMs === undefined || expiredMs === undefined || noticedMs > expiredMs)
-        return { what: `${LEADER} was deleted before w1 noticed anything.`, why: '' };
+      const ofLeader = (moments: Moment[], kind: string): Moment[] =>
+        only(moments, kind).filter(({ focus }) => focus.includes('w1'));
+      const [expiry] = ofLeader(sessionEnds(run), 'expiry');
+      if (expiry === undefined) return { what: 'The server did not expire the session of w1.', why: '' };
+      const notice = ofLeader(connectionChanges(run), 'disconnected').findLast(({ frame }) => frame <= expiry.frame);
+      if (notice === undefined)
+        return { what: 'The server expired the session of w1, and w1 had no warning.', why: '' };
+      const marginMs = run.frameAt(expiry.frame).atMs - run.frameAt(notice.frame).atMs;
       return {
-        what: `w1 noticed that it was disconnected ${formatDuration(expiredMs - noticedMs)} before the server expired its session.`,
-        why,
+        what: `w1 knew that it was disconnected ${formatDuration(marginMs)} before its session expired.`,
+        why: 'A leader must stop as soon as it is disconnected. News of the expiry comes too late, and the session stays expired even now that the partition has healed.',
       };
     },
   },

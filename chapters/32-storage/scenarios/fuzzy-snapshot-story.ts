@@ -81,7 +81,7 @@ const noteAt = (run: ScenarioRun, step: NarratedStep, index: number): string | u
 function snapshotRows(run: ScenarioRun, index: number): Row[] {
   const row = { key: 'snapshot', text: 'snapshot' };
   const contents = noteAt(run, SNAPSHOT_FINISHED, index)?.match(/w\d=\w+/g);
-  if (contents) return [{ ...row, note: contents.join(', '), tone: 'bad' }];
+  if (contents) return [{ ...row, note: contents.join(', '), tone: 'plain' }];
   return noteAt(run, SNAPSHOT_STARTED, index) ? [{ ...row, note: 'unfinished', tone: 'pending' }] : [];
 }
 

@@ -92,7 +92,7 @@ function formatSnapshotOrders(zoo: SimulatedServer): string {
     acl() {},
     node: (name, data) => void orders.set(name, String(data)),
   });
-  return NODES.map((name) => `${name}=${orders.get(name)}`).join(' and ');
+  return NODES.map((name) => `${name}=${orders.get(name) ?? 'nothing'}`).join(' and ');
 }
 
 /** Simulates an operator who deletes the logs by mistake. */

@@ -20,20 +20,23 @@ export function faults(run: ScenarioRun): Moment[] {
     partition.focus[0] === other.focus[0];
   return all
     .filter((moment) => !all.some((other) => isPair(moment, other)))
-    .map((moment) =>
-      all.some((other) => isPair(other, moment))
-        ? {
-            ...moment,
-            what: moment.what.replace(/\.$/, `, and a partition cuts ${moment.focus[0]} off from the server.`),
-          }
-        : moment,
-    );
+
+    .map((moment) => {
+      if (!all.some((other) => isPair(other, moment))) return moment;
+      const [client] = moment.focus;
+      const what =
+        moment.kind === 'crash'
+          ? `${client} drops off the network, and loses power.`
+          : `The connection of ${client} breaks, and a network partition keeps it from reconnecting.`;
+      return { ...moment, what };
+    });
 }
 
 const SERVER_FAULTS: Readonly<Partial<Record<Fault['kind'], string>>> = {
   crash: 'Everything in its memory is gone. Only what an fsync has forced to disk is sure to survive.',
   kill: 'Everything in its memory is gone, but what it has written to files survives, even without an fsync.',
-  restart: 'It rebuilds its znodes and sessions from its files: a snapshot, and the log of the writes since then.',
+  restart:
+    'It rebuilds its znodes and sessions from what is on its disk: the latest snapshot, and any logged writes after it.',
 };
 
 function explain(run: ScenarioRun, fault: Fault): Moment {

@@ -1,7 +1,14 @@
 /** What the stories share in which the worker that owns `/payout/leader` runs the payout. */
 import type { ScenarioRun } from '#simulator/player/scenario-run.js';
 import type { Moment } from '#simulator/player/story/moment.js';
-import { answerTo, arrivalOf, callsTo, packetsLike, recordOf } from '#simulator/player/story/standalone/requests.js';
+import {
+  answerTo,
+  arrivalOf,
+  callsTo,
+  packetsLike,
+  recordOf,
+  relabel,
+} from '#simulator/player/story/standalone/requests.js';
 import { type Picture, sessionRows, treeRows, watchRows } from '#simulator/player/story/standalone/scene.js';
 
 export const LEADER = '/payout/leader';
@@ -38,10 +45,13 @@ export const takesLead = (run: ScenarioRun): Moment[] =>
 /** The script's clients set their watches on the znode, one step each. */
 export const watchesLeader = (run: ScenarioRun): Moment[] =>
   callsTo(run, 'exists', LEADER).flatMap((call) =>
-    answerTo(run, call, {
-      OK: {
-        what: `${call.client} sets a watch on ${LEADER}.`,
-        why: 'A watch asks the server for a notification when the znode changes or disappears, so the client need not poll.',
-      },
-    }),
+    relabel(
+      answerTo(run, call, {
+        OK: {
+          what: `${call.client} sets a watch on ${LEADER}.`,
+          why: 'A watch asks the server for a notification when the znode changes or disappears, so the client need not poll.',
+        },
+      }),
+      'watch leader',
+    ),
   );

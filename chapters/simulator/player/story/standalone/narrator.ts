@@ -9,7 +9,13 @@ import { entriesOf, type Moment } from '#simulator/player/story/moment.js';
 import { faults } from '#simulator/player/story/standalone/faults.js';
 import { answerTo, notifications, SERVER, typedCall } from '#simulator/player/story/standalone/requests.js';
 import { sceneOf } from '#simulator/player/story/standalone/scene.js';
-import { connectionChanges, isInTouch, sessionEnds, sessionsAt } from '#simulator/player/story/standalone/sessions.js';
+import {
+  connectionChanges,
+  isInTouch,
+  sessionEnds,
+  sessionsAt,
+  unheardCloses,
+} from '#simulator/player/story/standalone/sessions.js';
 import type { FinalState, Narrator, StoryPlan } from '#simulator/player/story/tell-story.js';
 
 /** A scenario with the plan of its story. */
@@ -37,6 +43,7 @@ function upsets(run: ScenarioRun): Moment[] {
     ...typed.flatMap((call) => typedCall(run, call)),
     ...errors,
     ...sessionEnds(run),
+    ...unheardCloses(run),
     ...notifications(run).filter(isForReader),
     ...connectionChanges(run).filter((moment) => !isToldByError(moment)),
     ...firstLoggedError(run),
@@ -53,7 +60,8 @@ function firstLoggedError(run: ScenarioRun): Moment[] {
 }
 
 function finalState(run: ScenarioRun): FinalState {
-  const frame = run.frameAt(run.frames.length - 1);
+  const last = run.frames.length - 1;
+  const frame = run.frameAt(last);
   if (frame.server === null) {
     return {
       what: `The server is ${frame.stopped.includes(SERVER) ? 'down' : 'not serving'}, so no request can succeed.`,
@@ -62,8 +70,8 @@ function finalState(run: ScenarioRun): FinalState {
     };
   }
   const { clients } = run.scenario;
-  const served = clients.filter((name) => frame.clientStates[name] === 'SyncConnected' && isInTouch(frame, name));
-  const silent = sessionsAt(frame).find(({ client }) => clients.includes(client) && !isInTouch(frame, client));
+  const served = clients.filter((name) => frame.clientStates[name] === 'SyncConnected' && isInTouch(run, name, last));
+  const silent = sessionsAt(frame).find(({ client }) => clients.includes(client) && !isInTouch(run, client, last));
   const owned = frame.server.znodes.filter(({ owner }) => owner !== null);
   const paths = listNames(owned.map(({ path }) => path));
   const holding = `${paths} ${byCount(owned, 'lasts as long as the session that created it', 'last as long as their sessions')}.`;

@@ -80,6 +80,16 @@ export const replyTo = (run: ScenarioRun, call: Call | undefined, captions: Capt
     arrows: (moment.arrows ?? []).filter(({ from }) => from === SERVER),
   }));
 
+/** Gives the request a label that says what it is for, and optionally the reply too. */
+export const relabel = (moments: readonly Moment[], request: string, reply?: string): Moment[] =>
+  moments.map((moment) => ({
+    ...moment,
+    arrows: (moment.arrows ?? []).map((arrow) => ({
+      ...arrow,
+      label: arrow.to === SERVER ? request : arrow.tone === 'reply' ? (reply ?? arrow.label) : arrow.label,
+    })),
+  }));
+
 export function requestOf(run: ScenarioRun, call: Call | undefined, caption: Partial<Caption>): Moment[] {
   const request = call && exchangeOf(run, call).request;
   if (!call || !request) return [];

@@ -5,7 +5,7 @@ import type { ScenarioRun } from '#simulator/player/scenario-run.js';
 import { baseName } from '#simulator/player/short-names.js';
 import { exchangeOf, znodeRows } from '#simulator/player/story/clients.js';
 import { entriesOf, isCut } from '#simulator/player/story/moment.js';
-import { SERVER, settledFrame } from '#simulator/player/story/standalone/requests.js';
+import { packetsLike, SERVER, settledFrame } from '#simulator/player/story/standalone/requests.js';
 import { isInTouch, sessionsAt } from '#simulator/player/story/standalone/sessions.js';
 import type { Card, Link, Row, Scene } from '#simulator/player/story/story.js';
 
@@ -54,7 +54,7 @@ function linkOf(run: ScenarioRun, client: string, index: number): Link {
   const isBroken = entriesOf(run, 'break').some(
     (fault) => fault.frame === index && [fault.entry.machine, fault.entry.to].includes(client),
   );
-  const isConnected = isInTouch(frame, client);
+  const isConnected = isInTouch(run, client, index);
   const state = isBroken || isCut(frame, client, SERVER) ? 'cut' : isConnected ? 'connected' : 'idle';
   return { from: client, to: SERVER, state };
 }
@@ -75,6 +75,7 @@ function clientStatus(run: ScenarioRun, client: string, index: number, picture: 
     : picture.status?.({ run, client, index, call: end?.error === null ? call : undefined });
   if (own) return own;
   if (call && !end) return { state: 'waiting', status: 'awaits reply' };
+  if (end?.error === 'ConnectionLoss' && end.frame < index) return { state: 'normal', status: 'reconnected' };
   if (end?.error) return { state: 'failed', status: end.error };
   if (!call?.isTyped) return { state: 'normal', status: 'client' };
   return call.method === 'getData'
@@ -105,7 +106,7 @@ export const memoryRows = (run: ScenarioRun, index: number): Row[] => [
 export function treeRows(run: ScenarioRun, index: number): Row[] {
   const { server } = run.frameAt(index);
   if (server === null) return [];
-  const rows = znodeRows(server).map((row) => ({ ...row, note: row.note.replace(/^owned by/, 'ephemeral, of') }));
+  const rows = znodeRows(server);
   const isGone = ({ path }: { readonly path: string }): boolean => !rows.some(({ key }) => key === path);
   const last = run.frames.findLastIndex((frame, other) => other < index && frame.server?.znodes.some(isGone));
   if (last === -1) return rows;
@@ -131,6 +132,8 @@ export function watchRows(run: ScenarioRun, index: number): Row[] {
 export function sessionRows(run: ScenarioRun, index: number, followed?: string): Row[] {
   const frame = run.frameAt(index);
   if (frame.server === null) return [];
+  const wasClosed = (name: string): boolean =>
+    packetsLike(run, 'closeSession').some(({ entry }) => entry.from === name);
   const sessionsOf = (name: string, at = frame) => sessionsAt(at).filter(({ client }) => client === name);
   return run.scenario.clients.flatMap((client): Row[] => {
     const row = { key: `session ${client}`, text: `session of ${client}` };
@@ -138,9 +141,10 @@ export function sessionRows(run: ScenarioRun, index: number, followed?: string):
     if (session === undefined) {
       const hasEnded =
         client === followed && run.frames.slice(0, Math.max(0, index)).some((at) => sessionsOf(client, at)[0]);
-      return hasEnded ? [{ ...row, note: 'ended', tone: 'removed' }] : [];
+      return hasEnded ? [{ ...row, note: wasClosed(client) ? 'ended' : 'expired', tone: 'removed' }] : [];
     }
-    if (isInTouch(frame, client) && !newer) return client === followed ? [{ ...row, note: 'alive', tone: 'good' }] : [];
+    if (isInTouch(run, client, index) && !newer)
+      return client === followed ? [{ ...row, note: 'alive', tone: 'good' }] : [];
     const text = newer ? `old ${row.text}` : row.text;
     return [{ ...row, text, note: `expires in ${formatDuration(session.dueInMs)}`, tone: 'bad' }];
   });

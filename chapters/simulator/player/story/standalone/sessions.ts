@@ -2,7 +2,7 @@
 import { byCount, formatDuration, listNames } from '#simulator/player/captions/phrases.js';
 import type { Frame, ScenarioRun } from '#simulator/player/scenario-run.js';
 import { packetArrow } from '#simulator/player/story/clients.js';
-import { entriesOf, firstFrame, isCut, type Moment } from '#simulator/player/story/moment.js';
+import { entriesOf, firstFrame, isCut, type Moment, only } from '#simulator/player/story/moment.js';
 import { packetsLike, SERVER, together } from '#simulator/player/story/standalone/requests.js';
 
 export interface SessionView {
@@ -15,11 +15,19 @@ export const sessionsAt = ({ server }: Frame): SessionView[] =>
   server?.expiry?.buckets.flatMap(({ dueInMs, clients }) => clients.map((client) => ({ client, dueInMs }))) ?? [];
 
 /** Whether a client's heartbeats reach the server. */
-export const isInTouch = (frame: Frame, client: string): boolean =>
-  (frame.server?.clients.includes(client) ?? false) &&
-  frame.clientStates[client] !== 'Disconnected' &&
-  !frame.stopped.includes(client) &&
-  !isCut(frame, client, SERVER);
+export function isInTouch(run: ScenarioRun, client: string, index: number): boolean {
+  const frame = run.frameAt(index);
+  if (!frame.server?.clients.includes(client) || frame.clientStates[client] === 'Disconnected') return false;
+  // Neither side notices a broken connection at once.
+  const latest = run.entries
+    .slice(0, frame.entryCount)
+    .findLast(
+      (entry) =>
+        (entry.kind === 'break' && [entry.machine, entry.to].includes(client)) ||
+        (entry.kind === 'packet' && entry.packet.kind === 'connectResponse' && entry.to === client),
+    );
+  return latest?.kind !== 'break' && !frame.stopped.includes(client) && !isCut(frame, client, SERVER);
+}
 
 const ownedBy = ({ server }: Frame, client: string): string[] =>
   server?.znodes.filter(({ owner }) => owner === client).map(({ path }) => path) ?? [];
@@ -57,7 +65,7 @@ function sessionEnd(run: ScenarioRun, client: string, index: number): Moment {
   const moment = { frame, focus: [SERVER, client] };
   if (request === undefined) {
     const what = `The server expires the session of ${client}${deletion && `, and${deletion}`}.`;
-    const why = `The session has been silent for its whole timeout of ${formatDuration(run.sessionTimeoutMs)}.${rule}`;
+    const why = `The timeout of ${formatDuration(run.sessionTimeoutMs)}, rounded up to the server's next timer tick, has passed without a message.${rule}`;
     return { ...moment, kind: 'expiry', what, why };
   }
   return {
@@ -66,6 +74,24 @@ function sessionEnd(run: ScenarioRun, client: string, index: number): Moment {
     why: `A session that is closed ends at once, without waiting for its timeout.${rule}`,
     arrows: [{ ...packetArrow(run, request), label: 'close' }],
   };
+}
+
+/** The clients that shut down without a session for the server to close, or without reaching the server. */
+export function unheardCloses(run: ScenarioRun): Moment[] {
+  const closes = only(sessionEnds(run), 'close');
+  return run.frames.flatMap((current, frame) =>
+    run.scenario.clients.flatMap((client) => {
+      const isNew =
+        current.clientStates[client] === 'Closed' && run.frameAt(frame - 1).clientStates[client] !== 'Closed';
+      const isHeard = closes.some(
+        (close) => close.focus.includes(client) && Math.abs(run.frameAt(close.frame).atMs - current.atMs) < APPLY_MS,
+      );
+      if (!isNew || isHeard) return [];
+      const hasSession = sessionsAt(current).some((session) => session.client === client);
+      const why = hasSession ? 'The server has not heard of it, so it still holds the session.' : '';
+      return { kind: 'shutdown', frame, focus: [client], what: `${client} shuts down its client.`, why };
+    }),
+  );
 }
 
 const NEWS = {
