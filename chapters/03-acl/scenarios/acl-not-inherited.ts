@@ -1,7 +1,7 @@
 /** A scenario that shows that ACLs are not inherited: a protected node does not protect its children. */
 
 import { story } from '#03-acl/scenarios/acl-not-inherited-story.js';
-import { errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
+import { ErrorCode, errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
 import { CREATOR_ALL_ACL, OPEN_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
 import type { ServerStory } from '#simulator/player/story/standalone/narrator.js';
 
@@ -25,7 +25,7 @@ export const aclNotInherited: ServerStory = {
         narrate(name, `${description}: OK`);
         return true;
       } catch (error) {
-        if (!(error instanceof KeeperException)) throw error;
+        if (!(error instanceof KeeperException) || error.code !== ErrorCode.NoAuth) throw error;
         narrate(name, `${description}: ${errorCodeName(error.code)}`);
         return false;
       }

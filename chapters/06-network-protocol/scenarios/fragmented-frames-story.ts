@@ -21,7 +21,7 @@ export const story: StoryPlan<ScenarioRun> = {
   opening:
     'w1 and w2 are clients. They send each request as one frame, but the network splits and merges the bytes into chunks as it likes.',
   start: (run) => firstFrame(run, ({ server }) => server !== null) ?? -1,
-  scene: sceneOf({ heading: 'frame parser', rows: parserRows }),
+  scene: sceneOf({ heading: 'frame parser', rows: parserRows, status: () => ({ state: 'normal', status: 'client' }) }),
   moments(run) {
     const chunks = arrivals(run);
     const whole = chunks.find(
@@ -58,7 +58,9 @@ export const story: StoryPlan<ScenarioRun> = {
       ),
       ...tell(
         merged,
-        `the ends of ${merged?.packets.length} frames`,
+        merged?.heldBytes === 0
+          ? `${merged.packets.length} whole frames`
+          : `the ends of ${merged?.packets.length} frames`,
         'One read from a socket can complete several requests, so the parser loops until no whole frame is left.',
       ),
     ];

@@ -5,7 +5,14 @@ import type { ScenarioRun } from '#simulator/player/scenario-run.js';
 import { packetArrow } from '#simulator/player/story/clients.js';
 import { entriesOf, type Moment, only } from '#simulator/player/story/moment.js';
 import { faults } from '#simulator/player/story/standalone/faults.js';
-import { after, answerTo, callsTo, packetsLike, together } from '#simulator/player/story/standalone/requests.js';
+import {
+  after,
+  answerTo,
+  callsTo,
+  packetsLike,
+  relabel,
+  together,
+} from '#simulator/player/story/standalone/requests.js';
 import { sceneOf, treeRows } from '#simulator/player/story/standalone/scene.js';
 import type { Row } from '#simulator/player/story/story.js';
 import type { StoryPlan } from '#simulator/player/story/tell-story.js';
@@ -51,7 +58,7 @@ export const story: StoryPlan<ScenarioRun> = {
     return [
       ...move(run),
       ...faults(run),
-      ...together(reads.length === 2 ? reads : [], () => ({
+      ...together(relabel(reads.length === 2 ? reads : [], 'get both', valuesRead(run).join(' and ')), () => ({
         what: `w2 reads both znodes, and gets ${valuesRead(run).join(' and ')}.`,
         why:
           run.choice('transaction log') === 'intact'

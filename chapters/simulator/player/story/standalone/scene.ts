@@ -46,7 +46,9 @@ export const sceneOf =
 function serverStatus(run: ScenarioRun, index: number): Status {
   const { stopped, server } = run.frameAt(index);
   if (stopped.includes(SERVER)) return { state: 'down', status: 'down' };
-  return server ? { state: 'normal', status: 'ZooKeeper' } : { state: 'waiting', status: 'not serving' };
+  if (server !== null) return { state: 'normal', status: 'ZooKeeper' };
+  const willServe = run.frames.some((frame, other) => other > index && frame.server !== null);
+  return { state: 'waiting', status: willServe ? 'starting' : 'not serving' };
 }
 
 function linkOf(run: ScenarioRun, client: string, index: number): Link {
@@ -63,7 +65,10 @@ function clientStatus(run: ScenarioRun, client: string, index: number, picture: 
   const { stopped, clientStates } = run.frameAt(index);
   const state = clientStates[client];
   if (stopped.includes(client)) return { state: 'down', status: 'down' };
-  if (state === undefined) return { state: 'normal', status: 'not connected' };
+  if (state === undefined) {
+    const last = entriesOf(run, 'packet').findLast(({ entry, frame }) => entry.from === client && frame <= index);
+    return { state: 'normal', status: last?.entry.packet.kind === 'connectRequest' ? 'connecting' : 'not connected' };
+  }
   if (state === 'Expired') return { state: 'failed', status: 'session expired' };
   if (state === 'Closed') return { state: 'normal', status: 'closed' };
   const call = latestCall(run, client, index);
