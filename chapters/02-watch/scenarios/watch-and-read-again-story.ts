@@ -27,6 +27,7 @@ const REASONS: Readonly<Record<'oneShot' | 'persistent', Readonly<Record<string,
       'A notification carries no data, so w2 has to read again. The read and the new watch are one step, so no change can slip between them.',
       'A read returns the current value, however many changes there were since the last one.',
       'The new watch covers every change after this read.',
+      'w2 never has to poll: it reads only when something has changed.',
     ],
     fired: [
       'That uses up the watch: it fires only once. To hear of the next change, w2 must set a new one.',
@@ -71,13 +72,15 @@ export const story: StoryPlan<ScenarioRun> = {
     },
   }),
   moments(run) {
-    const all = [...silentChanges(run), ...firings(run), ...reads(run)].sort((a, b) => a.frame - b.frame);
+    const all = [...silentChanges(run), ...firings(run), ...reads(run)].sort(
+      (a, b) => a.frame - b.frame || (a.entryIndex ?? 0) - (b.entryIndex ?? 0),
+    );
     const told = mergeRepeats(all);
     const reasons = REASONS[isOneShot(run) ? 'oneShot' : 'persistent'];
     return told.map((moment, index) => {
       const count = only(told.slice(0, index), moment.kind).length;
       const list = reasons[moment.kind] ?? [];
-      return { ...moment, why: list[Math.min(count, list.length - 1)] ?? '' };
+      return { ...moment, why: moment.why || (list[Math.min(count, list.length - 1)] ?? '') };
     });
   },
   ending(run) {
@@ -133,7 +136,12 @@ function mergeRepeats(moments: readonly Moment[]): Moment[] {
 function reads(run: ScenarioRun): Moment[] {
   return callsTo(run, 'getData', CONFIG).flatMap((call, index) => {
     const watch = isOneShot(run) ? `, and sets a ${index === 0 ? '' : 'new '}watch` : '';
-    const answer = answerTo(run, call, { OK: { what: `w2 reads ${call.end?.value || 'no data'}${watch}.` } });
+    const value = call.end?.value ?? '';
+    const isOutdated = ![value, ''].includes(valueAt(run, settledFrame(run, call) ?? -1));
+    const why = isOutdated
+      ? 'That was the value when the server handled the read. It is already out of date when the reply arrives.'
+      : '';
+    const answer = answerTo(run, call, { OK: { what: `w2 reads ${value || 'no data'}${watch}.`, why } });
     return relabel(only(answer, 'result'), isOneShot(run) ? 'get + watch' : 'get');
   });
 }

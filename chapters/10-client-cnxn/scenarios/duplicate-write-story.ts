@@ -60,7 +60,7 @@ export const story: StoryPlan<ScenarioRun> = {
           what: 'w1 gets the error ConnectionLoss instead of a reply.',
           why: 'The request may have been lost, or only the reply. To w1, the two cases look exactly the same.',
         },
-      }).map((moment) => (moment.kind === 'error' ? { ...moment, arrows: [] } : moment)),
+      }),
       ...only(connectionChanges(run), 'reconnected').map((moment) => ({
         ...moment,
         why: 'The client library reconnects by itself, but never repeats a request that it has sent. That is up to the application.',

@@ -1,10 +1,9 @@
 /** The story of a write that is logged but not yet applied. */
-import { byCount, listNames } from '#simulator/player/captions/phrases.js';
 import type { ScenarioRun } from '#simulator/player/scenario-run.js';
 import { faults } from '#simulator/player/story/standalone/faults.js';
 import { LEADER } from '#simulator/player/story/standalone/leader-znode.js';
 import { appended, withLogRow } from '#simulator/player/story/standalone/log.js';
-import { after, answerTo, callsTo, replyTo, requestOf, together } from '#simulator/player/story/standalone/requests.js';
+import { after, answerTo, callsTo, replyTo, requestOf } from '#simulator/player/story/standalone/requests.js';
 import { sceneOf } from '#simulator/player/story/standalone/scene.js';
 import type { StoryPlan } from '#simulator/player/story/tell-story.js';
 
@@ -37,7 +36,6 @@ export const story: StoryPlan<ScenarioRun> = {
         },
       }),
     );
-    const lost = replies.filter(({ what }) => what.endsWith('ConnectionLoss.'));
     return [
       ...requestOf(run, creates[0], {
         why: 'A write passes through three stages: the server validates it, logs it, and applies it to the tree of znodes.',
@@ -53,13 +51,7 @@ export const story: StoryPlan<ScenarioRun> = {
         OK: { why: "A read looks only at the tree, and does not wait for other clients' outstanding writes." },
       }),
       ...faults(run),
-      ...replies.filter((moment) => !lost.includes(moment)),
-      // After a reader's action, the narrator tells each of these errors.
-      ...(run.actionFrames.length > 0
-        ? lost
-        : together(lost, (clients) => ({
-            what: `${listNames(clients)} ${byCount(clients, 'gets', 'get')} ConnectionLoss.`,
-          }))),
+      ...replies,
       ...answerTo(run, late, {
         OK: {
           what: `w3 looks again, and finds that ${LEADER} ${late?.end?.value}.`,

@@ -35,7 +35,12 @@ function upsets(run: ScenarioRun): Moment[] {
   const typed = readerCalls(run);
   const errors = interruptedCalls(run).flatMap((call) => answerTo(run, call));
   const isToldByError = ({ kind, frame, focus }: Moment): boolean =>
-    kind === 'disconnected' && errors.some((error) => error.frame === frame && error.focus.join() === focus.join());
+    kind === 'disconnected' &&
+    errors.some(
+      (error) =>
+        Math.abs(run.frameAt(error.frame).atMs - run.frameAt(frame).atMs) < 100 &&
+        focus.every((client) => error.focus.includes(client)),
+    );
   const isForReader = ({ focus, frame }: Moment): boolean =>
     typed.some(({ client, startFrame }) => focus.includes(client) && startFrame <= frame);
   return [

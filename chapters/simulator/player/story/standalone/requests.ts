@@ -1,7 +1,7 @@
 /** Follows the clients' calls to a standalone server, and the notifications that their watches cause. */
 import type { PacketEntry } from '#simulator/cluster/server/transcript.js';
 import type { Call } from '#simulator/player/call-recorder.js';
-import { listNames } from '#simulator/player/captions/phrases.js';
+import { byCount, listNames } from '#simulator/player/captions/phrases.js';
 import type { ScenarioRun } from '#simulator/player/scenario-run.js';
 import { describeCall, exchangeOf, isWrite, packetArrow, resultOf } from '#simulator/player/story/clients.js';
 import { entriesOf, firstFrame, isCut, type Located, type Moment } from '#simulator/player/story/moment.js';
@@ -62,14 +62,33 @@ const READ_RULE = 'The server answers a read from memory.';
 export function answerTo(run: ScenarioRun, call: Call | undefined, captions: Captions = {}): Moment[] {
   const frame = call ? settledFrame(run, call) : null;
   if (!call || frame === null) return [];
+  if (call.end?.error === 'ConnectionLoss')
+    return connectionLoss(run, frame).map((moment) => ({ ...moment, ...captions.ConnectionLoss }));
   const { request, reply } = exchangeOf(run, call);
-  const packets = call.end?.error === 'ConnectionLoss' ? [reply ?? request] : [request, reply];
   return resultOf(run, call).map((moment) => ({
     ...moment,
     frame,
     why: moment.kind === 'error' ? moment.why : isWrite(call) ? WRITE_RULE : READ_RULE,
-    arrows: packets.flatMap((packet) => (packet ? packetArrow(run, packet) : [])),
+    arrows: [request, reply].flatMap((packet) => (packet ? packetArrow(run, packet) : [])),
     ...captions[call.end?.error ?? 'OK'],
+  }));
+}
+
+/** One step for all the calls that lose their connection at about the time of this frame, as after a server's crash. */
+function connectionLoss(run: ScenarioRun, index: number): Moment[] {
+  const faults = entriesOf(run, 'crash', 'kill', 'break', 'partition');
+  const keyOf = (frame: number): string => {
+    const cause = faults.findLast((fault) => fault.frame <= frame)?.frame ?? -1;
+    return `${cause} ${Math.floor((run.frameAt(frame).atMs - run.frameAt(cause).atMs) / 100)}`;
+  };
+  const moments = run.allCalls
+    .filter(({ end }) => end?.error === 'ConnectionLoss')
+    .flatMap((call) => resultOf(run, call))
+    .filter(({ frame }) => keyOf(frame) === keyOf(index))
+    .map((moment) => ({ ...moment, arrows: [] }));
+  if (moments.length === 1) return moments;
+  return together(moments, (clients) => ({
+    what: `${listNames(clients)} ${byCount(clients, 'gets', 'get')} the error ConnectionLoss.`,
   }));
 }
 
