@@ -97,26 +97,10 @@ interface Run<Entry, Frame> {
   text(): string;
 }
 
-const STUB_STEP = {
-  what: 'Not told yet',
-  why: '',
-  frame: 0,
-  scene: { cards: [], links: [] },
-  arrows: [],
-  focus: [],
-  entryIndex: -1,
-};
-const STUB: Story = {
-  steps: [
-    { ...STUB_STEP, kind: 'question' },
-    { ...STUB_STEP, kind: 'ending' },
-  ],
-};
-
 function toRunView<Entry, Frame>(
   { title, description, choices = {} }: ScenarioInfo,
   run: Run<Entry, Frame>,
-  story: Story = STUB,
+  story: Story,
 ) {
   const { entries, frames, outcome } = run;
   return { title, about: description, choices, entries, frames, outcome, story, text: run.text() };
