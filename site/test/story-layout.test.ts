@@ -1,7 +1,14 @@
 /** Tests that the picture of a story keeps its cards, links and labels apart. */
 import { describe, expect, test } from 'vitest';
 import type { Arrow, Card, Link, StoryStep } from '../../chapters/simulator/player/story/story.js';
-import { type Box, countHidden, overlapArea, WIDTH } from '../src/components/simulation/story/geometry';
+import {
+  type Box,
+  countHidden,
+  distance,
+  overlapArea,
+  pointAt,
+  WIDTH,
+} from '../src/components/simulation/story/geometry';
 import { placeArrows, routeBetween } from '../src/components/simulation/story/place-arrows';
 import { placeCards } from '../src/components/simulation/story/place-cards';
 
@@ -61,6 +68,13 @@ describe.each<[number, number[]]>([
     for (const link of step.scene.links) {
       const ends = [link.from, link.to].flatMap((name) => placement.boxes.get(name) ?? []);
       expect(countHidden(routeBetween(placement, link), cards, ends), `${link.from} to ${link.to}`).toBe(0);
+    }
+  });
+
+  test('an arrow follows its link in either direction', () => {
+    for (const { from, to } of step.scene.links) {
+      const [there, back] = [routeBetween(placement, { from, to }), routeBetween(placement, { from: to, to: from })];
+      expect(distance(pointAt(there, 0), pointAt(back, 1)), `${from} to ${to}`).toBeLessThan(3);
     }
   });
 

@@ -88,8 +88,9 @@ export function countHidden(path: Path, boxes: readonly Box[], ends: readonly Bo
 function anchorsOf(from: Box, to: Box): [Point, Point] {
   const [narrow, wide] = from.width < to.width ? [from, to] : [to, from];
   if (Math.abs(narrow.x - wide.x) > wide.width / 2 - 12) return [from, to];
+  const x = from.width === to.width ? (from.x + to.x) / 2 : narrow.x;
   return [
-    { x: narrow.x, y: from.y },
-    { x: narrow.x, y: to.y },
+    { x, y: from.y },
+    { x, y: to.y },
   ];
 }
