@@ -6,17 +6,18 @@ import { quorumWrite } from '#17-leader/scenarios/quorum-write.js';
 import { staleRead } from '#18-follower/scenarios/stale-read.js';
 import { leaderCrash } from '#29-zab/scenarios/leader-crash.js';
 import { twoLeaders } from '#29-zab/scenarios/two-leaders.js';
+import type { LogCell } from '#simulator/player/views/log-view.js';
 import { claim, ENSEMBLE_CLAIMS, ensembleSubject } from '#testing/harness/ensemble-stories.js';
 import { StoryChecker } from '#testing/harness/story-checks.js';
 
-const isCommitted = (cell) => cell.isCommitted;
+const isCommitted = (cell: LogCell): boolean => cell.isCommitted;
 
 const checker = new StoryChecker([
   ...ENSEMBLE_CLAIMS,
   claim(/got its reply when (\d) of 3 servers had the write/, ([count], { run }) => {
-    const { rows } = run.frameAt(run.calls[0].end.frame).logs;
+    const { rows } = run.frameAt(run.calls[0]?.end?.frame ?? 0).logs;
     const row = rows.find(({ zxid }) => run.labelOf(zxid) === 'batch=8');
-    return row.cells.filter((cell) => cell?.storage === 'durable').length === Number(count);
+    return row?.cells.filter((cell) => cell?.storage === 'durable').length === Number(count);
   }),
   claim(
     /w2 read (\S+)\. After a sync, it read (\S+)\./,
@@ -39,7 +40,7 @@ const checker = new StoryChecker([
     cells('batch=9').every(({ storage }) => storage === 'discarded'),
   ),
   claim(/all servers have (\S+)\./, ([value], { frame }) =>
-    frame.servers.every(({ view }) => view?.znodes[0].data === `"${value}"`),
+    frame.servers.every(({ view }) => view?.znodes[0]?.data === `"${value}"`),
   ),
 ]);
 
@@ -52,7 +53,7 @@ test.each([
 ])('%s ends on its point, and stays true when the reader interferes', async (name, scenario, point) => {
   const subject = ensembleSubject(name, scenario);
   const { steps } = await checker.checkDefault(subject, 7);
-  expect(steps.at(-1).what).toContain(point);
+  expect(steps.at(-1)?.what).toContain(point);
   await checker.checkVariations(subject, 3);
 });
 
