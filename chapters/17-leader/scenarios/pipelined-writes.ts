@@ -1,30 +1,29 @@
 /** Scenario: several writes are in flight at once, and each is committed when a quorum has logged it, in zxid order. */
+
+import { pipelinedWritesStory } from '#17-leader/scenarios/pipelined-writes-story.js';
 import { untilLogFsync } from '#simulator/player/ensemble-conditions.js';
 import { describeReplicas } from '#simulator/player/ensemble-outcomes.js';
-import type { EnsembleScenario, EnsembleScenarioContext } from '#simulator/player/ensemble-scenario.js';
+import type { EnsembleScenarioContext } from '#simulator/player/ensemble-scenario.js';
+import type { EnsembleStory } from '#simulator/player/story/ensemble/narrator.js';
 
 const BATCHES = [8, 9, 10, 11];
 /** Shorter than a write takes, so that the writes overlap. */
 const WRITE_INTERVAL_MS = 1;
 const SLOW_FSYNC_MS = 50;
 
-export const pipelinedWrites: EnsembleScenario = {
+export const pipelinedWrites: EnsembleStory = {
   title: 'Four writes in flight',
   description: 'w1 sends four writes to zoo3, the leader, one per millisecond, without waiting for the replies.',
   clients: { w1: 3 },
   choices: { followers: ['both are healthy', 'zoo2 has a slow disk', 'both are partitioned from the leader'] },
+  story: pipelinedWritesStory,
   async run(context) {
-    const { zoo, choice, wait, untilAgreed, narrate } = context;
+    const { zoo, choice, wait, untilAgreed } = context;
     const { network } = zoo.simulation;
     const isSlow = choice('followers') === 'zoo2 has a slow disk';
     const isPartitioned = choice('followers') === 'both are partitioned from the leader';
     if (isSlow) zoo.member(2).machine.disk.faults.syncMs = [SLOW_FSYNC_MS, SLOW_FSYNC_MS];
-    if (isPartitioned) {
-      for (const follower of ['zoo1', 'zoo2']) network.partition('zoo3', follower);
-      void untilLogFsync(zoo, 'zoo3').then(() =>
-        narrate('zoo3', 'zoo3 logs the proposals, but its own ACK is not a quorum.'),
-      );
-    }
+    if (isPartitioned) for (const follower of ['zoo1', 'zoo2']) network.partition('zoo3', follower);
     let hasZoo2Fsynced = false;
     const zoo2Fsync = untilLogFsync(zoo, 'zoo2').then(() => {
       hasZoo2Fsynced = true;
@@ -34,13 +33,10 @@ export const pipelinedWrites: EnsembleScenario = {
     const timing = successCount > 0 && !hasZoo2Fsynced ? ' before the first fsync of zoo2' : '';
     if (isSlow) {
       await zoo2Fsync;
-      narrate('zoo2', 'zoo2 completes its first fsync. The next one covers all the proposals that arrived meanwhile.');
       await wait(2 * SLOW_FSYNC_MS);
     }
     if (isPartitioned) {
-      narrate('w1', 'zoo3 has stepped down after syncLimit, and the writes fail with ConnectionLoss.');
       await untilAgreed();
-      narrate('zoo3', 'The others have a new leader. The partition heals, and zoo3 rejoins as a follower.');
       network.heal();
       await untilAgreed();
     }
@@ -54,11 +50,11 @@ export const pipelinedWrites: EnsembleScenario = {
 async function sendWrites({ client, wait, narrate }: EnsembleScenarioContext): Promise<number> {
   let successCount = 0;
   const replies: Promise<void>[] = [];
-  narrate('w1', 'w1 sends four writes, and the leader proposes each one as soon as it arrives.');
+  narrate('w1', 'w1 starts four writes, without waiting for the replies.');
   for (const batch of BATCHES) {
     const onSuccess = (): void => {
       successCount++;
-      narrate('w1', `A quorum has logged batch=${batch} and all earlier writes, so w1 gets its reply.`);
+      narrate('w1', `w1 gets the reply to batch=${batch}.`);
     };
     replies.push(
       client('w1')

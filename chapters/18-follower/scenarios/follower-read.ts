@@ -1,7 +1,9 @@
 /** Scenario: a client reads what another has just written, from a follower that may not have applied it yet. */
-import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
 
-export const followerRead: EnsembleScenario = {
+import { followerReadStory } from '#18-follower/scenarios/follower-read-story.js';
+import type { EnsembleStory } from '#simulator/player/story/ensemble/narrator.js';
+
+export const followerRead: EnsembleStory = {
   title: 'A read from a follower',
   description: 'w1 writes batch=8 through zoo3, the leader. Once the write is acknowledged, w2 reads from zoo1.',
   clients: { w1: 3, w2: 1 },
@@ -9,6 +11,7 @@ export const followerRead: EnsembleScenario = {
     w2: ['reads at once', 'reads 1 ms later', 'calls sync, and reads'],
     zoo1: ['is connected to the leader', 'is partitioned from the leader'],
   },
+  story: followerReadStory,
   async run({ zoo, choice, client, wait, narrate }) {
     if (choice('zoo1') === 'is partitioned from the leader') zoo.simulation.network.partitionOneWay('zoo3', 'zoo1');
     await client('w1').setData('/payout', 'batch=8');
@@ -19,7 +22,11 @@ export const followerRead: EnsembleScenario = {
       client('w2')
         .sync('/payout')
         .catch(() => {});
-    const { data } = await client('w2').getData('/payout');
-    return `w2 reads ${data}`;
+    return client('w2')
+      .getData('/payout')
+      .then(
+        ({ data }) => `w2 reads ${data}`,
+        (error: Error) => error.message,
+      );
   },
 };

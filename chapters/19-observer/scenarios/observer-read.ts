@@ -1,5 +1,6 @@
 /** Scenario: three voters and an observer. The observer serves reads, but cannot stand in for a voter. */
-import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
+import { observerReadStory } from '#19-observer/scenarios/observer-read-story.js';
+import type { EnsembleStory } from '#simulator/player/story/ensemble/narrator.js';
 
 const CRASHED_SERVERS: Readonly<Record<string, readonly number[]>> = {
   'no server': [],
@@ -8,12 +9,13 @@ const CRASHED_SERVERS: Readonly<Record<string, readonly number[]>> = {
   zoo4: [4],
 };
 
-export const observerRead: EnsembleScenario = {
+export const observerRead: EnsembleStory = {
   title: 'An observer has no vote',
   description: 'zoo4 is an observer. w1 writes batch=8 through zoo3, the leader. Then w2 reads the batch from zoo4.',
   clients: { w1: 3, w2: 4 },
   observers: 1,
   choices: { 'power fails on': Object.keys(CRASHED_SERVERS) },
+  story: observerReadStory,
   async run({ zoo, choice, client, narrate }) {
     for (const id of CRASHED_SERVERS[choice('power fails on')] ?? []) zoo.member(id).crash();
     const isWritten = await client('w1')

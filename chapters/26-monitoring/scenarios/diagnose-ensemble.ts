@@ -1,12 +1,13 @@
 /** A scenario with four ensembles, whose faults the reader diagnoses from the servers' latency metrics. */
 
 import { metrics } from '#26-monitoring/metrics.js';
+import { diagnoseEnsembleStory } from '#26-monitoring/scenarios/diagnose-ensemble-story.js';
 import type { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
-import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
+import type { EnsembleStory } from '#simulator/player/story/ensemble/narrator.js';
 
 /** The number of writes per client. */
 const WRITES = 3;
-const REPORTED_METRICS = /^max_(updatelatency|fsynctime|\d_ack_latency)$/;
+const REPORTED_METRICS = [/^max_updatelatency$/, /^max_\d_ack_latency$/, /^max_fsynctime$/];
 
 function slowDisk(zoo: SimulatedEnsemble): void {
   zoo.member(1).machine.disk.faults.syncMs = [30, 90];
@@ -35,12 +36,13 @@ const CASES: Readonly<
   D: { injectFault: () => {}, diagnosis: 'nothing is wrong' },
 };
 
-export const diagnoseEnsemble: EnsembleScenario = {
+export const diagnoseEnsemble: EnsembleStory = {
   title: 'Diagnosing an ensemble from its metrics',
   description:
     'w1 writes through zoo1, then w2 writes through zoo3, the leader. At the end, each server reports its maximum latencies in milliseconds. Choose a case and find the fault.',
   clients: { w1: 1, w2: 3 },
   choices: { case: Object.keys(CASES) },
+  story: diagnoseEnsembleStory,
   async run({ zoo, choice, client, wait, narrate }) {
     const selected = CASES[choice('case')];
     selected?.injectFault(zoo);
@@ -52,9 +54,13 @@ export const diagnoseEnsemble: EnsembleScenario = {
     }
     // A slow disk that the quorum did not wait for is still in its fsync.
     await wait(200);
-    for (const { machine, peer } of zoo.members) {
-      const reported = peer?.server ? metrics(peer.server).filter(([name]) => REPORTED_METRICS.test(name)) : [];
-      if (reported.length > 0) narrate(machine.name, reported.map((metric) => metric.join(' ')).join(', '));
+    for (const pattern of REPORTED_METRICS) {
+      for (const { machine, peer } of zoo.members) {
+        const reported = peer?.server ? metrics(peer.server).filter(([name]) => pattern.test(name)) : [];
+        if (reported.length > 0) narrate(machine.name, reported.map((metric) => metric.join(' ')).join(', '));
+      }
+      // Each metric gets a frame of its own.
+      await wait(0);
     }
     return selected?.diagnosis ?? '';
   },

@@ -2,8 +2,9 @@
 
 import { createServerRoles } from '#08-cluster-startup/quorum-peer.js';
 import { withOverrides } from '#29-zab/simulation/with-overrides.js';
+import { quorumVersusUnanimityStory } from '#31-two-phase-commit-in-zookeeper/scenarios/quorum-versus-unanimity-story.js';
 import type { RolesFactory } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
-import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
+import type { EnsembleStory } from '#simulator/player/story/ensemble/narrator.js';
 
 /** Servers that need all three to make progress, as in the two-phase commit of databases. */
 export const unanimousRoles: RolesFactory = (peer) =>
@@ -18,7 +19,7 @@ export const unanimousRoles: RolesFactory = (peer) =>
 const PAUSE_MS = 5000;
 const TIMEOUT_MS = 20_000;
 
-export const quorumVersusUnanimity: EnsembleScenario = {
+export const quorumVersusUnanimity: EnsembleStory = {
   title: 'One of three servers does not respond',
   description:
     'w1 writes batch=8 through zoo3, the leader. Choose how many ACKs a commit needs, and what happens to zoo2.',
@@ -28,6 +29,8 @@ export const quorumVersusUnanimity: EnsembleScenario = {
     zoo2: ['pauses for 5 s', 'crashes', 'is healthy'],
   },
   roles: (choice) => (choice('a commit needs') === 'all three servers' ? unanimousRoles : createServerRoles),
+  quorumSize: (choice) => (choice('a commit needs') === 'all three servers' ? 3 : undefined),
+  story: quorumVersusUnanimityStory,
   async run({ zoo, choice, client, wait, narrate }) {
     const zoo2 = zoo.member(2);
     if (choice('zoo2') === 'crashes') zoo2.crash();

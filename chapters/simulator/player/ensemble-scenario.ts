@@ -24,6 +24,8 @@ export interface EnsembleScenario {
   readonly choices?: Readonly<Record<string, readonly string[]>>;
   /** Creates the role for each server state. Default: the real leader, follower and observer. */
   readonly roles?: (choice: Choice) => QuorumPeerOptions['roles'];
+  /** How many voters a commit needs, if `roles` demands more than a majority. */
+  readonly quorumSize?: (choice: Choice) => number | undefined;
   /** How long the run continues after the script ends. Default: 20 ms. */
   readonly tailMs?: number;
   /** @returns a short outcome, by which runs with different seeds are grouped and counted */

@@ -92,7 +92,8 @@ function reaches({ run, frame }: Facts): Map<MemberFrame, number> {
   return new Map(running.map((member) => [member, countFor(member)]));
 }
 
-const isMajority = ({ run }: Facts, count = 0): boolean => count > (run.scenario.servers ?? 3) / 2;
+const isMajority = ({ run }: Facts, count = 0): boolean =>
+  count >= (run.scenario.quorumSize?.(run.choice) ?? ((run.scenario.servers ?? 3) + 1) / 2);
 const canFormQuorum = (facts: Facts): boolean => [...reaches(facts).values()].some((count) => isMajority(facts, count));
 const leadsQuorum = (facts: Facts): boolean =>
   [...reaches(facts)].some(([member, count]) => isLeading(member) && isMajority(facts, count));
@@ -119,11 +120,11 @@ export const ENSEMBLE_CLAIMS: readonly Claim<EnsembleRun>[] = [
     [...reaches(facts).values()].every((count, _, all) => count === all.length),
   ),
   claim(
-    /(\d) of \d servers (?:is|are)( not)? a quorum/,
+    /(\d) of \d (?:servers|voters) (?:is|are)( not)? (?:a quorum|enough)/,
     ([count, not], facts) => isMajority(facts, Number(count)) === !not,
   ),
   claim(
-    /(\d) of \d servers (?:is|are) (?:not )?a quorum, so (?:no new write|writes continue|the others)/,
+    /(\d) of \d (?:servers|voters) (?:is|are) (?:not )?(?:a quorum|enough), so (?:no new write|writes continue|the others)/,
     ([count], facts) => Math.max(...reaches(facts).values()) === Number(count),
   ),
   claim(/so writes continue|The leader can still reach a quorum|so the ensemble accepts writes\./, (_, facts) =>

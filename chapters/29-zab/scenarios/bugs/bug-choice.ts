@@ -13,5 +13,8 @@ export function bugChoice(report: string): Pick<EnsembleScenario, 'choices' | 'r
   };
 }
 
+/** Lets the run record a frame, so that the reader sees a result before the fault that follows it. */
+export const NEXT_FRAME_MS = 0;
+
 /** Between a crash and the restart, so that the reader sees the servers while they are down. */
 export const DOWNTIME_MS = 100;

@@ -1,10 +1,27 @@
 /** Scenario: a leader's committed log lacks a transaction that it received in a DIFF, so its own DIFF omits it. */
-import { bugChoice } from '#29-zab/scenarios/bugs/bug-choice.js';
+
+import { bugChoice, NEXT_FRAME_MS } from '#29-zab/scenarios/bugs/bug-choice.js';
+import { committedLogGapStory } from '#29-zab/scenarios/bugs/committed-log-gap-story.js';
+import type { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { disconnectFollower, untilLooking } from '#simulator/player/ensemble-conditions.js';
 import { describeReplicas } from '#simulator/player/ensemble-outcomes.js';
-import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
+import type { Narrate } from '#simulator/player/scenario.js';
+import type { EnsembleStory } from '#simulator/player/story/ensemble/narrator.js';
 
-export const committedLogGap: EnsembleScenario = {
+/** The committed log is only in memory, so the run's frames do not show it. */
+function reportCache(zoo: SimulatedEnsemble, narrate: Narrate): void {
+  const database = zoo.member(4).peer?.database;
+  const znode = database?.tree.get('/payout');
+  if (database === undefined || String(znode?.data) !== 'batch=8') return;
+  const isCached = database.committedLog.toArray().some(({ zxid }) => zxid === znode?.mzxid);
+  narrate('zoo4', `zoo4 applies batch=8, ${isCached ? 'and adds it to' : 'but leaves it out of'} its committed log.`, {
+    kind: isCached ? 'cached' : 'uncached',
+    why: 'The committed log is a cache of recent writes. Only a leader uses it, to build a DIFF for a server that is behind.',
+    arrows: [],
+  });
+}
+
+export const committedLogGap: EnsembleStory = {
   title: 'A gap in the committed log',
   description:
     'zoo1 and zoo4 miss batch=8. zoo4 catches up and becomes the leader, and then zoo1 catches up from zoo4.',
@@ -12,30 +29,31 @@ export const committedLogGap: EnsembleScenario = {
   servers: 5,
   clients: { w1: 3 },
   ...bugChoice('ZOOKEEPER-4925'),
-  async run({ zoo, client, untilAgreed, narrate }) {
+  story: committedLogGapStory,
+  async run({ zoo, client, wait, untilAgreed, narrate }) {
     const w1 = client('w1');
     zoo.member(1).crash();
     // zoo4 must keep running, because a restart would empty its committed log.
     await disconnectFollower(zoo, 4);
-    narrate('zoo4', 'zoo1 loses power and zoo4 is partitioned, so both will miss the next write.');
     await w1.setData('/payout', 'batch=8');
-    narrate('w1', 'Three of the five servers have batch=8 on disk, and w1 is told that its write succeeded.');
+    await wait(NEXT_FRAME_MS);
 
     zoo.simulation.network.heal();
     await untilAgreed();
-    narrate('zoo4', 'zoo4 has received batch=8 in a DIFF. Then zoo5, the leader, loses power.');
+    reportCache(zoo, narrate);
+    await wait(NEXT_FRAME_MS);
     zoo.member(5).crash();
     await untilLooking(zoo, 3);
     await untilAgreed();
     // A follower rejects a gap within an epoch, so the transaction after the gap has to be in the next one.
     await w1.until('connected');
     await w1.create('/receipt');
-    narrate('zoo4', 'zoo4 leads and has committed /receipt. zoo1 restarts, and needs both writes from it.');
+    await wait(NEXT_FRAME_MS);
 
     await zoo.member(1).start();
     await untilAgreed();
     const replicas = describeReplicas(zoo);
-    narrate('zoo1', `All logs end in the same zxid. ${replicas}.`);
+    narrate('zoo1', `In the trees, ${replicas}.`);
     return `batch=8 was acknowledged; ${replicas}`;
   },
 };

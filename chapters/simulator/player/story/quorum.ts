@@ -7,7 +7,7 @@ export const SILENT_PARTITION = 'A partition is silent: only a timeout reveals i
 
 export const NO_SERVER: FinalState = {
   what: 'No server is running.',
-  why: 'Whatever was committed is still on disk.',
+  why: 'Only what is on their disks is left.',
   isTrouble: true,
 };
 

@@ -8,6 +8,7 @@ import {
   epochAt,
   isCommitted,
   isLeader,
+  isObserver,
   isQuorum,
   leadersAt,
   listMembers,
@@ -101,10 +102,15 @@ function looking(run: EnsembleRun, changes: readonly [Change, ...Change[]]): Mom
   const frame = run.frameAt(where.frame);
   const reach = reachOf(run, frame, changes[0].after);
   const verbs = byCount(members, 'gives up on its leader, and stops', 'give up on their leader, and stop');
+  const what = `${listMembers(members)} ${verbs} serving clients.`;
+  if (members.every((member) => isObserver(run, member))) {
+    const why = 'An observer without a leader cannot tell how stale it is. It has no vote, so it can only wait.';
+    return { ...where, kind: 'looking', what, why };
+  }
   const why = isQuorum(run, reach)
     ? 'A server without a leader may be out of date, so it disconnects its clients and calls an election.'
     : `${byCount(members, 'It calls', 'They call')} an election, but ${describeQuorum(run, reach)}.`;
-  return { ...where, kind: 'looking', what: `${listMembers(members)} ${verbs} serving clients.`, why };
+  return { ...where, kind: 'looking', what, why };
 }
 
 function stepDown(run: EnsembleRun, { frame, before, after }: Change): Moment {
@@ -197,13 +203,20 @@ function established(run: EnsembleRun, change: Change): Moment {
     (packet) => packet.frame >= change.frame && packet.frame <= frame,
   );
   const moment = { kind: 'established', frame, focus: [name], arrows: quorumArrows(run, packets) };
+  const what = `${name} starts a new term as the leader: epoch ${epoch}.`;
+  const joined = votersAt(run, now).filter((voter) => epochAt(now, voter) >= epoch);
+  if (!isQuorum(run, joined))
+    return { ...moment, what, why: `That is a bug: no quorum has synchronized with it in this epoch.` };
   const rival = leadersAt(now).find(({ id }) => id !== leader.id);
   if (rival !== undefined) {
     return {
       ...moment,
       focus: [name, nameOf(rival)],
       what: `Now there are two leaders: ${nameOf(rival)} in epoch ${epochAt(now, rival)}, and ${name} in epoch ${epoch}.`,
-      why: `${nameOf(rival)} has not noticed that it was replaced. A quorum has joined epoch ${epoch}, and ignores proposals from older ones.`,
+      why:
+        epochAt(now, rival) < epoch
+          ? `${nameOf(rival)} has not noticed that it was replaced. A quorum has joined epoch ${epoch}, and ignores proposals from older ones.`
+          : 'At most one leader may have a quorum, or their histories can diverge.',
     };
   }
   const recovered = logOf(before, leader).filter((zxid: Zxid) => !isCommitted(before, zxid) && isCommitted(now, zxid));
@@ -211,7 +224,7 @@ function established(run: EnsembleRun, change: Change): Moment {
     recovered.length === 0
       ? 'A quorum has synchronized with it, so the ensemble accepts writes again.'
       : `Once a quorum has synchronized with it, its whole log counts as committed, including ${listWrites(run, recovered)}.`;
-  return { ...moment, what: `${name} starts a new term as the leader: epoch ${epoch}.`, why };
+  return { ...moment, what, why };
 }
 
 function rejoined(changes: readonly [Change, ...Change[]]): Moment {

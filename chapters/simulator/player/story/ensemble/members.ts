@@ -18,7 +18,11 @@ export const votersAt = (run: EnsembleRun, frame: EnsembleFrame): MemberFrame[] 
   frame.servers.slice(0, voterCount(run));
 
 export const isQuorum = (run: EnsembleRun, voters: readonly unknown[]): boolean =>
-  isMajority(voters.length, voterCount(run));
+  voters.length >= (quorumSizeOf(run) ?? 0) && isMajority(voters.length, voterCount(run));
+
+const quorumSizeOf = (run: EnsembleRun): number | undefined => run.scenario.quorumSize?.(run.choice);
+
+export const isObserver = (run: EnsembleRun, { id }: Pick<MemberFrame, 'id'>): boolean => id > voterCount(run);
 
 export const isLeader = ({ id, leader }: MemberFrame): boolean => leader === id;
 
@@ -42,8 +46,13 @@ export const largestGroup = (run: EnsembleRun, frame: EnsembleFrame): MemberFram
     .reduce((largest, group) => (group.length > largest.length ? group : largest));
 
 /** `2 of 3 servers are a quorum`, `1 of 3 servers is not a quorum` */
-export const describeQuorum = (run: EnsembleRun, voters: readonly unknown[]): string =>
-  describeCount(voters.length, voterCount(run));
+export function describeQuorum(run: EnsembleRun, voters: readonly unknown[]): string {
+  const [count, total] = [voters.length, voterCount(run)];
+  if (quorumSizeOf(run) !== undefined)
+    return `${count} of ${total} servers ${byCount(voters, 'is', 'are')}${isQuorum(run, voters) ? '' : ' not'} enough`;
+  const sentence = describeCount(count, total);
+  return run.scenario.observers ? sentence.replace('servers', 'voters') : sentence;
+}
 
 export const cellOf = ({ logs }: EnsembleFrame, { id }: Pick<MemberFrame, 'id'>, zxid: Zxid): LogCell | null =>
   logs.rows.find((row) => row.zxid === zxid)?.cells[id - 1] ?? null;
@@ -52,9 +61,12 @@ export const cellOf = ({ logs }: EnsembleFrame, { id }: Pick<MemberFrame, 'id'>,
 export const logOf = ({ logs }: EnsembleFrame, { id }: Pick<MemberFrame, 'id'>): Zxid[] =>
   logs.rows.filter(({ cells }) => (cells[id - 1]?.storage ?? 'discarded') !== 'discarded').map(({ zxid }) => zxid);
 
+export const isDurable = (frame: EnsembleFrame, member: Pick<MemberFrame, 'id'>, zxid: Zxid): boolean =>
+  ['durable', 'snapshot'].includes(cellOf(frame, member, zxid)?.storage ?? '');
+
 /** The voters that have the transaction on disk. */
 export const holdersOf = (run: EnsembleRun, frame: EnsembleFrame, zxid: Zxid): MemberFrame[] =>
-  votersAt(run, frame).filter((member) => ['durable', 'snapshot'].includes(cellOf(frame, member, zxid)?.storage ?? ''));
+  votersAt(run, frame).filter((member) => isDurable(frame, member, zxid));
 
 /** Whether any server has committed the transaction. */
 export const isCommitted = ({ logs }: EnsembleFrame, zxid: Zxid): boolean =>

@@ -1,5 +1,5 @@
 /** Follows one transaction through the atomic broadcast: proposed, logged, acknowledged and committed. */
-import { hex, type Zxid } from '#06-network-protocol/ids.js';
+import type { Zxid } from '#06-network-protocol/ids.js';
 import { epochOf } from '#29-zab/epochs.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
 import type { QuorumEntry } from '#simulator/cluster/ensemble/quorum-transcript.js';
@@ -10,6 +10,8 @@ import {
   describeQuorum,
   epochAt,
   holdersOf,
+  isDurable,
+  isObserver,
   isQuorum,
   listMembers,
   listWrites,
@@ -31,7 +33,10 @@ interface Broadcast {
   when(condition: (frame: EnsembleFrame) => boolean): number | null;
 }
 
-/** The kinds are `proposal`, `first-copy`, `ack`, `commit` and `late-copy`. A single server has none of them. */
+/**
+ * The kinds are `proposal`, `first-copy`, `ack`, `commit`, `late-copy` and `inform`, and on a broken server `early-ack`.
+ * A single server has none of them.
+ */
 export function replication(run: EnsembleRun, zxid: Zxid): Moment[] {
   const start = firstFrame(run, ({ logs }) => logs.rows.some((row) => row.zxid === zxid));
   if (start === null || run.frameAt(start).servers.length === 1) return [];
@@ -46,7 +51,7 @@ export function replication(run: EnsembleRun, zxid: Zxid): Moment[] {
     packets: (...types) => quorumPackets(run, ...types).filter(({ frame }) => frame >= start && frame < end),
     when: (condition) => firstFrame(run, (frame, index) => index < end && condition(frame), start),
   };
-  return [...proposal(broadcast), ...copies(broadcast), ...commit(broadcast)];
+  return [...proposal(broadcast), ...copies(broadcast), ...commit(broadcast), ...informs(broadcast)];
 }
 
 /** The packets of one broadcast, without the copy that a follower gets when it synchronizes later. */
@@ -56,7 +61,7 @@ function sentAtOnce({ zxid, packets }: Broadcast, ...types: number[]): Located<Q
 }
 
 function proposal(broadcast: Broadcast): Moment[] {
-  const { run, zxid, label, leader } = broadcast;
+  const { run, label, leader } = broadcast;
   const sent = sentAtOnce(broadcast, PacketType.proposal);
   const last = sent.at(-1);
   if (last === undefined) return [];
@@ -68,7 +73,7 @@ function proposal(broadcast: Broadcast): Moment[] {
   }));
   const why = arrows.every(({ isLost }) => isLost)
     ? 'The proposal reaches no follower, so it cannot get a quorum.'
-    : `The write gets the next transaction ID (zxid 0x${hex(zxid)}), which fixes its place in every server's log.`;
+    : "The write gets the next transaction ID, or zxid, which fixes its place in every server's log.";
   const what = `${nameOf(leader)} proposes ${label} to ${listNames(sent.map(({ entry }) => entry.to).sort())}.`;
   return [
     { kind: 'proposal', frame: last.frame, focus: [nameOf(leader)], entryIndex: last.entryIndex, what, why, arrows },
@@ -81,14 +86,20 @@ function copies(broadcast: Broadcast): Moment[] {
   const commitFrame = commitFrameOf(broadcast) ?? Number.POSITIVE_INFINITY;
   return votersAt(run, run.frameAt(0)).flatMap((voter): Moment[] => {
     const name = nameOf(voter);
-    const durable = when((frame) => holdersOf(run, frame, zxid).some(({ id }) => id === voter.id));
+    const durable = when((frame) => isDurable(frame, voter, zxid));
     const acks = packets(PacketType.ack)
       .filter(({ entry }) => entry.from === name && entry.zxid >= zxid)
       .slice(0, 1);
     const frame = voter.id === leader.id ? durable : acks[0]?.frame;
-    if (durable === null || frame === undefined || frame === null || frame < durable) return [];
+    if (frame === undefined || frame === null) return [];
     const holders = holdersOf(run, run.frameAt(frame), zxid);
     const moment = { frame, focus: [name], arrows: quorumArrows(run, acks), entryIndex: acks[0]?.entryIndex ?? -1 };
+    if (durable === null || frame < durable) {
+      const what = `${name} acknowledges ${label} without having it on disk.`;
+      return [
+        { ...moment, kind: 'early-ack', what, why: 'That is a bug: the leader counts a copy that may not last.' },
+      ];
+    }
     const what = `${name} has ${label} on disk${acks.length > 0 ? ', and acknowledges it' : ''}.`;
     if (frame >= commitFrame)
       return frame === commitFrame
@@ -105,7 +116,7 @@ function copies(broadcast: Broadcast): Moment[] {
       ];
     const why =
       acks.length > 0
-        ? 'A follower acknowledges only after its fsync, so its copy survives a power loss.'
+        ? 'The ACK comes after the fsync, so this copy survives a power loss.'
         : "The leader's own copy counts like any other.";
     return [{ ...moment, kind: 'ack', what, why }];
   });
@@ -119,8 +130,9 @@ function commit(broadcast: Broadcast): Moment[] {
   const committed = commitFrameOf(broadcast);
   if (committed === null) return [];
   const { atMs } = run.frameAt(committed);
-  const sent = sentAtOnce(broadcast, PacketType.commit, PacketType.inform).filter(({ entry }) => entry.atMs - atMs < 5);
+  const sent = sentAtOnce(broadcast, PacketType.commit).filter(({ entry }) => entry.atMs - atMs < 5);
   const frame = Math.max(committed, ...sent.map((packet) => packet.frame));
+  const now = run.frameAt(frame);
   const holders = holdersOf(run, run.frameAt(committed), zxid);
   const copies = `${listMembers(holders) || 'No server'} ${holders.length > 1 ? 'have' : 'has'} it on disk`;
   return [
@@ -130,8 +142,31 @@ function commit(broadcast: Broadcast): Moment[] {
       focus: [nameOf(leader)],
       entryIndex: sent[0]?.entryIndex ?? -1,
       what: `${nameOf(leader)} commits ${label}.`,
-      why: `${copies}, ${isQuorum(run, holders) ? 'and' : 'but'} ${describeQuorum(run, holders)}.`,
-      arrows: quorumArrows(run, sent),
+      why: isQuorum(run, holders)
+        ? `${copies}, and ${describeQuorum(run, holders)}.`
+        : `${copies}. That is a bug: a commit must wait until a quorum has it.`,
+      // A paused server gets the packet when it resumes, which may be after the run has ended.
+      arrows: quorumArrows(run, sent).map((arrow) =>
+        now.paused.includes(arrow.to) ? { ...arrow, isLost: isCut(now, arrow.from, arrow.to) } : arrow,
+      ),
     },
   ];
+}
+
+/** One moment for each observer, when it applies the write. */
+function informs({ run, zxid, label, leader, packets, when }: Broadcast): Moment[] {
+  return packets(PacketType.inform).flatMap((packet): Moment[] => {
+    const observer = memberAt(run.frameAt(packet.frame), packet.entry.to);
+    if (packet.entry.zxid !== zxid || observer === undefined || !isObserver(run, observer)) return [];
+    const frame = when((frame) => cellOf(frame, observer, zxid)?.isCommitted === true);
+    if (frame === null || packet.entry.arrivedMs === null) return [];
+    return [
+      {
+        ...{ kind: 'inform', frame, focus: [nameOf(observer)], entryIndex: packet.entryIndex },
+        what: `${nameOf(leader)} informs ${nameOf(observer)} of ${label}, and ${nameOf(observer)} applies it.`,
+        why: 'An observer learns of a write only after the commit, in a single packet. The leader never waits for it.',
+        arrows: quorumArrows(run, [packet]),
+      },
+    ];
+  });
 }

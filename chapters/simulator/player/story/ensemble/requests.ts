@@ -6,18 +6,47 @@ import type { Call } from '#simulator/player/call-recorder.js';
 import { byCount, listNames } from '#simulator/player/captions/phrases.js';
 import type { EnsembleRun } from '#simulator/player/ensemble-run.js';
 import { describeCall, exchangeOf, isWrite, packetArrow, resultOf } from '#simulator/player/story/clients.js';
-import { isCommitted, isLeader, memberAt, valuesAt } from '#simulator/player/story/ensemble/members.js';
+import {
+  cellOf,
+  holdersOf,
+  isCommitted,
+  isLeader,
+  isQuorum,
+  listWrites,
+  memberAt,
+  valuesAt,
+} from '#simulator/player/story/ensemble/members.js';
 import { quorumArrows, quorumPackets } from '#simulator/player/story/ensemble/packets.js';
 import { replication } from '#simulator/player/story/ensemble/replication.js';
-import { firstFrame, type Moment } from '#simulator/player/story/moment.js';
+import { firstFrame, type Moment, only } from '#simulator/player/story/moment.js';
 
-/** The kinds are `request`, those of `replication`, and `result` or `error`. A read has only the last. */
+/**
+ * The kinds are `request`, those of `replication`, and one of `result`, `stale-read`, `stale-sync` and `error`. A read
+ * has only the last.
+ */
 export function pathOf(run: EnsembleRun, call: Call | undefined): Moment[] {
   if (call === undefined) return [];
   const zxid = zxidOf(run, call);
   const results = resultOf(run, call).map((moment) => (moment.kind === 'result' ? explain(run, call, moment) : moment));
   if (!isWrite(call) && call.method !== 'sync') return results;
-  return [...request(run, call), ...(zxid === null ? [] : replication(run, zxid)), ...results];
+  // The leader's reply can leave before its last COMMIT does.
+  const replied = results.find(({ kind }) => kind === 'result')?.frame ?? Number.POSITIVE_INFINITY;
+  const broadcast = (zxid === null ? [] : replication(run, zxid)).map((moment) =>
+    moment.kind === 'commit' && moment.frame > replied && zxid !== null && isCommitted(run.frameAt(replied), zxid)
+      ? { ...moment, frame: replied }
+      : moment,
+  );
+  return [...request(run, call), ...broadcast, ...results];
+}
+
+/** A call in one step: its result, with its request and its reply. */
+export function outcomeOf(run: EnsembleRun, call: Call | undefined): Moment[] {
+  const path = pathOf(run, call);
+  const sent = only(path, 'request').flatMap(({ arrows = [] }) => arrows);
+  return only(path, 'result', 'stale-read', 'stale-sync', 'error').map((moment) => ({
+    ...moment,
+    arrows: [...sent, ...(moment.arrows ?? [])],
+  }));
 }
 
 /** The transaction that a write became; null if no leader accepted it. */
@@ -51,7 +80,12 @@ function request(run: EnsembleRun, call: Call): Moment[] {
   const reasons = {
     forwarded:
       call.method === 'sync' ? 'The leader knows what has been committed.' : 'Only the leader can put writes in order.',
-    direct: member && isLeader(member) ? 'Every write goes through the leader, which puts the writes in order.' : '',
+    direct:
+      call.method === 'sync'
+        ? 'A sync asks the server to catch up with all committed writes before it answers the next read.'
+        : member && isLeader(member)
+          ? 'Every write goes through the leader, which puts the writes in order.'
+          : '',
   };
   return [
     {
@@ -71,25 +105,45 @@ function explain(run: EnsembleRun, call: Call, moment: Moment): Moment {
   const { request: sent, reply } = exchangeOf(run, call);
   if (sent === undefined || reply === undefined || run.frameAt(0).servers.length === 1) return moment;
   const server = reply.entry.from;
-  if (isWrite(call))
-    return { ...moment, why: 'A server replies only after the commit, so a write that succeeds is never lost.' };
+  if (isWrite(call)) return { ...moment, why: explainSuccess(run, call, reply.frame) };
   if (call.method === 'sync') {
     const packets = quorumPackets(run, PacketType.sync).filter(
       ({ entry, frame }) => entry.to === server && frame >= sent.frame && frame <= reply.frame,
     );
     const arrows = [...quorumArrows(run, packets), packetArrow(run, reply)];
-    if (packets.length === 0) return { ...moment, arrows };
-    return {
-      ...moment,
-      arrows,
-      why: `The leader's answer travels behind its earlier commits, so ${server} has applied them by now.`,
-    };
+    const missed = unapplied(run, server, sent.frame, reply.frame);
+    if (missed.length > 0) {
+      const why = `But ${server} has not applied ${listWrites(run, missed)}, which the ensemble committed before the sync was sent.`;
+      return { ...moment, kind: 'stale-sync', arrows, why };
+    }
+    const why =
+      packets.length > 0
+        ? `The leader's answer travels behind its earlier commits, so ${server} has applied them by now.`
+        : `${server} has applied every write that was committed before the sync was sent.`;
+    return { ...moment, arrows, why };
   }
   const rule = `${server} answers from its own copy, without asking any other server.`;
   const newer = newerValue(run, call, server, sent.frame);
   return newer === null
     ? { ...moment, why: rule }
     : { ...moment, kind: 'stale-read', why: `That is stale: ${newer}. ${rule}` };
+}
+
+function explainSuccess(run: EnsembleRun, call: Call, frame: number): string {
+  const zxid = zxidOf(run, call);
+  if (zxid === null) return 'A correct ensemble never loses a write that has succeeded.';
+  return isQuorum(run, holdersOf(run, run.frameAt(frame), zxid))
+    ? 'A quorum has the write on disk, so a correct ensemble will never lose it.'
+    : 'That is a bug: no quorum has the write on disk, so it can still be lost.';
+}
+
+/** The writes that were committed at one frame, and that the server has not applied at a later one. */
+function unapplied(run: EnsembleRun, server: string, committedBy: number, index: number): Zxid[] {
+  const [before, frame] = [run.frameAt(committedBy), run.frameAt(index)];
+  const member = memberAt(frame, server) ?? { id: 0 };
+  return before.logs.rows
+    .map(({ zxid }) => zxid)
+    .filter((zxid) => isCommitted(before, zxid) && !cellOf(frame, member, zxid)?.isCommitted);
 }
 
 /** Describes a value of `/payout` that was committed before the read was sent, and that its server had not applied. */

@@ -3,7 +3,15 @@ import type { Zxid } from '#06-network-protocol/ids.js';
 import type { EnsembleFrame, EnsembleRun, MemberFrame } from '#simulator/player/ensemble-run.js';
 import { abbreviateProtectedNames } from '#simulator/player/short-names.js';
 import { clientCard, znodeRows } from '#simulator/player/story/clients.js';
-import { cellOf, epochAt, isLeader, nameOf, voterCount } from '#simulator/player/story/ensemble/members.js';
+import {
+  cellOf,
+  epochAt,
+  holdersOf,
+  isLeader,
+  isQuorum,
+  nameOf,
+  voterCount,
+} from '#simulator/player/story/ensemble/members.js';
 import { entriesOf, isCut } from '#simulator/player/story/moment.js';
 import type { Card, Link, Row, Scene } from '#simulator/player/story/story.js';
 import type { LogCell } from '#simulator/player/views/log-view.js';
@@ -49,14 +57,21 @@ function logRows(run: EnsembleRun, frame: EnsembleFrame, member: MemberFrame): R
     .flatMap(({ zxid }) => {
       const cell = isShown(zxid) ? cellOf(frame, member, zxid) : null;
       const text = abbreviateProtectedNames(run.labelOf(zxid));
-      return cell === null ? [] : [{ key: String(zxid), text, ...describeCell(cell, wasDurable(zxid)) }];
+      if (cell === null) return [];
+      const isSafe = isQuorum(run, holdersOf(run, frame, zxid));
+      return [{ key: String(zxid), text, ...describeCell(cell, wasDurable(zxid), isSafe) }];
     })
     .slice(-MAX_LOG_ROWS);
 }
 
-function describeCell({ storage, isCommitted }: LogCell, wasDurable: boolean): Pick<Row, 'note' | 'tone'> {
+/** @param isSafe whether a quorum has it on disk, in which case a server may commit it before its own fsync */
+function describeCell(
+  { storage, isCommitted }: LogCell,
+  wasDurable: boolean,
+  isSafe: boolean,
+): Pick<Row, 'note' | 'tone'> {
   if (storage === 'discarded') return { note: wasDurable ? 'discarded' : 'lost', tone: 'removed' };
-  if (storage === 'pending') return { note: 'in memory', tone: 'pending' };
+  if (storage === 'pending' && !(isCommitted && isSafe)) return { note: 'in memory', tone: 'pending' };
   return isCommitted ? { note: 'committed', tone: 'good' } : { note: 'on disk', tone: 'plain' };
 }
 

@@ -1,0 +1,58 @@
+/** The story of a write and a read in an ensemble with an observer. */
+import type { EnsembleRun } from '#simulator/player/ensemble-run.js';
+import { because, together } from '#simulator/player/story/ensemble/editing.js';
+import { faults } from '#simulator/player/story/ensemble/faults.js';
+import { leadership } from '#simulator/player/story/ensemble/leadership.js';
+import { pathOf } from '#simulator/player/story/ensemble/requests.js';
+import { only } from '#simulator/player/story/moment.js';
+import type { StoryPlan } from '#simulator/player/story/tell-story.js';
+
+export const observerReadStory: StoryPlan<EnsembleRun> = {
+  question: 'What can a server do if it has no vote?',
+  opening:
+    'zoo1, zoo2 and zoo3 are voters, and zoo4 is an observer. w1 will write through the leader, and w2 will read from zoo4.',
+  moments(run) {
+    const [write, sync, read] = run.calls;
+    const path = pathOf(run, write);
+    return [
+      ...only(faults(run), 'crash').map((fault) =>
+        fault.focus.join() === 'zoo4'
+          ? { ...fault, why: 'An observer is part of no quorum, so its loss cannot stop writes.' }
+          : fault,
+      ),
+      ...because(
+        together(run, ...only(path, 'request', 'proposal')),
+        'Only voters get proposals, because only their ACKs count toward a quorum.',
+      ),
+      ...only(path, 'ack').slice(0, 1),
+      ...together(run, ...only(path, 'commit', 'result')).map((moment) =>
+        moment.kind === 'result'
+          ? { ...moment, why: 'A commit needs two of the three voters, however many observers there are.' }
+          : moment,
+      ),
+      ...only(path, 'inform', 'error'),
+      ...only(leadership(run), 'step-down', 'looking'),
+      ...together(run, ...pathOf(run, sync)).map((moment) =>
+        moment.kind === 'error'
+          ? { ...moment, why: 'To serve this client, the observer must be running and must have a leader.' }
+          : moment,
+      ),
+      ...pathOf(run, read),
+    ];
+  },
+  ending({ calls: [write, , read] }) {
+    const [isWritten, isRead] = [write?.end?.error === null, read?.end?.error === null];
+    const what = `The write of w1 ${isWritten ? 'succeeded' : 'got no reply'}, and w2 ${isRead ? `read ${read?.end?.value}` : 'could not read'}.`;
+    if (!isWritten)
+      return {
+        what,
+        why: 'An observer cannot stand in for a voter. Without a quorum of voters there is no leader, and even reads stop.',
+      };
+    return {
+      what,
+      why: isRead
+        ? 'An observer serves clients like a follower, but no commit waits for it. It adds capacity for reads, not fault tolerance.'
+        : 'Losing an observer affects only its own clients, which have to move to another server.',
+    };
+  },
+};

@@ -1,0 +1,116 @@
+/** The story of a diagnosis: the servers reveal one metric per step, and the ending names the fault. */
+
+import type { Call } from '#simulator/player/call-recorder.js';
+import { formatDuration } from '#simulator/player/captions/phrases.js';
+import type { EnsembleRun } from '#simulator/player/ensemble-run.js';
+import { exchangeOf } from '#simulator/player/story/clients.js';
+import { withServerCards } from '#simulator/player/story/ensemble/editing.js';
+import { outcomeOf } from '#simulator/player/story/ensemble/requests.js';
+import { entriesOf, type Moment, only } from '#simulator/player/story/moment.js';
+import type { Caption, Row } from '#simulator/player/story/story.js';
+import type { StoryPlan } from '#simulator/player/story/tell-story.js';
+
+/** In the order in which the script reports them. */
+const METRICS = {
+  updatelatency: {
+    name: 'write latency',
+    why: "updatelatency is the time from a write's request to its reply, on the client's server. It shows who suffers, but not why.",
+  },
+  ack_latency: {
+    name: 'ACK latency',
+    why: "Zoowalk's leader times every server's ACK, even one that the quorum did not wait for. It includes the network and the disk.",
+  },
+  fsynctime: {
+    name: 'fsync time',
+    why: 'fsynctime measures only the disk, so a slow ACK with a fast fsync points to the network. What is your diagnosis? Decide before you go on.',
+  },
+} as const;
+
+const FAULTS: Readonly<Record<string, Caption>> = {
+  A: {
+    what: 'Case A gives zoo1 a slow disk.',
+    why: 'The other two form a quorum without it, so clients hardly notice. Such a fault stays hidden until another server fails.',
+  },
+  B: {
+    what: 'Case B gives zoo1 a slow network.',
+    why: 'Its ACKs are late although its disk is fast. Only its own clients notice, because their writes cross the slow link.',
+  },
+  C: {
+    what: 'Case C gives zoo1 a slow disk, and cuts the power of zoo2.',
+    why: 'The only quorum left includes the slow disk, so every write waits for it, even on the leader.',
+  },
+  D: {
+    what: 'Case D has no fault.',
+    why: 'These are the figures of a healthy ensemble. Know yours, so that you can recognize a change.',
+  },
+};
+
+export const diagnoseEnsembleStory: StoryPlan<EnsembleRun> = {
+  question: 'Can you tell from three metrics what is wrong with this ensemble?',
+  opening:
+    'w1 is a client of zoo1, and w2 of the leader. Each writes three times, and then the servers report their worst latencies.',
+  scene(run, index) {
+    const known = readingsOf(run).filter(({ frame }) => frame <= index);
+    return withServerCards(run, index, ({ name }) => ({
+      heading: 'maximum, in ms',
+      rows: Object.keys(METRICS).map((text): Row => {
+        const readings = known.filter(({ metric }) => metric === text);
+        const valueMs = readings.find(({ server }) => server === name)?.valueMs;
+        // A server without clients has no writes to time, and reports 0.
+        const note = readings.length === 0 ? '?' : valueMs ? String(valueMs) : '–';
+        return { key: text, text, note, tone: (valueMs ?? 0) > SLOW_MS ? 'bad' : 'plain' };
+      }),
+    }));
+  },
+  moments(run) {
+    const [first, second] = run.calls.filter(({ method }) => method === 'setData');
+    return [
+      ...timed(
+        run,
+        first,
+        "A write through a follower travels to the leader and back, so it depends on that server's network.",
+      ),
+      ...timed(run, second, 'A write through the leader waits only for the fastest quorum.'),
+      ...Object.entries(METRICS).flatMap(([metric, { name, why }]): Moment[] => {
+        const readings = readingsOf(run).filter((reading) => reading.metric === metric);
+        const [worst] = readings.toSorted((a, b) => b.valueMs - a.valueMs);
+        if (worst === undefined) return [];
+        const what = `The highest ${name} is that of ${worst.server}: ${worst.valueMs} ms.`;
+        return [{ kind: 'metric', frame: worst.frame, focus: [worst.server], what, why }];
+      }),
+    ];
+  },
+  ending: (run) => FAULTS[run.choice('case')] ?? { what: 'This case has no fault.', why: '' },
+};
+
+/** The threshold of the chapter's alert for slow fsyncs. */
+const SLOW_MS = 20;
+
+interface Reading {
+  readonly frame: number;
+  readonly metric: string;
+  /** The server that it is about. The leader reports the ACK latency of each. */
+  readonly server: string;
+  readonly valueMs: number;
+}
+
+const readingsOf = (run: EnsembleRun): Reading[] =>
+  entriesOf(run, 'program').flatMap(({ entry, frame }) =>
+    [...entry.text.matchAll(/max_(?:(\d)_)?(\w+) (\d+)/g)].map(([, id, metric = '', value]) => ({
+      ...{ frame, metric, valueMs: Number(value) },
+      server: id ? `zoo${id}` : entry.machine,
+    })),
+  );
+
+function timed(run: EnsembleRun, call: Call | undefined, why: string): Moment[] {
+  const request = call && exchangeOf(run, call).request;
+  if (request === undefined) return [];
+  return only(outcomeOf(run, call), 'result').map((moment) => {
+    const duration = formatDuration(run.frameAt(moment.frame).atMs - request.entry.atMs);
+    return {
+      ...moment,
+      what: `The first write of ${request.entry.from}, through ${request.entry.to}, takes ${duration}.`,
+      why,
+    };
+  });
+}

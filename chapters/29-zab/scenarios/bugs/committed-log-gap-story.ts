@@ -1,0 +1,81 @@
+/** The story of a leader whose committed log lacks a transaction. */
+
+import { introduce, lastFrame, verdict } from '#29-zab/scenarios/bugs/bug-story.js';
+import type { EnsembleRun } from '#simulator/player/ensemble-run.js';
+import { because, together, withServerCards } from '#simulator/player/story/ensemble/editing.js';
+import { faults } from '#simulator/player/story/ensemble/faults.js';
+import { leadership } from '#simulator/player/story/ensemble/leadership.js';
+import { cellOf, describeValues, isCommitted, logOf, valuesAt } from '#simulator/player/story/ensemble/members.js';
+import { outcomeOf, zxidOf } from '#simulator/player/story/ensemble/requests.js';
+import { synchronizations } from '#simulator/player/story/ensemble/synchronization.js';
+import { entriesOf, except, only } from '#simulator/player/story/moment.js';
+import type { Row, Scene } from '#simulator/player/story/story.js';
+import type { StoryPlan } from '#simulator/player/story/tell-story.js';
+
+const DIFF_MEANING = 'A DIFF holds the writes that a server has missed. The leader takes them from its cache.';
+
+export const committedLogGapStory: StoryPlan<EnsembleRun> = {
+  question: 'Can a server catch up with the leader, and still miss a write?',
+  opening: introduce('A leader helps others catch up from a cache of recent writes.', {
+    bug: 'a server does not cache the writes that it gets while catching up.',
+    fix: 'a server also caches the writes that it gets while catching up.',
+  }),
+  scene,
+  moments(run) {
+    const [write, receipt] = run.calls;
+    const [first, second] = only(faults(run), 'crash');
+    return [
+      ...because(
+        together(run, first, only(faults(run), 'partition')[0]),
+        'A server that is down or cut off misses writes, and has to catch up later.',
+      ),
+      ...outcomeOf(run, write),
+      ...except(synchronizations(run), 'diverged').map((moment) => ({
+        ...moment,
+        what: moment.what.replace('create receipt', '/receipt'),
+        why: moment.kind === 'caught-up' && moment.focus.includes('zoo4') ? DIFF_MEANING : moment.why,
+      })),
+      ...because(
+        together(run, second, only(leadership(run), 'elected')[0]),
+        "From now on, a server that is behind depends on the new leader's committed log.",
+      ),
+      ...outcomeOf(run, receipt).map((moment) =>
+        moment.kind === 'result' ? { ...moment, why: 'A server that is down now misses this write as well.' } : moment,
+      ),
+      ...only(faults(run), 'restart'),
+    ];
+  },
+  ending(run) {
+    const frame = lastFrame(run);
+    return {
+      what: `In the end, ${describeValues(frame)}.`,
+      why: verdict(run, new Set(valuesAt(frame).values()).size > 1, {
+        damage:
+          "The log of zoo1 ends where the leader's does, so no later DIFF will fill the gap. Every applied write must go into the cache.",
+        fix: 'Every write that zoo4 applied went into its committed log, so its DIFF was complete.',
+      }),
+    };
+  },
+};
+
+/** Five cards leave room for two short rows, so each write has a note only if something is amiss. */
+function scene(run: EnsembleRun, index: number): Scene {
+  const frame = run.frameAt(index);
+  const isUncached = entriesOf(run, 'program').some(
+    (note) => note.entry.step?.kind === 'uncached' && note.frame <= index,
+  );
+  const writes = run.calls.flatMap((call) => zxidOf(run, call) ?? []);
+  return withServerCards(run, index, (_, member) => {
+    const log = logOf(frame, member);
+    const rows = writes.flatMap((zxid, position): Row[] => {
+      const row = { key: String(zxid), text: position === 0 ? 'batch=8' : '/receipt' };
+      if (!log.includes(zxid))
+        return isCommitted(frame, zxid) && log.some((later) => later > zxid)
+          ? [{ ...row, note: 'missing', tone: 'bad' }]
+          : [];
+      if (isUncached && member.id === 4 && position === 0) return [{ ...row, note: 'uncached', tone: 'bad' }];
+      return [{ ...row, note: '', tone: cellOf(frame, member, zxid)?.isCommitted ? 'good' : 'plain' }];
+    });
+    return { rows };
+  });
+}
