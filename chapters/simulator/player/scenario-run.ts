@@ -35,7 +35,7 @@ export interface Frame extends ScriptedFrame {
   readonly files: readonly FileView[];
   /** Empty unless the scenario shows the log. */
   readonly log: readonly LoggedTransaction[];
-  /** What each client that has connected believes about its session. */
+  /** What each running client that has connected believes about its session. */
   readonly clientStates: Readonly<Record<string, KeeperStateName>>;
 }
 
@@ -98,6 +98,7 @@ export class ScenarioRun extends ScriptedRun<RunEntry, Frame, Action> {
 
   protected captureFrame(): Frame {
     const { zoo } = this;
+    const running = [...this.clients].filter(([name]) => zoo.simulation.machine(name).isRunning);
     const logDirectory = `${zoo.config.dataLogDir}/${VERSION_DIR}`;
     return {
       atMs: zoo.simulation.nowMs,
@@ -108,7 +109,7 @@ export class ScenarioRun extends ScriptedRun<RunEntry, Frame, Action> {
       server: zoo.server && this.viewer.view(zoo.server),
       files: zoo.dataFiles(),
       log: this.scenario.shows?.log ? [...readDiskHistory(zoo.machine.disk, logDirectory).transactions.values()] : [],
-      clientStates: Object.fromEntries([...this.clients].map(([name, { state }]) => [name, state])),
+      clientStates: Object.fromEntries(running.map(([name, { state }]) => [name, state])),
     };
   }
 

@@ -125,7 +125,10 @@ export const STANDALONE_CLAIMS: readonly Claim<ScenarioRun>[] = [
   ),
   each(/^CLIENTS closes its session/, (client, _, { sent }) => sent(client, 'closeSession')),
   claim(/ deletes PATH\./, ([path = ''], { dataOf }) => dataOf(path) === undefined),
-  each(/^CLIENTS notices? that/, (client, _, { frame }) => frame.clientStates[client] === 'Disconnected'),
+  each(
+    /^CLIENTS notices? that/,
+    (client, _, { frame }) => frame.clientStates[client] === 'Disconnected' && !frame.stopped.includes(client),
+  ),
   each(
     /^CLIENTS reconnects?, and resumes?/,
     (client, _, { frame, sent }) =>
