@@ -88,6 +88,10 @@ test('if a commit needs all three servers, two are not enough', async () => {
   const choices = { 'a commit needs': 'all three servers', zoo2: 'crashes' };
   const { story } = await checker.check(ensembleSubject('unanimity', quorumVersusUnanimity), { seed: 7, choices });
   expect(story.steps[1]?.why).toBe('2 of 3 servers are not enough, so no new write can commit.');
+  const actions = [{ afterFrame: 4, action: { kind: 'isolate', server: 3 } } as const];
+  const options = { seed: 646, choices: { ...choices, zoo2: 'pauses for 5 s' }, actions };
+  const isolated = await checker.check(ensembleSubject('unanimity', quorumVersusUnanimity), options);
+  expect(isolated.story.steps.at(-1)?.why).toBe('2 of 3 servers are not enough.');
 });
 
 test('the stories above made every claim that is checked', () => {

@@ -22,7 +22,7 @@ import { ensembleScene } from '#simulator/player/story/ensemble/scene.js';
 import { expiries, isSingle, recoveries } from '#simulator/player/story/ensemble/single-server.js';
 import { synchronizations } from '#simulator/player/story/ensemble/synchronization.js';
 import { entriesOf, except, type Moment } from '#simulator/player/story/moment.js';
-import { NO_SERVER, withoutLeader } from '#simulator/player/story/quorum.js';
+import { isMajority, NO_SERVER, withoutLeader } from '#simulator/player/story/quorum.js';
 import type { FinalState, Narrator, StoryPlan } from '#simulator/player/story/tell-story.js';
 
 /** A scenario with the plan of its story. */
@@ -78,7 +78,10 @@ function finalState(run: EnsembleRun): FinalState {
       leaders.length === 0
         ? null
         : `${listMembers(leaders)} still ${byCount(leaders, 'acts', 'act')} as the leader, but cannot commit.`;
-    return withoutLeader(group.length, voterCount(run), stranded);
+    const state = withoutLeader(group.length, voterCount(run), stranded);
+    // A scenario's servers can demand more than a majority.
+    const needsMore = isMajority(group.length, voterCount(run)) && !isQuorum(run, group);
+    return needsMore ? { ...state, why: `${describeQuorum(run, group)}.` } : state;
   }
   const reach = reachOf(run, frame, leader).filter((voter) => voter.leader === leader.id);
   const down = frame.servers.filter(({ state }) => state === 'down');
