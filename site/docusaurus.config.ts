@@ -13,6 +13,7 @@ import { darkCodeTheme, lightCodeTheme } from './code-theme';
 import { frontMatterOf } from './front-matter';
 import api from './plugins/api';
 import labEditor from './plugins/lab-editor';
+import linkCheck from './plugins/link-check';
 import redirects from './plugins/redirects';
 import referencePages from './plugins/reference-pages';
 import remarkApiAnchors from './plugins/remark-api-anchors';
@@ -94,6 +95,7 @@ const config: Config = {
     searchIndex,
     sources,
     redirects,
+    linkCheck,
     stepCode,
     traces,
     webpack,

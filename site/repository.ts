@@ -14,7 +14,7 @@ function declaredUrl(): string | null {
   return url?.replace(/^git\+/, '').replace(/\.git$/, '') ?? null;
 }
 
-/** @param path a chapter file, relative to the project root */
+/** @param path a file or folder, relative to the project root */
 export function sourceUrl(path: string, fromLine?: number, toLine?: number): string {
   const from = fromLine === undefined ? '' : `#L${fromLine}`;
   if (repositoryUrl === null) return `/source/${path}${from}`;

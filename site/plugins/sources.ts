@@ -1,5 +1,5 @@
-/** Generates pages for the chapters' source files, as link targets when no repository is configured. */
-import { readFileSync } from 'node:fs';
+/** Generates pages for the chapters' source files and for whatever else a page links to, when no repository is configured. */
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Plugin } from '@docusaurus/types';
 import { ADAPTERS } from '../../labs/runner/migration/modules';
@@ -7,6 +7,7 @@ import { routePath } from '../address';
 import { codeFolders, project } from '../book';
 import { repositoryUrl, sourceUrl } from '../repository';
 import { chapterFiles } from './code-map';
+import { allLinkedFiles } from './linked-files';
 
 export interface SourceData {
   /** Relative to the project root. */
@@ -24,10 +25,10 @@ export default function sources(): Plugin {
         'chapters/client.node.ts',
         ...codeFolders.flatMap(sourcesOf),
         ...ADAPTERS.values(),
+        ...allLinkedFiles(),
       ];
-      for (const path of files) {
-        const text = readFileSync(join(project, path), 'utf8').replaceAll('\r\n', '\n');
-        const source: SourceData = { path, text };
+      for (const path of new Set(files)) {
+        const source: SourceData = { path, text: textOf(join(project, path)) };
         const data = await createData(`${path.replaceAll('/', '-')}.json`, JSON.stringify(source));
         addRoute({
           path: routePath(sourceUrl(path)),
@@ -39,6 +40,12 @@ export default function sources(): Plugin {
     },
   };
 }
+
+/** A folder's text is the list of its entries. */
+const textOf = (file: string): string =>
+  statSync(file).isDirectory()
+    ? readdirSync(file).sort().join('\n')
+    : readFileSync(file, 'utf8').replaceAll('\r\n', '\n');
 
 const sourcesOf = (folder: string): string[] =>
   chapterFiles(folder)

@@ -17,9 +17,11 @@ import remarkSimulations from '../plugins/remark-simulations.js';
 import remarkSnippets from '../plugins/remark-snippets.js';
 import remarkSourceLinks from '../plugins/remark-source-links.js';
 import remarkTours from '../plugins/remark-tours.js';
+import { sourceUrl } from '../repository.js';
 
 const project = fileURLToPath(new URL('../..', import.meta.url));
 const PAGE = 'chapters/06-network-protocol/index.mdx';
+const LAB_PAGE = 'labs/33-outlook/README.md';
 
 /** Returns the syntax tree after running a plugin on the text. */
 function transformed(plugin: Plugin<[], Root>, text: string, path = PAGE): Root {
@@ -43,8 +45,8 @@ function elements(...page: Parameters<typeof transformed>) {
 
 function linkUrls(...page: Parameters<typeof transformed>): string[] {
   const urls: string[] = [];
-  visit(transformed(...page), 'link', ({ url }) => {
-    urls.push(url);
+  visit(transformed(...page), (node) => {
+    if (node.type === 'link' || node.type === 'definition') urls.push(node.url);
   });
   return urls;
 }
@@ -100,6 +102,21 @@ test('a link to a source file leads to the symbol that it names, and a missing o
   ]);
   expect(() => links('Text.\n\n[`Nothing`](framing.ts)')).toThrow('index.mdx, line 3: cannot find Nothing in');
   expect(() => links('[`A`](nothing.ts)')).toThrow('cannot find chapters/06-network-protocol/nothing.ts');
+});
+
+test.each([
+  ['[`zab-api.ts`](../../chapters/33-outlook/capstone/zab-api.ts)', 'chapters/33-outlook/capstone/zab-api.ts'],
+  ['[the manifest](../../package.json#L3)', 'package.json#L3'],
+  ['[a folder](../../chapters/33-outlook/capstone/)', 'chapters/33-outlook/capstone'],
+  ['[not a page](../../CONTRIBUTING.md)', 'CONTRIBUTING.md'],
+  ['[script]: ../../scripts/kazoo/run.sh', 'scripts/kazoo/run.sh'],
+  ['[`FrameParser`]: ../../chapters/06-network-protocol/framing.ts', 'chapters/06-network-protocol/framing.ts#L'],
+])('in a .md page, %s leads to the source', (link, target) => {
+  expect(linkUrls(remarkSourceLinks, link, LAB_PAGE)).toEqual([expect.stringContaining(sourceUrl(target))]);
+});
+
+test.each(['[a](Nothing.java)', '[a]: nothing/', '[a](../../..)'])('the broken link %s fails the build', (link) => {
+  expect(() => linkUrls(remarkSourceLinks, link, LAB_PAGE)).toThrow(`${LAB_PAGE}, line 1: cannot find`);
 });
 
 test('a tour becomes a numbered list, and other tables stay', () => {

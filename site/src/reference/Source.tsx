@@ -12,21 +12,24 @@ export default function Source({ data: { path, text } }: { readonly data: Source
     <Layout title={path} description={`The source of ${path}`}>
       <main className={styles.page}>
         <h1>{path}</h1>
-        <Lines text={text.trimEnd()} />
+        <Lines text={text.trimEnd()} language={languageOf(path)} />
       </main>
     </Layout>
   );
 }
 
+/** Prism knows most languages by their extension, and leaves the others plain. */
+const languageOf = (path: string): string => path.slice(path.lastIndexOf('.') + 1);
+
 /** Renders the source with an anchor on each line. */
-function Lines({ text }: { readonly text: string }): ReactNode {
+function Lines({ text, language }: { readonly text: string; readonly language: string }): ReactNode {
   const { collectAnchor } = useBrokenLinks();
   const isBrowser = useIsBrowser();
   const theme = usePrismTheme();
   const lines = text.split('\n');
   for (const index of lines.keys()) collectAnchor(`L${index + 1}`);
   return (
-    <Highlight theme={theme} code={text} language="tsx">
+    <Highlight theme={theme} code={text} language={language}>
       {({ tokens, getTokenProps }) => (
         <pre className={styles.source}>
           {tokens.map((line, index) => (
