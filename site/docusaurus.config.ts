@@ -19,6 +19,7 @@ import referencePages from './plugins/reference-pages';
 import remarkApiAnchors from './plugins/remark-api-anchors';
 import remarkChapterFooter from './plugins/remark-chapter-footer';
 import remarkChapters from './plugins/remark-chapters';
+import remarkDiagrams from './plugins/remark-diagrams';
 import remarkFacts from './plugins/remark-facts';
 import remarkGlossary from './plugins/remark-glossary';
 import remarkSimulations from './plugins/remark-simulations';
@@ -53,7 +54,6 @@ const config: Config = {
   markdown: {
     // Treat .md as plain Markdown, so that facts can contain < and {. Only .mdx is MDX.
     format: 'detect',
-    mermaid: true,
     hooks: { onBrokenMarkdownLinks: 'throw', onBrokenMarkdownImages: 'throw' },
     parseFrontMatter: async (parameters) => {
       const result = await parameters.defaultParseFrontMatter(parameters);
@@ -78,6 +78,7 @@ const config: Config = {
         beforeDefaultRemarkPlugins: [
           remarkSimulations,
           remarkTraces,
+          remarkDiagrams,
           remarkSnippets,
           remarkSourceLinks,
           remarkFacts,
@@ -102,7 +103,6 @@ const config: Config = {
   ],
   themes: [
     ['@docusaurus/theme-classic', { customCss: './src/css/site.css' }],
-    '@docusaurus/theme-mermaid',
     [
       '@easyops-cn/docusaurus-search-local',
       {
@@ -148,16 +148,6 @@ const config: Config = {
     },
     tableOfContents: { minHeadingLevel: 2, maxHeadingLevel: 3 },
     prism: { theme: lightCodeTheme, darkTheme: darkCodeTheme, additionalLanguages: ['bash', 'java', 'properties'] },
-    mermaid: {
-      theme: { light: 'neutral', dark: 'dark' },
-      options: {
-        layout: 'elk',
-        fontFamily: '"Source Sans 3 Variable", system-ui, sans-serif',
-        // Mermaid's default spacing makes even small diagrams too wide for a phone.
-        sequence: { width: 100, height: 44, actorMargin: 24, diagramMarginX: 8 },
-        block: { padding: 5 },
-      },
-    },
   },
 };
 

@@ -20,7 +20,9 @@ export function atLocation<T>(page: VFile, node: Node, action: () => T): T {
   try {
     return action();
   } catch (error) {
-    const message = error instanceof Error ? error.message : error;
-    throw new Error(`${projectPath(page.path)}, line ${node.position?.start.line}: ${message}`);
+    throw locatedError(page, node, error instanceof Error ? error.message : String(error));
   }
 }
+
+export const locatedError = (page: VFile, node: Node, message: string): Error =>
+  new Error(`${projectPath(page.path)}, line ${node.position?.start.line}: ${message}`);

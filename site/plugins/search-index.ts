@@ -18,6 +18,8 @@ import { stripMarkdown } from './remark-facts';
 
 /** The rows of the facts tables, which are indexed from their source. */
 const FACT_ROWS = 'tr[id]';
+/** Their labels and styles would make unreadable excerpts. */
+const DIAGRAMS = '[data-diagram]';
 const INTERNAL_API_PAGE = /^api\/(?!zoowalk\/)/;
 
 export default function searchIndex(): Plugin {
@@ -36,7 +38,7 @@ export default function searchIndex(): Plugin {
 
 function builtPage(outDir: string, path: string, facts: readonly Section[]): IndexedPage {
   const html = readFileSync(join(outDir, path, 'index.html'), 'utf8');
-  const ignoreCssSelectors = facts.length > 0 ? [FACT_ROWS] : [];
+  const ignoreCssSelectors = facts.length > 0 ? [FACT_ROWS] : [DIAGRAMS];
   const page = parse(html, 'docs', path, { ignoreCssSelectors, forceIgnoreNoIndex: true });
   // The package's overview only repeats the names on the pages below it.
   const hasText = !INTERNAL_API_PAGE.test(path) && path !== 'api/zoowalk/';

@@ -1,16 +1,18 @@
 /**
- * Bundler settings: components import the chapters' code as `@chapters/…`, and search results use our ranking. The bundler
- * is Rspack, which Docusaurus configures through its webpack interface.
+ * Bundler settings: components import the chapters' code as `@chapters/…`, search uses our ranking and highlighting, and
+ * pages download less. The bundler is Rspack, which Docusaurus configures through its webpack interface.
  */
 import { join } from 'node:path';
 import type { LoadContext, Plugin } from '@docusaurus/types';
 import { project } from '../book';
 
+const ROUTE_DATA = /\.docusaurus[\\/](registry\.js|docusaurus-plugin-content-docs[\\/]default[\\/]p[\\/].*\.json)$/;
+
 export default function webpack({ siteDir }: LoadContext): Plugin {
   const packages = join(siteDir, 'node_modules');
   return {
     name: 'zoowalk-webpack',
-    configureWebpack: (_config, isServer, { currentBundler }) => {
+    configureWebpack: ({ mode }, isServer, { currentBundler }) => {
       const { NormalModuleReplacementPlugin } = currentBundler.instance;
       return {
         module: {
@@ -22,16 +24,19 @@ export default function webpack({ siteDir }: LoadContext): Plugin {
               loader: 'builtin:swc-loader',
               options: { jsc: { parser: { syntax: 'typescript' }, target: 'es2022' } },
             },
+            ...(isServer
+              ? []
+              : [{ test: ROUTE_DATA, enforce: 'pre' as const, loader: join(siteDir, 'plugins/trim-route-data.mjs') }]),
           ],
         },
+        // With `[name]`, every page would download a table of all the chunks' names.
+        ...(!isServer && mode === 'production'
+          ? { output: { chunkFilename: 'assets/js/[id].[contenthash:8].js' } }
+          : {}),
         // Scope hoisting is slow with a thousand routes, and each of them is a single module anyway.
         optimization: { concatenateModules: false },
         resolve: {
-          alias: {
-            '@chapters': join(project, 'chapters'),
-            // Diagrams are drawn only in the browser.
-            ...(isServer ? { mermaid: false } : {}),
-          },
+          alias: { '@chapters': join(project, 'chapters') },
           // Chapters import each other as `#06-network-protocol/ids.js`, which is a .ts file.
           extensionAlias: { '.js': ['.js', '.ts'] },
           // Resolve the chapters' dependencies from the site too, because the project's own may not be installed.
@@ -39,6 +44,14 @@ export default function webpack({ siteDir }: LoadContext): Plugin {
         },
         plugins: [
           new NormalModuleReplacementPlugin(/\/searchByWorker$/, join(siteDir, 'src/search/ranked-search.ts')),
+          new NormalModuleReplacementPlugin(
+            /mark\.js[\\/]dist[\\/]mark\.js$/,
+            join(siteDir, 'src/search/highlighter.ts'),
+          ),
+          new NormalModuleReplacementPlugin(
+            /core[\\/]lib[\\/]client[\\/]prefetch\.js$/,
+            join(siteDir, 'src/no-prefetch.ts'),
+          ),
           ...(isServer ? [] : [new NormalModuleReplacementPlugin(/^node:buffer$/, join(packages, 'buffer/index.js'))]),
         ],
       };

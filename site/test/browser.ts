@@ -124,10 +124,9 @@ async function reset(page: Page): Promise<void> {
   await page.mouse.move(0, 0);
 }
 
-/** Waits until the page handles input, and until diagrams and fonts no longer move its content. */
+/** Waits until the page handles input, and until fonts no longer move its content. */
 export async function pageReady(page: Page): Promise<void> {
   await page.locator('html[data-has-hydrated="true"]').waitFor();
-  await page.locator('[data-diagram]:not(:has(svg))').first().waitFor({ state: 'detached' });
   await page.evaluate(async () => void (await document.fonts.ready));
 }
 

@@ -1,6 +1,9 @@
-/** Tests that Mermaid diagrams stay legible on a phone, and that a wide one scrolls without widening the page. */
+/** Tests that diagrams drawn without a browser fit together in one, stay legible on a phone, and scroll if they are wide. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
+import { chapters, project } from '../book.js';
 import { accessibilityProblems, describeSite, NARROW, revealPredictions, WIDE } from './browser.js';
 
 /** Together, these have flowcharts and sequence, state and block diagrams, some of them too wide for a phone. */
@@ -23,7 +26,59 @@ const smallestLabelsPx = (page: Page): Promise<number[]> =>
     }),
   );
 
+/** Runs in the browser. It shows another page's diagrams in the open page, which is much faster than opening that page. */
+async function drawingErrors(url: string): Promise<{ readonly count: number; readonly errors: string[] }> {
+  const TOLERANCE_PX = 1;
+  const built = new DOMParser().parseFromString(await (await fetch(url)).text(), 'text/html');
+  const diagrams = [...built.querySelectorAll('[data-diagram]')];
+  document.querySelector('.markdown')?.replaceChildren(...diagrams);
+  const errors = diagrams.flatMap((diagram, index) => {
+    const found: string[] = [];
+    for (const label of diagram.querySelectorAll('foreignObject p, text')) {
+      const range = document.createRange();
+      range.selectNodeContents(label);
+      const text = range.getBoundingClientRect();
+      const shape = label.matches('.noteText, .actor')
+        ? label.parentElement?.querySelector('rect')
+        : label.closest('foreignObject');
+      for (const frame of [shape, label.closest('svg')]) {
+        const box = frame?.getBoundingClientRect() ?? text;
+        const excessPx = Math.max(
+          box.left - text.left,
+          text.right - box.right,
+          box.top - text.top,
+          text.bottom - box.bottom,
+        );
+        if (excessPx > TOLERANCE_PX) found.push(`"${label.textContent}" is ${excessPx.toFixed(1)} px outside its box`);
+      }
+    }
+    for (const arrow of diagram.querySelectorAll<SVGPathElement>('path[data-edge]')) {
+      if (arrow.getTotalLength() === 0) found.push(`the arrow ${arrow.dataset.id} has no length`);
+    }
+    return found.map((error) => `${url}, diagram ${index + 1}: ${error}`);
+  });
+  return { count: diagrams.length, errors };
+}
+
 describeSite('diagrams', (site) => {
+  test('every label fits its box, and every arrow is drawn', async () => {
+    await site.visit('/chapters/05-jute', {}, async (page) => {
+      for (const { folder, page: source } of chapters) {
+        const { count, errors } = await page.evaluate(drawingErrors, `../${folder}/`);
+        expect(count, source).toBe(readFileSync(join(project, source), 'utf8').split('```mermaid').length - 1);
+        expect.soft(errors, 'Break the label with <br/>, or correct site/plugins/diagrams/measure.mjs').toEqual([]);
+      }
+    });
+  });
+
+  test('highlighting a search result leaves the labels alone', async () => {
+    await site.visit('/chapters/09-session-creation/?_highlight=server', {}, async (page) => {
+      await page.locator('article mark').first().waitFor();
+      expect(await page.locator('[data-diagram] text', { hasText: 'server' }).count()).toBeGreaterThan(0);
+      expect(await page.locator('[data-diagram] svg mark').count()).toBe(0);
+    });
+  });
+
   for (const [index, chapter] of CHAPTERS.entries()) {
     const dark = index % 2 === 1;
     test(`${chapter} has legible labels on a phone in ${dark ? 'dark' : 'light'} mode`, async () => {

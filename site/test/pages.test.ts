@@ -44,7 +44,7 @@ async function startSimulations(page: Page): Promise<void> {
   await page.evaluate(() => window.scrollTo(0, 0));
 }
 
-/** The stylesheet changes first; React then recolors the code together with the logo, and Mermaid redraws last. */
+/** The stylesheet changes first; React then recolors the code together with the logo. */
 async function switchToDark(page: Page): Promise<void> {
   await page.emulateMedia({ colorScheme: 'dark' });
   await page.locator('html[data-theme="dark"] .navbar__logo img[src*="logo-dark"]').waitFor();

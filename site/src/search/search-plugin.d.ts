@@ -30,3 +30,9 @@ declare module 'lunr' {
     build(): unknown;
   }
 }
+
+declare module 'mark.js/src/lib/mark.js' {
+  export default class Mark {
+    mark(keywords: readonly string[], options: { readonly exclude: readonly string[] }): void;
+  }
+}

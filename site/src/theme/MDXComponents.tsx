@@ -1,6 +1,7 @@
 /** Maps the elements that the remark plugins emit, and the components that pages use, to React components. */
 import useBrokenLinks from '@docusaurus/useBrokenLinks';
 import ChapterFooter from '@site/src/components/ChapterFooter';
+import Diagram from '@site/src/components/diagram';
 import Hint from '@site/src/components/Hint';
 import hintStyles from '@site/src/components/hint.module.css';
 import LongName from '@site/src/components/LongName';
@@ -59,6 +60,7 @@ export default {
   table: Table,
   tr: Row,
   'code-snippet': Snippet,
+  'svg-diagram': Diagram,
   'fact-ref': FactRef,
   'fact-id': FactId,
   'glossary-term': GlossaryTerm,
