@@ -3,8 +3,8 @@
  * The two measurements that Mermaid asks of a browser and that jsdom lacks: the size of an HTML label, and the bounding
  * box of an SVG element. Text is measured in the font file that the site serves.
  */
-import { fileURLToPath } from 'node:url';
-import { openSync } from 'fontkit';
+import { readFileSync } from 'node:fs';
+import { create } from 'fontkit';
 import { svgPathBbox } from 'svg-path-bbox';
 
 /** @typedef {{ x: number, y: number, width: number, height: number }} Box */
@@ -13,7 +13,7 @@ import { svgPathBbox } from 'svg-path-bbox';
 export const FONT_SIZE_PX = 16;
 
 const FONT_FILE = '@fontsource-variable/source-sans-3/files/source-sans-3-latin-wght-normal.woff2';
-const fontFile = /** @type {import('fontkit').Font} */ (openSync(fileURLToPath(import.meta.resolve(FONT_FILE))));
+const fontFile = /** @type {import('fontkit').Font} */ (create(readFileSync(new URL(import.meta.resolve(FONT_FILE)))));
 const font = fontFile.getVariation({ wght: 400 });
 
 /**
