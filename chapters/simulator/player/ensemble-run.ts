@@ -132,6 +132,14 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
     return this.logs.summaries;
   }
 
+  /** The server that each client is connected to when the script starts. */
+  get firstServers(): Readonly<Record<string, number>> {
+    const serverOf = (name: string): number =>
+      this.frameAt(-1).servers.find(({ view }) => view?.clients.includes(name))?.id ?? 1;
+    const clients = Object.entries(this.scenario.clients);
+    return Object.fromEntries(clients.map(([name, id]) => [name, id === 'any' ? serverOf(name) : id]));
+  }
+
   /** Names each transaction in a word or two: `batch=8`. */
   labelOf(zxid: Zxid): string {
     const proposal = this.quorumTranscript.entries.find((entry) => entry.zxid === zxid && entry.label !== null);
@@ -174,7 +182,7 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
     await zoo.settle(zoo.startAll());
     await simulation.runFor(WARMUP_MS - simulation.nowMs);
     for (const [name, to] of Object.entries(scenario.clients)) {
-      this.clients.set(name, await zoo.settle(zoo.connect(name, { to, ...options })));
+      this.clients.set(name, await zoo.settle(zoo.connect(name, to === 'any' ? options : { to, ...options })));
     }
     const [first] = this.clients.values();
     if (first) await zoo.settle(first.create('/payout', 'batch=7'));

@@ -12,8 +12,8 @@ export interface EnsembleScenario {
   readonly title: string;
   /** One or two sentences on what the scenario shows. */
   readonly description: string;
-  /** The server that each client connects to, in the diagram's order. */
-  readonly clients: Readonly<Record<string, number>>;
+  /** The server that each client connects to, in the diagram's order. With `any`, it picks one, and can fail over. */
+  readonly clients: Readonly<Record<string, number | 'any'>>;
   /** Default: the client's default. */
   readonly sessionTimeoutMs?: number;
   /** The number of voters. One is enough for a scenario about clients. Default: 3. */

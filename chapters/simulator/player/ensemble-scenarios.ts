@@ -1,5 +1,6 @@
 /** The ensemble scenarios, by the names that pages use. */
 
+import { steadyWrites } from '#00-introduction/scenarios/steady-writes.js';
 import { threeServers } from '#08-cluster-startup/scenarios/three-servers.js';
 import { lostReply } from '#13-curator/scenarios/lost-reply.js';
 import { staleCache } from '#13-curator/scenarios/stale-cache.js';
@@ -29,6 +30,7 @@ import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
 
 export const ensembleScenarios: Readonly<Record<string, EnsembleScenario>> = {
   'three-servers': threeServers,
+  'steady-writes': steadyWrites,
   'capstone-ensemble': capstoneEnsemble,
   'quorum-write': quorumWrite,
   'stale-read': staleRead,

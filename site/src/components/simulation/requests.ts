@@ -66,7 +66,7 @@ const runners = {
     const run = await EnsembleRun.of(scenario, options);
     const plan = (scenario as { story?: StoryPlan<EnsembleRun> }).story;
     const story = tellStory(run, plan ?? { question: scenario.title, opening: scenario.description }, ensembleNarrator);
-    return { ...toRunView(scenario, run, story), clients: scenario.clients, transactions: run.transactions };
+    return { ...toRunView(scenario, run, story), clients: run.firstServers, transactions: run.transactions };
   },
   async parties(name: string, options: RunOptions<ProtocolAction>) {
     const scenario = findScenario(protocolScenarios, name);

@@ -92,7 +92,7 @@ export function linksAt(run: EnsembleRun, index: number): Link[] {
         .slice(position + 1)
         .map((b) => link(nameOf(a), nameOf(b), a.state !== 'down' && b.state !== 'down')),
     ),
-    ...Object.entries(run.scenario.clients).map(([name, id]) => {
+    ...Object.entries(run.firstServers).map(([name, id]) => {
       const server = connects.findLast(({ entry }) => entry.to === name)?.entry.from ?? nameOf({ id });
       const isConnected = frame.servers.some(
         (member) => nameOf(member) === server && member.view?.clients.includes(name),
