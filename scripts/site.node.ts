@@ -39,6 +39,8 @@ const actions = {
   },
   /** Runs the tests again on the build that `test` made. */
   retest: runTests,
+  /** Redraws the preview image and the README's picture. */
+  images: async () => (await import('./site-images.node.js')).drawImages(site),
 } as const satisfies Record<string, (extraArgs: readonly string[]) => Promise<void>>;
 
 await new Command('npm run site --')

@@ -30,10 +30,12 @@ import remarkTraces from './plugins/remark-traces';
 import searchIndex from './plugins/search-index';
 import sources from './plugins/sources';
 import stepCode from './plugins/step-code';
+import storyPages from './plugins/story-pages';
 import traces from './plugins/traces';
 import webpack from './plugins/webpack';
 import { editUrl, repositoryUrl } from './repository';
 import { hideAnswersScript } from './src/hide-answers';
+import { stories, storyUrl } from './stories';
 
 const config: Config = {
   title: 'Zoowalk',
@@ -92,6 +94,7 @@ const config: Config = {
     ],
     '@docusaurus/plugin-content-pages',
     referencePages,
+    storyPages,
     labEditor,
     searchIndex,
     sources,
@@ -116,6 +119,7 @@ const config: Config = {
     ],
   ],
   themeConfig: {
+    image: 'img/preview.png',
     colorMode: { respectPrefersColorScheme: true },
     docs: { sidebar: { hideable: true } },
     navbar: {
@@ -123,6 +127,7 @@ const config: Config = {
       logo: { alt: '', src: 'img/logo.svg', srcDark: 'img/logo-dark.svg' },
       items: [
         { type: 'docSidebar', sidebarId: 'book', label: 'Book', position: 'left' },
+        { to: '/stories', label: 'Stories', position: 'left' },
         { type: 'docSidebar', sidebarId: 'labs', label: 'Labs', position: 'left' },
         { to: '/playground', label: 'Playground', position: 'left' },
         { type: 'docSidebar', sidebarId: 'api', label: 'API', position: 'left' },
@@ -159,6 +164,7 @@ function searchRanks(): Readonly<Record<string, number>> {
     ['/api/zoowalk/', 1],
     ...apiTopics.map(({ slug }) => [`/api/zoowalk/${slug}/`, 1]),
     ['/glossary/', 1],
+    ...stories.map(({ scenario }) => [`${storyUrl(scenario)}/`, 1]),
     ...labs.map(({ folder }) => [`/labs/${folder}/`, 1]),
   ]);
 }

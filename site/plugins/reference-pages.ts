@@ -7,6 +7,7 @@ import { glossary, termId } from '../glossary';
 import { sourceUrl } from '../repository';
 import { benchmarksData } from './benchmarks';
 import { chapterFiles } from './code-map';
+import { type StoryCard, storyCards } from './story-pages';
 
 export interface CounterpartRow {
   readonly apache: string;
@@ -34,6 +35,7 @@ export interface ContentsData {
       readonly href: string;
     }[];
   }[];
+  readonly stories: readonly StoryCard[];
   readonly factCount: number;
 }
 
@@ -67,6 +69,7 @@ function contents(): ContentsData {
         .filter((chapter) => chapter.part === part)
         .map(({ number, label, folder }) => ({ number, label, href: chapterUrl(folder) })),
     })),
+    stories: storyCards(),
     factCount: readFacts().size,
   };
 }

@@ -31,6 +31,12 @@ export function scenarioFlagOf(scenario: string): ScenarioFlag | null {
   return flag;
 }
 
+/** The flag of every scenario. */
+export function scenarioFlags(): Record<string, ScenarioFlag | null> {
+  const names = (['server', ...FLAGS] as const).flatMap(scenarioNames);
+  return Object.fromEntries(names.map((name) => [name, scenarioFlagOf(name)]));
+}
+
 export default function remarkSimulations() {
   return (tree: Root, page: VFile): void => {
     visit(tree, (node) => {

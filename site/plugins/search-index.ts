@@ -14,6 +14,7 @@ import { readFacts } from '../../chapters/testing/harness/facts.node';
 import { chapterUrl } from '../book';
 import { glossary, termId } from '../glossary';
 import { type IndexedPage, SEARCH_INDEX_FILE, type Section } from '../src/search/index-format';
+import { stories, storyUrl } from '../stories';
 import { stripMarkdown } from './remark-facts';
 
 /** The rows of the facts tables, which are indexed from their source. */
@@ -31,7 +32,7 @@ export default function searchIndex(): Plugin {
       const paths = docs.map(({ permalink }) => permalink.slice(baseUrl.length).replace(/\/?$/, '/')).sort();
       const facts = factSections();
       const pages = paths.map((path) => builtPage(outDir, path, facts.get(path) ?? []));
-      writeFileSync(join(outDir, SEARCH_INDEX_FILE), JSON.stringify([...pages, glossaryPage()]));
+      writeFileSync(join(outDir, SEARCH_INDEX_FILE), JSON.stringify([...pages, ...storyPages(), glossaryPage()]));
     },
   };
 }
@@ -57,6 +58,15 @@ function factSections(): ReadonlyMap<string, readonly Section[]> {
     sections.set(path, [...(sections.get(path) ?? []), [id, id, stripMarkdown(text)]]);
   }
   return sections;
+}
+
+function storyPages(): IndexedPage[] {
+  return stories.map(({ scenario, title, description }) => ({
+    ...{ title, description },
+    path: `${storyUrl(scenario).slice(1)}/`,
+    breadcrumb: ['Stories'],
+    sections: [[title, '', description]],
+  }));
 }
 
 function glossaryPage(): IndexedPage {

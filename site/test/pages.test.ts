@@ -14,6 +14,7 @@ const PAGES = [
   '/api/zoowalk/locks',
   ...(repositoryUrl === null ? ['/source/chapters/06-network-protocol/framing.ts'] : []),
   '/playground',
+  '/stories/two-leaders',
   '/debugging-apache-zookeeper',
   '/famous-bugs',
   '/ours-and-apaches',
@@ -26,6 +27,7 @@ const FURTHER_PAGES = [
   '/chapters/00-introduction',
   '/chapters/21-distributed-lock',
   '/labs',
+  '/stories',
   '/client',
   '/shell',
   '/recipes',
@@ -140,6 +142,7 @@ describeSite('navigation', (site) => {
     ['fencing token', /Glossary$/, '/glossary/', 'fencing-token'],
     ['deleteRecursive', /The ZooKeeper class$/, '/api/zoowalk/client/', 'deleterecursive'],
     ['FrameParser', /^API/, '/api/06-network-protocol/framing/', 'frameparser'],
+    ['Two leaders at once', /^Stories/, '/stories/two-leaders/', ''],
     ['Lab 05', /^Labs$/, '/labs/05-jute/', ''],
     ['use it in your tests', /^API$/, '/use-it-in-your-tests/', ''],
   ])('a search for "%s" suggests the place that defines it', async (query, location, path, anchor) => {

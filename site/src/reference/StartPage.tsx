@@ -1,21 +1,37 @@
+import { linkedScenario } from '@chapters/simulator/player/run-link.js';
 import Link from '@docusaurus/Link';
+import { useHistory } from '@docusaurus/router';
+import useBaseUrl from '@docusaurus/useBaseUrl';
 import Layout from '@theme/Layout';
-import type { ReactNode } from 'react';
+import { type ReactNode, useEffect } from 'react';
 import type { ContentsData } from '../../plugins/reference-pages';
-import Simulation from '../components/simulation';
+import Hero from '../landing/Hero';
+import StoryCards from '../stories/StoryCards';
 import SystemMap from './SystemMap';
 import styles from './start-page.module.css';
 
 export default function StartPage({ data }: { readonly data: ContentsData }): ReactNode {
+  useForwardedRun();
   return (
     <Layout
       title="ZooKeeper as a book with runnable code"
       description="A readable TypeScript implementation of Apache ZooKeeper, chapter by chapter, with labs"
     >
       <main className={styles.page}>
-        <section className={styles.first}>
-          <div className={styles.words}>
-            <h1>ZooKeeper as a book with runnable code</h1>
+        <Hero />
+
+        <section>
+          <h2>Stories</h2>
+          <p className={styles.lead}>
+            Each one answers a question in about ten steps. Inject a fault at any of them, and the story changes with
+            the run.
+          </p>
+          <StoryCards stories={data.stories} heading="h3" />
+        </section>
+
+        <section className={styles.about}>
+          <div>
+            <h2>ZooKeeper as a book with runnable code</h2>
             <p className={styles.lead}>
               ZooKeeper is a coordination service: distributed programs use it for leader election, group membership and
               configuration. Zoowalk is a readable TypeScript implementation of it, organized chapter by chapter. It
@@ -24,7 +40,7 @@ export default function StartPage({ data }: { readonly data: ContentsData }): Re
             </p>
             <ol className={styles.ways}>
               <li>
-                <h2>Learn</h2>
+                <h3>Learn</h3>
                 <p>
                   <code>npm ci && npm run lab 0</code>
                   <br />
@@ -36,14 +52,14 @@ export default function StartPage({ data }: { readonly data: ContentsData }): Re
                 </p>
               </li>
               <li>
-                <h2>Teach</h2>
+                <h3>Teach</h3>
                 <p>
                   <Link to="/for-teachers">For teachers</Link>: a weekly plan, discussion questions, example wrong
                   answers, and batch grading for a whole class.
                 </p>
               </li>
               <li>
-                <h2>Test</h2>
+                <h3>Test</h3>
                 <p>
                   <code>await startServer()</code>
                   <br />
@@ -52,7 +68,7 @@ export default function StartPage({ data }: { readonly data: ContentsData }): Re
                 </p>
               </li>
               <li>
-                <h2>Run</h2>
+                <h3>Run</h3>
                 <p>
                   <code>npm run ensemble</code>
                   <br />
@@ -65,15 +81,6 @@ export default function StartPage({ data }: { readonly data: ContentsData }): Re
             </ol>
           </div>
           <SystemMap />
-        </section>
-
-        <section className={styles.try}>
-          <h2>Try it in your browser</h2>
-          <p>
-            The server and three clients below run the book's code in a simulator, where you can pause time and break
-            any connection.
-          </p>
-          <Simulation scenario="three-workers" seed={7} />
         </section>
 
         <section>
@@ -123,4 +130,13 @@ export default function StartPage({ data }: { readonly data: ContentsData }): Re
       </main>
     </Layout>
   );
+}
+
+/** Links to runs on this page have been shared, and the Playground shows any run. */
+function useForwardedRun(): void {
+  const history = useHistory();
+  const playground = useBaseUrl('/playground/');
+  useEffect(() => {
+    if (linkedScenario(location.search) !== null) history.replace(playground + location.search);
+  }, [history, playground]);
 }

@@ -1,0 +1,34 @@
+import Link from '@docusaurus/Link';
+import Layout from '@theme/Layout';
+import PaginatorNavLink from '@theme/PaginatorNavLink';
+import type { ReactNode } from 'react';
+import type { StoryPageData } from '../../plugins/story-pages';
+import Simulation from '../components/simulation';
+import styles from './stories.module.css';
+
+export default function StoryPage({ data }: { readonly data: StoryPageData }): ReactNode {
+  const { story, flag, seed, previous, next } = data;
+  const { scenario, title, description, chapter } = story;
+  return (
+    <Layout title={title} description={description}>
+      <main className={styles.story}>
+        <h1>{title}</h1>
+        <Simulation {...{ scenario, seed }} {...(flag && { [flag]: true })} />
+        <p>
+          <Link to={chapter.href}>
+            Chapter {chapter.number}, {chapter.label}
+          </Link>
+          , explains this story and the code behind it.
+        </p>
+        <nav className="pagination-nav" aria-label="Stories">
+          {previous && <PaginatorNavLink permalink={previous.href} title={previous.title} subLabel="Previous story" />}
+          {next ? (
+            <PaginatorNavLink permalink={next.href} title={next.title} subLabel="Next story" isNext />
+          ) : (
+            <PaginatorNavLink permalink="/chapters/00-introduction" title="Start reading" subLabel="The book" isNext />
+          )}
+        </nav>
+      </main>
+    </Layout>
+  );
+}

@@ -1,0 +1,143 @@
+/** Tests the landing page's ensemble, the stories' pages, and the links that lead to a run. */
+import { readFileSync } from 'node:fs';
+import type { Locator, Page } from 'playwright-core';
+import { expect, test } from 'vitest';
+import { steadyWrites } from '../../chapters/00-introduction/scenarios/steady-writes.js';
+import { ensembleSubject } from '../../chapters/testing/harness/ensemble-stories.js';
+import { TEST_BASE_URL, testBuildDirectory } from '../../scripts/site-test-build.node.js';
+import { siteUrl } from '../address.js';
+import { FIRST_STEP, SCENARIO, SEED } from '../src/landing/first-step.js';
+import { stories, storyUrl } from '../stories.js';
+import { describeSite } from './browser.js';
+
+const SMALL_PHONE = { width: 375, height: 667 };
+const LAPTOP = { width: 1280, height: 720 };
+
+// Computed before the browser starts: a simulated run forbids real timers.
+const { story } = await ensembleSubject(SCENARIO, steadyWrites).tell({ seed: SEED });
+
+const button = (page: Page, name: string): Locator => page.getByRole('button', { name });
+const caption = (page: Page, text: string | RegExp): Locator => page.locator('[data-caption]', { hasText: text });
+const metaOf = (page: Page, name: string): Promise<string | null> =>
+  page.locator(`meta:is([name="${name}"], [property="${name}"])`).getAttribute('content');
+
+async function bottomOf(element: Locator): Promise<number> {
+  return element.evaluate((each) => each.getBoundingClientRect().bottom + scrollY);
+}
+
+/** Removes the time for reading each step. The simulator's own time limit is longer, and stays. */
+const skipReadingTime = (page: Page): Promise<void> =>
+  page.evaluate(() => {
+    const original = window.setTimeout;
+    const shortened = (run: () => void, delayMs = 0): number => original(run, delayMs < 20_000 ? 0 : delayMs);
+    Object.assign(window, { setTimeout: shortened });
+  });
+
+test('the step that the server renders is the first step of the run', () => {
+  expect(FIRST_STEP, 'copy the first step into site/src/landing/first-step.ts').toEqual(story.steps[0]);
+});
+
+describeSite('the landing page', (site) => {
+  test('has its ensemble in the HTML', () => {
+    const html = readFileSync(`${testBuildDirectory}/index.html`, 'utf8');
+    expect(html.match(/data-card=/g)).toHaveLength(4);
+    expect(html).toContain('Kill the leader');
+  });
+
+  test.each([SMALL_PHONE, LAPTOP])('has the ensemble and a way to begin on a screen of %j', async (viewport) => {
+    await site.visit('/', { viewport }, async (page) => {
+      for (const element of [button(page, 'Kill the leader'), page.getByRole('link', { name: 'Start reading' })])
+        expect(await bottomOf(element)).toBeLessThanOrEqual(viewport.height);
+      // These visits prefer reduced motion.
+      expect(await button(page, 'Play').isVisible()).toBe(true);
+    });
+  });
+
+  test('plays by itself in a loop', async () => {
+    await site.visit('/', { allowMotion: true }, async (page) => {
+      await skipReadingTime(page);
+      const seen = await page.locator('[data-caption]').evaluate(
+        (element) =>
+          new Promise<string>((resolve) => {
+            let kinds = '';
+            new MutationObserver(() => {
+              kinds += `${element.getAttribute('data-caption')} `;
+              if (kinds.endsWith('write question write ')) resolve(kinds);
+            }).observe(element, { attributes: true });
+          }),
+      );
+      expect(seen).not.toContain('ending');
+    });
+  });
+
+  test('survives one kill, stops after a second, and resumes after a restart', async () => {
+    await site.visit('/', {}, async (page) => {
+      await skipReadingTime(page);
+      await button(page, 'Kill the leader').click();
+      await caption(page, /none of them was lost\. zoo2 leads, and zoo3 is down/).waitFor();
+      expect(await page.locator('[data-card="zoo2"]').textContent()).toMatch(/epoch 2.*batch=1\d/);
+
+      await button(page, 'Kill the leader').click();
+      await caption(page, 'No quorum').waitFor();
+      expect(await button(page, 'Kill the leader').isDisabled()).toBe(true);
+
+      await button(page, 'Restart').click();
+      await caption(page, /none of them was lost\. zoo1 leads/).waitFor();
+      await button(page, 'Start over').click();
+      await caption(page, FIRST_STEP.what).waitFor();
+    });
+  });
+
+  test('keeps a click that comes before its scripts', async () => {
+    await site.visit('/', {}, async (page) => {
+      let release = (): void => {};
+      const released = new Promise<void>((resolve) => {
+        release = resolve;
+      });
+      await page.route('**/*.js', (route) => released.then(() => route.continue()));
+      await page.reload({ waitUntil: 'commit' });
+      await page.locator('[data-kill="early"]').click();
+      release();
+      await skipReadingTime(page);
+      await caption(page, 'zoo2 leads').waitFor();
+      await page.unrouteAll();
+    });
+  });
+
+  test('forwards a link to a run to the Playground', async () => {
+    await site.visit('/?run=three-workers&seed=8', {}, async (page) => {
+      await page.locator('[data-scenario="three-workers"]').waitFor();
+      expect(page.url()).toMatch(/\/playground\/\?run=three-workers&seed=8/);
+    });
+  });
+
+  test('has a preview image of 1200 by 630 pixels for shared links', async () => {
+    await site.visit('/', {}, async (page) => {
+      expect(await metaOf(page, 'twitter:card')).toBe('summary_large_image');
+      expect(await metaOf(page, 'og:image')).toBe(`${siteUrl}${TEST_BASE_URL}img/preview.png`);
+      const png = readFileSync(`${testBuildDirectory}/img/preview.png`);
+      expect([png.readUInt32BE(16), png.readUInt32BE(20)]).toEqual([1200, 630]);
+    });
+  });
+});
+
+describeSite('the Playground', (site) => {
+  test('opens on the ensemble, and offers the standalone server', async () => {
+    await site.visit('/playground/', {}, async (page) => {
+      await page.locator('[data-scenario="three-servers"]').waitFor();
+      await page.getByRole('link', { name: 'Standalone server' }).click();
+      await page.locator('[data-scenario="free-play"]').waitFor();
+    });
+  });
+});
+
+describeSite("a story's page", (site) => {
+  test.each(stories)("has $scenario on a phone's first screen", async ({ scenario, description }) => {
+    await site.visit(`${storyUrl(scenario)}/`, { viewport: SMALL_PHONE }, async (page) => {
+      const panel = page.locator(`[data-scenario="${scenario}"]`);
+      await panel.locator('[data-caption="question"]').waitFor();
+      expect(await bottomOf(panel.locator('[data-next]'))).toBeLessThanOrEqual(SMALL_PHONE.height);
+      expect(await metaOf(page, 'description')).toBe(description);
+    });
+  });
+});
