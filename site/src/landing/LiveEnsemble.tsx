@@ -13,6 +13,12 @@ export default function LiveEnsemble(): ReactNode {
   const container = useRef<HTMLElement>(null);
   const ensemble = useLiveEnsemble(useIsOnScreen(container));
   const { steps, isPlaying, isTouched, failure, stopped } = ensemble;
+  // After the hook's own effect, whose request for the first run would otherwise overtake the kill.
+  useEffect(() => {
+    const button = container.current?.querySelector('[data-kill]');
+    if (button?.getAttribute('data-kill') === 'pressed') ensemble.killLeader();
+    button?.setAttribute('data-kill', 'ready');
+  });
   return (
     <section ref={container} className={styles.live} aria-label="A live ensemble" data-live-ensemble>
       <div className={styles.picture}>
@@ -46,12 +52,6 @@ export default function LiveEnsemble(): ReactNode {
 }
 
 function KillButton({ ensemble: { hasLeader, killLeader } }: { readonly ensemble: Ensemble }): ReactNode {
-  const button = useRef<HTMLButtonElement>(null);
-  useEffect(() => {
-    if (button.current === null) return;
-    if (button.current.dataset.kill === 'pressed') killLeader();
-    button.current.dataset.kill = 'ready';
-  });
   return (
     <>
       <Head>
@@ -59,7 +59,6 @@ function KillButton({ ensemble: { hasLeader, killLeader } }: { readonly ensemble
       </Head>
       {/* A disabled button would lose the focus. */}
       <button
-        ref={button}
         type="button"
         className={styles.kill}
         aria-disabled={!hasLeader}
