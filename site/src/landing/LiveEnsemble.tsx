@@ -58,13 +58,7 @@ function KillButton({ ensemble: { hasLeader, killLeader } }: { readonly ensemble
         <script>{EARLY_CLICK_SCRIPT}</script>
       </Head>
       {/* A disabled button would lose the focus. */}
-      <button
-        type="button"
-        className={styles.kill}
-        aria-disabled={!hasLeader}
-        onClick={killLeader}
-        data-kill="early"
-      >
+      <button type="button" className={styles.kill} aria-disabled={!hasLeader} onClick={killLeader} data-kill="early">
         Kill the leader <small>{hasLeader ? 'ends its process' : 'there is none now'}</small>
       </button>
     </>

@@ -26,9 +26,9 @@ export default function Playground(): ReactNode {
   const freePlay = FREE_PLAY.some((each) => each.scenario === scenario);
   return (
     <Layout title="Playground" description="Simulated ZooKeeper servers and their clients, in your browser">
-      <main className={styles.page} style={{ maxWidth: '84rem' }}>
+      <main className={styles.page} style={{ maxWidth: '84rem', paddingTop: '1rem' }}>
         <h1>Playground</h1>
-        <p>
+        <p style={{ maxWidth: 'none' }}>
           This page runs the book's code in a simulator. Type an operation for a worker, inject a fault, or click a link
           to cut it. The same seed and actions always produce the same run, so the page's address is enough to share
           one.
