@@ -26,9 +26,9 @@ import { leaderCrash } from '#29-zab/scenarios/leader-crash.js';
 import { twoLeaders } from '#29-zab/scenarios/two-leaders.js';
 import { quorumVersusUnanimity } from '#31-two-phase-commit-in-zookeeper/scenarios/quorum-versus-unanimity.js';
 import { capstoneEnsemble } from '#33-outlook/scenarios/capstone-ensemble.js';
-import type { EnsembleScenario } from '#simulator/player/ensemble-scenario.js';
+import type { EnsembleStory } from '#simulator/player/story/ensemble/narrator.js';
 
-export const ensembleScenarios: Readonly<Record<string, EnsembleScenario>> = {
+export const ensembleScenarios: Readonly<Record<string, EnsembleStory>> = {
   'three-servers': threeServers,
   'steady-writes': steadyWrites,
   'capstone-ensemble': capstoneEnsemble,

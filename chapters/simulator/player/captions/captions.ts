@@ -53,7 +53,7 @@ export function captionStep({ entries, frames }: CaptionedRun, step: number): Ca
     const text = `${displayName(arrived.to)} receives the message from ${displayName(arrived.from)}: ${arrived.text}.`;
     return { ...stateCaption(abbreviateProtectedNames(text)), entryIndex: arrivedIndex };
   }
-  return stateCaption(step === frames.length - 1 ? 'Nothing else happens.' : 'Time passes.');
+  return stateCaption('Time passes.');
 }
 
 /** @param simultaneous entries of the same step, so that copies of a message are described together */

@@ -17,7 +17,7 @@ import { ensembleNarrator } from '@chapters/simulator/player/story/ensemble/narr
 import { tellProtocol } from '@chapters/simulator/player/story/protocol/narrator.js';
 import { standaloneNarrator } from '@chapters/simulator/player/story/standalone/narrator.js';
 import type { Story } from '@chapters/simulator/player/story/story.js';
-import { type StoryPlan, tellStory } from '@chapters/simulator/player/story/tell-story.js';
+import { tellStory } from '@chapters/simulator/player/story/tell-story.js';
 import type { WorkerRequest, WorkerResponse } from './protocol';
 
 let queue: Promise<unknown> = Promise.resolve();
@@ -64,8 +64,7 @@ const runners = {
   async ensemble(name: string, options: RunOptions<EnsembleAction>) {
     const scenario = findScenario(ensembleScenarios, name);
     const run = await EnsembleRun.of(scenario, options);
-    const plan = (scenario as { story?: StoryPlan<EnsembleRun> }).story;
-    const story = tellStory(run, plan ?? { question: scenario.title, opening: scenario.description }, ensembleNarrator);
+    const story = tellStory(run, scenario.story, ensembleNarrator);
     return { ...toRunView(scenario, run, story), clients: run.firstServers, transactions: run.transactions };
   },
   async parties(name: string, options: RunOptions<ProtocolAction>) {

@@ -17,6 +17,9 @@ interface Props {
 const LONG_PAUSE_MS = 1000;
 const TITLES: Readonly<Record<string, string>> = { question: 'The question', ending: 'The answer' };
 
+/** Keeps a number and its unit on one line. */
+const keepUnits = (text: string): string => text.replace(/(\d) (m?s)\b/g, '$1\u00a0$2');
+
 /** All captions lie on top of each other, so the height is that of the longest, and the buttons below never move. */
 export default function Caption({ steps, index, frames = [], isPlaying = false }: Props): ReactNode {
   const timeOf = (position: number): number => frames[steps[position]?.frame ?? -1]?.atMs ?? Number.NaN;
@@ -26,9 +29,9 @@ export default function Caption({ steps, index, frames = [], isPlaying = false }
     return (
       <>
         <p className={styles.what}>
-          {tags.length > 0 && <span className={styles.tag}>{tags.join(' · ')}</span>} <strong>{what}</strong>
+          {tags.length > 0 && <span className={styles.tag}>{tags.join(' · ')}</span>} <strong>{keepUnits(what)}</strong>
         </p>{' '}
-        <p className={styles.why}>{why}</p>
+        <p className={styles.why}>{keepUnits(why)}</p>
       </>
     );
   };
