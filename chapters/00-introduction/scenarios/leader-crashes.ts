@@ -35,7 +35,7 @@ export const leaderCrashes: ServerStory = {
   story: {
     question: 'The worker that runs the payout dies without a word. How does another one find out?',
     opening:
-      'w1 and w2 are workers, and clients of a ZooKeeper server. Their rule: the one that creates the znode /payout/leader runs the payout.',
+      "The workers w1 and w2 each have a session, the server's record of one client. Their rule: the one that creates the znode /payout/leader runs the payout.",
     start: after('create', '/payout'),
     scene: sceneOf(leaderPicture('w1')),
     moments: (run) => [
@@ -59,7 +59,7 @@ export const leaderCrashes: ServerStory = {
       const takeover = callsTo(run, 'create', LEADER)[1]?.end;
       const delayMs = run.frameAt(takeover?.frame ?? -1).atMs - run.frameAt(crash?.frame ?? -1).atMs;
       return {
-        what: `w2 took over ${formatDuration(delayMs)} after w1 had lost power.`,
+        what: `w2 became the leader ${formatDuration(delayMs)} after w1 had lost power.`,
         why: 'ZooKeeper detects a crash only by silence. A shorter session timeout means a faster takeover, but more false alarms.',
       };
     },

@@ -59,7 +59,7 @@ export const story: StoryPlan<ScenarioRun> = {
       ...answerTo(run, ownRead, {
         OK: { why: "The znode's ACL admits w1." },
         NoAuth: {
-          why: 'A znode has no owner with special rights. Its creator is bound by the ACL like any other client.',
+          why: 'Creating a znode gives no special rights. Its creator is bound by the ACL like any other client.',
         },
       }),
     ];

@@ -49,7 +49,7 @@ export const story: StoryPlan<ScenarioRun> = {
       ...tell(
         rest,
         'the end of the buffered frame',
-        'The buffer now has as many bytes as the length announced, so the server can decode the request.',
+        'Together with the buffered bytes, that is as many as the length announced. The server decodes the request, and empties the buffer.',
       ),
       ...tell(
         tiny,
@@ -60,7 +60,7 @@ export const story: StoryPlan<ScenarioRun> = {
         merged,
         merged?.heldBytes === 0
           ? `${merged.packets.length} whole frames`
-          : `the ends of ${merged?.packets.length} frames`,
+          : `the rest of a frame from an earlier chunk, and ${(merged?.packets.length ?? 1) - 1} more`,
         'One read from a socket can complete several requests, so the parser loops until no whole frame is left.',
       ),
     ];
@@ -69,7 +69,7 @@ export const story: StoryPlan<ScenarioRun> = {
     const chunks = arrivals(run);
     return {
       what: `The server received ${chunks.length} chunks, and decoded ${chunks.flatMap(({ packets }) => packets).length} requests from them.`,
-      why: 'The boundaries of chunks mean nothing. Only the length at the start of each frame says where a message ends.',
+      why: 'Only some were shown. The boundaries of chunks mean nothing: only the length at the start of each frame says where a message ends.',
     };
   },
 };

@@ -61,7 +61,7 @@ export const powerLossDuringWrite: ServerStory = {
         ...replyTo(run, write),
         ...answerTo(run, callsTo(run, 'getData', CONFIG)[1], {
           OK: {
-            why: 'Recovery replays a log record only if it is complete and its checksum matches. A write is never half applied.',
+            why: 'Recovery drops an incomplete last record of the log, so a write is never half applied.',
           },
         }),
       ];
@@ -70,7 +70,7 @@ export const powerLossDuringWrite: ServerStory = {
       const error = callsTo(run, 'setData', CONFIG)[0]?.end?.error;
       return {
         what: `w1 got ${error ?? 'OK'}, and after the restart w3 read ${callsTo(run, 'getData', CONFIG)[1]?.end?.value}.`,
-        why: 'A write without a reply may or may not survive, and either result is correct. Other seeds show both.',
+        why: 'A write without a reply may or may not survive, and either result is correct. With another seed, the run can end the other way.',
       };
     },
   },

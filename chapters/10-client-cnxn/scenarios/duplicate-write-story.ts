@@ -87,7 +87,7 @@ export const story: StoryPlan<ScenarioRun> = {
     if (count !== 1)
       return {
         what: count === 0 ? 'Order 17 is not paid.' : `Order 17 is paid ${count === 2 ? 'twice' : `${count} times`}.`,
-        why: `${rule} Before you retry a write, check whether it took effect, or make it safe to repeat.`,
+        why: `${rule} Before you retry a write, check whether it took effect, or make it safe to repeat, as a fixed name would.`,
       };
     const wasChecked = callsTo(run, 'getChildren', '/payout').length > 0;
     return {

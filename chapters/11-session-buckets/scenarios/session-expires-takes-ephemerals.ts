@@ -44,9 +44,9 @@ export const sessionExpiresTakesEphemerals: ServerStory = {
     return `w2 was notified ${((deletedMs - PARTITION_START_MS) / 1000).toFixed(1)} s after the partition`;
   },
   story: {
-    question: 'The leader is cut off from the server, but keeps running. Does it find out before it is replaced?',
+    question: 'The leader is cut off from the server, but keeps running. Does it find out before it loses its place?',
     opening:
-      'w1, w2 and w3 are workers, each with a session that has a timeout of 6 s. The worker that holds the znode /payout/leader leads.',
+      'Three workers each have a session with a timeout of 6 s. The worker that holds the znode /payout/leader leads.',
     start: after('create', '/payout'),
     scene: sceneOf(leaderPicture('w1')),
     moments(run) {
@@ -54,7 +54,7 @@ export const sessionExpiresTakesEphemerals: ServerStory = {
         moment.kind === 'disconnected'
           ? {
               ...moment,
-              why: 'A client waits only two thirds of the timeout for a reply. A leader must stop working now, because its session may expire without its knowing.',
+              why: 'A client gives up when the last reply is two thirds of the timeout old. A leader must stop working now, because its session may expire without its knowing.',
             }
           : moment,
       );
@@ -93,7 +93,7 @@ function lastHeartbeat(run: ScenarioRun): Moment[] {
     {
       ...{ kind: 'heartbeat', frame: pong.frame, entryIndex: pong.entryIndex, focus: ['w1'] },
       what: 'w1 has nothing to ask, so it sends the server a ping every 2 s.',
-      why: "Any message renews the session. The server moves its deadline to 6 s from now, rounded up to the next tick of the server's 2 s timer.",
+      why: 'Any message renews the session. The server moves its deadline to 6 s from now, and checks the deadlines every 2 s.',
       arrows: [
         { from: 'w1', to: SERVER, label: 'ping', tone: 'request', isLost: false },
         arrowOf(run, pong, 'reply', 'reply'),

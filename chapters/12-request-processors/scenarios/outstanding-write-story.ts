@@ -48,7 +48,9 @@ export const story: StoryPlan<ScenarioRun> = {
         why: 'The server validates a write against the tree and all outstanding writes, so two creates of one path cannot both pass.',
       }),
       ...answerTo(run, early, {
-        OK: { why: "A read looks only at the tree, and does not wait for other clients' outstanding writes." },
+        OK: {
+          why: "In Zoowalk, as in an Apache ensemble, a read does not wait for other clients' writes. Apache's standalone server makes it wait for the fsync.",
+        },
       }),
       ...faults(run),
       ...replies,
@@ -67,7 +69,7 @@ export const story: StoryPlan<ScenarioRun> = {
     );
     return {
       what: `w1 got ${first}, and w2 got ${second}. w3 saw ${early} at first, and ${late} in the end.`,
-      why: 'Writes are checked against outstanding writes, but reads do not see them. No answer, not even an error, depends on a write that is not durable.',
+      why: 'An outstanding write blocks conflicting writes, but reads do not see it. Even an error waits until the write that caused it is on disk.',
     };
   },
 };

@@ -59,7 +59,7 @@ export const staleCache: EnsembleStory = {
   story: {
     question: "Once a write has succeeded, does another client's cache have it?",
     opening:
-      'w2 keeps a copy of the znode /payout in its memory, and a watch tells it of changes. w1 is about to write.',
+      'w2 keeps a copy of a znode in its memory, and a watch tells it of changes. w1 will write to three servers, of which a majority (a quorum) must store it.',
     start: (run) => notesOf(run, 'cached')[0]?.frame ?? -1,
     moments: (run) => [
       ...only(faults(run), 'partition').map((fault) =>
@@ -116,7 +116,7 @@ function ending({ outcome }: EnsembleRun): Caption {
   if (outcome === `w2 sees ${OLD}`)
     return {
       what: `w2 saw ${OLD} after the write of batch=8 had succeeded.`,
-      why: 'A cache is only eventually consistent. If a read must include a write that you have heard of, call sync and ask the server.',
+      why: 'A cache lags behind the servers. For fresher data, call sync, which makes your server catch up with the leader, and read from that server.',
     };
   return {
     what: `${outcome?.replace('sees', 'saw').replace('gets', 'got')}.`,

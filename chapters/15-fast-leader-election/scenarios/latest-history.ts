@@ -14,7 +14,7 @@ export const latestHistory: ElectionStory = {
   story: {
     question: 'Three servers restart with different histories. Which one should lead?',
     opening:
-      'A history is the list of writes that a server has logged. batch=8 reached two of the three, so a client may have been told that it is committed.',
+      'A history is the list of writes that a server has logged. batch=8 reached two of the three, so a client may have been told that it is committed, or final.',
     ending(run) {
       const last = run.frames.length - 1;
       const id = workingLeaderAt(run.frameAt(last))?.id ?? 0;

@@ -24,7 +24,7 @@ export const leaderIsolated: ElectionStory = {
   story: {
     question: 'What happens when the network cuts the leader off, but it keeps running?',
     opening:
-      "Each card counts a server's writes in each epoch, which is one leader's term. The writes and the timeouts come from a stand-in for the rest of ZooKeeper.",
+      "Each card counts a server's writes in each epoch, which is one leader's term. Clients, which are not drawn, keep writing. The timeouts are shorter than usual.",
     start(run) {
       const before = run.frames.findLastIndex(({ atMs }) => atMs < PARTITION_MS);
       return workingLeaderAt(run.frameAt(before)) ? before : -1;

@@ -63,7 +63,7 @@ export const divergentHistory: EnsembleStory = {
   story: {
     question: "If a write is on a server's disk, is it there to stay?",
     opening:
-      'zoo3 leads three servers, and w1 and w3 are clients. zoo3 will fail, and return after the others have moved on.',
+      'zoo3 leads three servers, and w1 and w3 are clients. A quorum is a majority of the servers, and a committed write is final.',
     moments,
     ending,
   },
@@ -76,7 +76,11 @@ function moments(run: EnsembleRun): Moment[] {
       run.calls.findLast(({ client }) => client === name),
     );
   return [
-    ...except(faults(run), 'heal'),
+    ...except(faults(run), 'heal').map((fault) =>
+      fault.kind === 'restart' && only(faults(run), 'heal').some(({ frame }) => frame === fault.frame)
+        ? { ...fault, what: `${fault.what} The partition has healed.` }
+        : fault,
+    ),
     ...only(pathOfLast('w3'), 'first-copy').map((moment) => ({ ...moment, ...loggedAlone(run, moment) })),
     ...only(leadership(run), 'established'),
     ...only(pathOfLast('w1'), 'commit'),
@@ -91,12 +95,15 @@ function loggedAlone(run: EnsembleRun, { frame, focus }: Moment): Partial<Moment
   const sent = run.calls
     .filter(({ client }) => client === 'w3')
     .flatMap((call) => only(pathOf(run, call), 'request', 'proposal'));
-  const arrows = sent.filter((moment) => moment.frame <= frame).flatMap((moment) => moment.arrows ?? []);
+  const arrows = sent
+    .filter((moment) => moment.frame <= frame)
+    .flatMap((moment) => moment.arrows ?? [])
+    .map((arrow) => (arrow.from === 'w3' ? { ...arrow, label: 'set batch=8, 9' } : arrow));
   const isAlone = ['zoo1', 'zoo2'].every((name) => isCut(run.frameAt(frame), 'zoo3', name));
   return isAlone && focus[0] === 'zoo3'
     ? {
         what: 'w3 sends batch=8 and batch=9, and zoo3 writes them to its disk.',
-        why: 'The proposals reach no follower. Without a quorum, they are not committed, and w3 has no reply.',
+        why: 'zoo3 proposes them to its followers, but reaches none. Without a quorum, they are not committed, and w3 has no reply.',
         arrows,
       }
     : {};
@@ -112,7 +119,7 @@ function ending(run: EnsembleRun): Caption {
       }
     : {
         what: `zoo3 had nothing to discard: ${values}.`,
-        why: "A server keeps its log if that is a prefix of the leader's, and receives only the rest.",
+        why: "A server whose log is a prefix of the leader's receives only the rest, or a snapshot if it is far behind.",
       };
 }
 

@@ -102,7 +102,10 @@ function fsyncs(run: EnsembleRun): Moment[] {
   const shared = all.filter(({ count, isLate, frame }) => count > 1 && !isLate && frame >= proposed).slice(0, 1);
   const slow = all.filter(({ focus }) => focus[0] === 'zoo2').slice(0, 1);
   return [
-    ...because(shared, 'This is group commit: an fsync covers all the writes that are waiting for one.'),
+    ...because(
+      shared,
+      'An fsync forces the log to disk. It covers all the writes that were waiting when it began, which is called group commit.',
+    ),
     ...because(
       slow.filter(({ isLate }) => isLate),
       'That is its first fsync, and every write is committed already. A quorum does not wait for the slowest server.',

@@ -16,7 +16,7 @@ import type { StoryPlan } from '#simulator/player/story/tell-story.js';
 export const followerReadStory: StoryPlan<EnsembleRun> = {
   question: 'Which reaches a follower first: the COMMIT of a write, or the next read?',
   opening:
-    'w1 will write through the leader. Once that has succeeded, w2 will read from zoo1, a follower with its own tree.',
+    'w1 will write through the leader. Once that has succeeded, w2 will read from the follower zoo1. The last row of each server shows what it would answer.',
   scene: sceneWithTrees,
   moments(run) {
     const [write, ...others] = run.calls;

@@ -1,5 +1,8 @@
 /** Scenario: a follower lags behind the leader, so its client reads an old value until it calls `sync`. */
+
+import { PacketType } from '#29-zab/quorum-packets.js';
 import type { EnsembleStory } from '#simulator/player/story/ensemble/narrator.js';
+import { arrowsUnderWay, quorumPackets } from '#simulator/player/story/ensemble/packets.js';
 import { pathOf } from '#simulator/player/story/ensemble/requests.js';
 import { only } from '#simulator/player/story/moment.js';
 
@@ -21,15 +24,22 @@ export const staleRead: EnsembleStory = {
   story: {
     question: 'After a write has succeeded, does every client see it?',
     opening:
-      'The client w1 is connected to the leader, and w2 to zoo1. Messages from the leader to zoo1 take half a second.',
+      'w1 and w2 are clients. The link from the leader to zoo1 is slow. A write is committed, or final, once a majority (a quorum) has it.',
     moments(run) {
       const [write, ...others] = run.calls;
-      // The COMMIT for zoo1 is still on its way, so the picture must not show it arriving.
-      const writing = only(pathOf(run, write), 'request', 'commit', 'result', 'error').map((moment) => ({
+      const delayed = quorumPackets(run, PacketType.commit).filter(({ entry }) => entry.to === 'zoo1');
+      const moments = [
+        ...only(pathOf(run, write), 'request', 'commit', 'result', 'error'),
+        ...others.flatMap((call) => pathOf(run, call)),
+      ];
+      // The last arrow of a link is the one that is drawn.
+      return moments.map((moment) => ({
         ...moment,
-        arrows: (moment.arrows ?? []).filter(({ from, to }) => from !== 'zoo3' || to !== 'zoo1'),
+        arrows: [
+          ...(moment.arrows ?? []),
+          ...arrowsUnderWay(run, delayed, moment.frame).map((arrow) => ({ ...arrow, label: 'COMMIT, slow' })),
+        ],
       }));
-      return [...writing, ...others.flatMap((call) => pathOf(run, call))];
     },
     ending({ calls: [, before, , after] }) {
       const [first, second] = [before?.end?.value, after?.end?.value];

@@ -151,7 +151,7 @@ function ending(run: EnsembleRun): Caption {
   const [count, waiters] = [wakeups(run).length, waitersOf(run).length];
   const herd =
     count > waiters
-      ? 'This is the herd effect, and it grows with the square of the number of waiters. Let each watch only its predecessor to avoid it.'
+      ? 'This is the herd effect, and it grows with the square of the number of waiters. The fix is a queue, in which each waiter watches only the one ahead of it.'
       : 'With more waiters, a release would wake workers that cannot get the lock: the herd effect.';
   return {
     what: `It took ${countOf(count, 'wakeup')} to pass the lock to ${countOf(waiters, 'waiter')}.`,

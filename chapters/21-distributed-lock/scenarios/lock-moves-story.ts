@@ -25,7 +25,7 @@ export const STEPS = {
     w2: {
       ...HOLDS,
       what: 'w2 lists the queue, finds that it is now first, and holds the lock.',
-      why: 'The server knows nothing about locks. Znodes, sessions and watches are all that the clients need.',
+      why: 'To the server, these are ordinary znodes. Only the clients treat them as a lock.',
     },
   },
   stopped: (name: string, status: SessionStatus): NarratedStep => ({
@@ -36,7 +36,7 @@ export const STEPS = {
     ...(status === 'suspended'
       ? {
           what: `${name} gives up on its connection. It must assume that the lock is lost, so it stops its work.`,
-          why: 'A client tolerates silence for at most two thirds of the session timeout. That leaves it time to stop before its session can expire.',
+          why: 'A client gives up after two thirds of the timeout in silence. That usually warns it before the session expires, but is no guarantee.',
         }
       : {
           what: `${name} learns that it has lost the lock, and stops its work.`,
@@ -53,7 +53,10 @@ export const lockMovesStory: StoryPlan<EnsembleRun> = {
     ...queued(run, 'w2'),
     ...only(faults(run), 'partition').map((fault) =>
       fault.focus.includes('w1')
-        ? { ...fault, why: "Neither side is told. w1's heartbeats simply stop arriving." }
+        ? {
+            ...fault,
+            why: "Neither side is told. w1's heartbeats stop arriving, and zoo1 will notice at its first check after the timeout.",
+          }
         : fault,
     ),
     ...quiet(run),
@@ -83,8 +86,7 @@ function quiet(run: EnsembleRun): Moment[] {
     if (start > frame || hasStopped || queueOf(viewAt(run, frame))[0]?.owner !== 'w1') return [];
     const elapsed = formatDuration(run.frameAt(frame).atMs - run.frameAt(start).atMs);
     const what = `After ${elapsed} of silence, w1 still holds the lock.`;
-    const why =
-      'w1 may only be slow, so zoo1 waits for the whole session timeout, rounded up to its next periodic check.';
+    const why = 'w1 may only be slow, so zoo1 waits for the whole session timeout.';
     return [{ kind: 'quiet', frame, focus: ['zoo1'], what, why }];
   });
 }
@@ -98,6 +100,6 @@ function ending(run: EnsembleRun): Caption {
     return { what: 'The lock moved to w2 before w1 had stopped its work.', why: 'For a while, it had two holders.' };
   return {
     what: `The lock moved to w2, and w1 had stopped its work ${formatDuration(moved.entry.atMs - stopped.entry.atMs)} earlier.`,
-    why: 'An ephemeral znode frees the lock of a silent holder. That is safe only if the holder stops in time, which a paused process cannot do.',
+    why: 'An ephemeral znode frees the lock of a silent holder. That is safe only if the holder stops in time, which it cannot do if its process is frozen.',
   };
 }

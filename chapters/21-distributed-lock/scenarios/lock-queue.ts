@@ -31,7 +31,7 @@ export function queueRows(run: EnsembleRun, frame: number): Row[] {
     const znode = queueOf(view).find((contender) => contender.path === path);
     if (znode === undefined) return { ...row, note: 'deleted', tone: 'removed' };
     const watchers = watchersOf(view, znode);
-    const note = `owner ${znode.owner}${watchers.length > 0 ? `, watched by ${watchers.join(' ')}` : ''}`;
+    const note = `created by ${znode.owner}${watchers.length > 0 ? `, watched by ${watchers.join(' ')}` : ''}`;
     return { ...row, note, tone: znode === queueOf(view)[0] ? 'good' : 'pending' };
   });
 }

@@ -34,12 +34,12 @@ export const STEPS = {
     const [first, later] =
       token === null
         ? [
-            'The first znode in the queue holds the lock. It is ephemeral, so the lock is freed if its holder crashes.',
+            'Its znode is the first in the queue. It is ephemeral, so the lock is freed if its holder crashes.',
             'A worker reads from ZooKeeper which batch is next. Nothing there shows what another worker has prepared.',
           ]
         : [
-            'The token is the ID of the transaction that created the lock znode (shortened here). Every later holder gets a higher one.',
-            'A paused holder cannot be told that it was replaced. Both workers can believe that they hold the lock, but their tokens differ.',
+            "The token is the number that ZooKeeper gave to the write that created w1's znode (shortened here). Every later holder gets a higher one.",
+            'A paused holder cannot be told that it was replaced. Both workers can now prepare the same batch, but their tokens differ.',
           ];
     return {
       kind: 'acquired',
@@ -52,7 +52,7 @@ export const STEPS = {
       what:
         token === null
           ? `${name} acquires the lock, and prepares to pay batch ${batch}.`
-          : `${name} acquires the lock with fencing token ${formatToken(token)}, and prepares to pay the next batch.`,
+          : `${name} acquires the lock with fencing token ${formatToken(token)}, and prepares to pay ${name === 'w1' ? 'a batch' : 'the batch that is next in ZooKeeper'}.`,
       why: name === 'w1' ? first : later,
       arrows: [],
     };
@@ -83,7 +83,7 @@ export const STEPS = {
       ? 'The lock is in ZooKeeper, but the payment happens at the bank, which cannot tell who holds the lock.'
       : 'The bank carries out every order that it receives.';
     const fenced = isPaid
-      ? `The bank remembers the highest token that it has seen, which is now ${highest}.`
+      ? `The bank remembers the highest token that it has seen, which is now ${highest}. ${name} goes on to release the lock.`
       : `Token ${own} is lower than ${highest}, so the order comes from an earlier holder. The bank does not need to ask ZooKeeper.`;
     const payments = [...earlier, order].map((each) =>
       row(
@@ -123,7 +123,7 @@ export const STEPS = {
 export const pausedHolderStory = (question: string): StoryPlan<EnsembleRun> => ({
   question,
   opening:
-    'The workers w1 and w2 order a bank to pay batches of payments. They take turns, using a lock on the ZooKeeper server zoo1.',
+    'The workers w1 and w2 send payment orders to a bank. To take turns, each adds a record (a znode) to a queue on the ZooKeeper server zoo1. The first holds the lock.',
   moments: (run) => [
     ...only(faults(run), 'freeze').map((pause) => explainPause(run, pause)),
     ...queued(run, 'w2'),
@@ -139,7 +139,7 @@ function explainPause(run: EnsembleRun, pause: Moment): Moment {
   return {
     ...pause,
     what: hasChecked ? `w1 checks its lock, and sees no problem. Then ${pause.what}` : pause.what,
-    why: 'A long garbage collection can do this. A paused client sends no heartbeats, and its session timeout is only 4 s.',
+    why: 'A long garbage collection can do this. A paused client sends no heartbeats, and after 4 s without one, its session with the server ends.',
   };
 }
 
@@ -164,7 +164,7 @@ function ending(run: EnsembleRun): Caption {
   if (has('paid-again'))
     return {
       what: `${outcome}, although both workers used the lock.`,
-      why: 'No lock can stop a holder that was paused. Only the bank can, if each order carries a fencing token that it checks.',
+      why: 'No lock can stop a holder that was paused. Only the bank can, if each order carries a number that rises with every holder: a fencing token.',
     };
   if (has('refused'))
     return {

@@ -17,7 +17,7 @@ function formatId(id: bigint): string {
 
 export const setBackStep = (clockMs: number): NarratedStep => ({
   kind: 'set-back',
-  what: `The clock of w1 is set back by 6 ms, to ${formatTime(clockMs)}.`,
+  what: `The clock of w1 is set back from ${formatTime(clockMs + 6)} to ${formatTime(clockMs)}.`,
   why: 'Time synchronization or an operator can do this. The same milliseconds will now occur a second time.',
   status: `clock: ${formatTime(clockMs)}`,
   state: 'waiting',
@@ -36,8 +36,8 @@ export function paymentStep(ids: readonly bigint[], clockMs: number, isReserved:
   const isAhead = parseSnowflake(id).timestamp.getTime() > clockMs;
   const reasons: Readonly<Record<number, string>> = {
     1: isReserved
-      ? 'An ID holds a timestamp, a counter and a worker ID (not shown). w1 uses only timestamps that it has reserved on zoo1.'
-      : 'An ID holds a timestamp, a counter and a worker ID (not shown). w1 needs only its own clock to make one.',
+      ? 'An ID is the time in seconds, and a counter that restarts every millisecond. w1 uses only times that it has reserved on zoo1.'
+      : 'An ID is the time in seconds, and a counter that restarts every millisecond. w1 needs only its own clock to make one.',
     4: 'As long as the clock moves forward, each ID is higher than the one before.',
     5:
       first < number
@@ -73,7 +73,7 @@ const reservationRows = ({ znodes }: ServerView): Row[] =>
 export const clockStory: StoryPlan<EnsembleRun> = {
   question: 'Are IDs that are made from a clock always unique?',
   opening: (run) =>
-    `The worker w1 makes a payment every 2 ms, and each needs an ID. It ${run.choice('w1 uses') === 'its clock alone' ? 'does not ask' : 'gets help from'} the ZooKeeper server zoo1.`,
+    `The worker w1 makes a payment every 2 ms, and each needs an ID. It ${run.choice('w1 uses') === 'its clock alone' ? 'could reserve timestamps on the ZooKeeper server zoo1, but does not' : 'reserves timestamps on the ZooKeeper server zoo1'}.`,
   scene: (run, frame) => serverScene(run, frame, 'reservations', reservationRows),
   ending: (run) => ({
     what: `${run.outcome?.replace('every', 'Every')}.`,

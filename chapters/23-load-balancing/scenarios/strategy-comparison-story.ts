@@ -118,6 +118,6 @@ export const strategyStory: StoryPlan<EnsembleRun> = {
     what: `${run.outcome?.replace(/^./, (letter) => letter.toUpperCase())}.`,
     why: LOAD_AWARE.includes(run.choice('strategy'))
       ? 'A strategy that counts unanswered requests steers around a bad worker, without being told which one it is.'
-      : 'A strategy that ignores load is good only while all workers are healthy. "Least loaded" steers around a bad one.',
+      : 'A strategy that ignores load is good only while all workers are healthy. It is better to pick the worker with the fewest unanswered requests.',
   }),
 };

@@ -18,7 +18,7 @@ export function deliveryStep(verdict: Verdict, from: string, to: string, epoch: 
   const tone = verdict === 'reverted' ? 'bad' : 'plain';
   const rows: Row[] = [
     { key: 'epoch', text: `obeys epoch ${epoch}`, note: '', tone },
-    { key: 'leader', text: `${leader} leads`, note: '', tone },
+    { key: 'leader', text: `partition: ${leader}`, note: '', tone },
   ];
   const label = `epoch ${epoch}${verdict === 'rejected' ? ' rejected' : ''}`;
   return {
@@ -41,7 +41,7 @@ const brokersIn = (view: ServerView | null): string[] =>
 export const zombieStory: StoryPlan<EnsembleRun> = {
   question: 'Can a controller that has been replaced still give orders?',
   opening:
-    'w1, w2 and w3 are Kafka brokers. They use the ZooKeeper server zoo1 to elect a controller, which picks a leader for each partition of the data.',
+    'w1, w2 and w3 are brokers: servers of the message system Kafka. Through ZooKeeper, they elect a controller, which decides who leads each slice of the data (a partition).',
   moments: (run) => [
     ...elections(run),
     ...announcements(run),

@@ -14,15 +14,15 @@ import type { StoryPlan } from '#simulator/player/story/tell-story.js';
 const METRICS = {
   updatelatency: {
     name: 'write latency',
-    why: "updatelatency is the time from a write's request to its reply, on the client's server. It shows who suffers, but not why.",
+    why: "updatelatency is the time from a write's request to its reply, on the client's server. A server can reply before its own disk has finished.",
   },
   ack_latency: {
     name: 'ACK latency',
-    why: "Zoowalk's leader times every server's ACK, even one that the quorum did not wait for. It includes the network and the disk.",
+    why: "In Zoowalk, the leader times every server's ACK, even one that the quorum did not wait for. It includes the network and the disk.",
   },
   fsynctime: {
     name: 'fsync time',
-    why: 'fsynctime measures only the disk, so a slow ACK with a fast fsync points to the network. What is your diagnosis? Decide before you go on.',
+    why: 'A slow ACK with a slow fsync points to the disk, and one with a fast fsync to the network. What is your diagnosis? Decide before you go on.',
   },
 } as const;
 

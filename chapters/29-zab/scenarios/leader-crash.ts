@@ -7,11 +7,14 @@ import { faults } from '#simulator/player/story/ensemble/faults.js';
 import { leadership } from '#simulator/player/story/ensemble/leadership.js';
 import { isCommitted, logOf, memberAt, valuesAt } from '#simulator/player/story/ensemble/members.js';
 import type { EnsembleStory } from '#simulator/player/story/ensemble/narrator.js';
-import { quorumArrows, quorumPackets } from '#simulator/player/story/ensemble/packets.js';
+import { arrowsUnderWay, quorumArrows, quorumPackets } from '#simulator/player/story/ensemble/packets.js';
 import { pathOf, zxidOf } from '#simulator/player/story/ensemble/requests.js';
 import { synchronizations } from '#simulator/player/story/ensemble/synchronization.js';
 import { firstFrame, type Moment, only } from '#simulator/player/story/moment.js';
 import type { Caption } from '#simulator/player/story/story.js';
+
+/** An older packet that has not arrived is lost. */
+const IN_FLIGHT_MS = 5;
 
 export const leaderCrash: EnsembleStory = {
   title: 'The leader crashes during a write',
@@ -35,17 +38,37 @@ export const leaderCrash: EnsembleStory = {
   },
   story: {
     question: 'If a write ends in an error, is it certain that nothing was written?',
-    opening: 'The client w1 is about to write through zoo1. The leader, zoo3, will lose power in the middle of it.',
-    moments: (run) => [
-      ...only(pathOf(run, run.calls[0]), 'request', 'proposal', 'commit', 'result', 'error'),
-      ...faults(run),
-      ...lastProposals(run),
-      ...only(leadership(run), 'elected', 'established'),
-      ...synchronizations(run),
-    ],
+    opening:
+      'The leader, zoo3, will lose power while the client w1 is writing. A write is committed, or final, once a majority (a quorum) has it.',
+    moments,
     ending,
   },
 };
+
+function moments(run: EnsembleRun): Moment[] {
+  const isLeaderGone = ({ frame }: Moment): boolean => run.frameAt(frame).stopped.join() === 'zoo3';
+  const why = 'zoo1 has lost its leader, so it disconnects its clients. w1 cannot tell whether its write took effect.';
+  const path = only(pathOf(run, run.calls[0]), 'request', 'proposal', 'commit', 'result', 'error');
+  const proposals = quorumPackets(run, PacketType.proposal);
+  return [
+    ...path.map((moment) => (moment.kind === 'error' && isLeaderGone(moment) ? { ...moment, why } : moment)),
+    ...faults(run).map((fault) =>
+      fault.kind === 'crash'
+        ? {
+            ...fault,
+            arrows: arrowsUnderWay(
+              run,
+              proposals.filter(({ frame }) => run.frameAt(frame).atMs > run.frameAt(fault.frame).atMs - IN_FLIGHT_MS),
+              fault.frame,
+            ),
+          }
+        : fault,
+    ),
+    ...lastProposals(run),
+    ...only(leadership(run), 'elected', 'established'),
+    ...synchronizations(run),
+  ];
+}
 
 /** Which followers got the proposal, if the leader failed before they both had it. */
 function lastProposals(run: EnsembleRun): Moment[] {
@@ -66,7 +89,7 @@ function lastProposals(run: EnsembleRun): Moment[] {
     reached.length === 0
       ? { what: 'The proposal reaches no follower.', why: 'The servers that are left know nothing about the write.' }
       : {
-          what: `The proposal reaches only ${listNames(reached)}.`,
+          what: `Of the proposals that were under way, only the one to ${listNames(reached)} arrives.`,
           why: 'The write is not committed, but a server that is still running has it.',
         };
   return [
@@ -89,7 +112,7 @@ function ending(run: EnsembleRun): Caption {
       what: hasSurvived
         ? 'w1 saw an error, but its write survived.'
         : 'w1 saw an error, and this time its write was lost.',
-      why: `ConnectionLoss means "unknown", not "failed". ${hasSurvived ? 'A client must reconnect and read before it retries.' : 'With other timing, the same error hides a write that survived.'}`,
+      why: `ConnectionLoss means "unknown", not "failed". ${hasSurvived ? 'A client must reconnect, sync and read before it retries.' : 'With other timing, the same error hides a write that survived.'}`,
     };
   return hasSurvived
     ? {

@@ -3,12 +3,13 @@ import type { Call } from '#simulator/player/call-recorder.js';
 import { untilLogFsync, untilLooking } from '#simulator/player/ensemble-conditions.js';
 import { describeReplicas } from '#simulator/player/ensemble-outcomes.js';
 import type { EnsembleRun } from '#simulator/player/ensemble-run.js';
+import { because, together } from '#simulator/player/story/ensemble/editing.js';
 import { faults } from '#simulator/player/story/ensemble/faults.js';
 import { leadership } from '#simulator/player/story/ensemble/leadership.js';
 import { isCommitted } from '#simulator/player/story/ensemble/members.js';
 import type { EnsembleStory } from '#simulator/player/story/ensemble/narrator.js';
 import { pathOf, zxidOf } from '#simulator/player/story/ensemble/requests.js';
-import { condense, type Moment, only } from '#simulator/player/story/moment.js';
+import { type Moment, only } from '#simulator/player/story/moment.js';
 import type { Caption } from '#simulator/player/story/story.js';
 
 const FOLLOWERS = ['zoo1', 'zoo2'];
@@ -38,7 +39,8 @@ export const twoLeaders: EnsembleStory = {
   },
   story: {
     question: 'If two servers both act as the leader, can they commit conflicting writes?',
-    opening: 'zoo3 is the leader of three servers. The client w3 is connected to it, and the client w1 to zoo1.',
+    opening:
+      'zoo3 leads three servers, and w1 and w3 are clients. A write is committed, or final, once a majority (a quorum) has it.',
     moments,
     ending,
   },
@@ -47,12 +49,15 @@ export const twoLeaders: EnsembleStory = {
 function moments(run: EnsembleRun): Moment[] {
   const [toOldLeader = [], toNewLeader = []] = run.calls.map((call) => pathOf(run, call));
   const unnoticed = 'The followers notice, because their connections are reset. To zoo3, they only seem slow.';
-  const majority = 'An election needs only a quorum: two of the three servers. It does not need the old leader.';
+  const majority =
+    'The two followers have dropped their clients and voted. They are a quorum, so they do not need the old leader.';
+  const gaveUp = 'A leader gives up when it no longer hears from a quorum. Its clients get the error ConnectionLoss.';
   return [
     ...faults(run).map((fault) => (fault.frame === 0 ? { ...fault, why: unnoticed } : fault)),
     ...only(leadership(run), 'elected').map((moment, index) => (index === 0 ? { ...moment, why: majority } : moment)),
-    ...only(leadership(run), 'established', 'step-down'),
-    ...condense(only(toOldLeader, 'request', 'proposal')),
+    ...only(leadership(run), 'established'),
+    ...because(only(leadership(run), 'step-down'), gaveUp),
+    ...together(run, ...only(toOldLeader, 'request', 'proposal')),
     ...only(toNewLeader, 'request', 'commit', 'result'),
     ...only(toOldLeader, 'commit'),
   ];
@@ -66,6 +71,6 @@ function ending(run: EnsembleRun): Caption {
   };
   return {
     what: `${run.calls.map(fateOf).join('; ')}.`,
-    why: 'Two servers can believe that they lead, but only one can have a quorum. That is how ZooKeeper prevents split brain.',
+    why: 'Two servers can believe that they lead, but only one can have a quorum. So there is no split brain, in which both would accept writes.',
   };
 }

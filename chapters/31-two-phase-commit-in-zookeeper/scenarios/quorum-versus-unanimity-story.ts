@@ -45,7 +45,7 @@ export const quorumVersusUnanimityStory: StoryPlan<EnsembleRun> = {
         : `After ${elapsed} and ${run.calls.length} attempts, no write has succeeded.`,
       why: isUnanimous(run)
         ? 'Waiting for every server makes each write as slow as the slowest one, and a single failure blocks all writes.'
-        : 'A quorum needs only the two fastest servers, so the third can pause or fail without delaying writes.',
+        : 'A commit that waited for every server would be stopped by any one of them. With a quorum, the leader needs only one of its two followers.',
     };
   },
 };

@@ -23,12 +23,12 @@ export const LARGE_PATH = '/payout/w1-notes';
 export const SNAPSHOT_STARTED: NarratedStep = {
   kind: 'snapshot-started',
   arrows: [],
-  why: 'It copies the znodes to a file one by one. Stopping all writes for that long would stall its clients.',
+  why: 'It copies the znodes to a file one by one, starting with /payout/w1. Stopping all writes for that long would stall its clients.',
 };
 export const SNAPSHOT_FINISHED: NarratedStep = {
   kind: 'snapshot-finished',
   arrows: [],
-  why: 'Each znode is saved as it was when its turn came, so a snapshot can hold half of a transaction: a state that never existed.',
+  why: 'Each znode is saved as it was when its turn came, so a snapshot can hold half of a transaction, and its values need not add up to 100.',
 };
 export const LOG_DELETED: NarratedStep = {
   kind: 'log-deleted',

@@ -148,7 +148,7 @@ export const STANDALONE_CLAIMS: readonly Claim<ScenarioRun>[] = [
     sent(client, result === 'exists' ? 'exists ok' : 'exists NoNode'),
   ),
   each(
-    /^CLIENTS (?:tried to .*, and gets|gets? the error) (NodeExists|NoNode|NoAuth)/,
+    /^CLIENTS (?:tries to .*, and gets|gets? the error) (NodeExists|NoNode|NoAuth)/,
     (client, [error = ''], { sent }) => sent(client, error),
   ),
   each(/^CLIENTS (?:each )?sets? a watch on PATH/, (client, [path], { sent }) => sent(client, `exists ${path} watch`)),

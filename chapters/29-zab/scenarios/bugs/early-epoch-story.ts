@@ -80,7 +80,7 @@ function newEpoch(run: EnsembleRun): Moment[] {
       ...{ kind: 'new-epoch', frame: diff.frame, focus: ['zoo1'], entryIndex: handshake.at(-1)?.entryIndex ?? -1 },
       what: `zoo1 accepts epoch ${acceptedEpoch} from ${diff.entry.from}, ${isEarly ? 'and its currentEpoch is already' : 'but its currentEpoch is still'} ${currentEpoch}.`,
       why: isEarly
-        ? 'zoo1 now claims to have the history of that epoch, although batch=8 has not reached it yet.'
+        ? 'That is the bug: zoo1 now claims to have the history of that epoch, although batch=8 has not reached it yet.'
         : 'batch=8 has not reached zoo1 yet, so it does not claim to have the history of the new epoch.',
       arrows: quorumArrows(run, handshake.slice(-2)),
     },

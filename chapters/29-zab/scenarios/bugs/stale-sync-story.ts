@@ -21,7 +21,7 @@ export const staleSyncStory: StoryPlan<EnsembleRun> = {
       ...only(faults(run), 'partition'),
       ...because(
         only(faults(run), 'restart'),
-        'A restarted server looks for a leader at once, whereas a leader needs a timeout to notice a partition.',
+        'That is a coincidence, and it makes them look for a leader at once. zoo3 needs a timeout to notice the partition.',
       ),
       ...only(leadership(run), 'established', 'step-down'),
       ...outcomeOf(run, write),
@@ -36,7 +36,7 @@ export const staleSyncStory: StoryPlan<EnsembleRun> = {
       what: `After batch=8 had succeeded, ${error ? `w2 got ${error} instead of a value` : `w2 called sync and read ${read?.end?.value}`}.`,
       why: verdict(run, read?.end?.value === 'batch=7', {
         damage:
-          'Only a quorum can confirm that a leader still leads. Apache ZooKeeper 3.9.5 does not ask one, so sync does not rule out a stale read.',
+          'Only a quorum can confirm that a leader still leads. Apache ZooKeeper 3.9.5 skips this check, so sync does not rule out a stale read.',
         fix: "Zoowalk's leader does not answer without a quorum. An error is better than a stale value, because the client knows to try again.",
       }),
     };

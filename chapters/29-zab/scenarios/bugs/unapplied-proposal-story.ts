@@ -80,5 +80,8 @@ function explainTree(run: EnsembleRun, moment: Moment): Moment {
     .findLast((label) => label.includes('='));
   const value = valuesAt(frame).get('zoo1');
   if (value === undefined || last === undefined) return moment;
-  return { ...moment, why: `Its log ends with ${last}, ${value === last ? 'and' : 'but'} its tree has ${value}.` };
+  return {
+    ...moment,
+    why: `Its log ends with ${last}, ${value === last ? 'and' : 'but'} its tree has ${value}.${value === last ? '' : ' That is the bug: it should have applied its whole log first.'}`,
+  };
 }

@@ -87,6 +87,8 @@ export function packetArrow(run: Recorded<unknown>, located: Located<PacketEntry
   switch (packet.kind) {
     case 'request': {
       const operation = first.replace(/2$/, '');
+      // The ensemble stories have only this znode, and never name it.
+      if (operation === 'getData' && path === '/payout') return arrow('read', 'request');
       const subject = operation === 'setData' ? String(data) : baseName(path);
       return arrow(`${SHORT_NAMES[operation] ?? operation} ${operation === 'sync' ? '' : subject}`, 'request');
     }
@@ -157,7 +159,7 @@ export function resultOf(run: ClientRun, call: Call): Moment[] {
     exists: `${client} finds that ${path} ${end.value}.`,
     sync: `The sync of ${client} returns.`,
   };
-  const failure = `${client} tried to ${describeCall(call)}, and gets ${end.error}.`;
+  const failure = `${client} tries to ${describeCall(call)}, and gets ${end.error}.`;
   return [
     {
       kind: end.error === null ? 'result' : 'error',

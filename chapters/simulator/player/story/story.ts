@@ -75,4 +75,6 @@ export interface Arrow {
   readonly tone: 'request' | 'reply' | 'failure' | 'event';
   /** Whether a fault keeps it from arriving. */
   readonly isLost: boolean;
+  /** Whether it has yet to arrive, where that matters to the story. */
+  readonly isUnderWay?: boolean;
 }

@@ -136,7 +136,7 @@ function joined(run: ElectionRun, { frame, first, members, changes }: Group): To
   const kept = writesIn(historiesAt(run, frame)[leader.id - 1], epoch);
   const consequence =
     members.length === 1 && kept < writes
-      ? `It must discard ${describeWrites(run, epoch, kept, writes)}, which the leader lacks. Only what a quorum has logged is sure to survive.`
+      ? `It must discard ${describeWrites(run, epoch, kept, writes)}, which the leader lacks. A write is committed only once a quorum has logged it.`
       : 'Another election would only interrupt the service.';
   const replies = changes
     .flatMap((change) => causesOf(run, change))
@@ -162,7 +162,7 @@ function synchronized(run: ElectionRun, { frame, members }: Group): Told | null 
     what: `server ${leader.id} starts epoch ${leader.candidacy.epoch}${copy}.`,
     why:
       lost === null
-        ? "An epoch is one leader's term of office. The leader's history becomes everyone's, which is why it must not lack a committed write."
+        ? "An epoch is one leader's term of office. The leader's whole history becomes everyone's, committed or not, so it must not lack a committed write."
         : `The leader's history replaces the others. That erases ${lost}, which a quorum had logged.`,
     arrows: followers.map((follower) => {
       return { from: machineOf(leader), to: machineOf(follower), label: 'history', tone: 'event', isLost: false };

@@ -67,7 +67,7 @@ function adopt(run: ElectionRun, { frame, focus, first, members, changes }: Grou
     what: `${list(members)} ${byCount(members, 'changes its vote', 'change their votes')} to server ${candidate.id}.`,
     why: isWrong
       ? `That is a mistake. ${explainRank(run, rival, candidate)}`
-      : `${explainRank(run, candidate, rival)}${rule || (candidate.id < rival.id ? ' The history counts first, and the ID only breaks a tie.' : '')}`,
+      : `${explainRank(run, candidate, rival)}${rule || (candidate.id < rival.id ? ' The history counts first. Only in a tie does the higher server number win.' : '')}`,
     arrows: voteArrows(run, causes),
     entryIndex: causes[0]?.entryIndex ?? -1,
   };
@@ -98,7 +98,7 @@ function quorum(run: ElectionRun, group: Group): Moment[] {
     {
       ...{ kind: 'quorum', frame, focus, arrows: voteArrows(run, votes), entryIndex: votes.at(-1)?.entryIndex ?? -1 },
       what: `The votes agree on server ${id}: ${describeQuorum(now, voters.length)}.`,
-      why: `A quorum is any majority. A server that sees a quorum agree still waits ${FINALIZE_WAIT_MS} ms, in case a better vote is on its way.`,
+      why: `Any majority, called a quorum, would be enough. A server that sees one agree still waits ${FINALIZE_WAIT_MS} ms, in case a better vote is on its way.`,
     },
   ];
 }

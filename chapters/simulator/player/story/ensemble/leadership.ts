@@ -215,14 +215,14 @@ function established(run: EnsembleRun, change: Change): Moment {
       what: `Now there are two leaders: ${nameOf(rival)} in epoch ${epochAt(now, rival)}, and ${name} in epoch ${epoch}.`,
       why:
         epochAt(now, rival) < epoch
-          ? `${nameOf(rival)} has not noticed that it was replaced. A quorum has joined epoch ${epoch}, and ignores proposals from older ones.`
+          ? `${nameOf(rival)} has not noticed that it was replaced. An epoch is one leader's term, and a quorum now obeys only epoch ${epoch}.`
           : 'At most one leader may have a quorum, or their histories can diverge.',
     };
   }
   const recovered = logOf(before, leader).filter((zxid: Zxid) => !isCommitted(before, zxid) && isCommitted(now, zxid));
   const why =
     recovered.length === 0
-      ? 'A quorum has synchronized with it, so the ensemble accepts writes again.'
+      ? 'A quorum has synchronized with it, so writes can succeed again.'
       : `Once a quorum has synchronized with it, its whole log counts as committed, including ${listWrites(run, recovered)}.`;
   return { ...moment, what, why };
 }

@@ -2,10 +2,13 @@
 import { PacketType } from '#29-zab/quorum-packets.js';
 import type { QuorumEntry } from '#simulator/cluster/ensemble/quorum-transcript.js';
 import type { EnsembleRun } from '#simulator/player/ensemble-run.js';
-import { arrowOf, entriesOf, type Located } from '#simulator/player/story/moment.js';
+import { arrowOf, entriesOf, isCut, type Located } from '#simulator/player/story/moment.js';
 import type { Arrow } from '#simulator/player/story/story.js';
 
 const REPLIES: readonly number[] = [PacketType.ack, PacketType.ackEpoch, PacketType.commit, PacketType.upToDate];
+
+/** For the packets whose names no caption explains. */
+const PLAIN_LABELS: Readonly<Record<string, string>> = { UPTODATE: 'start serving', ACKEPOCH: 'my last write' };
 
 export const quorumPackets = (run: EnsembleRun, ...types: number[]): Located<QuorumEntry>[] =>
   entriesOf(run, 'quorum').filter(({ entry }) => types.includes(entry.type));
@@ -14,5 +17,19 @@ export const quorumPackets = (run: EnsembleRun, ...types: number[]): Located<Quo
 export const quorumArrows = (run: EnsembleRun, packets: readonly Located<QuorumEntry>[]): Arrow[] =>
   packets.map((packet) => {
     const { type, text } = packet.entry;
-    return arrowOf(run, packet, text.split(' ')[0] ?? '', REPLIES.includes(type) ? 'reply' : 'request');
+    const [name = ''] = text.split(' ');
+    return arrowOf(run, packet, PLAIN_LABELS[name] ?? name, REPLIES.includes(type) ? 'reply' : 'request');
   });
+
+/** The packets that have been sent by this frame, and have not arrived yet. */
+export function arrowsUnderWay(run: EnsembleRun, packets: readonly Located<QuorumEntry>[], index: number): Arrow[] {
+  const frame = run.frameAt(index);
+  const sent = packets.filter(
+    ({ entry, frame: sentAt }) => sentAt <= index && (entry.arrivedMs ?? Number.POSITIVE_INFINITY) > frame.atMs,
+  );
+  return quorumArrows(run, sent).map((arrow) => ({
+    ...arrow,
+    isUnderWay: true,
+    isLost: isCut(frame, arrow.from, arrow.to),
+  }));
+}

@@ -25,7 +25,7 @@ const checker = new StoryChecker([
   ),
   claim(/saw an error, but its write survived/, (_, { run }) => run.outcome === 'ConnectionLoss, write committed'),
   claim(/this time its write was lost/, (_, { run }) => run.outcome === 'ConnectionLoss, write discarded'),
-  claim(/The proposal reaches only (zoo\d)/, ([name], { frame, cells }) =>
+  claim(/only the one to (zoo\d) arrives/, ([name], { frame, cells }) =>
     frame.servers.slice(0, 2).every((member) => cells('batch=8', member).length > 0 === (`zoo${member.id}` === name)),
   ),
   claim(

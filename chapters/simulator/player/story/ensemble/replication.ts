@@ -61,7 +61,7 @@ function sentAtOnce({ zxid, packets }: Broadcast, ...types: number[]): Located<Q
 }
 
 function proposal(broadcast: Broadcast): Moment[] {
-  const { run, label, leader } = broadcast;
+  const { run, zxid, label, leader } = broadcast;
   const sent = sentAtOnce(broadcast, PacketType.proposal);
   const last = sent.at(-1);
   if (last === undefined) return [];
@@ -70,10 +70,11 @@ function proposal(broadcast: Broadcast): Moment[] {
   const arrows = quorumArrows(run, sent).map((arrow) => ({
     ...arrow,
     isLost: isCut(frame, arrow.from, arrow.to) || memberAt(frame, arrow.to)?.state === 'down',
+    isUnderWay: cellOf(frame, memberAt(frame, arrow.to) ?? { id: 0 }, zxid) === null,
   }));
   const why = arrows.every(({ isLost }) => isLost)
-    ? 'The proposal reaches no follower, so it cannot get a quorum.'
-    : "The write gets the next transaction ID, or zxid, which fixes its place in every server's log.";
+    ? 'A proposal asks the followers to log the write. This one reaches none of them, so it cannot get a quorum.'
+    : 'A proposal asks each follower to add the write to its log, at the place that the leader has chosen.';
   const what = `${nameOf(leader)} proposes ${label} to ${listNames(sent.map(({ entry }) => entry.to).sort())}.`;
   return [
     { kind: 'proposal', frame: last.frame, focus: [nameOf(leader)], entryIndex: last.entryIndex, what, why, arrows },
@@ -116,7 +117,7 @@ function copies(broadcast: Broadcast): Moment[] {
       ];
     const why =
       acks.length > 0
-        ? 'The ACK comes after the fsync, so this copy survives a power loss.'
+        ? 'It sends this ACK only after the disk has finished, so its copy survives a power loss.'
         : "The leader's own copy counts like any other.";
     return [{ ...moment, kind: 'ack', what, why }];
   });

@@ -79,7 +79,9 @@ function request(run: EnsembleRun, call: Call): Moment[] {
   const member = memberAt(run.frameAt(sent.frame), server);
   const reasons = {
     forwarded:
-      call.method === 'sync' ? 'The leader knows what has been committed.' : 'Only the leader can put writes in order.',
+      call.method === 'sync'
+        ? 'A sync asks a server to catch up with the leader, which knows what has been committed.'
+        : 'Only the leader can put writes in order.',
     direct:
       call.method === 'sync'
         ? 'A sync asks the server to catch up with all committed writes before it answers the next read.'
@@ -118,7 +120,7 @@ function explain(run: EnsembleRun, call: Call, moment: Moment): Moment {
     }
     const why =
       packets.length > 0
-        ? `The leader's answer travels behind its earlier commits, so ${server} has applied them by now.`
+        ? `The leader sent its earlier commits before this answer, so ${server} has received and applied them by now.`
         : `${server} has applied every write that was committed before the sync was sent.`;
     return { ...moment, arrows, why };
   }
@@ -131,9 +133,9 @@ function explain(run: EnsembleRun, call: Call, moment: Moment): Moment {
 
 function explainSuccess(run: EnsembleRun, call: Call, frame: number): string {
   const zxid = zxidOf(run, call);
-  if (zxid === null) return 'A correct ensemble never loses a write that has succeeded.';
+  if (zxid === null) return 'A write that has succeeded must never be lost.';
   return isQuorum(run, holdersOf(run, run.frameAt(frame), zxid))
-    ? 'A quorum has the write on disk, so a correct ensemble will never lose it.'
+    ? 'A quorum has the write on disk, so it must never be lost.'
     : 'That is a bug: no quorum has the write on disk, so it can still be lost.';
 }
 

@@ -62,7 +62,7 @@ function vote(run: ProtocolRun, burst: Burst<Change>): Moment {
   return {
     ...{ kind: 'vote', frame: burst.frame, focus, arrows: arrowsOf(run, sentWith(run, burst.items, /^YES/), 'reply') },
     what: `${listNames(focus)} ${byCount(focus, 'votes', 'vote')} yes.`,
-    why: 'A yes is a promise to commit if told to. Until it learns the decision, the participant is in doubt, and keeps its locks.',
+    why: 'A yes is a promise to commit if told to. Until it learns the decision, the participant is in doubt, and keeps its data locked.',
   };
 }
 
@@ -158,7 +158,7 @@ function explainToldDecision(run: ProtocolRun, source: string, decision: string)
   if (source !== COORDINATOR) return `A participant accepts the decision from any node that knows it, here ${source}.`;
   if (decision === 'abort' && !isThreePhase(run))
     return 'w1 has no commit record, so no participant can have committed, and aborting is safe.';
-  return 'A participant logs the decision, carries it out, and only then releases its locks.';
+  return 'A participant logs the decision, carries it out, and only then unlocks its data.';
 }
 
 function explainOwnDecision(run: ProtocolRun, { before, after }: Change): string {

@@ -21,7 +21,7 @@ import type { Caption } from '#simulator/player/story/story.js';
 export const commitPlan: ProtocolPlan = {
   question: 'How can three machines commit a payment all together, or not at all?',
   opening:
-    'bank1 debits the account, bank2 credits the recipients, and ledger records the transfer. They are the participants, and w1 coordinates them.',
+    "bank1 debits the account, bank2 credits the recipients, and ledger records the transfer. w1 coordinates these participants. This protocol is not ZooKeeper's.",
   card: commitCard,
   moments: commitMoments,
   explainFault,

@@ -98,9 +98,9 @@ function propose(run: ProtocolRun, { frame, first, items }: Burst<Message>): Mom
   const isTooLate = isMajority(outbid.length, nodes.length);
   const isAdopted = value !== wishOf(from) || promises.some(({ entry }) => entry.text.includes(`accepted ${value}`));
   const why = isAdopted
-    ? 'A proposer that hears of an accepted value must propose that one, because it may already be chosen.'
+    ? 'A proposer must adopt the reported value with the highest ballot, because it may already be chosen.'
     : isTooLate
-      ? `Two proposals can be in flight at once. But ${listNodes(outbid)} have promised a higher ballot in the meantime.`
+      ? `It had collected its promises earlier. But ${listNodes(outbid)} have promised a higher ballot in the meantime.`
       : 'A proposer may choose its own value only if none of the promises reports an accepted one.';
   const proposal = {
     ...{ kind: 'propose', frame, focus: [from], why, arrows: arrowsOf(run, items, 'request', `accept ${value}`) },

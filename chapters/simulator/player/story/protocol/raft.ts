@@ -29,7 +29,7 @@ const CLIENT = 'w1';
 export const raftPlan: ProtocolPlan = {
   question: 'In Raft, is an entry safe as soon as a majority of the servers has it?',
   opening:
-    'Each entry keeps the term, or election number, of the leader that created it. A no-op is an empty entry. The client w1 is about to write batch=7.',
+    "Raft is an alternative to ZooKeeper's protocol. Each log entry keeps the term (the epoch) of the leader that created it, and a no-op is an empty entry.",
   start: (run) => (firstFrame(run, ({ nodes }) => nodes.some((node) => logOf(node).some(isWrite))) ?? 0) - 1,
   card,
   clients: (run, frame) => [clientCard(run.frameAt(frame).acknowledged)],
@@ -237,7 +237,7 @@ function ending(run: ProtocolRun): Caption {
   return {
     what: `w1 was told that ${listNames(acknowledged)} ${byCount(acknowledged, 'is committed, and it has', 'are committed, and they have')} survived.`,
     why: isSafeRule(run)
-      ? "A majority alone is not enough for an old entry. It is safe once a majority also has an entry of the leader's own term, because older logs then lose every election."
+      ? "A majority alone is not enough for an old entry, because a log that ends in a later term could still win and erase it. An entry of the leader's own term rules that out."
       : 'This rule is still unsafe: a server whose log ends in a later term could be elected, and overwrite an old entry.',
   };
 }

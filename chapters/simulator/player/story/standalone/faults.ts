@@ -36,7 +36,7 @@ const SERVER_FAULTS: Readonly<Partial<Record<Fault['kind'], string>>> = {
   crash: 'Everything in its memory is gone. Only what an fsync has forced to disk is sure to survive.',
   kill: 'Everything in its memory is gone, but what it has written to files survives, even without an fsync.',
   restart:
-    'It rebuilds its znodes and sessions from what is on its disk: the latest snapshot, and any logged writes after it.',
+    'It rebuilds its znodes and sessions from what is on its disk: it loads the latest saved copy (a snapshot), and replays the log.',
 };
 
 function explain(run: ScenarioRun, fault: Fault): Moment {

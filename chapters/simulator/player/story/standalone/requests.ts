@@ -132,7 +132,8 @@ export function typedCall(run: ScenarioRun, call: Call): Moment[] {
   if (frame >= run.frames.length || end?.frame === frame) return answer;
   if (run.frameAt(frame).clientStates[client] === 'Disconnected') {
     const what = `${client} wants to ${describeCall(call)}, but has no connection.`;
-    const why = 'The client library holds the request while it tries to reconnect.';
+    const why =
+      'The client library holds the request for its next attempt to connect. If that fails, so does the request.';
     return [{ kind: 'unsent', frame, focus: [client], what, why }, ...answer];
   }
   const request = requestOf(run, call, { why: 'The request does not get through, but the client cannot see that.' });

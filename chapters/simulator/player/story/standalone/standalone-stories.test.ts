@@ -17,7 +17,7 @@ const checker = new StoryChecker([
   each(/creates the znode for CLIENTS, and replies OK/, (client, _, { sent }) =>
     sent(client, 'create ok /payout/leader'),
   ),
-  claim(/w2 took over ([\d.]+) s after/, ([seconds], { run, frame }) => {
+  claim(/w2 became the leader ([\d.]+) s after/, ([seconds], { run, frame }) => {
     const crashMs = run.entries.find((entry) => entry.kind === 'crash' && entry.machine === 'w1')?.atMs ?? 0;
     const replyMs = run.entries.findLast(
       (entry) => entry.kind === 'packet' && entry.to === 'w2' && entry.text.includes('create ok /payout/leader'),
@@ -112,7 +112,7 @@ function subjectOf(name: string) {
 
 test.each([
   ['three-workers', 7, 'Only w2 created /payout/leader'],
-  ['leader-crashes', 7, 'w2 took over 12 s after w1 had lost power'],
+  ['leader-crashes', 7, 'w2 became the leader 12 s after w1 had lost power'],
   ['crash-loses-unsynced-write', 7, 'w1 was told OK, but its znode is gone'],
   ['two-updates', 7, 'The counter ends at 30, so both additions count'],
   ['watch-and-read-again', 7, 'It never saw 100, 300, and 400'],

@@ -185,7 +185,8 @@ function describe({ scene, arrows }: StoryStep, labelOf: (name: string) => strin
       .filter(({ state }) => state === 'cut')
       .map(({ from, to }) => `The link between ${labelOf(from)} and ${labelOf(to)} is cut.`),
     ...arrows.map(
-      ({ from, to, label, isLost }) => `${labelOf(from)} to ${labelOf(to)}: ${label}${isLost ? ', lost' : ''}.`,
+      ({ from, to, label, isLost, isUnderWay }) =>
+        `${labelOf(from)} to ${labelOf(to)}: ${label}${isLost ? ', lost' : isUnderWay ? ', under way' : ''}.`,
     ),
   ].join(' ');
 }

@@ -16,7 +16,7 @@ import {
 import type { Placement } from './place-cards';
 
 export interface PlacedArrow extends Arrow {
-  /** A lost arrow's path ends where it is lost. */
+  /** It ends short of the receiver if the message is lost or under way. */
   readonly path: Path;
   /** Its position in the sequence, from 0. The copies of a broadcast share one, and so do the replies to it. */
   readonly turn: number;
@@ -49,7 +49,8 @@ export function placeArrows(placement: Placement, arrows: readonly Arrow[], mark
     .map((arrow, index) => {
       const isTwoWay = arrows.some(({ from, to }) => from === arrow.to && to === arrow.from);
       const path = routeBetween(placement, arrow, isTwoWay ? LANE_SHIFT : 0);
-      return { ...arrow, turn: turns[index] ?? 0, path: arrow.isLost ? path.slice(0, path.length / 2 + 1) : path };
+      const share = arrow.isLost ? 0.5 : arrow.isUnderWay ? 0.6 : 1;
+      return { ...arrow, turn: turns[index] ?? 0, path: path.slice(0, path.length * share + 1) };
     })
     .filter(({ path }) => path.length > 1);
   const tips = [...marks, ...routed.map(({ path }) => pointAt(path, 1))];
@@ -69,6 +70,8 @@ export function placeArrows(placement: Placement, arrows: readonly Arrow[], mark
 }
 
 function turnsOf(arrows: readonly Arrow[]): number[] {
+  // Numbers on the votes of an election would look like the servers' IDs, and their order does not matter.
+  if (arrows.every(({ label }) => label.startsWith('vote'))) return arrows.map(() => 0);
   let turn = -1;
   return arrows.map((arrow, index) => {
     const previous = arrows[index - 1];
