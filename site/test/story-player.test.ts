@@ -78,6 +78,16 @@ describeSite('a story', (site) => {
     });
   });
 
+  test("has the picture, caption and controls of its packets on a small phone's screen too", async () => {
+    await site.visit(`${CHAPTER}?run=leader-failover&seed=7&step=12`, { viewport: SMALL_PHONE }, async (page) => {
+      const picture = await panelOf(page).locator('[data-topology]').boundingBox();
+      const controls = await button(panelOf(page), 'Step forward').boundingBox();
+      const navbar = await page.locator('.navbar').boundingBox();
+      if (picture === null || controls === null || navbar === null) throw new Error('a part is not visible');
+      expect(controls.y + controls.height - picture.y).toBeLessThanOrEqual(SMALL_PHONE.height - navbar.height);
+    });
+  });
+
   test('shows what follows a fault, and the copied link opens the same step', async () => {
     await site.visit(`${LINK}1`, {}, async (page) => {
       const panel = panelOf(page);

@@ -1,5 +1,6 @@
 /** The story of requests that the network splits and merges. */
 
+import { Buffer } from 'node:buffer';
 import type { RecordedChunk } from '#simulator/player/chunk-recorder.js';
 import type { ScenarioRun } from '#simulator/player/scenario-run.js';
 import { firstFrame, type Moment } from '#simulator/player/story/moment.js';
@@ -44,7 +45,7 @@ export const story: StoryPlan<ScenarioRun> = {
       ...tell(
         split,
         'only the beginning of a frame',
-        'The length says that more is to come, so the server keeps the bytes in a buffer and waits.',
+        `The length says that the frame has ${frameSizeOf(split)} bytes in all, so the server keeps these in a buffer and waits.`,
       ),
       ...tell(
         rest,
@@ -84,6 +85,10 @@ function arrivals(run: ScenarioRun): Arrival[] {
     return chunk.to === SERVER && frame !== null ? { ...chunk, frame, heldBytes: previous?.bufferedBytes ?? 0 } : [];
   });
 }
+
+/** @param chunk one that begins with a frame's whole length field */
+const frameSizeOf = (chunk: Arrival | undefined): number =>
+  chunk === undefined ? 0 : LENGTH_BYTES + Buffer.from(chunk.bytes).readInt32BE();
 
 const formatBytes = (count: number): string => `${count} ${count === 1 ? 'byte' : 'bytes'}`;
 

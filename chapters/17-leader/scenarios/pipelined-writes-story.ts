@@ -81,8 +81,13 @@ function laterProposals(run: EnsembleRun): Moment[] {
     (write) =>
       first && !isCommitted(run.frameAt(Math.min(frameOf(write, 'proposal'), run.frames.length - 1)), first.zxid),
   );
-  const why = `${first?.data} is not committed yet. The leader does not wait for it, because the zxids already fix the order.`;
-  return merge(early, 'proposal', 'also proposes', why);
+  const why = `${first?.data} is not committed yet. The leader does not wait for it, because it has already fixed the order of the writes.`;
+  const arrows = early.flatMap(({ path }) => only(path, 'request')).flatMap((request) => request.arrows ?? []);
+  const requests = arrows.map((arrow) => ({ ...arrow, label: `${early.length} more` }));
+  return merge(early, 'proposal', 'also proposes', why).map((moment) => ({
+    ...moment,
+    arrows: [...requests, ...(moment.arrows ?? [])],
+  }));
 }
 
 /** The first fsync after the proposals that covers several writes, and that of a slow zoo2. */

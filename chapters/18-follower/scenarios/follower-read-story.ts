@@ -4,7 +4,7 @@ import { PacketType } from '#29-zab/quorum-packets.js';
 import type { Call } from '#simulator/player/call-recorder.js';
 import type { EnsembleRun } from '#simulator/player/ensemble-run.js';
 import { exchangeOf } from '#simulator/player/story/clients.js';
-import { sceneWithTrees, together } from '#simulator/player/story/ensemble/editing.js';
+import { sceneWithTrees, together, withSlowCommits } from '#simulator/player/story/ensemble/editing.js';
 import { faults } from '#simulator/player/story/ensemble/faults.js';
 import { leadership } from '#simulator/player/story/ensemble/leadership.js';
 import { valuesAt } from '#simulator/player/story/ensemble/members.js';
@@ -21,23 +21,18 @@ export const followerReadStory: StoryPlan<EnsembleRun> = {
   moments(run) {
     const [write, ...others] = run.calls;
     const path = pathOf(run, write);
-    // The COMMIT for zoo1 is drawn when it arrives.
-    const commits = only(path, 'commit').map((moment) => ({
-      ...moment,
-      arrows: (moment.arrows ?? []).filter(({ to, isLost }) => to !== 'zoo1' || isLost),
-    }));
     const hasFailed = others.some(({ end }) => end?.error);
-    return [
+    const moments = [
       ...only(faults(run), 'partition'),
       ...together(run, ...only(path, 'request', 'proposal')),
-      ...commits,
-      ...only(path, 'result', 'error'),
+      ...only(path, 'commit', 'result', 'error'),
       ...applied(run),
       ...only(leadership(run), 'looking'),
       ...(hasFailed ? others.slice(0, 1) : others).flatMap((call) =>
         call.method === 'sync' ? pathOf(run, call) : answer(run, call),
       ),
     ];
+    return withSlowCommits(run, moments, 'zoo1');
   },
   ending({ calls }) {
     const { error, value } = calls.at(-1)?.end ?? {};

@@ -1,8 +1,7 @@
 /** Scenario: a follower lags behind the leader, so its client reads an old value until it calls `sync`. */
 
-import { PacketType } from '#29-zab/quorum-packets.js';
+import { withSlowCommits } from '#simulator/player/story/ensemble/editing.js';
 import type { EnsembleStory } from '#simulator/player/story/ensemble/narrator.js';
-import { arrowsUnderWay, quorumPackets } from '#simulator/player/story/ensemble/packets.js';
 import { pathOf } from '#simulator/player/story/ensemble/requests.js';
 import { only } from '#simulator/player/story/moment.js';
 
@@ -27,19 +26,8 @@ export const staleRead: EnsembleStory = {
       'w1 and w2 are clients. The link from the leader to zoo1 is slow. A write is committed, or final, once a majority (a quorum) has it.',
     moments(run) {
       const [write, ...others] = run.calls;
-      const delayed = quorumPackets(run, PacketType.commit).filter(({ entry }) => entry.to === 'zoo1');
-      const moments = [
-        ...only(pathOf(run, write), 'request', 'commit', 'result', 'error'),
-        ...others.flatMap((call) => pathOf(run, call)),
-      ];
-      // The last arrow of a link is the one that is drawn.
-      return moments.map((moment) => ({
-        ...moment,
-        arrows: [
-          ...(moment.arrows ?? []),
-          ...arrowsUnderWay(run, delayed, moment.frame).map((arrow) => ({ ...arrow, label: 'COMMIT, slow' })),
-        ],
-      }));
+      const writing = only(pathOf(run, write), 'request', 'commit', 'result', 'error');
+      return withSlowCommits(run, [...writing, ...others.flatMap((call) => pathOf(run, call))], 'zoo1');
     },
     ending({ calls: [, before, , after] }) {
       const [first, second] = [before?.end?.value, after?.end?.value];

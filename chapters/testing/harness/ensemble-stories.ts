@@ -205,7 +205,7 @@ export const ENSEMBLE_CLAIMS: readonly Claim<EnsembleRun>[] = [
       endedCall(facts, client).some(({ data, end }) => data === label && end?.error === null) &&
       facts.cells(label).some(({ isCommitted }) => isCommitted),
   ),
-  claim(/^(\w+) tries to .*, and gets (\w+)\./, ([client, error], facts) =>
+  claim(/^(\w+) gets (\w+) for its request to/, ([client, error], facts) =>
     endedCall(facts, client).some(({ end }) => end?.error === error),
   ),
   claim(pattern('^(\\w+) reads WRITE\\.'), ([client, value], { run, frame }) =>

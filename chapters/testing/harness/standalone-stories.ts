@@ -147,9 +147,8 @@ export const STANDALONE_CLAIMS: readonly Claim<ScenarioRun>[] = [
   each(/^CLIENTS finds that PATH (exists|does not)/, (client, [, result], { sent }) =>
     sent(client, result === 'exists' ? 'exists ok' : 'exists NoNode'),
   ),
-  each(
-    /^CLIENTS (?:tries to .*, and gets|gets? the error) (NodeExists|NoNode|NoAuth)/,
-    (client, [error = ''], { sent }) => sent(client, error),
+  each(/^CLIENTS gets? (?:the error )?(NodeExists|NoNode|NoAuth)/, (client, [error = ''], { sent }) =>
+    sent(client, error),
   ),
   each(/^CLIENTS (?:each )?sets? a watch on PATH/, (client, [path], { sent }) => sent(client, `exists ${path} watch`)),
   each(/notifies CLIENTS that PATH was deleted/, (client, [path], { sent }) => sent(client, `NodeDeleted ${path}`)),

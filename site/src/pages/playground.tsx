@@ -29,9 +29,8 @@ export default function Playground(): ReactNode {
       <main className={styles.page} style={{ maxWidth: '84rem', paddingTop: '1rem' }}>
         <h1>Playground</h1>
         <p style={{ maxWidth: 'none' }}>
-          This page runs the book's code in a simulator. Type an operation for a worker, inject a fault, or click a link
-          to cut it. The same seed and actions always produce the same run, so the page's address is enough to share
-          one.
+          Type an operation for a worker, inject a fault, or click a link to cut it. To share a run, copy the page's
+          address.
         </p>
         <nav className={styles.choices} aria-label="What to simulate">
           {FREE_PLAY.map(({ label, to, ...each }) => (

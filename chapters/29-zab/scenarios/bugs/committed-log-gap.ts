@@ -16,7 +16,7 @@ function reportCache(zoo: SimulatedEnsemble, narrate: Narrate): void {
   const isCached = database.committedLog.toArray().some(({ zxid }) => zxid === znode?.mzxid);
   narrate('zoo4', `zoo4 applies batch=8, ${isCached ? 'and adds it to' : 'but leaves it out of'} its committed log.`, {
     kind: isCached ? 'cached' : 'uncached',
-    why: 'That is the bug. The committed log is the cache of recent writes, not the log on disk. A leader uses it to build a DIFF for a server that is behind.',
+    why: 'The committed log is the cache of recent writes, not the log on disk. A leader uses it to build a DIFF for a server that is behind.',
     arrows: [],
   });
 }

@@ -159,7 +159,7 @@ export function resultOf(run: ClientRun, call: Call): Moment[] {
     exists: `${client} finds that ${path} ${end.value}.`,
     sync: `The sync of ${client} returns.`,
   };
-  const failure = `${client} tries to ${describeCall(call)}, and gets ${end.error}.`;
+  const failure = `${client} gets ${end.error} for its request to ${describeCall(call)}.`;
   return [
     {
       kind: end.error === null ? 'result' : 'error',

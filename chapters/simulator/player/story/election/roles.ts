@@ -88,7 +88,7 @@ function decided(run: ElectionRun, group: Group): Told {
       what: `server ${id} wins, so there are ${leaders.length === 2 ? 'two' : leaders.length} leaders at once: ${names}.`,
       why:
         mistake ??
-        'Nothing tells a leader that another has been elected. That is safe, because it can commit a write only with a quorum of followers.',
+        'A round is one election, and nothing tells a leader of a later one. That is safe, because it can commit a write only with a quorum of followers.',
     };
   }
   const what = `server ${id} becomes the leader${followers.length > 0 ? `, and ${follow} it` : ''}.`;

@@ -1,6 +1,8 @@
 /** Helps a story's plan to shorten and reword the moments of an ensemble, and to adapt its cards. */
+import { PacketType } from '#29-zab/quorum-packets.js';
 import type { EnsembleRun, MemberFrame } from '#simulator/player/ensemble-run.js';
 import { isCommitted, memberAt, nameOf, valuesAt } from '#simulator/player/story/ensemble/members.js';
+import { arrowsUnderWay, quorumPackets } from '#simulator/player/story/ensemble/packets.js';
 import { ensembleScene } from '#simulator/player/story/ensemble/scene.js';
 import { condense, type Moment } from '#simulator/player/story/moment.js';
 import type { Card, Row, Scene } from '#simulator/player/story/story.js';
@@ -15,6 +17,15 @@ export function together(run: EnsembleRun, ...parts: readonly (Moment | undefine
 /** @param why a rule that holds in every run that has such a moment */
 export const because = (moments: readonly Moment[], why: string): Moment[] =>
   moments.map((moment) => ({ ...moment, why }));
+
+/** Draws the COMMITs for this follower short of it, in every step until they arrive. */
+export function withSlowCommits(run: EnsembleRun, moments: readonly Moment[], follower: string): Moment[] {
+  const commits = quorumPackets(run, PacketType.commit).filter(({ entry }) => entry.to === follower);
+  return moments.map((moment) => {
+    const delayed = arrowsUnderWay(run, commits, moment.frame).map((arrow) => ({ ...arrow, label: 'slow COMMIT' }));
+    return { ...moment, arrows: [...(moment.arrows ?? []), ...delayed] };
+  });
+}
 
 /** The usual picture, with changes to the servers' cards. */
 export function withServerCards(

@@ -39,7 +39,7 @@ export default function PacketPlayer(props: Props): ReactNode {
   return (
     <>
       <p className={styles.about}>{run.about}</p>
-      <div className={styles.body}>
+      <div className={clsx(styles.body, isStateFirst && styles.tabsLast)}>
         {isStateFirst ? state : messages}
         <p
           className={clsx(styles.caption, caption.isKeyStep && styles.keyStep)}
