@@ -42,7 +42,7 @@ export const quorumWrite: EnsembleStory = {
       const holders = zxid ? holdersOf(run, run.frameAt(write.end?.frame ?? 0), zxid) : [];
       return {
         what: `w1 got its reply when ${holders.length} of 3 servers had the write on disk: ${listMembers(holders) || 'none'}.`,
-        why: 'A write needs a quorum. Any two quorums share a server, so the next leader is sure to have the write, and one slow follower does not delay the commit.',
+        why: 'A write needs a quorum. One slow follower does not delay it. Electing a leader takes a quorum too, so one of the voters is sure to have the write.',
       };
     },
   },

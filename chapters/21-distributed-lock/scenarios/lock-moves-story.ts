@@ -55,7 +55,7 @@ export const lockMovesStory: StoryPlan<EnsembleRun> = {
       fault.focus.includes('w1')
         ? {
             ...fault,
-            why: "Neither side is told. w1's heartbeats stop arriving, and zoo1 will notice at its first check after the timeout.",
+            why: "Neither side is told. w1's heartbeats stop arriving, and because zoo1 checks only periodically, the session outlasts its timeout a little.",
           }
         : fault,
     ),

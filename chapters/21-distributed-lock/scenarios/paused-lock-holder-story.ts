@@ -38,7 +38,7 @@ export const STEPS = {
             'A worker reads from ZooKeeper which batch is next. Nothing there shows what another worker has prepared.',
           ]
         : [
-            "The token is the number that ZooKeeper gave to the write that created w1's znode (shortened here). Every later holder gets a higher one.",
+            "ZooKeeper numbers every write. The token is the number of the write that created w1's znode, so every later holder gets a higher one.",
             'A paused holder cannot be told that it was replaced. Both workers can now prepare the same batch, but their tokens differ.',
           ];
     return {

@@ -6,7 +6,7 @@ import type { NarratedStep } from '#simulator/player/scenario.js';
 import { notesOf } from '#simulator/player/story/clients.js';
 import { faults } from '#simulator/player/story/ensemble/faults.js';
 import { serverScene, viewAt, withoutClients } from '#simulator/player/story/ensemble/single-server.js';
-import { firstFrame, type Moment } from '#simulator/player/story/moment.js';
+import { entriesOf, firstFrame, type Moment } from '#simulator/player/story/moment.js';
 import type { Card, Row, Scene } from '#simulator/player/story/story.js';
 import type { StoryPlan } from '#simulator/player/story/tell-story.js';
 import type { ServerView } from '#simulator/player/views/server-view.js';
@@ -108,6 +108,15 @@ function scene(run: EnsembleRun, frame: number): Scene {
   return { links, cards: [...cards.map((card) => (card.kind === 'client' ? program(card) : card)), shops] };
 }
 
+/** The most unanswered requests that w3 has reported. */
+function longestQueue(run: EnsembleRun): number {
+  const reports = entriesOf(run, 'program').filter(({ entry }) => entry.machine === 'w3');
+  return Math.max(
+    0,
+    ...reports.map(({ entry }) => Number(/^(\d+) unanswered/.exec(entry.step?.status ?? '')?.[1] ?? 0)),
+  );
+}
+
 export const strategyStory: StoryPlan<EnsembleRun> = {
   question: 'Can one bad worker slow down a service that has capacity to spare?',
   opening: (run) =>
@@ -115,7 +124,7 @@ export const strategyStory: StoryPlan<EnsembleRun> = {
   moments: (run) => [...registered(run), ...faults(run).filter(({ focus }) => focus.join() === 'w3')],
   scene,
   ending: (run) => ({
-    what: `${run.outcome?.replace(/^./, (letter) => letter.toUpperCase())}.`,
+    what: `The queue of w3 reached ${longestQueue(run)}, and ${run.outcome}.`,
     why: LOAD_AWARE.includes(run.choice('strategy'))
       ? 'A strategy that counts unanswered requests steers around a bad worker, without being told which one it is.'
       : 'A strategy that ignores load is good only while all workers are healthy. It is better to pick the worker with the fewest unanswered requests.',

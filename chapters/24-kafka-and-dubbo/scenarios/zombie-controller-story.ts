@@ -18,7 +18,7 @@ export function deliveryStep(verdict: Verdict, from: string, to: string, epoch: 
   const tone = verdict === 'reverted' ? 'bad' : 'plain';
   const rows: Row[] = [
     { key: 'epoch', text: `obeys epoch ${epoch}`, note: '', tone },
-    { key: 'leader', text: `partition: ${leader}`, note: '', tone },
+    { key: 'leader', text: `data led by ${leader}`, note: '', tone },
   ];
   const label = `epoch ${epoch}${verdict === 'rejected' ? ' rejected' : ''}`;
   return {

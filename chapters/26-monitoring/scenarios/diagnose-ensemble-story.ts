@@ -28,19 +28,19 @@ const METRICS = {
 
 const FAULTS: Readonly<Record<string, Caption>> = {
   A: {
-    what: 'Case A gives zoo1 a slow disk.',
+    what: 'zoo1 has a slow disk.',
     why: 'The other two form a quorum without it, so clients hardly notice. Such a fault stays hidden until another server fails.',
   },
   B: {
-    what: 'Case B gives zoo1 a slow network.',
+    what: 'zoo1 has a slow network.',
     why: 'Its ACKs are late although its disk is fast. Only its own clients notice, because their writes cross the slow link.',
   },
   C: {
-    what: 'Case C gives zoo1 a slow disk, and cuts the power of zoo2.',
+    what: 'zoo1 has a slow disk, and zoo2 lost power before the writes.',
     why: 'The only quorum left includes the slow disk, so every write waits for it, even on the leader.',
   },
   D: {
-    what: 'Case D has no fault.',
+    what: 'The scenario injected no fault.',
     why: 'These are the figures of a healthy ensemble. Know yours, so that you can recognize a change.',
   },
 };

@@ -112,7 +112,7 @@ function ending(run: EnsembleRun): Caption {
       what: hasSurvived
         ? 'w1 saw an error, but its write survived.'
         : 'w1 saw an error, and this time its write was lost.',
-      why: `ConnectionLoss means "unknown", not "failed". ${hasSurvived ? 'A client must reconnect, sync and read before it retries.' : 'With other timing, the same error hides a write that survived.'}`,
+      why: `ConnectionLoss means "unknown", not "failed". ${hasSurvived ? 'Before it retries, a client must reconnect, let its server catch up (sync), and read.' : 'With other timing, the same error hides a write that survived.'}`,
     };
   return hasSurvived
     ? {

@@ -71,6 +71,6 @@ function ending(run: EnsembleRun): Caption {
   };
   return {
     what: `${run.calls.map(fateOf).join('; ')}.`,
-    why: 'Two servers can believe that they lead, but only one can have a quorum. So there is no split brain, in which both would accept writes.',
+    why: 'Two servers can believe that they lead, but only one can have a quorum. So there is no split brain, in which both would commit writes.',
   };
 }

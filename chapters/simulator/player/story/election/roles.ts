@@ -81,14 +81,14 @@ function decided(run: ElectionRun, group: Group): Told {
   const mistake = findMistake(run, win);
   const leaders = leadersAt(now).sort((a, b) => (a.round ?? 0) - (b.round ?? 0));
   if (leaders.length > 1) {
-    const names = listNames(leaders.map((leader) => `server ${leader.id} from round ${leader.round}`));
+    const names = listNames(leaders.map((leader) => `server ${leader.id}`));
     return {
       kind: mistake === null ? 'two-leaders' : 'wrong-leader',
       focus: leaders.map(machineOf),
       what: `server ${id} wins, so there are ${leaders.length === 2 ? 'two' : leaders.length} leaders at once: ${names}.`,
       why:
         mistake ??
-        'A round is one election, and nothing tells a leader of a later one. That is safe, because it can commit a write only with a quorum of followers.',
+        'The old leader does not hear of the election. That is safe, because a leader can commit a write only with a quorum of followers.',
     };
   }
   const what = `server ${id} becomes the leader${followers.length > 0 ? `, and ${follow} it` : ''}.`;

@@ -98,7 +98,7 @@ function quorum(run: ElectionRun, group: Group): Moment[] {
     {
       ...{ kind: 'quorum', frame, focus, arrows: voteArrows(run, votes), entryIndex: votes.at(-1)?.entryIndex ?? -1 },
       what: `The votes agree on server ${id}: ${describeQuorum(now, voters.length)}.`,
-      why: `Any majority, called a quorum, would be enough. A server that sees one agree still waits ${FINALIZE_WAIT_MS} ms, in case a better vote is on its way.`,
+      why: `Any majority, called a quorum, would be enough. Even so, a server waits ${FINALIZE_WAIT_MS} ms, in case a better vote is on its way.`,
     },
   ];
 }

@@ -67,7 +67,7 @@ test.each([
   ['lost-reply', lostReply, 'Order 17 is paid once'],
   ['stale-cache', staleCache, 'w2 saw batch=7 after the write of batch=8 had succeeded'],
   ['clock-set-back', clockSetBack, '3 payments have a duplicate ID'],
-  ['strategy-comparison', strategyComparison, 'More than 10% of requests take longer than 100 ms'],
+  ['strategy-comparison', strategyComparison, 'reached 50, and more than 10% of requests take longer than 100 ms'],
   ['zombie-controller', zombieController, 'The old controller still gave orders, but brokers rejected them'],
 ])('%s ends on its point, and stays true when the reader interferes', async (name, scenario, point) => {
   const subject = ensembleSubject(name, scenario);

@@ -67,7 +67,7 @@ test.each([
   ['follower-read', 6, followerRead, 'After batch=8 had succeeded, w2 read batch=7'],
   ['observer-read', 7, observerRead, 'The write of w1 succeeded, and w2 read batch=8'],
   ['quorum-versus-unanimity', 7, quorumVersusUnanimity, 'The write succeeded after 8 ms'],
-  ['diagnose-ensemble', 7, diagnoseEnsemble, 'Case A gives zoo1 a slow disk'],
+  ['diagnose-ensemble', 7, diagnoseEnsemble, 'zoo1 has a slow disk'],
 ])(
   '%s ends on its point with seed %i, and stays true with any option or fault',
   async (name, seed, scenario, point) => {

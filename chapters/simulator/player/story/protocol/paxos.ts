@@ -95,12 +95,13 @@ function propose(run: ProtocolRun, { frame, first, items }: Burst<Message>): Mom
   const { nodes } = run.frameAt(frame);
   const promises = receivedBy(run, from, new RegExp(`^PROMISE ${ballot}\\b`), frame);
   const outbid = nodes.filter((node) => promisedBy(node) > ballot);
+  const backers = nodes.filter((node) => recordsOf(node).some((record) => record.ballot === ballot));
   const isTooLate = isMajority(outbid.length, nodes.length);
   const isAdopted = value !== wishOf(from) || promises.some(({ entry }) => entry.text.includes(`accepted ${value}`));
   const why = isAdopted
     ? 'A proposer must adopt the reported value with the highest ballot, because it may already be chosen.'
     : isTooLate
-      ? `It had collected its promises earlier. But ${listNodes(outbid)} have promised a higher ballot in the meantime.`
+      ? `${listNodes(backers)} had promised ballot ${ballot} first, so it may propose. But ${listNodes(outbid)} have since promised a higher one.`
       : 'A proposer may choose its own value only if none of the promises reports an accepted one.';
   const proposal = {
     ...{ kind: 'propose', frame, focus: [from], why, arrows: arrowsOf(run, items, 'request', `accept ${value}`) },
@@ -130,7 +131,7 @@ function promised(run: ProtocolRun, ballot: number, proposer: string, frame: num
         arrows: arrowsOf(run, replies, 'reply', `promise ${ballot}`),
       },
       what: `${listNodes(acceptors)} promise ballot ${ballot} to ${proposer}.`,
-      why: 'An acceptor promises any ballot that is higher than those before it. It also reports the last value that it has accepted, if any.',
+      why: 'A higher ballot replaces any lower one that an acceptor has promised a moment before. The acceptor also reports the last value that it has accepted, if any.',
     },
   ];
 }

@@ -171,7 +171,7 @@ function refused(run: ProtocolRun, { frame, after }: Change): Moment[] {
       what: `${after.name} refuses to vote for ${candidate.name}.`,
       why:
         own > other && other > 0
-          ? `The log of ${after.name} ends in term ${own}, and that of ${candidate.name} in term ${other}. A candidate with an older log gets no vote, so it cannot overwrite anything.`
+          ? `The log of ${after.name} ends in term ${own}, and that of ${candidate.name} in term ${other}. Had the first ended before term ${other}, ${candidate.name} would win, and erase the entries that it lacks.`
           : 'A server does not vote for a candidate whose log is behind its own.',
     },
   ];
