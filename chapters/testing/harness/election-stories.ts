@@ -159,8 +159,7 @@ export const ELECTION_CLAIMS: readonly Claim<ElectionRun>[] = [
   claim(
     'there are (\\w+) leaders at once: (.*?)\\.',
     ([count, names], { frame }) =>
-      leaders(frame).length === (Number(count) || 2) &&
-      leaders(frame).every(({ id }) => names?.includes(`server ${id}`)),
+      leaders(frame).length === (Number(count) || 2) && leaders(frame).every(({ id }) => names?.includes(`${id}`)),
   ),
   claim('^Server (\\d) starts epoch (\\d+), and SERVERS cop', ([id, epoch, names], { servers }) =>
     servers(`${id} ${names}`).every(({ log, isEstablished }) => isEstablished && log.startsWith(`epoch ${epoch},`)),

@@ -45,7 +45,7 @@ test('batch=8 survives the loss of any one server at any step, as the chapter sa
 test('two leaders at once are pointed out when both cards show one', async () => {
   const { story } = await checker.check(electionSubject('leader-isolated'), { seed: 15 });
   const first = story.steps.find(({ scene }) => scene.cards.filter(({ state }) => state === 'leader').length === 2);
-  expect(first?.what).toContain('two leaders at once: server 3 and server 2');
+  expect(first?.what).toContain('two leaders at once: servers 3 and 2');
 });
 
 test.each([[[3, 4, 5]], [[1, 2, 3]]])('without servers %j, two of five are not a quorum', async (servers) => {
@@ -94,7 +94,7 @@ describe('with a wrong election', () => {
   test('two leaders in one round are reported', async () => {
     const actions = [{ afterFrame: 0, action: { kind: 'isolate', server: 5 } } as const];
     const { story } = await checker.check(subjectWith('five-peers', 'A majority of the servers'), { seed: 7, actions });
-    expect(textOf(story)).toMatch(/too few votes.*two leaders at once: server 4 and server 5/s);
+    expect(textOf(story)).toMatch(/too few votes.*two leaders at once: servers 4 and 5/s);
   });
 
   test('a quorum that never agrees is reported', async () => {
