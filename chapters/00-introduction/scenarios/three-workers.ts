@@ -9,10 +9,10 @@ import type { ServerStory } from '#simulator/player/story/standalone/narrator.js
 import {
   after,
   callsTo,
+  mergeMoments,
   notifications,
   replyTo,
   requestOf,
-  together,
 } from '#simulator/player/story/standalone/requests.js';
 import { sceneOf } from '#simulator/player/story/standalone/scene.js';
 import { DEFAULT_NETWORK } from '#simulator/world/network/network-conditions.js';
@@ -71,22 +71,22 @@ function race(run: ScenarioRun): Moment[] {
   const replies = (error: string | null): Moment[] =>
     creates.filter(({ end }) => end?.error === error).flatMap((call) => replyTo(run, call));
   return [
-    ...together(
+    ...mergeMoments(
       creates.flatMap((call) => requestOf(run, call, {})),
       (workers) => ({
         what: `${listNames(workers)} ${byCount(workers, 'asks', 'ask')} the server to create ${LEADER}.`,
         why: 'The workers have agreed on a rule: the one that creates this znode is the leader, and runs the payout.',
       }),
     ),
-    ...together(replies(null), (winners) => ({
+    ...mergeMoments(replies(null), (winners) => ({
       what: `The server creates the znode for ${listNames(winners)}, and replies OK.`,
       why: 'The server puts all writes in one order, even if they arrive at nearly the same time. The first create wins.',
     })),
-    ...together(replies('NodeExists'), (losers) => ({
+    ...mergeMoments(replies('NodeExists'), (losers) => ({
       what: `${listNames(losers)} ${byCount(losers, 'gets', 'get')} the error NodeExists.`,
       why: 'A path can hold only one znode, so every later create fails. That is how a worker learns that it has lost.',
     })),
-    ...together(only(watchesLeader(run), 'result'), (losers) => ({
+    ...mergeMoments(only(watchesLeader(run), 'result'), (losers) => ({
       what: `${listNames(losers)} ${byCount(losers, 'sets', 'each set')} a watch on ${LEADER}.`,
     })),
   ];

@@ -9,9 +9,9 @@ import {
   after,
   answerTo,
   callsTo,
+  mergeMoments,
   packetsLike,
   relabel,
-  together,
 } from '#simulator/player/story/standalone/requests.js';
 import { sceneOf, treeRows } from '#simulator/player/story/standalone/scene.js';
 import type { Row } from '#simulator/player/story/story.js';
@@ -58,7 +58,7 @@ export const story: StoryPlan<ScenarioRun> = {
     return [
       ...move(run),
       ...faults(run),
-      ...together(relabel(reads.length === 2 ? reads : [], 'get both', valuesRead(run).join(' and ')), () => ({
+      ...mergeMoments(relabel(reads.length === 2 ? reads : [], 'get both', valuesRead(run).join(' and ')), () => ({
         what: `w2 reads both znodes, and gets ${valuesRead(run).join(' and ')}.`,
         why:
           run.choice('transaction log') === 'intact'

@@ -87,7 +87,7 @@ function connectionLoss(run: ScenarioRun, index: number): Moment[] {
     .filter(({ frame }) => keyOf(frame) === keyOf(index))
     .map((moment) => ({ ...moment, arrows: [] }));
   if (moments.length === 1) return moments;
-  return together(moments, (clients) => ({
+  return mergeMoments(moments, (clients) => ({
     what: `${listNames(clients)} ${byCount(clients, 'gets', 'get')} the error ConnectionLoss.`,
   }));
 }
@@ -119,7 +119,7 @@ export function requestOf(run: ScenarioRun, call: Call | undefined, caption: Par
 }
 
 /** Tells the same moment of several clients in one step, once it has happened to all of them. */
-export function together(moments: readonly Moment[], caption: (clients: string[]) => Partial<Caption>): Moment[] {
+export function mergeMoments(moments: readonly Moment[], caption: (clients: string[]) => Partial<Caption>): Moment[] {
   const last = moments.toSorted((a, b) => a.frame - b.frame).at(-1);
   const focus = [...new Set(moments.flatMap((moment) => moment.focus))].sort();
   return last ? [{ ...last, focus, arrows: moments.flatMap(({ arrows = [] }) => arrows), ...caption(focus) }] : [];
@@ -165,7 +165,7 @@ export function notifications(run: ScenarioRun): Moment[] {
         why: 'A notification says that the znode has changed, but carries no data. To see its state, read it again.',
         arrows: [packetArrow(run, event)],
       }));
-    return together(copies, (clients) => ({
+    return mergeMoments(copies, (clients) => ({
       what: `The server notifies ${listNames(clients)} that ${path} ${CHANGES[type] ?? 'has changed'}.`,
     }));
   });

@@ -3,7 +3,7 @@ import { byCount, formatDuration, listNames } from '#simulator/player/captions/p
 import type { Frame, ScenarioRun } from '#simulator/player/scenario-run.js';
 import { packetArrow } from '#simulator/player/story/clients.js';
 import { entriesOf, firstFrame, isCut, type Moment, only } from '#simulator/player/story/moment.js';
-import { packetsLike, SERVER, together } from '#simulator/player/story/standalone/requests.js';
+import { mergeMoments, packetsLike, SERVER } from '#simulator/player/story/standalone/requests.js';
 
 export interface SessionView {
   readonly client: string;
@@ -144,7 +144,7 @@ export function connectionChanges(run: ScenarioRun): Moment[] {
     const isStillSo = statesAt(null) === statesAt(group.at(-1)?.frame ?? null);
     return (isStillSo ? [group] : group.map((change) => [change])).flatMap((part) => {
       const { what, why } = NEWS[part[0]?.kind ?? 'connected'];
-      return together(
+      return mergeMoments(
         part.map((change) => ({ ...change, what: '', why })),
         (clients) => ({ what: `${listNames(clients)} ${byCount(clients, what[0], what[1])}.` }),
       );
