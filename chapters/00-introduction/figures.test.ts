@@ -154,7 +154,8 @@ describe('scenario outcomes over 100 seeds', () => {
     for (const seed of seeds(100)) {
       const zoo = new SimulatedServer({ seed, ...options });
       const connect = (name: string) => zoo.connect(name, { sessionTimeoutMs: 10_000 });
-      const result = scenario.run({ zoo, choice, connect, wait: () => Promise.reject(), narrate: () => {} });
+      const wait = (durationMs: number) => new Promise<void>((resolve) => zoo.simulation.schedule(durationMs, resolve));
+      const result = scenario.run({ zoo, choice, connect, wait, narrate: () => {} });
       results.push(await zoo.settle(result));
     }
     return results;

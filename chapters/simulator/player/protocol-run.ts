@@ -12,19 +12,19 @@ export type ProtocolAction =
   | { readonly kind: 'wait'; readonly durationMs: number };
 
 export interface ProtocolFrame extends BaseFrame {
-  readonly nodes: readonly NodeFrame[];
+  readonly nodes: readonly {
+    readonly name: string;
+    readonly status: string;
+    readonly isRunning: boolean;
+    readonly isPartitioned: boolean;
+    /** What it has persisted, oldest first. Each protocol has its own kinds. */
+    readonly records: readonly { readonly kind: string }[];
+  }[];
   /** The writes that a client has been told are committed. */
   readonly acknowledged: readonly string[];
 }
 
-export interface NodeFrame {
-  readonly name: string;
-  readonly status: string;
-  readonly isRunning: boolean;
-  readonly isPartitioned: boolean;
-  /** What it has persisted, oldest first. Each protocol has its own kinds. */
-  readonly records: readonly { readonly kind: string }[];
-}
+export type NodeFrame = ProtocolFrame['nodes'][number];
 
 export interface ProtocolScenario {
   readonly title: string;
