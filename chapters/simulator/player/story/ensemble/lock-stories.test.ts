@@ -43,7 +43,7 @@ const claims = [
     /^(w\d) acquires the lock with fencing token (\w+),/,
     ([name, token], facts) => tokensOf(linesMatching(facts, RegExp(`^${name} acquires`)))[0] === parseToken(token),
   ),
-  claim(/Every later holder gets a higher one/, (_, { run }) => {
+  claim(/every later holder gets a higher one/, (_, { run }) => {
     const tokens = tokensOf(run.text().match(/acquires.*/g) ?? []);
     return tokens.every((token, index) => token > (tokens[index - 1] ?? 0n));
   }),
