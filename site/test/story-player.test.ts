@@ -41,6 +41,17 @@ describeSite('a story', (site) => {
     });
   });
 
+  test.each([
+    ['the options that its page selects', '', 'the latest leader does not have it'],
+    ['the defaults from a link without options', '?run=earlier-term&seed=1&story=0', 'it has survived'],
+  ])('opens with %s', async (_, query, ending) => {
+    await site.visit(`/chapters/33-outlook/${query}`, {}, async (page) => {
+      const panel = await findSimulation(page, 'earlier-term');
+      await button(panel, 'Next').press('End');
+      expect(await panel.locator('[data-caption="ending"]').textContent()).toContain(ending);
+    });
+  });
+
   test('plays on by itself, and stops at its end', async () => {
     await site.visit(`${LINK}999`, {}, async (page) => {
       const panel = panelOf(page);

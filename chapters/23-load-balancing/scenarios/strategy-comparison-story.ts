@@ -11,14 +11,18 @@ import type { Card, Row, Scene } from '#simulator/player/story/story.js';
 import type { StoryPlan } from '#simulator/player/story/tell-story.js';
 import type { ServerView } from '#simulator/player/views/server-view.js';
 
+export const SWITCHING = 'random, then least loaded';
+
+const AT_RANDOM = 'The shops pick a worker at random, however busy it is.';
 const RULES: Readonly<Record<string, string>> = {
-  random: 'The shops pick a worker at random, however busy it is.',
+  random: AT_RANDOM,
+  [SWITCHING]: AT_RANDOM,
   'round robin': 'The shops take the workers in turn, however busy they are.',
   'least loaded': 'Each shop picks the worker that owes it the fewest replies.',
   'best of two choices': 'Each shop draws two workers, and picks the one that owes it fewer replies.',
   'consistent hashing by seller': "The shops send each seller's requests to the same worker, however busy it is.",
 };
-const LOAD_AWARE = ['least loaded', 'best of two choices'];
+const LOAD_AWARE = [SWITCHING, 'least loaded', 'best of two choices'];
 
 /** One block for every four requests. */
 const bar = (queueLength: number): string => '▮'.repeat(Math.min(14, Math.ceil(queueLength / 4)));
@@ -32,28 +36,30 @@ export const queueStep = ({ queueLength, received }: Worker): NarratedStep => ({
   ],
 });
 
-/** Only some reports are steps. */
-export function reportStep(workers: ReadonlyMap<string, Worker>, elapsedMs: number, strategy: string): NarratedStep {
-  const all = [...workers.values()];
-  const { received = 0, queueLength = 0 } = workers.get('w3') ?? {};
-  const total = all.reduce((sum, worker) => sum + worker.received, 0);
+/** The workers at one instant. */
+export type Counts = readonly { readonly name: string; readonly received: number; readonly queueLength: number }[];
+
+/**
+ * Only some reports are steps.
+ * @param before the counts one second earlier
+ */
+export function reportStep(now: Counts, before: Counts, elapsedMs: number, strategy: string): NarratedStep {
+  const sent = now.map(({ received }, index) => received - (before[index]?.received ?? 0));
+  const [first = 0, second = 0, queueLength = 0] = now.map((worker) => worker.queueLength);
+  const share = `In the last second, w3 got ${sent[2]} of ${sent.reduce((sum, count) => sum + count)} requests.`;
   const why = {
     250: RULES[strategy],
-    1000: `So far, w3 has been sent ${received} of ${total} requests, and has answered ${received - queueLength}.`,
-    2000: 'A request waits for all those ahead of it, so the length of a queue determines the latency.',
+    1000: `${share} Each waits for all those ahead of it, even if the other workers are idle.`,
+    2000: `${share} ${sent[2] === 0 ? 'It only works off its queue.' : 'The length of its queue determines their latency.'}`,
   }[elapsedMs];
-  const others = all.reduce((sum, worker) => sum + worker.queueLength, 0) - queueLength;
+  const others = first + second;
   return {
     kind: 'report',
     focus: ['w3'],
     what: `After ${formatDuration(elapsedMs)}, w3 has ${queueLength} unanswered ${queueLength === 1 ? 'request' : 'requests'}. The other two have ${others === 0 ? 'none' : `${others} in total`}.`,
-    arrows: [...workers.keys()].map((to) => ({
-      from: 'shops',
-      to,
-      label: 'requests',
-      tone: 'request',
-      isLost: false,
-    })),
+    arrows: now.flatMap(({ name: to }, index) =>
+      sent[index] === 0 ? [] : [{ from: 'shops', to, label: 'requests', tone: 'request', isLost: false } as const],
+    ),
     ...(why !== undefined && { why }),
   };
 }
@@ -61,9 +67,17 @@ export function reportStep(workers: ReadonlyMap<string, Worker>, elapsedMs: numb
 export const STARTS: NarratedStep = {
   kind: 'started',
   focus: ['shops'],
-  arrows: [],
-  what: 'The shops have read the list from zoo1, and start to send 150 requests per second.',
+  arrows: [{ from: 'zoo1', to: 'shops', label: 'worker list', tone: 'reply', isLost: false }],
+  what: 'The shops have read the list from zoo1, and start to send 150 requests per second in total.',
   why: 'ZooKeeper only says which workers exist. Each shop chooses a worker for each request, and calls it directly.',
+};
+
+export const SWITCHES: NarratedStep = {
+  kind: 'switched',
+  focus: ['shops'],
+  arrows: [],
+  what: 'The shops switch to the strategy "least loaded".',
+  why: 'Now each shop sends a request to the worker that owes it the fewest replies. It needs only its own counts for that.',
 };
 
 const registrations = (view: ServerView | null): Row[] =>
@@ -74,7 +88,8 @@ const registrations = (view: ServerView | null): Row[] =>
 
 function registered(run: EnsembleRun): Moment[] {
   const frame = firstFrame(run, (_, index) => registrations(viewAt(run, index)).length === 3);
-  const why = 'Each creates an ephemeral znode with its address, which lasts as long as its session.';
+  const why =
+    'Each adds its address to a list, as an ephemeral znode: it stays there only while the worker is in touch.';
   return frame === null
     ? []
     : [{ kind: 'registered', frame, focus: ['zoo1'], what: 'The three workers register with zoo1.', why }];
@@ -85,8 +100,9 @@ function scene(run: EnsembleRun, frame: number): Scene {
     'shop1',
     'shop2',
   ]);
-  const hasStarted = notesOf(run, 'started').some((note) => note.frame <= frame);
-  const status = hasStarted ? `strategy: ${run.choice('strategy')}` : 'no workers known';
+  const has = (kind: string): boolean => notesOf(run, kind).some((note) => note.frame <= frame);
+  const strategy = run.choice('strategy').split(', then ')[has('switched') ? 1 : 0];
+  const status = has('started') ? `strategy: ${strategy}` : 'no workers known';
   const shops: Card = {
     name: 'shops',
     label: 'two shops',
@@ -108,13 +124,19 @@ function scene(run: EnsembleRun, frame: number): Scene {
   return { links, cards: [...cards.map((card) => (card.kind === 'client' ? program(card) : card)), shops] };
 }
 
-/** The most unanswered requests that w3 has reported. */
-function longestQueue(run: EnsembleRun): number {
-  const reports = entriesOf(run, 'program').filter(({ entry }) => entry.machine === 'w3');
-  return Math.max(
-    0,
-    ...reports.map(({ entry }) => Number(/^(\d+) unanswered/.exec(entry.step?.status ?? '')?.[1] ?? 0)),
-  );
+/** How many requests w3 has left unanswered, at each of its reports. */
+const queueLengths = (run: EnsembleRun): number[] =>
+  entriesOf(run, 'program').flatMap(({ entry }) => {
+    const count = /^(\d+) unanswered/.exec(entry.step?.status ?? '')?.[1];
+    return entry.machine === 'w3' && count !== undefined ? [Number(count)] : [];
+  });
+
+function describeResult(run: EnsembleRun): string {
+  const lengths = queueLengths(run);
+  const peak = `The queue of w3 reached ${Math.max(0, ...lengths)}`;
+  return notesOf(run, 'switched').length > 0 && (lengths.at(-1) ?? 0) < Math.max(...lengths)
+    ? `${peak}, and has shrunk to ${lengths.at(-1)} by the end of the run.`
+    : `${peak}, and ${run.outcome}.`;
 }
 
 export const strategyStory: StoryPlan<EnsembleRun> = {
@@ -124,9 +146,9 @@ export const strategyStory: StoryPlan<EnsembleRun> = {
   moments: (run) => [...registered(run), ...faults(run).filter(({ focus }) => focus.join() === 'w3')],
   scene,
   ending: (run) => ({
-    what: `The queue of w3 reached ${longestQueue(run)}, and ${run.outcome}.`,
+    what: describeResult(run),
     why: LOAD_AWARE.includes(run.choice('strategy'))
-      ? 'A strategy that counts unanswered requests steers around a bad worker, without being told which one it is.'
+      ? 'A bad worker slows the service down if the shops ignore load. Counting unanswered requests steers around it, without being told which one it is.'
       : 'A strategy that ignores load is good only while all workers are healthy. It is better to pick the worker with the fewest unanswered requests.',
   }),
 };

@@ -3,15 +3,19 @@
  * crashed.
  */
 
+import type { CustomStrategy } from '#23-load-balancing/balancer.js';
 import {
+  type Counts,
   queueStep,
   reportStep,
   STARTS,
+  SWITCHES,
+  SWITCHING,
   strategyStory,
 } from '#23-load-balancing/scenarios/strategy-comparison-story.js';
 import { runPayoutService, type WorkerFault } from '#23-load-balancing/simulation/payout-service.js';
 import type { RequestStats } from '#23-load-balancing/simulation/request-workload.js';
-import type { StrategyName } from '#23-load-balancing/strategies.js';
+import { type Strategy, type StrategyName, strategies } from '#23-load-balancing/strategies.js';
 import type { EnsembleStory } from '#simulator/player/story/ensemble/narrator.js';
 
 const STRATEGIES: Readonly<Record<string, StrategyName>> = {
@@ -32,13 +36,16 @@ export const strategyComparison: EnsembleStory = {
     'Two shops send 150 requests per second to three workers, each of which can handle about 100. Choose the strategy and the state of w3.',
   clients: { shop1: 1, shop2: 1, w1: 1, w2: 1, w3: 1 },
   servers: 1,
-  choices: { strategy: Object.keys(STRATEGIES), w3: FAULTS },
+  choices: { strategy: [...Object.keys(STRATEGIES), SWITCHING], w3: FAULTS },
   async run({ zoo, choice, client, wait, narrate }) {
+    const random = zoo.simulation.random.fork('strategy');
+    let current: Strategy = strategies.random(random);
+    const switching: CustomStrategy = (candidates, key) => current(candidates, key);
     const service = {
       simulation: zoo.simulation,
       connect: async (name: string) => (client(name).status === 'lost' ? zoo.connect(name) : client(name)),
       shops: ['shop1', 'shop2'],
-      options: { strategy: STRATEGIES[choice('strategy')] ?? 'random' },
+      options: { strategy: STRATEGIES[choice('strategy')] ?? switching },
       fault: choice('w3') as WorkerFault,
     };
     let reportQueues = (): void => {};
@@ -47,11 +54,20 @@ export const strategyComparison: EnsembleStory = {
         for (const [name, worker] of workers) narrate(name, `queue length ${worker.queueLength}`, queueStep(worker));
       };
       narrate('shop1', 'starts to send requests', STARTS);
+      const history = new Map<number, Counts>();
       for (let elapsedMs = REPORT_INTERVAL_MS; elapsedMs <= DURATION_MS; elapsedMs += REPORT_INTERVAL_MS) {
         await wait(REPORT_INTERVAL_MS);
         reportQueues();
-        const sent = [...workers].map(([name, { received }]) => `${received} to ${name}`).join(', ');
-        narrate('shop1', `The shops have sent ${sent}.`, reportStep(workers, elapsedMs, choice('strategy')));
+        const now = [...workers].map(([name, { received, queueLength }]) => ({ name, received, queueLength }));
+        history.set(elapsedMs, now);
+        const sent = now.map(({ name, received }) => `${received} to ${name}`).join(', ');
+        const step = reportStep(now, history.get(elapsedMs - 1000) ?? [], elapsedMs, choice('strategy'));
+        narrate('shop1', `The shops have sent ${sent}.`, step);
+        if (choice('strategy') === SWITCHING && elapsedMs === DURATION_MS / 2) {
+          await wait(1);
+          current = strategies.leastLoaded(random);
+          narrate('shop1', 'switches to least loaded', SWITCHES);
+        }
       }
     });
     reportQueues();

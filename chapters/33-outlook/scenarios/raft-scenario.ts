@@ -7,7 +7,7 @@ import { raftPlan } from '#simulator/player/story/protocol/raft.js';
 
 type Action = 'campaign' | 'start' | 'kill' | 'pay batch=7' | 'pay batch=8';
 
-/** The timeline, in milliseconds from the start. A candidate that loses its first election tries again. */
+/** The timeline, in milliseconds from the start. A server campaigns only while there is no leader. */
 const SCRIPT: readonly (readonly [atMs: number, name: string, action: Action])[] = [
   [0, 'zoo1', 'campaign'],
   [20, 'zoo1', 'pay batch=7'],
@@ -64,8 +64,9 @@ function applyAction(cluster: RaftCluster, name: string, action: Action): void {
   if (action === 'start') {
     if (server === null) void cluster.nodes.restart(name);
   } else if (action === 'kill') cluster.nodes.crash(name);
-  else if (action === 'campaign') server?.startElection();
-  else if (server?.leaderTerm) server.propose(action.replace('pay ', ''));
+  else if (action === 'campaign') {
+    if (!cluster.servers.some((other) => cluster.server(other)?.leaderTerm)) server?.startElection();
+  } else if (server?.leaderTerm) server.propose(action.replace('pay ', ''));
 }
 
 const paymentsOf = ({ confirmed }: RaftCluster): string[] =>

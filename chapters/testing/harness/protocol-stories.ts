@@ -127,6 +127,7 @@ export const PROTOCOL_CLAIMS: readonly Claim<ProtocolRun>[] = [
   ),
   // Paxos.
   each('^NODES promise ballot (\\d+)', (node, [ballot]) => hasLogged(node, { ballot: Number(ballot) })),
+  each('NODES reports? having accepted "(.*?)"', (node, [value]) => hasLogged(node, { kind: 'accept', value })),
   claim('(zoo\\d) proposes "(.*?)" in ballot (\\d+)', ([name = '', value, ballot], { sent }) =>
     sent.some((line) => line.startsWith(name) && line.endsWith(`ACCEPT ${ballot} ${value}`)),
   ),

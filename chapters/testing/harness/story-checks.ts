@@ -41,8 +41,12 @@ export class StoryChecker<Run> {
   }
 
   /** The story as a page shows it at first: it is short, and every step says why it matters. */
-  async checkDefault<Action>(subject: Subject<Run, Action>, seed: number): Promise<Story> {
-    const { story } = await this.check(subject, { seed });
+  async checkDefault<Action>(
+    subject: Subject<Run, Action>,
+    seed: number,
+    choices: Readonly<Record<string, string>> = {},
+  ): Promise<Story> {
+    const { story } = await this.check(subject, { seed, choices });
     const captions = story.steps.map(({ what }) => what).join('\n');
     expect(story.steps.length, captions).toBeGreaterThanOrEqual(6);
     expect(story.steps.length, captions).toBeLessThanOrEqual(10);

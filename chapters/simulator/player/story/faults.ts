@@ -16,7 +16,7 @@ interface Entry {
 type Pair = readonly [string, string];
 
 /**
- * Faults of one kind at the same instant are told together.
+ * Successive faults of one kind at the same instant are told together.
  * @param links the links that the picture shows
  */
 export function findFaults(run: Recorded<Entry>, links: readonly Pair[]): Fault[] {
@@ -25,12 +25,10 @@ export function findFaults(run: Recorded<Entry>, links: readonly Pair[]): Fault[
 
 function machineFaults(run: Recorded<Entry>): Fault[] {
   const events = entriesOf(run, 'crash', 'kill', 'restart', 'freeze');
-  return events.flatMap((event): Fault[] => {
-    const { entry, entryIndex, frame } = event;
-    const group = events.filter(
-      (other) => other.entry.text === entry.text && run.frameAt(other.frame).atMs === run.frameAt(frame).atMs,
-    );
-    if (event !== group.at(-1)) return [];
+  const keys = events.map(({ entry, frame }) => `${entry.text} ${run.frameAt(frame).atMs}`);
+  return events.flatMap(({ entry, entryIndex, frame }, index): Fault[] => {
+    if (keys[index + 1] === keys[index]) return [];
+    const group = events.slice(keys.slice(0, index).findLastIndex((key) => key !== keys[index]) + 1, index + 1);
     const focus = [...new Set(group.flatMap((other) => other.entry.machine ?? []))];
     const predicates = {
       crash: byCount(focus, 'loses power', 'lose power'),

@@ -19,6 +19,8 @@ export interface PanelProps {
   readonly world: ScenarioKind;
   readonly scenario: string;
   readonly seed: number;
+  /** The options that the panel opens with, if they are not the scenario's defaults. */
+  readonly choices?: Readonly<Record<string, string>>;
   /** The tab that is open beside the packets. It also puts the state above the messages. */
   readonly view?: string;
   /** Shows all actions, and an input in which the reader types client operations. */
@@ -27,7 +29,7 @@ export interface PanelProps {
 
 export default function Panel(props: PanelProps): ReactNode {
   const { link, linkProblem } = useLinkedRun(props.scenario);
-  const inputs = link?.inputs ?? { seed: props.seed, choices: {}, actions: [] };
+  const inputs = link?.inputs ?? { seed: props.seed, choices: props.choices ?? {}, actions: [] };
   const story = useStory(props.world, props.scenario, inputs, link?.mode === 'story' ? link.step : 0);
   const { run, failure } = story;
   if (failure !== null) {

@@ -76,6 +76,14 @@ test.each([
   await checker.checkVariations(subject, 3);
 });
 
+test('the slow worker gets no more requests once the shops count their unanswered ones', async () => {
+  const subject = ensembleSubject('strategy-comparison', strategyComparison);
+  const { steps } = await checker.checkDefault(subject, 7, { strategy: 'random, then least loaded' });
+  expect(steps.map(({ what, why }) => `${what} ${why}`).join(' ')).toMatch(
+    /w3 got 44 of 139.*switch.*w3 got 0 of 150.*reached 29, and has shrunk to 6/,
+  );
+});
+
 test('the stories above made every claim that is checked', () => {
   expect(checker.unmade.filter((pattern) => claims.some(([own]) => own === pattern))).toEqual([]);
 });

@@ -49,11 +49,21 @@ function momentsOf(run: ProtocolRun, plan: ProtocolPlan): Moment[] {
         previous.what.startsWith(subject) && next.what.startsWith(subject)
           ? next.what.replace(subject, 'Then it ')
           : next.what;
-      steps.splice(-1, 1, ...condense([previous, { ...next, what, why }]));
+      steps.splice(
+        -1,
+        1,
+        ...condense([moment.kind === 'crash' ? beforeCrash(previous) : previous, { ...next, what, why }]),
+      );
     } else steps.push(next);
   }
   return steps;
 }
+
+/** The picture shows the node as down, so its last messages must not look as if they came afterward. */
+const beforeCrash = (moment: Moment): Moment => ({
+  ...moment,
+  arrows: (moment.arrows ?? []).map((arrow) => ({ ...arrow, label: `before crash: ${arrow.label}` })),
+});
 
 /** One step tells a node's last action with its scripted crash, and its scripted restart with its next action. */
 function belongTogether(run: ProtocolRun, first: Moment, second: Moment): boolean {

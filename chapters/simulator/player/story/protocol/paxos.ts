@@ -31,24 +31,30 @@ interface Choice {
 
 export const paxosPlan: ProtocolPlan = {
   question: 'If any server may propose a value at any time, how do they all end up with the same one?',
-  opening:
-    'The value names a leader among the workers w1, w2 and w3. Each server is also an acceptor: it votes on proposals, and keeps its votes on disk.',
+  opening: (run) =>
+    `In Paxos, servers agree on one value: here, which of three workers (not shown) leads. Each server is also an acceptor: it votes on proposals, and keeps its votes on disk.${startsLate(run) ? ' zoo3 is down for now.' : ''}`,
+  start: (run) => (startsLate(run) ? 0 : -1),
   card,
   moments: (run) => [
     ...withoutRetries(run, burstsOf(run, messagesOf(run, /^PREPARE/))).map((burst) => prepare(run, burst)),
     ...burstsOf(run, messagesOf(run, /^ACCEPT /), ({ entry }) => entry.text).flatMap((burst) => propose(run, burst)),
     ...choicesOf(run).map((choice, index) => chosen(run, choice, index)),
-    ...withoutRetries(run, burstsOf(run, messagesOf(run, /^CHOSEN/))).map((burst) => announce(run, burst)),
+    ...burstsOf(run, messagesOf(run, /^CHOSEN/))
+      .slice(0, 1)
+      .map((burst) => announce(run, burst)),
   ],
   explainFault: explainByMajority,
   ending,
 };
 
+const startsLate = (run: ProtocolRun): boolean => run.choice('proposers').includes('later');
 const recordsOf = ({ records }: NodeFrame): readonly PaxosEntry[] => records as readonly PaxosEntry[];
 const acceptedBy = (node: NodeFrame) => recordsOf(node).filter((record) => record.kind === 'accept');
 const promisedBy = (node: NodeFrame): number => Math.max(0, ...recordsOf(node).map(({ ballot }) => ballot));
 const learnedBy = ({ status }: NodeFrame): string | undefined => /^learned: (.*)/.exec(status)?.[1];
 const ballotOf = ({ entry }: Message): number => Number(/\d+/.exec(entry.text));
+/** The accepted value that a promise reports. */
+const reportOf = ({ entry }: Message): string | undefined => /, accepted (.*) in /.exec(entry.text)?.[1];
 /** zoo1 wants w1 to lead, and so on. */
 const wishOf = (name: string): string => `${name.replace('zoo', 'w')} leads`;
 
@@ -58,9 +64,11 @@ function card(node: NodeFrame, run: ProtocolRun, frame: number): ReturnType<Prot
   if (promised > 0) rows.push({ key: 'promise', text: 'promised', note: `ballot ${promised}`, tone: 'plain' });
   if (accepted) rows.push({ key: 'accept', text: 'accepted', note: accepted.value, tone: 'good' });
   if (learned) return { state: 'succeeded', status: `knows: ${learned}`, heading: 'on disk', rows };
-  const isProposer =
-    messagesOf(run, /^PREPARE/).some(({ entry }) => entry.from === node.name) &&
-    !entriesOf(run, 'crash').some((crash) => crash.entry.machine === node.name && crash.frame <= frame);
+  // A crash makes a proposer forget its value.
+  const crash = entriesOf(run, 'crash').findLast((any) => any.entry.machine === node.name && any.frame <= frame);
+  const isProposer = messagesOf(run, /^PREPARE/).some(
+    (prepare) => prepare.entry.from === node.name && prepare.frame > (crash?.frame ?? -1),
+  );
   return { state: 'normal', status: isProposer ? `wants: ${wishOf(node.name)}` : 'acceptor', heading: 'on disk', rows };
 }
 
@@ -80,10 +88,13 @@ function choicesOf(run: ProtocolRun): Choice[] {
 function prepare(run: ProtocolRun, { frame, items }: Burst<Message>): Moment {
   const focus = sendersOf(items);
   const ballots = [...new Set(items.map(ballotOf))].sort((a, b) => a - b).map(String);
+  const isLate = choicesOf(run).some((choice) => choice.frame < frame);
   return {
     ...{ kind: 'prepare', frame, focus },
     what: `${listNames(focus)} ${byCount(focus, 'starts ballot', 'start ballots')} ${listNames(ballots)}.`,
-    why: 'A ballot is a numbered attempt. Before a server may propose a value, it needs a majority to promise that they will refuse all lower ballots.',
+    why: isLate
+      ? `${listNames(focus)} ${byCount(focus, 'has', 'have')} not heard of the choice, and still ${byCount(focus, 'wants', 'want')} ${listNames(focus.map((name) => `"${wishOf(name)}"`))}. Paxos must now prevent a second choice.`
+      : 'A ballot is a numbered attempt, whose last digit names its server. Before a server may propose a value, a majority must promise to refuse all lower ballots.',
     arrows: items.flatMap((message) => arrowsOf(run, [message], 'request', `ballot ${ballotOf(message)}`)),
   };
 }
@@ -99,10 +110,10 @@ function propose(run: ProtocolRun, { frame, first, items }: Burst<Message>): Mom
   const isTooLate = isMajority(outbid.length, nodes.length);
   const isAdopted = value !== wishOf(from) || promises.some(({ entry }) => entry.text.includes(`accepted ${value}`));
   const why = isAdopted
-    ? 'A proposer must adopt the reported value with the highest ballot, because it may already be chosen.'
+    ? 'A proposer gives up its own value if a promise reports an accepted one, because that one may already be chosen.'
     : isTooLate
       ? `${listNodes(backers)} had promised ballot ${ballot} first, so it may propose. But ${listNodes(outbid)} have since promised a higher one.`
-      : 'A proposer may choose its own value only if none of the promises reports an accepted one.';
+      : `No promise has reported an accepted value, so ${from} may propose its own.`;
   const proposal = {
     ...{ kind: 'propose', frame, focus: [from], why, arrows: arrowsOf(run, items, 'request', `accept ${value}`) },
     what: `${from} proposes "${value}" in ballot ${ballot}.`,
@@ -122,16 +133,23 @@ function promised(run: ProtocolRun, ballot: number, proposer: string, frame: num
   const acceptors = nodes.filter((node) => promisedBy(node) === ballot);
   if (!isMajority(acceptors.length, nodes.length)) return [];
   const replies = messagesOf(run, new RegExp(`^PROMISE ${ballot}\\b`)).filter((reply) => reply.frame <= frame);
+  const value = replies.map(reportOf).findLast((any) => any !== undefined);
+  const reporters = sendersOf(replies.filter((reply) => value !== undefined && reportOf(reply) === value));
+  const report = ` ${listNames(reporters)} ${byCount(reporters, 'reports', 'report')} having accepted "${value}".`;
+  const labelOf = (reply: Message): string => (reportOf(reply) ? `promise + ${reportOf(reply)}` : `promise ${ballot}`);
   return [
     {
       ...{
         kind: 'promise',
         frame,
         focus: namesOf(acceptors),
-        arrows: arrowsOf(run, replies, 'reply', `promise ${ballot}`),
+        arrows: replies.flatMap((reply) => arrowsOf(run, [reply], 'reply', labelOf(reply))),
       },
-      what: `${listNodes(acceptors)} promise ballot ${ballot} to ${proposer}.`,
-      why: 'A higher ballot replaces any lower one that an acceptor has promised a moment before. The acceptor also reports the last value that it has accepted, if any.',
+      what: `${listNodes(acceptors)} promise ballot ${ballot} to ${proposer}.${value === undefined ? '' : report}`,
+      why:
+        value !== undefined
+          ? 'Any two majorities share a server. If a value has been chosen, at least one of these acceptors has accepted it.'
+          : 'A promise replaces any lower one. It also reports the last value that the acceptor has accepted, if there is one.',
     },
   ];
 }
@@ -194,6 +212,6 @@ function ending(run: ProtocolRun): Caption {
       : `but ${listNodes(unaware)} ${byCount(unaware, 'does', 'do')} not know it`;
   return {
     what: `Only ${values[0]} was chosen, ${knowledge}.`,
-    why: 'Any two majorities share a server. So every later ballot hears of the chosen value, and can only propose it again.',
+    why: 'A later ballot needs a majority too, so it always hears of the chosen value, and can only propose it again.',
   };
 }

@@ -58,6 +58,15 @@ test('without a majority, Paxos chooses nothing', async () => {
   );
 });
 
+test('two crashes at one instant are told apart if a restart comes between them', async () => {
+  const actions = [
+    { afterFrame: 0, action: { kind: 'start', name: 'zoo3' } },
+    { afterFrame: 1, action: { kind: 'kill', name: 'zoo2' } },
+  ] as const;
+  const text = await textOf('one-value', { seed: 2, choices: { proposers: 'zoo1, and later zoo3' }, actions });
+  expect(text).toMatch(/^zoo2 loses power/m);
+});
+
 test('acceptors that break their promises are seen to choose two values', async () => {
   const { onAccept } = SingleDecreePaxos.prototype;
   vi.spyOn(SingleDecreePaxos.prototype, 'onAccept').mockImplementation(function (this: SingleDecreePaxos, ...args) {
@@ -66,9 +75,17 @@ test('acceptors that break their promises are seen to choose two values', async 
   expect(await textOf('one-value', { seed: 2 })).toMatch(/never chooses a second one.*The servers disagree/s);
 });
 
+test('a late proposer adopts the chosen value', async () => {
+  const { steps } = await checker.checkDefault(protocolSubject('one-value'), 2, { proposers: 'zoo1, and later zoo3' });
+  expect(steps.map(({ what }) => what).join(' ')).toMatch(
+    /so it is chosen.*starts ballot 103.*report having accepted "w1 leads".*zoo3 proposes "w1 leads"/,
+  );
+});
+
 test('the unsafe commit rule loses an acknowledged write', async () => {
   const choices = { 'an older entry commits': 'as soon as a majority has it' };
-  expect(await textOf('earlier-term', { seed: 1, choices })).toMatch(
+  const { steps } = await checker.checkDefault(protocolSubject('earlier-term'), 1, choices);
+  expect(steps.map(({ what }) => what).join(' ')).toMatch(
     /commits batch=7.*overwrites batch=7.*the latest leader does not have it/s,
   );
 });

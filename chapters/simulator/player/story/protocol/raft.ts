@@ -1,7 +1,7 @@
 /** The story of Raft's commit rule: who is elected, whose entries are overwritten, and what the client was told. */
 import type { RaftLogEntry, RaftPersistentRecord } from '#33-outlook/raft-server.js';
 import { byCount, listNames } from '#simulator/player/captions/phrases.js';
-import type { NodeFrame, ProtocolRun } from '#simulator/player/protocol-run.js';
+import type { NodeFrame, ProtocolFrame, ProtocolRun } from '#simulator/player/protocol-run.js';
 import type { Fault } from '#simulator/player/story/faults.js';
 import { firstFrame, type Moment } from '#simulator/player/story/moment.js';
 import {
@@ -28,21 +28,23 @@ const CLIENT = 'w1';
 
 export const raftPlan: ProtocolPlan = {
   question: 'In Raft, is an entry safe as soon as a majority of the servers has it?',
-  opening:
-    "Raft is an alternative to ZooKeeper's protocol. Each log entry keeps the term (the epoch) of the leader that created it, and a no-op is an empty entry.",
+  opening: (run) =>
+    `Raft is an alternative to ZooKeeper's protocol. Each write is a log entry, tagged with its term: one leader's numbered turn. ${isSafeRule(run) ? 'A no-op is an empty entry.' : 'Unlike real Raft, this run commits (promises to keep) any entry that a majority has.'}`,
   start: (run) => (firstFrame(run, ({ nodes }) => nodes.some((node) => logOf(node).some(isWrite))) ?? 0) - 1,
   card,
-  clients: (run, frame) => [clientCard(run.frameAt(frame).acknowledged)],
+  clients: (run, frame) => [clientCard(run.frameAt(frame))],
   moments(run) {
     const growths = changesOf(run, (before, after) => keyOf(logOf(before)) !== keyOf(logOf(after)));
     const copies = growths.filter((change) => createdBy(run, change) === undefined);
+    // Nothing that follows the loss of an acknowledged write matters as much.
+    const end = firstFrame(run, (frame) => erasedAt(frame).length > 0) ?? lastFrameOf(run);
     return [
       ...electionsOf(run).map((election) => elected(run, election)),
       ...growths.flatMap((change) => appended(run, change)),
       ...burstsOf(run, copies, ({ after }) => keyOf(logOf(after))).map((burst) => replicated(run, burst)),
       ...changesOf(run, (before, after) => termOf(after) > termOf(before)).flatMap((change) => refused(run, change)),
       ...run.frames.flatMap((_, frame) => acknowledged(run, frame)),
-    ];
+    ].filter(({ frame }) => frame <= end);
   },
   explainFault,
   ending,
@@ -61,17 +63,33 @@ const describe = (entry: RaftLogEntry): string => (isWrite(entry) ? entry.value 
 const isSafeRule = (run: ProtocolRun): boolean => run.choice('an older entry commits').endsWith('current term');
 
 function card(node: NodeFrame, run: ProtocolRun, frame: number): ReturnType<ProtocolPlan['card']> {
-  const rows = logOf(node).map((entry): Row => {
-    const tone = run.frameAt(frame).acknowledged.includes(entry.value) ? 'good' : 'plain';
-    return { key: entry.value, text: isWrite(entry) ? entry.value : 'no-op', note: `term ${entry.term}`, tone };
+  const rows = logOf(node).map((entry, index): Row => {
+    const tone = writesShownAt(run.frameAt(frame)).includes(entry.value) ? 'good' : 'plain';
+    return {
+      key: entry.value,
+      text: `#${index + 1} ${isWrite(entry) ? entry.value : 'no-op'}`,
+      note: `term ${entry.term}`,
+      tone,
+    };
   });
-  const status = `${isLeader(node) ? 'leader, ' : ''}term ${termOf(node)}`;
+  const status = `${isLeader(node) ? 'leads' : 'now in'} term ${termOf(node)}`;
   return { state: isLeader(node) ? 'leader' : 'normal', status, heading: 'log', rows: rows.slice(-4) };
 }
 
-function clientCard(acknowledged: readonly string[]): Card {
-  const rows = acknowledged.map((value): Row => ({ key: value, text: value, note: 'OK', tone: 'good' }));
-  const state = rows.length > 0 ? 'succeeded' : 'normal';
+/** The acknowledged writes that a majority of the logs no longer has. */
+const erasedAt = ({ nodes, acknowledged }: ProtocolFrame): string[] =>
+  acknowledged.filter((value) => !isMajority(nodes.filter((node) => has(node, value)).length, nodes.length));
+
+/** The story ends with a loss, so later commits are not drawn. */
+const writesShownAt = (frame: ProtocolFrame): readonly string[] =>
+  erasedAt(frame).length > 0 ? erasedAt(frame) : frame.acknowledged;
+
+function clientCard(frame: ProtocolFrame): Card {
+  const hasLoss = erasedAt(frame).length > 0;
+  const rows = writesShownAt(frame).map(
+    (text): Row => ({ key: text, text, note: hasLoss ? 'lost' : 'OK', tone: hasLoss ? 'bad' : 'good' }),
+  );
+  const state = hasLoss ? 'failed' : rows.length > 0 ? 'succeeded' : 'normal';
   return { name: CLIENT, label: CLIENT, kind: 'client', state, status: 'client', heading: '', rows };
 }
 
@@ -98,12 +116,12 @@ function elected(run: ProtocolRun, { frame, before, after, term }: Election): Mo
   const voter = run.frameAt(frame).nodes.find(({ name }) => name === votes[0]?.entry.from);
   const hasNoOp = lastTermOf(after) === term;
   const [own, other] = [lastTermOf(before), voter ? lastTermOf(voter) : 0];
-  const extra = voter && logOf(before).slice(logOf(voter).length);
+  const isAhead = voter && logOf(before).length > logOf(voter).length;
   const why =
     own > other && other > 0
-      ? `The log that ends in the later term counts as more recent. That of ${after.name} ends in term ${own}, and that of ${voter?.name} in term ${other}.`
-      : extra?.length
-        ? `A server votes for a candidate whose log is at least as recent as its own. ${after.name} has ${listNames(extra.map(describe))}, which ${voter?.name} lacks.`
+      ? `Voters compare the last entries of the logs. The last entry of ${after.name} is from term ${own}, and that of ${voter?.name} only from term ${other}, so ${voter?.name} votes for it.`
+      : isAhead
+        ? `Voters compare the last entries of the logs, and prefer the later term. ${other === 0 ? `The log of ${voter?.name} is empty` : `The terms are equal, and the log of ${voter?.name} is shorter`}, so it votes for ${after.name}.`
         : `A candidate votes for itself, so one more vote gives ${after.name} a majority.`;
   return {
     ...{ kind: 'elected', frame, focus: [after.name], arrows: arrowsOf(run, votes, 'reply', 'vote') },
@@ -120,7 +138,7 @@ function appended(run: ProtocolRun, change: Change): Moment[] {
     {
       ...{ kind: 'append', frame, focus: [after.name] },
       what: `${after.name} logs ${entry.value} in term ${entry.term}.`,
-      why: `Only one server has ${entry.value}, so it is not committed, and w1 gets no reply yet.`,
+      why: `Only one server has ${entry.value}, the write that w1 sent. It is not committed, so w1 gets no reply yet.`,
       arrows: [{ from: CLIENT, to: after.name, label: entry.value, tone: 'request', isLost: false }],
     },
   ];
@@ -141,7 +159,8 @@ function replicated(run: ProtocolRun, { frame, first, items }: Burst<Change>): M
 function explainCopy(run: ProtocolRun, frame: number, { after }: Change, removed: readonly RaftLogEntry[]): string {
   const { nodes, acknowledged } = run.frameAt(frame);
   const lost = removed.find(({ value }) => acknowledged.includes(value));
-  if (lost) return `A follower always takes the leader's log. But w1 was told that ${lost.value} is committed.`;
+  if (lost)
+    return `The leader has another entry at the same position, and a follower always takes the leader's log. But w1 was told that ${lost.value} is committed.`;
   if (removed.length > 0)
     return "A follower always takes the leader's log. No client was told that what it loses is committed.";
   const old = logOf(after).find(
@@ -149,7 +168,7 @@ function explainCopy(run: ProtocolRun, frame: number, { after }: Change, removed
   );
   if (old === undefined || !isMajority(nodes.filter((node) => has(node, old.value)).length, nodes.length))
     return 'A leader can commit an entry only when a majority has stored it.';
-  return `${old.value} is now on a majority, but it still carries term ${old.term}. The log of ${after.name} now ends in term ${lastTermOf(after)}, and that is what elections compare.`;
+  return `${old.value} is now on a majority, but it still carries term ${old.term}. The log of ${after.name} now ends in term ${lastTermOf(after)}.`;
 }
 
 /** A server that enters a term without voting in it has refused the candidate. */
@@ -177,24 +196,27 @@ function refused(run: ProtocolRun, { frame, after }: Change): Moment[] {
   ];
 }
 
+/** The election of the leader that commits the value in this frame. It may crash in the same frame. */
+function committerOf(run: ProtocolRun, value: string, frame: number): Election | undefined {
+  const nodes = [...run.frameAt(frame - 1).nodes, ...run.frameAt(frame).nodes];
+  return electionsOf(run).findLast(
+    ({ frame: since, after }) =>
+      since <= frame && nodes.some((node) => node.name === after.name && isLeader(node) && has(node, value)),
+  );
+}
+
 function acknowledged(run: ProtocolRun, frame: number): Moment[] {
   const [before, now] = [run.frameAt(frame - 1), run.frameAt(frame)];
   return now.acknowledged
     .filter((value) => !before.acknowledged.includes(value))
     .flatMap((value): Moment[] => {
-      const leader = electionsOf(run).findLast(
-        ({ frame: since, after }) =>
-          since <= frame &&
-          [...before.nodes, ...now.nodes].some(
-            (node) => node.name === after.name && isLeader(node) && has(node, value),
-          ),
-      );
+      const leader = committerOf(run, value, frame);
       if (leader === undefined) return [];
       const { name } = leader.after;
       const isOld = logOf(leader.before).some((entry) => entry.value === value);
       const rule = isSafeRule(run)
         ? `Raft commits an entry from an earlier term only together with one from the leader's own term, here term ${leader.term}.`
-        : `With this option, a majority is enough, although ${value} is from an earlier term. Real Raft would wait.`;
+        : `A majority has ${value}, so this run promises to keep it (green). But it is from an earlier term, and real Raft would not commit it yet.`;
       return [
         {
           ...{ kind: 'commit', frame, focus: [name] },
@@ -231,7 +253,7 @@ function ending(run: ProtocolRun): Caption {
   if (lost.length > 0) {
     return {
       what: `w1 was told that ${listNames(lost)} is committed, but the latest leader does not have it.`,
-      why: 'A majority is not enough for an entry from an earlier term. A server whose log ends in a later term can still be elected, and overwrite it.',
+      why: explainLoss(run, lost[0] ?? '', latest),
     };
   }
   return {
@@ -240,4 +262,12 @@ function ending(run: ProtocolRun): Caption {
       ? "A majority alone is not enough for an old entry, because a log that ends in a later term could still win and erase it. An entry of the leader's own term rules that out."
       : 'This rule is still unsafe: a server whose log ends in a later term could be elected, and overwrite an old entry.',
   };
+}
+
+function explainLoss(run: ProtocolRun, value: string, winner: Election | undefined): string {
+  const commit = firstFrame(run, ({ acknowledged }) => acknowledged.includes(value)) ?? 0;
+  const committer = committerOf(run, value, commit);
+  const rule = 'So a majority is not enough for an old entry.';
+  if (committer === undefined || winner === undefined || lastTermOf(winner.before) >= committer.term) return rule;
+  return `${rule} In real Raft, ${committer.after.name} would have added an entry of term ${committer.term}, and copied it to a majority before its OK. That majority would refuse to vote for ${winner.after.name}, whose log ends in term ${lastTermOf(winner.before)}.`;
 }
