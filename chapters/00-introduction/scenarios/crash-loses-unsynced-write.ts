@@ -2,7 +2,7 @@
 
 import type { Call } from '#simulator/player/call-recorder.js';
 import type { ScenarioRun } from '#simulator/player/scenario-run.js';
-import { condense, type Moment } from '#simulator/player/story/moment.js';
+import { because, condense, type Moment } from '#simulator/player/story/moment.js';
 import { faults } from '#simulator/player/story/standalone/faults.js';
 import { appended, withLogRow } from '#simulator/player/story/standalone/log.js';
 import type { ServerStory } from '#simulator/player/story/standalone/narrator.js';
@@ -95,7 +95,5 @@ function logAndReply(run: ScenarioRun, create: Call | undefined): Moment[] {
   );
   const reply = replyTo(run, create, { OK: { what: 'w1 is told OK.', why: 'From now on, w1 relies on the write.' } });
   const isAtOnce = logging[0] !== undefined && logging[0].frame === reply[0]?.frame;
-  return isAtOnce
-    ? condense([...logging, ...reply]).map((moment) => ({ ...moment, why: logging[0]?.why ?? '' }))
-    : [...logging, ...reply];
+  return isAtOnce ? because(condense([...logging, ...reply]), logging[0]?.why ?? '') : [...logging, ...reply];
 }

@@ -2,7 +2,7 @@
 import { watchDeletion } from '#00-introduction/scenarios/watch-deletion.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { formatDuration } from '#simulator/player/captions/phrases.js';
-import { only } from '#simulator/player/story/moment.js';
+import { because, only } from '#simulator/player/story/moment.js';
 import { faults } from '#simulator/player/story/standalone/faults.js';
 import { LEADER, leaderPicture, takesLead, watchesLeader } from '#simulator/player/story/standalone/leader-znode.js';
 import type { ServerStory } from '#simulator/player/story/standalone/narrator.js';
@@ -43,10 +43,10 @@ export const leaderCrashes: ServerStory = {
       ...watchesLeader(run),
       ...faults(run),
       ...sessionEnds(run),
-      ...notifications(run).map((moment) => ({
-        ...moment,
-        why: 'A client never has to monitor another client. It only watches a znode, and the server does the rest.',
-      })),
+      ...because(
+        notifications(run),
+        'A client never has to monitor another client. It only watches a znode, and the server does the rest.',
+      ),
       ...answerTo(run, callsTo(run, 'create', LEADER)[1], {
         OK: {
           what: `w2 creates ${LEADER}, and is the new leader.`,

@@ -1,6 +1,7 @@
 /** The story of requests that the network splits and merges. */
 
 import { Buffer } from 'node:buffer';
+import { countOf } from '#simulator/player/captions/phrases.js';
 import type { RecordedChunk } from '#simulator/player/chunk-recorder.js';
 import type { ScenarioRun } from '#simulator/player/scenario-run.js';
 import { firstFrame, type Moment } from '#simulator/player/story/moment.js';
@@ -90,12 +91,10 @@ function arrivals(run: ScenarioRun): Arrival[] {
 const frameSizeOf = (chunk: Arrival | undefined): number =>
   chunk === undefined ? 0 : LENGTH_BYTES + Buffer.from(chunk.bytes).readInt32BE();
 
-const formatBytes = (count: number): string => `${count} ${count === 1 ? 'byte' : 'bytes'}`;
-
 function tell(chunk: Arrival | undefined, content: string, why: string): Moment[] {
   if (chunk === undefined) return [];
   const { from, frame, bytes } = chunk;
-  const label = formatBytes(bytes.length);
+  const label = countOf(bytes.length, 'byte');
   const arrows = [{ from, to: SERVER, label, tone: 'request', isLost: false } as const];
   return [
     {
@@ -115,11 +114,11 @@ function parserRows(run: ScenarioRun, index: number): Row[] {
   if (chunk === undefined || run.frameAt(index).server === null) return [];
   const { from, bytes, bufferedBytes, packets } = chunk;
   return [
-    { key: 'chunk', text: `last chunk from ${from}`, note: formatBytes(bytes.length), tone: 'plain' },
+    { key: 'chunk', text: `last chunk from ${from}`, note: countOf(bytes.length, 'byte'), tone: 'plain' },
     {
       key: 'buffer',
       text: 'buffer',
-      note: bufferedBytes === 0 ? 'empty' : formatBytes(bufferedBytes),
+      note: bufferedBytes === 0 ? 'empty' : countOf(bufferedBytes, 'byte'),
       tone: bufferedBytes === 0 ? 'plain' : 'pending',
     },
     ...packets.map(

@@ -4,7 +4,7 @@ import type { Call } from '#simulator/player/call-recorder.js';
 import type { ScenarioRun } from '#simulator/player/scenario-run.js';
 import { baseName } from '#simulator/player/short-names.js';
 import { exchangeOf, packetArrow } from '#simulator/player/story/clients.js';
-import { firstFrame, type Moment, only } from '#simulator/player/story/moment.js';
+import { because, firstFrame, type Moment, only } from '#simulator/player/story/moment.js';
 import { faults } from '#simulator/player/story/standalone/faults.js';
 import {
   after,
@@ -61,10 +61,10 @@ export const story: StoryPlan<ScenarioRun> = {
           why: 'The request may have been lost, or only the reply. To w1, the two cases look exactly the same.',
         },
       }),
-      ...only(connectionChanges(run), 'reconnected').map((moment) => ({
-        ...moment,
-        why: 'The client library reconnects by itself, but never repeats a request that it has sent. That is up to the application.',
-      })),
+      ...because(
+        only(connectionChanges(run), 'reconnected'),
+        'The client library reconnects by itself, but never repeats a request that it has sent. That is up to the application.',
+      ),
       ...answerTo(run, check, {
         OK: {
           what: `w1 lists the children of /payout, and ${isOrder(check?.end?.value ?? '') ? 'finds' : 'does not find'} order 17.`,

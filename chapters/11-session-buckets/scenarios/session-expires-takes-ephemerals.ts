@@ -6,7 +6,7 @@ import { watchDeletion } from '#00-introduction/scenarios/watch-deletion.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { formatDuration } from '#simulator/player/captions/phrases.js';
 import type { ScenarioRun } from '#simulator/player/scenario-run.js';
-import { arrowOf, except, type Moment, only } from '#simulator/player/story/moment.js';
+import { arrowOf, because, except, type Moment, only } from '#simulator/player/story/moment.js';
 import { faults } from '#simulator/player/story/standalone/faults.js';
 import { LEADER, leaderPicture, takesLead, watchesLeader } from '#simulator/player/story/standalone/leader-znode.js';
 import type { ServerStory } from '#simulator/player/story/standalone/narrator.js';
@@ -50,13 +50,10 @@ export const sessionExpiresTakesEphemerals: ServerStory = {
     start: after('create', '/payout'),
     scene: sceneOf(leaderPicture('w1')),
     moments(run) {
-      const changes = except(connectionChanges(run), 'connected').map((moment) =>
-        moment.kind === 'disconnected'
-          ? {
-              ...moment,
-              why: 'A client gives up when the last reply is two thirds of the timeout old. A leader must stop working now, because its session may expire without its knowing.',
-            }
-          : moment,
+      const changes = because(
+        except(connectionChanges(run), 'connected'),
+        'A client gives up when the last reply is two thirds of the timeout old. A leader must stop working now, because its session may expire without its knowing.',
+        ({ kind }) => kind === 'disconnected',
       );
       return [
         ...takesLead(run),

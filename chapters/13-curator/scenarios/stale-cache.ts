@@ -7,7 +7,7 @@ import { notesOf } from '#simulator/player/story/clients.js';
 import { faults } from '#simulator/player/story/ensemble/faults.js';
 import type { EnsembleStory } from '#simulator/player/story/ensemble/narrator.js';
 import { pathOf } from '#simulator/player/story/ensemble/requests.js';
-import { only } from '#simulator/player/story/moment.js';
+import { because, only } from '#simulator/player/story/moment.js';
 import type { Caption, Row } from '#simulator/player/story/story.js';
 
 const OLD = 'batch=7';
@@ -62,10 +62,10 @@ export const staleCache: EnsembleStory = {
       'w2 keeps a copy of a znode in its memory, and a watch tells it of changes. w1 will write to three servers, of which a majority (a quorum) must store it.',
     start: (run) => notesOf(run, 'cached')[0]?.frame ?? -1,
     moments: (run) => [
-      ...only(faults(run), 'partition').map((fault) =>
-        fault.focus.includes('w2')
-          ? { ...fault, why: 'No notification can reach w2 now, but its cache still answers.' }
-          : fault,
+      ...because(
+        only(faults(run), 'partition'),
+        'No notification can reach w2 now, but its cache still answers.',
+        ({ focus }) => focus.includes('w2'),
       ),
       ...only(
         pathOf(

@@ -3,13 +3,13 @@
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { listNames } from '#simulator/player/captions/phrases.js';
 import type { EnsembleRun } from '#simulator/player/ensemble-run.js';
-import { because, together, withServerCards } from '#simulator/player/story/ensemble/editing.js';
+import { together, withServerCards } from '#simulator/player/story/ensemble/editing.js';
 import { faults } from '#simulator/player/story/ensemble/faults.js';
 import { leadership } from '#simulator/player/story/ensemble/leadership.js';
 import { isCommitted, isDurable, nameOf } from '#simulator/player/story/ensemble/members.js';
 import { pathOf, zxidOf } from '#simulator/player/story/ensemble/requests.js';
 import { synchronizations } from '#simulator/player/story/ensemble/synchronization.js';
-import { except, type Moment, only } from '#simulator/player/story/moment.js';
+import { because, except, type Moment, only } from '#simulator/player/story/moment.js';
 import type { StoryPlan } from '#simulator/player/story/tell-story.js';
 
 export const pipelinedWritesStory: StoryPlan<EnsembleRun> = {

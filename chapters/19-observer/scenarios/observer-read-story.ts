@@ -1,10 +1,10 @@
 /** The story of a write and a read in an ensemble with an observer. */
 import type { EnsembleRun } from '#simulator/player/ensemble-run.js';
-import { because, together } from '#simulator/player/story/ensemble/editing.js';
+import { together } from '#simulator/player/story/ensemble/editing.js';
 import { faults } from '#simulator/player/story/ensemble/faults.js';
 import { leadership } from '#simulator/player/story/ensemble/leadership.js';
 import { pathOf } from '#simulator/player/story/ensemble/requests.js';
-import { only } from '#simulator/player/story/moment.js';
+import { because, only } from '#simulator/player/story/moment.js';
 import type { StoryPlan } from '#simulator/player/story/tell-story.js';
 
 export const observerReadStory: StoryPlan<EnsembleRun> = {
@@ -15,27 +15,27 @@ export const observerReadStory: StoryPlan<EnsembleRun> = {
     const [write, sync, read] = run.calls;
     const path = pathOf(run, write);
     return [
-      ...only(faults(run), 'crash').map((fault) =>
-        fault.focus.join() === 'zoo4'
-          ? { ...fault, why: 'An observer is part of no quorum, so its loss cannot stop writes.' }
-          : fault,
+      ...because(
+        only(faults(run), 'crash'),
+        'An observer is part of no quorum, so its loss cannot stop writes.',
+        ({ focus }) => focus.join() === 'zoo4',
       ),
       ...because(
         together(run, ...only(path, 'request', 'proposal')),
         'Only voters get proposals, because only their ACKs count toward a quorum.',
       ),
       ...only(path, 'ack').slice(0, 1),
-      ...together(run, ...only(path, 'commit', 'result')).map((moment) =>
-        moment.kind === 'result'
-          ? { ...moment, why: 'A commit needs two of the three voters, however many observers there are.' }
-          : moment,
+      ...because(
+        together(run, ...only(path, 'commit', 'result')),
+        'A commit needs two of the three voters, however many observers there are.',
+        ({ kind }) => kind === 'result',
       ),
       ...only(path, 'inform', 'error'),
       ...only(leadership(run), 'step-down', 'looking'),
-      ...together(run, ...pathOf(run, sync)).map((moment) =>
-        moment.kind === 'error'
-          ? { ...moment, why: 'To serve this client, the observer must be running and must have a leader.' }
-          : moment,
+      ...because(
+        together(run, ...pathOf(run, sync)),
+        'To serve this client, the observer must be running and must have a leader.',
+        ({ kind }) => kind === 'error',
       ),
       ...pathOf(run, read),
     ];

@@ -1,7 +1,7 @@
 /** The story of `herd-effect`. */
 import { LOCK_PATH, queueOf, queueRows, watchersOf } from '#21-distributed-lock/scenarios/lock-queue.js';
 import type { PacketEntry } from '#simulator/cluster/server/transcript.js';
-import { byCount, listNames } from '#simulator/player/captions/phrases.js';
+import { byCount, countOf, listNames } from '#simulator/player/captions/phrases.js';
 import type { EnsembleRun } from '#simulator/player/ensemble-run.js';
 import { notesOf, packetArrow } from '#simulator/player/story/clients.js';
 import { serverScene, viewAt, withoutClients } from '#simulator/player/story/ensemble/single-server.js';
@@ -13,7 +13,6 @@ const isHerd = (run: EnsembleRun): boolean => run.choice('waiters watch') === 't
 const waitersOf = (run: EnsembleRun): string[] =>
   Object.keys(run.scenario.clients).slice(1, 1 + Number(run.choice('waiters')));
 const holderAt = (run: EnsembleRun, frame: number): string | null => queueOf(viewAt(run, frame))[0]?.owner ?? null;
-const countOf = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
 export const herdStory: StoryPlan<EnsembleRun> = {
   question: 'When a lock is released, how many of its waiters have to wake up?',

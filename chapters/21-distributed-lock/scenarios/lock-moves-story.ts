@@ -7,7 +7,7 @@ import type { NarratedStep } from '#simulator/player/scenario.js';
 import { notesOf } from '#simulator/player/story/clients.js';
 import { faults } from '#simulator/player/story/ensemble/faults.js';
 import { expiresInMs, expiries, serverScene, viewAt } from '#simulator/player/story/ensemble/single-server.js';
-import { isCut, type Moment, only } from '#simulator/player/story/moment.js';
+import { because, isCut, type Moment, only } from '#simulator/player/story/moment.js';
 import type { Caption, Row } from '#simulator/player/story/story.js';
 import type { StoryPlan } from '#simulator/player/story/tell-story.js';
 import type { ServerView } from '#simulator/player/views/server-view.js';
@@ -51,13 +51,10 @@ export const lockMovesStory: StoryPlan<EnsembleRun> = {
     'The workers w1 and w2 are clients of the server zoo1. Each keeps a session alive with heartbeats. The session timeout is 4 s.',
   moments: (run) => [
     ...queued(run, 'w2'),
-    ...only(faults(run), 'partition').map((fault) =>
-      fault.focus.includes('w1')
-        ? {
-            ...fault,
-            why: "Neither side is told. w1's heartbeats stop arriving, and because zoo1 checks only periodically, the session outlasts its timeout a little.",
-          }
-        : fault,
+    ...because(
+      only(faults(run), 'partition'),
+      "Neither side is told. w1's heartbeats stop arriving, and because zoo1 checks only periodically, the session outlasts its timeout a little.",
+      ({ focus }) => focus.includes('w1'),
     ),
     ...quiet(run),
     ...expiries(run).map((expiry) => withNotification(run, expiry)),

@@ -1,6 +1,6 @@
 /** The story of `strategy-comparison`. One card stands for both shops. */
 import type { Worker } from '#23-load-balancing/simulation/request-workload.js';
-import { formatDuration } from '#simulator/player/captions/phrases.js';
+import { countOf, formatDuration } from '#simulator/player/captions/phrases.js';
 import type { EnsembleRun } from '#simulator/player/ensemble-run.js';
 import type { NarratedStep } from '#simulator/player/scenario.js';
 import { notesOf } from '#simulator/player/story/clients.js';
@@ -56,7 +56,7 @@ export function reportStep(now: Counts, before: Counts, elapsedMs: number, strat
   return {
     kind: 'report',
     focus: ['w3'],
-    what: `After ${formatDuration(elapsedMs)}, w3 has ${queueLength} unanswered ${queueLength === 1 ? 'request' : 'requests'}. The other two have ${others === 0 ? 'none' : `${others} in total`}.`,
+    what: `After ${formatDuration(elapsedMs)}, w3 has ${countOf(queueLength, 'unanswered request')}. The other two have ${others === 0 ? 'none' : `${others} in total`}.`,
     arrows: now.flatMap(({ name: to }, index) =>
       sent[index] === 0 ? [] : [{ from: 'shops', to, label: 'requests', tone: 'request', isLost: false } as const],
     ),

@@ -6,7 +6,7 @@ import type { NarratedStep } from '#simulator/player/scenario.js';
 import { notesOf } from '#simulator/player/story/clients.js';
 import { faults } from '#simulator/player/story/ensemble/faults.js';
 import { expiries, serverScene, viewAt } from '#simulator/player/story/ensemble/single-server.js';
-import { type Moment, only } from '#simulator/player/story/moment.js';
+import { groupsOf, type Moment, only } from '#simulator/player/story/moment.js';
 import type { Caption, Card, Row, Scene } from '#simulator/player/story/story.js';
 import type { StoryPlan } from '#simulator/player/story/tell-story.js';
 import type { ServerView } from '#simulator/player/views/server-view.js';
@@ -86,13 +86,13 @@ function announcements(run: EnsembleRun): Moment[] {
   const notes = notesOf(run, 'accepted', 'rejected', 'reverted');
   const keyOf = ({ entry }: (typeof notes)[number]): string =>
     `${Math.round(entry.atMs)} ${entry.step?.kind} ${entry.step?.what}`;
-  const groups = [...new Set(notes.map(keyOf))].map((key) => notes.filter((note) => keyOf(note) === key));
+  const groups = groupsOf(notes, keyOf);
   return groups.flatMap((group, index) => {
     const last = group.at(-1);
     if (last === undefined) return [];
     const { kind = '', what = '', focus = [] } = last.entry.step ?? {};
     const names = group.map(({ entry }) => entry.machine).sort();
-    const isRepeat = groups.slice(0, index).some(([earlier]) => earlier?.entry.step?.what === what);
+    const isRepeat = groups.slice(0, index).some(([earlier]) => earlier.entry.step?.what === what);
     const reasons: Readonly<Record<string, string>> = {
       rejected: `${listNames(names)} ${byCount(names, 'rejects', 'reject')} it, having seen a higher epoch. The sender is a zombie: it does not know that it was replaced.`,
       reverted: `The sender has been replaced, but without a check of the epoch, ${listNames(names)} ${byCount(names, 'obeys', 'obey')} it.`,

@@ -10,7 +10,7 @@ import type { EnsembleStory } from '#simulator/player/story/ensemble/narrator.js
 import { arrowsUnderWay, quorumArrows, quorumPackets } from '#simulator/player/story/ensemble/packets.js';
 import { pathOf, zxidOf } from '#simulator/player/story/ensemble/requests.js';
 import { synchronizations } from '#simulator/player/story/ensemble/synchronization.js';
-import { firstFrame, type Moment, only } from '#simulator/player/story/moment.js';
+import { because, firstFrame, type Moment, only } from '#simulator/player/story/moment.js';
 import type { Caption } from '#simulator/player/story/story.js';
 
 /** An older packet that has not arrived is lost. */
@@ -51,7 +51,7 @@ function moments(run: EnsembleRun): Moment[] {
   const path = only(pathOf(run, run.calls[0]), 'request', 'proposal', 'commit', 'result', 'error');
   const proposals = quorumPackets(run, PacketType.proposal);
   return [
-    ...path.map((moment) => (moment.kind === 'error' && isLeaderGone(moment) ? { ...moment, why } : moment)),
+    ...because(path, why, (moment) => moment.kind === 'error' && isLeaderGone(moment)),
     ...faults(run).map((fault) =>
       fault.kind === 'crash'
         ? {

@@ -3,13 +3,13 @@ import type { Call } from '#simulator/player/call-recorder.js';
 import { untilLogFsync, untilLooking } from '#simulator/player/ensemble-conditions.js';
 import { describeReplicas } from '#simulator/player/ensemble-outcomes.js';
 import type { EnsembleRun } from '#simulator/player/ensemble-run.js';
-import { because, together } from '#simulator/player/story/ensemble/editing.js';
+import { together } from '#simulator/player/story/ensemble/editing.js';
 import { faults } from '#simulator/player/story/ensemble/faults.js';
 import { leadership } from '#simulator/player/story/ensemble/leadership.js';
 import { isCommitted } from '#simulator/player/story/ensemble/members.js';
 import type { EnsembleStory } from '#simulator/player/story/ensemble/narrator.js';
 import { pathOf, zxidOf } from '#simulator/player/story/ensemble/requests.js';
-import { type Moment, only } from '#simulator/player/story/moment.js';
+import { because, type Moment, only } from '#simulator/player/story/moment.js';
 import type { Caption } from '#simulator/player/story/story.js';
 
 const FOLLOWERS = ['zoo1', 'zoo2'];
@@ -53,8 +53,8 @@ function moments(run: EnsembleRun): Moment[] {
     'The two followers have dropped their clients and voted. They are a quorum, so they do not need the old leader.';
   const gaveUp = 'A leader gives up when it no longer hears from a quorum. Its clients get the error ConnectionLoss.';
   return [
-    ...faults(run).map((fault) => (fault.frame === 0 ? { ...fault, why: unnoticed } : fault)),
-    ...only(leadership(run), 'elected').map((moment, index) => (index === 0 ? { ...moment, why: majority } : moment)),
+    ...because(faults(run), unnoticed, ({ frame }) => frame === 0),
+    ...because(only(leadership(run), 'elected'), majority, (_, index) => index === 0),
     ...only(leadership(run), 'established'),
     ...because(only(leadership(run), 'step-down'), gaveUp),
     ...together(run, ...only(toOldLeader, 'request', 'proposal')),

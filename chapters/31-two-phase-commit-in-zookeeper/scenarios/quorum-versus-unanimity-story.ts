@@ -6,7 +6,7 @@ import { together } from '#simulator/player/story/ensemble/editing.js';
 import { faults } from '#simulator/player/story/ensemble/faults.js';
 import { leadership } from '#simulator/player/story/ensemble/leadership.js';
 import { pathOf } from '#simulator/player/story/ensemble/requests.js';
-import { except, only } from '#simulator/player/story/moment.js';
+import { because, except, only } from '#simulator/player/story/moment.js';
 import type { StoryPlan } from '#simulator/player/story/tell-story.js';
 
 const isUnanimous = (run: EnsembleRun): boolean => run.choice('a commit needs') === 'all three servers';
@@ -27,13 +27,11 @@ export const quorumVersusUnanimityStory: StoryPlan<EnsembleRun> = {
           ? { ...moment, why: moment.why.replace(/, so .*/, ', so the write has to wait.') }
           : moment,
       ),
-      ...only(leadership(run), 'step-down')
-        .slice(0, 1)
-        .map((moment) =>
-          isUnanimous(run)
-            ? { ...moment, why: 'This leader can continue only while it hears from all three servers.' }
-            : moment,
-        ),
+      ...because(
+        only(leadership(run), 'step-down').slice(0, 1),
+        'This leader can continue only while it hears from all three servers.',
+        () => isUnanimous(run),
+      ),
     ];
   },
   ending(run) {

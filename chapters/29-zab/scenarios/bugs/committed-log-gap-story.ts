@@ -2,13 +2,13 @@
 
 import { introduce, lastFrame, verdict } from '#29-zab/scenarios/bugs/bug-story.js';
 import type { EnsembleRun } from '#simulator/player/ensemble-run.js';
-import { because, together, withServerCards } from '#simulator/player/story/ensemble/editing.js';
+import { together, withServerCards } from '#simulator/player/story/ensemble/editing.js';
 import { faults } from '#simulator/player/story/ensemble/faults.js';
 import { leadership } from '#simulator/player/story/ensemble/leadership.js';
 import { cellOf, describeValues, isCommitted, logOf, valuesAt } from '#simulator/player/story/ensemble/members.js';
 import { outcomeOf, zxidOf } from '#simulator/player/story/ensemble/requests.js';
 import { synchronizations } from '#simulator/player/story/ensemble/synchronization.js';
-import { entriesOf, except, only } from '#simulator/player/story/moment.js';
+import { because, entriesOf, except, only } from '#simulator/player/story/moment.js';
 import type { Row, Scene } from '#simulator/player/story/story.js';
 import type { StoryPlan } from '#simulator/player/story/tell-story.js';
 
@@ -39,8 +39,10 @@ export const committedLogGapStory: StoryPlan<EnsembleRun> = {
         together(run, second, only(leadership(run), 'elected')[0]),
         "From now on, a server that is behind depends on the new leader's committed log.",
       ),
-      ...outcomeOf(run, receipt).map((moment) =>
-        moment.kind === 'result' ? { ...moment, why: 'A server that is down now misses this write as well.' } : moment,
+      ...because(
+        outcomeOf(run, receipt),
+        'A server that is down now misses this write as well.',
+        ({ kind }) => kind === 'result',
       ),
       ...only(faults(run), 'restart'),
     ];

@@ -2,13 +2,13 @@
 
 import { introduce, lastFrame, verdict } from '#29-zab/scenarios/bugs/bug-story.js';
 import type { EnsembleRun } from '#simulator/player/ensemble-run.js';
-import { because, together } from '#simulator/player/story/ensemble/editing.js';
+import { together } from '#simulator/player/story/ensemble/editing.js';
 import { faults } from '#simulator/player/story/ensemble/faults.js';
 import { leadership } from '#simulator/player/story/ensemble/leadership.js';
 import { cellOf, describeValues, valuesAt } from '#simulator/player/story/ensemble/members.js';
 import { outcomeOf, pathOf, zxidOf } from '#simulator/player/story/ensemble/requests.js';
 import { synchronizations } from '#simulator/player/story/ensemble/synchronization.js';
-import { except, type Moment, only } from '#simulator/player/story/moment.js';
+import { because, except, type Moment, only } from '#simulator/player/story/moment.js';
 import type { StoryPlan } from '#simulator/player/story/tell-story.js';
 
 export const earlyAckStory: StoryPlan<EnsembleRun> = {

@@ -3,14 +3,14 @@
 import { PacketType } from '#29-zab/quorum-packets.js';
 import { introduce, lastFrame, verdict } from '#29-zab/scenarios/bugs/bug-story.js';
 import type { EnsembleRun } from '#simulator/player/ensemble-run.js';
-import { because, together, withServerCards } from '#simulator/player/story/ensemble/editing.js';
+import { together, withServerCards } from '#simulator/player/story/ensemble/editing.js';
 import { faults } from '#simulator/player/story/ensemble/faults.js';
 import { leadership } from '#simulator/player/story/ensemble/leadership.js';
 import { describeValues, epochAt, logOf, valuesAt } from '#simulator/player/story/ensemble/members.js';
 import { quorumArrows, quorumPackets } from '#simulator/player/story/ensemble/packets.js';
 import { outcomeOf, zxidOf } from '#simulator/player/story/ensemble/requests.js';
 import { synchronizations } from '#simulator/player/story/ensemble/synchronization.js';
-import { except, type Moment, only } from '#simulator/player/story/moment.js';
+import { because, except, type Moment, only } from '#simulator/player/story/moment.js';
 import type { StoryPlan } from '#simulator/player/story/tell-story.js';
 
 export const earlyEpochStory: StoryPlan<EnsembleRun> = {

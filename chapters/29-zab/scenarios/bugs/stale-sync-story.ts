@@ -2,11 +2,10 @@
 
 import { introduce, verdict } from '#29-zab/scenarios/bugs/bug-story.js';
 import type { EnsembleRun } from '#simulator/player/ensemble-run.js';
-import { because } from '#simulator/player/story/ensemble/editing.js';
 import { faults } from '#simulator/player/story/ensemble/faults.js';
 import { leadership } from '#simulator/player/story/ensemble/leadership.js';
 import { outcomeOf, pathOf } from '#simulator/player/story/ensemble/requests.js';
-import { only } from '#simulator/player/story/moment.js';
+import { because, only } from '#simulator/player/story/moment.js';
 import type { StoryPlan } from '#simulator/player/story/tell-story.js';
 
 export const staleSyncStory: StoryPlan<EnsembleRun> = {

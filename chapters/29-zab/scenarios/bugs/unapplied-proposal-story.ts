@@ -3,13 +3,13 @@
 import { PacketType } from '#29-zab/quorum-packets.js';
 import { introduce, lastFrame, verdict } from '#29-zab/scenarios/bugs/bug-story.js';
 import type { EnsembleRun } from '#simulator/player/ensemble-run.js';
-import { because, sceneWithTrees, together } from '#simulator/player/story/ensemble/editing.js';
+import { sceneWithTrees, together } from '#simulator/player/story/ensemble/editing.js';
 import { faults } from '#simulator/player/story/ensemble/faults.js';
 import { leadership } from '#simulator/player/story/ensemble/leadership.js';
 import { describeValues, logOf, nameOf, valuesAt } from '#simulator/player/story/ensemble/members.js';
 import { quorumArrows, quorumPackets } from '#simulator/player/story/ensemble/packets.js';
 import { pathOf } from '#simulator/player/story/ensemble/requests.js';
-import { type Moment, only } from '#simulator/player/story/moment.js';
+import { because, type Moment, only } from '#simulator/player/story/moment.js';
 import type { StoryPlan } from '#simulator/player/story/tell-story.js';
 
 export const unappliedProposalStory: StoryPlan<EnsembleRun> = {

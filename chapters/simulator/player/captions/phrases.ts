@@ -12,6 +12,9 @@ export const displayName = (machine: string): string => machine.replace(/^zk(?=\
 export const byCount = (items: readonly unknown[], one: string, several: string): string =>
   items.length === 1 ? one : several;
 
+/** `1 byte`, `3 bytes` */
+export const countOf = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
+
 /** `200 ms`, `4 s`, `6.5 s` */
 export const formatDuration = (durationMs: number): string =>
   durationMs < 1000 ? `${Math.round(durationMs)} ms` : `${Number((durationMs / 1000).toFixed(1))} s`;

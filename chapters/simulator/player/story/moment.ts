@@ -47,6 +47,28 @@ export const only = (moments: readonly Moment[], ...kinds: string[]): Moment[] =
 export const except = (moments: readonly Moment[], ...kinds: string[]): Moment[] =>
   moments.filter(({ kind }) => !kinds.includes(kind));
 
+/**
+ * Replaces the explanation of the moments, or of those to which it applies.
+ * @param why a rule that holds in every run that has such a moment
+ */
+export const because = (
+  moments: readonly Moment[],
+  why: string,
+  applies: (moment: Moment, index: number) => boolean = () => true,
+): Moment[] => moments.map((moment, index) => (applies(moment, index) ? { ...moment, why } : moment));
+
+/** The items with equal keys, in the order in which the keys first occur. Node.js 20 has no `Map.groupBy`. */
+export function groupsOf<Item>(items: readonly Item[], keyOf: (item: Item) => string): [Item, ...Item[]][] {
+  const groups = new Map<string, [Item, ...Item[]]>();
+  for (const item of items) {
+    const key = keyOf(item);
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [item]);
+    else group.push(item);
+  }
+  return [...groups.values()];
+}
+
 /** Tells consecutive moments in one step, which has the `why` of the last. */
 export function condense(moments: readonly Moment[]): Moment[] {
   const last = moments.at(-1);

@@ -33,7 +33,8 @@ async function computeResponse(request: WorkerRequest): Promise<WorkerResponse> 
   const { id, world, scenario } = request;
   try {
     if (request.kind === 'run') {
-      return { id, kind: 'run', run: await runners[world](scenario, request.options as RunOptions<never>) };
+      const { view } = await runners[world](scenario, request.options as RunOptions<never>);
+      return { id, kind: 'run', run: view() };
     }
     const { outcome } = await runners[world](scenario, { seed: request.seed, choices: request.choices });
     return { id, kind: 'outcome', outcome };
@@ -42,40 +43,48 @@ async function computeResponse(request: WorkerRequest): Promise<WorkerResponse> 
   }
 }
 
-/** A runner for each scenario kind: standalone server, election, ensemble and small protocols. */
+/**
+ * A runner for each scenario kind: standalone server, election, ensemble and small protocols. The view, with its story,
+ * is built on demand, because a tally of seeds needs only the outcomes.
+ */
 const runners = {
   async server(name: string, options: RunOptions<Action>) {
     const scenario = findScenario(scenarios, name);
     const run = await ScenarioRun.of(scenario, options);
     const { clients, serverLabel = 'server', shows = {} } = scenario;
-    return {
+    const view = () => ({
       ...toRunView(scenario, run, tellStory(run, scenario.story, standaloneNarrator)),
       clients,
       serverLabel,
       showsChunks: shows.chunks ?? false,
       chunks: run.chunks,
-    };
+    });
+    return { outcome: run.outcome, view };
   },
   async election(name: string, options: RunOptions<ElectionAction>) {
     const scenario = findScenario(electionScenarios, name);
     const run = await ElectionRun.of(scenario, options);
-    return toRunView(scenario, run, tellElection(run, scenario.story));
+    return { outcome: run.outcome, view: () => toRunView(scenario, run, tellElection(run, scenario.story)) };
   },
   async ensemble(name: string, options: RunOptions<EnsembleAction>) {
     const scenario = findScenario(ensembleScenarios, name);
     const run = await EnsembleRun.of(scenario, options);
-    const story = tellStory(run, scenario.story, ensembleNarrator);
-    return { ...toRunView(scenario, run, story), clients: run.firstServers, transactions: run.transactions };
+    const view = () => ({
+      ...toRunView(scenario, run, tellStory(run, scenario.story, ensembleNarrator)),
+      clients: run.firstServers,
+      transactions: run.transactions,
+    });
+    return { outcome: run.outcome, view };
   },
   async parties(name: string, options: RunOptions<ProtocolAction>) {
     const scenario = findScenario(protocolScenarios, name);
     const run = await ProtocolRun.of(scenario, options);
-    return toRunView(scenario, run, tellProtocol(run, scenario.story));
+    return { outcome: run.outcome, view: () => toRunView(scenario, run, tellProtocol(run, scenario.story)) };
   },
 };
 
 export type ScenarioKind = keyof typeof runners;
-export type RunView<W extends ScenarioKind> = Awaited<ReturnType<(typeof runners)[W]>>;
+export type RunView<W extends ScenarioKind> = ReturnType<Awaited<ReturnType<(typeof runners)[W]>>['view']>;
 
 function findScenario<Scenario>(all: Readonly<Record<string, Scenario>>, name: string): Scenario {
   const scenario = all[name];

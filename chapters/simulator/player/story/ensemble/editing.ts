@@ -14,10 +14,6 @@ export function together(run: EnsembleRun, ...parts: readonly (Moment | undefine
   return condense(moments).map((moment) => ({ ...moment, focus: [...new Set(moments.flatMap(({ focus }) => focus))] }));
 }
 
-/** @param why a rule that holds in every run that has such a moment */
-export const because = (moments: readonly Moment[], why: string): Moment[] =>
-  moments.map((moment) => ({ ...moment, why }));
-
 /** Draws the COMMITs for this follower short of it, in every step until they arrive. */
 export function withSlowCommits(run: EnsembleRun, moments: readonly Moment[], follower: string): Moment[] {
   const commits = quorumPackets(run, PacketType.commit).filter(({ entry }) => entry.to === follower);

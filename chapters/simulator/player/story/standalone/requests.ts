@@ -4,7 +4,7 @@ import type { Call } from '#simulator/player/call-recorder.js';
 import { byCount, listNames } from '#simulator/player/captions/phrases.js';
 import type { ScenarioRun } from '#simulator/player/scenario-run.js';
 import { describeCall, exchangeOf, isWrite, packetArrow, resultOf } from '#simulator/player/story/clients.js';
-import { entriesOf, firstFrame, isCut, type Located, type Moment } from '#simulator/player/story/moment.js';
+import { entriesOf, firstFrame, groupsOf, isCut, type Located, type Moment } from '#simulator/player/story/moment.js';
 import type { Caption } from '#simulator/player/story/story.js';
 
 export const SERVER = 'server';
@@ -155,16 +155,14 @@ const CHANGES: Readonly<Record<string, string>> = {
 export function notifications(run: ScenarioRun): Moment[] {
   const events = packetsLike(run, 'event').filter((event) => arrivalOf(run, event) !== null);
   const keyOf = ({ entry }: Packet): string => `${entry.text} ${Math.round((entry.arrivedMs ?? 0) / 10)}`;
-  return [...new Set(events.map(keyOf))].flatMap((key) => {
-    const [, type = '', path] = key.split(' ');
-    const copies = events
-      .filter((event) => keyOf(event) === key)
-      .map((event) => ({
-        ...{ kind: 'notified', what: '', focus: [event.entry.to], entryIndex: event.entryIndex },
-        frame: arrivalOf(run, event) ?? event.frame,
-        why: 'A notification says that the znode has changed, but carries no data. To see its state, read it again.',
-        arrows: [packetArrow(run, event)],
-      }));
+  return groupsOf(events, keyOf).flatMap((group) => {
+    const [, type = '', path] = group[0].entry.text.split(' ');
+    const copies = group.map((event) => ({
+      ...{ kind: 'notified', what: '', focus: [event.entry.to], entryIndex: event.entryIndex },
+      frame: arrivalOf(run, event) ?? event.frame,
+      why: 'A notification says that the znode has changed, but carries no data. To see its state, read it again.',
+      arrows: [packetArrow(run, event)],
+    }));
     return mergeMoments(copies, (clients) => ({
       what: `The server notifies ${listNames(clients)} that ${path} ${CHANGES[type] ?? 'has changed'}.`,
     }));

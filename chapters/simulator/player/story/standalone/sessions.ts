@@ -2,7 +2,7 @@
 import { byCount, formatDuration, listNames } from '#simulator/player/captions/phrases.js';
 import type { Frame, ScenarioRun } from '#simulator/player/scenario-run.js';
 import { packetArrow } from '#simulator/player/story/clients.js';
-import { entriesOf, firstFrame, isCut, type Moment, only } from '#simulator/player/story/moment.js';
+import { entriesOf, firstFrame, groupsOf, isCut, type Moment, only } from '#simulator/player/story/moment.js';
 import { mergeMoments, packetsLike, SERVER } from '#simulator/player/story/standalone/requests.js';
 
 export interface SessionView {
@@ -137,8 +137,7 @@ export function connectionChanges(run: ScenarioRun): Moment[] {
       return { key, kind, frame, focus: [client], arrows, entryIndex: shown.at(-1)?.entryIndex ?? -1 };
     }),
   );
-  return [...new Set(changes.map(({ key }) => key))].flatMap((key) => {
-    const group = changes.filter((change) => change.key === key);
+  return groupsOf(changes, ({ key }) => key).flatMap((group) => {
     const statesAt = (frame: number | null): string =>
       group.map((change) => run.frameAt(frame ?? change.frame).clientStates[change.focus[0] ?? '']).join();
     const isStillSo = statesAt(null) === statesAt(group.at(-1)?.frame ?? null);
