@@ -70,7 +70,7 @@ export const STEPS = {
     state: 'failed',
     rows: [],
     what: `${name} checks its lock, finds that it may be lost, and does not pay.`,
-    why: 'The check catches a pause that comes before it, but not one that comes between the check and the payment.',
+    why: "Zoowalk's client reads its clock here, so it catches an earlier pause, which Apache's may miss. Neither catches a pause after the check.",
     arrows: [],
   }),
   /** @param highestToken null if the bank ignores tokens */
