@@ -54,12 +54,15 @@ export const crashLosesUnsyncedWrite: ServerStory = {
       const [create] = callsTo(run, 'create', CONFIG);
       return [
         ...requestOf(run, create, {
+          what: 'w1 asks the server to create a record (a znode) that holds batch=100.',
           why: 'The server keeps its znodes in memory. To survive a restart, each write must also go into a log file.',
         }),
         ...logAndReply(run, create),
         ...faults(run),
         ...answerTo(run, callsTo(run, 'exists', CONFIG)[0], {
-          OK: { why: 'After a restart, the server knows only what it has found on its disk.' },
+          OK: {
+            why: 'After a restart, the server knows only what it has found on its disk. Any earlier write that had not reached the disk is gone too.',
+          },
         }),
       ];
     },

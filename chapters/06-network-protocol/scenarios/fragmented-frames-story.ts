@@ -21,7 +21,7 @@ interface Arrival extends RecordedChunk {
 export const story: StoryPlan<ScenarioRun> = {
   question: 'TCP delivers bytes, not messages. How does the server know where a request ends?',
   opening:
-    'w1 and w2 are clients. They send each request as one frame, but the network splits and merges the bytes into chunks as it likes.',
+    'w1 and w2 are clients. They send each request as one frame: a length, and then that many bytes. The network splits and merges the bytes into chunks as it likes.',
   start: (run) => firstFrame(run, ({ server }) => server !== null) ?? -1,
   scene: sceneOf({ heading: 'frame parser', rows: parserRows, status: () => ({ state: 'normal', status: 'client' }) }),
   moments(run) {
@@ -62,7 +62,7 @@ export const story: StoryPlan<ScenarioRun> = {
         merged,
         merged?.heldBytes === 0
           ? `${merged.packets.length} whole frames`
-          : `the rest of a frame from an earlier chunk, and ${(merged?.packets.length ?? 1) - 1} more`,
+          : `the rest of a frame from a chunk that was not shown, and ${(merged?.packets.length ?? 1) - 1} more`,
         'One read from a socket can complete several requests, so the parser loops until no whole frame is left.',
       ),
     ];
@@ -71,7 +71,7 @@ export const story: StoryPlan<ScenarioRun> = {
     const chunks = arrivals(run);
     return {
       what: `The server received ${chunks.length} chunks, and decoded ${chunks.flatMap(({ packets }) => packets).length} requests from them.`,
-      why: 'Only some were shown. The boundaries of chunks mean nothing: only the length at the start of each frame says where a message ends.',
+      why: 'It knows where a request ends from the length at the start of its frame. The boundaries of the chunks mean nothing.',
     };
   },
 };
@@ -112,13 +112,15 @@ function tell(chunk: Arrival | undefined, content: string, why: string): Moment[
 function parserRows(run: ScenarioRun, index: number): Row[] {
   const chunk = arrivals(run).findLast(({ frame }) => frame <= index);
   if (chunk === undefined || run.frameAt(index).server === null) return [];
-  const { from, bytes, bufferedBytes, packets } = chunk;
+  const { from, bytes, bufferedBytes, heldBytes, packets } = chunk;
+  const startsFrame = heldBytes === 0 && packets.length === 0 && bytes.length >= LENGTH_BYTES;
+  const total = startsFrame ? ` of ${frameSizeOf(chunk)}` : '';
   return [
     { key: 'chunk', text: `last chunk from ${from}`, note: countOf(bytes.length, 'byte'), tone: 'plain' },
     {
       key: 'buffer',
       text: 'buffer',
-      note: bufferedBytes === 0 ? 'empty' : countOf(bufferedBytes, 'byte'),
+      note: bufferedBytes === 0 ? 'empty' : `${countOf(bufferedBytes, 'byte')}${total}`,
       tone: bufferedBytes === 0 ? 'plain' : 'pending',
     },
     ...packets.map(

@@ -52,7 +52,7 @@ export const sessionExpiresTakesEphemerals: ServerStory = {
     moments(run) {
       const changes = because(
         except(connectionChanges(run), 'connected'),
-        'A client gives up when the last reply is two thirds of the timeout old. A leader must stop working now, because its session may expire without its knowing.',
+        'A client gives up 4 s after its last reply, which is two thirds of the timeout. A leader must stop working now, because its session may expire unnoticed.',
         ({ kind }) => kind === 'disconnected',
       );
       return [
@@ -76,7 +76,7 @@ export const sessionExpiresTakesEphemerals: ServerStory = {
       const marginMs = run.frameAt(expiry.frame).atMs - run.frameAt(notice.frame).atMs;
       return {
         what: `w1 knew that it was disconnected ${formatDuration(marginMs)} before its session expired.`,
-        why: 'A leader must stop as soon as it is disconnected. News of the expiry comes too late, and the session stays expired even now that the partition has healed.',
+        why: 'A leader must stop as soon as it is disconnected. News of the expiry would come too late, because by then another worker can take over.',
       };
     },
   },

@@ -10,7 +10,7 @@ import type { StoryPlan } from '#simulator/player/story/tell-story.js';
 export const story: StoryPlan<ScenarioRun> = {
   question: 'A write is waiting for the disk. What do other clients see in the meantime?',
   opening:
-    'w1, w2 and w3 are clients of a server with a slow disk: an fsync takes 40 ms. w1 and w2 both want to create /payout/leader.',
+    'w1, w2 and w3 are clients of a server whose disk is slow: saving to it (an fsync) takes 40 ms. w1 and w2 both want to create the record /payout/leader.',
   start: after('create', '/payout'),
   scene: sceneOf({
     ...withLogRow('create leader'),
@@ -32,24 +32,24 @@ export const story: StoryPlan<ScenarioRun> = {
         },
         NodeExists: {
           what: `Only now does ${call.client} get its answer: NodeExists.`,
-          why: 'The error went through the log behind the create that caused it. No client hears of a write that a power loss could still undo.',
+          why: 'The error waited behind the create that caused it. No client hears of a write that a power loss could still undo.',
         },
       }),
     );
     return [
       ...requestOf(run, creates[0], {
-        why: 'A write passes through three stages: the server validates it, logs it, and applies it to the tree of znodes.',
+        why: 'A write passes through three stages: the server validates it, logs it, and applies it to the tree: the data that reads see.',
       }),
       ...appended(run, 'create leader', (isDurable) => ({
         what: `The server appends the create to its log, and ${isDurable ? 'fsyncs it' : 'starts an fsync'}.`,
         why: 'Until the fsync completes, the write is outstanding: accepted, but not yet in the tree.',
       })),
       ...requestOf(run, creates[1], {
-        why: 'The server validates a write against the tree and all outstanding writes, so two creates of one path cannot both pass.',
+        why: 'The server checks a write against the outstanding ones too, so two creates of one path cannot both pass. But even a refusal has to wait for the disk.',
       }),
       ...answerTo(run, early, {
         OK: {
-          why: "In Zoowalk, as in an Apache ensemble, a read does not wait for other clients' writes. Apache's standalone server makes it wait for the fsync.",
+          why: "Reads see only the tree. This server, Zoowalk's, answers at once. A single Apache ZooKeeper server would hold the read until the fsync ends.",
         },
       }),
       ...faults(run),

@@ -59,7 +59,7 @@ export const staleCache: EnsembleStory = {
   story: {
     question: "Once a write has succeeded, does another client's cache have it?",
     opening:
-      'w2 keeps a copy of a znode in its memory, and a watch tells it of changes. w1 will write to three servers, of which a majority (a quorum) must store it.',
+      'w2 caches the value of batch, and has asked its server to report changes (a watch). w1 will write a new value, which a majority of the servers (a quorum) must store.',
     start: (run) => notesOf(run, 'cached')[0]?.frame ?? -1,
     moments: (run) => [
       ...because(
@@ -106,8 +106,12 @@ async function reportUpdates(cache: Awaited<ReturnType<typeof openCache>>, narra
     last = value;
     narrate('w2', `the cache has ${value}`, {
       what: `The cache of w2 catches up, and now has ${value}.`,
-      why: 'A notification carries no data, so the cache had to read the znode again.',
+      why: 'Only now has the notification arrived. It carries no data, so the cache had to read the value again.',
       rows: cacheRows(value),
+      arrows: [
+        { from: 'zoo1', to: 'w2', label: 'changed', tone: 'event', isLost: false },
+        { from: 'w2', to: 'zoo1', label: 'read again', tone: 'request', isLost: false },
+      ],
     });
   }
 }
@@ -116,7 +120,7 @@ function ending({ outcome }: EnsembleRun): Caption {
   if (outcome === `w2 sees ${OLD}`)
     return {
       what: `w2 saw ${OLD} after the write of batch=8 had succeeded.`,
-      why: 'A cache lags behind the servers. For fresher data, call sync, which makes your server catch up with the leader, and read from that server.',
+      why: 'A cache lags behind its server, and a server can lag behind the leader. For fresh data, ask your server to catch up (sync), and bypass the cache.',
     };
   return {
     what: `${outcome?.replace('sees', 'saw').replace('gets', 'got')}.`,

@@ -24,7 +24,7 @@ export const leaderIsolated: ElectionStory = {
   story: {
     question: 'What happens when the network cuts the leader off, but it keeps running?',
     opening:
-      "Each card counts a server's writes in each epoch, which is one leader's term. Clients, which are not drawn, keep writing. The timeouts are shorter than usual.",
+      "Each card counts the writes that a server has logged in each epoch (one leader's term). A write is committed, or final, only once a majority (a quorum) has it. Clients keep writing.",
     start(run) {
       const before = run.frames.findLastIndex(({ atMs }) => atMs < PARTITION_MS);
       return workingLeaderAt(run.frameAt(before)) ? before : -1;
@@ -38,7 +38,7 @@ export const leaderIsolated: ElectionStory = {
           : `For ${formatDuration(overlapMs)} of this run, there were two leaders`;
       return {
         what: `Server ${id} leads. ${overlap}.`,
-        why: 'An election cannot stop a server from believing that it leads. The quorum prevents split brain: a leader that is cut off cannot commit anything.',
+        why: 'Two servers can believe that they lead, but the one that is cut off has no quorum, and commits nothing. So there is no split brain, in which both would commit.',
       };
     },
   },

@@ -15,7 +15,7 @@ import type { StoryPlan } from '#simulator/player/story/tell-story.js';
 export const pipelinedWritesStory: StoryPlan<EnsembleRun> = {
   question: 'Must the leader finish one write before it starts the next?',
   opening: (run) =>
-    `w1, a client of the leader, is about to send four writes without waiting for replies.${run.choice('followers') === 'zoo2 has a slow disk' ? ' The disk of zoo2 is slow.' : ''}`,
+    `w1, a client of the leader, is about to set batch to 8, 9, 10 and 11, without waiting for replies.${run.choice('followers') === 'zoo2 has a slow disk' ? ' The disk of zoo2 is slow.' : ''}`,
   // Without the setup's write, each of the four keeps its row.
   scene: (run, index) =>
     withServerCards(run, index, ({ rows }) => ({ rows: rows.filter(({ text }) => text !== 'batch=7') })),
@@ -23,7 +23,11 @@ export const pipelinedWritesStory: StoryPlan<EnsembleRun> = {
     const [first = [], ...later] = run.calls.map((call) => pathOf(run, call));
     return [
       ...only(faults(run), 'partition'),
-      ...together(run, ...only(first, 'request', 'proposal')),
+      ...because(
+        together(run, ...only(first, 'request', 'proposal')),
+        'A proposal asks each follower to log the write. Meanwhile, the next requests of w1 are free to arrive.',
+        ({ kind }) => kind === 'proposal',
+      ),
       ...laterProposals(run),
       ...fsyncs(run),
       ...commits(run),
@@ -126,7 +130,7 @@ function commits(run: EnsembleRun): Moment[] {
       writes.filter(isFirst),
       'commit',
       'commits',
-      'A write needs ACKs from a quorum, but does not have to wait for the writes behind it.',
+      'A write is committed, or final, once two of the three servers have it on disk. It does not have to wait for the writes behind it.',
     ),
     ...merge(
       writes.filter((write) => !isFirst(write)),

@@ -16,7 +16,7 @@ import type { StoryPlan } from '#simulator/player/story/tell-story.js';
 export const followerReadStory: StoryPlan<EnsembleRun> = {
   question: 'Which reaches a follower first: the COMMIT of a write, or the next read?',
   opening:
-    'w1 will write through the leader. Once that has succeeded, w2 will read from the follower zoo1. The last row of each server shows what it would answer.',
+    "w1 will write, and then w2 will read from the follower zoo1. A follower serves a write only after the leader's COMMIT says that a majority (a quorum) has it.",
   scene: sceneWithTrees,
   moments(run) {
     const [write, ...others] = run.calls;
@@ -76,7 +76,7 @@ function applied(run: EnsembleRun): Moment[] {
   return [
     {
       ...{ kind: 'applied', frame, focus: ['zoo1'], entryIndex: commit.entryIndex },
-      what: 'The COMMIT has reached zoo1, which applies batch=8 to its tree.',
+      what: 'The COMMIT has reached zoo1, which applies batch=8 to its data.',
       why: 'Only the reads that zoo1 answers from now on can see the write.',
       arrows: quorumArrows(run, [commit]),
     },

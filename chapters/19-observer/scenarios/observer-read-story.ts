@@ -10,7 +10,7 @@ import type { StoryPlan } from '#simulator/player/story/tell-story.js';
 export const observerReadStory: StoryPlan<EnsembleRun> = {
   question: 'What can a server do if it has no vote?',
   opening:
-    'zoo1, zoo2 and zoo3 are voters, and zoo4 is an observer. w1 will write through the leader, and w2 will read from zoo4.',
+    'zoo1, zoo2 and zoo3 are voters: a write is final once a majority of them (a quorum) confirms it with an ACK. zoo4 is an observer. w1 will write, and w2 will read.',
   moments(run) {
     const [write, sync, read] = run.calls;
     const path = pathOf(run, write);
@@ -33,7 +33,11 @@ export const observerReadStory: StoryPlan<EnsembleRun> = {
       ...only(path, 'inform', 'error'),
       ...only(leadership(run), 'step-down', 'looking'),
       ...because(
-        together(run, ...pathOf(run, sync)),
+        because(
+          together(run, ...pathOf(run, sync)),
+          'w2 cannot know whether zoo4 is behind. A sync makes its server catch up with the leader before the next read.',
+          ({ kind }) => kind === 'result',
+        ),
         'To serve this client, the observer must be running and must have a leader.',
         ({ kind }) => kind === 'error',
       ),

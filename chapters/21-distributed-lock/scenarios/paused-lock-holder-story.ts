@@ -35,10 +35,10 @@ export const STEPS = {
       token === null
         ? [
             'Its znode is the first in the queue. It is ephemeral, so the lock is freed if its holder crashes.',
-            'A worker reads from ZooKeeper which batch is next. Nothing there shows what another worker has prepared.',
+            'A worker takes the first batch that is not recorded as paid (not drawn). It cannot see what another worker has only prepared.',
           ]
         : [
-            "ZooKeeper numbers every write. The token is the number of the write that created w1's znode, so every later holder gets a higher one.",
+            `ZooKeeper numbers all its writes, and write number ${formatToken(token)} created the znode of w1. That number is its token, so every later holder gets a higher one.`,
             'A paused holder cannot be told that it was replaced. Both workers can now prepare the same batch, but their tokens differ.',
           ];
     return {
@@ -52,7 +52,7 @@ export const STEPS = {
       what:
         token === null
           ? `${name} acquires the lock, and prepares to pay batch ${batch}.`
-          : `${name} acquires the lock with fencing token ${formatToken(token)}, and prepares to pay ${name === 'w1' ? 'a batch' : 'the batch that is next in ZooKeeper'}.`,
+          : `${name} acquires the lock with fencing token ${formatToken(token)}, and prepares to pay ${name === 'w1' ? 'a batch' : 'the first unpaid batch'}.`,
       why: name === 'w1' ? first : later,
       arrows: [],
     };
@@ -164,7 +164,7 @@ function ending(run: EnsembleRun): Caption {
   if (has('paid-again'))
     return {
       what: `${outcome}, although both workers used the lock.`,
-      why: 'No lock can stop a holder that was paused. Only the bank can, if each order carries a number that rises with every holder: a fencing token.',
+      why: 'No lock can stop a holder that was paused. The bank can, if each holder gets a higher number (a fencing token), and the bank refuses a lower one than it has seen.',
     };
   if (has('refused'))
     return {

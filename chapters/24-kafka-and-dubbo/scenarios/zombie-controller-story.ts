@@ -18,7 +18,7 @@ export function deliveryStep(verdict: Verdict, from: string, to: string, epoch: 
   const tone = verdict === 'reverted' ? 'bad' : 'plain';
   const rows: Row[] = [
     { key: 'epoch', text: `obeys epoch ${epoch}`, note: '', tone },
-    { key: 'leader', text: `data led by ${leader}`, note: '', tone },
+    { key: 'leader', text: `data leader: ${leader}`, note: '', tone },
   ];
   const label = `epoch ${epoch}${verdict === 'rejected' ? ' rejected' : ''}`;
   return {
@@ -50,7 +50,7 @@ export const zombieStory: StoryPlan<EnsembleRun> = {
       .map((pause) => ({
         ...pause,
         what: pause.what.replace(/\.$/, ', just as it is about to send more requests.'),
-        why: 'A paused process sends no heartbeats. Its session timeout is 4 s.',
+        why: 'A paused process sends no signs of life (heartbeats). After 4 s without one, ZooKeeper ends its session.',
       })),
     ...expiries(run),
   ],
@@ -65,7 +65,7 @@ function elections(run: EnsembleRun): Moment[] {
     if (name === null || epochs.indexOf(epoch) !== frame) return [];
     const why =
       epoch === '1'
-        ? 'The broker that creates the ephemeral znode /controller wins. The epoch counts the elections.'
+        ? 'The broker that creates /controller wins. That record is ephemeral: ZooKeeper deletes it if its creator falls silent. The epoch counts the elections.'
         : 'Every election raises the epoch, so the newer of two controllers always has the higher one.';
     const arrows = [{ from: name, to: 'zoo1', label: 'create', tone: 'request', isLost: false } as const];
     return [
@@ -148,7 +148,7 @@ function ending(run: EnsembleRun): Caption {
   if (notesOf(run, 'rejected').length > 0)
     return {
       what: 'The old controller still gave orders, but brokers rejected them.',
-      why: 'The epoch is a fencing token. An election cannot silence the old controller, so the receivers have to check.',
+      why: 'An election cannot silence the old controller. The epoch is a fencing token: a rising number by which the receivers recognize old orders.',
     };
   return {
     what: 'No broker received a request from an outdated epoch.',

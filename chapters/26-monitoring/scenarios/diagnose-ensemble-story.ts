@@ -14,15 +14,15 @@ import type { StoryPlan } from '#simulator/player/story/tell-story.js';
 const METRICS = {
   updatelatency: {
     name: 'write latency',
-    why: "updatelatency is the time from a write's request to its reply, on the client's server. A server can reply before its own disk has finished.",
+    why: "updatelatency is the slowest of the three writes, measured on the client's server. zoo2 has no client, so it has no figure.",
   },
   ack_latency: {
     name: 'ACK latency',
-    why: "In Zoowalk, the leader times every server's ACK, even one that the quorum did not wait for. It includes the network and the disk.",
+    why: "An ACK tells the leader that a server has saved a write, so it includes the network and the disk. This leader, Zoowalk's, times even ACKs that it did not wait for.",
   },
   fsynctime: {
     name: 'fsync time',
-    why: 'A slow ACK with a slow fsync points to the disk, and one with a fast fsync to the network. What is your diagnosis? Decide before you go on.',
+    why: 'An fsync saves to the disk. A slow ACK with a slow fsync points to the disk, and one with a fast fsync to the network. Make your diagnosis before the next step.',
   },
 } as const;
 
@@ -46,9 +46,9 @@ const FAULTS: Readonly<Record<string, Caption>> = {
 };
 
 export const diagnoseEnsembleStory: StoryPlan<EnsembleRun> = {
-  question: 'Can you tell from three metrics what is wrong with this ensemble?',
+  question: 'Can you tell from three metrics what is wrong with these three servers?',
   opening:
-    'w1 is a client of zoo1, and w2 of the leader. Each writes three times, and then the servers report their worst latencies.',
+    'w1 is a client of zoo1, and w2 of the leader. Each writes three times. A write waits until two of the servers (a quorum) have saved it.',
   scene(run, index) {
     const known = readingsOf(run).filter(({ frame }) => frame <= index);
     return withServerCards(run, index, ({ name }) => ({

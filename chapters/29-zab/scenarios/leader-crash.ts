@@ -39,7 +39,7 @@ export const leaderCrash: EnsembleStory = {
   story: {
     question: 'If a write ends in an error, is it certain that nothing was written?',
     opening:
-      'The leader, zoo3, will lose power while the client w1 is writing. A write is committed, or final, once a majority (a quorum) has it.',
+      'The leader, zoo3, will lose power while the client w1 is writing. A leader commits a write (makes it final) once a majority (a quorum) has it on disk.',
     moments,
     ending,
   },
@@ -47,7 +47,8 @@ export const leaderCrash: EnsembleStory = {
 
 function moments(run: EnsembleRun): Moment[] {
   const isLeaderGone = ({ frame }: Moment): boolean => run.frameAt(frame).stopped.join() === 'zoo3';
-  const why = 'zoo1 has lost its leader, so it disconnects its clients. w1 cannot tell whether its write took effect.';
+  const why =
+    'When its link to the leader breaks, zoo1 disconnects its clients. w1 cannot tell whether its write took effect.';
   const path = only(pathOf(run, run.calls[0]), 'request', 'proposal', 'commit', 'result', 'error');
   const proposals = quorumPackets(run, PacketType.proposal);
   return [
@@ -112,7 +113,7 @@ function ending(run: EnsembleRun): Caption {
       what: hasSurvived
         ? 'w1 saw an error, but its write survived.'
         : 'w1 saw an error, and this time its write was lost.',
-      why: `ConnectionLoss means "unknown", not "failed". ${hasSurvived ? 'Before it retries, a client must reconnect, let its server catch up (sync), and read.' : 'With other timing, the same error hides a write that survived.'}`,
+      why: `ConnectionLoss means "unknown", not "failed". ${hasSurvived ? 'Before it retries, a client must check an up-to-date value, because the write may be there.' : 'With other timing, the same error hides a write that survived.'}`,
     };
   return hasSurvived
     ? {

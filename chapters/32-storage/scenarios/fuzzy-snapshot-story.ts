@@ -39,7 +39,7 @@ export const LOG_DELETED: NarratedStep = {
 export const story: StoryPlan<ScenarioRun> = {
   question: 'The server keeps accepting writes while it takes a snapshot. Can it recover from that snapshot?',
   opening:
-    'The znodes /payout/w1 and /payout/w2 say how many orders each worker has to pay. Together, they must always hold 100.',
+    'Two records in memory (znodes), /payout/w1 and /payout/w2, say how many orders each worker has to pay. Together, they must always hold 100.',
   start: after('create', NODES[1]),
   scene: sceneOf({
     heading: 'memory and files',
@@ -62,7 +62,7 @@ export const story: StoryPlan<ScenarioRun> = {
         what: `w2 reads both znodes, and gets ${valuesRead(run).join(' and ')}.`,
         why:
           run.choice('transaction log') === 'intact'
-            ? 'Recovery has replayed every transaction since the snapshot began. Replaying a change that the snapshot already has does no harm.'
+            ? 'The server loaded the snapshot, and then repeated every logged change since the snapshot began. Setting a value that the snapshot already has does no harm.'
             : 'With no log to replay, the server has nothing but the snapshot.',
       })),
     ];
@@ -87,9 +87,13 @@ const noteAt = (run: ScenarioRun, step: NarratedStep, index: number): string | u
 
 function snapshotRows(run: ScenarioRun, index: number): Row[] {
   const row = { key: 'snapshot', text: 'snapshot' };
-  const contents = noteAt(run, SNAPSHOT_FINISHED, index)?.match(/w\d=\w+/g);
+  const contentsAt = (frame: number) => noteAt(run, SNAPSHOT_FINISHED, frame)?.match(/w\d=\w+/g);
+  const contents = contentsAt(index);
   if (contents) return [{ ...row, note: contents.join(', '), tone: 'plain' }];
-  return noteAt(run, SNAPSHOT_STARTED, index) ? [{ ...row, note: 'unfinished', tone: 'pending' }] : [];
+  // The first slice, which holds w1, is copied as the snapshot starts.
+  const first = contentsAt(run.frames.length)?.[0];
+  const note = first === undefined ? 'unfinished' : `${first}, w2 not yet`;
+  return noteAt(run, SNAPSHOT_STARTED, index) ? [{ ...row, note, tone: 'pending' }] : [];
 }
 
 function logRows(run: ScenarioRun, index: number): Row[] {
@@ -107,7 +111,7 @@ function move(run: ScenarioRun): Moment[] {
     {
       ...{ kind: 'move', frame: reply.frame, entryIndex: reply.entryIndex, focus: ['w1'] },
       what: 'w1 moves 60 orders to w2, in one transaction that sets both znodes.',
-      why: 'Clients see both changes or neither. The log records the resulting values, 40 and 60, and not "move 60".',
+      why: 'Clients see both changes or neither. The log, a file of all changes, records the resulting values, 40 and 60, and not "move 60".',
       arrows: [{ ...packetArrow(run, request), label: 'set 40 and 60' }, packetArrow(run, reply)],
     },
   ];

@@ -16,10 +16,13 @@ const DIFF_MEANING = 'A DIFF holds the writes that a server has missed. The lead
 
 export const committedLogGapStory: StoryPlan<EnsembleRun> = {
   question: 'Can a server catch up with the leader, and still miss a write?',
-  opening: introduce('A leader helps others catch up from a cache of recent writes.', {
-    bug: 'a server does not cache the writes that it gets while catching up.',
-    fix: 'a server also caches the writes that it gets while catching up.',
-  }),
+  opening: introduce(
+    'All five servers start with batch=7. A leader helps others catch up from a cache of recent writes.',
+    {
+      bug: 'a server does not cache the writes that it gets while catching up.',
+      fix: 'a server also caches the writes that it gets while catching up.',
+    },
+  ),
   scene,
   moments(run) {
     const [write, receipt] = run.calls;
@@ -37,7 +40,7 @@ export const committedLogGapStory: StoryPlan<EnsembleRun> = {
       })),
       ...because(
         together(run, second, only(leadership(run), 'elected')[0]),
-        "From now on, a server that is behind depends on the new leader's committed log.",
+        "From now on, a server that is behind depends on the new leader's cache.",
       ),
       ...because(
         outcomeOf(run, receipt),
@@ -54,7 +57,7 @@ export const committedLogGapStory: StoryPlan<EnsembleRun> = {
       why: verdict(run, new Set(valuesAt(frame).values()).size > 1, {
         damage:
           "The log of zoo1 ends where the leader's does, so no later DIFF will fill the gap. Every applied write must go into the cache.",
-        fix: 'Every write that zoo4 applied went into its committed log, so its DIFF was complete.',
+        fix: 'Every write that zoo4 applied went into its cache, so its DIFF was complete.',
       }),
     };
   },

@@ -14,9 +14,9 @@ function reportCache(zoo: SimulatedEnsemble, narrate: Narrate): void {
   const znode = database?.tree.get('/payout');
   if (database === undefined || String(znode?.data) !== 'batch=8') return;
   const isCached = database.committedLog.toArray().some(({ zxid }) => zxid === znode?.mzxid);
-  narrate('zoo4', `zoo4 applies batch=8, ${isCached ? 'and adds it to' : 'but leaves it out of'} its committed log.`, {
+  narrate('zoo4', `zoo4 applies batch=8, ${isCached ? 'and adds it to' : 'but leaves it out of'} its cache.`, {
     kind: isCached ? 'cached' : 'uncached',
-    why: 'The committed log is the cache of recent writes, not the log on disk. A leader uses it to build a DIFF for a server that is behind.',
+    why: 'Its log on disk is complete. But as a leader, it would build DIFFs from the cache, which ZooKeeper calls the committed log.',
     arrows: [],
   });
 }

@@ -13,10 +13,13 @@ import type { StoryPlan } from '#simulator/player/story/tell-story.js';
 
 export const earlyAckStory: StoryPlan<EnsembleRun> = {
   question: 'Can a write disappear after a client has read it?',
-  opening: introduce('w1 is a client of zoo3, and the disk of zoo1 is slow.', {
-    bug: "a follower acknowledges a new leader's history before it is on disk.",
-    fix: "a follower acknowledges a new leader's history only once it is on disk.",
-  }),
+  opening: introduce(
+    'A write is committed, or final, once a majority (a quorum) has it on disk. The disk of zoo1 is slow.',
+    {
+      bug: "a follower confirms (ACKs) a new leader's log before it has saved it.",
+      fix: "a follower confirms (ACKs) a new leader's log only once it has saved it.",
+    },
+  ),
   moments(run) {
     const [write, read] = run.calls;
     const [restarts, changes] = [only(faults(run), 'restart'), leadership(run)];
@@ -47,7 +50,7 @@ export const earlyAckStory: StoryPlan<EnsembleRun> = {
       what: `w1 read ${value}. Now ${describeValues(lastFrame(run))}.`,
       why: verdict(run, isLost, {
         damage:
-          'A committed write is gone. An ACK promises that a copy will survive a crash, so it must wait for the fsync.',
+          'A committed write is gone: a server that returns with it must drop it to match the new leader. So an ACK must wait until the copy is on disk.',
         fix: 'The leader served the write only once a quorum had it on disk, so the next quorum had it too.',
       }),
     };

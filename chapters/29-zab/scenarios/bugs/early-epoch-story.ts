@@ -15,10 +15,13 @@ import type { StoryPlan } from '#simulator/player/story/tell-story.js';
 
 export const earlyEpochStory: StoryPlan<EnsembleRun> = {
   question: 'Can a server that lacks a committed write win an election?',
-  opening: introduce("currentEpoch says which leader's history a server has.", {
-    bug: 'a follower saves the new epoch first, and the history afterward.',
-    fix: 'a follower saves the history first, and the new epoch afterward.',
-  }),
+  opening: introduce(
+    "An epoch is one leader's numbered term. A server's currentEpoch says whose log (history) it has copied.",
+    {
+      bug: 'a follower saves the new epoch first, and the history afterward.',
+      fix: 'a follower saves the history first, and the new epoch afterward.',
+    },
+  ),
   scene: (run, index) =>
     withServerCards(run, index, ({ rows }, member) => {
       const note = String(epochAt(run.frameAt(index), member));

@@ -88,7 +88,7 @@ function decided(run: ElectionRun, group: Group): Told {
       what: `server ${id} wins, so there are ${leaders.length === 2 ? 'two' : leaders.length} leaders at once: ${names}.`,
       why:
         mistake ??
-        'The old leader does not hear of the election. That is safe, because a leader can commit a write only with a quorum of followers.',
+        'The old leader does not hear of the election. That is safe, because a leader can commit a write only if a quorum logs it.',
     };
   }
   const what = `server ${id} becomes the leader${followers.length > 0 ? `, and ${follow} it` : ''}.`;
@@ -136,7 +136,7 @@ function joined(run: ElectionRun, { frame, first, members, changes }: Group): To
   const kept = writesIn(historiesAt(run, frame)[leader.id - 1], epoch);
   const consequence =
     members.length === 1 && kept < writes
-      ? `It must discard ${describeWrites(run, epoch, kept, writes)}, which the leader lacks. A write is committed only once a quorum has logged it.`
+      ? `It must discard ${describeWrites(run, epoch, kept, writes)}, which the leader lacks. No client gets an OK for a write before a quorum has logged it.`
       : 'Another election would only interrupt the service.';
   const replies = changes
     .flatMap((change) => causesOf(run, change))
@@ -162,7 +162,7 @@ function synchronized(run: ElectionRun, { frame, members }: Group): Told | null 
     what: `server ${leader.id} starts epoch ${leader.candidacy.epoch}${copy}.`,
     why:
       lost === null
-        ? "An epoch is one leader's term of office. The leader's whole history becomes everyone's, committed or not, so it must not lack a committed write."
+        ? "An epoch is one leader's term of office. Every server copies the leader's log, so the leader must have every committed write."
         : `The leader's history replaces the others. That erases ${lost}, which a quorum had logged.`,
     arrows: followers.map((follower) => {
       return { from: machineOf(leader), to: machineOf(follower), label: 'history', tone: 'event', isLost: false };

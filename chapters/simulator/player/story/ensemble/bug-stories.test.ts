@@ -47,7 +47,7 @@ const CLAIMS = [
     ([holders], { servers, frame }) => servers(holders).length <= frame.servers.length / 2,
   ),
   claim(
-    /sends (zoo\d) (batch=\d+) \(DIFF\), and \S+ acknowledges before its fsync/,
+    /sends (zoo\d) (batch=\d+) \(DIFF\), and \S+ acknowledges before it is on disk/,
     ([name, label], { servers, cells }) => cells(label, servers(name)[0]).some(({ storage }) => storage === 'pending'),
   ),
   claim(/sends (zoo\d) what its log lacks: (batch=\d+)/, ([name, label], { servers, cells }) =>

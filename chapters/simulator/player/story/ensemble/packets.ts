@@ -8,7 +8,11 @@ import type { Arrow } from '#simulator/player/story/story.js';
 const REPLIES: readonly number[] = [PacketType.ack, PacketType.ackEpoch, PacketType.commit, PacketType.upToDate];
 
 /** For the packets whose names no caption explains. */
-const PLAIN_LABELS: Readonly<Record<string, string>> = { UPTODATE: 'start serving', ACKEPOCH: 'my last write' };
+const PLAIN_LABELS: Readonly<Record<string, string>> = {
+  LEADERINFO: 'new epoch',
+  UPTODATE: 'start serving',
+  ACKEPOCH: 'my last write',
+};
 
 export const quorumPackets = (run: EnsembleRun, ...types: number[]): Located<QuorumEntry>[] =>
   entriesOf(run, 'quorum').filter(({ entry }) => types.includes(entry.type));

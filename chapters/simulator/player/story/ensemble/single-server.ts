@@ -56,7 +56,7 @@ export function expiries(run: EnsembleRun): Moment[] {
           focus: ['zoo1'],
           entryIndex: writes.findLast((write) => write.frame <= frame)?.entryIndex ?? -1,
           what: `zoo1 expires the session of ${client}, and deletes its ephemeral znode${countIn(before) > 1 ? 's' : ''}.`,
-          why: 'The session timeout has passed without a heartbeat. The server cannot tell a crashed client from a silent one.',
+          why: 'An ephemeral znode lasts only while its creator keeps sending heartbeats. The server cannot tell a crashed client from a silent one.',
         },
       ];
     });

@@ -54,7 +54,7 @@ function flawOf(
     return { kind: 'not-truncated', what, why: "That is a bug: the two servers' histories now differ." };
   }
   if (gained.every((zxid) => isDurable(frame, member, zxid))) return null;
-  const what = `${sent} (${mode}), and ${learner} acknowledges before its fsync.`;
+  const what = `${sent} (${mode}), and ${learner} acknowledges before it is on disk.`;
   return { kind: 'early-ack', what, why: 'That is a bug: the leader counts a copy that a power loss would erase.' };
 }
 

@@ -65,7 +65,7 @@ function sessionEnd(run: ScenarioRun, client: string, index: number): Moment {
   const moment = { frame, focus: [SERVER, client] };
   if (request === undefined) {
     const what = `The server expires the session of ${client}${deletion && `, and${deletion}`}.`;
-    const why = `The timeout of ${formatDuration(run.sessionTimeoutMs)} has passed without a message, which the server notices at its next periodic check.${rule}`;
+    const why = `The timeout of ${formatDuration(run.sessionTimeoutMs)} has passed without a message. The server notices only at its next check, up to 2 s later.${rule}`;
     return { ...moment, kind: 'expiry', what, why };
   }
   return {
@@ -109,7 +109,7 @@ const NEWS = {
   },
   'gave-up': {
     what: ['now treats its session as expired', 'now treat their sessions as expired'],
-    why: 'If no server can tell it so, a client assumes this after a silence of 4/3 of the timeout. To go on, it needs a new session.',
+    why: 'It has heard nothing for well over the timeout (4/3 of it). To continue, it needs a new session.',
   },
 } as const;
 
