@@ -38,7 +38,7 @@ export const crashLosesUnsyncedWrite: ServerStory = {
   story: {
     question: 'The server has said OK to a write, and then loses power. Is the write still there?',
     opening: (run) =>
-      `w1 and w2 are clients of the server zk. With forceSync=${run.choice('forceSync')}, zk ${run.choice('forceSync') === 'yes' ? 'waits' : 'does not wait'} for a write to reach its disk before it replies.`,
+      `w1 and w2 are clients of the server zk. With the setting forceSync=${run.choice('forceSync')}, zk ${run.choice('forceSync') === 'yes' ? 'waits' : 'does not wait'} for a write to reach its disk before it replies.`,
     start: after('create', '/payout'),
     scene: sceneOf({
       ...withLogRow('batch=100'),

@@ -46,7 +46,7 @@ export const story: StoryPlan<ScenarioRun> = {
       ...tell(
         split,
         'only the beginning of a frame',
-        `The length says that the frame has ${frameSizeOf(split)} bytes in all, so the server keeps these in a buffer and waits.`,
+        `The first 4 bytes announce ${frameSizeOf(split) - LENGTH_BYTES} more, which makes ${frameSizeOf(split)}. So the server keeps these in a buffer and waits.`,
       ),
       ...tell(
         rest,
@@ -62,7 +62,7 @@ export const story: StoryPlan<ScenarioRun> = {
         merged,
         merged?.heldBytes === 0
           ? `${merged.packets.length} whole frames`
-          : `the rest of a frame from a chunk that was not shown, and ${(merged?.packets.length ?? 1) - 1} more`,
+          : `the end of a frame from an earlier chunk (not shown), and ${countOf((merged?.packets.length ?? 1) - 1, 'whole frame')}`,
         'One read from a socket can complete several requests, so the parser loops until no whole frame is left.',
       ),
     ];
@@ -71,7 +71,7 @@ export const story: StoryPlan<ScenarioRun> = {
     const chunks = arrivals(run);
     return {
       what: `The server received ${chunks.length} chunks, and decoded ${chunks.flatMap(({ packets }) => packets).length} requests from them.`,
-      why: 'It knows where a request ends from the length at the start of its frame. The boundaries of the chunks mean nothing.',
+      why: 'You saw only some of them. The boundaries of chunks mean nothing: the length at the start of each frame tells the server where the request ends.',
     };
   },
 };

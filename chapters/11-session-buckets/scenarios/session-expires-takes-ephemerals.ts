@@ -46,13 +46,13 @@ export const sessionExpiresTakesEphemerals: ServerStory = {
   story: {
     question: 'The leader is cut off from the server, but keeps running. Does it find out before it loses its place?',
     opening:
-      'Three workers each have a session with a timeout of 6 s. The worker that holds the znode /payout/leader leads.',
+      'The server remembers each worker (its session) until it has been silent for 6 s. The worker that holds the record (znode) /payout/leader leads.',
     start: after('create', '/payout'),
     scene: sceneOf(leaderPicture('w1')),
     moments(run) {
       const changes = because(
         except(connectionChanges(run), 'connected'),
-        'A client gives up 4 s after its last reply, which is two thirds of the timeout. A leader must stop working now, because its session may expire unnoticed.',
+        'A client gives up after 4 s of silence, counted from the last reply to a ping. A leader must stop working now, because its session may expire unnoticed.',
         ({ kind }) => kind === 'disconnected',
       );
       return [
@@ -60,9 +60,17 @@ export const sessionExpiresTakesEphemerals: ServerStory = {
         ...watchesLeader(run),
         ...lastHeartbeat(run),
         ...only(faults(run), 'partition'),
-        ...sessionEnds(run),
+        ...because(
+          sessionEnds(run),
+          'The silence, counted from the last ping, has outlasted the 6 s. An ephemeral znode ends with its session.',
+          ({ kind }) => kind === 'expiry',
+        ),
         ...notifications(run),
-        ...changes,
+        ...because(
+          changes,
+          'A client that reaches no server assumes this after 8 s of silence. To continue, it needs a new session.',
+          ({ kind }) => kind === 'gave-up',
+        ),
       ];
     },
     ending(run) {
@@ -90,7 +98,7 @@ function lastHeartbeat(run: ScenarioRun): Moment[] {
     {
       ...{ kind: 'heartbeat', frame: pong.frame, entryIndex: pong.entryIndex, focus: ['w1'] },
       what: 'w1 has nothing to ask, so it sends the server a ping every 2 s.',
-      why: 'Any message renews the session. The server moves its deadline to 6 s from now, and checks the deadlines every 2 s.',
+      why: 'Any message renews the session. The server checks only every 2 s, so a session expires after 6 to 8 s of silence.',
       arrows: [
         { from: 'w1', to: SERVER, label: 'ping', tone: 'request', isLost: false },
         arrowOf(run, pong, 'reply', 'reply'),

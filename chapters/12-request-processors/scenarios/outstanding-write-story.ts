@@ -10,7 +10,7 @@ import type { StoryPlan } from '#simulator/player/story/tell-story.js';
 export const story: StoryPlan<ScenarioRun> = {
   question: 'A write is waiting for the disk. What do other clients see in the meantime?',
   opening:
-    'w1, w2 and w3 are clients of a server whose disk is slow: saving to it (an fsync) takes 40 ms. w1 and w2 both want to create the record /payout/leader.',
+    'w1, w2 and w3 are clients of a server whose disk is slow: saving to it (an fsync) takes 40 ms. w1 and w2 both want to create the record /payout/leader, whose owner leads them.',
   start: after('create', '/payout'),
   scene: sceneOf({
     ...withLogRow('create leader'),
@@ -45,11 +45,11 @@ export const story: StoryPlan<ScenarioRun> = {
         why: 'Until the fsync completes, the write is outstanding: accepted, but not yet in the tree.',
       })),
       ...requestOf(run, creates[1], {
-        why: 'The server checks a write against the outstanding ones too, so two creates of one path cannot both pass. But even a refusal has to wait for the disk.',
+        why: 'The server checks a write against the outstanding ones too, so two creates of one path cannot both pass. It holds back the refusal until the first create is on disk.',
       }),
       ...answerTo(run, early, {
         OK: {
-          why: "Reads see only the tree. This server, Zoowalk's, answers at once. A single Apache ZooKeeper server would hold the read until the fsync ends.",
+          why: 'Reads see only the tree, never an unsaved write. This simulated server answers at once, while a real single ZooKeeper server would delay the read.',
         },
       }),
       ...faults(run),

@@ -35,7 +35,7 @@ export const observerReadStory: StoryPlan<EnsembleRun> = {
       ...because(
         because(
           together(run, ...pathOf(run, sync)),
-          'w2 cannot know whether zoo4 is behind. A sync makes its server catch up with the leader before the next read.',
+          'w2 cannot know whether zoo4 is behind, so it first asks zoo4 to catch up with the leader (a sync), even if nothing is missing.',
           ({ kind }) => kind === 'result',
         ),
         'To serve this client, the observer must be running and must have a leader.',
@@ -55,7 +55,7 @@ export const observerReadStory: StoryPlan<EnsembleRun> = {
     return {
       what,
       why: isRead
-        ? 'An observer serves clients like a follower, but no commit waits for it. It adds capacity for reads, not fault tolerance.'
+        ? 'So a server without a vote can keep a copy and answer reads. No commit waits for it, and it cannot replace a voter that fails.'
         : 'Losing an observer affects only its own clients, which have to move to another server.',
     };
   },

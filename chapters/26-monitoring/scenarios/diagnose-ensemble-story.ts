@@ -14,11 +14,11 @@ import type { StoryPlan } from '#simulator/player/story/tell-story.js';
 const METRICS = {
   updatelatency: {
     name: 'write latency',
-    why: "updatelatency is the slowest of the three writes, measured on the client's server. zoo2 has no client, so it has no figure.",
+    why: "updatelatency is the slowest of the three writes, measured on the client's server. This is what clients feel. Under 10 ms is normal here.",
   },
   ack_latency: {
     name: 'ACK latency',
-    why: "An ACK tells the leader that a server has saved a write, so it includes the network and the disk. This leader, Zoowalk's, times even ACKs that it did not wait for.",
+    why: 'This is how long a server takes to confirm a write (its ACK), including time queued behind earlier saves. Real ZooKeeper times only the ACKs that a commit waits for.',
   },
   fsynctime: {
     name: 'fsync time',
@@ -29,7 +29,7 @@ const METRICS = {
 const FAULTS: Readonly<Record<string, Caption>> = {
   A: {
     what: 'zoo1 has a slow disk.',
-    why: 'The other two form a quorum without it, so clients hardly notice. Such a fault stays hidden until another server fails.',
+    why: 'It replies as soon as zoo2 and zoo3 have saved a write, so clients hardly notice. Such a fault stays hidden until another server fails.',
   },
   B: {
     what: 'zoo1 has a slow network.',
@@ -57,7 +57,7 @@ export const diagnoseEnsembleStory: StoryPlan<EnsembleRun> = {
         const readings = known.filter(({ metric }) => metric === text);
         const valueMs = readings.find(({ server }) => server === name)?.valueMs;
         // A server without clients has no writes to time, and reports 0.
-        const note = readings.length === 0 ? '?' : valueMs ? String(valueMs) : '–';
+        const note = readings.length === 0 ? '?' : valueMs ? String(valueMs) : 'n/a';
         return { key: text, text, note, tone: (valueMs ?? 0) > SLOW_MS ? 'bad' : 'plain' };
       }),
     }));
@@ -68,7 +68,7 @@ export const diagnoseEnsembleStory: StoryPlan<EnsembleRun> = {
       ...timed(
         run,
         first,
-        "A write through a follower travels to the leader and back, so it depends on that server's network.",
+        'A write through a follower travels to the leader and back. Any two of the three servers can save it, so it need not wait for the disk of zoo1.',
       ),
       ...timed(run, second, 'A write through the leader waits only for the fastest quorum.'),
       ...Object.entries(METRICS).flatMap(([metric, { name, why }]): Moment[] => {

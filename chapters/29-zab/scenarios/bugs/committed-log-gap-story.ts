@@ -5,19 +5,27 @@ import type { EnsembleRun } from '#simulator/player/ensemble-run.js';
 import { together, withServerCards } from '#simulator/player/story/ensemble/editing.js';
 import { faults } from '#simulator/player/story/ensemble/faults.js';
 import { leadership } from '#simulator/player/story/ensemble/leadership.js';
-import { cellOf, describeValues, isCommitted, logOf, valuesAt } from '#simulator/player/story/ensemble/members.js';
+import {
+  cellOf,
+  describeValues,
+  isCommitted,
+  logOf,
+  nameOf,
+  valuesAt,
+} from '#simulator/player/story/ensemble/members.js';
 import { outcomeOf, zxidOf } from '#simulator/player/story/ensemble/requests.js';
 import { synchronizations } from '#simulator/player/story/ensemble/synchronization.js';
 import { because, entriesOf, except, only } from '#simulator/player/story/moment.js';
 import type { Row, Scene } from '#simulator/player/story/story.js';
 import type { StoryPlan } from '#simulator/player/story/tell-story.js';
 
-const DIFF_MEANING = 'A DIFF holds the writes that a server has missed. The leader takes them from its cache.';
+const DIFF_MEANING =
+  'zoo4 can reach the leader again. A DIFF holds the writes that a server has missed, which the leader takes from its cache.';
 
 export const committedLogGapStory: StoryPlan<EnsembleRun> = {
   question: 'Can a server catch up with the leader, and still miss a write?',
   opening: introduce(
-    'All five servers start with batch=7. A leader helps others catch up from a cache of recent writes.',
+    'Five servers store a value, batch=7, and log changes to it. A leader helps others catch up from a cache of recent changes.',
     {
       bug: 'a server does not cache the writes that it gets while catching up.',
       fix: 'a server also caches the writes that it gets while catching up.',
@@ -32,7 +40,11 @@ export const committedLogGapStory: StoryPlan<EnsembleRun> = {
         together(run, first, only(faults(run), 'partition')[0]),
         'A server that is down or cut off misses writes, and has to catch up later.',
       ),
-      ...outcomeOf(run, write),
+      ...because(
+        outcomeOf(run, write),
+        'A write succeeds once a majority, here three of five, has it on disk. A green entry has also been applied.',
+        ({ kind }) => kind === 'result',
+      ),
       ...except(synchronizations(run), 'diverged').map((moment) => ({
         ...moment,
         what: moment.what.replace('create receipt', '/receipt'),
@@ -44,7 +56,7 @@ export const committedLogGapStory: StoryPlan<EnsembleRun> = {
       ),
       ...because(
         outcomeOf(run, receipt),
-        'A server that is down now misses this write as well.',
+        'This is a second, unrelated write. The leader caches it as usual, and a server that is still down misses it too.',
         ({ kind }) => kind === 'result',
       ),
       ...only(faults(run), 'restart'),
@@ -56,14 +68,14 @@ export const committedLogGapStory: StoryPlan<EnsembleRun> = {
       what: `In the end, ${describeValues(frame)}.`,
       why: verdict(run, new Set(valuesAt(frame).values()).size > 1, {
         damage:
-          "The log of zoo1 ends where the leader's does, so no later DIFF will fill the gap. Every applied write must go into the cache.",
+          "The log of zoo1 ends in /receipt, as the leader's does, so it looks up to date, and no later DIFF will fill the gap. Every applied write must go into the cache.",
         fix: 'Every write that zoo4 applied went into its cache, so its DIFF was complete.',
       }),
     };
   },
 };
 
-/** Five cards leave room for two short rows, so each write has a note only if something is amiss. */
+/** Five cards leave room only for short rows, so each write has a note only if something is amiss. */
 function scene(run: EnsembleRun, index: number): Scene {
   const frame = run.frameAt(index);
   const isUncached = entriesOf(run, 'program').some(
@@ -78,9 +90,12 @@ function scene(run: EnsembleRun, index: number): Scene {
         return isCommitted(frame, zxid) && log.some((later) => later > zxid)
           ? [{ ...row, note: 'missing', tone: 'bad' }]
           : [];
-      if (isUncached && member.id === 4 && position === 0) return [{ ...row, note: 'uncached', tone: 'bad' }];
       return [{ ...row, note: '', tone: cellOf(frame, member, zxid)?.isCommitted ? 'good' : 'plain' }];
     });
-    return { rows };
+    const cache: Row = { key: 'cache', text: 'cache:', note: rows[1]?.text ?? 'none', tone: 'bad' };
+    if (isUncached && member.id === 4) return { rows: [...rows, cache] };
+    const stale: Row = { key: 'value', text: 'serves', note: 'batch=7', tone: 'bad' };
+    const isStale = rows[0]?.note === 'missing' && valuesAt(frame).get(nameOf(member)) === 'batch=7';
+    return { rows: isStale ? [...rows, stale] : rows };
   });
 }

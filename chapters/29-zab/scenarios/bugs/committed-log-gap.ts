@@ -16,13 +16,13 @@ function reportCache(zoo: SimulatedEnsemble, narrate: Narrate): void {
   const isCached = database.committedLog.toArray().some(({ zxid }) => zxid === znode?.mzxid);
   narrate('zoo4', `zoo4 applies batch=8, ${isCached ? 'and adds it to' : 'but leaves it out of'} its cache.`, {
     kind: isCached ? 'cached' : 'uncached',
-    why: 'Its log on disk is complete. But as a leader, it would build DIFFs from the cache, which ZooKeeper calls the committed log.',
+    why: 'Its log on disk is complete. But as a leader, it would build DIFFs from its cache alone.',
     arrows: [],
   });
 }
 
 export const committedLogGap: EnsembleStory = {
-  title: 'A gap in the committed log',
+  title: "A gap in the leader's cache",
   description:
     'zoo1 and zoo4 miss batch=8. zoo4 catches up and becomes the leader, and then zoo1 catches up from zoo4.',
   // An acknowledged write can bypass two servers only if there are five.

@@ -50,7 +50,7 @@ export const earlyAckStory: StoryPlan<EnsembleRun> = {
       what: `w1 read ${value}. Now ${describeValues(lastFrame(run))}.`,
       why: verdict(run, isLost, {
         damage:
-          'A committed write is gone: a server that returns with it must drop it to match the new leader. So an ACK must wait until the copy is on disk.',
+          'A committed write is gone. When zoo3 returns, it must drop its copy to match the new leader. So an ACK must wait until the copy is on disk.',
         fix: 'The leader served the write only once a quorum had it on disk, so the next quorum had it too.',
       }),
     };

@@ -12,7 +12,7 @@ import { HEALTHY_DISK } from '#simulator/world/disk/simulated-disk.js';
 const SLOW_FSYNC_MS = 5000;
 
 export const earlyAck: EnsembleStory = {
-  title: 'An ACK before the fsync',
+  title: 'An ACK before the write is on disk',
   description:
     'zoo3 sends batch=8 to zoo1, whose disk is slow. As soon as w1 has read that value, both servers lose power.',
   clients: { w1: 3 },

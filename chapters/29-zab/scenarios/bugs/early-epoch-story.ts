@@ -37,7 +37,7 @@ export const earlyEpochStory: StoryPlan<EnsembleRun> = {
         restarts[0],
         ...because(
           elections.slice(0, 1),
-          'A leader that loses its quorum steps down. Even if it wins again, it has to start a new epoch.',
+          'A leader that is left without a majority (a quorum) steps down. Even if it wins again, it has to start a new epoch.',
         ),
       ),
       ...newEpoch(run),
@@ -49,7 +49,11 @@ export const earlyEpochStory: StoryPlan<EnsembleRun> = {
           'Votes compare currentEpoch first. The logs matter only if the epochs are equal.',
         ),
       ),
-      ...except(synchronizations(run), 'diverged'),
+      ...because(
+        except(synchronizations(run), 'diverged'),
+        'The winner starts the next epoch, and every follower must match its log. TRUNC tells a follower to cut off what the leader lacks.',
+        ({ kind }) => kind === 'truncated',
+      ),
     ];
   },
   ending(run) {

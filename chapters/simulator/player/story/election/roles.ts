@@ -88,7 +88,7 @@ function decided(run: ElectionRun, group: Group): Told {
       what: `server ${id} wins, so there are ${leaders.length === 2 ? 'two' : leaders.length} leaders at once: ${names}.`,
       why:
         mistake ??
-        'The old leader does not hear of the election. That is safe, because a leader can commit a write only if a quorum logs it.',
+        'The old leader does not hear of the election. It still logs new writes, but without a quorum it commits none of them, and tells no client OK.',
     };
   }
   const what = `server ${id} becomes the leader${followers.length > 0 ? `, and ${follow} it` : ''}.`;

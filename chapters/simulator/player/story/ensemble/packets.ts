@@ -10,6 +10,7 @@ const REPLIES: readonly number[] = [PacketType.ack, PacketType.ackEpoch, PacketT
 /** For the packets whose names no caption explains. */
 const PLAIN_LABELS: Readonly<Record<string, string>> = {
   LEADERINFO: 'new epoch',
+  SYNC: 'caught up',
   UPTODATE: 'start serving',
   ACKEPOCH: 'my last write',
 };

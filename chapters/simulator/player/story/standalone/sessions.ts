@@ -109,7 +109,7 @@ const NEWS = {
   },
   'gave-up': {
     what: ['now treats its session as expired', 'now treat their sessions as expired'],
-    why: 'It has heard nothing for well over the timeout (4/3 of it). To continue, it needs a new session.',
+    why: 'It has heard nothing for a third longer than the timeout. To continue, it needs a new session.',
   },
 } as const;
 
