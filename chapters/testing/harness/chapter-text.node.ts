@@ -1,9 +1,9 @@
-/** Reads a chapter's text, so that its `figures.test.ts` can compare the figures with the code's behavior. */
+/** Reads a page's text, so that a `figures.test.ts` can compare the figures with the code's behavior. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { chaptersDirectory } from '#testing/harness/facts.node.js';
 
-export interface ChapterText {
+export interface PageText {
   /** The file verbatim, for matching code blocks. */
   readonly source: string;
   /** The text with whitespace collapsed, for matching sentences regardless of line wrapping. */
@@ -17,13 +17,18 @@ export interface ChapterText {
 }
 
 /** @param directory the chapter's directory, normally the test's `import.meta.dirname` */
-export function chapterText(directory: string): ChapterText {
-  const source = readFileSync(join(directory, 'index.mdx'), 'utf8');
+export const chapterText = (directory: string): PageText => pageText(join(directory, 'index.mdx'));
+
+/** @param page a path in site/, such as `operations/limits.md` */
+export const siteText = (page: string): PageText => pageText(join(chaptersDirectory, '../site', page));
+
+function pageText(path: string): PageText {
+  const source = readFileSync(path, 'utf8');
   const prose = source.replace(/\s+/g, ' ');
   const lines = source.split('\n');
   const sliceFrom = (text: string, phrase: string): string => {
     const start = text.indexOf(phrase);
-    if (start < 0) throw new Error(`${directory}/index.mdx does not contain: ${phrase}`);
+    if (start < 0) throw new Error(`${path} does not contain: ${phrase}`);
     return text.slice(start);
   };
   return {
@@ -31,7 +36,7 @@ export function chapterText(directory: string): ChapterText {
     prose,
     table(header) {
       const start = lines.indexOf(header);
-      if (start < 0) throw new Error(`${directory}/index.mdx has no table with the header ${header}`);
+      if (start < 0) throw new Error(`${path} has no table with the header ${header}`);
       const end = lines.findIndex((line, index) => index > start && !line.startsWith('|'));
       return lines.slice(start + 2, end).map((line) =>
         line
