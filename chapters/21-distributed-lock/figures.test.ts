@@ -99,7 +99,7 @@ test('the timeline of the paused lock holder', async () => {
 test('checking the signal does not prevent a double payment, but a fencing token does', async () => {
   expect((await runPausedHolder('checks before paying')).outcome).toBe('batch 8 is paid once');
   expect((await runPausedHolder('checks, then pauses')).outcome).toBe('batch 8 is paid 2 times');
-  expect(TEXT.answerTo('w1 checks lock.signal on the line just before it pays')).toBe(
+  expect(TEXT.answerTo('w1 verifies that it holds the lock on the line just before it pays')).toBe(
     'Yes, if w1 pauses between the two lines',
   );
   const { w1: behaviors = [] } = pausedLockHolder.choices ?? {};
@@ -157,5 +157,5 @@ test('an uncontended acquire and release costs four requests', async () => {
     .slice(earlier)
     .filter(({ from }) => from === 'w1');
   expect(requests.map(({ text }) => text.split(' ')[0])).toEqual(['create2', 'exists', 'getChildren2', 'delete']);
-  expect(TEXT.prose).toContain('acquiring and releasing a lock takes four requests, and two of them are writes');
+  expect(TEXT.prose).toContain('acquiring and releasing a lock takes two writes');
 });
