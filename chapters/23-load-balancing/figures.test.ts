@@ -125,7 +125,7 @@ test('calls succeed during a ZooKeeper outage', async () => {
   const { total, failed } = await runLoad(zoo, { durationMs: 40_000, onStart });
   expect([...lists]).toEqual([3]);
   expect(failed).toBe(0);
-  expect(TEXT.answerTo('ZooKeeper is down for 15 seconds')).toBe('It has all three workers throughout');
+  expect(TEXT.answerTo('ZooKeeper is down for 15 seconds')).toBe('All three workers');
   expect(TEXT.prose).toContain(`${formatThousands(total)} requests in 40 seconds, and none failed`);
   // Confirm that the clients lost their sessions and reconnected.
   const ids = zoo.transcript.entries.filter(({ text }) => text.startsWith('connected timeout'));
