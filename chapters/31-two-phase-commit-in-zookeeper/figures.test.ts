@@ -72,8 +72,9 @@ test('the table of three outstanding proposals', () => {
     [2, 1],
     [3, 2],
     [3, 3],
+    [1, 1],
+    [1, 2],
     [1, 3],
-    [2, 3],
   ].map(([server = 0, number = 0]) => {
     proposals.processAck(serverId(BigInt(server)), zxid(BigInt(number)));
     return [`\`zoo${server}\` acknowledges ${number}`, committed.splice(0).join(' and ') || 'none'];
