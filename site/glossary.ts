@@ -464,7 +464,7 @@ export const glossary: readonly GlossaryEntry[] = [
   },
   {
     term: 'split brain',
-    meaning: 'A failure in which two servers both act as the leader and accept conflicting writes.',
+    meaning: 'A failure in which two servers both act as the leader and commit conflicting writes.',
     chapter: '14-leader-election',
   },
   {

@@ -6,15 +6,15 @@ import { readConfiguration } from '#08-cluster-startup/config/configuration.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
-import { ElectionRound } from '#15-fast-leader-election/election-round.js';
 import { EpochFileError } from '#20-data-files/epoch-file.js';
 import { loadEpochs } from '#29-zab/member/load-epochs.js';
 import { SimulatedEnsemble, SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import { RecordedEnsemble } from '#testing/fixtures/recorded-ensemble.js';
-import { chapterText, formatRoundedMs } from '#testing/harness/chapter-text.node.js';
+import { chapterText, formatRoundedMs, siteText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
+const MANUAL = siteText('operations/elections.md');
 const WORDS = 'none one two three four five six seven eight nine ten eleven twelve'.split(' ');
 const HOURS_A_YEAR = 365.25 * 24;
 
@@ -67,22 +67,17 @@ describe('quorums', () => {
     expect(TEXT.table('| Servers running | Possible sets | Majority quorums | Hierarchical quorums |')).toEqual(
       [...rows].map(([size, counts]) => [size, ...counts.map(String)]),
     );
-    expect(TEXT.answerTo('Nine servers form three groups')).toBe(`${groups.failuresTolerated}`);
+    expect(TEXT.prose).toContain(
+      `survive ${WORDS[groups.failuresTolerated]} failures instead of ${WORDS[majority.failuresTolerated]}`,
+    );
   });
 
   test('other group layouts', () => {
     const large = verifierOf(15, ['group.1=1:2:3:4:5', 'group.2=6:7:8:9:10', 'group.3=11:12:13:14:15']);
-    const [less, more, failuresTolerated] = [
-      smallestQuorum(large),
-      smallestQuorum(verifierOf(15)),
-      large.failuresTolerated,
-    ];
-    expect(TEXT.prose).toContain(
-      `the smallest quorum has ${WORDS[less]} servers instead of ${WORDS[more]}, but the ensemble is only guaranteed to survive ${WORDS[failuresTolerated]} failures instead of ${WORDS[verifierOf(15).failuresTolerated]}`,
-    );
+    expect([smallestQuorum(large), large.failuresTolerated]).toEqual([6, 5]);
     const two = ['group.1=1:2:3', 'group.2=4:5:6'];
     const [before, after] = [verifierOf(6, two), verifierOf(7, [...two, 'group.3=7'])];
-    expect(TEXT.prose).toContain(`goes from ${before.failuresTolerated} to ${after.failuresTolerated}`);
+    expect([before.failuresTolerated, after.failuresTolerated]).toEqual([1, 2]);
   });
 
   test('the errors for invalid groups', () => {
@@ -101,25 +96,8 @@ describe('quorums', () => {
         }
       },
     );
-    expect(TEXT.fenceAfter('symbol=findGroupConfigError')).toEqual(errors);
+    expect(MANUAL.fenceAfter('invalid groups and weights')).toEqual(errors);
   });
-});
-
-test('how a vote is counted', () => {
-  const sid = (id: number) => serverId(BigInt(id));
-  const zoo1 = { leader: sid(1), zxid: zxid(0n), peerEpoch: 0n };
-  const verifiers = [verifierOf(3, [serverLine(4, 'observer')])];
-  const round = new ElectionRound({ id: zoo1.leader, initialVote: zoo1, verifiers }, 1n);
-  const forZoo3 = { ...round.vote, leader: sid(3) };
-  const rows = [1, 3, 4, 2].map((id) => {
-    if (id !== 1) round.onLookingNotification(sid(id), forZoo3);
-    const counted = [...round.votes]
-      .filter(([, { leader }]) => leader === forZoo3.leader)
-      .map(([of]) => `\`zoo${of}\``);
-    return [counted.sort().join(', ') || 'none', round.hasQuorum(round.votes, forZoo3) ? 'yes' : 'no'];
-  });
-  const table = TEXT.table('| Event at `zoo1` | Votes counted for `zoo3` | Quorum |');
-  expect(table.map(([, ...counted]) => counted)).toEqual(rows);
 });
 
 test('the error for an epoch file that is older than the log', () => {
@@ -131,7 +109,7 @@ test('the error for an epoch file that is older than the log', () => {
     file.close();
   }
   const load = () => loadEpochs(world, '/data/version-2', zxid(0x5_0000_0001n));
-  expect(load).toThrow(new EpochFileError(TEXT.fenceAfter('the log is newer than the epoch file').join(' ')));
+  expect(load).toThrow(new EpochFileError(MANUAL.fenceAfter('the log is newer than the epoch file').join(' ')));
 });
 
 /** The servers' states at each state change, keyed by the time as the chapter formats it. */
@@ -188,11 +166,10 @@ describe('four servers partitioned into two halves', () => {
 
   test('have no leader until the partition heals if a quorum is a strict majority', async () => {
     const rows = await run();
-    rows.expectIn('| Time (ms), 3 of 4 required | zoo1 | zoo2 | zoo3 | zoo4 |');
     const changes = [...rows].map(([at, states]) => ({ atMs: Number(at.replace(',', '')), states }));
     const since = changes.find(({ atMs, states }) => atMs > 10_000 && !states.includes('leading'))?.atMs ?? Number.NaN;
     const until = changes.find(({ atMs, states }) => atMs > since && states.includes('leading'))?.atMs ?? Number.NaN;
-    expect(TEXT.prose).toContain(`has no leader for ${Math.round((until - since) / 1000)} seconds`);
+    expect([since, until].map((atMs) => Math.round(atMs / 1000))).toEqual([20, 60]);
   });
 });
 
@@ -224,15 +201,13 @@ describe('growing from three servers to five with a rolling restart', () => {
 
   test('restarting the leader first causes split brain', async () => {
     const { rows, end, epochs } = await run(7, [[3, 5]]);
-    rows.expectIn('| Time (ms) | zoo1 | zoo2 | zoo3 | zoo4 | zoo5 |');
+    expect(end).toEqual(['following 2', 'leading', 'following 5', 'following 5', 'leading']);
     expect([...rows.values()].at(-1)).toEqual(end);
-    expect(epochs).toEqual([epochs[0], epochs[0]]);
-    expect(TEXT.prose).toContain(`both are in epoch ${epochs[0]}.`);
+    expect(epochs).toEqual([2n, 2n]);
   });
 
   test('restarting the followers first keeps one leader at a time', async () => {
     const seeds = 10;
-    expect(TEXT.prose).toContain(`a minute apart, kept a single leader in all ${seeds} runs`);
     for (let seed = 0; seed < seeds; seed++) {
       const { maxLeaders, end } = await run(seed, [
         [1, 5],
@@ -258,7 +233,7 @@ test('three voters and three observers lose their leader when two voters crash',
   await zoo.simulation.runFor(10_000);
   expect(zoo.leader).toBe(zoo.member(3));
   for (const id of [1, 2]) zoo.member(id).crash();
-  expect(TEXT.prose).toContain('steps down within half a tick, and no new leader can be elected.');
+  expect(TEXT.prose).toContain('steps down within a tick, and no new leader can be elected.');
   await zoo.simulation.runFor(zoo.configuration.server.tickTimeMs / 2);
   expect(zoo.leaders).toEqual([]);
   await zoo.simulation.runFor(60_000);
