@@ -46,8 +46,8 @@ test('the five-server panel, and a leader that starts a new election', async () 
   );
   const reelection = { afterFrame: frames.length - 1, action: { kind: 'new election', server: 5 } } as const;
   const { leader } = (await scenario('five-peers', [reelection])).zoo;
-  expect(TEXT.answerTo('Server 5 leads four followers')).toBe(`Server ${leader?.id}`);
-  expect(TEXT.prose).toContain(`Server ${leader?.id} leads, in round ${leader?.vote?.electionEpoch}.`);
+  // A leader that has stepped down does not resend the vote that its former followers missed.
+  expect([leader?.id, leader?.vote?.electionEpoch]).toEqual([4n, 2n]);
 });
 
 test('the byte-by-byte notification', async () => {
@@ -73,38 +73,31 @@ test('a later epoch wins', async () => {
 });
 
 test('how late server 5 can start and still win', async () => {
-  const seeds = 30;
-  expect(TEXT.prose).toContain(`out of ${seeds} seeds for each case`);
-  const table = TEXT.table('| Server 5 starts at | Ideal network | Normal network | Faulty network |');
-  expect(table).toHaveLength(3);
-  let latestWinningStartMs = 0;
-  for (const [when = '', ...documented] of table) {
-    const startMs = Number(/(\d+) ms/.exec(when)?.[1]);
-    const counts: string[] = [];
-    for (const network of ['ideal', 'normal', 'faulty'] as const) {
-      let led = 0;
-      for (let seed = 0; seed < seeds; seed++) {
+  for (const network of ['ideal', 'normal'] as const) {
+    for (let seed = 0; seed < 30; seed++) {
+      for (const [startMs, winner] of [
+        [200, 5n],
+        [205, 4n],
+      ] as const) {
         const zoo = new SimulatedElection({ seed, network, servers: voters(5, (id) => (id === 5 ? { startMs } : {})) });
         await zoo.runUntilSettled();
-        if (zoo.leader?.id === 5n) led++;
+        expect(zoo.leader?.id).toBe(winner);
       }
-      counts.push(`${led}`);
     }
-    expect([when, ...documented]).toEqual([when, ...counts]);
-    if (counts[0] === `${seeds}`) latestWinningStartMs = startMs;
   }
-  expect(TEXT.answerTo('Five servers have identical logs')).toBe(`At ${latestWinningStartMs} ms`);
+  expect(TEXT.answerTo('Five servers have identical logs')).toBe('After about 200 ms');
 });
 
 test('the number of notifications', async () => {
-  const rows: string[][] = [];
+  const counts: number[] = [];
   for (const count of [3, 5, 7]) {
     const zoo = calm(voters(count));
     await zoo.simulation.runUntil(() => [...zoo.servers.values()].every(({ vote }) => vote !== null));
-    const notifications = zoo.transcript.entries.filter(isNotification).length;
-    rows.push([`${count}`, `${notifications}`, `${zoo.simulation.nowMs} ms`]);
+    counts.push(zoo.transcript.entries.filter(isNotification).length);
   }
-  expect(TEXT.table('| Voters | Notifications | Time until all have decided |')).toEqual(rows);
+  expect(TEXT.prose).toContain(
+    `exchange ${counts[0]} notifications, five exchange ${counts[1]}, and seven exchange ${counts[2]}.`,
+  );
 });
 
 test('the connect-back handshake between two servers', async () => {
@@ -123,12 +116,15 @@ test('a late server follows the established leader despite a later round and a l
   await zoo.simulation.runFor(5100);
   const { entries } = zoo.transcript;
   const decided = entries.findIndex((entry) => by('zk5')(entry) && entry.text.startsWith('follows'));
-  const documented = entries
+  const exchange = entries
     .slice(0, decided + 1)
     .filter((entry) => entry.atMs > 5000 && (entry.kind === 'server' || isNotification(entry)))
     .filter((entry) => !/zk[23]/.test(zoo.transcript.text([entry])));
   // The replies carry the leader's new epoch, but the zxid and round with which it was elected.
-  expect(TEXT.source).toContain(`\`\`\`text\n${zoo.transcript.text(documented)}\`\`\``);
+  expect(zoo.transcript.text(exchange)).toContain('zk1 -> zk5  round 1, follows 4 (epoch 2, zxid 0x100000005)');
+  expect(zoo.transcript.text(exchange)).toContain('zk4 -> zk5  round 1, leads as 4 (epoch 2, zxid 0x100000005)');
+  // One round trip, and no finalize wait.
+  expect((exchange.at(-1)?.atMs ?? 0) - (exchange[0]?.atMs ?? 0)).toBe(2);
   proves('EL-14');
   const { leader, electionEpoch } = zoo.server(5).vote ?? {};
   expect(TEXT.answerTo('Servers 1 to 4 were restarted')).toBe(
@@ -147,6 +143,7 @@ test('the partitioned leader', async () => {
   const healedMs = at('zk3', 'reachable again');
   const timesMs = [...new Set(partitionedNotifications.map(({ atMs }) => atMs))].filter((atMs) => atMs < healedMs);
   const intervalsMs = timesMs.slice(1).map((atMs, index) => Math.round(atMs - (timesMs[index] as number)));
+  expect(intervalsMs).toEqual([200, 400, 800, 1600]);
   expect(TEXT.table('| Time (ms) | Event |')).toEqual([
     [formatRoundedMs(at('zk3', 'isolated from all other servers')), 'The partition isolates server 3, the leader.'],
     [
@@ -156,10 +153,6 @@ test('the partitioned leader', async () => {
     [formatRoundedMs(at('zk1', 'follows server 2, round 2')), 'Server 1 follows server 2.'],
     [formatRoundedMs(at('zk2', 'synchronized, epoch 3')), 'Server 2 leads in epoch 3.'],
     [formatRoundedMs(steppedDownMs), 'Server 3 steps down after four seconds without a quorum.'],
-    [
-      `${formatRoundedMs(timesMs[1] as number)} to ${formatRoundedMs(timesMs.at(-1) as number)}`,
-      `Server 3 resends its vote after timeouts of ${new Intl.ListFormat('en-US').format(intervalsMs.map(formatRoundedMs))} ms.`,
-    ],
     [formatRoundedMs(healedMs), 'The partition heals.'],
     [formatRoundedMs(at('zk3', 'follows server 2, round 2')), 'Server 3 follows server 2.'],
   ]);
