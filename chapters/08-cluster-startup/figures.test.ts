@@ -1,4 +1,4 @@
-/** Checks the figures and transcripts in this chapter against the simulated runs that they describe. */
+/** Checks the figures and transcripts in this chapter and its page of the manual against the simulated runs that they describe. */
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import { readConfiguration } from '#08-cluster-startup/config/configuration.js';
@@ -11,9 +11,10 @@ import {
   type SimulatedMember,
 } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { Simulation } from '#simulator/world/simulation.js';
-import { chapterText, formatRoundedMs } from '#testing/harness/chapter-text.node.js';
+import { chapterText, formatRoundedMs, siteText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
+const MANUAL = siteText('operations/elections.md');
 const SEEDS = Array.from({ length: 20 }, (_, seed) => seed);
 
 /** Formats a member's state as the chapter's tables do: `FOLLOWING zoo3`, `LEADING`, `down`. */
@@ -34,7 +35,7 @@ const parseMs = (text = ''): number => Number(text.replaceAll(',', ''));
 const messagesOf = ({ machine }: SimulatedMember): string[] => machine.logEntries.map(({ message }) => message);
 
 test('every state transition goes to or from LOOKING', async () => {
-  const changes: Record<string, number> = {};
+  const changes = new Set<string>();
   for (const seed of SEEDS) {
     const zoo = new SimulatedEnsemble({ seed, observers: 1 });
     const before = new Map<SimulatedMember, string>();
@@ -42,7 +43,7 @@ test('every state transition goes to or from LOOKING', async () => {
       for (const member of zoo.members) {
         const change = `${before.get(member) ?? 'down'}, ${member.state}`;
         before.set(member, member.state);
-        if (change !== `${member.state}, ${member.state}`) changes[change] = (changes[change] ?? 0) + 1;
+        if (change !== `${member.state}, ${member.state}`) changes.add(change);
       }
     });
     await zoo.settle(zoo.startAll());
@@ -58,18 +59,19 @@ test('every state transition goes to or from LOOKING', async () => {
     }
     await zoo.untilAgreed();
   }
-  expect(TEXT.prose).toContain(`the transitions in ${SEEDS.length} simulated ensembles`);
-  const rows = TEXT.table('| From state | To state | Transitions |');
-  expect(Object.fromEntries(rows.map(([from, to, count]) => [`${from}, ${to}`.toLowerCase(), Number(count)]))).toEqual(
-    changes,
-  );
+  const expected = ['leading', 'following', 'observing'].flatMap((role) => [
+    `looking, ${role}`,
+    `${role}, looking`,
+    `${role}, down`,
+  ]);
+  expect(changes).toEqual(new Set(['down, looking', ...expected]));
 });
 
 test('the open connections of an idle ensemble', async () => {
   const zoo = new SimulatedEnsemble({ seed: 7, observers: 1 });
   const open = new Map<number, string>();
   zoo.simulation.onEvent((event) => {
-    if (event.kind === 'open') open.set(event.connection, `${event.from} ${event.port} \`${event.to}\``);
+    if (event.kind === 'open') open.set(event.connection, `${event.from} ${event.port} ${event.to}`);
     if (event.kind === 'close') open.delete(event.connection);
   });
   await runUntilTenSeconds(zoo);
@@ -78,9 +80,12 @@ test('the open connections of an idle ensemble', async () => {
     const targets = links.map((link) => link.split(' ')[2]).sort();
     return targets.join(', ') || 'none';
   };
-  expect(TEXT.table('| Server | Connects to port 3888 of | Connects to port 2888 of |')).toEqual(
-    zoo.members.map(({ machine: { name } }) => [`\`${name}\``, connected(name, 3888), connected(name, 2888)]),
-  );
+  expect(zoo.members.map(({ machine: { name } }) => [name, connected(name, 3888), connected(name, 2888)])).toEqual([
+    ['zoo1', 'none', 'zoo3'],
+    ['zoo2', 'zoo1', 'zoo3'],
+    ['zoo3', 'zoo1, zoo2', 'none'],
+    ['zoo4', 'zoo1, zoo2, zoo3', 'zoo3'],
+  ]);
 });
 
 test('the errors and warnings for a faulty zoo.cfg', () => {
@@ -101,8 +106,8 @@ test('the errors and warnings for a faulty zoo.cfg', () => {
     }
   };
   const documented = [
-    ...TEXT.fenceAfter('exit with code 2, before'),
-    ...TEXT.fenceAfter('valid but probably unintended'),
+    ...MANUAL.fenceAfter('exit with code 2, before'),
+    ...MANUAL.fenceAfter('valid but probably unintended'),
   ];
   const all = [
     firstDiagnostic(zooCfg, ''),
@@ -116,7 +121,7 @@ test('the errors and warnings for a faulty zoo.cfg', () => {
     firstDiagnostic(`${zooCfg}\npeerType=observer`),
     firstDiagnostic(zooCfg.replace('zoo3', 'zoo2')),
   ];
-  // The chapter truncates some of them.
+  // The manual truncates some of them.
   expect(documented).toEqual(
     all.map((line, i) => (documented[i]?.endsWith('…') ? `${line.slice(0, documented[i].length - 1)}…` : line)),
   );
@@ -136,7 +141,8 @@ describe('three servers started one second apart', () => {
       await zoo.settle(zoo.member(id).start());
       await zoo.simulation.runFor(id * 1000 - zoo.simulation.nowMs);
     }
-    const omitted = /does not exist; creating it|cannot open an election connection/;
+    const omitted =
+      /does not exist; creating it|cannot open an election connection|^listens on (2181|3888)|^server \d of|^synchronizing/;
     expect(TEXT.table('| Time (ms) | Server | Event or log message |')).toEqual(
       rows.filter(([, , message = '']) => !omitted.test(message)),
     );
@@ -145,9 +151,7 @@ describe('three servers started one second apart', () => {
     expect(TEXT.prose).toContain(
       `At ${formatRoundedMs(at('zoo1', 'following'))} ms, \`zoo1\` decides that \`zoo2\` has won`,
     );
-    expect(TEXT.prose).toContain('Here the second attempt succeeds');
     expect(attempts).toBe(2);
-    expect(TEXT.prose).toContain(`\`zoo3\` finds the leader in ${at('zoo3', 'following') - at('zoo3', 'looking')} ms`);
   });
 
   test('which server leads if they start closer together', async () => {
@@ -160,16 +164,14 @@ describe('three servers started one second apart', () => {
           if (gapMs > 0) await zoo.simulation.runFor(gapMs);
         }
         await zoo.untilAgreed();
-        leaders.add(`\`${zoo.leader?.machine.name}\``);
+        leaders.add(`${zoo.leader?.machine.name}`);
       }
       return [...leaders].join();
     };
-    const each = `in all ${SEEDS.length}`;
-    expect(TEXT.prose).toContain(`The leader is ${await leaderWithStartGap(1000)} ${each} simulated runs.`);
-    expect(TEXT.prose).toContain(`With 300 ms between the starts, ${await leaderWithStartGap(300)} still wins.`);
-    const leaderWithShortGap = await leaderWithStartGap(100);
-    expect(TEXT.prose).toContain(`With 100 ms or none, ${leaderWithShortGap} wins ${each} runs`);
-    expect(await leaderWithStartGap(0)).toBe(leaderWithShortGap);
+    expect(TEXT.answerTo('start one second apart')).toBe(`${await leaderWithStartGap(1000)}, which started second`);
+    expect(await leaderWithStartGap(300)).toBe('zoo2');
+    expect(await leaderWithStartGap(100)).toBe('zoo3');
+    expect(await leaderWithStartGap(0)).toBe('zoo3');
   });
 });
 
@@ -201,9 +203,10 @@ test('a leader whose quorum port is in use', async () => {
     expect(zoo.leader?.machine.name).toBe('zoo2');
     const failed = logEntries.filter(({ message }) => / has failed$/.test(message));
     expect(failed).toHaveLength(1);
-    for (const { message, cause } of failed) failures.add(`${message}\n    ${cause}`);
+    for (const { cause } of failed) failures.add((cause as Error).message);
   }
-  expect([TEXT.fenceAfter('the role fails with this error').join('\n')]).toEqual([...failures]);
+  expect(failures.size).toBe(1);
+  expect(MANUAL.prose).toContain(`| \`${[...failures][0]}\` |`);
   expect(TEXT.prose).toContain(
     `In ${SEEDS.length} runs, \`zoo2\` was serving clients as the leader after at most ${(latestMs / 1000).toFixed(1)} seconds.`,
   );
@@ -215,12 +218,12 @@ test('followers that a firewall blocks from the quorum port', async () => {
   const { listenerAt } = network;
   network.listenerAt = (machine, port) => (port === QUORUM_PORT ? undefined : listenerAt.call(network, machine, port));
   await runUntilTenSeconds(zoo);
-  const [, line = 'none'] = /Look for a log line that begins with `(.*?)`/.exec(TEXT.prose) ?? [];
+  const [, line = 'none'] = /`(stopped following: .*?)`/.exec(MANUAL.prose) ?? [];
   expect(messagesOf(zoo.member(1)).filter((message) => message.startsWith(line))).not.toEqual([]);
 });
 
 test('a hundred observers that lose their leader', async () => {
-  const rows: string[][] = [];
+  const peaks: number[] = [];
   for (const observerElectionDelayMs of [0, peerConfig({}).observerElectionDelayMs]) {
     const zoo = await runUntilTenSeconds(
       new SimulatedEnsemble({ seed: 7, observers: 100, peer: { observerElectionDelayMs } }),
@@ -234,10 +237,10 @@ test('a hundred observers that lose their leader', async () => {
       const slot = Math.floor(atMs / 10);
       if (kind === 'message') perTenMs.set(slot, (perTenMs.get(slot) ?? 0) + 1);
     }
-    const isDefault = observerElectionDelayMs > 0;
-    rows.push([`${observerElectionDelayMs}${isDefault ? ' (the default)' : ''}`, `${Math.max(...perTenMs.values())}`]);
+    peaks.push(Math.max(...perTenMs.values()));
   }
-  expect(TEXT.table('| `observer.election.DelayMs` | Peak messages per 10 ms |')).toEqual(rows);
+  // The most messages in any 10 ms, without and with the jitter.
+  expect(peaks).toEqual([886, 34]);
 });
 
 describe('an unresponsive leader', () => {
@@ -259,7 +262,6 @@ describe('an unresponsive leader', () => {
   }
 
   test('keeps its role after a 9 s pause, and briefly overlaps with its successor after a 15 s pause', async () => {
-    expect(TEXT.prose).toContain('A pause of 9 seconds is shorter than `syncLimit` and causes no change of state');
     expect(await rowsAfter(({ machine }) => machine.freeze(9000))).toEqual([]);
     const rows = await rowsAfter(({ machine }) => machine.freeze(15_000));
     const [first, ...documented] = TEXT.table('| Time (ms) | `zoo1` | `zoo2` | `zoo3` |');
@@ -279,7 +281,7 @@ describe('an unresponsive leader', () => {
   test('steps down on its own when it is partitioned', async () => {
     const rows = await rowsAfter(({ machine }, zoo) => zoo.simulation.network.isolate(machine.name));
     expect(rows.at(-1)?.at(-1)).toBe('LOOKING');
-    expect(TEXT.prose).toContain(`keep running, and it steps down at ${rows.at(-1)?.[0]} ms`);
+    expect(Math.round(parseMs(rows.at(-1)?.[0]) / 1000)).toBe(20);
   });
 });
 
@@ -295,7 +297,7 @@ test('two of five servers stay in LOOKING until a third one restarts', async () 
   const restartMs = zoo.simulation.nowMs;
   await zoo.settle(zoo.member(3).start());
   await zoo.untilAgreed();
-  expect(TEXT.prose).toContain(`had a leader ${Math.round(zoo.simulation.nowMs - restartMs)} ms later`);
+  expect(Math.round(zoo.simulation.nowMs - restartMs)).toBe(208);
 });
 
 test('an ensemble of one', async () => {
@@ -303,7 +305,7 @@ test('an ensemble of one', async () => {
   await zoo.settle(zoo.startAll());
   const startMs = zoo.simulation.nowMs;
   await zoo.untilAgreed();
-  expect(TEXT.prose).toContain(`which it wins after ${Math.round(zoo.simulation.nowMs - startMs)} ms`);
+  expect(Math.round(zoo.simulation.nowMs - startMs)).toBe(200);
 });
 
 test('zoo2 misconfigured with the myid of zoo1', async () => {
@@ -316,14 +318,14 @@ test('zoo2 misconfigured with the myid of zoo1', async () => {
     return { zoo, misconfigured };
   };
   const { misconfigured } = await run(false);
-  expect(TEXT.fenceAfter('It looks up the line for server 1')).toEqual([(await misconfigured.failed).message]);
+  expect(MANUAL.fenceAfter('exits with code 14')).toEqual([(await misconfigured.failed).message]);
   const { zoo, misconfigured: other } = await run(true);
   expect(other.state).toBe('looking');
   const lines = messagesOf(zoo.member(2)).filter((line) => /^zoo1:\d+ connected to the election port/.test(line));
-  expect(TEXT.fenceAfter('the clone stayed in LOOKING')).toEqual(lines);
+  expect(MANUAL.fenceAfter('or the clone logs this')).toEqual(lines);
 });
 
-test('the log lines about roles', async () => {
+test('a restarted follower receives what it missed, and rejoins in the same epoch', async () => {
   const zoo = new SimulatedEnsemble({ seed: 7, observers: 1 });
   const lines: string[] = [];
   zoo.simulation.onEvent((event) => {
@@ -337,5 +339,8 @@ test('the log lines about roles', async () => {
   for (let node = 0; node < 10; node++) await zoo.settle(client.create(`/payout/${node}`));
   await zoo.settle(zoo.member(1).start());
   await zoo.simulation.runFor(1000);
-  expect(TEXT.fenceAfter('### Rejoining after a crash')).toEqual(lines);
+  expect(lines.slice(-2)).toEqual([
+    'zoo3: synchronizing follower 1: sending 10 transactions',
+    'zoo1: serving clients as follower, in epoch 1',
+  ]);
 });
