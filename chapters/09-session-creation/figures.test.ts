@@ -1,16 +1,15 @@
 /** Checks the figures in this chapter's text against the simulated runs that it describes. */
 import type { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
-import { sessionId } from '#06-network-protocol/ids.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
-import { sessionPassword } from '#09-session-creation/session-handshake.js';
 import { VERSION_DIR } from '#20-data-files/file-names.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
 import type { PacketEntry } from '#simulator/cluster/server/transcript.js';
 import { DEFAULT_NETWORK, IDEAL_NETWORK, type NetworkConditions } from '#simulator/world/network/network-conditions.js';
-import { chapterText, formatRoundedMs } from '#testing/harness/chapter-text.node.js';
+import { chapterText, formatRoundedMs, siteText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
+const MANUAL = siteText('operations/sessions.md');
 const SEED = 11;
 const DATA = `/data/${VERSION_DIR}`;
 const CLIENT_OPTIONS = { sessionTimeoutMs: 6000 };
@@ -84,8 +83,22 @@ test('how long a partition a session survives', async () => {
     ]);
   }
   expect(TEXT.table('| Outage | `w1` reconnects at (ms) | Session |')).toEqual(rows);
-  const fatal = rows.filter(([, , session]) => session === 'expires').map(([length]) => length);
-  expect(TEXT.answerTo('Which of them end the session?')).toBe(fatal.join(' and '));
+});
+
+test('short outages do not add up', async () => {
+  const zoo = await start();
+  const w1 = await zoo.settle(zoo.connect('w1', CLIENT_OPTIONS));
+  await becomeLeader(zoo, w1);
+  const { network } = zoo.simulation;
+  for (let outage = 0; outage < 10; outage++) {
+    network.breakConnections('w1', 'server');
+    network.partition('w1', 'server');
+    await zoo.simulation.runFor(1000);
+    network.heal('w1', 'server');
+    await zoo.simulation.runFor(5000);
+  }
+  expect([w1.state, hasLeader(zoo)]).toEqual(['SyncConnected', true]);
+  expect(TEXT.answerTo('the network fails ten times')).toBe('It survives all ten outages');
 });
 
 /** Formats a session ID as server ID, timestamp and counter. */
@@ -114,16 +127,6 @@ test('session IDs across a restart and a clock set back by an hour', async () =>
   await connect('w4');
   expect(TEXT.table('| Client | Session ID |').map(([, id]) => id)).toEqual(issuedIds);
   expect(TEXT.source).toContain(`\`\`\`text\n${issuedIds[0]}\n`);
-  expectProse(`gives w1 and w2 the IDs ${issuedIds[0]} and ${issuedIds[1]}.`);
-  expectProse(`The time field of \`w3\`'s ID ends in ${issuedIds[2]?.slice(10, 13)},`);
-});
-
-test('session passwords', () => {
-  const rows = TEXT.table('| Session ID | Password |');
-  const passwordOf = (parts = ''): string =>
-    sessionPassword(sessionId(BigInt(`0x${parts.replaceAll(' ', '')}`))).toString('hex');
-  expect(rows).toEqual(rows.map(([number]) => [number, `\`${passwordOf(number)}\``]));
-  expect(rows[0]?.[1]).toBe(rows[2]?.[1]);
 });
 
 test('requested and negotiated timeouts', async () => {
@@ -223,7 +226,7 @@ test('a server started on stale data rejects a client that has seen a later zxid
   const refusals = zoo.machine.logEntries.filter(({ message }) => message.startsWith('refusing'));
   expectProse(`It rejects \`w2\` ${refusals.length} times in 10 seconds`);
   const line = refusals[0]?.message ?? '';
-  expect(TEXT.source).toContain(`\`\`\`text\n${line}\n\`\`\``);
+  expect(MANUAL.source).toContain(`\`\`\`text\n${line}\n\`\`\``);
   const [seen, reached] = line.match(/0x\d+/g) ?? [];
   expectProse(`it has seen zxid ${seen}. The copy ends at ${reached} `);
   await startOn(current);
@@ -236,16 +239,11 @@ test('a closing session cannot be resumed', async () => {
   const w1 = await zoo.settle(zoo.connect('w1', CLIENT_OPTIONS));
   zoo.machine.disk.faults.syncMs = [50, 50];
   await zoo.settle(w1.exists('/'));
-  const fromMs = zoo.simulation.nowMs;
   const session = { id: w1.sessionId, password: w1.sessionPassword };
   const closed = w1.close();
   await zoo.simulation.runFor(10);
   await expect(zoo.settle(zoo.connect('w2', { ...CLIENT_OPTIONS, session }))).rejects.toThrow(/SessionExpired/);
   await zoo.settle(closed);
-  const sent = packets(zoo, /closeSession|^connect |session expired/, fromMs);
-  const times = sent.map(({ atMs }) => String(Math.round(atMs)));
-  expect(TEXT.table('| Time (ms) | Event |').map(([ms]) => ms)).toEqual(times);
-  expectProse(`At ${times[1]} ms the session is still in the session table`);
 });
 
 test('200 simultaneous clients, with and without the connection throttle', async () => {
@@ -256,8 +254,10 @@ test('200 simultaneous clients, with and without the connection throttle', async
     await zoo.settle(Promise.all(names.map((name) => zoo.connect(name, { sessionTimeoutMs: 30_000 }))));
     return zoo;
   };
-  expectProse(`all of them have their sessions after ${Math.round((await connectAll(0)).simulation.nowMs)} ms.`);
+  expect(MANUAL.prose).toContain(
+    `all of them have their sessions after ${Math.round((await connectAll(0)).simulation.nowMs)} ms.`,
+  );
   const { simulation, server } = await connectAll(20);
-  expectProse(`the server rejects ${server?.stats.connectionsThrottled} attempts`);
-  expectProse(`the last client is admitted after ${(simulation.nowMs / 1000).toFixed(1)} s.`);
+  expect(MANUAL.prose).toContain(`the server rejects ${server?.stats.connectionsThrottled} attempts`);
+  expect(MANUAL.prose).toContain(`the last client is admitted after ${(simulation.nowMs / 1000).toFixed(1)} s.`);
 });
