@@ -38,7 +38,7 @@ test('the timeline of a network partition', async () => {
   const startMs = simulation.nowMs;
   const rows: (readonly [number, string, string])[] = [];
   simulation.network.partition('w1', 'server');
-  w1.onStatus((status) => rows.push([simulation.nowMs - startMs, '`w1`', status]));
+  w1.onStatus(() => rows.push([simulation.nowMs - startMs, '`w1`', w1.state]));
   await simulation.runFor(12_000);
   for (const entry of transcript.entries) {
     const ms = entry.atMs - startMs;
@@ -66,7 +66,7 @@ test.each([
   await zoo.simulation.runFor(pauseMs - 1);
   // The process is still paused, so none of its timers has fired.
   expect(reported).toEqual([]);
-  expect(TEXT.answerTo('its process is paused for 7 seconds')?.split(',')[0]).toBe(w1.status);
+  expect(TEXT.prose).toContain(`does consult the clock, and is \`${w1.status}\` as soon as`);
   await zoo.simulation.runFor(2);
   expect(reported).toEqual(changes);
 });
