@@ -10,7 +10,7 @@ import { openCache } from '#13-curator/tree-cache.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import { isPing } from '#simulator/cluster/server/transcript.js';
 import { EnsembleRun } from '#simulator/player/ensemble-run.js';
-import { chapterText, formatThousands } from '#testing/harness/chapter-text.node.js';
+import { chapterText, formatThousands, siteText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 
@@ -57,18 +57,12 @@ test('the table of results of a repeated request', async () => {
   expect(actual[0]?.[0]).toBe('success');
 });
 
-test('the transcript of a lost reply', async () => {
+test('the requests after a lost reply', async () => {
   const run = await EnsembleRun.of(lostReply, { seed: 7 });
-  const lines = run.text().trimEnd().split('\n');
-  const untilResult = lines.slice(0, lines.findIndex((line) => line.includes('gets the result')) + 1);
-  const abbreviated = untilResult.map((line) => {
-    const [time = '', ...words] = line.split(' ');
-    const text = words.join(' ').replace(/ (#\d+|0x\w+|(version|zxid|session) \w+)(?= |$)/g, '');
-    return [Math.round(Number(time)).toString().padStart(4), text].join(' ');
-  });
-  expect(TEXT.fenceAfter('the order is on disk after 4 ms')).toEqual(abbreviated);
-  const requestLines = abbreviated.slice(6).filter((line) => line.includes('w1 -> zoo1'));
-  expect(TEXT.answerTo('The network loses the reply to w1')).toBe(['None', 'One', 'Two', 'Three'][requestLines.length]);
+  const [, afterReconnect = ''] = /reconnects([\s\S]*?)gets the result/.exec(run.text()) ?? [];
+  const requests = [...afterReconnect.matchAll(/w1 -> zoo1 (?:#\d+ )?(\w+)/g)].map(([, operation]) => operation);
+  expect(requests).toEqual(['connect', 'sync', 'getChildren2', 'exists']);
+  expect(TEXT.prose).toContain('sends three requests, as the simulation below shows');
   expect(run.outcome).toBe('order 17 is paid once');
   const other = await EnsembleRun.of(lostReply, { seed: 7, choices: { w1: 'retries blindly' } });
   expect(other.outcome).toBe('order 17 is paid 2 times');
@@ -93,9 +87,8 @@ test('the changes for a node that is recreated during a disconnect', async () =>
   await zoo.settle(w1.create('/payout/workers/w3'));
   zoo.simulation.network.heal();
   await zoo.simulation.runFor(5000);
-  const question = 'w2 has a cache and is disconnected';
-  expect(TEXT.fenceAfter(question)).toEqual(reported);
-  expect(TEXT.answerTo(question)).toBe(reported.map((line) => line.split(' ')[0]).join(', and then '));
+  expect(reported).toEqual(['removed /payout/workers/w3', 'added /payout/workers/w3']);
+  expect(TEXT.prose).toContain('reports `removed` and then `added` in this case');
 });
 
 test('the table of requests that a cache sends', async () => {
@@ -113,7 +106,8 @@ test('the table of requests that a cache sends', async () => {
     );
   };
   const dropConnection = async (): Promise<void> => zoo.simulation.network.breakConnections('w2', 'server');
-  expect(TEXT.table('| Event | Requests |').map(([, count]) => count)).toEqual([
+  const rows = siteText('the-client.md').table('| Event | Requests |');
+  expect(rows.map(([, count]) => count)).toEqual([
     await requests(() => openCache(w2, '/payout')),
     await requests(() => w1.setData('/payout/order-17', 'x')),
     await requests(() => w1.delete('/payout/order-17')),

@@ -41,9 +41,9 @@ test('every example has an expected output and fits the page', () => {
   expect(lines.filter((line) => line.length > MAX_COLUMNS)).toEqual([]);
 });
 
-test.for(['FluentClient', 'SettingsCache', 'PayoutLeader'])('the chapter shows the expected output of %s', (name) => {
+test('the chapter shows the expected output of PayoutLeader', () => {
   const text = chapterText(join(import.meta.dirname, '..'));
-  expect(text.fenceAfter(`file=examples/${name}.java`)).toEqual(EXPECTED_OUTPUT[name]);
+  expect(text.fenceAfter('file=examples/PayoutLeader.java')).toEqual(EXPECTED_OUTPUT.PayoutLeader);
 });
 
 describeWithPeers([peers.curator], 'the Curator examples', () => {
