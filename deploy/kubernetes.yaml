@@ -104,8 +104,9 @@ spec:
                 - exec 3<>/dev/tcp/127.0.0.1/2181 && printf srvr >&3 && grep ^Mode <&3 | grep -qv read-only
             periodSeconds: 5
             timeoutSeconds: 5
-          # The data tree lives on the heap (see chapter 25), and by default Node.js would use only part of the memory
-          # limit for it. The remainder is for off-heap buffers, including up to 128 MiB for a stalled follower or disk.
+          # The data tree lives on the heap (see site/operations/ensemble.md), and by default Node.js would use only
+          # part of the memory limit for it. The remainder is for off-heap buffers, including up to 128 MiB for a stalled
+          # follower or disk.
           env:
             - { name: NODE_OPTIONS, value: --max-old-space-size=700 }
           resources:

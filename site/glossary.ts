@@ -393,7 +393,7 @@ export const glossary: readonly GlossaryEntry[] = [
   {
     term: 'reconfiguration',
     meaning:
-      'Changing the members of a running ensemble. While it is in progress, decisions need a quorum of both the old and the new members.',
+      'Changing the members of a running ensemble. While it is in progress, elections and writes need a quorum of both the old and the new members.',
     chapter: '25-production-ensemble',
   },
   {

@@ -13,7 +13,7 @@ import {
 } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import { median, RecordedEnsemble } from '#testing/fixtures/recorded-ensemble.js';
-import { chapterText } from '#testing/harness/chapter-text.node.js';
+import { chapterText, siteText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
 
@@ -69,12 +69,13 @@ class EnsembleUnderLoad {
 
 test.each([1n, 2n, 3n])('the complete zoo.cfg configures server %s of three without warnings', (myId) => {
   const { disk } = new Simulation({ seed: 1 }).machine('server').world;
-  const [, path = ''] = /^echo 1 > (\S+)$/m.exec(TEXT.source) ?? [];
+  const manual = siteText('operations/ensemble.md');
+  const [, path = ''] = /^echo 1 > (\S+)$/m.exec(manual.source) ?? [];
   disk.makeDirectories(path.slice(0, path.lastIndexOf('/')));
   const file = disk.open(path, 'create');
   file.writeNow(Buffer.from(`${myId}\n`), 0);
   file.close();
-  const text = TEXT.fenceAfter('Save this complete `zoo.cfg`', 'properties').join('\n');
+  const text = manual.fenceAfter('Save this complete `zoo.cfg`', 'properties').join('\n');
   const configuration = readConfiguration(
     { file: { name: '/etc/zookeeper/zoo.cfg', text } },
     { disk, absolutePath: (name) => name },

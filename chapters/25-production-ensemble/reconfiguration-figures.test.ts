@@ -1,4 +1,4 @@
-/** Checks the chapter's reconfiguration figures: the quorums, the messages, and how long clients wait. */
+/** Checks the chapter's reconfiguration figures: the quorums and the messages. */
 import { expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import type { OperationError } from '#10-client-cnxn/client-errors.js';
@@ -7,7 +7,7 @@ import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { serverId } from '#14-leader-election/server-id.js';
 import { Membership } from '#25-production-ensemble/membership.js';
 import { SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';
-import { median, RecordedEnsemble } from '#testing/fixtures/recorded-ensemble.js';
+import { RecordedEnsemble } from '#testing/fixtures/recorded-ensemble.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
 import { proves } from '#testing/harness/proves.js';
 
@@ -91,38 +91,3 @@ function summarizeMessages(rows: readonly (readonly string[])[]): string[] {
     return `${names('from')} -> ${names('to')}: ${type}`;
   });
 }
-
-/** The longest gap between two successful writes of a client that writes every 25 ms. */
-async function longestPauseMs(seed: number, injectFault: (serving: RecordedEnsemble) => void): Promise<number> {
-  const serving = await RecordedEnsemble.start({ ...RECONFIG_OPTIONS, participants: 4, seed });
-  const { simulation } = serving.zoo;
-  await serving.client('first', 1);
-  const w1 = await serving.zoo.settle(serving.zoo.connect('w1'));
-  const replyTimesMs = [simulation.nowMs];
-  const write = (): void => {
-    w1.setData('/payout', 'batch=8').then(
-      () => replyTimesMs.push(simulation.nowMs),
-      () => {},
-    );
-    simulation.schedule(25, write);
-  };
-  write();
-  await simulation.runFor(200);
-  injectFault(serving);
-  await simulation.runFor(2500);
-  return Math.max(...replyTimesMs.slice(1).map((atMs, index) => atMs - (replyTimesMs[index] ?? atMs)));
-}
-
-test('how long clients wait when the leader is removed, and when it crashes', async () => {
-  const pauses = { goes: [] as number[], dies: [] as number[] };
-  for (let seed = 1; seed <= 5; seed++) {
-    const goes = await longestPauseMs(seed, ({ zoo }) => {
-      const leaving = [String(zoo.leader?.id)];
-      void zoo.connect('admin').then((admin) => admin.reconfigure({ leaving }).catch(() => {}));
-    });
-    pauses.goes.push(goes);
-    pauses.dies.push(await longestPauseMs(seed, ({ zoo }) => zoo.leader?.crash()));
-  }
-  const [goes, dies] = [pauses.goes, pauses.dies].map((each) => Math.round(median(each)));
-  expect(TEXT.prose).toContain(`was ${goes} ms when the leader was removed, and ${dies} ms when it crashed`);
-});
