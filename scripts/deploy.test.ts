@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
-import { chapterText } from '#testing/harness/chapter-text.node.js';
+import { siteText } from '#testing/harness/chapter-text.node.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { project, runOrThrow } from '#testing/harness/packed-package.node.js';
 import { peers } from '#testing/peers/peers.node.js';
@@ -140,8 +140,8 @@ describe('the Kubernetes manifest', () => {
       const [program, ...args] = probe.map((word) => word.replace('2181', String(pods[ordinal]?.port)));
       return (await runProgram(program as string, args)).exitCode === 0;
     };
-    const chapter = chapterText(join(project, 'chapters/26-monitoring'));
-    expect(chapter.source).toContain(container.readinessProbe.exec.command.join('\n    - '));
+    const manual = siteText('operations/monitoring.md');
+    expect(manual.source).toContain(container.readinessProbe.exec.command.join('\n    - '));
 
     const stops = [startPod(0)];
     await eventually('the first pod answers reads', async () =>

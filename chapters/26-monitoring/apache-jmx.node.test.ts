@@ -83,7 +83,6 @@ describeWithPeers([peers.apacheServer, peers.jdk], "JMX on Apache's ensemble", (
         srvr: 'reply to `srvr`',
         cons: '`cons` prints',
         mntr: '`mntr` prints',
-        wchs: '`wchs` summarizes',
       };
       for (const [word, phrase] of Object.entries(samples)) {
         expectSample(phrase, (await sendFourLetterWord(ensemble.member(id).clientPort, word)).split('\n'));

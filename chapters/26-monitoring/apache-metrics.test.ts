@@ -1,6 +1,5 @@
 /** Runs one workload on Apache's server and ours, and compares the names and values of their metrics. */
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
 import { createConnection } from 'node:net';
 import { expect, test } from 'vitest';
 import { OpCode } from '#06-network-protocol/opcodes.js';
@@ -9,6 +8,7 @@ import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
 import { connectRaw } from '#testing/clients/raw-connection.node.js';
 import { openSession } from '#testing/clients/raw-session.node.js';
 import { createNode, createRequest, deleteNode, setData, setDataRequest } from '#testing/clients/requests.js';
+import { siteText } from '#testing/harness/chapter-text.node.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 import { startApacheServer } from '#testing/peers/apache-server.node.js';
@@ -20,10 +20,8 @@ type Values = ReadonlyMap<string, number>;
 
 const CONFIG = { '4lw.commands.whitelist': '*', 'admin.enableServer': 'false', enforceQuota: 'true' };
 
-/** The second column of the chapter's table of empty panels. */
-const DOCUMENTED_AS_MISSING = (
-  /\| Panels \|.*?\n\n/s.exec(readFileSync(`${import.meta.dirname}/index.mdx`, 'utf8'))?.[0] ?? ''
-)
+/** The second column of the manual's table of empty panels. */
+const DOCUMENTED_AS_MISSING = (/\| Panels \|.*?\n\n/s.exec(siteText('operations/monitoring.md').source)?.[0] ?? '')
   .split('\n')
   .flatMap((row) => row.split('|')[2]?.match(/(?<=`)[\w*]+(?=`)/g) ?? [])
   .map((name) => new RegExp(`^((avg|min|max|cnt|sum|p\\d+)_)?${name.replaceAll('*', '.*')}(_count|_sum)?$`));

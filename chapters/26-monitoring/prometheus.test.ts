@@ -11,7 +11,7 @@ import { MetricsServer } from '#26-monitoring/prometheus/metrics-server.node.js'
 import { formatPrometheus } from '#26-monitoring/prometheus/prometheus-format.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
-import { chapterText } from '#testing/harness/chapter-text.node.js';
+import { siteText } from '#testing/harness/chapter-text.node.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 import { peers, prometheusBinary } from '#testing/peers/peers.node.js';
@@ -34,8 +34,8 @@ const REQUIRED_METRICS = `
   .trim()
   .split(/\s+/);
 
-/** The alerting rules in the chapter's text. */
-const ALERT_RULES = chapterText(import.meta.dirname)
+/** The alerting rules in the operations manual. */
+const ALERT_RULES = siteText('operations/monitoring.md')
   .fenceAfter('The following Prometheus rules', 'yaml')
   .join('\n');
 
@@ -95,7 +95,7 @@ test('a member without a leader exports election metrics but no tree metrics', a
 });
 
 describeWithPeers([peers.prometheus], 'Prometheus', () => {
-  test('scrapes three members and fires the chapter’s alerts when servers crash', async () => {
+  test('scrapes three members and fires the manual’s alerts when servers crash', async () => {
     const dir = mkdtempSync(join(tmpdir(), 'zoowalk-prometheus-'));
     const [one, two] = [await withoutServers(1), await withoutServers(1, 2)];
     let scraped = zoo;
