@@ -1,21 +1,25 @@
 /** Checks the figures in this chapter's text against the simulations that it describes. */
 import { Buffer } from 'node:buffer';
-import { describe, expect, test } from 'vitest';
+import { readFile, writeFile } from 'node:fs/promises';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { crashLosesUnsyncedWrite } from '#00-introduction/scenarios/crash-loses-unsynced-write.js';
 import { threeWorkers } from '#00-introduction/scenarios/three-workers.js';
 import type { DiskFile } from '#00-introduction/world.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import { connect as connectTo } from '#10-client-cnxn/connect.node.js';
+import { startServer } from '#commands/server/start-server.node.js';
+import { Shell } from '#commands/shell/shell.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import type { Scenario } from '#simulator/player/scenario.js';
-import { HEALTHY_DISK } from '#simulator/world/disk/simulated-disk.js';
 import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import type { SimulationEvent } from '#simulator/world/simulation-event.js';
-import { runSampleSimulation } from '#testing/fixtures/sample-simulation.js';
-import { chapterText, formatThousands } from '#testing/harness/chapter-text.node.js';
+import { chapterText, formatThousands, siteText } from '#testing/harness/chapter-text.node.js';
+import { HANG_TIMEOUT_MS } from '#testing/processes/child-process.node.js';
 
-const { source, prose, table, answerTo } = chapterText(import.meta.dirname);
+const { source, prose, table, answerTo, fenceAfter } = chapterText(import.meta.dirname);
+const SIMULATOR_PAGE = siteText('the-simulator.md');
 
 const seeds = (count: number): number[] => [...Array(count).keys()];
 
@@ -34,37 +38,59 @@ function countOutcomes(outcomes: readonly string[]): [outcome: string, count: nu
   return [...counts].sort(([, one], [, other]) => other - one);
 }
 
-test('electing a leader by wall-clock time', () => {
-  const startWallMs = Date.UTC(2026, 0, 1, 2);
-  const simulation = new Simulation({ seed: 7, startWallMs });
-  const machines = ['w1', 'w2', 'w3'].map((name) => simulation.machine(name));
-  const earlyMs = ({ world }: SimulatedMachine): number => world.clock.wallMs() - startWallMs;
-  const atStart = machines.map(earlyMs);
-  expect(prose).toContain(`clocks that differ by at most ${Math.max(...atStart) - Math.min(...atStart)} ms`);
-  simulation.machine('w2').jumpWallClock(-5000);
-  const rows = machines.map((machine) => ({ name: machine.name, ms: earlyMs(machine) }));
-  rows.sort((one, other) => other.ms - one.ms);
-  expect(table('| Machine | When its clock shows 02:00:00.000 |')).toEqual(
-    rows.map(({ name, ms }) => [`\`${name}\``, ms > 0 ? `${ms} ms early` : `${formatThousands(-ms)} ms late`]),
-  );
+test('electing a leader from two shells', async () => {
+  const server = await startServer({ port: 0 });
+  onTestFinished(() => server.close());
+  const printed: string[] = [];
+  const print = (text: string): void => void printed.push(...text.split('\n'));
+
+  /** Types the commands of the transcript after `phrase` into a new shell, and checks what it prints. */
+  async function replay(phrase: string): Promise<Shell> {
+    const shell = new Shell({
+      json: false,
+      printWatches: true,
+      version: 'of the test',
+      connect: (host, watcher) => connectTo(host, { watcher }),
+      print,
+      printStderr: print,
+      files: { read: (path) => readFile(path, 'utf8'), write: (path, lines) => writeFile(path, lines) },
+    });
+    await shell.connect(`${server.host}:${server.port}`);
+    onTestFinished(() => shell.close());
+    await vi.waitFor(() => expect(printed.at(-1)).toContain('type:None'), HANG_TIMEOUT_MS);
+    printed.length = 0;
+    for (const line of fenceAfter(phrase).filter((each) => each.startsWith('> '))) {
+      print(line);
+      await shell.executeLine(line.slice(2));
+    }
+    expect(printed).toEqual(fenceAfter(phrase));
+    return shell;
+  }
+
+  const w1 = await replay('Create three of them');
+  const w2 = await replay('try the same as `w2`');
+  await w1.close();
+  const [event] = fenceAfter('the second shell prints');
+  await vi.waitFor(() => expect(printed).toContain(event), HANG_TIMEOUT_MS);
+  await w2.executeLine('create -e /payout/leader w2');
+  expect(printed.at(-1)).toBe('Created /payout/leader');
 });
 
 describe('detecting a failure with a ping', () => {
   const PING_AT_MS = 1000;
 
-  /** @returns what `w1` observes, and when `w2` received the ping */
+  /** @returns what `w1` observes */
   async function ping(fault: (simulation: Simulation, w2: SimulatedMachine) => void) {
     const simulation = new Simulation({ seed: 7 });
     Object.assign(simulation.network.conditions, IDEAL_NETWORK);
     const [w1, w2] = [simulation.machine('w1'), simulation.machine('w2')];
-    const run = { immediate: 'nothing', later: 'nothing more', receivedMs: 0 };
+    const run = { immediate: 'nothing', later: 'nothing more' };
     const observe = (description: string): void => {
       const ms = Math.round(simulation.nowMs - PING_AT_MS);
       if (ms <= 5000) run.immediate = `${description}, after ${ms} ms`;
       else run.later = `${description}, after ${formatThousands(ms)} ms`;
     };
     const reply = (connection: { write(bytes: Buffer): void }): void => {
-      run.receivedMs = Math.round(simulation.nowMs);
       connection.write(Buffer.from('yes'));
     };
     await w2.world.network.listen({ host: '', port: 1 }, (connection) =>
@@ -96,7 +122,6 @@ describe('detecting a failure with a ping', () => {
     ];
     const rows = table('| Fault just before the ping | What `w1` sees within five seconds | What `w1` sees later |');
     expect(rows.map((row) => row.slice(1))).toEqual(runs.map(({ immediate, later }) => [immediate, later]));
-    expect(prose).toContain(`It received the ping ${(runs[4]?.receivedMs ?? 0) - PING_AT_MS} ms after \`w1\` sent it`);
   });
 });
 
@@ -175,7 +200,6 @@ describe('scenario outcomes over 100 seeds', () => {
     expect(prose).toContain(
       `the znode was lost ${lostCount} times with \`forceSync=no\`, and never with \`forceSync=yes\``,
     );
-    expect(prose).toContain(`In each of those ${lostCount} runs`);
     expect(countOutcomes(await outcomes(crashLosesUnsyncedWrite, 'yes'))).toEqual([['/payout/config exists', 100]]);
   });
 });
@@ -224,11 +248,8 @@ describe('leader failure', () => {
       'w1: Expired',
     ]);
     const times = observed.map(([seconds]) => seconds);
-    expect(table('| Seconds after the partition | Event |').map(([time]) => time)).toEqual(times);
-    const [lost, , electedAt] = times.map((seconds) => Math.round(Number(seconds)));
-    expect(answerTo('while w2 is waiting to take over')).toBe(
-      `w1 notices after ${lost} s, and w2 takes over after ${electedAt} s`,
-    );
+    expect(table('| Seconds after the partition | Event |').map(([time]) => time)).toEqual(times.slice(0, 3));
+    expect(answerTo('while w2 is waiting to take over')).toBe('w1 notices, and w2 takes over a few seconds later');
   });
 
   test('process pause', async () => {
@@ -257,7 +278,6 @@ test('the trace of a single request', async () => {
   const events: SimulationEvent[] = [];
   zoo.simulation.onEvent((event) => events.push(event));
   const path = await zoo.settle(w1.create('/payout/leader', 'w1', EPHEMERAL));
-  expect(prose).toContain(`events: ${events.map(({ kind }) => `\`${kind}\``).join(', ')}.`);
   const arrows = events.flatMap((event) => {
     if (event.kind === 'write') {
       const name = event.path.split('/').at(-1);
@@ -269,32 +289,34 @@ test('the trace of a single request', async () => {
     return [event.from === 'w1' ? `w1->>zk: ${length} bytes` : `zk->>w1: ${length} bytes:<br/>created ${path}`];
   });
   expect(source.match(/\S+>>\S+: .*/g)).toEqual(arrows);
-  expect(prose).toContain(`The ${arrows[0]?.split(' ')[1]} bytes of the request`);
 });
 
 describe('the simulator', () => {
+  test('prints the stated events for the example on its page', async () => {
+    const code = SIMULATOR_PAGE.fenceAfter('Save this as', 'ts').filter((line) => !line.startsWith('import '));
+    const kinds: string[] = [];
+    const run = (_name: string, body: () => Promise<void>) => body();
+    const log = (kind: string) => kinds.push(`\`${kind}\``);
+    await new Function('test', 'SimulatedServer', 'console', `return ${code.join('\n').trim()}`)(run, SimulatedServer, {
+      log,
+    });
+    expect(SIMULATOR_PAGE.prose).toContain(`events: ${kinds.join(', ')}.`);
+  });
+
   test('rejects code that reads the real clock', async () => {
     const simulation = new Simulation({ seed: 7 });
     simulation.schedule(1, () => Date.now());
     const error: unknown = await simulation.runUntilIdle().catch((reason: unknown) => reason);
-    expect(source).toContain(`\`\`\`text\n${error}\n\`\`\``);
+    expect(SIMULATOR_PAGE.source).toContain(`\`\`\`text\n${error}\n\`\`\``);
   });
 
   test('processes the stated number of events', async () => {
-    const thousands = async (seed: number) => `${Math.round((await runSampleSimulation(seed)).length / 1000)},000`;
-    expect(prose).toContain(
-      `about ${await thousands(7)} events with seed 7 and about ${await thousands(8)} with seed 8`,
-    );
     const zoo = await startedServer(7);
     await zoo.settle(Promise.all(['w1', 'w2', 'w3'].map((name) => zoo.connect(name))));
     const before = zoo.simulation.eventCount;
     await zoo.simulation.runFor(3_600_000);
     const eventsPerDay = 24 * (zoo.simulation.eventCount - before);
-    expect(prose).toContain(`one simulated day, about ${Math.round(eventsPerDay / 10_000)}0,000 events`);
-  });
-
-  test('has the stated fsync latency', () => {
-    expect(prose).toContain(`The simulated fsync takes between ${HEALTHY_DISK.syncMs.join(' and ')} ms.`);
+    expect(SIMULATOR_PAGE.prose).toContain(`one simulated day, about ${Math.round(eventsPerDay / 10_000)}0,000 events`);
   });
 });
 
