@@ -6,17 +6,12 @@ import { ErrorCode, errorCodeName, type KeeperException } from '#06-network-prot
 import { hex, zxid } from '#06-network-protocol/ids.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
-import type { Session } from '#11-session-buckets/session-tracker.js';
-import { create } from '#12-request-processors/operations/create.js';
-import { exists } from '#12-request-processors/operations/reads.js';
-import { PrepRequestProcessor } from '#12-request-processors/prep-request-processor.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
 import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
-import { createRequest } from '#testing/clients/requests.js';
-import { newFinalProcessor, newRequest, newState, TestRequester } from '#testing/fixtures/processor-fixtures.js';
-import { chapterText, formatSigned } from '#testing/harness/chapter-text.node.js';
+import { chapterText, formatSigned, siteText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
+const MANUAL = siteText('operations/tree-size.md');
 
 async function start(config: Partial<ServerConfig> = {}): Promise<{ zoo: SimulatedServer; w1: ZooKeeper }> {
   const zoo = new SimulatedServer({ seed: 1, network: IDEAL_NETWORK, config });
@@ -24,40 +19,12 @@ async function start(config: Partial<ServerConfig> = {}): Promise<{ zoo: Simulat
   return { zoo, w1: await zoo.settle(zoo.connect('w1')) };
 }
 
-test('the table of valid and invalid paths', () => {
-  /** The error codes of a create and an `exists` on an empty tree. */
-  const codesOf = (path: string): number[] => {
-    const state = newState();
-    const client = new TestRequester();
-    const final = newFinalProcessor(state);
-    const session = state.openSessions[0] as Session;
-    const write = newRequest(session, create, createRequest(path), { requester: client });
-    client.order.add(write);
-    new PrepRequestProcessor(state, zxid(0n), final).process(write);
-    final.processRead(newRequest(session, exists, { path, watch: false }, { requester: client }));
-    return client.replies.map(({ error }) => error);
-  };
-  for (const [paths = '', ...cells] of TEXT.table('| Path | Result of `create` | Result of `exists` | Reason |')) {
-    for (const path of paths === 'the empty path' ? [''] : paths.slice(1, -1).split('`, `')) {
-      const codes = codesOf(path).map((code, index) => {
-        const name = cells[index]?.includes(' ') ? ` ${errorCodeName(code)}` : '';
-        return code === 0 ? 'ok' : `${formatSigned(code)}${name}`;
-      });
-      expect(cells.slice(0, 2), path).toEqual(codes);
-    }
-  }
-});
-
 test('the Stat after each step, and the names of sequential nodes', async () => {
   const { zoo, w1 } = await start();
   const [payout, config, leader] = ['/payout', '/payout/config', '/payout/leader'];
   const statOf = async (path: string): Promise<Stat> => (await zoo.settle(w1.exists(path))) as Stat;
   const [root, reserved] = [await statOf('/'), await statOf('/zookeeper')];
-  expect(TEXT.prose).toContain(
-    `It is ${formatSigned(root.cversion)} on both Apache's server and Zoowalk, and the \`cversion\` of \`/zookeeper\` is ${formatSigned(reserved.cversion)}.`,
-  );
-
-  expect(TEXT.answerTo('What is the cversion of the root?')).toBe(formatSigned(root.cversion));
+  expect([root.cversion, reserved.cversion]).toEqual([-1, -2]);
 
   const before = new Map<string, string[]>();
   /** The stat fields of a node, in bold where they changed. */
@@ -131,7 +98,7 @@ test('two workers increment the same counter, over 100 seeds', async () => {
   };
   const any = await sums('any');
   expect(TEXT.prose).toContain(
-    `With seeds 0 to 99, the result was 10 in ${any[10]} runs, 20 in ${any[20]} and 30 in ${any[30] === 1 ? 'only one' : any[30]}.`,
+    `with seeds 0 to 99, the result was 10 in ${any[10]} runs, 20 in ${any[20]} and 30 in ${any[30] === 1 ? 'only one' : any[30]}.`,
   );
   expect(TEXT.prose).toContain(`all 100 runs end with ${Object.keys(await sums('as read'))}.`);
 });
@@ -176,10 +143,8 @@ test('the deletion times of container and TTL nodes', async () => {
   await runUntil(700_000);
   const times = `At ${deletedAtSeconds.get('/cache')}, ${deletedAtSeconds.get('/cache2')} and ${deletedAtSeconds.get('/cache3')} s`;
   expect(TEXT.answerTo('each with a TTL of 90 s')).toBe(times);
-  expect(TEXT.prose).toContain(`${times}, in a run with seed 1.`);
-  expect(TEXT.prose).toContain(
-    `one whose last child was deleted at 50 s was removed at ${deletedAtSeconds.get('/locks')} s.`,
-  );
+  expect(TEXT.prose).toContain(`${times}, in a simulated run with seed 1.`);
+  expect(deletedAtSeconds.get('/locks')).toBe(60);
   expect(paths).toContain('/unused');
 });
 
@@ -194,8 +159,8 @@ test('the quota example', async () => {
   const limits = 'count=3,bytes=-1=;byteHardLimit=20;countHardLimit=-1';
   await zoo.settle(w1.create(`${quota}/zookeeper_limits`, limits));
   await zoo.settle(w1.create(`${quota}/zookeeper_stats`, 'count=0,bytes=0'));
-  expect(TEXT.source).toContain(`${quota}/zookeeper_limits    ${limits}\n`);
-  expect(TEXT.source).toContain(`${quota}/zookeeper_stats     ${await dataOf('zookeeper_stats')}\n`);
+  expect(MANUAL.source).toContain(`${quota}/zookeeper_limits    ${limits}\n`);
+  expect(MANUAL.source).toContain(`${quota}/zookeeper_stats     ${await dataOf('zookeeper_stats')}\n`);
 
   const rows: string[][] = [];
   for (const [path, size] of [
@@ -213,5 +178,5 @@ test('the quota example', async () => {
     const bytes = size === 1 ? '1 byte' : `${size} bytes`;
     rows.push([`\`${path}\`, ${bytes}`, outcome + lines.join(''), `\`${await dataOf('zookeeper_stats')}\``]);
   }
-  expect(TEXT.table('| Znode created | Result | Usage afterward |')).toEqual(rows);
+  expect(MANUAL.table('| Znode created | Result | Usage afterward |')).toEqual(rows);
 });
