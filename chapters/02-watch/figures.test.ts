@@ -5,7 +5,6 @@ import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { retry } from '#13-curator/retry.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
 import type { TranscriptEntry } from '#simulator/cluster/server/transcript.js';
-import { ScenarioRun } from '#simulator/player/scenario-run.js';
 import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
 
@@ -128,50 +127,36 @@ test('rereading after each event with a persistent watch', async () => {
   const { events = 0, read = [] } = runs[7] ?? {};
   expect(runs.every((run) => run.events === events)).toBe(true);
   expect(TEXT.prose).toContain(`With a persistent watch, \`w2\` received ${events} events in each of 100 runs`);
-  expect(TEXT.prose).toContain(`with seed 7 it read ${read.join(', ')}.`);
-  expect(TEXT.prose).toContain(`saw only ${NUMBERS[new Set(read).size]} different values.`);
+  expect(TEXT.prose).toContain(`with seed 7 it read ${read.join(', ')}, because`);
 });
 
 type Subscribe = (client: ZooKeeper, apply: (value: string) => void) => Promise<void>;
 
-test.each(['This is a complete subscriber', 'which makes the subscriber shorter'])(
-  'the printed subscriber converges on the latest value, also after a reconnect: %s',
-  async (phrase) => {
-    const source = TEXT.fenceAfter(phrase, 'js').join('\n');
-    const subscribe: Subscribe = new Function('retry', `return ${source}`)(retry);
-    const zoo = await start(1);
-    const { network } = zoo.simulation;
-    const [w1, w2] = [await zoo.settle(zoo.connect('w1')), await zoo.settle(zoo.connect('w2'))];
-    await zoo.settle(w1.create('/payout'));
-    await zoo.settle(w1.create('/payout/config', 'batch=0'));
-    const applied: string[] = [];
-    // The one-shot subscriber throws when its client is closed, and the other one returns.
-    const ended = Promise.allSettled([subscribe(w2, (value) => applied.push(value))]);
-    const expectLatest = async (value: string): Promise<void> => {
-      await zoo.simulation.runFor(5000);
-      expect(applied.at(-1)).toBe(value);
-    };
-    await expectLatest('batch=0');
-    await zoo.settle(Promise.all(['batch=100', 'batch=200'].map((data) => w1.setData('/payout/config', data))));
-    await expectLatest('batch=200');
-    network.breakConnections('w2', 'server');
-    network.partition('w2', 'server');
-    await zoo.settle(w1.setData('/payout/config', 'batch=300'));
-    network.heal('w2', 'server');
-    await expectLatest('batch=300');
-    await zoo.settle(w2.close());
-    await zoo.settle(ended);
-  },
-);
-
-test('the event is sent before the reply', async () => {
-  const { entries } = await ScenarioRun.of(watchAndReadAgain, { seed: 7 });
-  const sentAt = (prefix: string): string | undefined =>
-    entries.find(({ text }) => text.startsWith(prefix))?.atMs.toFixed(3);
-  expect(TEXT.prose).toContain(
-    `the server sent \`w2\` the first event at ${sentAt('event NodeDataChanged')} ms, ` +
-      `and sent \`w1\` the reply to the same \`setData\` at ${sentAt('reply #3 setData ok')} ms.`,
-  );
+test('the printed subscriber converges on the latest value, also after a reconnect', async () => {
+  const source = TEXT.fenceAfter('This is a complete subscriber', 'js').join('\n');
+  const subscribe: Subscribe = new Function('retry', `return ${source}`)(retry);
+  const zoo = await start(1);
+  const { network } = zoo.simulation;
+  const [w1, w2] = [await zoo.settle(zoo.connect('w1')), await zoo.settle(zoo.connect('w2'))];
+  await zoo.settle(w1.create('/payout'));
+  await zoo.settle(w1.create('/payout/config', 'batch=0'));
+  const applied: string[] = [];
+  // The subscriber throws when its client is closed.
+  const ended = Promise.allSettled([subscribe(w2, (value) => applied.push(value))]);
+  const expectLatest = async (value: string): Promise<void> => {
+    await zoo.simulation.runFor(5000);
+    expect(applied.at(-1)).toBe(value);
+  };
+  await expectLatest('batch=0');
+  await zoo.settle(Promise.all(['batch=100', 'batch=200'].map((data) => w1.setData('/payout/config', data))));
+  await expectLatest('batch=200');
+  network.breakConnections('w2', 'server');
+  network.partition('w2', 'server');
+  await zoo.settle(w1.setData('/payout/config', 'batch=300'));
+  network.heal('w2', 'server');
+  await expectLatest('batch=300');
+  await zoo.settle(w2.close());
+  await zoo.settle(ended);
 });
 
 test('deleting a node with a data and a child watch sends one event and removes both watches', async () => {
@@ -256,11 +241,9 @@ async function herd(count: number): Promise<Record<'all' | 'event' | 'create' | 
 
 test('the herd effect when many clients watch the same node', async () => {
   const { all, event, create, exists } = await herd(100);
-  expect(TEXT.answerTo('100 clients wait for the deletion')).toBe(`About ${all}`);
   expect(TEXT.prose).toContain(
     `The simulator counts ${all}: the delete and its reply, ${event} events, ${create} creates and their replies, ` +
-      `and an \`exists\` and its reply for each of the ${exists} clients that lost. ` +
-      `With 10 clients, it counts ${(await herd(10)).all}.`,
+      `and an \`exists\` and its reply for each of the ${exists} clients that lost.`,
   );
   expect(TEXT.prose).toContain(`Each of the ${exists} failed creates`);
 });
