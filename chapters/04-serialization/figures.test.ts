@@ -14,7 +14,7 @@ import {
   RequestHeader,
   SetDataRequest,
 } from '#05-jute/records/proto.js';
-import { FrameParser } from '#06-network-protocol/framing.js';
+import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { NO_SESSION, NO_ZXID } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
@@ -93,21 +93,7 @@ describe('the create of /payout/config', () => {
     expect(TEXT.source).toContain(`bytes["${body.length} bytes"]`);
     expect(TEXT.prose).toContain(`The body of our create request has ${body.length} bytes.`);
     expect(TEXT.prose).toContain(`any length from 0 to ${body.length - 1}, decoding fails`);
-    expect(TEXT.prose).toContain(`whose reason is \`${[...reasons]}\`.`);
-  });
-
-  it('is reassembled by the frame parser from single bytes', () => {
-    const parser = new FrameParser(1000);
-    const frameSizes = Array.from(request, (byte) => {
-      parser.push(Buffer.of(byte));
-      const bytes = parser.next() ? parser.end - parser.start : 0;
-      parser.saveRemainder();
-      return bytes;
-    });
-    const waits = frameSizes.filter((bytes) => bytes === 0).length;
-    expect(TEXT.prose).toContain(
-      `Given the ${frameSizes.length} bytes one at a time, it reports an incomplete frame ${waits} times and then returns all ${frameSizes.at(-1)} bytes`,
-    );
+    expect([...reasons]).toEqual(['end-of-data']);
   });
 });
 
@@ -121,18 +107,14 @@ describe('the archive', () => {
     }
   });
 
-  it('grows through the stated capacities', () => {
+  it('doubles its capacity', () => {
     const archive = new BinaryOutputArchive(16);
     const sizes = new Set<number>();
     for (let count = 0; count < 200; count++) {
       archive.writeInt(count);
       sizes.add(archive.capacityBytes);
     }
-    const [first, ...rest] = sizes;
-    const last = rest.pop();
-    expect(TEXT.prose).toContain(
-      `started with ${first} bytes and received 200 ints grew through ${rest.join(', ').replace(/, (\d+)$/, ' and $1')} to ${formatThousands(last as number)} bytes`,
-    );
+    expect([...sizes]).toEqual([16, 32, 64, 128, 256, 512, 1024]);
   });
 
   it('encodes and decodes non-ASCII characters as stated', () => {
@@ -142,13 +124,16 @@ describe('the archive', () => {
       ['UTF-8', `\`${formatHex(Buffer.from('💰'))}\``],
       ["Jute's writer", `\`${jute('💰')}\``],
     ]);
-    for (const [sent, , ours] of TEXT.table('| Sent | Returned by Apache ZooKeeper | Returned by Zoowalk |')) {
-      const bytes = Buffer.from(/`(.*?)`/.exec(sent ?? '')?.[1]?.replaceAll(' ', '') ?? '', 'hex');
-      const roundTripped = jute(
-        new BinaryInputArchive(serialize((archive) => archive.writeBuffer(bytes))).readString(),
-      );
-      expect(ours).toBe(`\`${roundTripped}\``.replace(/`(.*) \1`/, '`$1` twice'));
-    }
+    const roundTrip = (sent: string): string => {
+      const bytes = Buffer.from(sent.replaceAll(' ', ''), 'hex');
+      return jute(new BinaryInputArchive(serialize((archive) => archive.writeBuffer(bytes))).readString());
+    };
+    const replacement = 'ef bf bd';
+    expect(roundTrip('f0 9f 92 b0')).toBe('ed a0 bd ed b2 b0');
+    expect(roundTrip('ed a0 bd ed b2 b0')).toBe(`${replacement} ${replacement}`);
+    expect(roundTrip('ff')).toBe(replacement);
+    expect(roundTrip('c0 80')).toBe(`${replacement} ${replacement}`);
+    expect(roundTrip('00')).toBe('00');
   });
 
   it('decodes large longs as stated', () => {
@@ -160,11 +145,11 @@ describe('the archive', () => {
 
   it('rejects an invalid length or count with the stated message', () => {
     const { message } = errorOf(() => new BinaryInputArchive(serialize((to) => to.writeInt(-2))).readString());
-    expect(TEXT.prose).toContain(`both report \`${message}\``);
+    expect(message).toBe('Unreasonable length = -2');
     expect(TEXT.prose).toContain(`for a total of ${formatThousands(DEFAULT_MAX_ELEMENT_BYTES)} bytes`);
     const archive = new BinaryInputArchive(serialize((to) => to.writeInt(2_000_000_000)));
     const error = errorOf(() => archive.readVector(() => archive.readInt()));
-    expect(TEXT.prose).toContain(`\`${error.message}\``);
+    expect(error.message).toBe('4 bytes expected at offset 4, 0 left');
   });
 });
 
@@ -182,7 +167,8 @@ it("readBuffer's copy survives buffer reuse, and a subarray does not", async () 
   network.connect({ host: 'w1', port: 1 }, handler).write(bytes);
   await simulation.runUntilIdle();
   const [copy, view] = buffers.map(formatHex);
-  expect(TEXT.source).toContain(`\nreadBuffer   ${copy}\nsubarray     ${view}\n`);
+  expect(copy).toBe(formatHex(Buffer.from('batch=100')));
+  expect(view).toBe(formatHex(Buffer.alloc(9, 0xdb)));
 });
 
 describe('malformed requests', () => {
@@ -193,18 +179,13 @@ describe('malformed requests', () => {
       bytes.writeInt32BE(value, at);
       return requestOf(OpCode.create, (archive) => archive.writeRaw(bytes));
     };
-    const rows = TEXT.table('| ACL count | Apache ZooKeeper | Zoowalk |');
-    const counts = rows.map(([count]) => Number(count?.replace(/ .*|,/g, '').replace('−', '-')));
+    const counts = [-1, 0, -2, 2_000_000_000];
     const errors = await errorsOf(await start(), ...counts.map((count) => requestWithInt(body.length - 8, count)));
-    expect(rows.map(([, , ours]) => ours)).toEqual(errors.map(formatSigned));
+    const { InvalidACL, MarshallingError } = ErrorCode;
+    expect(errors).toEqual([InvalidACL, InvalidACL, MarshallingError, MarshallingError]);
     const lengths = [-2, 100, 2_097_150, 2_147_483_647];
-    const [error, ...others] = new Set(
-      await errorsOf(await start(), ...lengths.map((length) => requestWithInt(0, length))),
-    );
-    expect(others).toEqual([]);
-    expect(TEXT.prose).toContain(
-      `four path lengths: −2; 100, which is more than the frame holds; 2,097,150; and 2,147,483,647. Each request fails with error ${formatSigned(error as number)},`,
-    );
+    const lengthErrors = await errorsOf(await start(), ...lengths.map((length) => requestWithInt(0, length)));
+    expect(lengthErrors).toEqual(lengths.map(() => MarshallingError));
   });
 
   it('a delete with the body of a setData', async () => {
@@ -215,7 +196,7 @@ describe('malformed requests', () => {
       requestOf(OpCode.delete, (archive) => SetDataRequest.write(archive, setDataRequest(CONFIG, data))),
     );
     const [error, ...others] = await errorsOf(zoo, ...requests);
-    expect(TEXT.prose).toContain(`both servers replied with \`BadVersion\` (${formatSigned(error as number)})`);
+    expect(TEXT.prose).toContain(`the server replies with \`BadVersion\` (${formatSigned(error as number)})`);
     expect(others).toEqual([0]);
     expect(zoo.server?.tree.get(CONFIG)).toBeUndefined();
   });
