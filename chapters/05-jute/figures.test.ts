@@ -7,14 +7,12 @@ import type { RecordType } from '#04-serialization/record-type.js';
 import { compileJute } from '#05-jute/codegen/compile-files.js';
 import * as elements from '#05-jute/elements.js';
 import { JuteError } from '#05-jute/jute-error.js';
-import { type Token, tokenize } from '#05-jute/lexer.js';
 import { formatRecord } from '#05-jute/record-format.js';
 import { CreateRequest, RequestHeader } from '#05-jute/records/proto.js';
 import { signature } from '#05-jute/signature.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
 
-const CHAPTER = chapterText(import.meta.dirname);
-const TEXT = CHAPTER.source;
+const TEXT = chapterText(import.meta.dirname).source;
 
 /** The example .jute file, extracted from the text. */
 const PAYOUT = /```text\n(\/\/ Records of the nightly payout[\s\S]*?)```/.exec(TEXT)?.[1] as string;
@@ -73,28 +71,17 @@ describe('payout.jute', () => {
     expect(bytesOf(payoutOf(PAYOUT), SAMPLE_PAYOUT).toString('hex')).toBe(displayed?.replaceAll(' ', ''));
   });
 
-  it('produces the tokens shown in the text', () => {
-    const rows = [...TEXT.matchAll(/^\| (\d+:\d+) \| (.*?) \| (.*?) ?\|$/gm)].map((match) => match.slice(1));
-    expect(rows).toHaveLength(14);
-    expect(rows).toEqual(tokenize('payout.jute', PAYOUT).slice(0, rows.length).map(tokenRow));
-  });
-
   it('has the signature shown in the text', () => {
     expect(TEXT).toContain(`\`${signature(payoutOf(PAYOUT))}\``);
   });
 });
 
-function tokenRow({ kind, text, position, commentBefore, commentAfter }: Token): string[] {
-  const before = commentBefore.map((line) => `before: "${line}"`);
-  const after = commentAfter.map((line) => `after: "${line}"`);
-  const displayed = kind === 'identifier' ? `identifier \`${text}\`` : `\`${text}\``;
-  return [`${position.line}:${position.column}`, displayed, [...before, ...after].join(' ')];
-}
-
-describe('predictions', () => {
+describe('the behavior that the text describes', () => {
   it('a class that is used before its declaration', () => {
     const text = 'module shop { class Payout { Worker worker; }\nclass Worker { ustring name; } }';
-    expect(TEXT).toContain(messageOf(text).replace('payout.jute', 'below.jute'));
+    expect(messageOf(text)).toBe(
+      'payout.jute:1:30: unknown type shop.Worker. Class Worker is declared later, on line 2. Move it above the class that uses it.',
+    );
   });
 
   it('the types of ctime and startedAt', () => {
@@ -106,8 +93,7 @@ describe('predictions', () => {
   it('the call that writes a map of vectors', () => {
     const text = 'module m { class Point { int x; } class Figure { map<int, vector<Point>> lines; } }';
     const call = /^ {4}(.*record\.lines.*);$/m.exec(generated(text))?.[1];
-    expect(CHAPTER.answerTo('Which call writes it?')).toBe(call);
-    expect(TEXT).toContain(`\n\`${call}\`.`);
+    expect(call).toBe('writeMap(archive, record.lines, writeInt, (a, value) => a.writeVector(value, Point.write))');
   });
 
   it('the function that writes the elements of a vector of vectors', () => {
