@@ -46,7 +46,7 @@ export const glossary: readonly GlossaryEntry[] = [
   {
     term: 'back-pressure',
     meaning: 'Slowing down a sender when the receiver cannot keep up, so that queues stay bounded.',
-    chapter: '06-network-protocol',
+    chapter: '07-standalone-startup',
   },
   {
     term: 'backoff',

@@ -1,18 +1,9 @@
-/** Checks the figures in this chapter's text against the simulated runs that it describes. */
-import { Buffer } from 'node:buffer';
-import { expect, onTestFinished, test, vi } from 'vitest';
-import { hex } from '#06-network-protocol/ids.js';
-import { opCodeName } from '#06-network-protocol/opcodes.js';
-import type { Transaction } from '#06-network-protocol/txn.js';
+/** Checks the figures in this chapter and its manual pages against the simulated runs that they describe. */
+import { expect, test, vi } from 'vitest';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { powerLossDuringWrite } from '#07-standalone-startup/scenarios/power-loss-during-write.js';
-import { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
+import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import { readConfiguration } from '#08-cluster-startup/config/configuration.js';
-import type { Session } from '#11-session-buckets/session-tracker.js';
-import { FinalRequestProcessor } from '#12-request-processors/final-request-processor.js';
-import type { Request } from '#12-request-processors/request.js';
-import { SyncRequestProcessor } from '#12-request-processors/sync-request-processor.js';
-import { TxnLog } from '#32-storage/txn-log.js';
 import {
   SimulatedServer,
   type SimulatedServerOptions,
@@ -20,9 +11,11 @@ import {
 } from '#simulator/cluster/server/simulated-server.js';
 import { ScenarioRun } from '#simulator/player/scenario-run.js';
 import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
-import { chapterText, formatThousands } from '#testing/harness/chapter-text.node.js';
+import { chapterText, type PageText, siteText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
+const CONFIGURATION = siteText('operations/configuration.md');
+const LIMITS = siteText('operations/limits.md');
 const CONFIG = '/payout/config';
 const DATA = '/data/version-2';
 
@@ -49,11 +42,11 @@ const setBatch = (client: ZooKeeper): Promise<string> =>
 
 const ms = (timeMs: number): string => timeMs.toFixed(2);
 
-/** Returns the chapter's first text code block that contains the given string. */
-function codeBlockWith(substring: string): string {
-  const fences = [...TEXT.source.matchAll(/```text\n([\s\S]*?)\n```/g)].map((match) => match[1] as string);
+/** Returns a page's first text code block that contains the given string. */
+function codeBlockWith(substring: string, page: PageText = TEXT): string {
+  const fences = [...page.source.matchAll(/```text\n([\s\S]*?)\n```/g)].map((match) => match[1] as string);
   const fence = fences.find((text) => text.includes(substring));
-  if (fence === undefined) throw new Error(`no text code block in the chapter contains "${substring}"`);
+  if (fence === undefined) throw new Error(`no text code block in the page contains "${substring}"`);
   return fence;
 }
 
@@ -78,93 +71,47 @@ test('the messages for invalid configurations', () => {
     ['yes.cfg', 'dataDir=/data\nclientPort=2181\nskipACL=true'],
     ['typo.cfg', 'dataDir=/data\nclientPort=2181\ntickTme=2000'],
   ] as const) {
-    const line = new RegExp(`^(?:exit 2  |runs    WARN )(${name}.*?)(?: …\\)?)?$`, 'm').exec(TEXT.source)?.[1];
+    const line = new RegExp(`^(?:exit 2  |runs    WARN )(${name}.*?)(?: …\\)?)?$`, 'm').exec(CONFIGURATION.source)?.[1];
     expect(messageFor(name, text)).toContain(line);
   }
 });
 
-test('the disk operations of a first start', async () => {
+test('a first start makes each new file durable', async () => {
   const zoo = new SimulatedServer({ seed: 7, network: IDEAL_NETWORK });
   const steps: string[] = [];
-  const trace = (text: string): number => steps.push(`${ms(zoo.simulation.nowMs)} ${text}`);
   zoo.simulation.onEvent((event) => {
     if (!('path' in event) || !event.path.startsWith(DATA)) return;
-    const name = event.path.slice(DATA.length + 1);
-    if (event.kind === 'create') trace(`create \`${name}\``);
-    if (event.kind === 'write') trace(`write ${formatThousands(event.sizeBytes)} bytes`);
-    if (event.kind === 'sync') trace(name === '' ? 'fsync the directory' : 'fsync the file');
-    if (event.kind === 'rename') trace(`rename it to \`${event.to.slice(DATA.length + 1)}\``);
+    const name = event.path.slice(DATA.length + 1) || 'the directory';
+    if (['create', 'sync', 'rename'].includes(event.kind)) steps.push(`${event.kind} ${name}`);
   });
   await zoo.settle(zoo.start());
-  trace('start serving clients');
+  expect(steps.splice(0)).toEqual([
+    'create unfinished.snapshot.0',
+    'sync unfinished.snapshot.0',
+    'rename unfinished.snapshot.0',
+    'sync the directory',
+  ]);
   await zoo.settle(zoo.connect('w1'));
-  // Skip the rows for binding the port and creating the directories.
-  const rows = TEXT.table('| Time (ms) | Event | Purpose |').slice(2);
-  expect(rows.flatMap(([time, events]) => events?.split(', ').map((event) => `${time} ${event}`))).toEqual(steps);
+  expect(steps).toEqual(['create log.1', 'sync the directory', 'sync log.1']);
 });
 
-test('the trace of a request through the server', async () => {
-  const names = ['w1', 'w2', 'w3'];
-  const { zoo, clients } = await setUp(names);
+test('two writes share an fsync, and two reads arrive in the meantime', async () => {
+  const { zoo, clients } = await setUp(['w1', 'w2', 'w3']);
   const [w1, w2, w3] = clients as [ZooKeeper, ZooKeeper, ZooKeeper];
+  // After a recent read, the server fsyncs asynchronously instead of blocking.
   await zoo.settle(w2.getData(CONFIG));
   await zoo.simulation.runFor(100 - zoo.simulation.nowMs);
-  const lines = startTrace(zoo, ({ id }) => names[clients.findIndex(({ sessionId }) => sessionId === id)]);
-  const read = async (client: ZooKeeper): Promise<[string, string]> => {
+  const syncs = countFsyncs(zoo);
+  const read = async (client: ZooKeeper): Promise<string> => {
     const { data } = await client.getData(CONFIG);
-    return [ms(zoo.simulation.nowMs), String(data)];
+    return String(data);
   };
   const results = [setBatch(w1), read(w1), read(w2), w3.create('/payout/leader', 'w3')] as const;
-  const [, [w1Ms, w1Data], [w2Ms, w2Data]] = await zoo.settle(Promise.all(results));
-  expect(codeBlockWith('ServerCnxn.data')).toBe(lines.join('\n'));
-  expect(TEXT.prose).toContain(`The reply reaches \`w2\` at ${w2Ms} ms and \`w1\` at ${w1Ms} ms`);
-  expect(TEXT.prose).toContain(`\`w1\` reads \`${w1Data}\`, and \`w2\` reads \`${w2Data}\`.`);
-  expect(TEXT.answerTo('What do the two reads return?')).toBe(`w1 reads ${w1Data}, w2 reads ${w2Data}`);
-  const times = [...lines.map((line) => line.split(' ')[0]), w1Ms, w2Ms];
-  for (const [time] of TEXT.prose.matchAll(/\b10\d\.\d\d(?= ms)/g)) expect(times).toContain(time);
-  const bytesOf = (substring: string) => /\d+ bytes/.exec(lines.find((line) => line.includes(substring)) ?? '');
-  expect(TEXT.prose).toContain(`go to the disk as ${bytesOf('commit')}`);
-  expect(TEXT.prose).toContain(`left in one write of ${bytesOf('to w1')}`);
+  const [, w1Data, w2Data] = await zoo.settle(Promise.all(results));
+  expect(syncs()).toBe(1);
+  expect(TEXT.answerTo('What does the read return, and when?')).toBe(`${w1Data}, after the fsync`);
+  expect(TEXT.prose).toContain(`\`w2\` can therefore get \`${w2Data}\` during the fsync`);
 });
-
-/** Starts recording calls to the request processors, interleaved with network and disk events. */
-function startTrace(zoo: SimulatedServer, nameOf: (session: Session) => string | undefined): string[] {
-  const lines: string[] = [];
-  const trace = (text: string): number => lines.push(`${ms(zoo.simulation.nowMs)} ${text}`);
-  const traceCalls = (owner: { prototype: object }, method: string, format: (...args: never[]) => string): void => {
-    const methods = owner.prototype as Record<string, (...args: unknown[]) => unknown>;
-    const original = methods[method] as (...args: unknown[]) => unknown;
-    vi.spyOn(methods, method).mockImplementation(function (this: unknown, ...args) {
-      trace(format(...(args as never[])));
-      return original.apply(this, args);
-    });
-  };
-  onTestFinished(() => void vi.restoreAllMocks());
-  const submit = (_: unknown, session: Session, xid: number, opcode: number): string =>
-    `  submit ${nameOf(session)} #${xid} ${opCodeName(opcode)}`;
-  const zxidOf = ({ txn }: Request): string => `zxid 0x${hex(txn?.header.zxid ?? 0n)}`;
-  traceCalls(ZooKeeperServer, 'submit', submit);
-  traceCalls(SyncRequestProcessor, 'process', (request: Request) => `  Prep.process → ${zxidOf(request)}`);
-  traceCalls(FinalRequestProcessor, 'process', (request: Request) => `  Final.process ${zxidOf(request)}`);
-  traceCalls(
-    FinalRequestProcessor,
-    'executeRead',
-    (read: Request) => `  Final.executeRead ${nameOf(read.session)} #${read.xid}`,
-  );
-  traceCalls(TxnLog, 'append', ({ body }: Transaction) => {
-    const record = JSON.stringify(body.record, (key, value) => (key === 'data' ? String(Buffer.from(value)) : value));
-    return `TxnLog.append ${opCodeName(body.type)} ${record.replace(/"acl".*/, ' …}')}`;
-  });
-  zoo.simulation.onEvent((event) => {
-    if (event.kind === 'write') trace(`TxnLog.commit ${event.sizeBytes} bytes`);
-    if (event.kind === 'sync') trace(`fsync of ${event.path} completes`);
-    if (event.kind !== 'data' && event.kind !== 'send') return;
-    const { kind, bytes, from, to } = event;
-    if (kind === 'data' && to === 'server') trace(`ServerCnxn.data: ${bytes.length} bytes from ${from}`);
-    if (kind === 'send' && from === 'server') trace(`  flush ${bytes.length} bytes to ${to}`);
-  });
-  return lines;
-}
 
 /** Returns a function that reports the number of fsyncs since this call. */
 function countFsyncs(zoo: SimulatedServer): () => number {
@@ -219,7 +166,8 @@ function formatCounts(values: readonly string[]): string {
 
 test('recovery truncates a torn write at the end of the log', async () => {
   const { zoo } = await ScenarioRun.of(powerLossDuringWrite, { seed: 7 });
-  expect(codeBlockWith('truncating a torn write')).toBe(logMessageWith(zoo, 'truncating a torn write'));
+  const [, message = 'no message'] = /the restarted server logs `(.*?)`/.exec(TEXT.prose) ?? [];
+  expect(logMessageWith(zoo, 'torn write')).toContain(message);
 });
 
 test('a client resumes its session after a server restart', async () => {
@@ -236,19 +184,17 @@ test('a client resumes its session after a server restart', async () => {
   expect(zoo.server?.tree.get('/payout/leader')?.ephemeralOwner).toBe(sessionId);
 });
 
-test('the transcript of a failed fsync', async () => {
+test('a failed fsync stops the server', async () => {
   const { zoo, w1 } = await setUp(['w1'], { seed: 5 });
-  const from = zoo.transcript.entries.length;
   zoo.machine.disk.faults.failSyncs = 1;
   expect(await zoo.settle(setBatch(w1))).toBe('ConnectionLoss');
-  const lines = zoo.transcript.text(zoo.transcript.entries.slice(from));
-  expect(codeBlockWith('disk fault')).toBe(lines.trimEnd().replace(/cannot sync .*/, 'cannot sync …)'));
+  expect(logMessageWith(zoo, 'fatal error')).toContain('shutting down after a fatal error');
   await zoo.settle(zoo.restart());
   expect(TEXT.prose).toContain(`the znode held \`${zoo.server?.tree.get(CONFIG)?.data}\` after the restart`);
 });
 
 test('back-pressure on a client that pipelines 5000 writes', async () => {
-  const runs: string[] = [];
+  const runs: object[] = [];
   for (const globalOutstandingLimit of [1000, 100]) {
     const { zoo, clients, w1 } = await setUp(['w1', 'w2'], { config: { globalOutstandingLimit } });
     const server = zoo.server as ZooKeeperServer;
@@ -264,14 +210,13 @@ test('back-pressure on a client that pipelines 5000 writes', async () => {
     await zoo.settle((clients[1] as ZooKeeper).getData(CONFIG));
     const readMs = ms(zoo.simulation.nowMs - startMs);
     await zoo.settle(writes);
-    runs.push(
-      [...[globalOutstandingLimit, maxOutstanding, pauses.length, syncs()].map(formatThousands), readMs].join(' '),
-    );
+    runs.push({ globalOutstandingLimit, maxOutstanding, pauses: pauses.length, syncs: syncs(), readMs });
   }
-  const table = TEXT.table(
-    '| `globalOutstandingLimit` | Peak outstanding requests | Pauses | Fsyncs | Read latency of `w2` |',
-  );
-  expect(table.map((cells) => cells.join(' '))).toEqual(runs.map((run) => `${run} ms`));
+  // A lower limit costs more fsyncs. Neither limit delays the other client beyond the network's 2 ms round trip.
+  expect(runs).toEqual([
+    { globalOutstandingLimit: 1000, maxOutstanding: 1094, pauses: 4, syncs: 9, readMs: '2.03' },
+    { globalOutstandingLimit: 100, maxOutstanding: 353, pauses: 15, syncs: 15, readMs: '2.03' },
+  ]);
 });
 
 test('the log messages for lost data and for too many connections', async () => {
@@ -281,13 +226,16 @@ test('the log messages for lost data and for too many connections', async () => 
   for (const name of disk.list(DATA)) disk.remove(`${DATA}/${name}`);
   await zoo.settle(zoo.restart());
   await zoo.simulation.runFor(2000);
-  expect(codeBlockWith('has seen zxid')).toBe(logMessageWith(zoo, 'has seen zxid'));
+  const [, refusal = 'no message'] = /catches up, and logs "(.*?)"/.exec(TEXT.prose) ?? [];
+  expect(logMessageWith(zoo, 'has seen zxid 0x3')).toContain(refusal);
 
   for (let i = 0; i < 60; i++) await zoo.settle(zoo.connect('w2'));
   zoo.connect('w2').catch(() => {});
   await zoo.simulation.runFor(2000);
   const withoutAddress = (text: string): string => text.replace(/from \S+:\d+:/, 'from …:');
-  expect(withoutAddress(codeBlockWith('maxClientCnxns'))).toBe(withoutAddress(logMessageWith(zoo, 'maxClientCnxns')));
+  expect(withoutAddress(codeBlockWith('maxClientCnxns', LIMITS))).toBe(
+    withoutAddress(logMessageWith(zoo, 'maxClientCnxns')),
+  );
 });
 
 test('four-letter words', async () => {
@@ -296,5 +244,5 @@ test('four-letter words', async () => {
   expect(labels(codeBlockWith('Latency')).slice(1)).toEqual(
     labels(String(zoo.server?.executeFourLetterWord('srvr')).trimEnd()),
   );
-  expect(`${codeBlockWith('whitelist')}\n`).toBe(zoo.server?.executeFourLetterWord('ruok'));
+  expect(zoo.server?.executeFourLetterWord('ruok')).toBe('ruok is not executed because it is not in the whitelist.\n');
 });
