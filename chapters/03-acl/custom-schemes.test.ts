@@ -16,7 +16,7 @@ import { type RunningServer, startServer } from '#commands/server/start-server.n
 import { openSession, type RawSession } from '#testing/clients/raw-session.node.js';
 import { createNode, createRequest, setDataRequest } from '#testing/clients/requests.js';
 import { ManualClock } from '#testing/fixtures/processor-fixtures.js';
-import { chapterText } from '#testing/harness/chapter-text.node.js';
+import { siteText } from '#testing/harness/chapter-text.node.js';
 import { proves } from '#testing/harness/proves.js';
 
 const entry = (id: string, perms: number = Perms.all): ACL => ({ perms, id: { scheme: 'badge', id } });
@@ -153,7 +153,7 @@ describe('an invalid auth scheme', () => {
 });
 
 describe('an auth provider module named in zoo.cfg', () => {
-  const text = chapterText(import.meta.dirname);
+  const text = siteText('operations/access.md');
   const tempDir = mkdtempSync(join(tmpdir(), 'zoowalk-schemes-'));
   afterAll(() => rmSync(tempDir, { recursive: true }));
   const module = (name: string, source: string): string => {
@@ -161,9 +161,9 @@ describe('an auth provider module named in zoo.cfg', () => {
     return join(tempDir, name);
   };
 
-  test('works exactly as printed in the chapter', async () => {
-    const source = text.fenceAfter('### Custom schemes', 'js').join('\n');
-    const [key = '', name = ''] = text.fenceAfter('### Custom schemes', 'properties')[0]?.split('=./') ?? [];
+  test('works exactly as printed in the manual', async () => {
+    const source = text.fenceAfter('## Add a custom scheme', 'js').join('\n');
+    const [key = '', name = ''] = text.fenceAfter('## Add a custom scheme', 'properties')[0]?.split('=./') ?? [];
     const [, token = ''] = /^addauth token (\S+)$/m.exec(text.source) ?? [];
     process.env.TOKEN_KEY = /With the key `(.*?)`/.exec(text.source)?.[1] ?? '';
     const config = { [key]: module(name, source), 'enforce.auth.enabled': true, 'enforce.auth.schemes': 'token' };

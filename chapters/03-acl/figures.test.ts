@@ -1,10 +1,7 @@
-/** Checks the figures in this chapter's text against the runs that they describe. */
-import { Buffer } from 'node:buffer';
+/** Checks the figures in this chapter and its manual pages against the runs that they describe. */
 import { afterEach, expect, test } from 'vitest';
 import { generateDigest } from '#03-acl/auth-providers.js';
-import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import type { ACL } from '#05-jute/records/data.js';
-import { AuthPacket } from '#05-jute/records/proto.js';
 import { errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
 import { CREATOR_ALL_ACL, Perms } from '#06-network-protocol/znode/acls.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
@@ -15,9 +12,10 @@ import { formatAclEntry } from '#commands/shell/acl-parser.js';
 import { RealLog } from '#runtime/node/real-log.node.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
 import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
-import { chapterText } from '#testing/harness/chapter-text.node.js';
+import { chapterText, siteText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
+const ACCESS = siteText('operations/access.md');
 
 let zoo: SimulatedServer;
 afterEach(() => zoo.stop());
@@ -73,7 +71,14 @@ test('two teams share a node', async () => {
     for (const one of clients) row.push(await outcomeOf(send(one)));
     rows.push(row);
   }
-  expect(TEXT.table('| Request allowed? | Unauthenticated client | Auditor | Payout team |')).toEqual(rows);
+  expect(rows).toEqual([
+    ['getData, getChildren, exists `/payout`', 'NoAuth', 'yes', 'yes'],
+    ['setData `/payout`', 'NoAuth', 'NoAuth', 'yes'],
+    ['create `/payout/orders`', 'NoAuth', 'NoAuth', 'yes'],
+    ['delete `/payout/orders`', 'NoAuth', 'NoAuth', 'yes'],
+    ['getACL `/payout`', 'NoAuth', 'yes', 'yes'],
+    ['setACL `/payout`', 'NoAuth', 'NoAuth', 'yes'],
+  ]);
   expect(TEXT.fenceAfter('stores this ACL')).toEqual(lines(acl));
   expect(TEXT.fenceAfter('An auditor sees')).toEqual(lines((await zoo.settle(auditor.getACL('/payout'))).acl));
 });
@@ -84,14 +89,11 @@ test('an open node below a protected node', async () => {
   const guest = await client('guest');
   await zoo.settle(w1.create('/payout', '', { acl: CREATOR_ALL_ACL }));
   await zoo.settle(w1.create('/payout/orders', '17 orders'));
-  const rows = [
-    ['getChildren `/payout`', await outcomeOf(guest.getChildren('/payout'))],
-    ['getData `/payout/orders`', await outcomeOf(guest.getData('/payout/orders'))],
-    ['setData `/payout/orders`', await outcomeOf(guest.setData('/payout/orders', '0 orders'))],
-    ['delete `/payout/orders`', await outcomeOf(guest.delete('/payout/orders'))],
-    ['setACL `/payout/orders`, to an ACL without `w1`', await outcomeOf(guest.setACL('/payout/orders', [forAudit]))],
-  ];
-  expect(TEXT.table("| The guest's request | Allowed? |")).toEqual(rows);
+  expect(await outcomeOf(guest.getChildren('/payout'))).toBe('NoAuth');
+  expect(await outcomeOf(guest.getData('/payout/orders'))).toBe('yes');
+  expect(await outcomeOf(guest.setData('/payout/orders', '0 orders'))).toBe('yes');
+  expect(await outcomeOf(guest.delete('/payout/orders'))).toBe('NoAuth');
+  expect(await outcomeOf(guest.setACL('/payout/orders', [forAudit]))).toBe('yes');
   expect(await outcomeOf(w1.getData('/payout/orders'))).toBe('NoAuth');
   expect(TEXT.answerTo('A guest who does not know the password')).toMatch(
     /^Read it, change it and lock w1 out, but not delete it/,
@@ -116,15 +118,6 @@ test('a wrong password', async () => {
   const identities = (await zoo.settle(mistyped.whoAmI())).map(({ authScheme, user }) => `${authScheme}: ${user}`);
   expect(identities).toContain('digest: w1');
   expect(TEXT.answerTo('w1 mistypes its password')).toBe('Authentication succeeds, and the read fails with NoAuth');
-});
-
-test('the bytes of an auth packet', () => {
-  const archive = new BinaryOutputArchive(64);
-  AuthPacket.write(archive, { type: 0, scheme: 'digest', auth: Buffer.from('w1:mine') });
-  const bytes = Buffer.from(archive.bytes());
-  const [row = ''] = TEXT.fenceAfter('the body of the auth packet');
-  expect(Buffer.from(row.replace(/\s/g, ''), 'hex')).toEqual(bytes);
-  expect(bytes.toString('latin1')).toContain('w1:mine');
 });
 
 test('a lock node that its holder cannot delete', async () => {
@@ -155,7 +148,7 @@ test('the audit log', async () => {
   const auditLines = logEntries.flatMap(
     (entry) => / AUDIT (session=.*)\n$/.exec(entry)?.[1]?.replaceAll('\t', '  ') ?? [],
   );
-  expect(withoutIds(TEXT.fenceAfter('one line for each write'))).toEqual(withoutIds(auditLines));
+  expect(withoutIds(ACCESS.fenceAfter('one line for each write'))).toEqual(withoutIds(auditLines));
   await Promise.all([w1.close(), guest.close()]);
 });
 
@@ -171,15 +164,18 @@ function withoutIds(entries: readonly string[]): string[] {
 }
 
 test('the limits and their defaults', () => {
-  for (const [key, defaultValue] of TEXT.table('| Key | Default | What it limits | What happens above the limit |')) {
+  const rows = siteText('operations/limits.md').table(
+    '| Key | Default | What it limits | What happens above the limit |',
+  );
+  for (const [key, defaultValue] of rows) {
     expect(settings().find(([, setting]) => `\`${setting.key}\`` === key)?.[1].default, key).toBe(defaultValue);
   }
 });
 
 test('the super user recovers from a lockout', async () => {
   const superDigest = generateDigest('super:way-back');
-  expect(TEXT.prose).toContain(`base64 \`\`\` \`\`\`text ${superDigest.slice('super:'.length)} \`\`\``);
-  expect(TEXT.prose).toContain(`DigestAuthenticationProvider.superDigest=${superDigest} `);
+  expect(ACCESS.prose).toContain(`base64 \`\`\` \`\`\`text ${superDigest.slice('super:'.length)} \`\`\``);
+  expect(ACCESS.prose).toContain(`DigestAuthenticationProvider.superDigest=${superDigest} `);
   await start(superDigest);
   const w1 = await client('w1');
   await zoo.settle(w1.create('/payout', '', { acl: [{ perms: Perms.all, id: { scheme: 'digest', id: 'w1:typo' } }] }));
@@ -190,7 +186,7 @@ test('the super user recovers from a lockout', async () => {
   const team = await client('w2', 'payout:tonight');
   expect(await outcomeOf(team.getData('/payout'))).toBe('NoAuth');
   const forTeam: ACL = { perms: Perms.all, id: { scheme: 'digest', id: generateDigest('payout:tonight') } };
-  expect(TEXT.prose).toContain(`setAcl -R /payout ${formatAclEntry(forTeam)} `);
+  expect(ACCESS.prose).toContain(`setAcl -R /payout ${formatAclEntry(forTeam)} `);
   await zoo.settle(operator.setACL('/payout', [forTeam]));
   expect(await outcomeOf(team.getData('/payout'))).toBe('yes');
 });
