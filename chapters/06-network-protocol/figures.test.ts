@@ -3,30 +3,24 @@ import { Buffer } from 'node:buffer';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { Stat } from '#05-jute/records/data.js';
-import {
-  CheckVersionRequest,
-  CreateRequest,
-  GetChildren2Response,
-  MultiHeader,
-  ReplyHeader,
-  RequestHeader,
-} from '#05-jute/records/proto.js';
-import { errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
+import { GetChildren2Response, ReplyHeader } from '#05-jute/records/proto.js';
+import { ErrorCode, errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
 import { FrameParser } from '#06-network-protocol/framing.js';
 import { NO_ZXID } from '#06-network-protocol/ids.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { MultiException } from '#10-client-cnxn/client-errors.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
-import { DEFAULT_NETWORK, IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
-import { chapterText, formatSigned, formatThousands } from '#testing/harness/chapter-text.node.js';
+import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { chapterText, formatThousands, siteText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
+const LIMITS = siteText('operations/limits.md');
 const CONFIG = '/payout/config';
 const LEADER = '/payout/leader';
 const EPHEMERAL = { mode: CreateMode.ephemeral };
 
-async function start(network = IDEAL_NETWORK): Promise<SimulatedServer> {
-  const zoo = new SimulatedServer({ seed: 6, network });
+async function start(): Promise<SimulatedServer> {
+  const zoo = new SimulatedServer({ seed: 6, network: IDEAL_NETWORK });
   await zoo.settle(zoo.start());
   return zoo;
 }
@@ -99,16 +93,13 @@ describe('the exchange between two workers and the server', () => {
     await zoo.settle(w2.setData(CONFIG, 'batch=200', 0));
     const lead = [w1.create(LEADER, 'w1', EPHEMERAL), w2.create(LEADER, 'w2', EPHEMERAL)];
     await zoo.settle(Promise.all(lead.map(codeOf)));
-    const takeOver = (): Promise<unknown> =>
-      w2.multi([
-        { op: 'check', path: CONFIG, version: 1 },
-        { op: 'create', path: LEADER, data: 'w2', ...EPHEMERAL },
-      ]);
-    await zoo.settle(takeOver().catch(() => {}));
+    const takeOver = w2.multi([
+      { op: 'check', path: CONFIG, version: 1 },
+      { op: 'create', path: LEADER, data: 'w2', ...EPHEMERAL },
+    ]);
+    await zoo.settle(codeOf(takeOver));
     await zoo.settle(threeReads(w1));
-    await zoo.simulation.runFor(2100);
-    await zoo.settle(w1.close());
-    await zoo.settle(takeOver());
+    await zoo.simulation.runUntil(() => zoo.transcript.entries.some(({ text }) => text === 'pong'));
   });
 
   it('matches the transcript in the text', () => {
@@ -122,7 +113,7 @@ describe('the exchange between two workers and the server', () => {
 
   it('matches the hex dumps in the text', () => {
     const dumps = [...TEXT.source.matchAll(/```text\n(0000 {2}[\s\S]*?)\n```/g)].map(([, text]) => text);
-    const packets = ['getData', 'reply #3 getData', 'reply #2 create NodeExists', 'event', 'multi', 'reply #3 multi'];
+    const packets = ['getData', 'reply #3 getData', 'event'];
     expect(dumps).toEqual(packets.map((packet) => dump(written(packet).bytes)));
   });
 
@@ -137,23 +128,19 @@ describe('the exchange between two workers and the server', () => {
   });
 
   it('matches the times and sizes in the text', () => {
-    const [reads, replies, multi] = [written('getChildren2'), written('reply #7'), written('multi')];
+    const [reads, replies] = [written('getChildren2'), written('reply #7')];
     const [byW1, byW2] = [written('create /payout/leader "w1"'), written('create /payout/leader "w2"')];
     const header = ({ bytes }: { bytes: Buffer }, then: string): string =>
       `length ${bytes.readInt32BE(0)}, xid ${bytes.readInt32BE(4)}${then}`;
     for (const phrase of [
       header(written('getData'), ' and opcode 4, which is `getData`'),
       header(written('reply #3 getData'), ' and zxid 4,'),
-      header(multi, ' and opcode 14 (`multi`)'),
       `send their competing creates at ${byW1.at.replace(' ms', '')} and ${byW2.at}`,
-      `At ${sent.at(-2)?.at}, after \`w1\` has closed its session, \`w2\` sends the same multi again`,
       `At ${written('getData').at}, \`w1\` reads the configuration`,
-      `At ${written('reply #2 create NodeExists').at}, \`w2\` learns that it has lost the race`,
+      `The ${written('reply #2 create NodeExists').bytes.length} bytes that tell \`w2\` that it has lost the race`,
       `The notification at ${written('event').at}`,
-      `At ${reads.at}, \`w1\` sends three frames in one write of ${reads.bytes.length} bytes`,
-      `At ${reads.at}, \`w1\` sends three requests in one write, and at ${replies.at} the server sends all three replies`,
+      `At ${reads.at}, \`w1\` sends three requests, and at ${replies.at} the server sends all three replies`,
       `The three replies at ${replies.at} were a single write of ${replies.bytes.length} bytes`,
-      `the ${multi.bytes.length} bytes that \`w2\` sends at ${multi.at}:`,
       `A \`setData\` of \`${CONFIG}\` adds ${written('setData').bytes.length - 13} bytes to the data`,
       `The reply to \`getData\` adds ${written('reply #3 getData').bytes.length - 13} bytes:`,
     ]) {
@@ -161,34 +148,19 @@ describe('the exchange between two workers and the server', () => {
     }
   });
 
-  it('contains a multi with the offsets given in the text', () => {
-    const archive = new BinaryInputArchive(written('multi').bytes);
-    const parts = [RequestHeader, MultiHeader, CheckVersionRequest, MultiHeader, CreateRequest, MultiHeader];
-    archive.readInt();
-    const ends = parts.map((part) => {
-      part.read(archive);
-      return `\`${archive.position.toString(16).padStart(4, '0')}\``;
-    });
-    const starts = TEXT.table('| Offset | Contents |').map(([at]) => at);
-    expect(starts).toEqual(['`0000`', ...ends.slice(0, -1)]);
-  });
-
-  it("contains three frames that parse as the text's chunk table shows", () => {
+  it('contains three frames that split as the prediction says', () => {
     const { bytes } = written('getChildren2');
     const parser = new FrameParser(1000);
-    let at = 0;
-    for (const [size, found, where, held] of TEXT.table('| Chunk | Payloads found | Read from | Bytes buffered |')) {
-      const chunk = bytes.subarray(at, at + Number.parseInt(size ?? '', 10));
-      at += chunk.length;
-      const frames: string[] = [];
+    const payloadSizes: number[] = [];
+    for (const chunk of [bytes.subarray(0, 3), bytes.subarray(3, 43)]) {
       parser.push(chunk);
-      while (parser.next()) frames.push(String(parser.end - parser.start));
-      expect(found?.match(/\d+/g) ?? []).toEqual(frames);
-      expect(where === '`pending`').toBe(parser.buffer !== chunk);
+      while (parser.next()) payloadSizes.push(parser.end - parser.start);
       parser.saveRemainder();
-      expect(held).toBe(String(parser.bufferedBytes));
     }
-    expect(at).toBe(bytes.length);
+    expect(payloadSizes).toEqual([27]);
+    expect(TEXT.answerTo('chunks of 3, 40 and 43 bytes')).toBe(
+      `One frame, and ${parser.bufferedBytes} bytes of the next`,
+    );
   });
 
   it('ends at a request with an unknown opcode', async () => {
@@ -219,23 +191,6 @@ it('the handwritten exchange', async () => {
   expect(TEXT.prose).toContain(`Apache ZooKeeper's server sends the same ${reply.length} bytes`);
 });
 
-it('the chunk counts for 100 batches of three reads on the default network', async () => {
-  const zoo = await start(DEFAULT_NETWORK);
-  const chunks: number[] = [];
-  let writes = 0;
-  zoo.simulation.onEvent((event) => {
-    if (event.kind === 'send') writes++;
-    if (event.kind === 'data') chunks.push(event.bytes.length);
-  });
-  const w1 = await connect(zoo, 'w1');
-  await createConfig(zoo, w1);
-  for (let times = 0; times < 100; times++) await zoo.settle(threeReads(w1));
-  const single = chunks.filter((size) => size === 1).length;
-  expect(TEXT.prose).toContain(
-    `${writes} writes arrived in ${chunks.length} chunks, ${single} of which held a single byte`,
-  );
-});
-
 describe('the quiz answers', () => {
   let zoo: SimulatedServer;
   let w1: ZooKeeper;
@@ -254,13 +209,12 @@ describe('the quiz answers', () => {
       { op: 'create', path: LEADER },
     ]);
     const error = await zoo.settle(multi.catch((reason: unknown) => reason));
-    const codes = (error as MultiException).results.map(({ code }) => formatSigned(code));
-    expect(TEXT.prose).toContain(`both servers return ${codes.join(', ').replace(/, (\S+)$/, ' and $1')}.`);
+    expect((error as MultiException).results.map(({ code }) => code)).toEqual([0, 0, -101, -2]);
   });
 
   it('an operation that is disabled by default', async () => {
     const error = await zoo.settle(codeOf(w1.create('/ttl', '', { mode: CreateMode.persistentWithTtl, ttlMs: 1000 })));
-    expect(TEXT.prose).toContain(`\`createTTL\` with ${formatSigned(error)} (${errorCodeName(error)}) unless`);
+    expect(error).toBe(ErrorCode.Unimplemented);
   });
 
   it('a node that can be written but not read', async () => {
@@ -281,7 +235,9 @@ describe('the quiz answers', () => {
     const from = zoo.transcript.entries.length;
     await outcomeOf(w1.getData(CONFIG));
     const log = zoo.transcript.entries.slice(from).map(({ text }) => /Unreasonable length .* allowed/.exec(text)?.[0]);
-    expect(TEXT.source).toContain(`\n${log.find((line) => line !== undefined)}\n`);
+    const line = log.find((each) => each !== undefined);
+    expect(LIMITS.source).toContain(`\n${line}\n`);
+    expect(TEXT.prose).toContain(`Packet len ${/\d+/.exec(line ?? '')} is out of range`);
   });
 
   it('an oversized list of children', () => {
@@ -289,7 +245,7 @@ describe('the quiz answers', () => {
     ReplyHeader.write(archive, { xid: 1, zxid: NO_ZXID, err: 0 });
     const stat = Stat.read(new BinaryInputArchive(Buffer.alloc(100)));
     GetChildren2Response.write(archive, { children: Array(6000).fill('x'.repeat(193)), stat });
-    expect(TEXT.prose).toContain(`the reply to \`getChildren\` is ${formatThousands(archive.position)} bytes long`);
+    expect(TEXT.prose).toContain(`the reply to the shell's \`ls\` is ${formatThousands(archive.position)} bytes long`);
   });
 
   it('a client that speaks another protocol', async () => {
@@ -300,6 +256,6 @@ describe('the quiz answers', () => {
       ({ text }) => /closing .* without a session .* bytes;/.exec(text) ?? [],
     );
     const maskAddress = (text: string): string => text.replace(/ at \S+:\d+:/g, ' at …:');
-    expect(maskAddress(TEXT.source)).toContain(`Zoowalk: ${maskAddress(line ?? 'no such line')} …`);
+    expect(maskAddress(LIMITS.source)).toContain(`\n${maskAddress(line ?? 'no such line')} …`);
   });
 });
