@@ -1,4 +1,4 @@
-/** Checks the tables and transcripts in this chapter's text against the runs that they describe. */
+/** Checks the tables and transcripts in this chapter and its manual page against the runs that they describe. */
 
 import { Buffer } from 'node:buffer';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,10 +12,11 @@ import { bufferSource } from '#20-data-files/io/byte-source.js';
 import { takeSnapshot } from '#32-storage/snapshot-task.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import { runFilesCommand } from '#testing/fixtures/run-files-command.node.js';
-import { chapterText } from '#testing/harness/chapter-text.node.js';
+import { chapterText, siteText } from '#testing/harness/chapter-text.node.js';
 import { temporaryDirectory } from '#testing/harness/platform.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
+const MANUAL = siteText('operations/repair.md');
 const DATA_DIR = '/data/version-2';
 const LOG = `${DATA_DIR}/log.1`;
 
@@ -133,8 +134,23 @@ test('the byte layout of a log entry', async () => {
 test('the snapshot dump and the byte layout of a snapshot', async () => {
   const snapshot = await snapshotOf(await runTwoWrites());
   writeDataFile('snapshot.3', snapshot);
-  expect(normalizeWhitespace(TEXT.fenceAfter('## The snapshot format'))).toBe(
-    await runFilesTool('snapshot', '/data/version-2/snapshot.3'),
+  expect(await runFilesTool('snapshot', '/data/version-2/snapshot.3')).toBe(
+    normalizeWhitespace([
+      'session 0x19b76daa7d00000  timeout 30000 ms',
+      'acl 1  perms 1, id (scheme "world", id "anyone")',
+      'acl 2  perms 31, id (scheme "world", id "anyone")',
+      '"/"  0 bytes  acl -1  czxid 0x0, mzxid 0x0, ctime 0, mtime 0, version 0, cversion 1, aversion 0,',
+      'ephemeralOwner 0x0, pzxid 0x2',
+      '"/zookeeper"  0 bytes  acl -1  czxid 0x0, mzxid 0x0, ctime 0, mtime 0, version 0, cversion 0, aversion 0,',
+      'ephemeralOwner 0x0, pzxid 0x0',
+      '"/zookeeper/quota"  0 bytes  acl -1  czxid 0x0, mzxid 0x0, ctime 0, mtime 0, version 0, cversion 0, aversion 0,',
+      'ephemeralOwner 0x0, pzxid 0x0',
+      '"/zookeeper/config"  0 bytes  acl 1  czxid 0x0, mzxid 0x0, ctime 0, mtime 0, version 0, cversion 0, aversion -1,',
+      'ephemeralOwner 0x0, pzxid 0x0',
+      '"/payout"  7 bytes  acl 2  czxid 0x2, mzxid 0x3, ctime 1767225599960, mtime 1767225599963, version 1, cversion 0,',
+      'aversion 0, ephemeralOwner 0x0, pzxid 0x2',
+      '5 nodes with 7 bytes of data; digest 2:0x80fbdf15 at 0x3; last zxid 0x3',
+    ]),
   );
   const { rows, end } = rowsOf(snapshot, 0, [
     [16, '`ZKSN`, the format version, and the unused dbid'],
@@ -144,11 +160,7 @@ test('the snapshot dump and the byte layout of a snapshot', async () => {
     [11, 'the length-prefixed path of a node'],
     [11, 'its length-prefixed data'],
     [8, 'its ACL ID'],
-    [16, 'czxid and mzxid: the transactions that created and last modified it'],
-    [16, 'ctime and mtime'],
-    [12, 'version, cversion and aversion'],
-    [8, 'ephemeralOwner: none'],
-    [8, 'pzxid: the last transaction that created or deleted a child'],
+    [60, 'its stat: czxid, mzxid, ctime, mtime, version, cversion, aversion, ephemeralOwner and pzxid', true],
     [5, '`/`: no more nodes'],
     [13, 'the checksum of all bytes before it, and `/`'],
     [20, 'zxid 3, the digest version and the tree digest'],
@@ -163,7 +175,7 @@ test('the snapshot dump and the byte layout of a snapshot', async () => {
 test('the output of compare for two snapshots', async () => {
   writeDataFile('snapshot.2', await snapshotOf(await runOneWrite()));
   writeDataFile('snapshot.3', await snapshotOf(await runTwoWrites()));
-  expect(normalizeWhitespace(TEXT.fenceAfter('**Comparing two snapshots.**'))).toBe(
+  expect(normalizeWhitespace(MANUAL.fenceAfter('## Compare two snapshots'))).toBe(
     await runFilesTool('compare', '/data/version-2/snapshot.2', '/data/version-2/snapshot.3'),
   );
 });
@@ -173,7 +185,7 @@ test('the output of repair for a corrupt log', async () => {
   const log = logOf(zoo);
   writeDataFile('snapshot.0', zoo.machine.world.disk.readFile(`${DATA_DIR}/snapshot.0`));
   writeDataFile('log.1', flipBit(log, (entryOffsets(log)[1] ?? 0) + 40));
-  const [command = '', ...output] = TEXT.fenceAfter('## Repairing a corrupt data directory');
+  const [command = '', ...output] = MANUAL.fenceAfter('## Repair a corrupt data directory');
   expect(command).toBe('$ zoowalk files repair /data --dry-run');
   expect(normalizeWhitespace(output)).toBe(await runFilesTool('repair', '/data', '--dry-run'));
   for (const [extraArgs, last] of [
@@ -216,7 +228,7 @@ test('the outcome of startup after each kind of log corruption', async () => {
       `${startupError === null ? 'The server starts and logs' : 'The server refuses to start and reports'} "${output}"`,
     ]);
   }
-  expect(TEXT.table('| Damage to `log.1` | Result at the next startup |')).toEqual(rows);
+  expect(MANUAL.table('| Damage to `log.1` | Result at the next startup |')).toEqual(rows);
 });
 
 function flipBit(log: Buffer, at: number): Buffer {
