@@ -118,9 +118,10 @@ test('the directory listing, and recovery from a corrupt snapshot', async () => 
   flipBit(zoo, newest);
   const logged = zoo.machine.logEntries.length;
   await zoo.settle(zoo.start());
-  const quoted = TEXT.fenceAfter(`If one bit of \`${newest}\` is flipped`).join(' ');
-  expect(zoo.machine.logEntries[logged]?.message).toContain(quoted.replace(/ …$/, ''));
-  expect(quoted).toContain(newest);
+  expect(TEXT.prose).toContain(`If one bit of \`${newest}\` is flipped`);
+  expect(zoo.machine.logEntries[logged]?.message).toContain(
+    `skipping an unusable snapshot: ${DATA_DIR}/${newest}: checksum mismatch`,
+  );
   const w2 = await zoo.settle(zoo.connect('w2'));
   expect((await zoo.settle(w2.getData('/payout'))).data?.toString()).toBe('batch=50');
 });
@@ -130,7 +131,8 @@ test('recovery fails with a corrupt snapshot and a missing log', async () => {
   flipBit(zoo, newest);
   const lastLog = names.findLast((name) => name.startsWith('log.'));
   zoo.machine.world.disk.remove(`${DATA_DIR}/${lastLog}`);
-  const quoted = TEXT.fenceAfter('an operator has removed').join(' ');
-  expect(TEXT.prose).toContain(`removed \`${lastLog}\``);
-  await expect(zoo.settle(zoo.start())).rejects.toThrow(quoted.replace(/ …$/, ''));
+  expect(TEXT.prose).toContain(`a corrupt \`${newest}\` without \`${lastLog}\` prevents startup`);
+  await expect(zoo.settle(zoo.start())).rejects.toThrow(
+    `${newest} is unusable, and the logs in ${DATA_DIR} end at zxid 0x23, so committed transactions are missing`,
+  );
 });
