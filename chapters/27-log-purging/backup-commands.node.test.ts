@@ -1,4 +1,4 @@
-/** Runs the chapter's backup, restore and crontab commands verbatim against real servers. */
+/** Runs the manual's backup, restore and crontab commands verbatim against real servers. */
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,12 +8,12 @@ import { connect } from '#10-client-cnxn/connect.node.js';
 import { startEnsemble } from '#commands/server/start-ensemble.node.js';
 import { startServer } from '#commands/server/start-server.node.js';
 import { freePort } from '#runtime/node/free-port.node.js';
-import { chapterText } from '#testing/harness/chapter-text.node.js';
+import { siteText } from '#testing/harness/chapter-text.node.js';
 import { runProgram } from '#testing/processes/child-process.node.js';
 import { EnsembleUnderTest, GENEROUS_LIMITS } from '#testing/processes/ensemble-under-test.node.js';
 import { programArguments, startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
 
-const TEXT = chapterText(import.meta.dirname);
+const TEXT = siteText('operations/backups.md');
 
 let dir: string;
 beforeEach(() => {
@@ -22,10 +22,10 @@ beforeEach(() => {
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 /**
- * Runs the shell block that follows `words` in the chapter, with `/data` and `/backup` replaced by test directories.
+ * Runs the shell block that follows `words` in the manual, with `/data` and `/backup` replaced by test directories.
  * @throws {Error} (as a rejection) if a command fails
  */
-async function runChapterCommands(words: string, dataDir: string): Promise<string> {
+async function runManualCommands(words: string, dataDir: string): Promise<string> {
   const dirs: Record<string, string> = { data: dataDir, backup: join(dir, 'backup') };
   const program = [process.execPath, ...programArguments()].map((part) => `'${part}'`).join(' ');
   const script = TEXT.fenceAfter(words, 'bash')
@@ -55,7 +55,7 @@ async function backUpWhileWriting(
   while (batches < 200) await write();
   const before = batches;
   let isCopied = false;
-  const copied = runChapterCommands('### Copying the data files', dataDir).finally(() => {
+  const copied = runManualCommands('## Back up the data files', dataDir).finally(() => {
     isCopied = true;
   });
   while (!isCopied) await write();
@@ -101,7 +101,7 @@ test('a restored standalone server has every write acknowledged before the backu
   const { batches, checkOutput } = await backUpWhileWriting(server.connectString, dataDir);
   expect(checkOutput).toContain('Startup would recover ');
   await server.stop();
-  await runChapterCommands('### Restoring a backup', dataDir);
+  await runManualCommands('## Restore a backup', dataDir);
   await server.restart();
   await expectBatchesFrom(server.connectString, batches);
 });
@@ -111,7 +111,7 @@ test("an ensemble restored from one member's backup has every write acknowledged
   const dataDirOf = (id: number): string => join(zoo.dataDir, String(id), 'data');
   const { batches } = await backUpWhileWriting(zoo.connectString, dataDirOf(2));
   await Promise.all(zoo.members.map((member) => member.kill()));
-  for (const { id } of zoo.members) await runChapterCommands('### Restoring a backup', dataDirOf(id));
+  for (const { id } of zoo.members) await runManualCommands('## Restore a backup', dataDirOf(id));
   await Promise.all(zoo.members.map((member) => member.restart()));
   await zoo.leader();
   for (const { connectString } of zoo.members) await expectBatchesFrom(connectString, batches);
@@ -171,9 +171,9 @@ test('the data of a standalone server that joins two empty ones is set aside, an
   const joined = await zoo.startZoowalk(1);
   await joined.waitForLog(/set aside as \S+\/version-2\/discarded\.1\.unrelated\.\*/);
   await zoo.waitUntilServing();
-  expect(await runChapterCommands('### Recovering discarded history', dataDir)).toContain('Startup would recover ');
+  expect(await runManualCommands('## Recover discarded history', dataDir)).toContain('Startup would recover ');
   for (const id of zoo.members.keys()) await zoo.kill(id);
-  for (const member of zoo.members.values()) await runChapterCommands('### Restoring a backup', member.dataDir);
+  for (const member of zoo.members.values()) await runManualCommands('## Restore a backup', member.dataDir);
   await Promise.all([1, 2, 3].map((id) => zoo.startZoowalk(id)));
   await zoo.waitUntilServing();
   await expectBatchesFrom(zoo.connectString, 7);

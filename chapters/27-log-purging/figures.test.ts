@@ -1,4 +1,4 @@
-/** Checks the tables in this chapter's text against the runs that they describe. */
+/** Checks the figures in this chapter's text against the runs that they describe. */
 import { expect, test } from 'vitest';
 import { DataDirs } from '#27-log-purging/data-dirs.js';
 import { findNewestValidSnapshots, planPurge, purge } from '#27-log-purging/purge.js';
@@ -29,8 +29,13 @@ test('the purge decision for each file in the data directory', async () => {
   const zoo = await stoppedServerWithData();
   const dirs = dataDirsOf(zoo);
   const decisions = planPurge(dirs, await zoo.settle(findNewestValidSnapshots(dirs, 3)), 3);
-  const rows = decisions.map(({ file, reason }) => [`\`${file.name}\``, reason === 'outdated' ? 'delete' : 'keep']);
-  expect(TEXT.table('| File | Decision |')).toEqual(rows);
+  const drawn = Array.from(TEXT.source.matchAll(/\["((?:log|snapshot)\.\w+).*?<br\/>(.*?)"\]/g), ([, name, label]) => [
+    name,
+    label === 'deleted',
+  ]);
+  expect(Object.fromEntries(drawn)).toEqual(
+    Object.fromEntries(decisions.map(({ file, reason }) => [file.name, reason === 'outdated'])),
+  );
 });
 
 test('the sizing example follows from its assumptions', () => {
@@ -65,7 +70,7 @@ const removeAll = async (
   }
 };
 
-/** Strategies for freeing disk space, keyed by their row labels. */
+/** Strategies for freeing disk space, keyed by what they delete. */
 const CLEANUP_STRATEGIES: Readonly<Record<string, Cleanup>> = {
   none: async () => {},
   'all but the newest log and the newest snapshot': (zoo) => removeAll(zoo, (name, newest) => !newest.includes(name)),
@@ -97,7 +102,13 @@ test('the outcome of recovery after each cleanup strategy', async () => {
   for (const [removed, cleanUp] of Object.entries(CLEANUP_STRATEGIES)) {
     rows.push([removed, await startAfter(cleanUp, 0), await startAfter(cleanUp, 1), await startAfter(cleanUp, 2)]);
   }
-  expect(TEXT.table('| Deleted files | No corrupt snapshot | Newest is corrupt | Two newest are corrupt |')).toEqual(
-    rows,
-  );
+  expect(TEXT.prose).toContain(`reads \`${await startAfter(CLEANUP_STRATEGIES['all logs'] as Cleanup, 0)}\``);
+  expect(rows).toEqual([
+    ['none', 'all writes', 'all writes', 'all writes'],
+    ['all but the newest log and the newest snapshot', 'all writes', 'does not start', 'does not start'],
+    ['all logs but the newest', 'all writes', 'does not start', 'does not start'],
+    ['all logs', 'batch=90', 'does not start', 'does not start'],
+    ['all snapshots', 'does not start', 'does not start', 'does not start'],
+    ['those that `zoowalk purge` deletes', 'all writes', 'all writes', 'all writes'],
+  ]);
 });

@@ -33,7 +33,7 @@ export type { DataDirectories };
 
 const RECOVERY_ADVICE =
   'copy these files into an empty version-2 directory, without the prefix, and start a standalone server on it ' +
-  '(chapter 27, "Discarded history")';
+  '(see "Recover discarded history" in site/operations/backups.md)';
 
 /**
  * Durably removes every transaction after `last`. After a crash partway through, some of them may remain, and the next
