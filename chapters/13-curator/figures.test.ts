@@ -136,7 +136,7 @@ test("a client's own write is not yet in its cache when the write completes", as
   const cache = await zoo.settle(openCache(w2, '/payout'));
   const seen = w2.setData('/payout', 'batch=8').then(() => `${cache.get('/payout')?.data}`);
   expect(await zoo.settle(seen)).toBe('');
-  expect(TEXT.answerTo('Does its own cache have batch=8')).toBe('No, but it will after one more round trip');
+  expect(TEXT.answerTo('rely on the cache having batch=8')).toBe('No, the cache needs one more round trip');
   await zoo.simulation.runFor(100);
   expect(`${cache.get('/payout')?.data}`).toBe('batch=8');
 });
