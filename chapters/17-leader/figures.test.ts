@@ -40,21 +40,19 @@ test("latency by the role of the client's server", async () => {
 });
 
 test('write latency with paused followers', async () => {
-  const rows: string[][] = [];
-  for (const [who, ids] of [
-    ['no server', []],
-    ['`zoo2`', [2]],
-    ['`zoo1` and `zoo2`', [1, 2]],
-  ] as const) {
+  const runs: number[][] = [];
+  for (const ids of [[], [2], [1, 2]]) {
     const serving = await RecordedEnsemble.start();
     const w1 = await serving.client('w1', 3);
     for (const id of ids) serving.zoo.member(id).machine.freeze(5000);
     const writes: number[] = [];
     for (let i = 0; i < 50; i++) writes.push(await serving.measureMs(() => w1.setData('/payout', 'batch=8')));
-    rows.push([who, `${median(writes).toFixed(1)} ms`, `${formatRoundedMs(Math.max(...writes))} ms`]);
+    runs.push(writes);
   }
-  const header = '| Paused for five seconds | Median latency | Maximum latency |';
-  expect(TEXT.table(header)).toEqual(rows);
+  const [healthy = [], onePaused = [], bothPaused = []] = runs;
+  expect(TEXT.prose).toContain(`goes from ${median(healthy).toFixed(1)} ms to ${median(onePaused).toFixed(1)} ms`);
+  expect(formatRoundedMs(Math.max(...onePaused))).toBe('10');
+  expect(TEXT.prose).toContain(`one write blocks for ${formatRoundedMs(Math.max(...bothPaused))} ms`);
 });
 
 test('group commit of concurrent writes', async () => {
