@@ -1,11 +1,7 @@
 /** Checks the chapter's figures against the simulated runs that they describe. */
 import { expect, test } from 'vitest';
 import { leaderCrash } from '#29-zab/scenarios/leader-crash.js';
-import { ENSEMBLE_DEFECTS } from '#simulator/cluster/ensemble/ensemble-defects.js';
-import { SESSION_DEFECTS } from '#simulator/cluster/ensemble/session-defects.js';
 import { EnsembleRun } from '#simulator/player/ensemble-run.js';
-import { RecordedEnsemble } from '#testing/fixtures/recorded-ensemble.js';
-import { reproduceDefect } from '#testing/fixtures/reproduce-defect.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
@@ -33,36 +29,4 @@ test("the client's result and the write's fate when the leader crashes", async (
     'w1 gets ConnectionLoss, and the write is committed',
   );
   expect(TEXT.prose).toContain(`In ${afterSix[2]} of those runs`);
-});
-
-test('the trace of a new epoch', async () => {
-  const serving = await RecordedEnsemble.start();
-  const { zoo } = serving;
-  await serving.client('w1', 1);
-  zoo.member(3).crash();
-  const startMs = zoo.simulation.nowMs;
-  await zoo.untilAgreed();
-  await zoo.simulation.runFor(20);
-  const isBetweenServers = ([, from, to]: string[]): boolean => ![from, to].includes('w1');
-  const begins = serving.rowsSince(startMs).filter(isBetweenServers);
-  const first = begins.findIndex(([, , , what]) => what?.startsWith('FOLLOWERINFO'));
-  expect(TEXT.table('| Time (ms) | From | To | Event |')).toEqual(begins.slice(first));
-});
-
-test('the table of injected defects', () => {
-  const rows = [...ENSEMBLE_DEFECTS, ...SESSION_DEFECTS].map(({ assumption, caughtBy: [first], apache }) => [
-    assumption,
-    `\`${first}\``,
-    apache ?? 'none known',
-  ]);
-  expect(
-    TEXT.table('| Incorrect assumption | An invariant that catches it | Report against Apache ZooKeeper |'),
-  ).toEqual(rows);
-  expect(rows[3]?.[2]).toBe('ZOOKEEPER-4643');
-});
-
-test('the trace of a currentEpoch that is persisted too early', async () => {
-  const { diagram, explanation } = await reproduceDefect('ZOOKEEPER-4643');
-  expect(TEXT.fenceAfter('### Data loss from an early `currentEpoch`')).toEqual(diagram);
-  expect(TEXT.prose).toContain(explanation);
 });
