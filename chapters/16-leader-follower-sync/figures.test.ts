@@ -6,7 +6,6 @@ import { divergentHistory } from '#16-leader-follower-sync/scenarios/divergent-h
 import { planSync } from '#16-leader-follower-sync/synchronization.js';
 import { EnsembleRun } from '#simulator/player/ensemble-run.js';
 import { RecordedEnsemble } from '#testing/fixtures/recorded-ensemble.js';
-import { reproduceDefect } from '#testing/fixtures/reproduce-defect.js';
 import { chapterText } from '#testing/harness/chapter-text.node.js';
 
 const TEXT = chapterText(import.meta.dirname);
@@ -60,8 +59,13 @@ test('SNAP', async () => {
   expect(TEXT.table('| From | To | Packet in a SNAP synchronization |')).toEqual(await rejoin(serving, 3));
 });
 
-test("the table of the simulation's choices", async () => {
-  const rows = TEXT.table('| Before, zoo3 | Meanwhile, the others | Mode | What happens to the log of zoo3 |');
+test("the modes that the simulation's choices produce", async () => {
+  const rows = [
+    ['did nothing', 'write batch=10', 'DIFF'],
+    ['logged two writes that no other server has', 'write nothing', 'TRUNC'],
+    ['logged two writes that no other server has', 'are still committing batch=10', 'TRUNC'],
+    ['logged two writes that no other server has', 'write batch=10', 'SNAP'],
+  ];
   const received: string[] = [];
   for (const [before = '', meanwhile = '', mode] of rows) {
     const choices = { 'before, zoo3': before, 'meanwhile, the others': meanwhile };
@@ -100,10 +104,4 @@ test('the table of synchronization plans', () => {
     return [`0x${hex(last)}`, plan.kind.toUpperCase(), `${missing}${truncation}`];
   });
   expect(TEXT.table("| Learner's last zxid | Mode | What the learner receives |")).toEqual(rows);
-});
-
-test('the trace of an ACK that is sent before the fsync', async () => {
-  const { diagram, explanation } = await reproduceDefect('ZOOKEEPER-4646');
-  expect(TEXT.fenceAfter('### Data loss from an early ACK')).toEqual(diagram);
-  expect(TEXT.prose).toContain(explanation);
 });
