@@ -8,8 +8,8 @@ const TEXT = chapterText(import.meta.dirname);
 const READS = 300;
 
 test("how often a follower's read is stale", async () => {
-  const rows: string[][] = [];
-  for (const afterMs of [0, 0.5, 1]) {
+  const staleCounts: number[] = [];
+  for (const afterMs of [0, 1]) {
     const serving = await RecordedEnsemble.start();
     const { zoo } = serving;
     const [w1, w2] = [await serving.client('w1', 3), await serving.client('w2', 1)];
@@ -24,10 +24,10 @@ test("how often a follower's read is stale", async () => {
       if (await isStale(`batch=${read}`, false)) stale++;
       if (await isStale(`synced=${read}`, true)) staleAfterSync++;
     }
-    rows.push([`${afterMs} ms`, `${stale}`, `${staleAfterSync}`]);
+    expect(staleAfterSync).toBe(0);
+    staleCounts.push(stale);
   }
-  expect(TEXT.prose).toContain(`the stale results among ${READS} reads`);
-  expect(TEXT.table('| Delay before the read | Stale reads | Stale reads after `sync` |')).toEqual(rows);
+  expect(TEXT.prose).toContain(`${staleCounts[0]} of ${READS} such reads are stale, and only ${staleCounts[1]} if`);
 });
 
 test('a follower that is partitioned from its leader', async () => {
@@ -41,12 +41,18 @@ test('a follower that is partitioned from its leader', async () => {
   for (const second of [0, 5, 9, 10]) {
     await zoo.simulation.runFor(Math.max(0, startMs + second * 1000 - zoo.simulation.nowMs));
     const answer = w2.getData('/payout').then(
-      ({ data }) => `\`${data}\``,
-      (error) => (String(error).includes('ConnectionLoss') ? '`ConnectionLoss`' : String(error)),
+      ({ data }) => String(data),
+      (error) => (String(error).includes('ConnectionLoss') ? 'ConnectionLoss' : String(error)),
     );
     rows.push([`${second} s`, await zoo.settle(answer)]);
   }
-  expect(TEXT.table('| Time since the write | Reply from `zoo2` |')).toEqual(rows);
+  expect(rows).toEqual([
+    ['0 s', 'batch=7'],
+    ['5 s', 'batch=7'],
+    ['9 s', 'batch=7'],
+    ['10 s', 'ConnectionLoss'],
+  ]);
+  expect(TEXT.answerTo('For how long does zoo2 keep answering')).toBe('For syncLimit, which is ten seconds');
 });
 
 test('a client whose last zxid is ahead of its new server', async () => {
@@ -63,5 +69,7 @@ test('a client whose last zxid is ahead of its new server', async () => {
   await zoo.simulation.runFor(3000);
   expect((await zoo.settle(w1.getData('/payout'))).data?.toString()).toBe('batch=8');
   const refusals = zoo.member(2).machine.logEntries.filter(({ message }) => message.startsWith('refusing a client'));
-  expect(TEXT.fenceAfter('## Moving to another server').join(' ')).toBe(refusals[0]?.message);
+  expect(refusals[0]?.message).toBe(
+    'refusing a client that has seen zxid 0x100000004: this server is only at zxid 0x100000003; the client must try another server',
+  );
 });
