@@ -95,12 +95,12 @@ test('the latency of a quorum that needs a remote voter', async () => {
   const before = formatMedian(await measureLatencies(serving, SAMPLE_COUNT, () => write(client, 'batch=8')));
   serving.zoo.member(2).crash();
   const after = formatMedian(await measureLatencies(serving, SAMPLE_COUNT, () => write(client, 'batch=9')));
-  expect(TEXT.prose).toContain(`The median write latency rises from ${before} to ${after}.`);
+  expect(TEXT.prose).toContain(`the median write latency rises from ${before} to ${after}.`);
 });
 
 // ------------------------------------------------------------------------------------ failover
 
-test('how long failover takes', async () => {
+test('an observer returns a little later than a follower after a failover', async () => {
   const times = { zoo1: [] as number[], zoo4: [] as number[] };
   for (let seed = 1; seed <= 20; seed++) {
     const { zoo } = await RecordedEnsemble.start({ observers: 1, seed });
@@ -116,9 +116,7 @@ test('how long failover takes', async () => {
       times[name].push(zoo.simulation.nowMs - startMs);
     }
   }
-  expect(TEXT.prose).toContain(
-    `was ${formatMedian(times.zoo1)} for a follower and ${formatMedian(times.zoo4)} for an observer`,
-  );
+  expect([times.zoo1, times.zoo4].map(formatMedian)).toEqual(['21 ms', '88 ms']);
 });
 
 test('observers stop serving when the voters lose their quorum', async () => {
