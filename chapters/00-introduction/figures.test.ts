@@ -296,7 +296,7 @@ describe('the simulator', () => {
     const code = SIMULATOR_PAGE.fenceAfter('Save this as', 'ts').filter((line) => !line.startsWith('import '));
     const kinds: string[] = [];
     const run = (_name: string, body: () => Promise<void>) => body();
-    const log = (kind: string) => kinds.push(`\`${kind}\``);
+    const log = (line: string) => kinds.push(...(line.match(/\w+/g) ?? []).map((kind) => `\`${kind}\``));
     await new Function('test', 'SimulatedServer', 'console', `return ${code.join('\n').trim()}`)(run, SimulatedServer, {
       log,
     });
