@@ -48,3 +48,9 @@ test('the position of an option does not give away the answer to a prediction', 
     expect(share, `too many questions have answer={${position}}; reorder some options`).toBeLessThan(1 / 3);
   }
 });
+
+test.each(pages)('$path opens with its objectives, and has a summary of at most five points', ({ text }) => {
+  expect(text, 'put a :::learn block right after the front matter').toMatch(/^---\n(.+\n)+?---\n\n:::learn\n/);
+  const [, summary = ''] = /\n## Summary\n([\s\S]*?)\n## /.exec(text) ?? [];
+  expect([3, 4, 5], 'the number of points under ## Summary').toContain(summary.match(/^- /gm)?.length);
+});

@@ -37,6 +37,8 @@ export interface Chapter {
   readonly folder: string;
   /** The sidebar label. */
   readonly label: string;
+  /** The numbers of the chapters that its text relies on. */
+  readonly prerequisites: readonly string[];
   readonly part: Part;
   /** Relative to the project root. */
   readonly page: string;
@@ -44,50 +46,51 @@ export interface Chapter {
   readonly facts: string | null;
 }
 
-/** In reading order. */
-const titles: readonly (readonly [folder: string, label: string])[] = [
-  ['00-introduction', 'Introduction'],
-  ['01-data-model', 'The data model'],
-  ['02-watch', 'Watches'],
-  ['03-acl', 'Access control'],
-  ['04-serialization', 'Serialization'],
-  ['05-jute', 'Jute'],
-  ['06-network-protocol', 'The network protocol'],
-  ['07-standalone-startup', 'Server startup'],
-  ['08-cluster-startup', 'Ensemble startup'],
-  ['09-session-creation', 'Sessions'],
-  ['10-client-cnxn', 'The client connection'],
-  ['11-session-buckets', 'Session expiry'],
-  ['12-request-processors', 'Request processors'],
-  ['13-curator', 'Curator'],
-  ['14-leader-election', 'Quorums and consistency'],
-  ['15-fast-leader-election', 'Fast leader election'],
-  ['16-leader-follower-sync', 'Synchronization'],
-  ['17-leader', 'The leader'],
-  ['18-follower', 'The follower'],
-  ['19-observer', 'The observer'],
-  ['20-data-files', 'Data files'],
-  ['21-distributed-lock', 'Distributed locks'],
-  ['22-distributed-id', 'Distributed IDs'],
-  ['23-load-balancing', 'Load balancing'],
-  ['24-kafka-and-dubbo', 'Kafka and Dubbo'],
-  ['25-production-ensemble', 'Running in production'],
-  ['26-monitoring', 'Monitoring'],
-  ['27-log-purging', 'Purging and backups'],
-  ['28-two-and-three-phase-commit', 'Two-phase commit'],
-  ['29-zab', 'Zab'],
-  ['30-zab-and-paxos', 'Zab and Paxos'],
-  ['31-two-phase-commit-in-zookeeper', 'Zab versus 2PC'],
-  ['32-storage', 'The storage engine'],
-  ['33-outlook', 'Raft, etcd and KRaft'],
+/** In numeric order. reading-routes.ts has the orders for reading them. */
+const titles: readonly (readonly [folder: string, label: string, prerequisites: readonly string[]])[] = [
+  ['00-introduction', 'Introduction', []],
+  ['01-data-model', 'The data model', ['00']],
+  ['02-watch', 'Watches', ['01']],
+  ['03-acl', 'Access control', ['01']],
+  ['04-serialization', 'Serialization', ['01']],
+  ['05-jute', 'Jute', ['04']],
+  ['06-network-protocol', 'The network protocol', ['02', '04']],
+  ['07-standalone-startup', 'Server startup', ['01']],
+  ['08-cluster-startup', 'Ensemble startup', ['07']],
+  ['09-session-creation', 'Sessions', ['01']],
+  ['10-client-cnxn', 'The client connection', ['02', '09']],
+  ['11-session-buckets', 'Session expiry', ['09']],
+  ['12-request-processors', 'Request processors', ['07']],
+  ['13-curator', 'Curator', ['10']],
+  ['14-leader-election', 'Quorums and consistency', ['09']],
+  ['15-fast-leader-election', 'Fast leader election', ['14']],
+  ['16-leader-follower-sync', 'Synchronization', ['29']],
+  ['17-leader', 'The leader', ['12', '14']],
+  ['18-follower', 'The follower', ['16']],
+  ['19-observer', 'The observer', ['18']],
+  ['20-data-files', 'Data files', ['04', '12']],
+  ['21-distributed-lock', 'Distributed locks', ['10', '11']],
+  ['22-distributed-id', 'Distributed IDs', ['10']],
+  ['23-load-balancing', 'Load balancing', ['13']],
+  ['24-kafka-and-dubbo', 'Kafka and Dubbo', ['21', '23']],
+  ['25-production-ensemble', 'Running in production', ['16']],
+  ['26-monitoring', 'Monitoring', ['25']],
+  ['27-log-purging', 'Purging and backups', ['32']],
+  ['28-two-and-three-phase-commit', 'Two-phase commit', ['14']],
+  ['29-zab', 'Zab', ['15', '17']],
+  ['30-zab-and-paxos', 'Zab and Paxos', ['29']],
+  ['31-two-phase-commit-in-zookeeper', 'Zab versus 2PC', ['17', '28']],
+  ['32-storage', 'The storage engine', ['20']],
+  ['33-outlook', 'Raft, etcd and KRaft', ['30']],
 ];
 
-export const chapters: readonly Chapter[] = titles.map(([folder, label], index) => {
+export const chapters: readonly Chapter[] = titles.map(([folder, label, prerequisites], index) => {
   const facts = `chapters/${folder}/facts.md`;
   return {
     number: folder.slice(0, 2),
     folder,
     label,
+    prerequisites,
     part: parts.find(({ from, to }) => from <= index && index <= to) as Part,
     page: `chapters/${folder}/index.mdx`,
     facts: pathExists(facts) ? facts : null,
@@ -116,11 +119,21 @@ export const labs: readonly Lab[] = (pathExists('labs') ? readdirSync(join(proje
   .sort()
   .map((folder) => ({ number: folder.slice(0, 2), folder, page: `labs/${folder}/README.md` }));
 
+/** The first page of the book. */
+export const eveningPage = 'site/one-evening.mdx';
+
+/** The page on which a reader chooses a route. */
+export const routesPage = 'site/routes.mdx';
+
+/** The pages after the last chapter. */
+export const appendices: readonly string[] = [
+  'site/the-simulator.md',
+  'site/debugging-apache-zookeeper.md',
+  'site/famous-bugs.mdx',
+];
+
 /** The introduction to the labs. */
 export const labsPage = 'labs/README.md';
-
-/** The guide to `npm run trace`. */
-export const debuggingPage = 'site/debugging-apache-zookeeper.md';
 
 /** The course plan. */
 export const teachersPage = 'site/for-teachers.md';
@@ -128,8 +141,13 @@ export const teachersPage = 'site/for-teachers.md';
 /** The guide to `npm run bug`. */
 export const bugsPage = 'site/find-the-bug.md';
 
-/** Simulations of bugs from Apache ZooKeeper's history. */
-export const famousBugsPage = 'site/famous-bugs.mdx';
+/** The operations manual, in the order of its sidebar. */
+export const manual: readonly string[] = [
+  ...['index', 'configuration', 'ensemble', 'access'],
+  ...['limits', 'tree-size', 'sessions', 'storage'],
+  ...['monitoring', 'backups', 'membership', 'upgrade'],
+  ...['elections', 'slow-servers', 'repair'],
+].map((name) => `site/operations/${name}.md`);
 
 /** Guides for users of the server and the client, by URL path. */
 export const guides: Readonly<Record<string, string>> = {
@@ -143,6 +161,10 @@ export const guides: Readonly<Record<string, string>> = {
 
 /** TypeDoc's output directory, which is not committed. */
 export const apiDirectory = 'site/api';
+
+/** The URL path of a page in site/: its path there, unless `guides` gives it another. */
+export const sitePageUrl = (page: string): string =>
+  Object.keys(guides).find((url) => guides[url] === page) ?? page.replace(/^site|(\/index)?\.mdx?$/g, '');
 
 /** The URL path of a chapter. */
 export const chapterUrl = (folder: string): string => `/chapters/${folder}`;
@@ -164,13 +186,15 @@ function pathExists(path: string): boolean {
 /** Returns all Markdown pages relative to the project root, with a glob for the generated ones. */
 export function allPages(): string[] {
   return [
+    eveningPage,
+    routesPage,
     ...chapters.map(({ page }) => page),
     ...chapters.flatMap(({ facts }) => (facts === null ? [] : [facts])),
     labsPage,
     teachersPage,
     bugsPage,
-    debuggingPage,
-    famousBugsPage,
+    ...appendices,
+    ...manual,
     ...labs.map(({ page }) => page),
     ...Object.values(guides),
     `${apiDirectory}/**/*.md`,

@@ -8,12 +8,13 @@
 import type { Config } from '@docusaurus/types';
 import { baseUrl, siteUrl } from './address';
 import { apiTopics } from './api-topics.mjs';
-import { allPages, chapters, chapterUrl, guides, labs } from './book';
+import { allPages, chapters, chapterUrl, eveningPage, guides, labs, manual, sitePageUrl } from './book';
 import { darkCodeTheme, lightCodeTheme } from './code-theme';
 import { frontMatterOf } from './front-matter';
 import api from './plugins/api';
 import labEditor from './plugins/lab-editor';
 import linkCheck from './plugins/link-check';
+import readingRoutes from './plugins/reading-routes';
 import redirects from './plugins/redirects';
 import referencePages from './plugins/reference-pages';
 import remarkApiAnchors from './plugins/remark-api-anchors';
@@ -76,6 +77,7 @@ const config: Config = {
         numberPrefixParser: false,
         sidebarPath: './sidebars.ts',
         breadcrumbs: true,
+        admonitions: { keywords: ['learn', 'zoowalk'], extendDefaults: true },
         editUrl: ({ docPath }: { docPath: string }) => (docPath.startsWith('site/api/') ? undefined : editUrl(docPath)),
         beforeDefaultRemarkPlugins: [
           remarkSimulations,
@@ -94,6 +96,7 @@ const config: Config = {
     ],
     '@docusaurus/plugin-content-pages',
     referencePages,
+    readingRoutes,
     storyPages,
     labEditor,
     searchIndex,
@@ -130,6 +133,7 @@ const config: Config = {
         { to: '/stories', label: 'Stories', position: 'left' },
         { type: 'docSidebar', sidebarId: 'labs', label: 'Labs', position: 'left' },
         { to: '/playground', label: 'Playground', position: 'left' },
+        { type: 'docSidebar', sidebarId: 'operations', label: 'Operations', position: 'left' },
         { type: 'docSidebar', sidebarId: 'api', label: 'API', position: 'left' },
         {
           type: 'dropdown',
@@ -161,6 +165,8 @@ function searchRanks(): Readonly<Record<string, number>> {
   return Object.fromEntries([
     ...chapters.map(({ folder }): [string, number] => [`${chapterUrl(folder)}/`, 0]),
     ...Object.keys(guides).map((slug): [string, number] => [`${slug}/`, 0]),
+    [`${sitePageUrl(eveningPage)}/`, 0],
+    ...manual.map((page) => [`${sitePageUrl(page)}/`, 1]),
     ['/api/zoowalk/', 1],
     ...apiTopics.map(({ slug }) => [`/api/zoowalk/${slug}/`, 1]),
     ['/glossary/', 1],

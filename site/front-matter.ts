@@ -1,18 +1,8 @@
 /** Derives each page's default front matter from its path. */
 import { basename, dirname } from 'node:path';
-import {
-  bugsPage,
-  chapterOf,
-  chapterUrl,
-  debuggingPage,
-  famousBugsPage,
-  guides,
-  labEditorUrl,
-  labsPage,
-  labUrl,
-  projectPath,
-  teachersPage,
-} from './book';
+import { chapterOf, chapterUrl, eveningPage, labEditorUrl, labsPage, labUrl, projectPath, sitePageUrl } from './book';
+import movedSections from './moved-sections.json';
+import { EVENING, labStep } from './src/routes/steps';
 
 type FrontMatter = Readonly<Record<string, unknown>>;
 
@@ -24,16 +14,13 @@ export function frontMatterOf(filePath: string, content: string, declared: Front
   const path = projectPath(filePath);
   const chapter = chapterOf(path);
   if (path.startsWith('site/api/')) return { ...apiFrontMatter(path), ...declared };
-  const guide = Object.keys(guides).find((slug) => guides[slug] === path);
-  if (guide !== undefined) return { slug: guide, ...declared };
+  if (path === eveningPage) return { slug: sitePageUrl(path), step: EVENING, ...declared };
+  if (path.startsWith('site/')) return { slug: sitePageUrl(path), ...declared };
   if (path === labsPage) return { slug: '/labs', sidebar_label: 'How a lab works', ...declared };
-  if (path === teachersPage) return { slug: '/for-teachers', sidebar_label: 'For teachers', ...declared };
-  if (path === debuggingPage) return { slug: '/debugging-apache-zookeeper', ...declared };
-  if (path === bugsPage) return { slug: '/find-the-bug', ...declared };
-  if (path === famousBugsPage) return { slug: '/famous-bugs', ...declared };
   if (path.startsWith('labs/')) {
     const folder = basename(dirname(path));
-    return { slug: labUrl(folder), sidebar_label: headingOf(content), editor: labEditorUrl(folder), ...declared };
+    const lab = { editor: labEditorUrl(folder), step: labStep(folder) };
+    return { slug: labUrl(folder), sidebar_label: headingOf(content), ...lab, ...declared };
   }
   if (chapter === null) return declared;
   const sidebarLabel = `${chapter.number} ${chapter.label}`;
@@ -53,6 +40,8 @@ export function frontMatterOf(filePath: string, content: string, declared: Front
     sidebar_label: sidebarLabel,
     chapter: chapter.number,
     part: chapter.part.title,
+    step: chapter.number,
+    movedSections: (movedSections as Readonly<Record<string, unknown>>)[chapter.folder] ?? {},
   };
 }
 

@@ -4,16 +4,18 @@ import type { SidebarsConfig } from '@docusaurus/plugin-content-docs';
 import { apiTopics } from './api-topics.mjs';
 import {
   apiDirectory,
+  appendices,
   bugsPage,
   chapters,
-  debuggingPage,
-  famousBugsPage,
+  eveningPage,
   guides,
   labs,
   labsPage,
+  manual,
   pageId,
   parts,
   project,
+  routesPage,
   teachersPage,
 } from './book';
 
@@ -78,13 +80,14 @@ function apiItems() {
 }
 
 const sidebars: SidebarsConfig = {
-  book: [...book, { type: 'doc', id: pageId(debuggingPage) }, { type: 'doc', id: pageId(famousBugsPage) }],
+  book: [pageId(eveningPage), pageId(routesPage), ...book, ...appendices.map(pageId)],
   labs: [
     { type: 'doc', id: pageId(labsPage), label: 'How a lab works' },
     { type: 'doc', id: pageId(teachersPage) },
     ...labs.map(({ page }) => ({ type: 'doc' as const, id: pageId(page) })),
     { type: 'doc', id: pageId(bugsPage) },
   ],
+  operations: manual.map(pageId),
   facts,
   api: apiItems(),
 };

@@ -46,7 +46,10 @@ describeSite('the landing page', (site) => {
 
   test.each([SMALL_PHONE, LAPTOP])('has the ensemble and a way to begin on a screen of %j', async (viewport) => {
     await site.visit('/', { viewport }, async (page) => {
-      for (const element of [button(page, 'Kill the leader'), page.getByRole('link', { name: 'Start reading' })])
+      for (const element of [
+        button(page, 'Kill the leader'),
+        page.getByRole('link', { name: 'ZooKeeper in one evening' }).first(),
+      ])
         expect(await bottomOf(element)).toBeLessThanOrEqual(viewport.height);
       // These visits prefer reduced motion.
       expect(await button(page, 'Play').isVisible()).toBe(true);

@@ -7,6 +7,7 @@ import { accessibilityProblems, describeSite, NARROW, pageReady, revealPredictio
 
 const PAGES = [
   '/',
+  '/routes',
   '/chapters/06-network-protocol',
   '/chapters/29-zab',
   '/chapters/06-network-protocol/facts',
@@ -24,7 +25,8 @@ const PAGES = [
 
 /** Further pages of those kinds. axe is slow, so outside the exhaustive run it checks them only on the phone. */
 const FURTHER_PAGES = [
-  '/chapters/00-introduction',
+  '/one-evening',
+  '/operations/limits',
   '/chapters/21-distributed-lock',
   '/labs',
   '/stories',

@@ -4,6 +4,8 @@ import Link from '@docusaurus/Link';
 import Layout from '@theme/Layout';
 import { lazy, type ReactNode, Suspense } from 'react';
 import type { LabData } from '../../plugins/lab-editor';
+import NextStep from '../routes/NextStep';
+import { labStep } from '../routes/steps';
 import styles from './lab.module.css';
 
 const Workbench = lazy(() => import('./Workbench'));
@@ -31,6 +33,7 @@ export default function LabPage({ data }: { readonly data: LabData }): ReactNode
             </Suspense>
           )}
         </BrowserOnly>
+        <NextStep stepId={labStep(folder)} />
       </main>
     </Layout>
   );

@@ -12,8 +12,8 @@ export default function Hero(): ReactNode {
         <p>Zoowalk is a book that builds ZooKeeper in readable TypeScript, and its code is running on this page.</p>
       </div>
       <LiveEnsemble />
-      <Link to="/chapters/00-introduction" className={styles.start}>
-        Start reading <span aria-hidden="true">→</span>
+      <Link to="/one-evening" className={styles.start}>
+        ZooKeeper in one evening <span aria-hidden="true">→</span>
       </Link>
     </div>
   );

@@ -6,6 +6,7 @@ import Layout from '@theme/Layout';
 import { type ReactNode, useEffect } from 'react';
 import type { ContentsData } from '../../plugins/reference-pages';
 import Hero from '../landing/Hero';
+import RouteCards from '../routes/RouteCards';
 import StoryCards from '../stories/StoryCards';
 import SystemMap from './SystemMap';
 import styles from './start-page.module.css';
@@ -19,6 +20,11 @@ export default function StartPage({ data }: { readonly data: ContentsData }): Re
     >
       <main className={styles.page}>
         <Hero />
+
+        <section>
+          <h2>In one evening, in one week, or in depth</h2>
+          <RouteCards />
+        </section>
 
         <section>
           <h2>Stories</h2>
@@ -46,9 +52,8 @@ export default function StartPage({ data }: { readonly data: ContentsData }): Re
                   <br />
                   Run this in the project directory, with Node.js 20.19 or later.{' '}
                   <Link to="/labs/00-introduction">The first lab</Link> takes ten minutes and assumes no prior
-                  knowledge, and you can also <Link to="/labs/00-introduction/editor">do it in your browser</Link>. Or
-                  start reading at <Link to="/chapters/00-introduction">chapter 00</Link>. After a few labs, try to{' '}
-                  <Link to="/find-the-bug">find the bug</Link>.
+                  knowledge, and you can also <Link to="/labs/00-introduction/editor">do it in your browser</Link>.
+                  After a few labs, try to <Link to="/find-the-bug">find the bug</Link>.
                 </p>
               </li>
               <li>
@@ -72,10 +77,10 @@ export default function StartPage({ data }: { readonly data: ContentsData }): Re
                 <p>
                   <code>npm run ensemble</code>
                   <br />
-                  Start a three-server ensemble, kill one server, and keep writing. The operations chapters apply to
-                  Apache ZooKeeper too: <Link to="/chapters/25-production-ensemble">planning a deployment</Link>,{' '}
-                  <Link to="/chapters/26-monitoring">monitoring</Link>, and{' '}
-                  <Link to="/chapters/20-data-files">recovering a server that does not start</Link>.
+                  Start a three-server ensemble, kill one server, and keep writing. The book covers{' '}
+                  <Link to="/chapters/25-production-ensemble">planning</Link> and{' '}
+                  <Link to="/chapters/26-monitoring">monitoring</Link> any ZooKeeper ensemble, and the{' '}
+                  <Link to="/operations">operations manual</Link> has Zoowalk's settings and procedures.
                 </p>
               </li>
             </ol>

@@ -25,7 +25,7 @@ export default function StoryPage({ data }: { readonly data: StoryPageData }): R
           {next ? (
             <PaginatorNavLink permalink={next.href} title={next.title} subLabel="Next story" isNext />
           ) : (
-            <PaginatorNavLink permalink="/chapters/00-introduction" title="Start reading" subLabel="The book" isNext />
+            <PaginatorNavLink permalink="/one-evening" title="ZooKeeper in one evening" subLabel="The book" isNext />
           )}
         </nav>
       </main>

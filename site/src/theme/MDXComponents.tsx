@@ -10,6 +10,7 @@ import Snippet from '@site/src/components/Snippet';
 import Simulation from '@site/src/components/simulation';
 import Table from '@site/src/components/Table';
 import Trace from '@site/src/components/trace';
+import RoutePlan from '@site/src/routes/RoutePlan';
 import MDXComponents from '@theme-original/MDXComponents';
 import type { ComponentProps, ReactNode } from 'react';
 
@@ -66,6 +67,7 @@ export default {
   'glossary-term': GlossaryTerm,
   'chapter-foot': ChapterFooter,
   Predict,
+  RoutePlan,
   Simulation,
   Trace,
 };

@@ -1,0 +1,47 @@
+/** Gives every page the routes through the book, with the title, the time and the prerequisites of each step. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Plugin } from '@docusaurus/types';
+import type { LabManifest } from '../../labs/runner/manifest';
+import { type Chapter, chapters, chapterUrl, eveningPage, type Lab, labs, labUrl, project, sitePageUrl } from '../book';
+import { readingRoutes } from '../reading-routes';
+import { EVENING, labStep, ROUTES_PLUGIN, type RoutesData, type Step } from '../src/routes/steps';
+import { readingMinutes } from './reading-time';
+
+export default function readingRoutesPlugin(): Plugin {
+  return {
+    name: ROUTES_PLUGIN,
+    async contentLoaded({ actions }) {
+      actions.setGlobalData(await routesData());
+    },
+  };
+}
+
+export async function routesData(): Promise<RoutesData> {
+  const evening: Step = {
+    id: EVENING,
+    title: 'ZooKeeper in one evening',
+    href: sitePageUrl(eveningPage),
+    minutes: minutesOf(eveningPage),
+    prerequisites: [],
+  };
+  const steps = [evening, ...chapters.map(stepOfChapter), ...(await Promise.all(labs.map(stepOfLab)))];
+  return { steps, routes: readingRoutes };
+}
+
+function stepOfChapter({ number, label, folder, page, prerequisites }: Chapter): Step {
+  return { id: number, title: `${number} ${label}`, href: chapterUrl(folder), minutes: minutesOf(page), prerequisites };
+}
+
+async function stepOfLab({ number, folder }: Lab): Promise<Step> {
+  const { title, effortMinutes, after }: LabManifest = (await import(join(project, 'labs', folder, 'lab.ts'))).default;
+  return {
+    id: labStep(number),
+    title: `Lab ${number}: ${title}`,
+    href: labUrl(folder),
+    minutes: 5 * Math.round((effortMinutes[0] + effortMinutes[1]) / 10),
+    prerequisites: after.map(labStep),
+  };
+}
+
+const minutesOf = (page: string): number => readingMinutes(readFileSync(join(project, page), 'utf8'));

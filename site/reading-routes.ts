@@ -1,0 +1,45 @@
+/** The orders in which to read the book. A test checks that each step comes after its prerequisites. */
+import { labs } from './book';
+import { EVENING, labStep, type Route } from './src/routes/steps';
+
+/** Follows each chapter with its lab, if it has one. */
+const withLabs = (numbers: string): string[] =>
+  numbers
+    .split(' ')
+    .flatMap((number) => [number, ...labs.filter((lab) => lab.number === number).map(() => labStep(number))]);
+
+export const readingRoutes: readonly Route[] = [
+  {
+    id: 'evening',
+    title: 'One evening',
+    about: 'The whole system in ten sections, with stories and a first lab. Nothing to install.',
+    stages: [{ title: 'The ideas, and a first lab', steps: [EVENING, 'lab 00'] }],
+  },
+  {
+    id: 'week',
+    title: 'One week',
+    about: "The core chapters at about three hours a day. You follow Apache's server and write the core of Zab.",
+    stages: [
+      { title: 'Day 1: the data model and watches', steps: ['00', 'lab 00', '01', '02'] },
+      { title: 'Day 2: sessions', steps: ['09', '11', 'lab 11', '10'] },
+      { title: 'Day 3: the request path, and quorums', steps: ['07', '12', '14', 'lab 14'] },
+      { title: 'Day 4: a normal write', steps: ['17', 'lab 17'] },
+      { title: 'Day 5: leader election', steps: ['15', 'lab 15'] },
+      { title: 'Day 6: recovery', steps: ['29', 'lab 29', '16'] },
+      { title: 'Day 7: followers, locks and operations', steps: ['18', '21', '25', '26'] },
+    ],
+  },
+  {
+    id: 'depth',
+    title: 'In depth',
+    about: 'Every chapter and every lab, ending with Zab from a blank page.',
+    stages: [
+      { title: 'Foundations', steps: withLabs('00 01 02 03 04 05 06') },
+      { title: 'Server and client', steps: withLabs('07 08 09 10 11 12 13') },
+      { title: 'Replication', steps: withLabs('14 17 15 29 16 18 19') },
+      { title: 'Storage', steps: withLabs('20 32') },
+      { title: 'In practice', steps: withLabs('21 22 23 24 25 26 27') },
+      { title: 'Other protocols, and the capstone', steps: withLabs('28 31 30 33') },
+    ],
+  },
+];

@@ -1,0 +1,51 @@
+import Link from '@docusaurus/Link';
+import PaginatorNavLink from '@theme/PaginatorNavLink';
+import type { ReactNode } from 'react';
+import RouteStatus from './RouteStatus';
+import styles from './routes.module.css';
+import { formatDuration, ROUTES_URL } from './steps';
+import { useProgress } from './use-progress';
+
+interface Props {
+  readonly stepId: string;
+  /** Shown in place of the neighboring steps if the reader has chosen no route that includes this one. */
+  readonly fallback?: ReactNode;
+}
+
+/** The end of a chapter or a lab: lets the reader check it off, and leads on along their route. */
+export default function NextStep({ stepId, fallback }: Props): ReactNode {
+  const { chosen, stepsOf, isDone, setDone } = useProgress();
+  const steps = chosen === null ? [] : stepsOf(chosen);
+  const index = steps.findIndex(({ id }) => id === stepId);
+  const [previous, next] = [steps[index - 1], steps[index + 1]];
+  return (
+    <div className={styles.next}>
+      <label className={styles.choice}>
+        <input type="checkbox" checked={isDone(stepId)} onChange={(event) => setDone(stepId, event.target.checked)} />I
+        have finished this {stepId.startsWith('lab') ? 'lab' : 'page'}
+      </label>
+      {chosen === null ? (
+        <p className={styles.status}>
+          <span>
+            <Link to={ROUTES_URL}>Choose a route</Link>, and the site offers the next step on it.
+          </span>
+        </p>
+      ) : (
+        <RouteStatus route={chosen} stepId={stepId} />
+      )}
+      {index < 0 ? (
+        fallback
+      ) : (
+        <nav className="pagination-nav" aria-label="Your route">
+          {previous && <PaginatorNavLink permalink={previous.href} title={previous.title} subLabel="Previous step" />}
+          <PaginatorNavLink
+            permalink={next?.href ?? ROUTES_URL}
+            title={next?.title ?? 'Choose a route'}
+            subLabel={next ? `Next step, about ${formatDuration(next.minutes)}` : 'This route ends here'}
+            isNext
+          />
+        </nav>
+      )}
+    </div>
+  );
+}

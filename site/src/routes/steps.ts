@@ -1,0 +1,44 @@
+/** The routes through the book, as the build hands them to the browser. */
+
+/** A page to read or a lab to do. */
+export interface Step {
+  /** `evening`, a chapter's number, or `lab 17`. Readers' browsers store these. */
+  readonly id: string;
+  readonly title: string;
+  readonly href: string;
+  /** An estimate. */
+  readonly minutes: number;
+  readonly prerequisites: readonly string[];
+}
+
+export interface Route {
+  /** Readers' browsers store this. */
+  readonly id: string;
+  readonly title: string;
+  readonly about: string;
+  readonly stages: readonly { readonly title: string; readonly steps: readonly string[] }[];
+}
+
+export interface RoutesData {
+  readonly steps: readonly Step[];
+  readonly routes: readonly Route[];
+}
+
+export const ROUTES_PLUGIN: string = 'zoowalk-reading-routes';
+export const ROUTES_URL: string = '/routes';
+export const EVENING: string = 'evening';
+
+/** @param lab its number or its folder */
+export const labStep = (lab: string): string => `lab ${lab.slice(0, 2)}`;
+
+export const stepIdsOf = (route: Route): string[] => route.stages.flatMap(({ steps }) => steps);
+
+export const totalMinutes = (steps: readonly Step[]): number => steps.reduce((sum, { minutes }) => sum + minutes, 0);
+
+/** Longer times are rounded more coarsely: "45 min", "2 h 15 min", "22 h". */
+export function formatDuration(minutes: number): string {
+  if (minutes < 60) return `${minutes} min`;
+  const unit = minutes < 120 ? 5 : minutes < 600 ? 15 : 60;
+  const rounded = unit * Math.round(minutes / unit);
+  return `${Math.floor(rounded / 60)} h${rounded % 60 === 0 ? '' : ` ${rounded % 60} min`}`;
+}

@@ -1,0 +1,35 @@
+/** The route that the reader has chosen and the steps that they have finished, kept in the browser's local storage. */
+import { useStorageSlot } from '@docusaurus/theme-common';
+import { usePluginData } from '@docusaurus/useGlobalData';
+import { ROUTES_PLUGIN, type Route, type RoutesData, type Step, stepIdsOf } from './steps';
+
+const ROUTE_KEY = 'zoowalk.route';
+const DONE_KEY = 'zoowalk.done';
+
+export interface Progress extends RoutesData {
+  readonly chosen: Route | null;
+  choose(route: Route | null): void;
+  step(id: string): Step;
+  stepsOf(route: Route): Step[];
+  /** A finished step counts on every route. */
+  isDone(id: string): boolean;
+  setDone(id: string, isDone: boolean): void;
+}
+
+export function useProgress(): Progress {
+  const { steps, routes } = usePluginData(ROUTES_PLUGIN) as RoutesData;
+  const [routeId, routeSlot] = useStorageSlot(ROUTE_KEY);
+  const [doneIds, doneSlot] = useStorageSlot(DONE_KEY);
+  const done = doneIds ? doneIds.split(',') : [];
+  const step = (id: string): Step => steps.find((each) => each.id === id) as Step;
+  return {
+    steps,
+    routes,
+    chosen: routes.find(({ id }) => id === routeId) ?? null,
+    choose: (route) => (route === null ? routeSlot.del() : routeSlot.set(route.id)),
+    step,
+    stepsOf: (route) => stepIdsOf(route).map(step),
+    isDone: (id) => done.includes(id),
+    setDone: (id, isDone) => doneSlot.set([...done.filter((other) => other !== id), ...(isDone ? [id] : [])].join(',')),
+  };
+}

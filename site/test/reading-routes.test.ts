@@ -1,0 +1,119 @@
+/** Tests the routes through the book: their order, their times, and how a reader follows one. */
+import type { Page } from 'playwright-core';
+import { describe, expect, test } from 'vitest';
+import { routesData } from '../plugins/reading-routes.js';
+import { readingMinutes } from '../plugins/reading-time.js';
+import { formatDuration, type Route, type Step, stepIdsOf, totalMinutes } from '../src/routes/steps.js';
+import { describeSite, pageReady } from './browser.js';
+
+const { steps, routes } = await routesData();
+const stepOf = (id: string) => steps.find((step) => step.id === id) as Step;
+const [, week, depth] = routes as [Route, Route, Route];
+
+test.each(routes)('each step of the route $id comes after its prerequisites', (route) => {
+  const ids = stepIdsOf(route);
+  const missing = ids.flatMap((id, index) => {
+    // The first lab needs no reading.
+    const chapter = /^lab (?!00)(\d\d)/.exec(id)?.slice(1) ?? [];
+    return [...stepOf(id).prerequisites, ...chapter]
+      .filter((needed) => !ids.slice(0, index).includes(needed))
+      .map((needed) => `${id} needs ${needed}`);
+  });
+  expect(missing).toEqual([]);
+});
+
+test('the route in depth has every chapter and every lab once', () => {
+  expect(['evening', ...stepIdsOf(depth)].sort()).toEqual(steps.map(({ id }) => id).sort());
+});
+
+test.each(week.stages)('"$title" takes about three hours', (day) => {
+  const hours = totalMinutes(day.steps.map(stepOf)) / 60;
+  expect(hours, 'shorten a chapter, or move a step to another day').toBeGreaterThan(2.25);
+  expect(hours, 'shorten a chapter, or move a step to another day').toBeLessThan(3.75);
+});
+
+describe('reading time', () => {
+  const words = (count: number) => 'word '.repeat(count);
+
+  test('counts prose, stories and listings', () => {
+    expect(readingMinutes(words(3000))).toBe(20);
+    expect(readingMinutes('<Simulation scenario="a" />\n```ts file=a.ts\n```\n'.repeat(4))).toBe(20);
+  });
+
+  test('leaves out optional sections and link definitions, but not the sections after them', () => {
+    const optional = `## Going deeper\n${words(3000)}\n### More\n${words(3000)}\n`;
+    expect(readingMinutes(`${optional}## Summary\n${words(1500)}\n[\`A\`]: ${words(3000)}\n${optional}`)).toBe(10);
+  });
+
+  test('is rounded more coarsely as it grows', () => {
+    expect([45, 60, 95, 175, 190, 1285].map(formatDuration)).toEqual([
+      ...['45 min', '1 h', '1 h 35 min'],
+      ...['3 h', '3 h 15 min', '21 h'],
+    ]);
+  });
+});
+
+describeSite('following a route', (site) => {
+  const status = (page: Page) => page.locator('[data-route-status]').first();
+  const weekLength = stepIdsOf(week).length;
+
+  async function chooseWeek(page: Page): Promise<void> {
+    await page.locator('[data-route="week"]').getByLabel('Follow this route').check();
+  }
+
+  async function goOn(page: Page, path: string): Promise<void> {
+    await page.locator('.pagination-nav__link--next').click();
+    await page.waitForURL(`**${path}/`);
+  }
+
+  test("the landing page's main link leads to the evening, and that to the routes", async () => {
+    await site.visit('/', {}, async (page) => {
+      await page.getByRole('link', { name: 'ZooKeeper in one evening' }).click();
+      await page.getByRole('heading', { level: 1, name: 'ZooKeeper in one evening' }).waitFor();
+      await goOn(page, '/routes');
+    });
+  });
+
+  test('a chapter opens with its prerequisites and its reading time, and marks what only Zoowalk does', async () => {
+    await site.visit('/chapters/17-leader', {}, async (page) => {
+      expect(await page.getByRole('region', { name: 'What you will learn' }).locator('dd').allTextContents()).toEqual([
+        '12 Request processors, 14 Quorums and consistency',
+        `about ${formatDuration(stepOf('17').minutes)}`,
+      ]);
+      expect(await page.getByRole('note').first().textContent()).toMatch(/^In Zoowalk\s*\w/);
+    });
+  });
+
+  test('Next follows the chosen route, and finished steps show everywhere after a reload', async () => {
+    await site.visit('/routes', {}, async (page) => {
+      await chooseWeek(page);
+      await page.locator('[data-route="week"]').getByRole('link', { name: '14 Quorums and consistency' }).click();
+      await page.getByLabel('I have finished this page').check();
+      await goOn(page, '/labs/14-leader-election');
+      await goOn(page, '/chapters/17-leader');
+      await page.reload();
+      await pageReady(page);
+      await status(page).getByText(`1 of ${weekLength} done`).waitFor();
+      expect(await status(page).textContent()).toContain('a normal write');
+      expect(await page.locator('.menu__link[data-done]').allTextContents()).toEqual(['14 Quorums and consistency']);
+
+      await status(page).getByRole('link', { name: 'One week' }).click();
+      const inDepth = page.locator('[data-route="depth"]').getByLabel('I have finished 14 Quorums');
+      expect(await inDepth.isChecked()).toBe(true);
+      await inDepth.uncheck();
+      await status(page).getByText(`0 of ${weekLength} done`).waitFor();
+    });
+  });
+
+  test('a page that is not on the route offers the first unfinished step', async () => {
+    await site.visit('/routes', {}, async (page) => {
+      await chooseWeek(page);
+      await page.locator('[data-route="week"]').getByLabel('I have finished 00 Introduction').check();
+      await page.locator('.menu__link', { hasText: '04 Serialization' }).click();
+      await page.waitForURL('**/04-serialization/');
+      await goOn(page, '/chapters/05-jute');
+      await status(page).getByRole('link', { name: 'Lab 00' }).click();
+      await page.waitForURL('**/labs/00-introduction/');
+    });
+  });
+});
