@@ -510,7 +510,7 @@ export const SERVER_SETTINGS: SettingsTable<SettableConfig> = {
     'closeSessionTxn.enabled',
     trueOrFalse,
     'true',
-    'Whether a closeSession transaction lists the ephemeral nodes that it deletes. Servers older than 3.6 cannot read that format.',
+    'Whether a closeSession transaction lists the ephemeral nodes that it deletes. Servers older than 3.6 ignore the list.',
   ),
   readOnlyModeEnabled: systemProperty(
     'readonlymode.enabled',

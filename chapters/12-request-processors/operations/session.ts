@@ -22,7 +22,7 @@ export const closeSession: WriteOperation<null> = {
       recordDeletion(state.changes, parent, state.changes.require(path), zxid);
     }
     state.sessions.setClosing(session.id);
-    // Servers before 3.6 cannot read the list, and no Apache server can read a very long one. Without it, each server
+    // Servers before 3.6 ignore the list, and no Apache server can read a very long one. Without it, each server
     // looks up the nodes itself.
     const includesPaths = state.closeSessionTxnEnabled && serializedBytes(paths) <= MAX_LIST_BYTES;
     return { type: OpCode.closeSession, record: includesPaths ? { paths2Delete: paths } : null };
