@@ -17,7 +17,8 @@ function declaredUrl(): string | null {
 /** @param path a file or folder, relative to the project root */
 export function sourceUrl(path: string, fromLine?: number, toLine?: number): string {
   const from = fromLine === undefined ? '' : `#L${fromLine}`;
-  if (repositoryUrl === null) return `/source/${path}${from}`;
+  // Docusaurus takes a URL that ends in .md for the file of a page.
+  if (repositoryUrl === null) return `/source/${path}${/\.mdx?$/.test(path) ? '/' : ''}${from}`;
   return `${repositoryUrl}/blob/main/${path}${from}${toLine === undefined ? '' : `-L${toLine}`}`;
 }
 
