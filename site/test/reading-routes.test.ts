@@ -26,7 +26,7 @@ test('the route in depth has every chapter and every lab once', () => {
   expect(['evening', ...stepIdsOf(depth)].sort()).toEqual(steps.map(({ id }) => id).sort());
 });
 
-test.each(week.stages)('"$title" takes about three hours', (day) => {
+test.each(week.stages)('$title takes about three hours', (day) => {
   const hours = totalMinutes(day.steps.map(stepOf)) / 60;
   expect(hours, 'shorten a chapter, or move a step to another day').toBeGreaterThan(2.25);
   expect(hours, 'shorten a chapter, or move a step to another day').toBeLessThan(3.75);
