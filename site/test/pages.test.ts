@@ -232,6 +232,13 @@ describeSite('navigation', (site) => {
     });
   });
 
+  test('the navigation bar fits in one row on the narrowest screen that shows all of it', async () => {
+    await site.visit('/glossary', { viewport: { width: 997, height: 700 } }, async (page) => {
+      const isCut = (element: Element): boolean => element.scrollWidth > element.clientWidth;
+      expect(await page.locator('.navbar__title').evaluate(isCut)).toBe(false);
+    });
+  });
+
   test('the first Tab skips to the content', async () => {
     await site.visit('/chapters/00-introduction', {}, async (page) => {
       await page.keyboard.press('Tab');

@@ -41,7 +41,7 @@ export default function NextStep({ stepId, fallback }: Props): ReactNode {
           <PaginatorNavLink
             permalink={next?.href ?? ROUTES_URL}
             title={next?.title ?? 'Choose a route'}
-            subLabel={next ? `Next step, about ${formatDuration(next.minutes)}` : 'This route ends here'}
+            subLabel={next ? `Next step (${formatDuration(next.minutes)})` : 'This route ends here'}
             isNext
           />
         </nav>
