@@ -16,7 +16,7 @@ export class InvariantViolation extends Error {
 }
 
 /**
- * @param name the kebab-case name listed in the chapter's table of invariants
+ * @param name a kebab-case name, which appears in the error message
  * @throws {InvariantViolation} if `condition` is false
  */
 export function invariant(name: string, condition: boolean): asserts condition {

@@ -1,6 +1,7 @@
 /**
  * Reports that the data in memory is growing. No timer fires while a server loads a snapshot or replays its log, so the
- * structures that grow report it themselves, and the memory monitor (chapter 26) checks the heap from inside those loops.
+ * structures that grow report it themselves, and the memory monitor (`26-monitoring/memory/`) checks the heap from
+ * inside those loops.
  *
  * The heap belongs to the process, so there is one listener per process. A simulated server has none.
  */
