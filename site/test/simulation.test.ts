@@ -207,7 +207,7 @@ describeSite('an election in the browser', (site) => {
 describeSite('a prediction question', (site) => {
   const PAGE = '/chapters/17-leader';
   /** In the explanation of the page's second question. */
-  const PHRASE = 'truncates the uncommitted transaction';
+  const PHRASE = 'has to discard the uncommitted transaction';
 
   test('accepts an answer by keyboard and reveals the explanation', async () => {
     await site.visit(PAGE, {}, async (page) => {
@@ -236,7 +236,7 @@ describeSite('a prediction question', (site) => {
   });
 
   test('has its explanation in the HTML and the search index, and opens it for a search result', async () => {
-    await site.visit(`${PAGE}/?_highlight=truncates&_highlight=uncommitted`, {}, async (page) => {
+    await site.visit(`${PAGE}/?_highlight=discard&_highlight=uncommitted`, {}, async (page) => {
       for (const path of [`${PAGE}/`, '/search-index.json']) {
         const response = await page.request.get(new URL(`../..${path}`, page.url()).href);
         expect((await response.text()).includes(PHRASE), path).toBe(true);
