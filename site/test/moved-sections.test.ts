@@ -42,8 +42,9 @@ describeSite("the chapters' former headings", (site) => {
   test.each(['#', '/operations/'])('a link is forwarded to a target that starts with %s', async (start) => {
     const move = moves.find(({ target }) => target.startsWith(start) && target.includes('#'));
     const { page: path, anchor, target } = move as (typeof moves)[number];
-    await site.visit(`${path}/#${anchor}`, {}, async (page) => {
-      await page.waitForURL(`**${start === '#' ? `${path}/` : ''}${target}`);
+    await site.visit(`${path}/?kept#${anchor}`, {}, async (page) => {
+      const expected = start === '#' ? `${path}/?kept${target}` : target;
+      await page.waitForURL(({ href }) => href.endsWith(expected));
       const heading = page.locator(`[id="${target.split('#')[1]}"]`);
       const isInView = (element: Element): boolean => {
         const { top, bottom } = element.getBoundingClientRect();

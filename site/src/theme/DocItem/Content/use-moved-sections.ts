@@ -12,6 +12,7 @@ export function useMovedSections(moved: MovedSections): void {
   const anchor = useLocation().hash.slice(1);
   const target = Object.hasOwn(moved, anchor) ? withBaseUrl(moved[anchor] as string) : null;
   useEffect(() => {
-    if (target !== null) history.replace(target);
+    // The query can describe a simulation on this page.
+    if (target !== null) history.replace(target.startsWith('#') ? history.location.search + target : target);
   }, [history, target]);
 }
