@@ -44,7 +44,8 @@ describeSite("the chapters' former headings", (site) => {
     const { page: path, anchor, target } = move as (typeof moves)[number];
     await site.visit(`${path}/?kept#${anchor}`, {}, async (page) => {
       const expected = start === '#' ? `${path}/?kept${target}` : target;
-      await page.waitForURL(({ href }) => href.endsWith(expected));
+      const message = `#${anchor} is not forwarded; see use-moved-sections.ts`;
+      await expect.poll(() => page.url().slice(-expected.length), { message }).toBe(expected);
       const heading = page.locator(`[id="${target.split('#')[1]}"]`);
       const isInView = (element: Element): boolean => {
         const { top, bottom } = element.getBoundingClientRect();
