@@ -2,11 +2,11 @@
 import { labs } from './book';
 import { EVENING, labStep, type Route } from './src/routes/steps';
 
+const hasLab = (number: string): boolean => labs.some((lab) => lab.number === number);
+
 /** Follows each chapter with its lab, if it has one. */
 const withLabs = (numbers: string): string[] =>
-  numbers
-    .split(' ')
-    .flatMap((number) => [number, ...labs.filter((lab) => lab.number === number).map(() => labStep(number))]);
+  numbers.split(' ').flatMap((number) => (hasLab(number) ? [number, labStep(number)] : [number]));
 
 export const readingRoutes: readonly Route[] = [
   {

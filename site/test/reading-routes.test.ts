@@ -3,7 +3,7 @@ import type { Page } from 'playwright-core';
 import { describe, expect, test } from 'vitest';
 import { routesData } from '../plugins/reading-routes.js';
 import { readingMinutes } from '../plugins/reading-time.js';
-import { formatDuration, type Route, type Step, stepIdsOf, totalMinutes } from '../src/routes/steps.js';
+import { formatMinutes, type Route, type Step, stepIdsOf, totalMinutes } from '../src/routes/steps.js';
 import { describeSite, pageReady } from './browser.js';
 
 const { steps, routes } = await routesData();
@@ -46,7 +46,7 @@ describe('reading time', () => {
   });
 
   test('is shown in hours and minutes', () => {
-    expect([45, 60, 95, 1285].map(formatDuration)).toEqual(['45 min', '1 h', '1 h 35 min', '21 h']);
+    expect([45, 60, 95, 1285].map(formatMinutes)).toEqual(['45 min', '1 h', '1 h 35 min', '21 h']);
   });
 });
 
@@ -75,7 +75,7 @@ describeSite('following a route', (site) => {
     await site.visit('/chapters/17-leader', {}, async (page) => {
       expect(await page.getByRole('region', { name: 'What you will learn' }).locator('dd').allTextContents()).toEqual([
         '12 Request processors, 14 Quorums and consistency',
-        `about ${formatDuration(stepOf('17').minutes)}`,
+        `about ${formatMinutes(stepOf('17').minutes)}`,
       ]);
       expect(await page.getByRole('note').first().textContent()).toMatch(/^In Zoowalk\s*\w/);
     });

@@ -3,7 +3,7 @@ import PaginatorNavLink from '@theme/PaginatorNavLink';
 import type { ReactNode } from 'react';
 import RouteStatus from './RouteStatus';
 import styles from './routes.module.css';
-import { formatDuration, ROUTES_URL } from './steps';
+import { formatMinutes, ROUTES_URL } from './steps';
 import { useProgress } from './use-progress';
 
 interface Props {
@@ -41,7 +41,7 @@ export default function NextStep({ stepId, fallback }: Props): ReactNode {
           <PaginatorNavLink
             permalink={next?.href ?? ROUTES_URL}
             title={next?.title ?? 'Choose a route'}
-            subLabel={next ? `Next step (${formatDuration(next.minutes)})` : 'This route ends here'}
+            subLabel={next ? `Next step (${formatMinutes(next.minutes)})` : 'This route ends here'}
             isNext
           />
         </nav>

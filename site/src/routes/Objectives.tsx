@@ -1,14 +1,14 @@
 import Link from '@docusaurus/Link';
-import { useDoc } from '@docusaurus/plugin-content-docs/client';
 import { Fragment, type ReactNode } from 'react';
+import { useDerivedFrontMatter } from '../derived-front-matter';
 import styles from './routes.module.css';
-import { formatDuration } from './steps';
+import { formatMinutes } from './steps';
 import { useProgress } from './use-progress';
 
 /** The `:::learn` block that opens a chapter: its objectives, then its prerequisites and its reading time. */
 export default function Objectives({ children }: { readonly children: ReactNode }): ReactNode {
   const { step } = useProgress();
-  const { prerequisites, minutes } = step((useDoc().frontMatter as { readonly step: string }).step);
+  const { prerequisites, minutes } = step(useDerivedFrontMatter().step as string);
   return (
     <section className={styles.objectives} aria-label="What you will learn">
       <p className="eyebrow">What you will learn</p>
@@ -28,7 +28,7 @@ export default function Objectives({ children }: { readonly children: ReactNode 
         </div>
         <div>
           <dt>Reading time</dt>
-          <dd>about {formatDuration(minutes)}</dd>
+          <dd>about {formatMinutes(minutes)}</dd>
         </div>
       </dl>
     </section>

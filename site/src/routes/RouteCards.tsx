@@ -2,7 +2,7 @@ import Link from '@docusaurus/Link';
 import type { ReactNode } from 'react';
 import cards from '../stories/stories.module.css';
 import RouteStatus from './RouteStatus';
-import { formatDuration, ROUTES_URL, totalMinutes } from './steps';
+import { formatMinutes, ROUTES_URL, totalMinutes } from './steps';
 import { useProgress } from './use-progress';
 
 /** Offers the routes on the landing page, and shows a returning reader where to continue. */
@@ -18,7 +18,7 @@ export default function RouteCards(): ReactNode {
               <Link to={`${ROUTES_URL}#${route.id}`}>{route.title}</Link>
             </h3>
             <p>{route.about}</p>
-            <small>About {formatDuration(totalMinutes(stepsOf(route)))}</small>
+            <small>About {formatMinutes(totalMinutes(stepsOf(route)))}</small>
           </li>
         ))}
       </ol>

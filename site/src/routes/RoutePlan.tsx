@@ -2,7 +2,7 @@ import Link from '@docusaurus/Link';
 import type { ReactNode } from 'react';
 import RouteStatus from './RouteStatus';
 import styles from './routes.module.css';
-import { formatDuration, type Route, type Step, totalMinutes } from './steps';
+import { formatMinutes, type Route, type Step, totalMinutes } from './steps';
 import { useProgress } from './use-progress';
 
 /** Lists a route's steps as a checklist, and lets the reader choose the route. */
@@ -17,7 +17,7 @@ export default function RoutePlan({ id }: { readonly id: string }): ReactNode {
           checked={chosen === route}
           onChange={(event) => choose(event.target.checked ? route : null)}
         />
-        Follow this route (about {formatDuration(totalMinutes(stepsOf(route)))})
+        Follow this route (about {formatMinutes(totalMinutes(stepsOf(route)))})
       </label>
       {chosen === route && <RouteStatus route={route} />}
       {route.stages.map(({ title, steps }) => (
@@ -32,7 +32,7 @@ function Stage({ title, steps }: { readonly title: string; readonly steps: reado
   return (
     <>
       <h3>
-        {title} <small>{formatDuration(totalMinutes(steps))}</small>
+        {title} <small>{formatMinutes(totalMinutes(steps))}</small>
       </h3>
       <ol>
         {steps.map((step) => (
@@ -44,7 +44,7 @@ function Stage({ title, steps }: { readonly title: string; readonly steps: reado
               onChange={(event) => setDone(step.id, event.target.checked)}
             />
             <Link to={step.href}>{step.title}</Link>
-            <small>{formatDuration(step.minutes)}</small>
+            <small>{formatMinutes(step.minutes)}</small>
           </li>
         ))}
       </ol>

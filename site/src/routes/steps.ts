@@ -36,7 +36,7 @@ export const stepIdsOf = (route: Route): string[] => route.stages.flatMap(({ ste
 export const totalMinutes = (steps: readonly Step[]): number => steps.reduce((sum, { minutes }) => sum + minutes, 0);
 
 /** From ten hours on, the minutes would be false precision: "45 min", "2 h 15 min", "22 h". */
-export function formatDuration(minutes: number): string {
+export function formatMinutes(minutes: number): string {
   if (minutes < 60) return `${minutes} min`;
   const rounded = minutes < 600 ? minutes : 60 * Math.round(minutes / 60);
   return `${Math.floor(rounded / 60)} h${rounded % 60 === 0 ? '' : ` ${rounded % 60} min`}`;

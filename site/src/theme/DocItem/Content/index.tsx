@@ -3,27 +3,18 @@
  * answers, and a lab gets the link to its editor.
  */
 import Link from '@docusaurus/Link';
-import { useDoc } from '@docusaurus/plugin-content-docs/client';
 import HideAnswers from '@site/src/components/HideAnswers';
+import { useDerivedFrontMatter } from '@site/src/derived-front-matter';
 import RouteStatus from '@site/src/routes/RouteStatus';
 import { useProgress } from '@site/src/routes/use-progress';
 import Content from '@theme-original/DocItem/Content';
 import type { ComponentProps, ReactNode } from 'react';
-import { type MovedSections, useMovedSections } from './use-moved-sections';
+import { useMovedSections } from './use-moved-sections';
 
 type Props = ComponentProps<typeof Content>;
 
-/** What front-matter.ts adds to some pages. */
-interface Derived {
-  readonly chapter?: string;
-  readonly part?: string;
-  readonly editor?: string;
-  readonly step?: string;
-  readonly movedSections?: MovedSections;
-}
-
 export default function DocItemContent(props: Props): ReactNode {
-  const { chapter, part, editor, step, movedSections = {} } = useDoc().frontMatter as Derived;
+  const { chapter, part, editor, step, movedSections = {} } = useDerivedFrontMatter();
   const { chosen } = useProgress();
   useMovedSections(movedSections);
   return (

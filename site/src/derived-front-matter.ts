@@ -1,0 +1,14 @@
+import { useDoc } from '@docusaurus/plugin-content-docs/client';
+import type { MovedSections } from './theme/DocItem/Content/use-moved-sections';
+
+/** What front-matter.ts adds to some pages. */
+interface DerivedFrontMatter {
+  readonly chapter?: string;
+  readonly part?: string;
+  readonly editor?: string;
+  /** The page's ID on the routes. */
+  readonly step?: string;
+  readonly movedSections?: MovedSections;
+}
+
+export const useDerivedFrontMatter = (): DerivedFrontMatter => useDoc().frontMatter as DerivedFrontMatter;
